@@ -64,6 +64,10 @@ struct status store_encode_command(struct store *store, const struct command *co
 {
     uint64_t level;
     const struct status status = store_level(store, &level);
+    if (status.code == STATUS_NOT_FOUND) {
+        /* A store that is not initialised has no other members. */
+        return command_encode(command, out);
+    }
     return failed(status) ? status : command_encode_at(command, level, out);
 }
 

@@ -112,6 +112,7 @@ struct status store_export(struct store *store, struct arena *arena, struct expo
         .delivered_at_ms = export->delivered_at_ms,
         .cloud_pause_until_ms = row.cloud_pause_until_ms,
         .cloud_pause_reason = row.cloud_pause_reason,
+        .cloud_pause_reason_coded = row.cloud_pause_reason_coded,
         .outbox_max = outbox_limit_in_force(&txn, &row, store->outbox_max),
         .outbox_limit = row.outbox_limit,
         .enabled = outbox_is_exported(&txn, &row),
@@ -196,6 +197,7 @@ static void add_dead_letter(struct scan *scan, struct codec_list *out)
     struct dead_letter_view *view = (struct dead_letter_view *)out->items + out->count++;
     record_view_fill(txn, sequence, &row, &view->record);
     view->reason = letter.reason;
+    view->reason_coded = letter.reason_coded;
     view->at_ms = letter.at_ms;
 }
 

@@ -34,6 +34,7 @@ static const struct codec_field archive_fields[] = {
     CODEC_OPTIONAL(struct rpc_archive, 13, loss, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_archive, 14, retention_days, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_archive, 15, question, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODED_FIELD(struct rpc_archive, 16, error_coded),
 };
 const struct codec rpc_archive_codec = CODEC(struct rpc_archive, "archive", archive_fields);
 

@@ -182,6 +182,7 @@ static const struct codec_field case_fields[] = {
     CODEC_NESTED(struct rpc_case, 19, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
     CODEC_OPTIONAL(struct rpc_case, 20, closed_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_case, 21, owner, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODED_FIELD(struct rpc_case, 22, error_coded),
 };
 const struct codec rpc_case_codec = CODEC(struct rpc_case, "case", case_fields);
 

@@ -39,6 +39,7 @@ static const struct codec_field missing_fields[] = {
     CODEC_OPTIONAL(struct rpc_missing, 1, since_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_missing, 2, until_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_missing, 3, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODED_FIELD(struct rpc_missing, 4, reason_coded),
 };
 const struct codec rpc_missing_codec = CODEC(struct rpc_missing, "missing", missing_fields);
 

@@ -56,6 +56,9 @@ static const struct codec_field rpc_entry_fields[] = {
     CODEC_OPTIONAL(struct rpc_entry, 21, rest_error, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_entry, 22, management, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_entry, 23, filter_fault, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODED_FIELD(struct rpc_entry, 24, detail_coded),
+    CODED_FIELD(struct rpc_entry, 25, rest_error_coded),
+    CODED_FIELD(struct rpc_entry, 26, filter_fault_coded),
 };
 const struct codec rpc_entry_codec = CODEC(struct rpc_entry, "entry", rpc_entry_fields);
 
@@ -71,6 +74,8 @@ static const struct codec_field rpc_entry_need_fields[] = {
     CODEC_FIELD(struct rpc_entry_need, 1, name, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_FIELD(struct rpc_entry_need, 2, state, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_entry_need, 3, detail, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODED_FIELD(struct rpc_entry_need, 4, name_coded),
+    CODED_FIELD(struct rpc_entry_need, 5, detail_coded),
 };
 const struct codec rpc_entry_need_codec =
     CODEC(struct rpc_entry_need, "entry_need", rpc_entry_need_fields);

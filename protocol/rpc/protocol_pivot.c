@@ -86,6 +86,7 @@ const struct codec rpc_pivot_action_codec =
 static const struct codec_field fault_fields[] = {
     CODEC_FIELD(struct rpc_pivot_fault, 1, module, CODEC_TEXT, PIVOT_MODULE_SIZE_MAX),
     CODEC_FIELD(struct rpc_pivot_fault, 2, what, CODEC_TEXT, PIVOT_ABOUT_SIZE_MAX),
+    CODED_FIELD(struct rpc_pivot_fault, 3, what_coded),
 };
 const struct codec rpc_pivot_fault_codec =
     CODEC(struct rpc_pivot_fault, "pivot_fault", fault_fields);
@@ -101,6 +102,7 @@ static const struct codec_field menu_fields[] = {
     CODEC_OPTIONAL(struct rpc_pivot_menu, 5, investigate_url, CODEC_TEXT,
                    (uint64_t)CODEC_TEXTS_SIZE_MAX * 2),
     CODEC_OPTIONAL(struct rpc_pivot_menu, 6, withheld, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODED_FIELD(struct rpc_pivot_menu, 7, no_actions_coded),
 };
 const struct codec rpc_pivot_menu_codec = CODEC(struct rpc_pivot_menu, "pivot_menu", menu_fields);
 
@@ -155,6 +157,7 @@ static const struct codec_field outcome_fields[] = {
     CODEC_FIELD(struct rpc_action_outcome, 1, appliance, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_FIELD(struct rpc_action_outcome, 2, state, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_action_outcome, 3, error, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODED_FIELD(struct rpc_action_outcome, 4, error_coded),
 };
 const struct codec rpc_action_outcome_codec =
     CODEC(struct rpc_action_outcome, "action_outcome", outcome_fields);
@@ -177,6 +180,7 @@ static const struct codec_field answer_fields[] = {
     CODEC_OPTIONAL(struct rpc_pivot_answer, 14, number, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_pivot_answer, 15, mid, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_pivot_answer, 16, gateway, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODED_FIELD(struct rpc_pivot_answer, 17, error_coded),
 };
 const struct codec rpc_pivot_answer_codec =
     CODEC(struct rpc_pivot_answer, "pivot_answer", answer_fields);

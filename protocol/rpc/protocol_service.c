@@ -46,6 +46,7 @@ static const struct codec_field registration_fields[] = {
     CODEC_OPTIONAL(struct rpc_registration, 21, outdated, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct rpc_registration, 22, leftovers, CODEC_LIST, RPC_LEFTOVERS_MAX,
                           &rpc_leftover_codec),
+    CODED_FIELD(struct rpc_registration, 23, error_coded),
 };
 const struct codec rpc_registration_codec =
     CODEC(struct rpc_registration, "registration", registration_fields);
@@ -97,6 +98,7 @@ static const struct codec_field connector_answer_fields[] = {
     CODEC_FIELD(struct rpc_connector_answer, 2, code, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_FIELD(struct rpc_connector_answer, 3, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_FIELD(struct rpc_connector_answer, 4, guid, CODEC_TEXT, RPC_ID_SIZE_MAX),
+    CODED_FIELD(struct rpc_connector_answer, 5, reason_coded),
 };
 const struct codec rpc_connector_answer_codec =
     CODEC(struct rpc_connector_answer, "connector_answer", connector_answer_fields);
@@ -163,6 +165,7 @@ static const struct codec_field credential_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_credential, 10, features, CODEC_LIST, RPC_FEATURES_MAX,
                           &rpc_feature_codec),
     CODEC_OPTIONAL(struct rpc_credential, 11, organisation, CODEC_TEXT, RPC_ID_SIZE_MAX),
+    CODED_FIELD(struct rpc_credential, 12, error_coded),
 };
 const struct codec rpc_credential_codec =
     CODEC(struct rpc_credential, "credential", credential_fields);
@@ -203,6 +206,8 @@ static const struct codec_field export_fields[] = {
     CODEC_OPTIONAL(struct rpc_export, 22, omitted, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_export, 23, only, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_export, 24, not_selected, CODEC_U64, UINT64_MAX),
+    CODED_FIELD(struct rpc_export, 25, cloud_pause_reason_coded),
+    CODED_FIELD(struct rpc_export, 26, last_error_coded),
 };
 const struct codec rpc_export_codec = CODEC(struct rpc_export, "export", export_fields);
 
@@ -227,6 +232,7 @@ static const struct codec_field dead_letter_fields[] = {
     CODEC_FIELD(struct rpc_dead_letter, 3, id, CODEC_TEXT, RPC_ID_SIZE_MAX),
     CODEC_FIELD(struct rpc_dead_letter, 4, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_FIELD(struct rpc_dead_letter, 5, at_ms, CODEC_U64, UINT64_MAX),
+    CODED_FIELD(struct rpc_dead_letter, 6, reason_coded),
 };
 const struct codec rpc_dead_letter_codec =
     CODEC(struct rpc_dead_letter, "dead_letter", dead_letter_fields);

@@ -123,6 +123,7 @@ static const struct codec_field copy_fields[] = {
     CODEC_OPTIONAL(struct rpc_held_copy, 13, further, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_held_copy, 14, also_in, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 15, other_header, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
+    CODED_FIELD(struct rpc_held_copy, 16, error_coded),
 };
 const struct codec rpc_held_copy_codec = CODEC(struct rpc_held_copy, "held_copy", copy_fields);
 
@@ -136,6 +137,7 @@ static const struct codec_field block_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_block, 7, familiar_host, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_wave_block, 8, unlike, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_wave_block, 9, outgoing, CODEC_BOOL, 1),
+    CODED_FIELD(struct rpc_wave_block, 10, refusal_coded),
 };
 const struct codec rpc_wave_block_codec = CODEC(struct rpc_wave_block, "wave_block", block_fields);
 
@@ -153,6 +155,7 @@ static const struct codec_field plan_fields[] = {
     CODEC_NESTED(struct rpc_wave_plan, 9, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
     CODEC_OPTIONAL(struct rpc_wave_plan, 10, more_blocks, CODEC_TEXTS, WAVE_BLOCKS_MAX),
     CODEC_OPTIONAL(struct rpc_wave_plan, 11, more_telling, CODEC_BOOL, 1),
+    CODED_FIELD(struct rpc_wave_plan, 12, no_actions_coded),
 };
 const struct codec rpc_wave_plan_codec = CODEC(struct rpc_wave_plan, "wave_plan", plan_fields);
 

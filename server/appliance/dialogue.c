@@ -8,6 +8,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "catalogue/appliance_calls.h"
+#include "https/reason.h"
+
+#define QUOTE_SIZE_MAX 160
 #define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define DIGITS "0123456789"
 #define HOST_LETTERS CAPITALS DIGITS "abcdefghijklmnopqrstuvwxyz.-_"
@@ -48,12 +52,11 @@ static void clear_line(struct dialogue *dialogue)
 }
 
 /* The first conclusion stands. */
-static void conclude(struct dialogue *dialogue, enum sight sight, const char *words,
-                     const char *shown)
+static void conclude(struct dialogue *dialogue, enum sight sight, struct status detail)
 {
     if (dialogue->sight == SIGHT_NONE) {
         dialogue->sight = sight;
-        (void)snprintf(dialogue->detail, sizeof dialogue->detail, "%s%.160s", words, shown);
+        dialogue->detail = detail;
     }
 }
 
@@ -77,12 +80,12 @@ static struct slice type(struct dialogue *dialogue, enum dialogue_step next, con
     return type_line(dialogue, next, text, slice_of(""));
 }
 
-void dialogue_break(struct dialogue *dialogue, const char *reason)
+void dialogue_break(struct dialogue *dialogue, struct status reason)
 {
     if (dialogue->step != DIALOGUE_OVER) {
-        conclude(dialogue, SIGHT_UNKNOWN, "", reason);
+        conclude(dialogue, SIGHT_UNKNOWN, reason);
         record(dialogue, "< ", dialogue->line);
-        record(dialogue, "! ", reason);
+        record(dialogue, "! ", reason.message);
         dialogue->step = DIALOGUE_OVER;
     }
 }
@@ -195,9 +198,10 @@ static struct slice leave_menu(struct dialogue *dialogue)
 {
     const enum sight sight = sight_of(dialogue->verbs);
     dialogue->verbs[strlen(dialogue->verbs) - 1] = '\0';
+    const struct slice verbs = slice_cut(slice_of(dialogue->verbs), QUOTE_SIZE_MAX);
     conclude(dialogue, sight,
-             sight == SIGHT_UNKNOWN ? "an unfamiliar menu offers" : "the menu offers",
-             dialogue->verbs);
+             reason_of(sight == SIGHT_UNKNOWN ? CODED_DIALOGUE_MENU_UNKNOWN(verbs)
+                                              : CODED_DIALOGUE_MENU(verbs)));
     return type(dialogue, DIALOGUE_LEAVE, "");
 }
 
@@ -205,10 +209,9 @@ static struct slice compare_serial(struct dialogue *dialogue)
 {
     const char *shown = dialogue->serial_shown;
     if (shown[0] == '\0' || dialogue->version[0] == '\0') {
-        conclude(dialogue, SIGHT_UNKNOWN, "`version` shows no serial number or no version", "");
+        conclude(dialogue, SIGHT_UNKNOWN, reason_of(CODED_DIALOGUE_NO_SERIAL()));
     } else if (!entry_serials_equal(dialogue->serial, slice_of(shown))) {
-        conclude(dialogue, SIGHT_UNREACHABLE, "another appliance answers, with the serial number ",
-                 shown);
+        conclude(dialogue, SIGHT_UNREACHABLE, reason_of(CODED_VISIT_OTHER_SERIAL(shown)));
     } else {
         (void)snprintf(dialogue->release, sizeof dialogue->release, "%s%s%s", dialogue->product,
                        dialogue->product[0] == '\0' ? "" : " ", dialogue->version);
@@ -236,9 +239,8 @@ static struct slice answer_prompt(struct dialogue *dialogue)
         return type(dialogue, DIALOGUE_OLDER_MENU, "threatresponseconfig");
     }
     conclude(dialogue, SIGHT_UNKNOWN,
-             step == DIALOGUE_MODE ? "it did not enter machine mode; check --machine"
-                                   : "it shows no cloud menu",
-             "");
+             step == DIALOGUE_MODE ? reason_of(CODED_DIALOGUE_NO_MACHINE_MODE())
+                                   : reason_of(CODED_DIALOGUE_NO_MENU()));
     return type(dialogue, DIALOGUE_OVER, "exit");
 }
 
@@ -260,8 +262,9 @@ static struct slice answer(struct dialogue *dialogue)
         return leave_menu(dialogue);
     }
     if (ends_with(line, "]> ")) {
-        conclude(dialogue, SIGHT_UNKNOWN, "it asked a question: ", line);
-        dialogue_break(dialogue, "not answered");
+        conclude(dialogue, SIGHT_UNKNOWN,
+                 reason_of(CODED_DIALOGUE_QUESTION(slice_cut(slice_of(line), QUOTE_SIZE_MAX))));
+        dialogue_break(dialogue, fail(STATUS_IO, "not answered"));
     }
     return nothing;
 }
@@ -269,7 +272,7 @@ static struct slice answer(struct dialogue *dialogue)
 struct slice dialogue_read(struct dialogue *dialogue, struct slice output)
 {
     if (output.size > DIALOGUE_INPUT_SIZE_MAX - dialogue->input_size) {
-        dialogue_break(dialogue, "its output does not end");
+        dialogue_break(dialogue, reason_of(CODED_DIALOGUE_ENDLESS()));
     }
     if (dialogue->step == DIALOGUE_OVER) {
         return nothing;

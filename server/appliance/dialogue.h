@@ -43,7 +43,7 @@ struct dialogue {
     enum dialogue_step step;
     enum sight sight;
     bool is_clustered;
-    char detail[STATUS_MESSAGE_SIZE];
+    struct status detail;
     char release[STORE_ID_SIZE_MAX];
     char transcript[DIALOGUE_TRANSCRIPT_SIZE];
 
@@ -69,6 +69,6 @@ struct dialogue {
 struct slice dialogue_read(struct dialogue *dialogue, struct slice output);
 
 /* No more output comes, for this reason. A sight that was reached stays. */
-void dialogue_break(struct dialogue *dialogue, const char *reason);
+void dialogue_break(struct dialogue *dialogue, struct status reason);
 
 #endif

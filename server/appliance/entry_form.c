@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "base/x509.h"
+#include "catalogue/appliance_calls.h"
 #include "node/view_text.h"
 #include "store/command.h"
 
@@ -73,7 +74,7 @@ static struct status read_ssh(const struct rpc_entry_add *params, struct arena *
     out->ssh_port = SSH_PORT;
     const char *rest = read_address(text, &out->ssh_host, &out->ssh_port);
     if (rest == NULL || rest[0] != '\0') {
-        return fail(STATUS_INVALID, "the address for SSH must be HOST, HOST:PORT or [IPV6]:PORT");
+        return fail_as(STATUS_INVALID, CODED_LOGIN_FORM_SSH());
     }
     out->ssh_user = user_of(params);
     out->machine = params->machine.size > 0 ? params->machine : out->ssh_host;
@@ -111,17 +112,16 @@ static struct status read_rest(const struct rpc_entry_add *params, struct arena 
                            : NULL;
     const char *base = path == NULL ? NULL : base_of(path);
     if (base == NULL) {
-        return fail(STATUS_INVALID, "the URL of the REST API must be https://HOST[:PORT], or for a "
-                                    "management appliance https://HOST[:PORT]/sma");
+        return fail_as(STATUS_INVALID, CODED_LOGIN_FORM_URL());
     }
     const bool is_ipv6 = text[strlen(scheme)] == '[';
     out->rest_url = view_text(arena, "%s%s%.*s%s:%u%s", scheme, is_ipv6 ? "[" : "", SLICE_ARG(host),
                               is_ipv6 ? "]" : "", (unsigned)port, base);
     if (entry_is_manager(out) && params->cluster.size > 0) {
-        return fail(STATUS_INVALID, "a management appliance is in no cluster: leave out --cluster");
+        return fail_as(STATUS_INVALID, CODED_LOGIN_FORM_MANAGER());
     }
     if (out->rest_url.size == 0 || out->rest_url.size > STORE_URL_SIZE_MAX) {
-        return fail(STATUS_INVALID, "the URL of the REST API is too long");
+        return fail_as(STATUS_INVALID, CODED_LOGIN_FORM_URL_TOO_LONG());
     }
     out->rest_user = params->rest_user.size > 0 ? params->rest_user : user_of(params);
     out->rest_pin = params->certificate;
@@ -139,15 +139,13 @@ struct status entry_form_read(const struct rpc_entry_add *params, struct arena *
                                  .cluster = params->cluster};
     if (params->name.size == 0 || params->serial.size == 0 ||
         params->ssh.size + params->rest_url.size == 0) {
-        return fail(STATUS_INVALID,
-                    "an appliance needs a name, a serial number, and an address for SSH or REST");
+        return fail_as(STATUS_INVALID, CODED_LOGIN_FORM_INCOMPLETE());
     }
     if (!is_made_of(params->name, NAME_LETTERS) || !is_made_of(params->serial, NAME_LETTERS) ||
         !is_made_of(params->machine, NAME_LETTERS) || !is_made_of(params->cluster, NAME_LETTERS) ||
         !is_made_of(params->ssh_user, NAME_LETTERS) ||
         !is_made_of(params->rest_user, NAME_LETTERS "@")) {
-        return fail(STATUS_INVALID,
-                    "names and serial numbers have only letters, digits, '.', '-' and '_'");
+        return fail_as(STATUS_INVALID, CODED_LOGIN_FORM_LETTERS());
     }
     const struct status status = params->ssh.size > 0 ? read_ssh(params, arena, out) : OK;
     return failed(status) || params->rest_url.size == 0 ? status : read_rest(params, arena, out);
@@ -159,25 +157,24 @@ static struct status check_rest(const struct rpc_entry_add *params)
     if (params->rest_url.size == 0) {
         return params->password.size + params->certificate.size + params->rest_ca.size == 0
                    ? OK
-                   : fail(STATUS_INVALID, "a password, pin or CA needs the URL of the REST API");
+                   : fail_as(STATUS_INVALID, CODED_LOGIN_FORM_NO_URL());
     }
     if (params->password.size == 0) {
-        return fail(STATUS_INVALID, "the REST API needs a password");
+        return fail_as(STATUS_INVALID, CODED_LOGIN_FORM_NO_PASSWORD());
     }
     if (params->rest_ca.size == 0) {
         return is_pin(params->certificate, "sha256//", "=")
                    ? OK
-                   : fail(STATUS_INVALID, "the certificate must be a pin as `curl --pinnedpubkey` "
-                                          "takes it: sha256//...");
+                   : fail_as(STATUS_INVALID, CODED_LOGIN_FORM_PIN());
     }
     if (params->certificate.size > 0) {
-        return fail(STATUS_INVALID, "give either the certificate's pin or its CA");
+        return fail_as(STATUS_INVALID, CODED_LOGIN_FORM_PIN_AND_CA());
     }
     /* Every viewer can read this text. */
     const bool has_key =
         memmem(params->rest_ca.data, params->rest_ca.size, "PRIVATE", strlen("PRIVATE")) != NULL;
     return has_key || failed(x509_fingerprint(params->rest_ca, hash))
-               ? fail(STATUS_INVALID, "the CA must be certificates in PEM, without a key")
+               ? fail_as(STATUS_INVALID, CODED_LOGIN_FORM_CA())
                : OK;
 }
 
@@ -189,18 +186,15 @@ struct status entry_form_check(const struct rpc_entry_add *params, const struct 
         return status;
     }
     if (params->ssh.size > 0 && !is_pin(params->host_key, "SHA256:", "")) {
-        return fail(STATUS_INVALID,
-                    "the host key must be a fingerprint as `ssh-keygen -l` prints it: SHA256:...");
+        return fail_as(STATUS_INVALID, CODED_LOGIN_FORM_HOST_KEY());
     }
     for (size_t i = 0; i < view->entries.count; i++) {
         const bool is_same = slice_equal(all[i].access.name, params->name);
         if (is_same && !params->replace) {
-            return fail(STATUS_REFUSED, "%.*s was already added\nTo change it, use --replace.",
-                        SLICE_ARG(params->name));
+            return fail_as(STATUS_REFUSED, CODED_LOGIN_FORM_NAME_TAKEN(params->name));
         }
         if (!is_same && entry_serials_equal(all[i].access.serial, params->serial)) {
-            return fail(STATUS_REFUSED, "this serial number was already added as %.*s",
-                        SLICE_ARG(all[i].access.name));
+            return fail_as(STATUS_REFUSED, CODED_LOGIN_FORM_SERIAL_TAKEN(all[i].access.name));
         }
     }
     return OK;

@@ -10,6 +10,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "catalogue/appliance_calls.h"
+#include "https/reason.h"
+
 #define SPACES " \t\r\n"
 /* So that all words fit a message. */
 #define NAME_SIZE_MAX 64
@@ -150,34 +153,25 @@ static struct filter_verdict judge(const struct filters *filters, const struct f
     struct filter_verdict out = {.state = FILTER_OFF};
     read_quarantine(filter, out.quarantine);
     if (!filter->is_valid) {
-        (void)snprintf(out.words, sizeof out.words, "its filter %.*s is invalid%s%.*s",
-                       SLICE_ARG(name), reason.size > 0 ? ": " : "", SLICE_ARG(reason));
+        out.words =
+            reason_of(CODED_FILTER_INVALID(name, reason.size > 0 ? CODED_SAID(reason) : NULL));
     } else if (!filter->is_active) {
-        (void)snprintf(out.words, sizeof out.words, "its filter %.*s is inactive", SLICE_ARG(name));
+        out.words = reason_of(CODED_FILTER_INACTIVE(name));
     } else if (threshold > 1) {
-        (void)snprintf(out.words, sizeof out.words,
-                       "its filter %.*s has the threshold %lu, which one term does not reach",
-                       SLICE_ARG(name), threshold);
+        out.words = reason_of(CODED_FILTER_THRESHOLD(name, threshold));
     } else if (is_negated(filter->rules)) {
-        (void)snprintf(out.words, sizeof out.words,
-                       "its filter %.*s has `not`, so it acts on mail that is not listed",
-                       SLICE_ARG(name));
+        out.words = reason_of(CODED_FILTER_NEGATED(name));
     } else if (has_logic(filter->rules) || !stops_mail(filter->rules)) {
         out.state = FILTER_UNCLEAR;
-        (void)snprintf(out.words, sizeof out.words, "its filter %.*s %s", SLICE_ARG(name),
-                       stops_mail(filter->rules)
-                           ? "has further conditions, which muster does not evaluate"
-                           : "does not quarantine, drop or bounce");
+        out.words = reason_of(stops_mail(filter->rules) ? CODED_FILTER_CONDITIONAL(name)
+                                                        : CODED_FILTER_HARMLESS(name));
     } else if (skipping != NULL) {
         out.state = FILTER_PRECEDED;
-        (void)snprintf(out.words, sizeof out.words,
-                       "its filter %.*s comes after %.*s, which has %s): move it up",
-                       SLICE_ARG(name), SLICE_ARG(slice_cut(skipping->name, NAME_SIZE_MAX)),
-                       find_delivery(skipping));
+        out.words = reason_of(CODED_FILTER_PRECEDED(name, slice_cut(skipping->name, NAME_SIZE_MAX),
+                                                    find_delivery(skipping)));
     } else {
         out.state = FILTER_WORKS;
-        (void)snprintf(out.words, sizeof out.words, "its filter %.*s is active and valid",
-                       SLICE_ARG(name));
+        out.words = reason_of(CODED_FILTER_WORKS(name));
     }
     return out;
 }
@@ -186,9 +180,7 @@ struct filter_verdict filters_judge(const struct filters *filters,
                                     const struct term_dictionary *dictionary)
 {
     struct filter_verdict best = {.state = FILTER_MISSING};
-    (void)snprintf(best.words, sizeof best.words,
-                   "none of its message filters has %s); content filters cannot be seen",
-                   dictionary->conditions[0]);
+    best.words = reason_of(CODED_FILTER_MISSING(dictionary->conditions[0]));
     for (size_t i = 0; i < filters->count && best.state != FILTER_WORKS; i++) {
         const char *end = find_condition(&filters->all[i], dictionary);
         if (end != NULL) {

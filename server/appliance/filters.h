@@ -27,7 +27,7 @@ enum filter_state {
 struct filter_verdict {
     enum filter_state state;
     /* Printable. They speak of the gateway as "it". */
-    char words[STATUS_MESSAGE_SIZE];
+    struct status words;
     /* The first that the filter sends mail to; empty if it names none. */
     char quarantine[STORE_NAME_SIZE_MAX + 1];
 };

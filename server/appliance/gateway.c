@@ -10,9 +10,11 @@
 #include <time.h>
 
 #include "base/clock.h"
+#include "catalogue/appliance_calls.h"
 #include "gateway_reply.h"
 #include "https/investigate.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 #include "protocol/remedy.h"
 #include "rest.h"
 
@@ -23,7 +25,7 @@
 #define HTTP_FORBIDDEN 403
 #define HTTP_NOT_FOUND 404
 #define SERIAL_DIGITS_MIN 4
-#define ANOTHER_SERIAL "another appliance answers, with the serial number "
+#define CAUSE_SIZE_MAX 160
 
 /* ---- Calling ---- */
 
@@ -64,10 +66,11 @@ static struct status judge(const struct rest_answer *answer)
         return OK;
     }
     json_error_text(answer->body, words);
-    return fail(
-        answer->code / 100 == 4 ? STATUS_REFUSED : STATUS_UNKNOWN, "%sit answered HTTP %u%s%s",
-        answer->code == HTTP_UNAUTHORIZED ? "the login works, but a right is missing: " : "",
-        answer->code, words[0] == '\0' ? "" : ": ", words);
+    const struct status status = fail_as(answer->code / 100 == 4 ? STATUS_REFUSED : STATUS_UNKNOWN,
+                                         CODED_REST_STATUS(answer->code, SAID(words)));
+    return answer->code == HTTP_UNAUTHORIZED
+               ? fail_as(status.code, CODED_REST_RIGHT_MISSING(&status))
+               : status;
 }
 
 /* Releases `path`. */
@@ -106,9 +109,16 @@ static struct status change(struct visit *visit, const char *method, struct buff
     return status;
 }
 
+/* Leaves room in a message for the advice that follows the cause. */
+static const struct status *shorten(struct status *cause)
+{
+    cause->message[slice_cut(slice_of(cause->message), CAUSE_SIZE_MAX).size] = '\0';
+    return cause;
+}
+
 static struct status not_confirmed(void)
 {
-    return fail(STATUS_UNKNOWN, "its answer was not understood");
+    return fail_as(STATUS_UNKNOWN, CODED_REST_NOT_UNDERSTOOD());
 }
 
 /* ---- Dictionaries ---- */
@@ -143,19 +153,19 @@ static struct status explain_missing(struct visit *visit, struct dictionary_plac
     struct rest_answer answer;
     append_text(&path, "/config/dictionaries");
     append_level(&path, visit, place.level);
-    const struct status status = get(visit, &path, &answer);
+    struct status status = get(visit, &path, &answer);
     if (answer.code == HTTP_NOT_FOUND) {
         out->is_machine_unknown =
             place.level == DICTIONARY_OF_MACHINE && visit->entry.access.cluster.size > 0;
-        return fail(STATUS_REFUSED, "%.*s (dictionaries need AsyncOS 15.0, and the right %s)",
-                    SLICE_ARG(slice_cut(slice_of(status.message), 160)),
-                    out->is_machine_unknown ? "--machine" : "--cluster");
+        return fail_as(STATUS_REFUSED,
+                       CODED_LISTING_NO_ROUTE(shorten(&status),
+                                              out->is_machine_unknown ? "--machine" : "--cluster"));
     }
     if (failed(status)) {
         return status;
     }
     return gateway_reply_lacks(answer.body, place.name)
-               ? fail(STATUS_NOT_FOUND, "it has no dictionary %s", place.name)
+               ? fail_as(STATUS_NOT_FOUND, CODED_LISTING_NO_DICTIONARY(place.name))
                : refusal;
 }
 
@@ -186,7 +196,7 @@ static struct status change_term(struct visit *visit, struct dictionary_place pl
                                  struct slice term, bool is_adding)
 {
     if (term.size == 0 || !slice_is_text(term)) {
-        return fail(STATUS_INVALID, "a term must be text");
+        return fail_as(STATUS_INVALID, CODED_TERM_NOT_TEXT());
     }
     struct buffer path = dictionary_path(visit, place, "/words");
     struct rest_answer answer;
@@ -294,10 +304,7 @@ static struct status check_namesake(struct visit *visit, struct slice name)
     const struct status status = search(visit, &query, &arena, &found);
     arena_release(&arena);
     if (found.count > 0) {
-        return fail(STATUS_INVALID,
-                    "it has a policy quarantine called %.*s: name " QUARANTINE_POLICY_MARK
-                    "%.*s for that one, or " REMEDY_SPAM " for the spam quarantine",
-                    SLICE_ARG(name), SLICE_ARG(name));
+        return fail_as(STATUS_INVALID, CODED_QUARANTINE_AMBIGUOUS(name));
     }
     /* What an appliance answers for a quarantine that it does not have is not published. */
     return status.code == STATUS_UNREACHABLE || status.code == STATUS_UNAUTHORIZED ? status : OK;
@@ -319,7 +326,7 @@ struct status quarantine_act(struct visit *visit, enum quarantine_action action,
     const bool is_release = action == QUARANTINE_RELEASE;
     const char *name = arena_copy(&visit->arena, without_mark(quarantine)).data;
     if (mid > INT64_MAX || !slice_is_text(quarantine)) {
-        return fail(STATUS_INVALID, "no quarantine has such a name or number");
+        return fail_as(STATUS_INVALID, CODED_QUARANTINE_NAME_INVALID());
     }
     struct buffer path = {0};
     struct rest_answer answer;
@@ -335,7 +342,7 @@ struct status quarantine_act(struct visit *visit, enum quarantine_action action,
     }
     const uint64_t count = gateway_reply_count(answer.body);
     if (count == 0) {
-        return fail(STATUS_NOT_FOUND, "it has no such message in this quarantine");
+        return fail_as(STATUS_NOT_FOUND, CODED_QUARANTINE_LACKS_MESSAGE());
     }
     return count == 1 ? OK : not_confirmed();
 }
@@ -384,24 +391,28 @@ struct status gateway_identify(struct visit *visit)
     read_serial(visit, shown);
     visit->is_serial_seen = entry_serials_equal(visit->entry.access.serial, slice_of(shown));
     if (!visit->is_serial_seen && can_compare(visit->entry.access.serial, shown)) {
-        rest_note(visit, fail(STATUS_UNAUTHORIZED, ANOTHER_SERIAL "%s", shown));
+        rest_note(visit, fail_as(STATUS_UNAUTHORIZED, CODED_VISIT_OTHER_SERIAL(shown)));
     }
     return visit->reply.is_stopped ? rest_check_allowed(visit) : OK;
 }
 
-const char *gateway_explain_unidentified(const struct visit *visit)
+struct status gateway_explain_unidentified(const struct visit *visit)
 {
     if (visit->is_serial_seen) {
-        return NULL;
+        return OK;
     }
-    return entry_is_manager(&visit->entry.access)
-               ? "a management appliance shows none"
-               : "message tracking shows none, or the entry has a host name in its place";
+    return entry_is_manager(&visit->entry.access) ? reason_of(CODED_SERIAL_OF_MANAGER())
+                                                  : reason_of(CODED_SERIAL_NOT_TRACKED());
 }
 
 static bool was_another_appliance(const struct entry_reply *stored)
 {
-    return slice_equal(slice_cut(stored->error, strlen(ANOTHER_SERIAL)), slice_of(ANOTHER_SERIAL));
+    if (stored->error_coded.code.size > 0) {
+        return coded_is(&stored->error_coded, CODE_VISIT_OTHER_SERIAL);
+    }
+    /* What was stored below feature level 5 has only these words. */
+    const struct slice older = slice_of("another appliance answers, with the serial number ");
+    return slice_equal(slice_cut(stored->error, older.size), older);
 }
 
 static struct status log_in(struct visit *visit)
@@ -413,10 +424,9 @@ static struct status log_in(struct visit *visit)
     }
     status = judge(&answer);
     if (answer.code == HTTP_NOT_FOUND) {
-        status = fail(STATUS_REFUSED, "%.*s (only a management appliance's URL ends with /sma)",
-                      SLICE_ARG(slice_cut(slice_of(status.message), 160)));
+        status = fail_as(STATUS_REFUSED, CODED_REST_WRONG_PATH(shorten(&status)));
     } else if (!failed(status) && !gateway_reply_has_data(answer.body)) {
-        status = fail(STATUS_CORRUPT, "its answer is not that of a REST API");
+        status = fail_as(STATUS_CORRUPT, CODED_REST_NO_API());
     }
     rest_note(visit, status);
     return status;

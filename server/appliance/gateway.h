@@ -169,7 +169,7 @@ MUST_USE struct status gateway_check(struct visit *visit);
  */
 MUST_USE struct status gateway_identify(struct visit *visit);
 
-/* After gateway_identify(): why the serial number was not compared; NULL if it was. */
-const char *gateway_explain_unidentified(const struct visit *visit);
+/* After gateway_identify(): why the serial number was not compared; OK if it was. */
+MUST_USE struct status gateway_explain_unidentified(const struct visit *visit);
 
 #endif

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "catalogue/appliance_calls.h"
 #include "https/json_read.h"
 
 #define ESCAPE_SIZE 6 /* \uXXXX */
@@ -71,7 +72,7 @@ static json_t *read_reply(struct slice body)
 
 static struct status not_understood(void)
 {
-    return fail(STATUS_CORRUPT, "its answer was not understood");
+    return fail_as(STATUS_CORRUPT, CODED_REST_NOT_UNDERSTOOD());
 }
 
 /* A text, or a list that begins with one. */

@@ -9,7 +9,9 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "catalogue/appliance_calls.h"
 #include "gateway.h"
+#include "https/reason.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "origin.h"
@@ -21,8 +23,6 @@
 #define FAR_MS UINT64_C(86400000)
 /* In UTF-8. A text is cut between characters. */
 #define CHARACTER_SIZE_MAX 4
-
-#define TOO_MANY "it has too many similar messages to find this one"
 
 /* Of several appliances, the one that comes last here says what became of a message. */
 enum copy_state {
@@ -40,7 +40,8 @@ struct finding {
     enum copy_state state;
     struct quarantine_query query;
     uint64_t id;
-    struct slice error;
+    /* This and `doubt` are codes of the catalogue, or NULL. */
+    const char *error;
     /* Why a row that no message has is not taken for this one; NULL if there is no such row. */
     const char *doubt;
     /* Such a row fits as well as that of `id`. */
@@ -213,8 +214,7 @@ static struct likeness compare_spam(const struct quarantine_row *row,
     /* A filter may rewrite the subject or the From header, which not every log has. */
     if (has_sender || subjects == AGREEMENT_YES ||
         (subjects == AGREEMENT_UNKNOWN && held->from.size == 0)) {
-        return (struct likeness){COPY_UNSURE,
-                                 "it holds a similar message, but too little can be compared"};
+        return (struct likeness){COPY_UNSURE, CODE_COPY_SIMILAR};
     }
     return (struct likeness){.state = COPY_GONE};
 }
@@ -236,14 +236,13 @@ static struct likeness compare_by_mid(const struct lookup_visit *own,
     const enum agreement recipients = compare_recipients(row, held->recipients);
     const enum agreement subjects = compare_subjects(row, message->subject);
     if (!has_sender) {
-        return (struct likeness){COPY_UNSURE,
-                                 "its message with this MID has a sender, and the log has none"};
+        return (struct likeness){COPY_UNSURE, CODE_COPY_HAS_SENDER};
     }
     if (recipients == AGREEMENT_NO) {
-        return (struct likeness){COPY_UNSURE, "its message with this MID has other recipients"};
+        return (struct likeness){COPY_UNSURE, CODE_COPY_OTHER_RECIPIENTS};
     }
     if (subjects == AGREEMENT_NO) {
-        return (struct likeness){COPY_UNSURE, "its message with this MID has another subject"};
+        return (struct likeness){COPY_UNSURE, CODE_COPY_OTHER_SUBJECT};
     }
     const bool is_sure =
         serial.size > 0 && recipients == AGREEMENT_YES && subjects == AGREEMENT_YES;
@@ -338,7 +337,7 @@ static void note_doubts(struct lookup_visit *own, const struct quarantine_rows *
         if (likeness.state == COPY_UNSURE) {
             finding->doubt = likeness.why;
         } else if (likeness.state == finding->state) {
-            finding->doubt = "several of its messages fit this one equally";
+            finding->doubt = CODE_COPY_TWINS;
             finding->has_twin = true;
         }
     }
@@ -413,7 +412,7 @@ static bool look_in(struct lookup_visit *own, size_t index, struct slice name)
         (void)search(own, index, name, true);
     }
     if (is_cut && !has_failed_for(own, name)) {
-        finding->error = slice_of(TOO_MANY);
+        finding->error = CODE_COPY_TOO_MANY;
     }
     return !is_cut;
 }
@@ -437,8 +436,7 @@ static void look_for(struct lookup_visit *own, size_t index)
     if (held->respelt.size == 0) {
         finding->state = held->is_central && !own->is_manager ? COPY_NO_ACCESS : COPY_GONE;
     } else {
-        finding->error =
-            slice_of("it is gone, or the quarantine is not spelt as the log's capitals suggest");
+        finding->error = CODE_COPY_GONE_OR_MISSPELT;
     }
 }
 
@@ -463,15 +461,14 @@ static void confirm_spam_gone(struct lookup_visit *own, size_t index)
         own->status = status;
         own->failed_quarantine = held->quarantine;
     } else if (rows.is_cut) {
-        finding->error = slice_of(TOO_MANY);
+        finding->error = CODE_COPY_TOO_MANY;
     } else {
         finding->state = COPY_GONE;
     }
     for (size_t i = 0; !failed(status) && i < rows.count; i++) {
         if (compare_spam(&rows.rows[i], held).state != COPY_GONE &&
             find_owner(own, held->quarantine, rows.rows[i].mid) == NULL) {
-            finding->doubt =
-                "a similar message is held with another time; check the log's time zone";
+            finding->doubt = CODE_COPY_OTHER_TIME;
         }
     }
     arena_release(&arena);
@@ -483,7 +480,7 @@ static void run_visit(struct visit *visit)
     /* The entry may have been replaced while the visit waited for its turn. */
     own->status = slice_equal(visit->entry.access.serial, own->serial)
                       ? gateway_identify(visit)
-                      : fail(STATUS_REFUSED, "its entry was replaced");
+                      : fail_as(STATUS_REFUSED, CODED_VISIT_LOGIN_REPLACED());
     const bool is_identified = !failed(own->status);
     for (size_t i = 0; i < own->lookup->count && is_identified; i++) {
         look_for(own, i);
@@ -493,25 +490,22 @@ static void run_visit(struct visit *visit)
         confirm_spam_gone(own, i);
         if (finding->doubt != NULL && (finding->has_twin || finding->state < COPY_GUESSED)) {
             finding->state = COPY_UNSURE;
-            finding->error = slice_of(finding->doubt);
+            finding->error = finding->doubt;
         }
     }
 }
 
 /* ---- On the loop ---- */
 
-static struct slice explain_unread(struct arena *arena, const struct lookup_visit *own,
+static struct coded explain_unread(struct arena *arena, const struct lookup_visit *own,
                                    const struct finding *finding)
 {
     const struct status *status = own->visit.has_run ? &own->status : &own->visit.status;
-    struct slice why = finding->error;
-    char text[RPC_TEXT_SIZE_MAX];
-    if (why.size == 0) {
-        why = failed(*status) ? (struct slice){status->message, strcspn(status->message, "\n")}
-                              : slice_of("the time ran out");
+    struct status why = finding->error != NULL ? reason_named(finding->error) : *status;
+    if (!failed(why)) {
+        why = reason_of(CODED_COPY_NO_TIME());
     }
-    (void)snprintf(text, sizeof text, "%s: %.*s", own->visit.name, SLICE_ARG(why));
-    return arena_copy(arena, slice_of(text));
+    return coded_make(arena, CODED_AT_APPLIANCE(own->visit.name, &why));
 }
 
 /* A gateway and a management appliance may each hold a message that looks the same. */
@@ -546,7 +540,7 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
     }
     if (finding.state == COPY_GUESSED && has_twin_elsewhere(lookup, best, index)) {
         finding.state = COPY_UNSURE;
-        finding.error = slice_of("another appliance holds a message that fits this one equally");
+        finding.error = CODE_COPY_TWIN_ELSEWHERE;
     }
     if (held->is_unlike && finding.state == COPY_FOUND) {
         finding.state = COPY_GUESSED;
@@ -563,7 +557,8 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
         .other_header = held->other_header,
     };
     if (best != NULL && (finding.state == COPY_UNREAD || finding.state == COPY_UNSURE)) {
-        out->error = explain_unread(&lookup->call->arena, best, &finding);
+        out->error_coded = explain_unread(&lookup->call->arena, best, &finding);
+        out->error = out->error_coded.text;
     }
     if (best != NULL && finding.state >= COPY_GUESSED) {
         out->id = finding.id;

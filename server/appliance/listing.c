@@ -5,6 +5,7 @@
  */
 #include "listing.h"
 
+#include "catalogue/appliance_calls.h"
 #include "gateway.h"
 
 /* A gateway may keep each of a term's two forms twice, and delete one at a time. */
@@ -30,12 +31,11 @@ static struct status check_settings(const struct term_dictionary *own,
                                     const struct dictionary *found)
 {
     if (found->matches_whole_words) {
-        return fail(STATUS_INVALID, "turn off \"Match whole words\" in its dictionary %s",
-                    own->name);
+        return fail_as(STATUS_INVALID, CODED_LISTING_WHOLE_WORDS(own->name));
     }
     if (own->is_case_sensitive ? found->ignores_case : found->is_case_sensitive) {
-        return fail(STATUS_INVALID, "turn %s \"Case sensitive\" in its dictionary %s",
-                    own->is_case_sensitive ? "on" : "off", own->name);
+        return fail_as(STATUS_INVALID, own->is_case_sensitive ? CODED_LISTING_CASE_ON(own->name)
+                                                              : CODED_LISTING_CASE_OFF(own->name));
     }
     return OK;
 }
@@ -75,23 +75,20 @@ static struct status change_once(struct change *change, const char **pending)
                           : dictionary_delete(change->visit, place_of(change), slice_of(text));
     const struct status read = look(change, pending);
     if (failed(read) && (!failed(sent) || sent.code == STATUS_UNKNOWN)) {
-        return fail(STATUS_UNKNOWN, "the change was sent, but not read back: %s", read.message);
+        return fail_as(STATUS_UNKNOWN, CODED_LISTING_NOT_READ_BACK(&read));
     }
     return *pending != text ? OK : sent;
 }
 
 static struct status hidden(const struct term_dictionary *dictionary)
 {
-    return fail(STATUS_REFUSED, "a dictionary %s of the machine hides that of the cluster",
-                dictionary->name);
+    return fail_as(STATUS_REFUSED, CODED_LISTING_HIDDEN(dictionary->name));
 }
 
 static struct status unseen(const struct visit *visit)
 {
-    return fail(STATUS_UNKNOWN,
-                "it knows no machine %.*s, so a dictionary there may hide the cluster's: add it "
-                "with --machine",
-                SLICE_ARG(slice_cut(visit->entry.access.machine, 80)));
+    return fail_as(STATUS_UNKNOWN,
+                   CODED_LISTING_MACHINE_UNKNOWN(slice_cut(visit->entry.access.machine, 80)));
 }
 
 /* The machine's own dictionary is left alone: writing to an inherited one might create it. */
@@ -107,8 +104,8 @@ static struct status check_machine(struct change change, struct status *doubt)
         return OK;
     }
     if (failed(status) && status.code != STATUS_INVALID) {
-        return fail(STATUS_UNKNOWN, "done in the cluster, but not read at the machine %.*s: %s",
-                    SLICE_ARG(change.visit->entry.access.machine), status.message);
+        return fail_as(STATUS_UNKNOWN,
+                       CODED_LISTING_MACHINE_UNREAD(change.visit->entry.access.machine, &status));
     }
     return hidden(change.dictionary);
 }
@@ -122,7 +119,7 @@ static struct status advise(struct status status)
 {
     return status.code != STATUS_NOT_FOUND
                ? status
-               : fail(STATUS_NOT_FOUND, "%s: create it and its filter", status.message);
+               : fail_as(STATUS_NOT_FOUND, CODED_LISTING_NOT_SET_UP(&status));
 }
 
 struct status listing_check(struct visit *visit, const struct term *term, bool is_wanted)
@@ -150,7 +147,7 @@ struct status listing_change(struct visit *visit, const struct term *term, bool 
         status = change_once(&change, &pending);
     }
     if (!failed(status) && pending != NULL) {
-        return fail(STATUS_IO, "it accepted the change, but its dictionary does not show it");
+        return fail_as(STATUS_IO, CODED_LISTING_NOT_SHOWN());
     }
     return failed(status) || visit->entry.access.cluster.size == 0 ? status
                                                                    : check_machine(change, doubt);

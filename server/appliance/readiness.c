@@ -9,7 +9,9 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "catalogue/appliance_calls.h"
 #include "filters.h"
+#include "https/reason.h"
 #include "listing.h"
 #include "protocol/remedy.h"
 
@@ -17,20 +19,18 @@
 /* The one that the manual's filters name. */
 #define USUAL_QUARANTINE "Policy"
 
-/* `name` is `kind` and `subject`. */
-static struct need *add_need(struct readiness *readiness, const char *kind, const char *subject)
+static struct need *add_need(struct readiness *readiness, const struct coded_draft *name)
 {
     assert(readiness->count < READINESS_NEEDS_MAX);
     struct need *need = &readiness->needs[readiness->count++];
-    *need = (struct need){0};
-    (void)snprintf(need->name, sizeof need->name, "%s %s", kind, subject);
+    *need = (struct need){.name = reason_of(name)};
     return need;
 }
 
-static void settle(struct need *need, enum need_state state, const char *detail)
+static void settle(struct need *need, enum need_state state, struct status detail)
 {
     need->state = state;
-    (void)snprintf(need->detail, sizeof need->detail, "%s", detail);
+    need->detail = detail;
 }
 
 /* The last place is kept for the spam quarantine. */
@@ -62,7 +62,7 @@ static void check_filter(struct readiness *out, size_t index, const struct filte
                                              [FILTER_PRECEDED] = NEED_UNSURE,
                                              [FILTER_WORKS] = NEED_OK};
     const struct filter_verdict verdict = filters_judge(filters, &term_dictionaries[index]);
-    settle(add_need(out, "filter for", term_dictionaries[index].name), states[verdict.state],
+    settle(add_need(out, CODED_NEED_FILTER(term_dictionaries[index].name)), states[verdict.state],
            verdict.words);
     if (verdict.quarantine[0] != '\0') {
         add_trial(&out->own, verdict.quarantine);
@@ -84,12 +84,12 @@ static void check_listing(struct visit *visit, struct readiness *out)
             continue;
         }
         const enum need_state failure = status.code == STATUS_UNKNOWN ? NEED_UNSURE : NEED_FAILED;
-        settle(add_need(out, "dictionary", dictionary->name), failed(status) ? failure : NEED_OK,
-               status.message);
+        settle(add_need(out, CODED_NEED_DICTIONARY(dictionary->name)),
+               failed(status) ? failure : NEED_OK, status);
         if (failed(read)) {
             /* The first release that shows its filters is not published. */
-            settle(add_need(out, "filter for", dictionary->name), NEED_UNSURE,
-                   fail(read.code, "its filters were not read: %s", read.message).message);
+            settle(add_need(out, CODED_NEED_FILTER(dictionary->name)), NEED_UNSURE,
+                   fail_as(read.code, CODED_FILTERS_UNREAD(&read)));
         } else {
             check_filter(out, i, &filters);
         }
@@ -103,16 +103,16 @@ static void note_filter_fault(struct visit *visit)
 {
     struct arena arena = {0};
     struct filters filters;
-    char fault[STATUS_MESSAGE_SIZE] = "";
+    struct status fault = OK;
     const struct status status = gateway_read_filters(visit, &arena, &filters);
-    for (size_t i = 0; !failed(status) && fault[0] == '\0' && i < TERM_DICTIONARY_COUNT; i++) {
+    for (size_t i = 0; !failed(status) && !failed(fault) && i < TERM_DICTIONARY_COUNT; i++) {
         const struct filter_verdict verdict = filters_judge(&filters, &term_dictionaries[i]);
         if (verdict.state == FILTER_OFF) {
-            memcpy(fault, verdict.words, sizeof fault);
+            fault = verdict.words;
         }
     }
     if (!failed(status)) {
-        memcpy(visit->filter_fault, fault, sizeof fault);
+        visit->filter_fault = fault;
     }
     arena_release(&arena);
 }
@@ -194,25 +194,21 @@ void readiness_add_central(struct readiness *readiness, const struct trials *tri
 
 /* What an appliance answers for a quarantine that is off, central or not granted is not published.
  * `may_be_elsewhere`: a refusal need not mean that mail is held out of reach. */
-static void settle_quarantine(struct need *need, const struct trial *trial, const char *where,
+static void settle_quarantine(struct need *need, const struct trial *trial, bool is_central,
                               bool may_be_elsewhere)
 {
-    const char *words = trial->status.message;
     if (trial->result == TRIAL_HOLDS) {
-        settle(need, NEED_OK, "");
+        settle(need, NEED_OK, OK);
     } else if (trial->result == TRIAL_EMPTY) {
-        settle(need, NEED_UNSURE, "it shows no message: it is empty, central, or not granted");
+        settle(need, NEED_UNSURE, reason_of(CODED_TRIAL_EMPTY()));
     } else if (trial->result == TRIAL_REFUSED && may_be_elsewhere) {
-        settle(need, NEED_UNSURE,
-               fail(STATUS_REFUSED, "it may be off, or on another appliance: %s", words).message);
+        settle(need, NEED_UNSURE, fail_as(STATUS_REFUSED, CODED_TRIAL_REFUSED(&trial->status)));
     } else {
-        settle(need, NEED_FAILED, words);
+        settle(need, NEED_FAILED, trial->status);
     }
-    if (where[0] != '\0') {
-        settle(
-            need, need->state,
-            fail(STATUS_UNKNOWN, "%s%s%s", where, need->detail[0] == '\0' ? "" : ": ", need->detail)
-                .message);
+    if (is_central) {
+        need->detail =
+            reason_of(CODED_TRIAL_CENTRAL(failed(need->detail) ? CODED_SAID(&need->detail) : NULL));
     }
 }
 
@@ -226,18 +222,18 @@ void readiness_finish(struct readiness *readiness)
             return;
         }
         struct need *need =
-            add_need(readiness, "quarantine", is_spam ? REMEDY_SPAM : own->quarantine);
+            add_need(readiness, CODED_NEED_QUARANTINE(is_spam ? REMEDY_SPAM : own->quarantine));
         /* The mail in a central quarantine may be that of other gateways, so it excuses no failure. */
         if (own->result != TRIAL_HOLDS && own->result != TRIAL_FAILED &&
             central->result > TRIAL_REFUSED) {
-            settle_quarantine(need, central, "on the management appliance", false);
+            settle_quarantine(need, central, true, false);
         } else {
-            settle_quarantine(need, own, "", is_spam || readiness->may_be_local);
+            settle_quarantine(need, own, false, is_spam || readiness->may_be_local);
         }
     }
     if (readiness->own.is_partial) {
-        settle(add_need(readiness, "other", "quarantines"), NEED_UNSURE,
-               "not tried: the filters of a gateway were not read, or they name too many");
+        settle(add_need(readiness, CODED_NEED_OTHER_QUARANTINES()), NEED_UNSURE,
+               reason_of(CODED_TRIAL_SKIPPED()));
     }
 }
 
@@ -245,10 +241,10 @@ void readiness_finish(struct readiness *readiness)
 
 static void check_serial(const struct visit *visit, struct readiness *out)
 {
-    const char *why = gateway_explain_unidentified(visit);
-    if (why != NULL) {
-        settle(add_need(out, "serial", "number"), NEED_UNSURE,
-               fail(STATUS_UNKNOWN, "it was not compared: %s", why).message);
+    const struct status why = gateway_explain_unidentified(visit);
+    if (failed(why)) {
+        settle(add_need(out, CODED_NEED_SERIAL()), NEED_UNSURE,
+               fail_as(STATUS_UNKNOWN, CODED_SERIAL_NOT_COMPARED(&why)));
     }
 }
 

@@ -27,10 +27,11 @@
 enum need_state { NEED_OK, NEED_UNSURE, NEED_FAILED };
 
 struct need {
-    char name[sizeof "quarantine " QUARANTINE_POLICY_MARK + STORE_NAME_SIZE_MAX];
+    /* Both are reasons (https/reason.h). */
+    struct status name;
     enum need_state state;
-    /* Printable; may be empty. */
-    char detail[STATUS_MESSAGE_SIZE];
+    /* Printable; may be OK. */
+    struct status detail;
 };
 
 /* What an appliance answers for a quarantine, from the worst to the best. */

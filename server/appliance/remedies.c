@@ -17,7 +17,10 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
+#include "catalogue/appliance_calls.h"
+#include "catalogue/cloud_calls.h"
 #include "filters.h"
+#include "https/reason.h"
 #include "listing.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -73,10 +76,10 @@ static struct status check_effect(struct remedy_job *job)
     const struct filter_verdict verdict = filters_judge(&filters, job->term.dictionary);
     arena_release(&arena);
     if (is_read && (verdict.state == FILTER_MISSING || verdict.state == FILTER_UNCLEAR)) {
-        job->warning = fail(STATUS_UNKNOWN, "listed, but %.200s", verdict.words);
+        job->warning = fail_as(STATUS_UNKNOWN, CODED_REMEDY_EFFECT_UNSURE(&verdict.words));
     }
     return verdict.state == FILTER_OFF
-               ? fail(STATUS_REFUSED, "listed, but without effect: %s", verdict.words)
+               ? fail_as(STATUS_REFUSED, CODED_REMEDY_NO_EFFECT(&verdict.words))
                : OK;
 }
 
@@ -88,9 +91,10 @@ static struct status change_listing(struct remedy_job *job)
     }
     const struct status status = listing_change(&job->visit, &job->term, is_wanted, &job->warning);
     if (!failed(status) && job->twin.dictionary != NULL && listing_has(&job->visit, &job->twin)) {
-        job->warning = fail(
-            STATUS_UNKNOWN, "the address is still listed in %s: unlist it %s --from-header too",
-            job->twin.dictionary->name, job->twin.dictionary->is_optional ? "with" : "without");
+        const char *name = job->twin.dictionary->name;
+        job->warning =
+            reason_of(job->twin.dictionary->is_optional ? CODED_REMEDY_HEADER_LISTED(name)
+                                                        : CODED_REMEDY_SENDER_LISTED(name));
     }
     return failed(status) || !is_wanted ? status : check_effect(job);
 }
@@ -100,10 +104,10 @@ static struct status carry_out(struct remedy_job *job)
     const struct appliance_entry *entry = &job->visit.entry;
     const bool is_listing = remedy_is_listing(job->kind);
     if (!entry_has_rest(entry) || (is_listing && entry_is_manager(&entry->access))) {
-        return fail(STATUS_NOT_FOUND, "it is no longer a gateway with REST access");
+        return fail_as(STATUS_NOT_FOUND, CODED_REMEDY_NO_GATEWAY());
     }
     if (!is_listing && entry->generation != job->generation) {
-        return fail(STATUS_REFUSED, "its entry has changed, so nothing was sent");
+        return fail_as(STATUS_REFUSED, CODED_REMEDY_LOGIN_CHANGED());
     }
     const struct status status = gateway_identify(&job->visit);
     if (failed(status)) {
@@ -114,12 +118,11 @@ static struct status carry_out(struct remedy_job *job)
 
 static void warn_of_serial(struct remedy_job *job)
 {
-    const char *why = gateway_explain_unidentified(&job->visit);
-    const char *other = job->warning.message;
-    if (why != NULL && other[0] == '\0') {
-        job->warning = fail(STATUS_UNKNOWN, "its serial number was not compared: %s", why);
-    } else if (why != NULL) {
-        job->warning = fail(STATUS_UNKNOWN, "its serial number was not compared; %s", other);
+    const struct status why = gateway_explain_unidentified(&job->visit);
+    if (failed(why) && !failed(job->warning)) {
+        job->warning = fail_as(STATUS_UNKNOWN, CODED_REMEDY_SERIAL_UNSEEN(&why));
+    } else if (failed(why)) {
+        job->warning = fail_as(STATUS_UNKNOWN, CODED_REMEDY_SERIAL_UNSEEN_AND(&job->warning));
     }
 }
 
@@ -142,7 +145,7 @@ static void on_visited(struct visit *visit)
     struct remedy_job *job = (struct remedy_job *)visit;
     job->phase = JOB_DECIDED;
     if (!visit->has_run) {
-        job->outcome = fail(STATUS_UNREACHABLE, "%s", visit->status.message);
+        job->outcome = reason_as(STATUS_UNREACHABLE, visit->status);
     }
     if (job->is_checking && !failed(job->outcome)) {
         struct visit next = {.run = run_job, .done = on_visited};
@@ -193,23 +196,21 @@ static void on_settled(void *argument, struct status status, struct apply_outcom
 
 static void settle(struct remedy_job *job)
 {
-    const char *message = failed(job->outcome) ? job->outcome.message : job->warning.message;
+    struct arena arena = {0};
+    const struct coded shown =
+        reason_show(&arena, failed(job->outcome) ? &job->outcome : &job->warning);
     const enum action_state failure =
         job->outcome.code == STATUS_UNKNOWN ? ACTION_UNKNOWN : ACTION_FAILED;
-    /* Without the remedy on the second line. A message that was cut may end within a character. */
-    struct slice error = {message, strcspn(message, "\n")};
-    error = slice_cut(error, STORE_OUTCOME_SIZE_MAX);
-    while (!slice_is_text(error)) {
-        error.size--;
-    }
+    _Static_assert(STATUS_MESSAGE_SIZE <= STORE_OUTCOME_SIZE_MAX, "a reason fits an outcome");
     const struct command command = {
         .type = COMMAND_REMEDY_SETTLE,
-        .body.remedy_settle = {
-            job->number,
-            {slice_of(job->visit.name), failed(job->outcome) ? failure : ACTION_DONE, error}}};
+        .body.remedy_settle = {job->number,
+                               {slice_of(job->visit.name),
+                                failed(job->outcome) ? failure : ACTION_DONE, shown.text, shown}}};
     if (!failed(daemon_propose(job->daemon, &command, on_settled, job))) {
         job->phase = JOB_SETTLING;
     }
+    arena_release(&arena);
 }
 
 /* ---- Making jobs ---- */
@@ -233,8 +234,7 @@ static void describe_job(struct remedy_job *job, const struct action_view *actio
             memcpy(job->term.text, job->term.older, sizeof job->term.text);
         }
     } else if (is_inherited) {
-        job->outcome = fail(STATUS_UNKNOWN, "the leader changed while it was in progress: search "
-                                            "the quarantine to see whether the message is there");
+        job->outcome = fail_as(STATUS_UNKNOWN, CODED_REMEDY_INHERITED());
     }
     job->phase = failed(job->outcome) ? JOB_DECIDED : JOB_WAITING;
     arena_release(&arena);
@@ -359,9 +359,7 @@ static void step_waits(struct remedies *remedies)
         }
         *link = wait->next;
         if (remedies->term == 0) {
-            call_fail(wait->call,
-                      fail(STATUS_UNKNOWN, "the leader changed while the action was in progress; "
-                                           "`muster pivot actions` shows what is known of it"));
+            call_fail(wait->call, fail_as(STATUS_UNKNOWN, CODED_ACTION_LEADER_CHANGED()));
         } else {
             wait->reply(wait->call);
         }
@@ -393,9 +391,7 @@ struct status remedies_admit(struct daemon *daemon)
     for (const struct remedy_job *job = daemon->remedies->jobs; job != NULL; job = job->next) {
         count++;
     }
-    return count < REMEDY_JOBS_MAX
-               ? OK
-               : fail(STATUS_BUSY, "too many actions wait for the gateways\nAsk again later.");
+    return count < REMEDY_JOBS_MAX ? OK : fail_as(STATUS_BUSY, CODED_REMEDY_TOO_MANY());
 }
 
 void remedies_wait(struct remedy_wait *wait)

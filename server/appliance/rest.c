@@ -11,8 +11,10 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/x509.h"
+#include "catalogue/appliance_calls.h"
 #include "https/http_setup.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 #include "protocol/protocol.h"
 
 #define LOGIN_SIZE (STORE_NAME_SIZE_MAX + 1 + RPC_PASSWORD_SIZE_MAX + 1)
@@ -71,10 +73,10 @@ static bool set_pin(CURL *easy, struct slice pin)
                              ignore_issuer(easy));
 }
 
-static const char *why_over(const struct visit *visit, const char *when_late)
+static struct status why_over(const struct visit *visit, const char *when_late)
 {
     const char *cancellation = visit->cancellation;
-    return cancellation != NULL ? cancellation : when_late;
+    return reason_named(cancellation != NULL ? cancellation : when_late);
 }
 
 /* The words stay the same from call to call, because each change of them is stored. */
@@ -85,21 +87,20 @@ static struct status failure(const struct visit *visit, const struct http_call *
         (void)curl_easy_getinfo(call->easy, CURLINFO_REQUEST_SIZE, &sent);
     }
     if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH) {
-        return fail(STATUS_UNREACHABLE, "its certificate is not the pinned one");
+        return fail_as(STATUS_UNREACHABLE, CODED_REST_PIN_DIFFERS());
     }
     if (code == CURLE_PEER_FAILED_VERIFICATION) {
-        return fail(
-            STATUS_UNREACHABLE,
-            "its certificate is not from the given CA, is for another name, or has expired");
+        return fail_as(STATUS_UNREACHABLE, CODED_REST_UNTRUSTED());
     }
     if (call->overflowed) {
-        return fail(STATUS_UNKNOWN, "its answer is larger than 1 MiB");
+        return fail_as(STATUS_UNKNOWN, CODED_REST_TOO_LARGE());
     }
     const bool is_late = code == CURLE_OPERATION_TIMEDOUT || code == CURLE_ABORTED_BY_CALLBACK;
-    const char *words = is_late ? why_over(visit, "no answer in time") : curl_easy_strerror(code);
+    const struct status cause = is_late ? why_over(visit, CODE_LINK_SILENT)
+                                        : reason_of_curl(code, curl_easy_strerror(code));
     return sent > 0 || code == CURLE_SEND_ERROR
-               ? fail(STATUS_UNKNOWN, "its answer was lost: %s", words)
-               : fail(STATUS_UNREACHABLE, "connect to its REST API: %s", words);
+               ? fail_as(STATUS_UNKNOWN, CODED_REST_ANSWER_LOST(&cause))
+               : fail_as(STATUS_UNREACHABLE, CODED_REST_UNREACHABLE(&cause));
 }
 
 static void write_authorization(const struct visit *visit, char out[AUTHORIZATION_SIZE])
@@ -128,7 +129,7 @@ static struct status perform(struct visit *visit, struct http_call *call, struct
     }
     out->code = (unsigned)answered;
     out->body = arena_try_copy(&visit->arena, buffer_slice(&call->received));
-    return out->body.data == NULL ? fail(STATUS_UNKNOWN, "there is no memory for its answer") : OK;
+    return out->body.data == NULL ? fail_as(STATUS_UNKNOWN, CODED_REST_NO_MEMORY()) : OK;
 }
 
 static bool contains(struct slice text, struct slice part)
@@ -160,10 +161,11 @@ static bool quotes(struct slice body, struct slice secret)
 
 void rest_note(struct visit *visit, struct status status)
 {
-    (void)snprintf(visit->reply_error, sizeof visit->reply_error, "%s", status.message);
+    const struct coded shown = reason_show(&visit->arena, &status);
     visit->reply = (struct entry_reply){
         .is_tried = true,
-        .error = slice_of(visit->reply_error),
+        .error = shown.text,
+        .error_coded = shown,
         .is_stopped = status.code == STATUS_UNAUTHORIZED,
     };
 }
@@ -172,16 +174,15 @@ struct status rest_check_allowed(const struct visit *visit)
 {
     const struct entry_reply *stored = &visit->entry.reply;
     if (!entry_has_rest(&visit->entry)) {
-        return fail(STATUS_INVALID, "it was added without --rest-url");
+        return fail_as(STATUS_INVALID, CODED_REST_NOT_SET_UP());
     }
     if (visit->reply.is_stopped || (stored->is_stopped && !visit->is_retry)) {
-        return fail(
-            STATUS_UNAUTHORIZED, "%.*s; logins are stopped until `muster appliance login check %s`",
-            SLICE_ARG(visit->reply.is_stopped ? visit->reply.error : stored->error), visit->name);
+        const struct entry_reply *stop = visit->reply.is_stopped ? &visit->reply : stored;
+        const struct status reason = reason_stored(stop->error, stop->error_coded);
+        return fail_as(STATUS_UNAUTHORIZED, CODED_REST_STOPPED(&reason, visit->name));
     }
-    return visit_is_over(visit)
-               ? fail(STATUS_TIMEOUT, "%s", why_over(visit, "no time was left to call it"))
-               : OK;
+    return visit_is_over(visit) ? reason_as(STATUS_TIMEOUT, why_over(visit, CODE_REST_NO_TIME))
+                                : OK;
 }
 
 #define ENCODED_SIZE ((size_t)2 * LOGIN_SIZE)
@@ -262,10 +263,10 @@ static struct status stop_logins(struct visit *visit, struct rest_answer *refusa
 {
     char words[JSON_ERROR_SIZE];
     json_error_text(refusal->body, words);
+    words[slice_cut(slice_of(words), REFUSAL_WORDS_SIZE_MAX).size] = '\0';
     const struct status status =
-        fail(STATUS_UNAUTHORIZED, "it refused the password of the user %.*s%s%.*s",
-             SLICE_ARG(visit->entry.access.rest_user), words[0] == '\0' ? "" : ": ",
-             SLICE_ARG(slice_cut(slice_of(words), REFUSAL_WORDS_SIZE_MAX)));
+        fail_as(STATUS_UNAUTHORIZED,
+                CODED_REST_PASSWORD_REFUSED(visit->entry.access.rest_user, SAID(words)));
     *refusal = (struct rest_answer){0};
     rest_note(visit, status);
     return status;
@@ -305,7 +306,7 @@ static struct status read_pin(CURL *easy, char out[REST_PIN_SIZE])
             return OK;
         }
     }
-    return fail(STATUS_UNREACHABLE, "its REST API shows no certificate that can be read");
+    return fail_as(STATUS_UNREACHABLE, CODED_REST_NO_CERTIFICATE());
 }
 
 struct status rest_identify(struct visit *visit, struct slice url, char out[REST_PIN_SIZE])

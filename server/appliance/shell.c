@@ -12,7 +12,9 @@
 #include <poll.h>
 #include <stdio.h>
 
+#include "catalogue/appliance_calls.h"
 #include "dialogue.h"
+#include "https/reason.h"
 
 /* Older releases may know no other type of user key than RSA. */
 #define KEY_BITS 3072
@@ -56,16 +58,17 @@ static bool await(const struct shell *shell)
 }
 
 /* libssh's message may quote the other side. */
-static struct status failure(const struct shell *shell, const char *step)
+static struct status read_cause(const struct shell *shell)
 {
-    const char *words =
-        visit_is_over(shell->visit) ? "no answer in time" : ssh_get_error(shell->session);
+    if (visit_is_over(shell->visit)) {
+        return reason_of(CODED_LINK_SILENT());
+    }
     char safe[160];
-    (void)snprintf(safe, sizeof safe, "%s", words);
+    (void)snprintf(safe, sizeof safe, "%s", ssh_get_error(shell->session));
     for (char *at = safe; *at != '\0'; at++) {
         *at = (char)(*at >= ' ' && *at <= '~' ? *at : '?');
     }
-    return fail(STATUS_UNREACHABLE, "%s: %s", step, safe);
+    return fail(STATUS_IO, "%s", safe);
 }
 
 static bool configure(ssh_session session, const struct entry_access *access, const char *host)
@@ -130,17 +133,24 @@ static struct status connect_at(struct shell *shell, const struct entry_access *
     code = getnameinfo(address->ai_addr, address->ai_addrlen, host, sizeof host, NULL, 0,
                        NI_NUMERICHOST);
     if (code != 0 || !configure(shell->session, access, host)) {
-        return failure(shell, "set up SSH");
+        const struct status cause = read_cause(shell);
+        return fail_as(STATUS_UNREACHABLE, CODED_SSH_NOT_SET_UP(&cause));
     }
     do {
         code = ssh_connect(shell->session);
     } while (code == SSH_AGAIN && await(shell));
     /* Without a common algorithm either side may close first, so libssh's reason varies. */
     if (code == SSH_ERROR && ssh_get_serverbanner(shell->session) != NULL) {
-        return fail(STATUS_UNREACHABLE,
-                    "the SSH key exchange failed; an old release may need --sha1");
+        return fail_as(STATUS_UNREACHABLE, CODED_SSH_KEY_EXCHANGE());
     }
-    return code == SSH_OK && read_pin(shell->session, pin) ? OK : failure(shell, "connect by SSH");
+    if (code == SSH_OK && read_pin(shell->session, pin)) {
+        return OK;
+    }
+    struct status cause = read_cause(shell);
+    if (code == SSH_ERROR && !failed_as(cause, CODE_LINK_SILENT)) {
+        cause = reason_of(CODED_LINK_CONNECTION(&cause));
+    }
+    return fail_as(STATUS_UNREACHABLE, CODED_SSH_UNREACHABLE(&cause));
 }
 
 /* libssh alone would try only the first address of a name, because it does not block. */
@@ -153,7 +163,7 @@ static struct status connect_to(struct shell *shell, const struct entry_access *
     const int code =
         getaddrinfo(host, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &addresses);
     if (code != 0) {
-        return fail(STATUS_UNREACHABLE, "look up its name: %s", gai_strerror(code));
+        return fail_as(STATUS_UNREACHABLE, CODED_SSH_NAME(gai_strerror(code)));
     }
     const struct addrinfo *address = addresses;
     struct status status;
@@ -184,14 +194,15 @@ static struct status judge_login(const struct shell *shell, int code)
     }
     /* libssh itself denies, and offers no key, if the server announces no signature with SHA-2. */
     if (strstr(words, "PUBLICKEY_ACCEPTED_TYPES") != NULL) {
-        return fail(STATUS_UNREACHABLE, "it takes only SHA-1 signatures of users; see --sha1");
+        return fail_as(STATUS_UNREACHABLE, CODED_SSH_ONLY_SHA1());
     }
     if (code == SSH_AUTH_DENIED || code == SSH_AUTH_PARTIAL ||
         strstr(words, "Received SSH_MSG_DISCONNECT") != NULL) {
-        return fail(STATUS_UNAUTHORIZED, "it refused muster's key for the user %.*s",
-                    SLICE_ARG(shell->visit->entry.access.ssh_user));
+        return fail_as(STATUS_UNAUTHORIZED,
+                       CODED_SSH_KEY_REFUSED(shell->visit->entry.access.ssh_user));
     }
-    return failure(shell, "log in");
+    const struct status cause = read_cause(shell);
+    return fail_as(STATUS_UNREACHABLE, CODED_SSH_LOGIN_FAILED(&cause));
 }
 
 /* STATUS_UNAUTHORIZED if the appliance refuses. */
@@ -206,11 +217,11 @@ static struct status log_in(struct shell *shell)
         return status;
     }
     if (!slice_equal(access->host_key, slice_of(pin))) {
-        return fail(STATUS_UNREACHABLE, "its host key is not the pinned one, but %s", pin);
+        return fail_as(STATUS_UNREACHABLE, CODED_SSH_HOST_KEY_DIFFERS(pin));
     }
     if (key.size == 0 || ((const char *)key.data)[key.size - 1] != '\0' ||
         ssh_pki_import_privkey_base64(key.data, NULL, NULL, NULL, &shell->key) != SSH_OK) {
-        return fail(STATUS_CORRUPT, "muster's key cannot be read");
+        return fail_as(STATUS_CORRUPT, CODED_SSH_KEY_UNREADABLE());
     }
     /* This is no login. It lets the list of the server's signatures arrive, which the login needs. */
     do {
@@ -240,7 +251,11 @@ static struct status open_terminal(struct shell *shell)
             code = steps[i](shell->channel);
         } while (code == SSH_AGAIN && await(shell));
     }
-    return code == SSH_OK ? OK : failure(shell, "open a terminal");
+    if (code == SSH_OK) {
+        return OK;
+    }
+    const struct status cause = read_cause(shell);
+    return fail_as(STATUS_UNREACHABLE, CODED_SSH_NO_TERMINAL(&cause));
 }
 
 static void answer(const struct shell *shell, struct dialogue *dialogue, struct slice output)
@@ -248,7 +263,7 @@ static void answer(const struct shell *shell, struct dialogue *dialogue, struct 
     const struct slice typed = dialogue_read(dialogue, output);
     if (typed.size > 0 &&
         ssh_channel_write(shell->channel, typed.data, (uint32_t)typed.size) != (int)typed.size) {
-        dialogue_break(dialogue, "it takes no input");
+        dialogue_break(dialogue, reason_of(CODED_DIALOGUE_NO_INPUT()));
     }
 }
 
@@ -260,15 +275,15 @@ static void converse(const struct shell *shell, struct dialogue *dialogue)
         if (size > 0) {
             answer(shell, dialogue, (struct slice){output, (size_t)size});
         } else if ((size < 0 && size != SSH_AGAIN) || ssh_channel_is_closed(shell->channel) != 0) {
-            dialogue_break(dialogue, "it closed the connection before a prompt");
+            dialogue_break(dialogue, reason_of(CODED_DIALOGUE_CLOSED()));
         } else if (ssh_channel_poll(shell->channel, 1) > 0) {
             /* A terminal has no second stream, and libssh would keep all of it. */
-            dialogue_break(dialogue, "it wrote past the terminal");
+            dialogue_break(dialogue, reason_of(CODED_DIALOGUE_SECOND_STREAM()));
         } else if (ssh_channel_poll(shell->channel, 0) <= 0) {
             (void)await(shell);
         }
         if (visit_is_over(shell->visit)) {
-            dialogue_break(dialogue, "it showed no familiar prompt in time");
+            dialogue_break(dialogue, reason_of(CODED_DIALOGUE_NO_PROMPT()));
         }
     }
 }
@@ -288,14 +303,16 @@ void shell_look(struct visit *visit, struct buffer *transcript)
     status = failed(status) ? status : open_terminal(&shell);
     if (failed(status)) {
         dialogue->sight = SIGHT_UNREACHABLE;
-        memcpy(dialogue->detail, status.message, sizeof dialogue->detail);
+        dialogue->detail = status;
     } else {
         converse(&shell, dialogue);
     }
     close_shell(&shell);
+    const struct coded shown = reason_show(&visit->arena, &dialogue->detail);
     visit->look = (struct entry_look){
         .sight = dialogue->sight,
-        .detail = slice_of(dialogue->detail),
+        .detail = shown.text,
+        .detail_coded = shown,
         .release = slice_of(dialogue->release),
         .is_clustered = dialogue->is_clustered,
         .is_login_refused = status.code == STATUS_UNAUTHORIZED,

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "catalogue/appliance_calls.h"
 #include "protocol/pivot.h"
 
 enum { OF_SENDERS, OF_URLS, OF_FROM };
@@ -102,8 +103,8 @@ static bool has_ascii_mailbox(struct slice address)
 static struct status refuse_character(char c)
 {
     return c > ' ' && c <= '~'
-               ? fail(STATUS_INVALID, "a value with the character %c cannot be listed safely", c)
-               : fail(STATUS_INVALID, "a value with letters outside ASCII cannot be listed safely");
+               ? fail_as(STATUS_INVALID, CODED_TERM_CHARACTER(((struct slice){&c, 1})))
+               : fail_as(STATUS_INVALID, CODED_TERM_NOT_ASCII());
 }
 
 static struct status normalise_sender(struct slice value, struct arena *arena,
@@ -119,7 +120,7 @@ static struct status normalise_sender(struct slice value, struct arena *arena,
     if (!record_key_normalise(RECORD_KEY_SENDER, value, address, &value) ||
         !record_key_normalise(RECORD_KEY_DOMAIN, domain_of(value), buffer, &domain) ||
         !slice_equal(domain, domain_of(value))) {
-        return fail(STATUS_INVALID, "the value is not a valid address");
+        return fail_as(STATUS_INVALID, CODED_TERM_NOT_ADDRESS());
     }
     *out = (struct record_observable){.value = arena_copy(arena, value)};
     return OK;
@@ -235,7 +236,7 @@ static void put(struct writer *writer, const char *piece)
 {
     const size_t size = strlen(piece);
     if (!failed(writer->status) && size > TERM_SIZE_MAX - writer->size) {
-        writer->status = fail(STATUS_INVALID, "the value is too long to be listed");
+        writer->status = fail_as(STATUS_INVALID, CODED_TERM_TOO_LONG());
     }
     if (!failed(writer->status)) {
         memcpy(writer->text + writer->size, piece, size + 1);
@@ -344,8 +345,7 @@ struct status term_make(struct slice type, struct slice value, struct arena *are
         form++;
     }
     if (form == forms + TERM_COUNT) {
-        return fail(STATUS_INVALID, "only a sender (email), the address of a From header (from), a "
-                                    "domain or a url can be listed");
+        return fail_as(STATUS_INVALID, CODED_TERM_TYPE());
     }
     const bool is_address = form == &forms[TERM_EMAIL] || form == &forms[TERM_FROM];
     struct status status = is_address ? normalise_sender(value, arena, &out->observable)

@@ -10,12 +10,13 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "catalogue/appliance_calls.h"
+#include "catalogue/cluster.h"
+#include "https/reason.h"
 #include "node/daemon.h"
 
 /* With less time than this, silence would say nothing about the appliance. */
 #define VISIT_MS_MIN 500U
-
-#define NOT_LEADING "this node is no longer the leader"
 
 bool visit_is_over(const struct visit *visit)
 {
@@ -64,10 +65,10 @@ static void remember_stop(const struct visit *visit)
     stop->generation = visit->entry.generation;
     memcpy(stop->name, visit->name, sizeof stop->name);
     if (visit->look.is_login_refused) {
-        (void)snprintf(stop->of_ssh, sizeof stop->of_ssh, "%.*s", SLICE_ARG(visit->look.detail));
+        stop->of_ssh = reason_stored(visit->look.detail, visit->look.detail_coded);
     }
     if (visit->reply.is_stopped) {
-        (void)snprintf(stop->of_rest, sizeof stop->of_rest, "%.*s", SLICE_ARG(visit->reply.error));
+        stop->of_rest = reason_stored(visit->reply.error, visit->reply.error_coded);
     }
 }
 
@@ -78,15 +79,17 @@ static void recall_stop(struct visit *visit)
     if (found == NULL || found->term == 0) {
         return;
     }
-    struct unstored_stop *stop = arena_alloc(&visit->arena, 1, sizeof *stop);
-    *stop = *found;
-    if (stop->of_ssh[0] != '\0') {
-        visit->look = (struct entry_look){
-            .sight = SIGHT_UNREACHABLE, .detail = slice_of(stop->of_ssh), .is_login_refused = true};
+    if (failed(found->of_ssh)) {
+        const struct coded shown = reason_show(&visit->arena, &found->of_ssh);
+        visit->look = (struct entry_look){.sight = SIGHT_UNREACHABLE,
+                                          .detail = shown.text,
+                                          .detail_coded = shown,
+                                          .is_login_refused = true};
     }
-    if (stop->of_rest[0] != '\0') {
+    if (failed(found->of_rest)) {
+        const struct coded shown = reason_show(&visit->arena, &found->of_rest);
         visit->reply = (struct entry_reply){
-            .is_tried = true, .error = slice_of(stop->of_rest), .is_stopped = true};
+            .is_tried = true, .error = shown.text, .error_coded = shown, .is_stopped = true};
     }
 }
 
@@ -131,7 +134,8 @@ bool visits_have_level(const struct daemon *daemon, uint64_t level)
 static bool take_setup(struct visit *visit, struct command *out)
 {
     struct appliance_entry *entry = &visit->entry;
-    const struct entry_setup setup = {visit->is_serial_seen, slice_of(visit->filter_fault)};
+    const struct coded shown = reason_show(&visit->arena, &visit->filter_fault);
+    const struct entry_setup setup = {visit->is_serial_seen, shown.text, shown};
     if ((setup.is_serial_seen == entry->is_serial_seen &&
          slice_equal(setup.filter_fault, entry->filter_fault)) ||
         !visits_have_level(visit->daemon, command_level(COMMAND_ENTRY_REVIEW))) {
@@ -174,7 +178,7 @@ static struct status check_leading(const struct daemon *daemon)
 {
     return !daemon->visits->is_stopping && daemon_leads(daemon)
                ? OK
-               : fail(STATUS_UNREACHABLE, NOT_LEADING "\nAsk again.");
+               : fail_as(STATUS_UNREACHABLE, CODED_LEADER_STEPPED_DOWN());
 }
 
 static void store_next(void *argument, struct status status, struct apply_outcome outcome)
@@ -182,7 +186,7 @@ static void store_next(void *argument, struct status status, struct apply_outcom
     struct visit *visit = argument;
     struct command command;
     if (!failed(status) && outcome.refusal != REFUSAL_NONE) {
-        status = fail(STATUS_REFUSED, "the entry of %s has changed\nAsk again.", visit->name);
+        status = fail_as(STATUS_REFUSED, CODED_VISIT_LOGIN_CHANGED(visit->name));
     }
     visit->status = failed(status) ? status : check_leading(visit->daemon);
     if (!failed(visit->status) && take_change(visit, &command)) {
@@ -208,7 +212,8 @@ static void on_closed(uv_handle_t *handle)
     const char *cancellation = visit->cancellation;
     /* What a cancelled visit has seen is not about the appliance. */
     if (cancellation != NULL) {
-        visit->status = fail(STATUS_UNREACHABLE, "%s\nAsk again.", cancellation);
+        const struct status reason = reason_named(cancellation);
+        visit->status = fail_as(STATUS_UNREACHABLE, CODED_ASK_AGAIN(&reason));
     }
     store_next(visit, visit->status, (struct apply_outcome){0});
 }
@@ -232,7 +237,7 @@ static void launch(struct visit *visit)
         if (visit->has_thread) {
             return;
         }
-        visit->status = fail(STATUS_BUSY, "no thread could be started for the call\nAsk again.");
+        visit->status = fail_as(STATUS_BUSY, CODED_VISIT_NO_THREAD());
     }
     (void)uv_async_send(&visit->ended);
 }
@@ -248,11 +253,11 @@ static struct status load_entry(struct visit *visit)
         failed(status) ? NULL : entry_find(&view, slice_of(visit->name));
     if (entry == NULL) {
         return failed(status) ? status
-                              : fail(STATUS_NOT_FOUND, "no appliance was added as %s", visit->name);
+                              : fail_as(STATUS_NOT_FOUND, CODED_VISIT_NO_LOGIN(visit->name));
     }
     visit->entry = *entry;
     visit->is_serial_seen = entry->is_serial_seen;
-    (void)slice_to_text(entry->filter_fault, visit->filter_fault, sizeof visit->filter_fault);
+    visit->filter_fault = reason_stored(entry->filter_fault, entry->filter_fault_coded);
     if (entry_has_ssh(entry)) {
         status = keyring_open(keys, &of_key, view.key.sealed, &visit->key);
     }
@@ -274,11 +279,8 @@ static void start(struct visit *visit, uint64_t now_ms)
 {
     visit->has_begun = true;
     visit->term = visit->daemon->event.term;
-    visit->status =
-        is_late(visit, now_ms)
-            ? fail(STATUS_BUSY, "there was no time left for the appliance %s\nAsk again.",
-                   visit->name)
-            : check_leading(visit->daemon);
+    visit->status = is_late(visit, now_ms) ? fail_as(STATUS_BUSY, CODED_VISIT_NO_TIME(visit->name))
+                                           : check_leading(visit->daemon);
     if (!failed(visit->status) && visit->name[0] != '\0') {
         visit->status = load_entry(visit);
     }
@@ -308,7 +310,7 @@ void visits_step(struct daemon *daemon)
     const bool leads = !failed(check_leading(daemon));
     for (struct visit *visit = visits->first; visit != NULL; visit = visit->next) {
         if (visit->has_begun && (!leads || visit->term != daemon->event.term)) {
-            visit->cancellation = NOT_LEADING;
+            visit->cancellation = CODE_LINK_LEADER_CHANGED;
         }
         if (!visit->has_begun &&
             (visits->is_stopping || is_late(visit, now_ms) || has_turn(visits, visit))) {
@@ -332,7 +334,7 @@ void visits_cancel(struct daemon *daemon, struct slice name)
 {
     for (struct visit *visit = daemon->visits->first; visit != NULL; visit = visit->next) {
         if (visit->has_begun && slice_equal(slice_of(visit->name), name)) {
-            visit->cancellation = "the appliance was removed meanwhile";
+            visit->cancellation = CODE_VISIT_REMOVED;
         }
     }
 }

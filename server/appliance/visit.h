@@ -36,8 +36,8 @@ struct unstored_stop {
     uint64_t term;
     char name[STORE_NAME_SIZE_MAX + 1];
     uint64_t generation;
-    char of_ssh[STATUS_MESSAGE_SIZE];
-    char of_rest[STATUS_MESSAGE_SIZE];
+    struct status of_ssh;
+    struct status of_rest;
 };
 
 /* Of one daemon. Begins as zero. */
@@ -71,12 +71,11 @@ struct visit {
     /* Set by shell_look() and rest_call(), and stored if they differ from the entry's. */
     struct entry_look look;
     struct entry_reply reply;
-    char reply_error[STATUS_MESSAGE_SIZE];
     /* They begin as the entry's, and are stored if `run` changes them. */
     bool is_serial_seen;
-    char filter_fault[STATUS_MESSAGE_SIZE];
+    struct status filter_fault;
 
-    /* Why it was cancelled; NULL until then. */
+    /* Why it was cancelled, as a code of the catalogue; NULL until then. */
     _Atomic(const char *) cancellation;
 
     /* Private. */

@@ -5,6 +5,7 @@
  */
 #include "archive_bulk.h"
 
+#include "catalogue/opensearch.h"
 #include "https/json_read.h"
 
 /* A record may be deleted as soon as the mark has passed it, so it must be searchable by then. */
@@ -79,8 +80,7 @@ struct status archive_bulk_read(const struct archive_bulk *bulk, const json_t *a
     const size_t count = bulk->sequences.size / sizeof(uint64_t);
     if (count > 0 && json_array_size(items) != count) {
         stop_before(bulk, 0, through);
-        return fail(STATUS_IO, "OpenSearch answers for %zu of %zu documents",
-                    json_array_size(items), count);
+        return fail_as(STATUS_IO, CODED_OPENSEARCH_INCOMPLETE(json_array_size(items), count));
     }
     for (size_t i = 0; i < count; i++) {
         struct status status = read_item(json_array_get(items, i));

@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "catalogue/opensearch.h"
 #include "https/json_read.h"
 
 #define TEXT_SIZE 320
@@ -38,14 +39,12 @@ static struct status put_claim(struct archive_link *link, uint64_t claim)
     const struct archive_request request = {.method = "PUT", .path = path, .body = slice_of(body)};
     const struct status status = archive_link_call(link, &request, &answer);
     json_decref(answer);
-    return failed(status) ? wrap(status, "note the adoption") : OK;
+    return failed(status) ? fail_as(status.code, CODED_OPENSEARCH_ADOPTION(&status)) : OK;
 }
 
 static struct status compare(uint64_t found, uint64_t own)
 {
-    return found <= own ? OK
-                        : fail(STATUS_REFUSED, "another cluster has adopted it; disable it here, "
-                                               "or enable it again to take it back");
+    return found <= own ? OK : fail_as(STATUS_REFUSED, CODED_OPENSEARCH_ADOPTED());
 }
 
 struct status archive_claim_check(struct archive_link *link, uint64_t own)

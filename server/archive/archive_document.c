@@ -10,6 +10,7 @@
 
 #include "archive_month.h"
 #include "base/hex.h"
+#include "catalogue/opensearch.h"
 #include "https/json_read.h"
 #include "protocol/ecs.h"
 
@@ -222,7 +223,7 @@ struct status archive_document_read(const json_t *hit, struct arena *arena, stru
     if (failed(status) && status.code != STATUS_NO_MEMORY) {
         char id[JSON_ERROR_SIZE];
         json_quote(json_text(hit, "_id"), id);
-        status = fail(STATUS_IO, "the document %s was not written by muster", id);
+        status = fail_as(STATUS_IO, CODED_OPENSEARCH_FOREIGN_DOCUMENT(id));
     }
     *out = failed(status) ? (struct codec_list){0} : stored.revisions;
     return status;
@@ -350,5 +351,5 @@ struct status archive_template_install(struct archive_link *link)
     }
     json_decref(answer);
     buffer_release(&body);
-    return failed(status) ? wrap(status, "install the template") : OK;
+    return failed(status) ? fail_as(status.code, CODED_OPENSEARCH_TEMPLATE(&status)) : OK;
 }

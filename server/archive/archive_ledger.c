@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "catalogue/opensearch.h"
 #include "https/json_read.h"
 
 /* Lines in one query. OpenSearch takes 1,024 clauses. */
@@ -61,8 +62,8 @@ static struct status add_bucket(const char *prefix, const json_t *bucket, struct
     }
     if (find_month(list, &month) != NULL) {
         char index[ARCHIVE_INDEX_SIZE];
-        return fail(STATUS_IO, "two indices match %s*, so messages may count twice; keep one",
-                    archive_month_index(prefix, &month, index));
+        return fail_as(STATUS_IO,
+                       CODED_OPENSEARCH_TWO_INDICES(archive_month_index(prefix, &month, index)));
     }
     month.sequence = (uint64_t)last;
     month.stored_ms = (uint64_t)stored_ms;
@@ -80,7 +81,7 @@ struct status archive_ledger_read(const char *prefix, const json_t *answer, stru
     if (count > STORE_ARCHIVE_MONTHS_MAX ||
         (!json_is_array(buckets) &&
          json_number(json_object_get(answer, "_shards"), "total", 1) != 0)) {
-        return fail(STATUS_IO, "the answer is not one of OpenSearch");
+        return fail_as(STATUS_IO, CODED_OPENSEARCH_OTHER_PROGRAM());
     }
     out->items = arena_alloc(arena, count, sizeof(struct archive_month));
     struct status status = OK;
@@ -180,7 +181,7 @@ struct status archive_ledger_map(struct archive_link *link, const struct archive
         .body = slice_of("{\"properties\":{\"" ARCHIVE_FIELD_STORED "\":{\"type\":\"long\"}}}")};
     const struct status status = archive_link_call(link, &request, &answer);
     json_decref(answer);
-    return failed(status) ? wrap(status, "add a field to the mapping of %s", index) : OK;
+    return failed(status) ? fail_as(status.code, CODED_OPENSEARCH_MAPPING(index, &status)) : OK;
 }
 
 /* The documents that a line of the ledger counts. */
@@ -317,7 +318,8 @@ struct status archive_ledger_purge(struct archive_link *link, const struct codec
         status = line != NULL && line->is_expired ? delete_index(link, index) : OK;
         if (failed(status)) {
             char name[ARCHIVE_INDEX_SIZE];
-            status = wrap(status, "delete %s", archive_month_index(prefix, &named, name));
+            status = fail_as(status.code, CODED_OPENSEARCH_NOT_DELETED(
+                                              archive_month_index(prefix, &named, name), &status));
         }
     }
     json_decref(answer);

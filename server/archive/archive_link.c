@@ -11,8 +11,10 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "catalogue/opensearch.h"
 #include "https/http_client.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 
 #define STOP_LOOK_MS 100
 #define ANSWER_SIZE_MAX ((size_t)64 << 20U)
@@ -173,7 +175,7 @@ struct status archive_link_unseal(struct archive_shared *shared, const struct ar
     *out = NULL;
     if (place->sealed_password.size > 0 &&
         failed(keyring_open(keys, &purpose, place->sealed_password, &password))) {
-        return fail(STATUS_UNAUTHORIZED, "this node cannot decrypt the archive's password");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_OPENSEARCH_PASSWORD());
     }
     struct status status = archive_link_create(shared, place, secret_slice(&password), out);
     secret_release(&password);
@@ -229,13 +231,14 @@ struct status archive_failure(uint64_t code, const json_t *error)
     json_quote(json_text(cause != NULL ? cause : error, "type"), type);
     json_quote(json_text(cause != NULL ? cause : error, "reason"), reason);
     if (code == 401) {
-        return fail(STATUS_UNAUTHORIZED, "OpenSearch does not accept the user or the password");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_OPENSEARCH_LOGIN());
     }
     enum status_code meaning = code == 413 || code == 429 ? STATUS_BUSY : STATUS_REFUSED;
     meaning = code == 403 ? STATUS_UNAUTHORIZED : meaning;
-    return fail(code == 404 ? STATUS_NOT_FOUND : meaning, "OpenSearch answers %llu%s%s%s%s",
-                (unsigned long long)code, type[0] != '\0' ? " " : "", type,
-                reason[0] != '\0' ? ": " : "", reason);
+    const struct status said =
+        fail(meaning, "%llu%s%s%s%s", (unsigned long long)code, type[0] != '\0' ? " " : "", type,
+             reason[0] != '\0' ? ": " : "", reason);
+    return fail_as(code == 404 ? STATUS_NOT_FOUND : meaning, CODED_OPENSEARCH_REFUSED(&said));
 }
 
 bool archive_answer_is_bounded(struct slice body)
@@ -301,7 +304,7 @@ static void on_timer(uv_timer_t *timer)
     if (link->is_calling && link->shared->is_stopping) {
         http_cancel(&link->call);
         link->is_calling = false;
-        link->status = fail(STATUS_TIMEOUT, "the node is stopping");
+        link->status = fail_as(STATUS_TIMEOUT, CODED_LINK_NODE_STOPPING());
     }
     if (!link->is_calling) {
         uv_stop(&link->loop);
@@ -316,12 +319,12 @@ static void on_answer(struct http_call *call, const struct http_response *respon
     link->code = response->code;
     link->retry_after_s = response->retry_after_s;
     if (failed(response->status)) {
-        link->status = fail(response->trace.timed_out ? STATUS_TIMEOUT : STATUS_UNREACHABLE, "%s",
-                            response->status.message);
+        link->status = reason_as(response->trace.timed_out ? STATUS_TIMEOUT : STATUS_UNREACHABLE,
+                                 response->status);
         return;
     }
     if (!archive_answer_is_bounded(response->body)) {
-        link->status = fail(STATUS_IO, "the answer has too many values");
+        link->status = fail_as(STATUS_IO, CODED_OPENSEARCH_TOO_LARGE());
         return;
     }
     json_t *answer = json_read(response->body);
@@ -329,7 +332,7 @@ static void on_answer(struct http_call *call, const struct http_response *respon
     if (response->code / 100 != 2) {
         link->status = archive_failure(response->code, json_object_get(answer, "error"));
     } else if (!json_is_object(answer)) {
-        link->status = fail(STATUS_IO, "the answer is not one of OpenSearch");
+        link->status = fail_as(STATUS_IO, CODED_OPENSEARCH_OTHER_PROGRAM());
     } else {
         link->answer = json_incref(answer);
     }
@@ -389,7 +392,7 @@ struct status archive_link_call(struct archive_link *link, const struct archive_
     struct buffer url = {0};
     const size_t first = link->shared->url_index;
     link->answer = NULL;
-    link->status = fail(STATUS_TIMEOUT, "no answer in time");
+    link->status = fail_as(STATUS_TIMEOUT, CODED_LINK_SILENT());
     for (size_t i = 0; i < link->url_count && !link->shared->is_stopping; i++) {
         const size_t index = (first + i) % link->url_count;
         const uint64_t now_ms = clock_monotonic_ms();
@@ -423,21 +426,20 @@ struct status archive_link_identify(struct archive_link *link, char out[STORE_ID
         return status;
     }
     if (!is_named) {
-        return fail(STATUS_IO, "the answer is not one of OpenSearch");
+        return fail_as(STATUS_IO, CODED_OPENSEARCH_OTHER_PROGRAM());
     }
     if (strcmp(out, "_na_") == 0) {
-        return fail(STATUS_UNREACHABLE, "OpenSearch has not formed its cluster yet");
+        return fail_as(STATUS_UNREACHABLE, CODED_OPENSEARCH_NOT_FORMED());
     }
     return link->instance.size == 0 || slice_equal(link->instance, slice_of(out))
                ? OK
-               : fail(STATUS_REFUSED, "another OpenSearch cluster answers than the one that was "
-                                      "enabled; it lacks the records");
+               : fail_as(STATUS_REFUSED, CODED_OPENSEARCH_OTHER_CLUSTER());
 }
 
 struct status archive_link_reach(struct archive_link *link, uint64_t end_at_ms)
 {
     char instance[STORE_ID_SIZE_MAX + 1];
-    struct status status = fail(STATUS_TIMEOUT, "no answer in time");
+    struct status status = fail_as(STATUS_TIMEOUT, CODED_LINK_SILENT());
     for (int i = 0; i < 2 && status.code == STATUS_TIMEOUT; i++) {
         const uint64_t at_ms = clock_monotonic_ms() + ARCHIVE_IDENTIFY_MS;
         link->end_at_ms = at_ms < end_at_ms ? at_ms : end_at_ms;

@@ -5,6 +5,7 @@
  */
 #include "archive_origin.h"
 
+#include "catalogue/opensearch.h"
 #include "https/json_read.h"
 
 /* OpenSearch cannot find the highest version, so the newest documents stand for all. Others may be
@@ -46,7 +47,7 @@ static struct status read_origin(const json_t *answer, struct store *store,
         out->version_base = base > out->version_base ? base : out->version_base;
     }
     if (out->version_base > VERSION_BASE_MAX) {
-        status = fail(STATUS_IO, "its documents have versions that muster did not write");
+        status = fail_as(STATUS_IO, CODED_OPENSEARCH_FOREIGN_VERSIONS());
     } else if (hits.count > 0) {
         const struct archive_hit *newest = hits.items;
         out->count = json_number(json_object_get(found, "total"), "value", hits.count);

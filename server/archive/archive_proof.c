@@ -8,6 +8,7 @@
 #include "archive_claim.h"
 #include "archiver.h"
 #include "base/clock.h"
+#include "catalogue/opensearch.h"
 #include "node/daemon.h"
 
 /* Records that are compared at a time, and how long that may take. */
@@ -123,7 +124,7 @@ static struct status repair(struct comparison *comparison, size_t count)
         status = compare(comparison, count, &left, &left_count);
     }
     if (!failed(status) && left_count > 0) {
-        return fail(STATUS_REFUSED, "OpenSearch keeps a higher version that muster did not write");
+        return fail_as(STATUS_REFUSED, CODED_OPENSEARCH_HIGHER_VERSION());
     }
     return status;
 }

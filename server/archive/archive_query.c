@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "catalogue/opensearch.h"
 #include "https/json_read.h"
 #include "merge/message_merge.h"
 #include "protocol/roster.h"
@@ -121,7 +122,7 @@ struct status archive_query_send(struct archive_link *link, json_t *body, json_t
     if (!failed(status) && !is_whole(*out)) {
         json_decref(*out);
         *out = NULL;
-        return fail(STATUS_IO, "some shards of OpenSearch did not answer");
+        return fail_as(STATUS_IO, CODED_OPENSEARCH_SHARDS());
     }
     return status;
 }
@@ -133,7 +134,7 @@ static struct status read_hit(const json_t *hit, struct arena *arena, struct arc
     const json_int_t sequence = json_integer_value(json_array_get(sort, 1));
     struct status status = archive_document_read(hit, arena, &out->revisions);
     if (!failed(status) && (time_ms < 0 || sequence <= 0)) {
-        return fail(STATUS_IO, "an index of the archive lacks muster's mappings");
+        return fail_as(STATUS_IO, CODED_OPENSEARCH_NO_MAPPINGS());
     }
     out->position = (struct record_position){(uint64_t)time_ms, (uint64_t)sequence};
     out->id = arena_copy(arena, json_text(hit, "_id"));
@@ -147,7 +148,7 @@ struct status archive_query_read_hits(const json_t *answer, struct arena *arena,
     struct archive_hit *hits = arena_try_alloc(arena, json_array_size(list), sizeof *hits);
     struct status status = hits == NULL ? fail(STATUS_NO_MEMORY, "read documents") : OK;
     if (!json_is_array(list)) {
-        status = fail(STATUS_IO, "the answer is not one of OpenSearch");
+        status = fail_as(STATUS_IO, CODED_OPENSEARCH_OTHER_PROGRAM());
     }
     for (size_t i = 0; i < json_array_size(list) && !failed(status); i++) {
         status = read_hit(json_array_get(list, i), arena, &hits[i]);

@@ -9,6 +9,8 @@
 
 #include "archiver.h"
 #include "base/clock.h"
+#include "catalogue/link.h"
+#include "catalogue/opensearch.h"
 #include "node/daemon.h"
 
 /* After no node has answered, reads do not wait for them again for so long. */
@@ -22,8 +24,6 @@
 
 /* After a read has met a deletion, others expect one for so long. */
 #define DELETING_MS 60000U
-
-#define NOT_RECEIVED "it has not received all records yet"
 
 static uint64_t higher(uint64_t one, uint64_t other)
 {
@@ -109,7 +109,7 @@ static void note_absent(struct archive_reach *reach)
         return;
     }
     const uint64_t end_ms = archive_month_start_ms(sum.last_month + 1);
-    reach->status = fail(STATUS_IO, "it has lost %s", archive_sum_format(sum, text));
+    reach->status = fail_as(STATUS_IO, CODED_OPENSEARCH_LOST(archive_sum_format(sum, text)));
     reach->missing = (struct rpc_missing){
         .since_ms = higher(reach->since_ms, archive_month_start_ms(sum.first_month)),
         .until_ms = until_ms < end_ms ? until_ms : end_ms - 1,
@@ -122,7 +122,7 @@ static void note_missing(struct archive_reach *reach)
     archive_complete_from(reach->store, reach->complete_from_ms[reach->scope], from_ms);
     const uint64_t complete_ms = from_ms[reach->scope];
     if (!failed(reach->status) && reach->has_moved) {
-        reach->status = fail(STATUS_BUSY, "records were moved to the archive meanwhile; ask again");
+        reach->status = fail_as(STATUS_BUSY, CODED_OPENSEARCH_MOVED());
     }
     if (!failed(reach->status)) {
         note_absent(reach);
@@ -295,7 +295,7 @@ static struct status take_census(struct archive_reach *reach)
     const struct codec_list ledger = reach->months;
     const uint64_t began_ms = clock_monotonic_ms();
     if (began_ms < reach->shared->silent_until_ms) {
-        return fail(STATUS_TIMEOUT, "no answer in time");
+        return fail_as(STATUS_TIMEOUT, CODED_LINK_SILENT());
     }
     const struct status status = archive_link_reach(reach->link, reach->end_at_ms);
     /* A caller who has allowed less time says nothing about the archive. */
@@ -323,14 +323,32 @@ static bool await_mark(struct archive_reach *reach, uint64_t sequence)
     return true;
 }
 
+struct rpc_missing archive_missing_of(uint64_t since_ms, uint64_t until_ms, const char *code)
+{
+    const struct catalogue_row *row = catalogue_find(slice_of(code));
+    return (struct rpc_missing){.since_ms = since_ms,
+                                .until_ms = until_ms,
+                                .reason = slice_of(row->what[LANGUAGE_ENGLISH]),
+                                .reason_coded.code = slice_of(code)};
+}
+
+struct rpc_missing archive_reach_show_missing(const struct archive_reach *reach,
+                                              struct arena *arena)
+{
+    struct rpc_missing missing = reach->missing;
+    if (missing.reason.size > 0 && failed(reach->status)) {
+        missing.reason_coded = coded_of_status(arena, &reach->status);
+    }
+    return missing;
+}
+
 void archive_reach_note_outdated(struct archive_reach *reach, struct period period,
-                                 const char *reason)
+                                 const char *code)
 {
     struct rpc_missing *outdated = &reach->outdated;
     const bool is_first = outdated->until_ms == 0 || period.from_ms < outdated->since_ms;
-    *outdated = (struct rpc_missing){.since_ms = is_first ? period.from_ms : outdated->since_ms,
-                                     .until_ms = higher(outdated->until_ms, period_last_ms(period)),
-                                     .reason = slice_of(reason)};
+    *outdated = archive_missing_of(is_first ? period.from_ms : outdated->since_ms,
+                                   higher(outdated->until_ms, period_last_ms(period)), code);
 }
 
 /* The last stored record that fits, if it is above the mark; otherwise a lower sequence, or 0. */
@@ -357,7 +375,7 @@ static struct status await_delegated(struct archive_reach *reach, enum retention
     }
     const uint64_t awaited = archive_overlap_awaited_own(&reach->overlap, period);
     if (awaited == UINT64_MAX) {
-        return fail(STATUS_BUSY, "it lacks records that the cluster has");
+        return fail_as(STATUS_BUSY, CODED_OPENSEARCH_LACKS());
     }
     const struct record_query query = {.kind =
                                            class == RETENTION_MAIL ? RECORD_MESSAGE : RECORD_WEB,
@@ -366,7 +384,7 @@ static struct status await_delegated(struct archive_reach *reach, enum retention
     uint64_t last = 0;
     const struct status status = find_unarchived(reach, query, &last);
     if (!failed(status) && !await_mark(reach, higher(last, awaited))) {
-        return fail(STATUS_BUSY, NOT_RECEIVED);
+        return fail_as(STATUS_BUSY, CODED_OPENSEARCH_BEHIND());
     }
     return status;
 }
@@ -382,7 +400,7 @@ static void await_partial(struct archive_reach *reach, struct period period)
     period = period_before(period, before_ms);
     if (archive_reach_note(reach, archive_overlap_add_waiting(&reach->overlap)) &&
         !await_mark(reach, archive_overlap_awaited(&reach->overlap, period))) {
-        archive_reach_note_outdated(reach, period, NOT_RECEIVED);
+        archive_reach_note_outdated(reach, period, CODE_OPENSEARCH_BEHIND);
     }
 }
 

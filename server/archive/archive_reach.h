@@ -141,7 +141,14 @@ json_t *archive_reach_query(const struct archive_reach *reach, json_t *query);
 
 /* The archive answers, but perhaps not rightly for this period. `reason` is a literal. */
 void archive_reach_note_outdated(struct archive_reach *reach, struct period period,
-                                 const char *reason);
+                                 const char *code);
+
+/* A period that an answer lacks, for a reason whose code has no holes. */
+struct rpc_missing archive_missing_of(uint64_t since_ms, uint64_t until_ms, const char *code);
+
+/* After the reach is closed: `missing`, with the code of its reason. */
+struct rpc_missing archive_reach_show_missing(const struct archive_reach *reach,
+                                              struct arena *arena);
 
 /* With the link: wait until the documents of a period's partial messages are up to date, or note that they are not.
  * If those of a delegated period are not, the reach fails. */

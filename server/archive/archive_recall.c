@@ -8,6 +8,7 @@
 #include "archive_reach.h"
 #include "archiver.h"
 #include "base/clock.h"
+#include "catalogue/opensearch.h"
 #include "merge/file_sweep.h"
 #include "merge/message_inherit.h"
 #include "node/daemon.h"
@@ -173,7 +174,7 @@ static struct status on_searched(struct chore *chore, struct status status)
         }
         recall->position = next;
         if (recall->has_loss) {
-            recall->status = fail(STATUS_IO, "the archive has lost documents");
+            recall->status = fail_as(STATUS_IO, CODED_OPENSEARCH_LOST_SOME());
             chore->next_at_ms = next.sequence == 0 ? clock_monotonic_ms() + LOSS_RETRY_MS : 0;
         } else if (next.sequence == 0) {
             file_verdicts_answer(verdicts, &recall->question);

@@ -71,10 +71,11 @@ static struct status end_round(struct chore *chore, struct status status)
     struct archiver *archiver = chore->owner;
     struct archive_view view = {0};
     const struct archive_batch *batch = &archiver->batch;
-    const struct command command = {.type = COMMAND_ARCHIVE_ADVANCE,
-                                    .body.archive_advance = {archiver->generation, batch->mark,
-                                                             batch->through,
-                                                             slice_of(status.message)}};
+    const struct command command = {
+        .type = COMMAND_ARCHIVE_ADVANCE,
+        .body.archive_advance = {archiver->generation, batch->mark, batch->through,
+                                 slice_of(status.message),
+                                 coded_of_status(&chore->arena, &status)}};
     plan_next_round(archiver, status);
     if (failed(store_archive(chore->daemon->store, &chore->arena, &view)) ||
         view.generation != archiver->generation) {

@@ -14,7 +14,9 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 
 static const char request_head[] = "{\"source\":\"muster\",\"sightings\":[";
 static const char request_tail[] = "]}";
@@ -37,11 +39,13 @@ static void settle_delivered(struct bundle *bundle, struct bundle_entity *entity
     settle(bundle, entity);
 }
 
-static void settle_rejected(struct bundle *bundle, struct bundle_entity *entity, const char *reason)
+static void settle_rejected(struct bundle *bundle, struct bundle_entity *entity,
+                            struct status reason)
 {
     if (!entity->settled) {
         entity->rejected = true;
-        entity->reason = alloc_text(reason);
+        entity->reason = alloc_zeroed(1, sizeof reason);
+        *entity->reason = reason;
         bundle->refused_count += entity->size > 0 ? 1 : 0;
     }
     settle(bundle, entity);
@@ -120,7 +124,7 @@ static struct status add_record(struct bundle *bundle, struct slice cluster_id,
     bundle->entity_count++;
     bundle->to = record->sequence;
     if (failed(status)) {
-        settle_rejected(bundle, entity, status.message);
+        settle_rejected(bundle, entity, status);
     } else if (!is_selected) {
         entity->passed_over = true;
         bundle->passed_over_count++;
@@ -295,9 +299,9 @@ static void read_error(struct bundle *bundle, struct bundle_entity *entity, cons
         is_one_of(type, passing_errors, sizeof passing_errors / sizeof passing_errors[0]);
     bool known = is_one_of(type, final_errors, sizeof final_errors / sizeof final_errors[0]);
     if (!entity->put_off && (known || entity->left_out + 1 >= BUNDLE_LEFT_OUT_MAX)) {
-        struct status reason = fail(STATUS_INVALID, "the cloud refused it: %s%s%s", type,
-                                    words[0] != '\0' ? ": " : "", words);
-        settle_rejected(bundle, entity, reason.message);
+        struct status reason =
+            fail_as(STATUS_INVALID, CODED_BUNDLE_RECORD_REFUSED(type, SAID(words)));
+        settle_rejected(bundle, entity, reason);
     }
 }
 
@@ -337,8 +341,7 @@ static enum bundle_progress note_unanswered(struct bundle *bundle, struct bundle
         struct bundle_entity *entity = &bundle->entities[i];
         if (!entity->settled && !entity->put_off && others_taken &&
             ++entity->left_out >= BUNDLE_LEFT_OUT_MAX) {
-            settle_rejected(bundle, entity,
-                            "the cloud accepted other records but reported no result for this one");
+            settle_rejected(bundle, entity, reason_of(CODED_BUNDLE_RECORD_IGNORED()));
         }
         entity->put_off = false;
     }
@@ -431,7 +434,7 @@ static void turn_to_largest(struct bundle *bundle)
     bundle->ranges[last] = range;
 }
 
-enum bundle_progress bundle_on_refused(struct bundle *bundle, const char *reason)
+enum bundle_progress bundle_on_refused(struct bundle *bundle, struct status reason)
 {
     assert(bundle->range_count > 0);
     struct bundle_range *range = &bundle->ranges[bundle->range_count - 1];
@@ -471,9 +474,11 @@ void bundle_rejects(const struct bundle *bundle, struct arena *arena, struct cod
     for (size_t i = 0; i < bundle->entity_count; i++) {
         const struct bundle_entity *entity = &bundle->entities[i];
         if (entity->rejected) {
+            const struct coded shown = reason_show(arena, entity->reason);
             items[out->count++] = (struct export_reject){
                 .sequence = entity->sequence,
-                .reason = slice_of(entity->reason),
+                .reason = shown.text,
+                .reason_coded = shown,
             };
         }
     }

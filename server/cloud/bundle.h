@@ -30,6 +30,7 @@
 
 #include "base/slice.h"
 #include "base/status.h"
+#include "https/reason.h"
 #include "protocol/sighting.h"
 #include "store/store.h"
 
@@ -50,7 +51,7 @@ struct bundle_entity {
     bool passed_over;  /* Not selected: settled from the start, and never sent. */
     bool put_off;      /* By an error that may pass, in the last answer. */
     unsigned left_out; /* Answers that named others and not this one, or only an unknown error. */
-    char *reason;      /* Of the rejection. */
+    struct status *reason; /* Of the rejection. */
 };
 
 /* Entities `first` to `end` - 1, as far as they are not settled. */
@@ -107,9 +108,9 @@ enum bundle_progress {
 enum bundle_progress bundle_on_taken(struct bundle *bundle, struct slice body);
 
 /* The request was refused whole, for this reason. */
-enum bundle_progress bundle_on_refused(struct bundle *bundle, const char *reason);
+enum bundle_progress bundle_on_refused(struct bundle *bundle, struct status reason);
 
-/* The rejected ones, ascending; the list is from `arena`, the reasons are the bundle's. */
+/* The rejected ones, ascending; the list is from `arena`. */
 void bundle_rejects(const struct bundle *bundle, struct arena *arena, struct codec_list *out);
 
 void bundle_release(struct bundle *bundle);

@@ -22,7 +22,9 @@
 #include "base/back_off.h"
 #include "base/state_machine.h"
 #include "casebook_json.h"
+#include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 #include "protocol/withheld.h"
 
 #define BEGIN                                                                                      \
@@ -74,11 +76,11 @@ static void leave(struct casebook *casebook, struct status status)
 }
 
 /* A transient failure: fail the waiting requests, and retry the case after a back-off. */
-static void pause_after(struct casebook *casebook, const char *reason, unsigned retry_after_s)
+static void pause_after(struct casebook *casebook, struct status reason, unsigned retry_after_s)
 {
     casebook->failures++;
-    (void)snprintf(casebook->error, sizeof casebook->error, "%s", reason);
-    leave(casebook, fail(STATUS_UNREACHABLE, CASEBOOK_NO_ANSWER, reason));
+    casebook->error = reason;
+    leave(casebook, fail_as(STATUS_UNREACHABLE, CODED_CASEBOOK_NO_ANSWER(&reason)));
     wait(casebook, back_off_ms(&retries, casebook->failures,
                                casebook->ops->random(casebook->context), retry_after_s));
 }
@@ -87,7 +89,7 @@ static void pause_after(struct casebook *casebook, const char *reason, unsigned 
 static void finish(struct casebook *casebook, struct status status)
 {
     casebook->failures = 0;
-    casebook->error[0] = '\0';
+    casebook->error = OK;
     leave(casebook, status);
 }
 
@@ -104,7 +106,7 @@ static void start(struct casebook *casebook, enum casebook_state next, struct st
         if (casebook->state != CASEBOOK_IDLE) {
             become(casebook, CASEBOOK_IDLE);
         }
-        pause_after(casebook, status.message, 0);
+        pause_after(casebook, status, 0);
     } else {
         become(casebook, next);
     }
@@ -134,13 +136,16 @@ static void tell(struct casebook *casebook, const struct command *command)
     start(casebook, CASEBOOK_TELLING, casebook->ops->propose(casebook->context, command));
 }
 
-static void settle(struct casebook *casebook, enum case_fault fault, const char *error)
+static void settle(struct casebook *casebook, enum case_fault fault, struct status error)
 {
+    struct arena arena = {0};
+    const struct coded shown = reason_show(&arena, &error);
     const struct command command = {
         .type = COMMAND_CASE_SETTLE,
-        .body.case_settle = {casebook->id, casebook->revision, fault, slice_of(error)},
+        .body.case_settle = {casebook->id, casebook->revision, fault, shown.text, shown},
     };
     tell(casebook, &command);
+    arena_release(&arena);
 }
 
 /* ---- What is to be done for a case ---- */
@@ -214,9 +219,7 @@ static void drop_step(struct casebook *casebook, const struct case_work *work)
     become(casebook, CASEBOOK_IDLE);
     casebook->steps = 0;
     if (work->level < WITHHELD_LEVEL) {
-        settle(casebook, CASE_FAULT_REFUSED,
-               "it holds values that `export omit` withholds; change it once all members are "
-               "upgraded");
+        settle(casebook, CASE_FAULT_REFUSED, reason_of(CODED_CASEBOOK_WITHHELD()));
     }
 }
 
@@ -261,8 +264,7 @@ static void go_on(struct casebook *casebook, const struct case_work *work)
     } else if (work->step.kind != CASE_STEP_NONE) {
         look_again_later(casebook, OK);
     } else if (++casebook->steps > CASEBOOK_STEPS_MAX) {
-        settle(casebook, CASE_FAULT_REFUSED,
-               "the cloud's copy repeatedly differs from what was sent");
+        settle(casebook, CASE_FAULT_REFUSED, reason_of(CODED_CASEBOOK_DIFFERS()));
     } else {
         begin_step(casebook);
     }
@@ -331,7 +333,7 @@ static void work_case(struct casebook *casebook)
         if (status.code == STATUS_NOT_FOUND) { /* Removed meanwhile. */
             finish(casebook, status);
         } else {
-            pause_after(casebook, status.message, 0);
+            pause_after(casebook, status, 0);
         }
     }
     arena_release(&arena);
@@ -358,13 +360,13 @@ static bool is_open(struct casebook *casebook)
     uint64_t now_ms = casebook->ops->now_ms(casebook->context);
     struct status status = casebook->ops->gate(casebook->context, &gate);
     if (failed(status)) {
-        reason_say(gate.reason, "%s", status.message);
+        gate.reason = reason_as(STATUS_BUSY, status);
     }
-    if (gate.reason[0] == '\0') {
+    if (!failed(gate.reason)) {
         return true;
     }
-    (void)snprintf(casebook->error, sizeof casebook->error, "%s", gate.reason);
-    case_clicks_answer(&casebook->clicks, 0, casebook_gate_status(&gate));
+    casebook->error = gate.reason;
+    case_clicks_answer(&casebook->clicks, 0, gate.reason);
     if (gate.until_ms > now_ms) {
         wait(casebook, gate.until_ms - now_ms);
     }
@@ -394,7 +396,7 @@ static void merge(struct casebook *casebook, const json_t *object)
     command.body.case_merge.in_doubt = casebook->in_doubt;
     struct status status = casebook_read(object, &arena, &command.body.case_merge.content);
     if (failed(status)) {
-        settle(casebook, CASE_FAULT_REFUSED, status.message);
+        settle(casebook, CASE_FAULT_REFUSED, status);
     } else {
         start(casebook, CASEBOOK_TELLING, propose_with_case(casebook, &command));
     }
@@ -406,10 +408,9 @@ static void on_not_found(struct casebook *casebook)
 {
     if (casebook->in_doubt) {
         become(casebook, CASEBOOK_IDLE);
-        look_again_later(casebook,
-                         fail(STATUS_BUSY, "the cloud has not shown the new casebook yet"));
+        look_again_later(casebook, fail_as(STATUS_BUSY, CODED_CASEBOOK_NOT_SHOWN()));
     } else if (casebook->removing) {
-        settle(casebook, CASE_FAULT_NONE, "");
+        settle(casebook, CASE_FAULT_NONE, OK);
     } else {
         begin_step(casebook);
     }
@@ -422,14 +423,14 @@ static void on_taken(struct casebook *casebook, struct slice body)
     bool looked = casebook->state == CASEBOOK_LOOKING;
     casebook->missing = 0;
     if (deletes && body.size == 0) {
-        settle(casebook, CASE_FAULT_NONE, "");
+        settle(casebook, CASE_FAULT_NONE, OK);
     } else if (looked && json_is_array(root) && json_array_size(root) == 0) {
         on_not_found(casebook);
     } else if (looked ? json_is_array(root) : json_object_get(root, "id") != NULL) {
         merge(casebook, looked ? casebook_first(root) : root);
     } else {
         become(casebook, CASEBOOK_IDLE);
-        pause_after(casebook, "the cloud's answer is incomplete", 0);
+        pause_after(casebook, reason_of(CODED_CASEBOOK_INCOMPLETE()), 0);
     }
     json_decref(root);
 }
@@ -447,9 +448,9 @@ static void on_missing(struct casebook *casebook, const struct ctia_answer *answ
         become(casebook, CASEBOOK_IDLE);
         pause_after(casebook, answer->reason, 0);
     } else if (casebook->state == CASEBOOK_DELETING) {
-        settle(casebook, CASE_FAULT_NONE, "");
+        settle(casebook, CASE_FAULT_NONE, OK);
     } else if (++casebook->missing > 1) {
-        settle(casebook, CASE_FAULT_DELETED, "it was deleted in the cloud");
+        settle(casebook, CASE_FAULT_DELETED, reason_of(CODED_CASEBOOK_DELETED()));
     } else { /* Once may be an index that lags behind. */
         become(casebook, CASEBOOK_IDLE);
         casebook->steps = 0;
@@ -460,7 +461,7 @@ static void on_missing(struct casebook *casebook, const struct ctia_answer *answ
 static void on_forbidden(struct casebook *casebook, const struct ctia_answer *answer)
 {
     if (!casebook_lacks_scope(answer->body) && is_about_it(casebook, answer->body)) {
-        settle(casebook, CASE_FAULT_FOREIGN, "it belongs to somebody else and is read-only");
+        settle(casebook, CASE_FAULT_FOREIGN, reason_of(CODED_CASEBOOK_FOREIGN()));
         return;
     }
     become(casebook, CASEBOOK_IDLE);
@@ -499,7 +500,7 @@ void casebook_on_proposed(struct casebook *casebook, bool applied)
     bool matters = casebook->id != 0; /* Not if the leadership has ended since it was proposed. */
     if (matters && !applied) {
         become(casebook, CASEBOOK_IDLE);
-        pause_after(casebook, "the cluster could not store the result", 0);
+        pause_after(casebook, reason_of(CODED_CASEBOOK_NOT_STORED()), 0);
     } else if (matters && casebook->state == CASEBOOK_BEGINNING) {
         work_case(casebook);
     } else {
@@ -531,7 +532,7 @@ void casebook_retry(struct casebook *casebook)
 {
     casebook->failures = 0;
     casebook->waiting = false;
-    casebook->error[0] = '\0';
+    casebook->error = OK;
     look(casebook);
 }
 
@@ -539,7 +540,7 @@ void casebook_on_follower(struct casebook *casebook)
 {
     casebook->leading = false;
     casebook->waiting = false;
-    casebook->error[0] = '\0';
+    casebook->error = OK;
     casebook->ops->stop_timer(casebook->context);
     casebook->ops->cancel(casebook->context);
     if (casebook->state != CASEBOOK_BEGINNING && casebook->state != CASEBOOK_TELLING &&
@@ -549,13 +550,13 @@ void casebook_on_follower(struct casebook *casebook)
     casebook->id = 0;
     leave(casebook, OK);
     case_clicks_answer(&casebook->clicks, 0,
-                       fail(STATUS_NOT_LEADER, "this node is no longer the leader"));
+                       fail_as(STATUS_NOT_LEADER, CODED_LINK_LEADER_CHANGED()));
 }
 
 void casebook_click(struct casebook *casebook, uint64_t id, case_clicked done, void *argument)
 {
     if (!case_clicks_add(&casebook->clicks, id, done, argument)) {
-        done(argument, fail(STATUS_BUSY, "too many cases are being refreshed at once; try again"));
+        done(argument, fail_as(STATUS_BUSY, CODED_CASEBOOK_TOO_MANY()));
         return;
     }
     casebook->waiting = false; /* A person does not wait for a pause of ours. */

@@ -41,22 +41,11 @@ enum casebook_state {
     CASEBOOK_STATE_COUNT,
 };
 
-/* Why nothing is done now; empty reason: nothing stands in the way. */
+/* Why nothing is done now; STATUS_REFUSED if a person must act, STATUS_BUSY if waiting is enough. */
 struct casebook_gate {
-    char reason[REASON_SIZE];
-    uint64_t until_ms;  /* Wall clock; 0: until something is changed here. */
-    const char *remedy; /* What a person must do; NULL if waiting is enough. */
+    struct status reason;
+    uint64_t until_ms; /* Wall clock; 0: until something is changed here. */
 };
-
-#define CASEBOOK_NO_ANSWER                                                                         \
-    "the cloud has not answered: %s\n`muster doctor` checks the connection and the API client."
-
-/* The answer to a person who asks while the gate is closed. */
-static inline struct status casebook_gate_status(const struct casebook_gate *gate)
-{
-    return gate->remedy != NULL ? fail(STATUS_REFUSED, "%s\n%s", gate->reason, gate->remedy)
-                                : fail(STATUS_BUSY, "%s", gate->reason);
-}
 
 /* The world. Calls that start something are answered by one casebook_on_...(), later, if their status is OK. */
 struct casebook_ops {
@@ -90,8 +79,8 @@ struct casebook {
     bool removing;
     bool in_doubt; /* When the last look began, a write might still have been under way. */
     struct case_doubts doubts;
-    char error[REASON_SIZE]; /* Why cases wait; empty: nothing stands in the way. */
-    struct buffer body;      /* Of the request that was made last. */
+    struct status error; /* Why cases wait; OK: nothing stands in the way. */
+    struct buffer body;  /* Of the request that was made last. */
     struct case_clicks clicks;
     const struct casebook_ops *ops;
     void *context;

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/sighting.h"
@@ -128,7 +129,7 @@ static struct status read_content(const json_t *object, struct arena *arena,
         !read_texts(json_object_get(object, "texts"), arena, &out->texts) ||
         out->title.size > STORE_TITLE_SIZE_MAX || out->description.size > STORE_MARKDOWN_SIZE_MAX ||
         size_of(out) > STORE_CASE_SIZE_MAX) {
-        return fail(STATUS_INVALID, "the casebook in the cloud exceeds the size limit for a case");
+        return fail_as(STATUS_INVALID, CODED_CASEBOOK_TOO_LARGE());
     }
     return OK;
 }
@@ -137,7 +138,7 @@ struct status casebook_read(const json_t *object, struct arena *arena, struct ca
 {
     struct slice id;
     if (!json_is_object(object) || !casebook_read_id(json_text(object, "id"), &id)) {
-        return fail(STATUS_INVALID, "the cloud answered with something other than a casebook");
+        return fail_as(STATUS_INVALID, CODED_CASEBOOK_UNREADABLE());
     }
     struct status status = read_content(object, arena, out);
     out->cloud_id = arena_copy(arena, id);

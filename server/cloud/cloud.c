@@ -13,8 +13,10 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "catalogue/cloud_calls.h"
 #include "cloud_probe.h"
 #include "cloud_state.h"
+#include "https/reason.h"
 
 /* ---- Helpers for all ---- */
 
@@ -80,12 +82,12 @@ struct status cloud_open_to_us(struct cloud *cloud)
 {
     struct arena arena = {0};
     struct export_view export;
-    char until[CLOCK_TEXT_SIZE];
     struct status status = store_export(cloud->context.store, &arena, &export);
     if (!failed(status) && export.cloud_pause_until_ms > cloud_now_ms(cloud)) {
-        status = fail(STATUS_BUSY, "calls to the cloud are paused until %s: %.*s",
-                      clock_format(export.cloud_pause_until_ms, until),
-                      SLICE_ARG(export.cloud_pause_reason));
+        const struct status reason =
+            reason_stored(export.cloud_pause_reason, export.cloud_pause_reason_coded);
+        status =
+            fail_as(STATUS_BUSY, CODED_CLOUD_CALLS_PAUSED(export.cloud_pause_until_ms, &reason));
     }
     arena_release(&arena);
     return status;
@@ -101,18 +103,21 @@ static bool is_longer(struct cloud *cloud, uint64_t until_ms)
     return !known || until_ms > export.cloud_pause_until_ms;
 }
 
-void cloud_propose_pause(struct cloud *cloud, uint64_t until_ms, const char *reason)
+void cloud_propose_pause(struct cloud *cloud, uint64_t until_ms, struct status reason)
 {
     if (!is_longer(cloud, until_ms)) {
         return;
     }
+    struct arena arena = {0};
+    const struct coded shown = reason_show(&arena, &reason);
     struct command command = {
         .type = COMMAND_CLOUD_PAUSE,
-        .body.cloud_pause = {.until_ms = until_ms, .reason = slice_of(reason)},
+        .body.cloud_pause = {.until_ms = until_ms, .reason = shown.text, .reason_coded = shown},
     };
     /* Without it the others find out for themselves, at the price of a call each. */
     struct status status = cloud_propose(cloud, &command, NULL);
     (void)status;
+    arena_release(&arena);
 }
 
 /* ---- Events ---- */
@@ -182,13 +187,13 @@ void cloud_on_follower(struct cloud *cloud)
     exporter_on_follower(&cloud->exporter);
     cloud_end_reports(cloud);
     casebook_on_follower(&cloud->casebook);
-    cloud_end_questions(cloud, "this node is no longer the leader");
+    cloud_end_questions(cloud, reason_of(CODED_LINK_LEADER_CHANGED()));
     cloud_end_probe(cloud);
     verifier_on_follower(&cloud->verifier);
     registrar_on_follower(&cloud->registrar);
-    cloud_end_lookups(cloud, "this node is no longer the leader");
+    cloud_end_lookups(cloud, reason_of(CODED_LINK_LEADER_CHANGED()));
     cloud_end_pivot(cloud);
-    cloud_end_trials(cloud, "this node is no longer the leader");
+    cloud_end_trials(cloud, reason_of(CODED_LINK_LEADER_CHANGED()));
     oauth_reset(&cloud->oauth);
     cloud_forget_calls(cloud);
 }
@@ -203,8 +208,8 @@ void cloud_export_state(struct cloud *cloud, struct cloud_export_state *out)
         .quota_remaining = cloud->exporter.quota_remaining,
         .quota_limit = calls.limit,
         .calls_last_hour = calls.last_hour,
+        .last_error = cloud->exporter.last_error,
     };
-    (void)snprintf(out->last_error, sizeof out->last_error, "%s", cloud->exporter.last_error);
 }
 
 void cloud_on_drained(struct cloud *cloud)
@@ -334,7 +339,7 @@ void cloud_destroy(struct cloud *cloud, void (*closed)(void *context), void *con
 {
     assert(!cloud->closing);
     cloud_on_follower(cloud);
-    cloud_end_lookups(cloud, "this node is stopping");
+    cloud_end_lookups(cloud, reason_of(CODED_LINK_NODE_STOPPING()));
     cloud_end_pivot(cloud);
     cloud_end_connector(cloud);
     cloud_answer_deferred(cloud);

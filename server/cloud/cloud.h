@@ -123,9 +123,9 @@ MUST_USE struct status cloud_try(struct cloud *cloud, const struct credential_vi
 /*
  * Does the cloud list an appliance of this serial? Asked with the selected credentials, in
  * their region. CLOUD_CHECK_UNREACHABLE whenever it could not be asked; `reason` then says why, and
- * is a device id (or empty) for CLOUD_CHECK_REGISTERED.
+ * its message is a device id (or empty) for CLOUD_CHECK_REGISTERED.
  */
-typedef void (*cloud_lookup_done)(void *argument, enum cloud_check answer, const char *reason);
+typedef void (*cloud_lookup_done)(void *argument, enum cloud_check answer, struct status reason);
 void cloud_lookup(struct cloud *cloud, struct slice serial, cloud_lookup_done done, void *argument);
 
 /*
@@ -148,24 +148,22 @@ MUST_USE struct status cloud_may_relay(struct cloud *cloud,
  * within. */
 void cloud_case_refresh(struct cloud *cloud, uint64_t id, cloud_verify_done done, void *argument);
 
-/* Why cases wait for the cloud, in words; empty if nothing stands in the way. From the leader. */
-void cloud_case_explain(const struct cloud *cloud, char out[STATUS_MESSAGE_SIZE]);
+/* Why cases wait for the cloud; OK if nothing stands in the way. From the leader. */
+MUST_USE struct status cloud_case_explain(const struct cloud *cloud);
 
 /* GET a path below /ctia/casebook. `done` comes once, perhaps from within; the body is valid during it. */
 typedef void (*cloud_answered)(void *argument, struct status status, struct slice body);
 void cloud_ask_casebooks(struct cloud *cloud, const char *path, cloud_answered done,
                          void *argument);
 
-#define CLOUD_TEXT_SIZE 240
-
 /* For `export status`, from the leader. */
 struct cloud_export_state {
-    const char *state;                /* "sending", "idle", "not enabled", ...; never NULL. */
-    char last_error[CLOUD_TEXT_SIZE]; /* Of the last call that failed, empty after a success. */
-    uint64_t bundles_sent;            /* Since this node leads. */
-    uint64_t quota_remaining;         /* UINT64_MAX: unknown. */
-    uint64_t quota_limit;             /* Calls an hour; 0: unknown. */
-    uint64_t calls_last_hour;         /* That count, by this cluster's leaders. */
+    const char *state;        /* "sending", "idle", "not enabled", ...; never NULL. */
+    struct status last_error; /* Of the last call that failed, OK after a success. */
+    uint64_t bundles_sent;    /* Since this node leads. */
+    uint64_t quota_remaining; /* UINT64_MAX: unknown. */
+    uint64_t quota_limit;     /* Calls an hour; 0: unknown. */
+    uint64_t calls_last_hour; /* That count, by this cluster's leaders. */
 };
 
 void cloud_export_state(struct cloud *cloud, struct cloud_export_state *out);

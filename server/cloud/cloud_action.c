@@ -11,10 +11,12 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "catalogue/cloud_calls.h"
 #include "cloud_pivot.h"
 #include "cloud_state.h"
 #include "https/investigate.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 
 #define TRIGGER_PATH "/iroh/iroh-response/respond/trigger/"
 #define TRIGGER_TIMEOUT_MS 60000
@@ -24,10 +26,10 @@ static void run(struct cloud *cloud);
 
 /* ---- What became of it ---- */
 
-static void settle(struct cloud_trigger *trigger, enum action_state state, const char *error)
+static void settle(struct cloud_trigger *trigger, enum action_state state, struct status error)
 {
     trigger->outcome = state;
-    reason_say(trigger->error, "%s", error);
+    trigger->error = error;
     run(trigger->cloud);
 }
 
@@ -38,16 +40,19 @@ static void read_answer(struct cloud_trigger *trigger, const json_t *body)
     char error[JSON_ERROR_SIZE] = "";
 
     if (slice_equal(status, slice_of("success"))) {
-        settle(trigger, ACTION_DONE, "");
+        settle(trigger, ACTION_DONE, OK);
         return;
     }
     const json_t *first = json_array_get(json_object_get(body, "errors"), 0);
     json_quote(json_text(first, "message"), error);
     if (slice_equal(status, slice_of("failure"))) {
-        settle(trigger, ACTION_FAILED, error[0] != '\0' ? error : "the module says that it failed");
+        settle(trigger, ACTION_FAILED,
+               error[0] != '\0' ? reason_of(CODED_FOREIGN_WORDS(error))
+                                : reason_of(CODED_MODULE_ACTION_FAILED()));
     } else {
         settle(trigger, ACTION_UNKNOWN,
-               error[0] != '\0' ? error : "the answer does not say whether the action succeeded");
+               error[0] != '\0' ? reason_of(CODED_FOREIGN_WORDS(error))
+                                : reason_of(CODED_MODULE_ACTION_UNCLEAR()));
     }
 }
 
@@ -106,7 +111,7 @@ void cloud_trigger(struct cloud *cloud, struct cloud_trigger *trigger)
 
     trigger->cloud = cloud;
     if (!cloud->leading) {
-        trigger->done(trigger, fail(STATUS_UNKNOWN, "the leader changed before it was sent"));
+        trigger->done(trigger, fail_as(STATUS_UNKNOWN, CODED_MODULE_ACTION_UNSENT()));
         return;
     }
     cloud_follow_account(cloud); /* Before anything is asked with it. */
@@ -122,8 +127,7 @@ void cloud_trigger(struct cloud *cloud, struct cloud_trigger *trigger)
     }
     arena_release(&arena);
     if (failed(status)) {
-        status.message[strcspn(status.message, "\n")] = '\0'; /* The reason, not its remedy. */
-        settle(trigger, ACTION_FAILED, status.message);
+        settle(trigger, ACTION_FAILED, status);
     }
 }
 
@@ -139,13 +143,19 @@ static void on_settled(struct cloud *cloud, bool applied)
     }
 }
 
-static void propose(struct cloud *cloud, uint64_t number, uint64_t state, const char *error)
+static void propose(struct cloud *cloud, uint64_t number, uint64_t state, struct status error)
 {
+    struct arena arena = {0};
+    const struct coded shown = reason_show(&arena, &error);
     const struct command command = {
         .type = COMMAND_ACTION_SETTLE,
-        .body.action_settle = {.number = number, .state = state, .error = slice_of(error)},
+        .body.action_settle = {.number = number,
+                               .state = state,
+                               .error = shown.text,
+                               .error_coded = shown},
     };
     cloud->pivot.settling = !failed(cloud_propose(cloud, &command, on_settled));
+    arena_release(&arena);
     if (!cloud->pivot.settling) {
         cloud_start_timer(cloud, CLOUD_TIMER_ACTIONS, SETTLE_RETRY_MS);
     }
@@ -201,9 +211,7 @@ static void settle_inherited(struct cloud *cloud)
     arena_release(&arena);
     cloud->pivot.inherited = found;
     if (found != 0) {
-        propose(cloud, found, ACTION_UNKNOWN,
-                "the leader changed while it was in progress: check the result in the module's own "
-                "product");
+        propose(cloud, found, ACTION_UNKNOWN, reason_of(CODED_MODULE_ACTION_INHERITED()));
     }
 }
 
@@ -241,9 +249,7 @@ void cloud_end_actions(struct cloud *cloud)
         struct cloud_trigger *trigger = cloud->pivot.triggers;
         cloud->pivot.triggers = trigger->next;
         visibility_cancel(&trigger->call);
-        trigger->done(trigger,
-                      fail(STATUS_UNKNOWN, "the leader changed while the action was in progress; "
-                                           "`muster pivot actions` shows what is known of it"));
+        trigger->done(trigger, fail_as(STATUS_UNKNOWN, CODED_ACTION_LEADER_CHANGED()));
     }
     cloud->pivot.inherited = 0;
 }

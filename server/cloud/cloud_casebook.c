@@ -8,7 +8,11 @@
 
 #include "base/alloc.h"
 #include "casebook_json.h"
+#include "catalogue/cloud.h"
+#include "catalogue/cloud_calls.h"
+#include "catalogue/refusals.h"
 #include "cloud_state.h"
+#include "https/reason.h"
 #include "https/scopes.h"
 
 /* ---- Requests ---- */
@@ -48,23 +52,20 @@ static struct status gate_of_client(struct cloud *cloud, struct arena *arena,
     struct status status =
         store_credential(cloud->context.store, arena, (struct slice){0}, &credential);
     if (status.code == STATUS_NOT_FOUND) {
-        reason_say(out->reason, "there is no API client");
-        out->remedy = "`muster credentials add NAME --client-id ID` stores one.";
+        out->reason = fail_as(STATUS_REFUSED, CODED_CLOUD_CLIENT_MISSING());
         return OK;
     }
     if (failed(status)) {
         return status;
     }
     if (credential.verified_at_ms == 0) {
-        reason_say(out->reason, "the API client is being tested");
+        out->reason = fail_as(STATUS_BUSY, CODED_CREDENTIAL_UNTESTED());
     } else if (!credential.verified) {
-        reason_say(out->reason, "the cloud refuses the API client: %.*s",
-                   SLICE_ARG(credential.error));
-        out->remedy = "Correct the client, then run `muster credentials verify`.";
+        const struct status refusal = reason_stored(credential.error, credential.error_coded);
+        out->reason = fail_as(STATUS_REFUSED, CODED_CASEBOOK_CLIENT_REFUSED(&refusal));
     } else if (!scopes_cover(credential.scopes, slice_of("casebook:write")) &&
                !scopes_cover(credential.scopes, slice_of("private-intel/casebook:write"))) {
-        reason_say(out->reason, "the API client lacks the scope casebook");
-        out->remedy = SCOPE_REMEDY;
+        out->reason = fail_as(STATUS_REFUSED, CODED_CREDENTIAL_SCOPE("casebook"));
     }
     return OK;
 }
@@ -77,20 +78,18 @@ static struct status read_gate(struct cloud *cloud, struct arena *arena, struct 
         return status;
     }
     if (export.consent == CONSENT_REFUSED) {
-        reason_say(out->reason, "nothing is sent to the cloud: run muster export enable first");
-        out->remedy = "`muster case list` searches the cluster's own cases.";
+        out->reason = fail_as(STATUS_REFUSED, CODED_CASEBOOK_NO_CONSENT());
         return OK;
     }
     if (store_is_paused(cloud->context.store)) {
-        reason_say(out->reason, "[paused] the cluster is paused since a restore");
-        out->remedy = "An administrator ends that with `muster cluster resume`.";
+        out->reason = fail_as(STATUS_REFUSED, CODED_REFUSAL_PAUSED());
         return OK;
     }
     status = gate_of_client(cloud, arena, out);
-    if (!failed(status) && out->reason[0] == '\0') {
+    if (!failed(status) && !failed(out->reason)) {
         struct status open = cloud_open_to_us(cloud);
         if (failed(open)) {
-            reason_say(out->reason, "%s", open.message);
+            out->reason = open;
             out->until_ms = export.cloud_pause_until_ms;
         }
     }
@@ -192,13 +191,13 @@ void cloud_case_refresh(struct cloud *cloud, uint64_t id, cloud_verify_done done
     if (cloud->leading) {
         casebook_click(&cloud->casebook, id, done, argument);
     } else {
-        done(argument, fail(STATUS_NOT_LEADER, "only the leader asks the cloud"));
+        done(argument, fail_as(STATUS_NOT_LEADER, CODED_CLOUD_ONLY_LEADER()));
     }
 }
 
-void cloud_case_explain(const struct cloud *cloud, char out[REASON_SIZE])
+struct status cloud_case_explain(const struct cloud *cloud)
 {
-    (void)snprintf(out, REASON_SIZE, "%s", cloud->casebook.error);
+    return cloud->casebook.error;
 }
 
 /* A question of somebody's, on its way. */
@@ -227,13 +226,11 @@ static void on_question_answered(struct ctia_call *call, const struct ctia_answe
     note_answer(question->cloud, answer);
     struct status status = OK;
     if (answer->result == CTIA_MISROUTED) {
-        status = fail(STATUS_NOT_FOUND, "the cloud has no such casebook");
+        status = fail_as(STATUS_NOT_FOUND, CODED_CASEBOOK_NOT_FOUND());
     } else if (answer->result == CTIA_FORBIDDEN) {
-        status = fail(
-            STATUS_REFUSED,
-            "the API client may not read casebooks: it needs the scope casebook\n" SCOPE_REMEDY);
+        status = fail_as(STATUS_REFUSED, CODED_CASEBOOK_FORBIDDEN());
     } else if (answer->result != CTIA_TAKEN) {
-        status = fail(STATUS_UNREACHABLE, CASEBOOK_NO_ANSWER, answer->reason);
+        status = fail_as(STATUS_UNREACHABLE, CODED_CASEBOOK_NO_ANSWER(&answer->reason));
     }
     end_question(question, status, answer->body);
 }
@@ -244,11 +241,10 @@ void cloud_ask_casebooks(struct cloud *cloud, const char *path, cloud_answered d
         .method = "GET", .path = path, .timeout_ms = CASEBOOK_TIMEOUT_MS};
     struct casebook_gate closed = {0};
     struct cloud_question *question = NULL;
-    struct status status = cloud->leading
-                               ? gate(cloud, &closed)
-                               : fail(STATUS_NOT_LEADER, "only the leader asks the cloud");
-    if (!failed(status) && closed.reason[0] != '\0') {
-        status = casebook_gate_status(&closed);
+    struct status status = cloud->leading ? gate(cloud, &closed)
+                                          : fail_as(STATUS_NOT_LEADER, CODED_CLOUD_ONLY_LEADER());
+    if (!failed(status)) {
+        status = closed.reason;
     }
     if (!failed(status)) {
         question = alloc_zeroed(1, sizeof *question);
@@ -267,10 +263,10 @@ void cloud_ask_casebooks(struct cloud *cloud, const char *path, cloud_answered d
     }
 }
 
-void cloud_end_questions(struct cloud *cloud, const char *reason)
+void cloud_end_questions(struct cloud *cloud, struct status reason)
 {
     while (cloud->questions != NULL) {
         ctia_cancel(&cloud->questions->call);
-        end_question(cloud->questions, fail(STATUS_UNREACHABLE, "%s", reason), (struct slice){0});
+        end_question(cloud->questions, reason_as(STATUS_UNREACHABLE, reason), (struct slice){0});
     }
 }

@@ -22,7 +22,9 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "catalogue/cloud_calls.h"
 #include "cloud_state.h"
+#include "https/reason.h"
 #include "store/seal.h"
 
 #define RESET_DELAY_MS 5000 /* As published code does between deregistering and the reset. */
@@ -127,7 +129,7 @@ static void begin_step(struct cloud *cloud)
     enum connector_step step = plans[connector->state].steps[connector->at];
     struct arena arena = {0};
     struct registration_view intent;
-    struct status status = fail(STATUS_REFUSED, "the registration was abandoned in the meantime");
+    struct status status = fail_as(STATUS_REFUSED, CODED_REGISTRATION_ABANDONED());
 
     connector->call.context = cloud;
     if (read_intent(cloud, &arena, connector->epoch, connector->state, &intent)) {
@@ -143,7 +145,7 @@ static void begin_step(struct cloud *cloud)
     arena_release(&arena);
     if (failed(status)) {
         struct connector_answer answer = {.result = CONNECTOR_FAILED};
-        reason_say(answer.reason, "%s", status.message);
+        answer.reason = status;
         end(connector, &answer);
     }
 }
@@ -171,10 +173,7 @@ static void on_activation(struct cloud *cloud, struct connector_answer answer)
     } else if (answer.result == CONNECTOR_REFUSED) {
         const struct connector_answer refusal = answer;
         (void)snprintf(answer.code, sizeof answer.code, "connector_earlier");
-        reason_say(answer.reason,
-                   "the connector has an earlier context, perhaps of another region (see the "
-                   "manual, Registration): %s",
-                   refusal.reason);
+        answer.reason = reason_of(CODED_CONNECTOR_EARLIER_CONTEXT(&refusal.reason));
     } else if (answer.result == CONNECTOR_DONE && !is_own) {
         answer.result = CONNECTOR_ALREADY;
     }
@@ -293,7 +292,7 @@ void cloud_on_connector(struct cloud *cloud, const struct connector_answer *answ
         .unconfirmed = answer->result == CONNECTOR_ALREADY,
     };
     (void)snprintf(translated.code, sizeof translated.code, "%s", answer->code);
-    reason_say(translated.reason, "%s", answer->reason);
+    translated.reason = answer->reason;
     registrar_on_answer(&cloud->registrar, &translated);
 }
 
@@ -310,7 +309,7 @@ static bool is_member(struct cloud *cloud, uint64_t node_id)
 struct status cloud_call_connector(struct cloud *cloud, const struct registration_view *intent)
 {
     if (!is_member(cloud, intent->node_id)) {
-        return fail(STATUS_UNREACHABLE, "the registered machine is not a member");
+        return fail_as(STATUS_UNREACHABLE, CODED_CONNECTOR_MACHINE_GONE());
     }
     if (intent->node_id != cloud->context.node_id) {
         return cloud->context.ops->ask_connector(cloud->context.context, intent);

@@ -8,6 +8,7 @@
 #include "base/crc32c.h"
 #include "base/fault.h"
 #include "cloud_state.h"
+#include "https/reason.h"
 #include "https/scopes.h"
 #include "store/seal.h"
 
@@ -87,7 +88,7 @@ void cloud_follow_account(struct cloud *cloud)
 
 /* ---- The token ---- */
 
-void cloud_credentials_refused(void *context, const char *reason)
+void cloud_credentials_refused(void *context, struct status reason)
 {
     struct cloud *cloud = context;
     struct arena arena = {0};
@@ -96,12 +97,14 @@ void cloud_credentials_refused(void *context, const char *reason)
     struct status status =
         store_credential(cloud->context.store, &arena, (struct slice){0}, &credential);
     if (!failed(status)) {
+        const struct coded shown = reason_show(&arena, &reason);
         struct command command = {
             .type = COMMAND_CREDENTIAL_VERIFIED,
             .body.credential_verified = {.name = credential.name,
                                          .generation = credential.generation,
                                          .valid = false,
-                                         .error = slice_of(reason)},
+                                         .error = shown.text,
+                                         .error_coded = shown},
         };
         status = cloud_propose(cloud, &command, NULL);
     }
@@ -358,7 +361,7 @@ static struct status advance(void *context, const struct bundle *bundle)
     return status;
 }
 
-static void cloud_paused(void *context, uint64_t until_ms, const char *reason)
+static void cloud_paused(void *context, uint64_t until_ms, struct status reason)
 {
     cloud_propose_pause(context, until_ms, reason);
 }

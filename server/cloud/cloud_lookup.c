@@ -13,11 +13,13 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "catalogue/cloud_calls.h"
 #include "cloud_state.h"
+#include "https/reason.h"
 
 #define PAGE_TIMEOUT_MS 5000 /* A join waits for it. */
 
-static void answer(struct cloud_lookup *lookup, enum cloud_check check, const char *reason)
+static void answer(struct cloud_lookup *lookup, enum cloud_check check, struct status reason)
 {
     cloud_lookup_done done = lookup->done;
     void *argument = lookup->argument;
@@ -32,15 +34,13 @@ static void answer(struct cloud_lookup *lookup, enum cloud_check check, const ch
 static void on_list(struct exchange_call *call, const struct exchange_answer *list)
 {
     struct cloud_lookup *lookup = call->context;
-    char device_id[REASON_SIZE];
 
     if (list->result != EXCHANGE_DONE) {
         answer(lookup, CLOUD_CHECK_UNREACHABLE, list->reason);
     } else if (!list->listed) {
-        answer(lookup, CLOUD_CHECK_UNREGISTERED, "");
+        answer(lookup, CLOUD_CHECK_UNREGISTERED, OK);
     } else {
-        reason_say(device_id, "%.*s", SLICE_ARG(list->device_id));
-        answer(lookup, CLOUD_CHECK_REGISTERED, device_id);
+        answer(lookup, CLOUD_CHECK_REGISTERED, reason_of(CODED_FOREIGN_WORDS(list->device_id)));
     }
 }
 
@@ -78,7 +78,7 @@ static void on_token(struct oauth_waiter *waiter, const struct oauth_answer *tok
     }
     struct status status = list_devices(lookup);
     if (failed(status)) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, status.message);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, status);
     }
 }
 
@@ -122,14 +122,14 @@ static void on_page(struct visibility_call *call, const struct visibility_answer
     }
     bool found = lookup->search.found[0] != '\0';
     if (found || lookup->search.ended) {
-        answer(lookup, found ? CLOUD_CHECK_REGISTERED : CLOUD_CHECK_UNREGISTERED, "");
+        answer(lookup, found ? CLOUD_CHECK_REGISTERED : CLOUD_CHECK_UNREGISTERED, OK);
         return;
     }
     if (!failed(status)) {
         status = list_instances(lookup);
     }
     if (failed(status)) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, status.message);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, status);
     }
 }
 
@@ -157,7 +157,7 @@ static struct status choose_region(struct cloud *cloud, enum region *out)
     }
     arena_release(&arena);
     if (status.code == STATUS_NOT_FOUND) {
-        return fail(STATUS_UNREACHABLE, "there is no API client to query the cloud with");
+        return fail_as(STATUS_UNREACHABLE, CODED_CLOUD_NO_CLIENT());
     }
     return status;
 }
@@ -166,14 +166,14 @@ static void begin(struct cloud_lookup *lookup)
 {
     struct status status = lookup->cloud->leading
                                ? choose_region(lookup->cloud, &lookup->region)
-                               : fail(STATUS_NOT_LEADER, "only the leader asks the cloud");
+                               : fail_as(STATUS_NOT_LEADER, CODED_CLOUD_ONLY_LEADER());
 
     lookup->begun = true;
     if (!failed(status)) {
         status = looks_for_devices(lookup->cloud) ? list_devices(lookup) : list_instances(lookup);
     }
     if (failed(status)) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, status.message);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, status);
     }
 }
 
@@ -186,7 +186,7 @@ void cloud_begin_lookups(struct cloud *cloud)
     }
 }
 
-void cloud_end_lookups(struct cloud *cloud, const char *reason)
+void cloud_end_lookups(struct cloud *cloud, struct status reason)
 {
     for (size_t i = 0; i < CLOUD_LOOKUPS_MAX; i++) {
         struct cloud_lookup *lookup = &cloud->lookups[i];
@@ -209,7 +209,7 @@ static void answer_deferred(const struct cloud_deferred *deferred)
     if (deferred->verified != NULL) {
         deferred->verified(deferred->argument, deferred->status);
     } else {
-        deferred->looked_up(deferred->argument, CLOUD_CHECK_UNREACHABLE, deferred->status.message);
+        deferred->looked_up(deferred->argument, CLOUD_CHECK_UNREACHABLE, deferred->status);
     }
 }
 

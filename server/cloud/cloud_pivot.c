@@ -9,7 +9,10 @@
 
 #include "base/clock.h"
 #include "catalogue/cloud.h"
+#include "catalogue/cloud_calls.h"
+#include "catalogue/cluster.h"
 #include "cloud_state.h"
+#include "https/reason.h"
 #include "https/scopes.h"
 #include "protocol/json_write.h"
 
@@ -68,7 +71,8 @@ struct status cloud_check_client(struct cloud *cloud, const char *scope, enum re
         status = region_parse(client.region, region);
     }
     if (!failed(status) && client.verified_at_ms != 0 && !client.verified) {
-        status = fail_as(STATUS_REFUSED, CODED_CREDENTIAL_REFUSED(client.error));
+        const struct status refusal = reason_stored(client.error, client.error_coded);
+        status = fail_as(STATUS_REFUSED, CODED_CREDENTIAL_REFUSED(&refusal));
     } else if (!failed(status) && client.verified &&
                !scopes_cover(client.scopes, slice_of(scope))) {
         /* The portal offers whole scopes only. */
@@ -85,7 +89,7 @@ struct status cloud_start_call(struct cloud *cloud, struct visibility_call *call
     struct authorised_target target = {.http = cloud->http, .oauth = &cloud->oauth};
 
     if (!cloud->leading) {
-        return fail(STATUS_UNREACHABLE, "this node is not the leader");
+        return fail_as(STATUS_UNREACHABLE, CODED_LINK_NOT_LEADING());
     }
     struct status status = cloud_check_client(cloud, scope, &target.region);
     if (!failed(status)) {
@@ -150,26 +154,22 @@ struct status cloud_status_of(const struct visibility_answer *answer)
     switch (answer->result) {
     case VISIBILITY_ANSWERED: return OK;
     case VISIBILITY_CREDENTIALS:
-    case VISIBILITY_FORBIDDEN: return fail(STATUS_REFUSED, "%s", answer->reason);
-    case VISIBILITY_LIMITED: return fail(STATUS_BUSY, "%s", answer->reason);
+    case VISIBILITY_FORBIDDEN: return reason_as(STATUS_REFUSED, answer->reason);
+    case VISIBILITY_LIMITED: return reason_as(STATUS_BUSY, answer->reason);
     case VISIBILITY_REFUSED:
     case VISIBILITY_FAILED:
     case VISIBILITY_UNKNOWN: break;
     }
-    return fail(STATUS_IO, "%s", answer->reason);
+    return reason_as(STATUS_IO, answer->reason);
 }
 
 #define SCARCE "less than a quarter of the organisation's API calls is left"
 
 struct status cloud_open_to_viewers(struct cloud *cloud)
 {
-    char until[CLOCK_TEXT_SIZE];
     uint64_t until_ms = reserved_until_ms(cloud);
 
-    return until_ms != 0
-               ? fail(STATUS_BUSY, SCARCE ": the quota is reserved for operators until %s",
-                      clock_format(until_ms, until))
-               : OK;
+    return until_ms != 0 ? fail_as(STATUS_BUSY, CODED_CLOUD_QUOTA_RESERVED(until_ms)) : OK;
 }
 
 /* ---- Verdicts ---- */
@@ -178,7 +178,7 @@ static void refuse_calls(struct verdicts_gate *out, uint64_t until_ms, const cha
 {
     out->why = "quota";
     out->until_ms = until_ms;
-    reason_say(out->what, "%s", what);
+    (void)snprintf(out->what, sizeof out->what, "%s", what);
 }
 
 /* After `export disable` or a restore, or if that cannot be read. */
@@ -201,12 +201,13 @@ static void check_rows(struct cloud *cloud, uint64_t reserve_ms, struct verdicts
 
     if (cloud->context.verdicts != VERDICTS_SCREEN) {
         out->why = "off";
-        reason_say(out->what, "verdicts are fetched only on request");
+        (void)snprintf(out->what, sizeof out->what, "verdicts are fetched only on request");
     } else if (is_sending_forbidden(cloud)) {
         out->why = "off";
-        reason_say(out->what, "%s, so the cloud is asked only on request (--again)",
-                   store_is_paused(cloud->context.store) ? "the cluster is paused since a restore"
-                                                         : "the export is disabled");
+        (void)snprintf(
+            out->what, sizeof out->what, "%s, so the cloud is asked only on request (--again)",
+            store_is_paused(cloud->context.store) ? "the cluster is paused since a restore"
+                                                  : "the export is disabled");
     } else if (reserve_ms != 0) {
         refuse_calls(out, reserve_ms, SCARCE);
     } else if (pivot->rows_until_ms > now_ms && pivot->rows_calls >= ROWS_CALLS_MAX) {
@@ -231,12 +232,14 @@ static void gate(void *context, enum verdict_wish wish, struct verdicts_gate *ou
     struct status status = cloud_check_client(cloud, "enrich/observables/deliberate:read", &region);
     if (cloud->context.verdicts == VERDICTS_OFF) {
         out->why = "off";
-        reason_say(out->what, "verdicts are disabled in the node's configuration");
+        (void)snprintf(out->what, sizeof out->what,
+                       "verdicts are disabled in the node's configuration");
     } else if (failed(status)) {
         out->why = status.code == STATUS_REFUSED     ? "scope"
                    : status.code == STATUS_NOT_FOUND ? "off"
                                                      : "failed";
-        reason_say(out->what, "%.*s", (int)strcspn(status.message, "\n"), status.message);
+        (void)snprintf(out->what, sizeof out->what, "%.*s", (int)strcspn(status.message, "\n"),
+                       status.message);
     } else if (failed(cloud_open_to_us(cloud))) {
         status = store_export(cloud->context.store, &arena, &export);
         refuse_calls(out, failed(status) ? 0 : export.cloud_pause_until_ms,
@@ -419,7 +422,7 @@ static void begin(struct cloud_ask *ask)
 
     ask->begun = true;
     if (!ask->cloud->leading) {
-        end(ask, fail(STATUS_UNREACHABLE, "this node is not the leader\nAsk again."));
+        end(ask, fail_as(STATUS_UNREACHABLE, CODED_ASK_AGAIN(CODED_LINK_NOT_LEADING())));
     } else if (kept != NULL) {
         end(ask, read_kept(kept, ask));
     } else {
@@ -478,7 +481,7 @@ void cloud_end_pivot(struct cloud *cloud)
     while (cloud->pivot.asks != NULL) {
         struct cloud_ask *ask = cloud->pivot.asks;
         visibility_cancel(&ask->call);
-        end(ask, fail(STATUS_UNREACHABLE, "this node is no longer the leader\nAsk again."));
+        end(ask, fail_as(STATUS_UNREACHABLE, CODED_LEADER_STEPPED_DOWN()));
     }
     cloud_end_actions(cloud);
     cloud_forget_answers(cloud);

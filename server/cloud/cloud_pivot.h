@@ -73,7 +73,7 @@ struct cloud_trigger {
     struct cloud *cloud;
     struct cloud_trigger *next;
     uint64_t outcome; /* enum action_state; 0: not known yet, or it is not begun. */
-    char error[REASON_SIZE];
+    struct status error;
     struct visibility_call call;
 };
 

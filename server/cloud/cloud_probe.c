@@ -9,7 +9,9 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "catalogue/cloud_calls.h"
 #include "cloud_state.h"
+#include "https/reason.h"
 
 #define TIMEOUT_MS 90000 /* One observe took 62 s (KNOWN). */
 #define RESPONSE_SIZE_MAX ((size_t)4 << 20)
@@ -51,7 +53,7 @@ static void on_done(void *context, const struct authorised_outcome *outcome)
     struct visibility_answer quota = {.calls = outcome->sent_count, .quota_remaining = UINT64_MAX};
     struct probe_answer answer = {.took_ms = cloud_monotonic_ms(cloud) - cloud->probe->sent_at_ms};
     if (response == NULL) {
-        answer.reason = outcome->unsent->reason;
+        answer.reason = outcome->unsent->reason.message;
         quota.result = outcome->unsent->result == OAUTH_LIMITED ? VISIBILITY_LIMITED : quota.result;
         quota.retry_after_s = outcome->unsent->retry_after_s;
     } else {
@@ -63,7 +65,7 @@ static void on_done(void *context, const struct authorised_outcome *outcome)
         quota.retry_after_s = response->retry_after_s;
         quota.quota_remaining = response->quota_remaining;
     }
-    reason_say(quota.reason, "the organisation's quota of API calls is used up");
+    quota.reason = reason_of(CODED_CLOUD_QUOTA());
     take_answer(cloud, &answer);
     cloud_note_answer(cloud, &quota);
 }
@@ -146,7 +148,7 @@ struct status cloud_begin_probe(struct cloud *cloud, enum probe_mode mode, const
 {
     struct probe_facts facts = {.mode = mode, .now_ms = cloud_now_ms(cloud)};
     if (!cloud->leading) {
-        return fail(STATUS_NOT_LEADER, "only the leader asks the cloud");
+        return fail_as(STATUS_NOT_LEADER, CODED_CLOUD_ONLY_LEADER());
     }
     if (cloud->probe != NULL && cloud->probe->probe.phase != PROBE_DONE) {
         return fail(STATUS_BUSY, "a check of the cloud is under way; try again when it has ended");

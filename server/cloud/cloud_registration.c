@@ -7,8 +7,10 @@
 
 #include "base/fault.h"
 #include "base/x509.h"
+#include "catalogue/cloud_calls.h"
 #include "cloud_state.h"
 #include "device_secrets.h"
+#include "https/reason.h"
 #include "store/seal.h"
 
 /* What a restored snapshot was about to do may have been done, and undone, since. */
@@ -52,9 +54,7 @@ static void check_certificate(struct cloud *cloud, struct exchange_answer *answe
 
     if (failed(status)) {
         answer->result = EXCHANGE_FAILED;
-        reason_say(answer->reason,
-                   "the cloud issued a certificate that does not match the device key: %s",
-                   status.message);
+        answer->reason = reason_of(CODED_DEVICE_KEY_DIFFERS(&status));
     }
 }
 
@@ -176,7 +176,7 @@ static struct status start_call(struct cloud *cloud, struct arena *arena, enum e
 
 /* The list is asked for with the selected credentials: the device's certificate is what does not
  * work any more. */
-static void on_listed(void *argument, enum cloud_check check, const char *reason)
+static void on_listed(void *argument, enum cloud_check check, struct status reason)
 {
     struct cloud *cloud = argument;
     struct exchange_answer answer = {.result = EXCHANGE_FAILED};
@@ -185,7 +185,7 @@ static void on_listed(void *argument, enum cloud_check check, const char *reason
         answer.result = EXCHANGE_DONE;
         answer.listed = check == CLOUD_CHECK_REGISTERED;
     }
-    reason_say(answer.reason, "%s", reason);
+    answer.reason = reason;
     if (cloud->registrar.state == REGISTRAR_CALLING && cloud->registrar.calling == EXCHANGE_LIST) {
         registrar_on_answer(&cloud->registrar, &answer);
     }

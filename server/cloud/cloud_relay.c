@@ -17,7 +17,9 @@
 
 #include "base/log.h"
 #include "catalogue/cloud.h"
+#include "catalogue/cloud_calls.h"
 #include "cloud_state.h"
+#include "https/reason.h"
 #include "https/scopes.h"
 
 #define TIMEOUT_MS 60000     /* A health check waits for the relay. */
@@ -93,7 +95,7 @@ static struct status read_round(struct cloud *cloud, struct round *out)
     }
     if (out->intent.epoch != cloud->registrar.epoch ||
         out->intent.state != cloud->registrar.intent) {
-        return fail(STATUS_REFUSED, "the registration was abandoned in the meantime");
+        return fail_as(STATUS_REFUSED, CODED_REGISTRATION_ABANDONED());
     }
     status = store_cluster(cloud->context.store, &out->arena, &out->cluster);
     return failed(status) ? status : cloud_may_relay(cloud, &out->intent);
@@ -154,7 +156,7 @@ static struct status start(struct round *round, enum relay_step step)
 
 /* ---- The end of a round. The registrar may begin the next from within ---- */
 
-/* The cloud's words may repeat what it was sent. */
+/* The cloud's words may repeat what it was sent. A reason's values are parts of its message, so they are cut too. */
 static void cut_secret(char *reason)
 {
     for (char *at = reason; *at != '\0'; at++) {
@@ -166,7 +168,7 @@ static void cut_secret(char *reason)
 }
 
 static void end(struct round *round, enum exchange_result result, const char *code,
-                const char *reason)
+                struct status reason)
 {
     struct exchange_answer answer = {
         .result = result,
@@ -174,8 +176,8 @@ static void end(struct round *round, enum exchange_result result, const char *co
         .retry_after_s = makes(round->relay->step) ? REGISTRAR_LISTED_AFTER_S : 0,
     };
     (void)snprintf(answer.code, sizeof answer.code, "%s", code);
-    reason_say(answer.reason, "%.*s", (int)strcspn(reason, "\n"), reason);
-    cut_secret(answer.reason);
+    answer.reason = reason;
+    cut_secret(answer.reason.message);
     registrar_on_answer(&round->cloud->registrar, &answer);
 }
 
@@ -183,7 +185,7 @@ static void go_on(struct round *round, enum relay_step step)
 {
     struct status status = start(round, step);
     if (failed(status)) {
-        end(round, EXCHANGE_FAILED, "", status.message);
+        end(round, EXCHANGE_FAILED, "", status);
     }
 }
 
@@ -199,12 +201,11 @@ static void on_listed(struct round *round)
         relay->omits_tiles = false;
         go_on(round, found ? RELAY_WRITE : RELAY_READ_TYPE);
     } else if (found && relay->pruned++ == PRUNED_MAX) {
-        end(round, EXCHANGE_FAILED, "", "the cloud still lists a second module of this cluster");
+        end(round, EXCHANGE_FAILED, "", reason_of(CODED_RELAY_SECOND_MODULE()));
     } else if (found) {
         go_on(round, RELAY_PRUNE);
     } else if (relay->disabled) {
-        end(round, EXCHANGE_REFUSED, "module_disabled",
-            "the relay's module is disabled in the cloud");
+        end(round, EXCHANGE_REFUSED, "module_disabled", reason_of(CODED_RELAY_MODULE_OFF()));
     } else {
         go_on(round, round->intent.state == REGISTRATION_REGISTERED ? RELAY_CHECK : RELAY_DELETE);
     }
@@ -217,7 +218,7 @@ static void on_page(struct round *round, const json_t *page)
     struct status status = instance_search_read(&round->relay->search, &filter, page);
 
     if (failed(status)) {
-        end(round, EXCHANGE_FAILED, "", status.message);
+        end(round, EXCHANGE_FAILED, "", status);
     } else if (round->relay->search.ended) {
         on_listed(round);
     } else {
@@ -233,7 +234,7 @@ static void on_written(struct round *round)
                   NULL, 0);
     }
     if (round->intent.state == REGISTRATION_REGISTERING) {
-        end(round, EXCHANGE_REGISTERED, "", "");
+        end(round, EXCHANGE_REGISTERED, "", OK);
     } else {
         go_on(round, RELAY_LIST);
     }
@@ -242,7 +243,7 @@ static void on_written(struct round *round)
 static void on_id(struct round *round, const json_t *body)
 {
     if (!instance_read_id(body, round->relay->id)) {
-        end(round, EXCHANGE_FAILED, "", "Cisco XDR: the answer names no module");
+        end(round, EXCHANGE_FAILED, "", reason_of(CODED_CLOUD_NO_MODULE()));
     } else if (round->relay->step == RELAY_MAKE) {
         on_written(round);
     } else {
@@ -279,13 +280,13 @@ static void on_type_read(struct round *round, const json_t *type)
 
 static void on_checked(struct round *round, const json_t *body)
 {
-    char reason[REASON_SIZE];
+    struct status reason;
 
-    if (instance_is_unwell(body, reason)) {
+    if (instance_is_unwell(body, &reason)) {
         round->relay->written_epoch = 0; /* Somebody may have changed its settings. */
         end(round, EXCHANGE_REFUSED, "relay_unreachable", reason);
     } else {
-        end(round, EXCHANGE_DONE, "", "");
+        end(round, EXCHANGE_DONE, "", OK);
     }
 }
 
@@ -310,7 +311,7 @@ static void on_done(struct round *round, const json_t *body)
         go_on(round, RELAY_LIST);
         break;
     case RELAY_CHECK: on_checked(round, body); break;
-    case RELAY_DELETE: end(round, EXCHANGE_GONE, "", ""); break;
+    case RELAY_DELETE: end(round, EXCHANGE_GONE, "", OK); break;
     }
 }
 
@@ -332,15 +333,12 @@ static void on_failed(struct round *round, const struct visibility_answer *answe
     } else if (absent && step == RELAY_READ_TYPE) {
         go_on(round, RELAY_LIST_TYPES);
     } else if (absent && step == RELAY_READ) {
-        end(round, EXCHANGE_REFUSED, "module_deleted",
-            "the relay's module was deleted in the cloud, or the API client is another "
-            "organisation's");
+        end(round, EXCHANGE_REFUSED, "module_deleted", reason_of(CODED_RELAY_MODULE_GONE()));
     } else if (may_be_for_tiles(round->relay, answer)) {
         round->relay->omits_tiles = true;
         go_on(round, step);
     } else if (makes(step) && answer->code == 403) {
-        end(round, EXCHANGE_REFUSED, "module_forbidden",
-            "the API client needs the scope Integration, read and write");
+        end(round, EXCHANGE_REFUSED, "module_forbidden", reason_of(CODED_RELAY_MODULE_SCOPE()));
     } else if (makes(step) && answer->code == 400) {
         end(round, EXCHANGE_REFUSED, "module_refused", answer->reason);
     } else {
@@ -355,7 +353,7 @@ static void on_answer(struct visibility_call *call, const struct visibility_answ
     cloud_note_answer(call->context, answer);
     struct status status = read_round(call->context, &round);
     if (failed(status)) {
-        end(&round, EXCHANGE_FAILED, "", status.message);
+        end(&round, EXCHANGE_FAILED, "", status);
     } else if (answer->result == VISIBILITY_ANSWERED) {
         on_done(&round, answer->body);
     } else {
@@ -377,7 +375,6 @@ struct status cloud_call_relay(struct cloud *cloud, const struct registration_vi
     if (!failed(status)) {
         status = start(&round, intent->state == REGISTRATION_REGISTERED ? RELAY_READ : RELAY_LIST);
     }
-    status.message[strcspn(status.message, "\n")] = '\0';
     arena_release(&round.arena);
     return status;
 }

@@ -9,6 +9,7 @@
 
 #include "cloud_state.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 
 bool cloud_takes_reports(struct cloud *cloud)
 {
@@ -54,7 +55,7 @@ static void on_answer(struct ctia_call *import, const struct ctia_answer *answer
     }
     finish(&cloud->reports, answer->result == CTIA_TAKEN
                                 ? check_results(answer->body, cloud->reports.count)
-                                : fail(STATUS_UNREACHABLE, "%s", answer->reason));
+                                : reason_as(STATUS_UNREACHABLE, answer->reason));
 }
 
 static struct status write_bundle(const struct ctim_report *reports, size_t count,
@@ -104,6 +105,6 @@ void cloud_end_reports(struct cloud *cloud)
 {
     if (cloud->reports.done != NULL) {
         ctia_cancel(&cloud->reports.import);
-        finish(&cloud->reports, fail(STATUS_NOT_LEADER, "this node is no longer the leader"));
+        finish(&cloud->reports, fail_as(STATUS_NOT_LEADER, CODED_LINK_LEADER_CHANGED()));
     }
 }

@@ -200,7 +200,7 @@ typedef void (*cloud_done)(struct cloud *cloud, bool applied);
 MUST_USE struct status cloud_propose(struct cloud *cloud, const struct command *command,
                                      cloud_done done);
 /* The organisation must not call for a while; unanswered. */
-void cloud_propose_pause(struct cloud *cloud, uint64_t until_ms, const char *reason);
+void cloud_propose_pause(struct cloud *cloud, uint64_t until_ms, struct status reason);
 
 /* STATUS_BUSY, with the words, while the organisation must not call: whoever leads, since it stands in
  * the state. */
@@ -242,7 +242,7 @@ MUST_USE struct status cloud_grant(struct cloud *cloud, struct oauth_grant *gran
                                    const struct credential_view *credential, oauth_grant_done done);
 
 /* The selected credentials were refused for good: write it down. `context` is the cloud. */
-void cloud_credentials_refused(void *context, const char *reason);
+void cloud_credentials_refused(void *context, struct status reason);
 
 /* One call more of the organisation's quota; write down those that came together; a leader no more. */
 void cloud_count_call(struct cloud *cloud);
@@ -282,14 +282,14 @@ extern const struct verifier_ops cloud_verifier_ops;
 extern const struct casebook_ops cloud_casebook_ops;
 
 /* Answer all of cloud_ask_casebooks() with this. */
-void cloud_end_questions(struct cloud *cloud, const char *reason);
+void cloud_end_questions(struct cloud *cloud, struct status reason);
 
 /* Forget the token if the selected credentials are other ones by now. */
 void cloud_follow_account(struct cloud *cloud);
 
 /* Lookups: begin those that were asked for; answer all of them as unreachable. */
 void cloud_begin_lookups(struct cloud *cloud);
-void cloud_end_lookups(struct cloud *cloud, const char *reason);
+void cloud_end_lookups(struct cloud *cloud, struct status reason);
 
 /* The pivot menu's questions: begin those that were asked for; give up all, and what is kept of their answers. */
 void cloud_init_pivot(struct cloud *cloud);
@@ -314,7 +314,7 @@ bool cloud_is_scarce(const struct cloud *cloud);
 /* What an answer says of the quota; and as a status. */
 void cloud_note_answer(struct cloud *cloud, const struct visibility_answer *answer);
 MUST_USE struct status cloud_status_of(const struct visibility_answer *answer);
-void cloud_end_trials(struct cloud *cloud, const char *reason);
+void cloud_end_trials(struct cloud *cloud, struct status reason);
 
 /* Answer a question later, with this failure. */
 void cloud_defer(struct cloud *cloud, struct cloud_deferred answer);

@@ -4,7 +4,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "catalogue/cloud_calls.h"
 #include "cloud_state.h"
+#include "https/reason.h"
 
 static void answer(struct cloud_trial *trial, struct status status, const char *organisation)
 {
@@ -24,9 +26,9 @@ static void on_granted(struct oauth_grant *grant, const struct oauth_answer *sai
         }
         switch (said->result) {
         case OAUTH_GRANTED: answer(trial, OK, said->organisation); break;
-        case OAUTH_REFUSED: answer(trial, fail(STATUS_REFUSED, "%s", said->reason), ""); break;
+        case OAUTH_REFUSED: answer(trial, reason_as(STATUS_REFUSED, said->reason), ""); break;
         case OAUTH_LIMITED:
-        case OAUTH_FAILED: answer(trial, fail(STATUS_UNREACHABLE, "%s", said->reason), ""); break;
+        case OAUTH_FAILED: answer(trial, reason_as(STATUS_UNREACHABLE, said->reason), ""); break;
         }
     }
 }
@@ -39,7 +41,7 @@ struct status cloud_try(struct cloud *cloud, const struct credential_view *crede
         i++;
     }
     if (i == CLOUD_TRIALS_MAX) {
-        return fail(STATUS_BUSY, "too many API clients are being tested at once");
+        return fail_as(STATUS_BUSY, CODED_CLOUD_TOO_MANY_TRIALS());
     }
     struct cloud_trial *trial = &cloud->trials[i];
     struct status status = cloud_grant(cloud, &trial->grant, credential, on_granted);
@@ -50,12 +52,12 @@ struct status cloud_try(struct cloud *cloud, const struct credential_view *crede
     return status;
 }
 
-void cloud_end_trials(struct cloud *cloud, const char *reason)
+void cloud_end_trials(struct cloud *cloud, struct status reason)
 {
     for (size_t i = 0; i < CLOUD_TRIALS_MAX; i++) {
         if (cloud->trials[i].done != NULL) {
             oauth_grant_cancel(&cloud->trials[i].grant);
-            answer(&cloud->trials[i], fail(STATUS_UNREACHABLE, "%s", reason), "");
+            answer(&cloud->trials[i], reason_as(STATUS_UNREACHABLE, reason), "");
         }
     }
 }

@@ -64,7 +64,7 @@ static struct status propose(void *context, const struct command *command)
                                              : cloud_propose(context, &known, on_proposed);
 }
 
-static void cloud_paused(void *context, unsigned delay_s, const char *reason)
+static void cloud_paused(void *context, unsigned delay_s, struct status reason)
 {
     cloud_propose_pause(context, cloud_now_ms(context) + (uint64_t)delay_s * 1000, reason);
 }

@@ -8,7 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 #include "protocol/json_write.h"
 
 #define RESPONSE_SIZE_MAX 65536
@@ -82,20 +84,17 @@ static void read_refusal(enum connector_step step, const struct http_response *r
     if (repeats(words, token)) {
         words[0] = '\0';
     }
-    const char *colon = words[0] != '\0' ? ": " : "";
     if (step == CONNECTOR_LOOK || may_pass(response->code)) {
-        reason_say(out->reason,
-                   "the service at `connector_url` is not the connector, or is not ready (%u)%s%s",
-                   response->code, colon, words);
+        out->reason = reason_of(CODED_CONNECTOR_NOT_READY(response->code, SAID(words)));
         return;
     }
     bool token_refused = step == CONNECTOR_ACTIVATE;
     out->result = CONNECTOR_REFUSED;
     (void)snprintf(out->code, sizeof out->code, "%s",
                    token_refused ? "connector_token" : "connector_context");
-    reason_say(out->reason, "the connector refused %s (%u)%s%s",
-               token_refused ? "the registration token" : "the request", response->code, colon,
-               words);
+    out->reason =
+        reason_of(token_refused ? CODED_CONNECTOR_TOKEN_REFUSED(response->code, SAID(words))
+                                : CODED_CONNECTOR_REFUSED(response->code, SAID(words)));
 }
 
 void connector_answer_read(enum connector_step step, const struct http_response *response,
@@ -107,8 +106,7 @@ void connector_answer_read(enum connector_step step, const struct http_response 
         return;
     }
     if (failed(response->status)) {
-        reason_say(out->reason, "the connector program does not answer: %s",
-                   response->status.message);
+        out->reason = reason_of(CODED_CONNECTOR_SILENT(&response->status));
     } else if (response->code < 300) {
         out->result = CONNECTOR_DONE;
     } else if ((response->code == 409 && step != CONNECTOR_LOOK) ||

@@ -44,7 +44,7 @@ enum connector_result connector_result_parse(struct slice name);
 struct connector_answer {
     enum connector_result result;
     char code[CONNECTOR_CODE_SIZE]; /* "connector_" and token, context or earlier. */
-    char reason[REASON_SIZE];
+    struct status reason;
 };
 
 struct connector_call;

@@ -8,7 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 #include "protocol/sighting.h"
 
 #define IMPORT_PATH "/ctia/bundle/import?external-key-prefixes=" SIGHTING_PREFIX
@@ -17,18 +19,17 @@
 
 /* ---- What an answer means ---- */
 
-static void explain(struct ctia_answer *out, enum ctia_result result, const char *words,
-                    const char *detail)
+static void explain(struct ctia_answer *out, enum ctia_result result,
+                    const struct coded_draft *reason)
 {
     out->result = result;
-    reason_say(out->reason, "%s%s%s", words, detail[0] != '\0' ? ": " : "", detail);
+    out->reason = reason_of(reason);
 }
 
 static void read_code(const struct http_response *response, const char *url,
                       struct ctia_answer *out)
 {
     char detail[JSON_ERROR_SIZE];
-    char words[64];
 
     json_error_text(response->body, detail);
     out->body = response->body;
@@ -38,24 +39,13 @@ static void read_code(const struct http_response *response, const char *url,
     case 204: out->result = CTIA_TAKEN; break;
     case 400:
     case 413:
-    case 422:
-        (void)snprintf(words, sizeof words, "the cloud refused it (%u)", response->code);
-        explain(out, CTIA_REFUSED, words, detail);
-        break;
-    case 401: explain(out, CTIA_UNAUTHORIZED, "the cloud does not accept the token", detail); break;
-    case 403:
-        explain(out, CTIA_FORBIDDEN,
-                "the API client may not do this: give it the scope private-intel", detail);
-        break;
-    case 404:
-        explain(out, CTIA_MISROUTED, "there is nothing at this URL: check the endpoints", url);
-        break;
-    case 429:
-        explain(out, CTIA_LIMITED, "the organisation's quota of API calls is used up", "");
-        break;
+    case 422: explain(out, CTIA_REFUSED, CODED_CLOUD_REFUSED(response->code, SAID(detail))); break;
+    case 401: explain(out, CTIA_UNAUTHORIZED, CODED_CLOUD_TOKEN_REFUSED(SAID(detail))); break;
+    case 403: explain(out, CTIA_FORBIDDEN, CODED_CLOUD_INTEL_FORBIDDEN(SAID(detail))); break;
+    case 404: explain(out, CTIA_MISROUTED, CODED_CLOUD_MISROUTED(SAID(url))); break;
+    case 429: explain(out, CTIA_LIMITED, CODED_CLOUD_QUOTA()); break;
     default:
-        (void)snprintf(words, sizeof words, "private intelligence: HTTP status %u", response->code);
-        explain(out, CTIA_FAILED, words, detail);
+        explain(out, CTIA_FAILED, CODED_CLOUD_INTEL_STATUS(response->code, SAID(detail)));
         break;
     }
 }
@@ -70,7 +60,7 @@ void ctia_answer_read(const struct http_response *response, const char *url,
         .quota_limit = response->quota_limit == UINT64_MAX ? 0 : response->quota_limit,
     };
     if (failed(response->status)) {
-        explain(out, CTIA_FAILED, "private intelligence", response->status.message);
+        explain(out, CTIA_FAILED, CODED_CLOUD_INTEL_FAILED(&response->status));
         return;
     }
     read_code(response, url, out);
@@ -88,7 +78,7 @@ static void answer_of_token(const struct oauth_answer *token, struct ctia_answer
     } else if (token->result == OAUTH_LIMITED) {
         out->result = CTIA_LIMITED;
     }
-    reason_say(out->reason, "%s", token->reason);
+    out->reason = token->reason;
 }
 
 /* ---- The request ---- */

@@ -31,7 +31,7 @@ struct ctia_answer {
     unsigned retry_after_s;   /* 0: not said. */
     uint64_t quota_remaining; /* UINT64_MAX: not said. */
     uint64_t quota_limit;     /* 0: not said. */
-    char reason[REASON_SIZE]; /* For an operator, unless taken. */
+    struct status reason;     /* For an operator, unless taken. */
 };
 
 struct ctia_call;

@@ -12,8 +12,9 @@
 
 #include "base/clock.h"
 #include "base/x509.h"
-#include "exchange_error.h"
+#include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 #include "protocol/json_write.h"
 #include "store/command.h"
 
@@ -26,7 +27,7 @@
 static void read_code(const json_t *error, unsigned status_code, struct exchange_answer *out)
 {
     struct slice code = json_text(error, "code");
-    const char *known = exchange_error_text(code);
+    const struct catalogue_row *known = catalogue_find_member(slice_of("device_error"), code);
     char words[JSON_ERROR_SIZE];
 
     if (!slice_to_text(code, out->code, sizeof out->code) || code.size == 0) {
@@ -35,10 +36,9 @@ static void read_code(const json_t *error, unsigned status_code, struct exchange
     out->device_id = json_text(error, "device_id");
     json_quote(json_text(error, "message"), words);
     if (known != NULL) {
-        reason_say(out->reason, "%s", known);
+        out->reason = reason_named(known->code);
     } else {
-        reason_say(out->reason, "the cloud answered %s%s%s", out->code,
-                   words[0] != '\0' ? ": " : "", words);
+        out->reason = reason_of(CODED_DEVICE_REFUSED(out->code, SAID(words)));
     }
 }
 
@@ -66,8 +66,7 @@ static void read_refusal(enum exchange_kind kind, const struct http_response *re
     if (!of_contract && response->code == 404) {
         /* A page of someone else's: never believe that it speaks of our device. */
         out->result = kind == EXCHANGE_REGISTER ? EXCHANGE_REFUSED : EXCHANGE_FAILED;
-        reason_say(out->reason, "no device service at this URL (404): check the region and the "
-                                "endpoints");
+        out->reason = reason_of(CODED_DEVICE_SERVICE_MISSING());
     }
 }
 
@@ -87,7 +86,7 @@ static void misunderstood(struct exchange_answer *out, const char *what)
 {
     out->result = EXCHANGE_FAILED;
     (void)snprintf(out->code, sizeof out->code, "bad_answer");
-    reason_say(out->reason, "the cloud's answer is not readable: %s", what);
+    out->reason = reason_of(CODED_DEVICE_ANSWER_UNREADABLE(what));
 }
 
 static void read_registered(const json_t *value, struct exchange_answer *out)
@@ -166,8 +165,7 @@ void exchange_answer_read(enum exchange_kind kind, const struct http_response *r
     };
     if (failed(response->status)) {
         (void)snprintf(out->code, sizeof out->code, "%s", status_name(response->status.code));
-        reason_say(out->reason, "device service: %s; open HTTPS 443 to it, and check DNS and proxy",
-                   response->status.message);
+        out->reason = reason_of(CODED_DEVICE_SERVICE_FAILED(&response->status));
         return;
     }
     bool success = response->code >= 200 && response->code <= 202;

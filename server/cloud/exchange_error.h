@@ -1,5 +1,5 @@
 /*
- * The errors of the device contract, as sentences with a remedy.
+ * The errors of the device contract. Their sentences are the catalogue's family device_error.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,9 +9,6 @@
 #include <stdbool.h>
 
 #include "base/slice.h"
-
-/* What the code means and what helps; NULL for a code that is not in the table. */
-const char *exchange_error_text(struct slice code);
 
 /* Of a registration that failed: the cloud has used the token up, or will never take it. Whatever else went wrong
  * says nothing of it. */

@@ -22,6 +22,8 @@
 
 #include "base/back_off.h"
 #include "base/state_machine.h"
+#include "catalogue/cloud_calls.h"
+#include "https/reason.h"
 
 /* How long to leave the cloud alone when only a person can help. */
 #define UNAUTHORIZED_DELAY_MS 60000
@@ -62,13 +64,13 @@ static uint64_t monotonic_ms(const struct exporter *exporter)
 
 /* ---- Waiting ---- */
 
-static void note_error(struct exporter *exporter, const char *reason)
+static void note_error(struct exporter *exporter, struct status reason)
 {
-    reason_say(exporter->last_error, "%s", reason);
+    exporter->last_error = reason;
 }
 
 /* Nothing is sent for so long. */
-static void hold_off(struct exporter *exporter, uint64_t delay_ms, const char *reason)
+static void hold_off(struct exporter *exporter, uint64_t delay_ms, struct status reason)
 {
     uint64_t until_ms = monotonic_ms(exporter) + delay_ms;
 
@@ -79,7 +81,7 @@ static void hold_off(struct exporter *exporter, uint64_t delay_ms, const char *r
 }
 
 /* A failure that may pass. Several bundles that fail of one cause count as one. */
-static void back_off(struct exporter *exporter, unsigned retry_after_s, const char *reason)
+static void back_off(struct exporter *exporter, unsigned retry_after_s, struct status reason)
 {
     if (monotonic_ms(exporter) < exporter->not_before_ms) {
         note_error(exporter, reason);
@@ -140,7 +142,7 @@ static void advance_oldest(struct exporter *exporter)
     if (failed(status)) {
         become(slot, SLOT_SETTLED);
         exporter->propose_at_ms = monotonic_ms(exporter) + PROPOSE_DELAY_MS;
-        note_error(exporter, status.message);
+        note_error(exporter, status);
     }
 }
 
@@ -158,7 +160,7 @@ static bool send_slot(struct exporter *exporter, struct exporter_slot *slot)
         if (slot->state == SLOT_SENDING) {
             become(slot, SLOT_READY);
         }
-        back_off(exporter, 0, status.message);
+        back_off(exporter, 0, status);
         return false;
     }
     exporter->bundles_sent++;
@@ -183,7 +185,7 @@ static bool load(struct exporter *exporter)
     assert(slot->state == SLOT_EMPTY);
     struct status status = exporter->ops->load(exporter->context, exporter->cursor, &slot->bundle);
     if (failed(status)) {
-        back_off(exporter, 0, status.message);
+        back_off(exporter, 0, status);
         return false;
     }
     if (slot->bundle.entity_count == 0) {
@@ -306,7 +308,7 @@ static void run(struct exporter *exporter)
     }
     struct status status = exporter->ops->gate(exporter->context, &gate);
     if (failed(status)) {
-        note_error(exporter, status.message);
+        note_error(exporter, status);
         exporter->ops->start_timer(exporter->context, EXPORTER_RETRY_MS_MIN);
         return;
     }
@@ -360,7 +362,7 @@ void exporter_on_leader(struct exporter *exporter)
     exporter->not_before_ms = 0;
     exporter->propose_at_ms = 0;
     exporter->bundles_sent = 0;
-    exporter->last_error[0] = '\0';
+    exporter->last_error = OK;
     run(exporter);
 }
 
@@ -388,26 +390,22 @@ void exporter_on_timer(struct exporter *exporter)
 }
 
 static void on_progress(struct exporter *exporter, struct exporter_slot *slot,
-                        enum bundle_progress progress, const char *reason)
+                        enum bundle_progress progress, struct status reason)
 {
     move_on(slot);
     switch (progress) {
     case BUNDLE_GOES_ON: exporter->failures = 0; break;
-    case BUNDLE_UNANSWERED:
-        back_off(exporter, 0, "the cloud did not report a result for every record of a bundle");
-        break;
+    case BUNDLE_UNANSWERED: back_off(exporter, 0, reason_of(CODED_BUNDLE_UNANSWERED())); break;
     case BUNDLE_UNNAMED:
         /* Begin again at the mark: with the records that came meanwhile one that is at fault itself
          * can be told from a cloud that takes none. */
-        back_off(exporter, 0, "the cloud accepted a bundle but listed none of its records");
+        back_off(exporter, 0, reason_of(CODED_BUNDLE_UNNAMED()));
         abandon(exporter);
         if (exporter->count > 0) {
             exporter->cursor = slot_at(exporter, 0)->bundle.to;
         }
         break;
-    case BUNDLE_UNREADABLE:
-        back_off(exporter, 0, "the cloud's answer to a bundle was not readable");
-        break;
+    case BUNDLE_UNREADABLE: back_off(exporter, 0, reason_of(CODED_BUNDLE_UNREADABLE())); break;
     case BUNDLE_EXHAUSTED:
     case BUNDLE_SYSTEMATIC: hold_off(exporter, SYSTEMATIC_DELAY_MS, reason); break;
     }
@@ -429,9 +427,9 @@ static void on_answer(struct exporter *exporter, struct exporter_slot *slot,
     struct bundle *bundle = &slot->bundle;
 
     if (answer->result == CTIA_TAKEN) {
-        exporter->last_error[0] = '\0';
+        exporter->last_error = OK;
         on_progress(exporter, slot, bundle_on_taken(bundle, answer->body),
-                    "the cloud refuses every record of a bundle");
+                    reason_of(CODED_BUNDLE_ALL_REFUSED()));
         return;
     }
     if (answer->result == CTIA_REFUSED) {

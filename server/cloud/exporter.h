@@ -78,8 +78,8 @@ struct exporter_ops {
     void (*cancel)(void *context, unsigned slot);                           /* No answer comes. */
     struct status (*advance)(void *context, const struct bundle *bundle);   /* _on_advanced() */
     /* Tell the cluster, unanswered: what fails is found out again. */
-    void (*cloud_paused)(void *context, uint64_t until_ms, const char *reason);
-    void (*credentials_refused)(void *context, const char *reason);
+    void (*cloud_paused)(void *context, uint64_t until_ms, struct status reason);
+    void (*credentials_refused)(void *context, struct status reason);
     void (*start_timer)(void *context, uint64_t delay_ms); /* Replaces the one that runs. */
     void (*stop_timer)(void *context);
     void (*drained)(void *context);
@@ -102,7 +102,7 @@ struct exporter {
     enum exporter_hold hold;
     uint64_t bundles_sent;
     uint64_t quota_remaining;
-    char last_error[REASON_SIZE];
+    struct status last_error;
     const struct exporter_ops *ops;
     void *context;
 };

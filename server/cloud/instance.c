@@ -9,7 +9,9 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 #include "protocol/json_write.h"
 #include "protocol/relay.h"
 
@@ -196,7 +198,7 @@ bool instance_find_own_type(const json_t *list, char id[INSTANCE_ID_SIZE])
     return false;
 }
 
-bool instance_is_unwell(const json_t *answer, char reason[REASON_SIZE])
+bool instance_is_unwell(const json_t *answer, struct status *reason)
 {
     const json_t *error = json_array_get(json_object_get(answer, "errors"), 0);
     struct slice status =
@@ -204,7 +206,7 @@ bool instance_is_unwell(const json_t *answer, char reason[REASON_SIZE])
     char words[JSON_ERROR_SIZE];
 
     json_quote(json_text(error, "message"), words);
-    reason_say(reason, "the cloud cannot use the relay%s%s", words[0] != '\0' ? ": " : "", words);
+    *reason = reason_of(CODED_RELAY_UNUSABLE(SAID(words)));
     return !slice_equal(status, slice_of("ok")) &&
            (error != NULL || slice_equal(status, slice_of("error")));
 }
@@ -252,8 +254,8 @@ struct status instance_search_read(struct instance_search *search,
                                    const struct instance_filter *filter, const json_t *page)
 {
     if (!json_is_array(page) || ++search->page_count > INSTANCE_PAGES_MAX) {
-        return fail(STATUS_CORRUPT, "the cloud's list of modules %s",
-                    json_is_array(page) ? "has too many pages" : "cannot be read");
+        return fail_as(STATUS_CORRUPT, json_is_array(page) ? CODED_RELAY_LIST_TOO_LONG()
+                                                           : CODED_RELAY_LIST_UNREADABLE());
     }
     for (size_t i = 0; i < json_array_size(page); i++) {
         consider(search, filter, json_array_get(page, i));

@@ -56,7 +56,7 @@ bool instance_read_other_type(const json_t *instance, char out[INSTANCE_ID_SIZE]
 bool instance_lacks_apis(const json_t *settings);
 
 /* Did the cloud fail to reach the relay, by its answer to a health check? */
-bool instance_is_unwell(const json_t *answer, char reason[REASON_SIZE]);
+bool instance_is_unwell(const json_t *answer, struct status *reason);
 
 /* A walk through the organisation's instances, page by page. Begins as zero. */
 struct instance_search {

@@ -10,6 +10,8 @@
 #include <strings.h>
 
 #include "base/clock.h"
+#include "catalogue/cloud_calls.h"
+#include "catalogue/link.h"
 #include "https/investigate.h"
 #include "https/json_read.h"
 
@@ -97,11 +99,13 @@ static void make_list(struct arena *arena, struct codec_list *list, size_t size)
     *list = (struct codec_list){.items = arena_alloc(arena, PIVOT_ROWS_MAX, size)};
 }
 
-static void add_fault(struct codec_list *faults, struct slice module, struct slice what)
+static void add_fault(struct arena *arena, struct codec_list *faults, struct slice module,
+                      const struct coded_draft *what)
 {
     struct rpc_pivot_fault *row = add_row(faults, sizeof *row);
     if (row != NULL) {
-        *row = (struct rpc_pivot_fault){.module = module, .what = what};
+        const struct coded shown = coded_make(arena, what);
+        *row = (struct rpc_pivot_fault){module, shown.text, shown};
     }
 }
 
@@ -116,7 +120,8 @@ void pivot_read_faults(const json_t *answer, struct arena *arena, struct codec_l
         if (what.size == 0) {
             what = text_of(arena, item, "code", PIVOT_ABOUT_SIZE_MAX);
         }
-        add_fault(out, module_of(arena, item), what.size > 0 ? what : slice_of("it failed"));
+        add_fault(arena, out, module_of(arena, item),
+                  what.size > 0 ? CODED_FOREIGN_WORDS(what) : CODED_MODULE_FAILED());
     }
 }
 
@@ -230,8 +235,7 @@ struct status pivot_read_links(const json_t *answer, struct arena *arena, void *
         struct slice url = json_text(item, "url");
         struct slice module = module_of(arena, item);
         if (!is_plain_link(url)) {
-            add_fault(&menu->faults, module,
-                      slice_of("one of its links is not a plain https address"));
+            add_fault(arena, &menu->faults, module, CODED_MODULE_LINK_UNSAFE());
             continue;
         }
         struct rpc_pivot_link *row = add_row(&menu->links, sizeof *row);
@@ -324,8 +328,7 @@ struct status pivot_read_actions(const json_t *answer, struct arena *arena, void
         struct slice name;
         name_action(item, arena, &name);
         if (name.size == 0) {
-            add_fault(&menu->faults, module_of(arena, item),
-                      slice_of("one of its actions has no usable identifier"));
+            add_fault(arena, &menu->faults, module_of(arena, item), CODED_MODULE_ACTION_UNNAMED());
             continue;
         }
         struct rpc_pivot_action *row = add_row(&menu->actions, sizeof *row);

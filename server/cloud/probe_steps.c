@@ -346,10 +346,11 @@ static const char *judge_module(struct probe *probe, const json_t *body)
 
 static const char *judge_health(struct probe *probe, const json_t *body)
 {
-    if (instance_is_unwell(body, probe->rows[probe->row_count].detail)) {
+    struct status reason;
+    if (instance_is_unwell(body, &reason)) {
+        (void)snprintf(probe->rows[probe->row_count].detail, PROBE_TEXT_SIZE, "%s", reason.message);
         return "the cloud cannot use the relay";
     }
-    probe->rows[probe->row_count].detail[0] = '\0';
     return is_text(json_object_get(json_object_get(body, "data"), "data"), "status", "ok")
                ? NULL
                : "the answer has no `data.data.status`";

@@ -24,6 +24,8 @@
 
 #include "base/back_off.h"
 #include "base/state_machine.h"
+#include "catalogue/cloud_calls.h"
+#include "https/reason.h"
 
 #define PROPOSE_DELAY_MS 1000 /* After a proposal that was not applied. */
 
@@ -77,7 +79,7 @@ static void note(struct registrar *registrar, const struct registration_view *vi
                  struct slice registration_id, const struct exchange_answer *said,
                  uint64_t delay_ms, bool again)
 {
-    struct slice error = slice_of(said->reason);
+    struct slice error = {said->reason.message, strcspn(said->reason.message, "\n")};
     struct slice code = slice_of(said->code);
     bool new_id = registration_id.size > 0 && !slice_equal(view->registration_id, registration_id);
 
@@ -88,16 +90,20 @@ static void note(struct registrar *registrar, const struct registration_view *vi
     }
     uint64_t next_try_ms =
         error.size > 0 ? registrar->ops->now_ms(registrar->context) + delay_ms : 0;
+    struct arena arena = {0};
+    const struct coded shown = reason_show(&arena, &said->reason);
     struct command command = {
         .type = COMMAND_REGISTRATION_NOTE,
         .body.registration_note = {.epoch = view->epoch,
                                    .registration_id = registration_id,
                                    .attempt = view->attempt + 1,
-                                   .error = error,
+                                   .error = shown.text,
+                                   .error_coded = shown,
                                    .next_try_ms = next_try_ms,
                                    .code = code},
     };
     propose(registrar, &command);
+    arena_release(&arena);
 }
 
 static void complete(struct registrar *registrar, const struct registration_view *view,
@@ -117,16 +123,20 @@ static void complete(struct registrar *registrar, const struct registration_view
 }
 
 static void give_up(struct registrar *registrar, const struct registration_view *view,
-                    const char *code, const char *reason)
+                    const char *code, struct status reason)
 {
+    struct arena arena = {0};
+    const struct coded shown = reason_show(&arena, &reason);
     struct command command = {
         .type = COMMAND_REGISTRATION_FAIL,
         .body.registration_fail = {.epoch = view->epoch,
                                    .code = slice_of(code),
-                                   .error = slice_of(reason)},
+                                   .error = shown.text,
+                                   .error_coded = shown},
     };
     wait_for(registrar, 0);
     propose(registrar, &command);
+    arena_release(&arena);
 }
 
 static void complete_deregistration(struct registrar *registrar,
@@ -152,9 +162,7 @@ static void on_in_progress(struct registrar *registrar, const struct registratio
     struct exchange_answer said = {0};
 
     if (stuck) {
-        reason_say(said.reason,
-                   "the cloud has been working on the registration for more than two minutes; this "
-                   "node keeps polling. Delete the device in the portal to cancel it");
+        said.reason = reason_of(CODED_REGISTRATION_SLOW());
     }
     registrar->failures = 0;
     registrar->asked_anew = false;
@@ -215,7 +223,7 @@ static void on_heartbeat(struct registrar *registrar, const struct registration_
     }
     if (answer->result == EXCHANGE_DONE) {
         said = (struct exchange_answer){0};
-        reason_say(said.reason, "%s", registrar->renewal_error);
+        said.reason = registrar->renewal_error;
     } else if (delay_ms > REGISTRAR_HELD_MS) {
         delay_ms = REGISTRAR_HELD_MS;
     }
@@ -232,14 +240,16 @@ static void on_renewal(struct registrar *registrar, const struct registration_vi
 
     registrar->heartbeat_next = true; /* With the new certificate; or to hear what is wrong. */
     if (answer->result == EXCHANGE_REGISTERED && ours) {
-        registrar->renewal_error[0] = '\0';
+        registrar->renewal_error = OK;
         complete(registrar, view, answer);
         return;
     }
-    reason_say(registrar->renewal_error, "the device certificate was not renewed: %s",
-               answer->result == EXCHANGE_REGISTERED ? "it is another device's" : answer->reason);
+    const struct status cause = answer->result == EXCHANGE_REGISTERED
+                                    ? reason_of(CODED_DEVICE_CERTIFICATE_FOREIGN())
+                                    : answer->reason;
+    registrar->renewal_error = reason_of(CODED_DEVICE_NOT_RENEWED(&cause));
     struct exchange_answer said = {.retry_after_s = answer->retry_after_s};
-    reason_say(said.reason, "%s", registrar->renewal_error);
+    said.reason = registrar->renewal_error;
     on_failed(registrar, view, &said);
 }
 
@@ -260,7 +270,7 @@ static void on_pending(struct registrar *registrar, const struct registration_vi
 {
     struct exchange_answer said = *answer;
 
-    reason_say(said.reason, "deregistration pending: %s", answer->reason);
+    said.reason = reason_of(CODED_REGISTRATION_END_PENDING(&answer->reason));
     on_failed(registrar, view, &said);
 }
 
@@ -298,8 +308,7 @@ static void on_list(struct registrar *registrar, const struct registration_view 
         return;
     }
     if (answer->result == EXCHANGE_DONE) {
-        reason_say(listed.reason, "the cloud no longer accepts the device certificate: delete the "
-                                  "device in the portal, and this node will notice");
+        listed.reason = reason_of(CODED_DEVICE_CERTIFICATE_DEAD());
     }
     on_pending(registrar, view, &listed);
 }
@@ -365,7 +374,7 @@ static void follow_intent(struct registrar *registrar, const struct registration
     registrar->deletion_begun = false;
     registrar->certificate_dead = false;
     registrar->heartbeat_next = false;
-    registrar->renewal_error[0] = '\0';
+    registrar->renewal_error = OK;
     if (may_be_unlisted) {
         wait_for(registrar, REGISTRAR_LISTED_AFTER_S * UINT64_C(1000));
     }
@@ -382,7 +391,7 @@ static void call(struct registrar *registrar, enum exchange_kind kind,
         return;
     }
     struct exchange_answer said = {0};
-    reason_say(said.reason, "%s", status.message);
+    said.reason = status;
     on_failed(registrar, view, &said);
 }
 

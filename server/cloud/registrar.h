@@ -55,7 +55,7 @@ enum exchange_result {
 struct exchange_answer {
     enum exchange_result result;
     char code[EXCHANGE_CODE_SIZE]; /* The contract's, or "http_502", "unreachable". */
-    char reason[REASON_SIZE];      /* What is wrong and what helps. */
+    struct status reason;          /* What is wrong and what helps. */
     unsigned retry_after_s;        /* 0: not said. */
     bool listed;                   /* A list: the serial is in it. */
     bool unconfirmed;              /* Registered, but perhaps by somebody else. */
@@ -98,17 +98,17 @@ struct registrar {
     enum registrar_state state;
     bool leading;
     enum exchange_kind calling;
-    uint64_t epoch;        /* Of the intent that the fields below are about, */
-    uint64_t intent;       /* and its enum registration_state. */
-    uint64_t edition;      /* Of the registration: a new one is acted upon at once. */
-    uint64_t node_id;      /* Its machine. */
-    uint64_t due_ms;       /* Monotonic: nothing is asked earlier. */
-    unsigned failures;     /* In a row. */
-    bool asked_anew;       /* The cloud forgot the registration id: register again. */
-    bool deletion_begun;   /* The cloud took a deregistration from us. */
-    bool certificate_dead; /* The cloud does not take the certificate: look the serial up. */
-    bool heartbeat_next;   /* A renewal was tried: a heartbeat's turn. */
-    char renewal_error[REASON_SIZE]; /* Why the last one was not given. */
+    uint64_t epoch;              /* Of the intent that the fields below are about, */
+    uint64_t intent;             /* and its enum registration_state. */
+    uint64_t edition;            /* Of the registration: a new one is acted upon at once. */
+    uint64_t node_id;            /* Its machine. */
+    uint64_t due_ms;             /* Monotonic: nothing is asked earlier. */
+    unsigned failures;           /* In a row. */
+    bool asked_anew;             /* The cloud forgot the registration id: register again. */
+    bool deletion_begun;         /* The cloud took a deregistration from us. */
+    bool certificate_dead;       /* The cloud does not take the certificate: look the serial up. */
+    bool heartbeat_next;         /* A renewal was tried: a heartbeat's turn. */
+    struct status renewal_error; /* Why the last one was not given. */
     uint64_t heartbeat_ms;
     const struct registrar_ops *ops;
     void *context;

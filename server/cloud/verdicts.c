@@ -8,6 +8,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "catalogue/cluster.h"
 #include "protocol/json_write.h"
 
 #define MINUTE_MS UINT64_C(60000)
@@ -182,7 +183,7 @@ static void send_batch(struct verdicts *verdicts, unsigned number, struct verdic
     verdicts->batches[number].under_way = !failed(status);
     if (failed(status)) {
         gate->why = "failed";
-        reason_say(gate->what, "%s", status.message);
+        memcpy(gate->what, status.message, sizeof gate->what);
     }
 }
 
@@ -390,7 +391,7 @@ static void gate_of(const struct visibility_answer *answer, uint64_t now_ms,
         out->why = "quota";
         out->until_ms = now_ms + (uint64_t)delay_s * 1000;
     }
-    reason_say(out->what, "%s", answer->reason);
+    memcpy(out->what, answer->reason.message, sizeof out->what);
 }
 
 void verdicts_on_answer(struct verdicts *verdicts, unsigned batch,
@@ -424,7 +425,6 @@ void verdicts_on_follower(struct verdicts *verdicts)
     while (verdicts->questions != NULL) {
         struct verdict_question *question = verdicts->questions;
         verdicts->questions = question->next;
-        question->done(question, fail(STATUS_UNREACHABLE, "this node is no longer the leader\n"
-                                                          "Ask again."));
+        question->done(question, fail_as(STATUS_UNREACHABLE, CODED_LEADER_STEPPED_DOWN()));
     }
 }

@@ -68,7 +68,7 @@ struct verdict_question {
 struct verdicts_gate {
     const char *why; /* off, scope, quota, failed; NULL: it may. */
     uint64_t until_ms;
-    char what[REASON_SIZE];
+    char what[STATUS_MESSAGE_SIZE];
 };
 
 /* The world. */

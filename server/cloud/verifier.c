@@ -13,6 +13,8 @@
 
 #include "base/back_off.h"
 #include "base/state_machine.h"
+#include "catalogue/cloud_calls.h"
+#include "https/reason.h"
 
 static const unsigned verifier_moves[VERIFIER_STATE_COUNT] = {
     [VERIFIER_IDLE] = TO(VERIFIER_ASKING) | TO(VERIFIER_PROPOSING),
@@ -103,6 +105,14 @@ static void propose(struct verifier *verifier, struct credential_verified verifi
     }
 }
 
+static void propose_refusal(struct verifier *verifier, struct status reason)
+{
+    struct arena arena = {0};
+    const struct coded shown = reason_show(&arena, &reason);
+    propose(verifier, (struct credential_verified){.error = shown.text, .error_coded = shown});
+    arena_release(&arena);
+}
+
 static void ask(struct verifier *verifier, const struct credential_view *credential)
 {
     bool named = slice_to_text(credential->name, verifier->name, sizeof verifier->name);
@@ -116,7 +126,7 @@ static void ask(struct verifier *verifier, const struct credential_view *credent
     }
     if (status.code == STATUS_INVALID || status.code == STATUS_REFUSED ||
         status.code == STATUS_CORRUPT) {
-        propose(verifier, (struct credential_verified){.error = slice_of(status.message)});
+        propose_refusal(verifier, status);
         return;
     }
     fail_for_now(verifier, 0, status);
@@ -199,12 +209,8 @@ struct status verifier_request(struct verifier *verifier, struct slice name, ver
     struct status status = verifier->ops->credentials(verifier->context, &arena, &credentials);
     const struct credential_view *found = failed(status) ? NULL : find(&credentials, name);
     if (!failed(status) && found == NULL) {
-        status =
-            name.size == 0
-                ? fail(STATUS_NOT_FOUND, "there is no API client\n`muster credentials add NAME "
-                                         "--client-id ID` stores one.")
-                : fail(STATUS_NOT_FOUND, "there is no API client of this name\n`muster "
-                                         "credentials list` shows them.");
+        status = name.size == 0 ? fail_as(STATUS_NOT_FOUND, CODED_CLOUD_CLIENT_MISSING())
+                                : fail_as(STATUS_NOT_FOUND, CODED_CLOUD_CLIENT_UNKNOWN());
     }
     if (found != NULL && !slice_to_text(found->name, request.name, sizeof request.name)) {
         status = fail(STATUS_INVALID, "the API client's name is too long");
@@ -214,7 +220,7 @@ struct status verifier_request(struct verifier *verifier, struct slice name, ver
         i++;
     }
     if (!failed(status) && i == VERIFIER_REQUESTS_MAX) {
-        status = fail(STATUS_BUSY, "too many verifications were requested at once");
+        status = fail_as(STATUS_BUSY, CODED_CLOUD_TOO_MANY_VERIFICATIONS());
     }
     if (!failed(status)) {
         verifier->requests[i] = request;
@@ -274,16 +280,14 @@ void verifier_on_answer(struct verifier *verifier, const struct oauth_answer *an
                                              .scopes = answer->scopes,
                                              .organisation = slice_of(answer->organisation)});
         break;
-    case OAUTH_REFUSED:
-        propose(verifier, (struct credential_verified){.error = slice_of(answer->reason)});
-        break;
+    case OAUTH_REFUSED: propose_refusal(verifier, answer->reason); break;
     case OAUTH_LIMITED:
         verifier->ops->cloud_paused(verifier->context, delay_s, answer->reason);
-        fail_for_now(verifier, delay_s, fail(STATUS_BUSY, "%s", answer->reason));
+        fail_for_now(verifier, delay_s, reason_as(STATUS_BUSY, answer->reason));
         break;
     case OAUTH_FAILED:
         fail_for_now(verifier, answer->retry_after_s,
-                     fail(STATUS_UNREACHABLE, "%s", answer->reason));
+                     reason_as(STATUS_UNREACHABLE, answer->reason));
         break;
     }
     run(verifier);

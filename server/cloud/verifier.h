@@ -43,7 +43,7 @@ struct verifier_ops {
     void (*cancel)(void *context);
     struct status (*propose)(void *context, const struct command *command); /* _on_proposed() */
     /* The cloud's quota is used up: pause the organisation. Unanswered. */
-    void (*cloud_paused)(void *context, unsigned delay_s, const char *reason);
+    void (*cloud_paused)(void *context, unsigned delay_s, struct status reason);
     void (*start_timer)(void *context, uint64_t delay_ms);
     void (*stop_timer)(void *context);
 };

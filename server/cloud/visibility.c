@@ -9,17 +9,19 @@
 #include <string.h>
 
 #include "base/secret.h"
+#include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
+#include "https/reason.h"
 
 #define RESPONSE_SIZE_MAX ((size_t)4 << 20) /* 100 documents a module are some 100 KB. */
 
 /* ---- What an answer means ---- */
 
-static void explain(struct visibility_answer *out, enum visibility_result result, const char *words,
-                    const char *detail)
+static void explain(struct visibility_answer *out, enum visibility_result result,
+                    const struct coded_draft *reason)
 {
     out->result = result;
-    reason_say(out->reason, "%s%s%s", words, detail[0] != '\0' ? ": " : "", detail);
+    out->reason = reason_of(reason);
 }
 
 /* The body of a 403 names the scopes (KNOWN, "missing-scopes"). */
@@ -33,8 +35,7 @@ static void explain_scope(struct slice body, struct visibility_answer *out)
         json_quote(slice_of(json_string_value(missing)), scope);
     }
     explain(out, VISIBILITY_FORBIDDEN,
-            scope[0] != '\0' ? "the API client lacks a scope" : "the API client may not do this",
-            scope);
+            scope[0] != '\0' ? CODED_CLOUD_SCOPE_MISSING(scope) : CODED_CLOUD_FORBIDDEN());
     json_decref(value);
 }
 
@@ -55,25 +56,23 @@ static void explain_code(const struct http_response *response, bool once,
                          struct visibility_answer *out)
 {
     char detail[JSON_ERROR_SIZE];
-    char words[64];
 
     json_error_text(response->body, detail);
     out->is_absent = says_absent(response);
     if (response->code == 401) {
-        explain(out, VISIBILITY_CREDENTIALS, "the cloud does not accept the token", detail);
+        explain(out, VISIBILITY_CREDENTIALS, CODED_CLOUD_TOKEN_REFUSED(SAID(detail)));
     } else if (response->code == 403) {
         explain_scope(response->body, out);
     } else if (response->code == 429) {
-        explain(out, VISIBILITY_LIMITED, "the organisation's quota of API calls is used up", "");
+        explain(out, VISIBILITY_LIMITED, CODED_CLOUD_QUOTA());
     } else {
         bool refused = response->code >= 400 && response->code < 500 && response->code != 408;
-        (void)snprintf(words, sizeof words, "Cisco XDR: HTTP status %u", response->code);
         /* Behind an error of a gateway the work may have been done. */
         explain(out,
                 refused ? VISIBILITY_REFUSED
                 : once  ? VISIBILITY_UNKNOWN
                         : VISIBILITY_FAILED,
-                words, detail);
+                CODED_CLOUD_STATUS(response->code, SAID(detail)));
     }
 }
 
@@ -83,8 +82,8 @@ static void explain_failure(const struct http_response *response, bool once,
     enum status_code code = response->status.code;
     bool unsent = code == STATUS_UNREACHABLE || code == STATUS_TIMEOUT;
 
-    explain(out, once && !unsent ? VISIBILITY_UNKNOWN : VISIBILITY_FAILED, "Cisco XDR",
-            response->status.message);
+    explain(out, once && !unsent ? VISIBILITY_UNKNOWN : VISIBILITY_FAILED,
+            CODED_CLOUD_FAILED(&response->status));
 }
 
 /* The caller releases it. */
@@ -96,8 +95,7 @@ static json_t *read_body(const struct http_response *response, bool once,
     out->body = body;
     out->result = VISIBILITY_ANSWERED;
     if (body == NULL) {
-        explain(out, once ? VISIBILITY_UNKNOWN : VISIBILITY_FAILED, "Cisco XDR",
-                "the answer is not JSON");
+        explain(out, once ? VISIBILITY_UNKNOWN : VISIBILITY_FAILED, CODED_CLOUD_NOT_JSON());
     }
     return body;
 }
@@ -112,7 +110,7 @@ static struct visibility_answer answer_of_token(const struct oauth_answer *token
         .quota_remaining = token->quota_remaining,
     };
 
-    reason_say(answer.reason, "%s", token->reason);
+    answer.reason = token->reason;
     return answer;
 }
 
@@ -165,7 +163,7 @@ static struct status prepare(struct visibility_call *call, const struct authoris
                  region_url(target->region, FAMILY_VISIBILITY, target->endpoints), request->path);
 
     if (size < 0 || (size_t)size >= sizeof call->url) {
-        return fail(STATUS_INVALID, "the URL of this request is too long");
+        return fail_as(STATUS_INVALID, CODED_CLOUD_URL_TOO_LONG());
     }
     return buffer_try_append(&call->body, request->body.data, request->body.size)
                ? OK

@@ -35,7 +35,7 @@ struct visibility_answer {
     unsigned retry_after_s;   /* 0: not said. */
     uint64_t quota_remaining; /* UINT64_MAX: not said. */
     uint64_t quota_limit;     /* 0: not said. */
-    char reason[REASON_SIZE]; /* For an operator, unless answered. */
+    struct status reason;     /* For an operator, unless answered. */
 };
 
 struct visibility_call;

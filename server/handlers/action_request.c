@@ -12,6 +12,7 @@
 #include "base/random.h"
 #include "case_view.h"
 #include "catalogue/actions.h"
+#include "catalogue/appliance_calls.h"
 #include "node/audit_reason.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -56,6 +57,26 @@ static void show_message(struct arena *arena, const struct action_view *action,
     }
 }
 
+/* The code of a remedy's error, which is that of the first gateway in the remedy's own state. */
+static struct coded sum_up(struct arena *arena, const struct action_view *action)
+{
+    const struct remedy_outcome *all = action->outcomes.items;
+    const struct remedy_outcome *worst = all;
+    size_t done_count = 0;
+    for (size_t i = action->outcomes.count; i-- > 0;) {
+        done_count += all[i].state == ACTION_DONE;
+        if (all[i].state == action->state) {
+            worst = &all[i];
+        }
+    }
+    if (action->outcomes.count == 1 || action->state <= ACTION_DONE) {
+        return worst->error_coded;
+    }
+    const struct coded cause = coded_field_join(worst->error, worst->error_coded);
+    return coded_make(arena, CODED_REMEDY_PARTLY_DONE(done_count, action->outcomes.count,
+                                                      worst->appliance, &cause));
+}
+
 struct rpc_pivot_answer action_show(struct arena *arena, const struct action_view *action)
 {
     const struct remedy_outcome *stored = action->outcomes.items;
@@ -63,7 +84,7 @@ struct rpc_pivot_answer action_show(struct arena *arena, const struct action_vie
         arena_alloc(arena, action->outcomes.count, sizeof *outcomes);
     for (size_t i = 0; i < action->outcomes.count; i++) {
         outcomes[i] = (struct rpc_action_outcome){stored[i].appliance, state_name(stored[i].state),
-                                                  stored[i].error};
+                                                  stored[i].error, stored[i].error_coded};
     }
     struct rpc_pivot_answer shown = {
         .id = view_text(arena, "%llu", (unsigned long long)action->number),
@@ -77,12 +98,38 @@ struct rpc_pivot_answer action_show(struct arena *arena, const struct action_vie
         .value = action->value,
         .reason = action->reason,
         .error = action->error,
+        .error_coded = action->outcomes.count > 0 ? sum_up(arena, action) : action->error_coded,
         .outcomes = {outcomes, action->outcomes.count},
     };
     if (action->remedy == REMEDY_RELEASE || action->remedy == REMEDY_DELETE) {
         show_message(arena, action, &shown);
     }
     return shown;
+}
+
+/* 0 for one that cannot be sent; the reply then says why. */
+static size_t size_of(struct arena *arena, struct rpc_pivot_answer action)
+{
+    size_t size = 0;
+    return failed(codec_keep(&rpc_pivot_answer_codec, &action, arena, &size)) ? 0 : size;
+}
+
+void action_list_shorten(struct arena *arena, struct codec_list actions)
+{
+    struct rpc_pivot_answer *all = actions.items;
+    size_t total = 0;
+    for (size_t i = 0; i < actions.count; i++) {
+        total += size_of(arena, all[i]);
+    }
+    for (size_t i = actions.count; i-- > 0 && total > ACTIONS_SIZE_MAX;) {
+        struct rpc_action_outcome *outcomes = all[i].outcomes.items;
+        total -= size_of(arena, all[i]);
+        all[i].error_coded = (struct coded){0};
+        for (size_t j = 0; j < all[i].outcomes.count; j++) {
+            outcomes[j].error_coded = (struct coded){0};
+        }
+        total += size_of(arena, all[i]);
+    }
 }
 
 static struct slice id_of(const struct call *call)
@@ -186,8 +233,7 @@ static struct status find_case(struct call *call, uint64_t *out)
         return OK;
     }
     if (!visits_have_level(call->daemon, STORE_CASE_ACTIONS_LEVEL)) {
-        return fail(STATUS_REFUSED,
-                    "an action can be filed with a case once all members are upgraded");
+        return fail_as(STATUS_REFUSED, CODED_REMEDY_CASE_NEEDS_UPGRADE());
     }
     const struct status status = case_parse_id(request->casebook, out);
     return failed(status) ? status : store_case(call->daemon->store, &call->arena, *out, &view);
@@ -233,10 +279,8 @@ struct status action_gateways(struct call *call, enum action_target target, stru
         return OK;
     }
     if (has_manager) {
-        return fail(STATUS_NOT_FOUND, "a management appliance has no dictionaries\nThey are on the "
-                                      "gateways, which need REST access of their own.");
+        return fail_as(STATUS_NOT_FOUND, CODED_REMEDY_AT_MANAGER());
     }
-    return name.size > 0 ? fail(STATUS_NOT_FOUND, "no appliance of this name has REST access\n"
-                                                  "`muster appliance login list` lists them.")
+    return name.size > 0 ? fail_as(STATUS_NOT_FOUND, CODED_REMEDY_APPLIANCE_UNKNOWN())
                          : fail_as(STATUS_NOT_FOUND, CODED_NO_REST_ACCESS());
 }

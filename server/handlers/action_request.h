@@ -56,4 +56,11 @@ MUST_USE struct status action_history(struct call *call, struct rpc_pivot_histor
 
 struct rpc_pivot_answer action_show(struct arena *arena, const struct action_view *action);
 
+/* Bytes for the actions of one answer: what a case's wave leaves. */
+#define ACTIONS_SIZE_MAX (450U << 10)
+
+/* Of struct rpc_pivot_answer, newest first. While they exceed ACTIONS_SIZE_MAX, the oldest keep only the English of
+ * their errors, so that codes never push an action out of an answer. */
+void action_list_shorten(struct arena *arena, struct codec_list actions);
+
 #endif

@@ -10,6 +10,7 @@
 
 #include "catalogue/cases.h"
 #include "https/investigate.h"
+#include "https/reason.h"
 #include "https/region.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -221,9 +222,9 @@ static struct status view_cloud(struct call *call, const struct case_view *view,
     }
     if (call->daemon->cloud != NULL && out->cloud.size > 0 && out->error.size == 0 &&
         view->saved_revision != view->revision) {
-        char reason[STATUS_MESSAGE_SIZE];
-        cloud_case_explain(call->daemon->cloud, reason);
-        out->error = arena_copy(&call->arena, slice_of(reason));
+        const struct status reason = cloud_case_explain(call->daemon->cloud);
+        out->error_coded = reason_show(&call->arena, &reason);
+        out->error = out->error_coded.text;
     }
     const struct slice name = has_client ? credential.region : registration.region;
     if (name.size > 0 && failed(region_parse(name, &region))) {
@@ -255,6 +256,7 @@ struct status case_view(struct call *call, uint64_t id, struct rpc_case *out)
         .saved_ms = view.saved_ms,
         .saved_revision = view.saved_revision,
         .error = view.error,
+        .error_coded = view.error_coded,
         .current = current == id,
         .closed_ms = view.closed_ms,
         .owner = view.owner,

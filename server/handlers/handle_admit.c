@@ -380,11 +380,11 @@ static void refuse_join(struct call *call, const struct admit_state *state)
     }
 }
 
-static void on_looked_up(void *argument, enum cloud_check answer, const char *reason)
+static void on_looked_up(void *argument, enum cloud_check answer, struct status reason)
 {
     struct call *call = argument;
     struct admit_state *state = call->state;
-    state->cloud = admission_of_cloud(call->daemon->store, answer, reason);
+    state->cloud = admission_of_cloud(call->daemon->store, answer, reason.message);
     fault_step(FAULT_ADMIT_LOOKED_UP);
     if (call->answered) {
         call_release(call);
@@ -400,7 +400,7 @@ static void on_looked_up(void *argument, enum cloud_check answer, const char *re
         admission_add(&state->admission, REFUSAL_CLOUD_LISTS_SERIAL);
     } else if (state->cloud == CLOUD_CHECK_UNREACHABLE && !is_cloud_unused(call)) {
         log_event(LOG_LEVEL_NOTICE, "the cloud could not be asked about a joining node",
-                  log_slice("node", state->admit.name), log_text("reason", reason));
+                  log_slice("node", state->admit.name), log_text("reason", reason.message));
     }
     if (state->admit.check) {
         call_fail_if(call, reply_admitted(call, false));

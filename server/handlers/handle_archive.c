@@ -53,6 +53,7 @@ static struct status reply_status(struct call *call, struct slice question)
         .waiting = above < export.retained ? above : export.retained,
         .archived_at_ms = view.advanced_at_ms,
         .error = view.error,
+        .error_coded = view.error_coded,
         .failing_since_ms = view.failing_since_ms,
         .freshness = daemon_freshness(call->daemon, call->options.stale),
         .lost = absent.count,

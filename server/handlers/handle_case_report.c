@@ -14,9 +14,6 @@
 #include "node/call.h"
 #include "node/daemon.h"
 
-/* What the wave leaves of an answer. */
-#define ACTIONS_SIZE_MAX (450U << 10)
-
 _Static_assert(STORE_CASE_ACTIONS_MAX + PIVOT_ROWS_MAX <= WAVE_ACTIONS_MAX, "an answer has all");
 
 /* The ids are decimal numbers, so the longer one is the greater. */
@@ -38,6 +35,7 @@ static struct status sift_actions(struct arena *arena, struct rpc_case_wave *vie
     struct status status = OK;
     size_t total = 0;
     qsort(rows, count, sizeof *rows, compare_newest_first);
+    action_list_shorten(arena, view->actions);
     view->actions.count = 0;
     for (size_t i = 0; i < count && !failed(status); i++) {
         size_t size = 0;

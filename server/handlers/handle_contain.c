@@ -14,7 +14,9 @@
 #include "appliance/term.h"
 #include "base/clock.h"
 #include "case_view.h"
+#include "catalogue/appliance_calls.h"
 #include "handlers.h"
+#include "https/reason.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
@@ -131,7 +133,7 @@ static struct status read_question(struct call *call, struct containing *contain
         return status;
     }
     if (!asks_for_something(&containing->search.terms)) {
-        return fail(STATUS_INVALID, "a wave needs a search, such as its sender or a link");
+        return fail_as(STATUS_INVALID, CODED_CONTAIN_NO_SEARCH());
     }
     containing->opening = (struct rpc_case_new){.title = query->title,
                                                 .observables = query->observables,
@@ -212,6 +214,10 @@ static struct status open_case(struct call *call, struct rpc_wave *wave)
     struct rpc_case_new opening = containing->opening;
     struct buffer stored = {0};
     wave->guesses = containing->query.guesses;
+    if (!visits_have_level(call->daemon, CODED_FIELD_LEVEL)) {
+        /* Older members decode the stored wave strictly. */
+        wave->gaps.missing.reason_coded = (struct coded){0};
+    }
     opening.title = choose_title(call, wave);
     for (size_t i = 0; i < wave->messages.count; i++) {
         name_gateway(containing, (struct rpc_wave_message *)wave->messages.items + i);
@@ -245,8 +251,8 @@ static struct status on_own_domains(struct call *call, const struct rpc_own_doma
         }
         if (failed(status)) {
             blocks[i].suggested = false;
-            blocks[i].refusal =
-                view_text(&call->arena, "%.*s", (int)strcspn(status.message, "\n"), status.message);
+            blocks[i].refusal_coded = reason_show(&call->arena, &status);
+            blocks[i].refusal = blocks[i].refusal_coded.text;
         }
     }
     held_copies_find(call, containing->held, on_copies);
@@ -421,6 +427,7 @@ static struct status make_plan(struct call *call, struct wave_job *job)
     list_gateways(call, containing);
     if (failed(allowed)) {
         plan->no_actions = view_text(&call->arena, "%s", allowed.message);
+        plan->no_actions_coded = coded_of_status(&call->arena, &allowed);
     } else {
         if (plan->gateways.count > 0) {
             plan->blocks = job->offer.blocks;
@@ -475,15 +482,15 @@ static struct status run_job(struct read_job *read)
 static struct status explain_no_mail(const struct rpc_wave *wave, struct arena *arena)
 {
     if (!wave->complete) {
-        return fail(STATUS_BUSY,
-                    "the search found no mail, but could not read all\nChoose a shorter period.");
+        return fail_as(STATUS_BUSY, CODED_CONTAIN_UNREAD());
     }
     const struct codec_list notes = answer_gaps_notes(&wave->gaps, arena);
     if (notes.count > 0) {
         const struct rpc_note *last = (const struct rpc_note *)notes.items + notes.count - 1;
-        return fail(STATUS_NOT_FOUND, "the search finds no mail; %.*s", SLICE_ARG(last->text));
+        const struct coded note = {last->code, last->values, last->text};
+        return fail_as(STATUS_NOT_FOUND, CODED_CONTAIN_NO_MAIL_NOTED(&note));
     }
-    return fail(STATUS_NOT_FOUND, "the search finds no mail");
+    return fail_as(STATUS_NOT_FOUND, CODED_CONTAIN_NO_MAIL());
 }
 
 static struct status use_wave(struct read_job *read)

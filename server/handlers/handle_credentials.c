@@ -43,6 +43,7 @@ static void view_credential(struct call *call, const struct credential_view *vie
         .verified_at_ms = view->verified_at_ms,
         .scopes = view->scopes,
         .error = view->error,
+        .error_coded = view->error_coded,
         .put_at_ms = view->put_at_ms,
     };
     if (organisation_is_known(view->organisation)) {

@@ -10,6 +10,7 @@
 #include "appliance/survey.h"
 #include "appliance/term.h"
 #include "catalogue/actions.h"
+#include "catalogue/appliance_calls.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -84,10 +85,8 @@ struct status action_check_listing(const struct term *term, struct slice given,
         return fail_as(STATUS_REFUSED, CODED_INTERNAL_ADDRESS());
     }
     if (!term_matches(term, given)) {
-        return fail(STATUS_INVALID,
-                    "no term would match the URL as it is spelt here\n"
-                    "Its usual spelling can be listed: %.*s",
-                    SLICE_ARG(slice_cut(term->observable.value, 150)));
+        return fail_as(STATUS_INVALID,
+                       CODED_TERM_URL_UNMATCHED(slice_cut(term->observable.value, 150)));
     }
     return OK;
 }
@@ -175,7 +174,8 @@ static void run_show(struct visit *visit)
             show_terms(showing, dictionary, &found);
         } else if (status.code != STATUS_NOT_FOUND || !dictionary->is_optional) {
             showing->faults[showing->view.faults.count++] = (struct rpc_pivot_fault){
-                slice_of(dictionary->name), view_text(&showing->arena, "%s", status.message)};
+                slice_of(dictionary->name), view_text(&showing->arena, "%s", status.message),
+                coded_of_status(&showing->arena, &status)};
         }
     }
 }

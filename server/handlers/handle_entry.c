@@ -55,6 +55,7 @@ static struct rpc_entry show(struct arena *arena, const struct entries_view *vie
         .sha1 = access->allows_sha1,
         .registration = slice_of(entry_has_ssh(entry) ? sight_name(entry->look.sight) : ""),
         .detail = entry->look.detail,
+        .detail_coded = entry->look.detail_coded,
         .since_ms = entry->since_ms,
         .release = entry->look.release,
         .clustered = entry->look.is_clustered,
@@ -68,8 +69,10 @@ static struct rpc_entry show(struct arena *arena, const struct entries_view *vie
         .rest_ca = access->rest_ca,
         .rest = slice_of(rest_state(entry)),
         .rest_error = entry->reply.error,
+        .rest_error_coded = entry->reply.error_coded,
         .management = entry_is_manager(access),
         .filter_fault = entry->filter_fault,
+        .filter_fault_coded = entry->filter_fault_coded,
     };
 }
 
@@ -294,8 +297,10 @@ static struct status answer_check(struct errand *errand)
     readiness_finish(&errand->readiness);
     for (size_t i = 0; i < errand->readiness.count; i++) {
         const struct need *need = &errand->readiness.needs[i];
-        needs[i] = (struct rpc_entry_need){slice_of(need->name), slice_of(states[need->state]),
-                                           slice_of(need->detail)};
+        needs[i] = (struct rpc_entry_need){
+            slice_of(need->name.message), slice_of(states[need->state]),
+            slice_of(need->detail.message), coded_of_status(&call->arena, &need->name),
+            coded_of_status(&call->arena, &need->detail)};
     }
     return call_reply(call, &(struct rpc_entry_checked){show(&call->arena, &view, entry),
                                                         buffer_slice(&errand->transcript),

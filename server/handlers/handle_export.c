@@ -130,6 +130,7 @@ struct status handle_dead_letters(struct call *call, const struct rpc_page *in)
             .serial = all[i].record.serial,
             .id = all[i].record.id,
             .reason = all[i].reason,
+            .reason_coded = all[i].reason_coded,
             .at_ms = all[i].at_ms,
         };
     }

@@ -18,6 +18,7 @@
 #include "appliance/origin.h"
 #include "appliance/survey.h"
 #include "base/clock.h"
+#include "catalogue/appliance_calls.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -99,9 +100,9 @@ static struct status read_query(const struct rpc_quarantine_search *params,
         .recipient = params->recipient,
     };
     if (params->quarantine.size == 0) {
-        return fail(STATUS_INVALID, "name a quarantine, such as Policy or " REMEDY_SPAM);
+        return fail_as(STATUS_INVALID, CODED_QUARANTINE_UNNAMED());
     }
-    return out->from_ms <= to_ms ? OK : fail(STATUS_INVALID, "the period ends before it begins");
+    return out->from_ms <= to_ms ? OK : fail_as(STATUS_INVALID, CODED_QUARANTINE_PERIOD_REVERSED());
 }
 
 static struct status begin_search(struct call *call, const struct rpc_quarantine_search *params,
@@ -194,7 +195,8 @@ static struct status reply_search(struct held_search *search)
         const struct held_visit *own = &search->visits[i];
         if (failed(own->status)) {
             faults[view.faults.count++] =
-                (struct rpc_pivot_fault){slice_of(own->visit.name), slice_of(own->status.message)};
+                (struct rpc_pivot_fault){slice_of(own->visit.name), slice_of(own->status.message),
+                                         coded_of_status(arena, &own->status)};
         }
         for (size_t j = 0; j < own->found.count; j++) {
             all[count++] = (struct found_row){&own->found.rows[j], own};
@@ -263,7 +265,7 @@ static struct status pick_message(struct held_search *search)
 {
     const struct act_state *state = search->call->state;
     const struct held_visit *own = &search->visits[0];
-    /* Without the appliance's name, which tells callers that the appliance is silent. */
+    /* Not as CODE_AT_APPLIANCE, which tells callers that the appliance is silent. */
     if (own->visit.status.code == STATUS_UNREACHABLE) {
         return call_fail_unchanged(search->call, own->visit.status);
     }
@@ -275,14 +277,15 @@ static struct status pick_message(struct held_search *search)
             return ask_for_act(search, &own->found.rows[i]);
         }
     }
-    const char *words = own->found.is_cut
-                            ? "the message is not among the newest of this search, but may still "
-                              "be there\nNarrow the search by sender, recipient or time."
-                            : "the search no longer finds this message\nSearch again.";
-    return call_fail_unchanged(
-        search->call, failed(own->status)
-                          ? fail(STATUS_UNREACHABLE, "%s: %s", own->visit.name, own->status.message)
-                          : fail(STATUS_NOT_FOUND, "%s", words));
+    if (failed(own->status)) {
+        return call_fail_unchanged(
+            search->call,
+            fail_as(STATUS_UNREACHABLE, CODED_AT_APPLIANCE(own->visit.name, &own->status)));
+    }
+    return call_fail_unchanged(search->call,
+                               fail_as(STATUS_NOT_FOUND, own->found.is_cut
+                                                             ? CODED_QUARANTINE_SEARCH_CUT()
+                                                             : CODED_QUARANTINE_SEARCH_OUTDATED()));
 }
 
 static struct status act(struct call *call, const struct rpc_quarantine_act *in,

@@ -227,8 +227,10 @@ static void join_faults(struct call *call, const struct menu_state *state, struc
     struct rpc_pivot_fault *rows = arena_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
     *out = (struct codec_list){.items = rows};
     if (failed(state->failures[0])) {
-        const struct rpc_pivot_fault whole = {.module = slice_of("Cisco XDR"),
-                                              .what = sentence_of(&state->failures[0])};
+        const struct rpc_pivot_fault whole = {
+            .module = slice_of("Cisco XDR"),
+            .what = sentence_of(&state->failures[0]),
+            .what_coded = coded_of_status(&call->arena, &state->failures[0])};
         add_fault(out, &whole);
     }
     for (size_t i = 0; i < 2; i++) {
@@ -245,6 +247,7 @@ static struct status reply_menu(struct call *call, struct menu_state *state)
         .links = state->links.links,
         .actions = state->actions.actions,
         .no_actions = sentence_of(&state->failures[1]),
+        .no_actions_coded = coded_of_status(&call->arena, &state->failures[1]),
         .investigate_url = investigate_url(call, &state->observable),
     };
     join_faults(call, state, &menu.faults);

@@ -42,6 +42,7 @@ struct status handle_pivot_actions(struct call *call, const struct rpc_page *in)
         .more = actions.count > count,
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
+    action_list_shorten(&call->arena, view.actions);
     return call_reply(call, &view);
 }
 
@@ -124,6 +125,7 @@ struct status action_history(struct call *call, struct rpc_pivot_history params,
             rows[view.actions.count++] = action_show(&call->arena, action);
         }
     }
+    action_list_shorten(&call->arena, view.actions);
     *out = view;
     return status;
 }

@@ -15,6 +15,7 @@
 #include "cluster/registration_advice.h"
 #include "handlers.h"
 #include "health/views.h"
+#include "https/reason.h"
 #include "https/region.h"
 #include "https/relay_url.h"
 #include "node/call.h"
@@ -473,7 +474,8 @@ struct status handle_connector(struct call *call, const struct rpc_connector_que
     const struct rpc_connector_answer reply = {
         .result = slice_of(connector_result_name(answer.result)),
         .code = slice_of(answer.code),
-        .reason = slice_of(answer.reason),
+        .reason = slice_of(answer.reason.message),
+        .reason_coded = reason_show(&call->arena, &answer.reason),
         .guid = slice_of(guid),
     };
     return call_reply(call, &reply);

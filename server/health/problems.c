@@ -326,7 +326,8 @@ static void look_at_export(struct daemon *daemon, struct problem_list *list,
     }
     topic(list, "export");
     if (view->last_error.size > 0) {
-        add(list, CODE_PROBLEM_EXPORT_FAILS, VALUES(.reason = view->last_error));
+        add(list, CODE_PROBLEM_EXPORT_FAILS,
+            VALUES(.cause = coded_field_join(view->last_error, view->last_error_coded)));
     }
     topic(list, "outbox");
     /* Records are refused a batch at a time, so the last places may never be taken. */

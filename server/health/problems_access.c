@@ -94,7 +94,8 @@ void problems_credentials(struct daemon *daemon, struct problem_list *list,
     }
     if (!credential.verified) {
         add(list, CODE_PROBLEM_CLIENT_REFUSED,
-            VALUES(.name = credential.name, .reason = credential.error));
+            VALUES(.name = credential.name,
+                   .cause = coded_field_join(credential.error, credential.error_coded)));
         severe(list);
     } else if (enabled && !feature_available(FEATURE_EXPORT, credential.scopes, missing)) {
         add(list, CODE_PROBLEM_CLIENT_LACKS_SCOPE,

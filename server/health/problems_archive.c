@@ -81,15 +81,15 @@ static void add_trouble(struct problem_list *list, const struct archive_checker 
     if (trouble->unrepaired.count > 0) {
         topic(list, "archive_differs");
         add(list, CODE_PROBLEM_ARCHIVE_DIFFERS,
-            VALUES(.reason = slice_of(trouble->status.message), .count = trouble->unrepaired.count,
-                   .first_day = trouble->unrepaired.oldest_ms,
+            VALUES(.cause = coded_of_status(list->arena, &trouble->status),
+                   .count = trouble->unrepaired.count, .first_day = trouble->unrepaired.oldest_ms,
                    .last_day = trouble->unrepaired.newest_ms));
         severe(list);
     } else if (failed(trouble->status) && !is_told &&
                trouble->since_ms + QUIET_MS <= clock_monotonic_ms()) {
         topic(list, "archive_unchecked");
         add(list, CODE_PROBLEM_ARCHIVE_UNCHECKED,
-            VALUES(.reason = slice_of(trouble->status.message)));
+            VALUES(.cause = coded_of_status(list->arena, &trouble->status)));
     }
 }
 
@@ -130,7 +130,8 @@ void problems_archive(struct daemon *daemon, struct problem_list *list)
     add_expiry(list, daemon, &view);
     if (is_failing) {
         topic(list, "archive");
-        add(list, CODE_PROBLEM_ARCHIVE_FAILS, VALUES(.count = waiting, .reason = view.error));
+        add(list, CODE_PROBLEM_ARCHIVE_FAILS,
+            VALUES(.count = waiting, .cause = coded_field_join(view.error, view.error_coded)));
     }
     if (hours >= WARNING_HOURS && share < 0.5) {
         return;

@@ -43,7 +43,8 @@ static void look_at_sight(struct problem_list *list, const struct appliance_entr
         add_about(list, entry, "appliance_unchecked", CODE_PROBLEM_UNWATCHED, NULL);
     } else if (!sight_is_clear(sight)) {
         add_about(list, entry, "appliance_unseen", CODE_PROBLEM_UNSEEN,
-                  VALUES(.state = slice_of(sight_name(sight)), .reason = entry->look.detail,
+                  VALUES(.state = slice_of(sight_name(sight)),
+                         .cause = coded_field_join(entry->look.detail, entry->look.detail_coded),
                          .advice = entry->look.is_login_refused ? CODE_PHRASE_INSTALL_KEY
                                                                 : CODE_PHRASE_SEE_TRANSCRIPT));
     }
@@ -74,13 +75,14 @@ static void look_at_warnings(struct problem_list *list, const struct appliance_e
     }
     if (entry->reply.error.size > 0) {
         add_about(list, entry, "appliance_rest", CODE_PROBLEM_REST_FAILS,
-                  VALUES(.reason = entry->reply.error, .advice = entry->reply.is_stopped
-                                                                     ? CODE_PHRASE_CORRECT_LOGIN
-                                                                     : CODE_PHRASE_CHECK_REST));
+                  VALUES(.cause = coded_field_join(entry->reply.error, entry->reply.error_coded),
+                         .advice = entry->reply.is_stopped ? CODE_PHRASE_CORRECT_LOGIN
+                                                           : CODE_PHRASE_CHECK_REST));
     }
     if (entry->filter_fault.size > 0) {
-        add_about(list, entry, "appliance_filter", CODE_PROBLEM_FILTER_FAULT,
-                  VALUES(.reason = entry->filter_fault));
+        add_about(
+            list, entry, "appliance_filter", CODE_PROBLEM_FILTER_FAULT,
+            VALUES(.cause = coded_field_join(entry->filter_fault, entry->filter_fault_coded)));
     }
     if (entry->exposed_to.size > 0) {
         add_about(list, entry, "appliance_password", CODE_PROBLEM_PASSWORD_EXPOSED,

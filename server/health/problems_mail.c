@@ -36,7 +36,8 @@ void problems_mail(struct daemon *daemon, struct problem_list *list,
     }
     if (failed(*recalled)) {
         topic(list, "archive_verdicts");
-        add(list, CODE_PROBLEM_VERDICTS_UNSEARCHED, VALUES(.reason = slice_of(recalled->message)));
+        add(list, CODE_PROBLEM_VERDICTS_UNSEARCHED,
+            VALUES(.cause = coded_of_status(list->arena, recalled)));
     }
     if (count > LISTED_MAX) {
         topic(list, "malware");

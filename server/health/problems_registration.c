@@ -40,19 +40,20 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
 {
     if (is(view->through, "relay") && view->error_code.size > 0) {
         add(list, CODE_PROBLEM_RELAY_FAILS,
-            VALUES(.advice = relay_remedy(view), .reason = view->error,
+            VALUES(.advice = relay_remedy(view),
+                   .cause = coded_field_join(view->error, view->error_coded),
                    .error_code = view->error_code));
         severe(list);
     } else if (is(view->state, "failed")) {
         add(list, CODE_PROBLEM_REGISTRATION_FAILED,
-            VALUES(.reason = view->error,
+            VALUES(.cause = coded_field_join(view->error, view->error_coded),
                    .advice = exchange_error_ends_token(view->error_code) ? CODE_PHRASE_NEW_TOKEN
                                                                          : CODE_PHRASE_SAME_TOKEN,
                    .error_code = view->error_code));
         severe(list);
     } else if (is(view->state, "registered") && view->error_code.size > 0) {
         add(list, CODE_PROBLEM_DEVICE_REFUSED,
-            VALUES(.reason = view->error,
+            VALUES(.cause = coded_field_join(view->error, view->error_coded),
                    .advice = slice_equal(view->error_code, slice_of("device_suspended"))
                                  ? CODE_PHRASE_RESUME_DEVICE
                                  : CODE_PHRASE_FORGET_DEVICE,
@@ -62,8 +63,8 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
         const char *code = is(view->state, "registered") ? CODE_PROBLEM_REGISTRATION_UNCHECKED
                                                          : CODE_PROBLEM_REGISTRATION_STALLS;
         add(list, code,
-            VALUES(.state = view->state, .reason = view->error, .error_code = view->error_code,
-                   .advice = retry_remedy(view)));
+            VALUES(.state = view->state, .cause = coded_field_join(view->error, view->error_coded),
+                   .error_code = view->error_code, .advice = retry_remedy(view)));
     }
 }
 

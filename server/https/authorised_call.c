@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "base/state_machine.h"
+#include "catalogue/cloud_calls.h"
 
 static const unsigned moves[AUTHORISED_STATE_COUNT] = {
     [AUTHORISED_IDLE] = TO(AUTHORISED_WAITING) | TO(AUTHORISED_SENDING),
@@ -49,7 +50,7 @@ static void finish_if_failed(struct authorised_call *call, struct status status)
 {
     if (failed(status)) {
         struct oauth_answer unsent = {.result = OAUTH_FAILED, .quota_remaining = UINT64_MAX};
-        reason_say(unsent.reason, "%s", status.message);
+        unsent.reason = status;
         finish(call, (struct authorised_outcome){.unsent = &unsent});
     }
 }
@@ -93,9 +94,8 @@ static void on_token(struct oauth_waiter *waiter, const struct oauth_answer *ans
         return;
     }
     call->token = oauth_take(call->target.oauth);
-    finish_if_failed(call, call->token != NULL
-                               ? send_request(call)
-                               : fail(STATUS_BUSY, "the token expired before it could be used"));
+    finish_if_failed(call, call->token != NULL ? send_request(call)
+                                               : fail_as(STATUS_BUSY, CODED_OAUTH_EXPIRED()));
 }
 
 static void on_response(struct http_call *http, const struct http_response *response)

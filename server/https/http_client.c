@@ -24,6 +24,7 @@
 #include "base/secret.h"
 #include "http_headers.h"
 #include "http_setup.h"
+#include "reason.h"
 
 #define CONNECTION_AGE_S_MAX 600L /* Then a new one: names and certificates change. */
 #define CONNECTIONS_KEPT_MAX 16L
@@ -48,24 +49,27 @@ struct http_socket {
     struct http_client *client;
 };
 
-static struct status curl_failure(CURLcode code, const char *detail, bool sent)
+static struct status curl_failure(CURLcode code, const char *detail, enum http_break at, bool sent)
 {
     const char *text = detail[0] != '\0' ? detail : curl_easy_strerror(code);
+    const struct status cause = at == HTTP_BREAK_PROXY_REFUSAL
+                                    ? reason_of(CODED_LINK_PROXY_REFUSAL(text))
+                                    : reason_of_curl(code, text);
 
     if (code == CURLE_OUT_OF_MEMORY) {
         return fail(STATUS_NO_MEMORY, "out of memory");
     }
     if (code == CURLE_BAD_CONTENT_ENCODING || code == CURLE_WRITE_ERROR ||
         code == CURLE_FILESIZE_EXCEEDED) {
-        return fail(STATUS_CORRUPT, "answer not readable: %s", text);
+        return fail_as(STATUS_CORRUPT, CODED_HTTPS_UNREADABLE(&cause));
     }
     if (sent) {
-        return fail(STATUS_UNKNOWN, "incomplete answer: %s", text);
+        return fail_as(STATUS_UNKNOWN, CODED_HTTPS_INCOMPLETE(&cause));
     }
     if (code == CURLE_OPERATION_TIMEDOUT) {
-        return fail(STATUS_TIMEOUT, "not reachable in time: %s", text);
+        return fail_as(STATUS_TIMEOUT, CODED_HTTPS_LATE(&cause));
     }
-    return fail(STATUS_UNREACHABLE, "not reachable: %s", text);
+    return fail_as(STATUS_UNREACHABLE, CODED_HTTPS_UNREACHABLE(&cause));
 }
 
 /* ---- Answers ---- */
@@ -129,10 +133,10 @@ static void finish_call(struct http_call *call, CURLcode code)
                         &response.trace);
     }
     if (call->overflowed) {
-        response.status =
-            fail(STATUS_CORRUPT, "answer larger than %zu bytes", call->response_size_max);
+        response.status = fail_as(STATUS_CORRUPT, CODED_HTTPS_TOO_LARGE(call->response_size_max));
     } else if (code != CURLE_OK) {
-        response.status = curl_failure(code, call->error, call->lost || was_sent(call));
+        response.status =
+            curl_failure(code, call->error, response.trace.at, call->lost || was_sent(call));
     } else {
         http_headers_read(call->easy, &response);
     }

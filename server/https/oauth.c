@@ -10,6 +10,8 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "catalogue/cloud_calls.h"
+#include "reason.h"
 
 #define RENEW_AT_PERCENT 80U
 #define RENEW_JITTER_PERCENT 5U /* Earlier by up to so much of the life. */
@@ -127,10 +129,10 @@ static void tell_waiters(struct oauth *oauth, const struct oauth_answer *answer)
 
 void oauth_reset(struct oauth *oauth)
 {
-    static const struct oauth_answer answer = {
+    const struct oauth_answer answer = {
         .result = OAUTH_FAILED,
         .quota_remaining = UINT64_MAX,
-        .reason = "the API client was changed",
+        .reason = reason_of(CODED_OAUTH_CLIENT_CHANGED()),
     };
 
     if (oauth->asking) {
@@ -193,7 +195,7 @@ void oauth_on_answer(struct oauth *oauth, const struct oauth_answer *answer)
         struct status status = keep(oauth, answer);
         if (failed(status)) {
             told.result = OAUTH_FAILED;
-            reason_say(told.reason, "%s", status.message);
+            told.reason = status;
         }
     }
     if (told.result != OAUTH_GRANTED) {

@@ -10,7 +10,9 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "catalogue/cloud_calls.h"
 #include "json_read.h"
+#include "reason.h"
 
 #define TOKEN_PATH "/iroh/oauth2/token"
 #define ORGANISATION_CLAIM "https://schemas.cisco.com/iroh/identity/claims/org/id"
@@ -27,8 +29,7 @@ static struct status make_basic(const struct oauth_account *account, struct secr
 
     if (account->client_id.size > CREDENTIAL_SIZE_MAX ||
         account->password.size > CREDENTIAL_SIZE_MAX) {
-        return fail(STATUS_INVALID, "client id or password longer than %d bytes",
-                    CREDENTIAL_SIZE_MAX);
+        return fail_as(STATUS_INVALID, CODED_OAUTH_CLIENT_TOO_LONG(CREDENTIAL_SIZE_MAX));
     }
     struct status status = secret_reserve(&plain, plain_size);
     if (failed(status)) {
@@ -59,22 +60,13 @@ static void refuse(struct slice body, enum region region, struct oauth_answer *o
 
     out->result = OAUTH_REFUSED;
     if (slice_equal(error, slice_of("invalid_client"))) {
-        reason_say(out->reason,
-                   "the cloud does not know this client id in region %s: check the id, and "
-                   "that the API client was created in that region",
-                   region_name(region));
+        out->reason = reason_of(CODED_OAUTH_CLIENT_UNKNOWN(region_name(region)));
     } else if (slice_equal(error, slice_of("wrong_client_creds"))) {
-        reason_say(out->reason,
-                   "wrong client password (region %s): add the API client again with the password "
-                   "shown when it was created",
-                   region_name(region));
+        out->reason = reason_of(CODED_OAUTH_PASSWORD_WRONG(region_name(region)));
     } else {
         char text[JSON_ERROR_SIZE];
         json_error_text(body, text);
-        reason_say(out->reason,
-                   "the token was refused in region %s: %s; check client id, password "
-                   "and region",
-                   region_name(region), text);
+        out->reason = reason_of(CODED_OAUTH_REFUSED(region_name(region), text));
     }
     json_decref(value);
 }
@@ -120,13 +112,12 @@ static void grant(const json_t *value, struct oauth_answer *out)
 
     if (!is_token(out->token) || lifetime_s == 0) {
         out->result = OAUTH_FAILED;
-        reason_say(out->reason, "the token endpoint gave an answer without a token");
+        out->reason = reason_of(CODED_OAUTH_NO_TOKEN());
         return;
     }
     if (out->scopes.size > STORE_SCOPES_SIZE_MAX) {
         out->result = OAUTH_FAILED;
-        reason_say(out->reason, "the token endpoint gave more than %d bytes of scopes",
-                   STORE_SCOPES_SIZE_MAX);
+        out->reason = reason_of(CODED_OAUTH_SCOPES_TOO_LONG(STORE_SCOPES_SIZE_MAX));
         return;
     }
     out->result = OAUTH_GRANTED;
@@ -144,16 +135,16 @@ void oauth_answer_read(const struct http_response *response, const json_t *value
         .quota_remaining = response->quota_remaining,
     };
     if (failed(response->status)) {
-        reason_say(out->reason, "token endpoint: %s", response->status.message);
+        out->reason = reason_of(CODED_OAUTH_FAILED(&response->status));
     } else if (response->code == 200) {
         grant(value, out);
     } else if (response->code == 400 || response->code == 401) {
         refuse(response->body, region, out);
     } else if (response->code == 429) {
         out->result = OAUTH_LIMITED;
-        reason_say(out->reason, "the organisation's quota of API calls is used up");
+        out->reason = reason_of(CODED_CLOUD_QUOTA());
     } else {
-        reason_say(out->reason, "token endpoint: HTTP status %u", response->code);
+        out->reason = reason_of(CODED_OAUTH_STATUS(response->code));
     }
 }
 

@@ -36,7 +36,7 @@ struct oauth_answer {
     unsigned lifetime_s;      /* 1 to OAUTH_LIFETIME_S_MAX. */
     unsigned retry_after_s;   /* 0: not said. */
     uint64_t quota_remaining; /* UINT64_MAX: not said. */
-    char reason[REASON_SIZE]; /* For an operator, unless granted. */
+    struct status reason;     /* For an operator, unless granted. */
     /* If granted: the id that the token names, or ORGANISATION_UNKNOWN. */
     char organisation[STORE_ID_SIZE_MAX + 1];
 };

@@ -28,11 +28,6 @@ enum feature {
 
 #define SCOPE_RELAY "integration/module-instance"
 
-/* The second line of a refusal for a missing scope. */
-#define SCOPE_REMEDY                                                                               \
-    "Add the scope to the selected client in the cloud's portal, then run `muster credentials "    \
-    "verify`. Other stored clients are not used."
-
 #define FEATURE_MISSING_SIZE 128 /* Bytes; fits the needs of any feature. */
 
 /* "casebook", "pivot_menu", "export", "relay": as on the RPC. Never NULL. */

@@ -4,15 +4,17 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "catalogue/cloud_calls.h"
+#include "https/reason.h"
 #include "life.h"
 #include "node/ask.h"
 #include "node/names.h"
 #include "protocol/protocol.h"
 
-static void fail_question(struct life *life, const char *reason)
+static void fail_question(struct life *life, struct status reason)
 {
     struct connector_answer answer = {.result = CONNECTOR_FAILED};
-    reason_say(answer.reason, "no answer from the registered machine (%s)", reason);
+    answer.reason = reason_of(CODED_CONNECTOR_MACHINE_SILENT(&reason));
     cloud_on_connector(life->daemon.cloud, &answer, (struct slice){0});
 }
 
@@ -27,11 +29,11 @@ static void on_answer(void *context, struct status status, uint64_t error, struc
         status = codec_decode(&rpc_connector_answer_codec, CODEC_NAMES, result, &arena, &said);
     }
     if (failed(status)) {
-        fail_question(life, status.message);
+        fail_question(life, status);
     } else {
         struct connector_answer answer = {.result = connector_result_parse(said.result)};
         (void)slice_to_text(said.code, answer.code, sizeof answer.code);
-        reason_say(answer.reason, "%.*s", SLICE_ARG(said.reason));
+        answer.reason = reason_stored(said.reason, said.reason_coded);
         cloud_on_connector(life->daemon.cloud, &answer, said.guid);
     }
     arena_release(&arena);
@@ -59,7 +61,7 @@ struct status life_ask_connector(void *context, const struct registration_view *
     struct status status = daemon_rpc_address(daemon, intent->node_id, address);
     if (!failed(status) &&
         !slice_to_text(slice_of(address), question.addresses.texts[0], ADDRESS_SIZE)) {
-        status = fail(STATUS_INVALID, "its address is too long");
+        status = fail_as(STATUS_INVALID, CODED_CONNECTOR_ADDRESS_TOO_LONG());
     }
     return failed(status)
                ? status

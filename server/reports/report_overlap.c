@@ -5,6 +5,7 @@
  */
 #include "report_overlap.h"
 
+#include "catalogue/opensearch.h"
 #include "https/json_read.h"
 #include "search/search_archive.h"
 #include "search_select.h"
@@ -241,9 +242,8 @@ static void add_ends(struct archive_reach *reach, const struct search_plan *plan
                                     archive_query_class(RETENTION_MAIL), "range", "event.end",
                                     "gte", (json_int_t)from_ms, "format", "epoch_millis");
         if (!add_documents(reach, archive_query_all(clauses), ENDS_MAX)) {
-            archive_reach_note_outdated(
-                reach, period_before(plan->period, from_ms),
-                "too many of its messages end in the cluster's time; some may count twice");
+            archive_reach_note_outdated(reach, period_before(plan->period, from_ms),
+                                        CODE_OPENSEARCH_OVERLAP);
         }
     }
 }

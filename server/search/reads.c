@@ -218,7 +218,7 @@ uint64_t reads_end_at_ms(const struct call *call)
 struct rpc_freshness reads_freshness(const struct read_job *job)
 {
     struct rpc_freshness freshness = daemon_freshness(job->call->daemon, job->call->options.stale);
-    freshness.missing = job->reach.missing;
+    freshness.missing = archive_reach_show_missing(&job->reach, &job->call->arena);
     freshness.deleted = job->reach.deleted;
     freshness.reindexing = job->is_reindexing;
     return freshness;

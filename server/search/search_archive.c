@@ -5,6 +5,7 @@
  */
 #include "search_archive.h"
 
+#include "catalogue/opensearch.h"
 #include "https/json_read.h"
 #include "protocol/record_outcome.h"
 
@@ -223,8 +224,7 @@ void search_archive_note_unkeyed(struct archive_reach *reach, const struct searc
     uint64_t newest_ms = 0;
     (void)archive_reach_note(reach, archive_query_unkeyed(reach->link, period, level, &newest_ms));
     if (newest_ms != 0) {
-        reach->unkeyed = (struct rpc_missing){
-            period.from_ms, newest_ms, slice_of("older documents lack the keys for this search")};
+        reach->unkeyed = archive_missing_of(period.from_ms, newest_ms, CODE_OPENSEARCH_UNKEYED);
     }
 }
 

@@ -60,6 +60,7 @@ static const struct codec_field action_settle_fields[] = {
     CODEC_FIELD(struct action_settle, 1, number, CODEC_U64, UINT32_MAX),
     CODEC_FIELD(struct action_settle, 2, state, CODEC_U64, ACTION_UNKNOWN),
     CODEC_OPTIONAL(struct action_settle, 3, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODED_FIELD(struct action_settle, 4, error_coded),
 };
 COMMAND_CODEC(action_settle);
 
@@ -73,6 +74,7 @@ enum refusal apply_action_settle(struct apply *apply, const struct action_settle
     }
     row.state = settle->state;
     row.error = settle->error;
+    row.error_coded = settle->error_coded;
     action_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }

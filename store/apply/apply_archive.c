@@ -72,6 +72,7 @@ enum refusal apply_archive_enable(struct apply *apply, const struct archive_enab
     row.place = *place;
     row.generation++;
     row.error = (struct slice){0};
+    row.error_coded = (struct coded){0};
     row.failing_since_ms = 0;
     row.version_base = higher(row.version_base, enable->version_base);
     row.adopted_before_ms = higher(row.adopted_before_ms, enable->adopted_before_ms);
@@ -97,6 +98,7 @@ enum refusal apply_archive_disable(struct apply *apply, const struct archive_dis
     reset_mark(&row);
     row.place = former;
     row.error = (struct slice){0};
+    row.error_coded = (struct coded){0};
     row.failing_since_ms = 0;
     archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;
@@ -107,6 +109,7 @@ static const struct codec_field archive_advance_fields[] = {
     CODEC_OPTIONAL(struct archive_advance, 2, from, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct archive_advance, 3, to, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct archive_advance, 4, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODED_FIELD(struct archive_advance, 5, error_coded),
 };
 COMMAND_CODEC(archive_advance);
 
@@ -130,6 +133,7 @@ enum refusal apply_archive_advance(struct apply *apply, const struct archive_adv
         row.failing_since_ms = apply->stamp->at_ms;
     }
     row.error = advance->error;
+    row.error_coded = advance->error_coded;
     archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }

@@ -15,10 +15,21 @@
  */
 #include "apply.h"
 #include "case_change.h"
+#include "catalogue/cloud_calls.h"
 #include "rows/case_difference.h"
 #include "rows/case_row.h"
 #include "rows/case_step.h"
 #include "rows/command_fields.h"
+#include "rows/rows.h"
+
+/* The code of an error that apply finds itself. Its English is spelt out beside it, because all releases must store the
+ * same bytes, whatever their catalogue says. */
+static struct coded own_code(struct apply *apply, const char *code)
+{
+    struct cluster_view cluster = {0};
+    (void)cluster_row_get(apply->txn, &cluster);
+    return (struct coded){.code = slice_of(cluster.level >= CODED_FIELD_LEVEL ? code : "")};
+}
 
 void case_forget(struct apply *apply, const struct case_view *row)
 {
@@ -167,6 +178,7 @@ static void settle_saved(struct apply *apply, struct case_view *row, const struc
     struct case_difference difference;
     row->fault = CASE_FAULT_NONE;
     row->error = (struct slice){0};
+    row->error_coded = (struct coded){0};
     if (!case_differ(row, &look->content, &look->withheld, apply->txn->arena, &difference)) {
         txn_fail(apply->txn, fail(STATUS_NO_MEMORY, "merge a case"));
     } else if (case_is_same(&difference) && !in_doubt) {
@@ -245,6 +257,7 @@ enum refusal apply_case_merge(struct apply *apply, const struct case_merge *comm
         (void)case_row_get(apply->txn, command->casebook, &row);
         row.fault = CASE_FAULT_REFUSED;
         row.error = slice_of("it has grown in the cloud beyond what a case may hold here");
+        row.error_coded = own_code(apply, CODE_CASEBOOK_OUTGROWN);
         case_row_put(apply->txn, &row);
         return REFUSAL_NONE;
     }
@@ -346,6 +359,7 @@ static const struct codec_field case_settle_fields[] = {
     CODEC_OPTIONAL(struct case_settle, 2, revision, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct case_settle, 3, fault, CODEC_U64, STORE_ENUM_MAX),
     CODEC_OPTIONAL(struct case_settle, 4, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODED_FIELD(struct case_settle, 5, error_coded),
 };
 COMMAND_CODEC(case_settle);
 
@@ -373,10 +387,12 @@ enum refusal apply_case_settle(struct apply *apply, const struct case_settle *se
     }
     row.fault = settle->fault;
     row.error = settle->error;
+    row.error_coded = settle->error_coded;
     if (row.organisation.size > 0 && settle->fault != CASE_FAULT_REFUSED) {
         row.fault = CASE_FAULT_FOREIGN;
         row.error = slice_of("its casebook is in another organisation; it is saved again when an "
                              "API client of that one is selected");
+        row.error_coded = own_code(apply, CODE_CASEBOOK_OTHER_ORGANISATION);
     }
     case_row_put(apply->txn, &row);
     return REFUSAL_NONE;

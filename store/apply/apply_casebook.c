@@ -36,6 +36,7 @@ static void revise(struct apply *apply, struct case_view *row, enum case_deed de
     if (row->fault == CASE_FAULT_REFUSED) {
         row->fault = CASE_FAULT_NONE;
         row->error = (struct slice){0};
+        row->error_coded = (struct coded){0};
     }
     case_tell(apply, row, deed, count, apply->stamp->actor);
 }

@@ -194,6 +194,7 @@ static enum refusal lock_for_join(struct apply *apply, struct cluster_view *clus
         registration.since_ms = apply->stamp->at_ms;
         registration.error_code = (struct slice){0};
         registration.error = (struct slice){0};
+        registration.error_coded = (struct coded){0};
         registration_row_put(apply->txn, &registration);
     }
     set_standing(apply, cluster, STANDING_JOINING);

@@ -65,6 +65,7 @@ static const struct codec_field credential_verified_fields[] = {
     CODEC_OPTIONAL(struct credential_verified, 4, scopes, CODEC_TEXT, STORE_SCOPES_SIZE_MAX),
     CODEC_OPTIONAL(struct credential_verified, 5, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct credential_verified, 6, organisation, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODED_FIELD(struct credential_verified, 7, error_coded),
 };
 COMMAND_CODEC(credential_verified);
 
@@ -82,6 +83,7 @@ enum refusal apply_credential_verified(struct apply *apply,
     credential.verified_at_ms = apply->stamp->at_ms;
     credential.scopes = verified->scopes;
     credential.error = verified->error;
+    credential.error_coded = verified->error_coded;
     if (verified->organisation.size > 0) {
         credential.organisation = verified->organisation;
     }

@@ -179,6 +179,7 @@ enum refusal apply_entry_note(struct apply *apply, const struct entry_note *note
 static const struct codec_field entry_setup_fields[] = {
     CODEC_OPTIONAL(struct entry_setup, 1, is_serial_seen, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct entry_setup, 2, filter_fault, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODED_FIELD(struct entry_setup, 3, filter_fault_coded),
 };
 static const struct codec entry_setup_codec =
     CODEC(struct entry_setup, "entry_setup", entry_setup_fields);
@@ -200,6 +201,7 @@ enum refusal apply_entry_review(struct apply *apply, const struct entry_review *
     }
     entry->is_serial_seen = review->setup.is_serial_seen;
     entry->filter_fault = review->setup.filter_fault;
+    entry->filter_fault_coded = review->setup.filter_fault_coded;
     entry_row_put(apply->txn, &view);
     return REFUSAL_NONE;
 }

@@ -33,6 +33,7 @@ static bool rejects_are_sound(const struct export_advance *advance)
 static const struct codec_field export_reject_fields[] = {
     CODEC_FIELD(struct export_reject, 1, sequence, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct export_reject, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODED_FIELD(struct export_reject, 3, reason_coded),
 };
 static const struct codec export_reject_codec =
     CODEC(struct export_reject, "export_reject", export_reject_fields);
@@ -87,6 +88,7 @@ static uint64_t put_dead_letters(struct apply *apply, const struct codec_list *r
     for (size_t i = 0; i < rejects->count; i++) {
         const struct dead_letter_row row = {
             .reason = reject[i].reason,
+            .reason_coded = reject[i].reason_coded,
             .at_ms = apply->stamp->at_ms,
         };
         uint64_t key;
@@ -192,6 +194,7 @@ enum refusal apply_export_omit(struct apply *apply, const struct export_omit *om
 static const struct codec_field cloud_pause_fields[] = {
     CODEC_OPTIONAL(struct cloud_pause, 1, until_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct cloud_pause, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODED_FIELD(struct cloud_pause, 3, reason_coded),
 };
 COMMAND_CODEC(cloud_pause);
 
@@ -201,6 +204,7 @@ enum refusal apply_cloud_pause(struct apply *apply, const struct cloud_pause *pa
     export_row_get(apply->txn, &row);
     row.cloud_pause_until_ms = pause->until_ms;
     row.cloud_pause_reason = pause->reason;
+    row.cloud_pause_reason_coded = pause->reason_coded;
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }

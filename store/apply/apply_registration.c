@@ -44,6 +44,7 @@ void registration_enter(struct apply *apply, struct registration_view *registrat
     registration->next_try_ms = 0;
     registration->error_code = (struct slice){0};
     registration->error = (struct slice){0};
+    registration->error_coded = (struct coded){0};
 }
 
 /* Forget everything about the device but the region, the way, the epoch, which only rises, and what is known of
@@ -310,6 +311,7 @@ static const struct codec_field registration_note_fields[] = {
     CODEC_OPTIONAL(struct registration_note, 4, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct registration_note, 5, next_try_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct registration_note, 6, code, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODED_FIELD(struct registration_note, 7, error_coded),
 };
 COMMAND_CODEC(registration_note);
 
@@ -328,6 +330,7 @@ enum refusal apply_registration_note(struct apply *apply, const struct registrat
     }
     registration.attempt = note->attempt;
     registration.error = note->error;
+    registration.error_coded = note->error_coded;
     registration.error_code = note->code;
     registration.next_try_ms = note->next_try_ms;
     registration_row_put(apply->txn, &registration);
@@ -346,6 +349,7 @@ static enum refusal renew(struct apply *apply, struct registration_view *registr
     registration->renewed_ms = apply->stamp->at_ms;
     registration->error_code = (struct slice){0};
     registration->error = (struct slice){0};
+    registration->error_coded = (struct coded){0};
     if (registration->renewal_csr.size > 0) {
         registration->sealed_key = registration->sealed_renewal_key;
         registration->csr = registration->renewal_csr;
@@ -436,6 +440,7 @@ static const struct codec_field registration_fail_fields[] = {
     CODEC_FIELD(struct registration_fail, 1, epoch, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct registration_fail, 2, code, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct registration_fail, 3, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODED_FIELD(struct registration_fail, 4, error_coded),
 };
 COMMAND_CODEC(registration_fail);
 
@@ -453,6 +458,7 @@ enum refusal apply_registration_fail(struct apply *apply, const struct registrat
     registration_enter(apply, &registration, REGISTRATION_FAILED);
     registration.error_code = failure->code;
     registration.error = failure->error;
+    registration.error_coded = failure->error_coded;
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }

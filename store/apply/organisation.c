@@ -46,6 +46,7 @@ static bool follow_case(struct case_view *row, struct slice before, struct slice
         if (row->fault == CASE_FAULT_FOREIGN) {
             row->fault = CASE_FAULT_NONE;
             row->error = (struct slice){0};
+            row->error_coded = (struct coded){0};
         }
         return true;
     }

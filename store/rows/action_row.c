@@ -15,6 +15,7 @@ static const struct codec_field outcome_fields[] = {
     CODEC_FIELD(struct remedy_outcome, 1, appliance, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_FIELD(struct remedy_outcome, 2, state, CODEC_U64, ACTION_UNKNOWN),
     CODEC_OPTIONAL(struct remedy_outcome, 3, error, CODEC_TEXT, STORE_OUTCOME_SIZE_MAX),
+    CODED_FIELD(struct remedy_outcome, 4, error_coded),
 };
 const struct codec remedy_outcome_codec = CODEC(struct remedy_outcome, "outcome", outcome_fields);
 
@@ -40,6 +41,7 @@ static const struct codec_field action_fields[] = {
     CODEC_OPTIONAL(struct action_view, 18, casebook, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct action_view, 19, gateway_mid, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct action_view, 20, gateway_host, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODED_FIELD(struct action_view, 21, error_coded),
 };
 const struct codec action_view_codec = CODEC(struct action_view, "action", action_fields);
 

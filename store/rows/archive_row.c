@@ -58,6 +58,7 @@ static const struct codec_field row_fields[] = {
     CODEC_OPTIONAL(struct archive_view, 18, retention_days, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct archive_view, 19, mail_from_month, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct archive_view, 20, web_from_month, CODEC_U64, UINT64_MAX),
+    CODED_FIELD(struct archive_view, 21, error_coded),
 };
 static const struct codec row_codec = CODEC(struct archive_view, "archive", row_fields);
 

@@ -74,6 +74,7 @@ static const struct codec_field case_fields[] = {
     CODEC_OPTIONAL(struct case_view, 22, closed_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct case_view, 23, owner, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct case_view, 24, organisation, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODED_FIELD(struct case_view, 25, error_coded),
 };
 static const struct codec case_codec = CODEC(struct case_view, "case", case_fields);
 

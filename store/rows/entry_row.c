@@ -41,6 +41,7 @@ static const struct codec_field entry_look_fields[] = {
     CODEC_OPTIONAL(struct entry_look, 3, release, CODEC_TEXT, STORE_ID_SIZE_MAX),
     CODEC_OPTIONAL(struct entry_look, 4, is_clustered, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct entry_look, 5, is_login_refused, CODEC_BOOL, 1),
+    CODED_FIELD(struct entry_look, 6, detail_coded),
 };
 const struct codec entry_look_codec = CODEC(struct entry_look, "entry_look", entry_look_fields);
 
@@ -48,6 +49,7 @@ static const struct codec_field entry_reply_fields[] = {
     CODEC_OPTIONAL(struct entry_reply, 1, is_tried, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct entry_reply, 2, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct entry_reply, 3, is_stopped, CODEC_BOOL, 1),
+    CODED_FIELD(struct entry_reply, 4, error_coded),
 };
 const struct codec entry_reply_codec = CODEC(struct entry_reply, "entry_reply", entry_reply_fields);
 
@@ -65,6 +67,7 @@ static const struct codec_field entry_fields[] = {
     CODEC_OPTIONAL(struct appliance_entry, 11, exposed_to, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct appliance_entry, 12, is_serial_seen, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct appliance_entry, 13, filter_fault, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODED_FIELD(struct appliance_entry, 14, filter_fault_coded),
 };
 static const struct codec entry_codec = CODEC(struct appliance_entry, "entry", entry_fields);
 

@@ -83,6 +83,7 @@ static const struct codec_field registration_fields[] = {
                           &leftover_codec),
     CODEC_OPTIONAL(struct registration_view, 30, confirmed_lineage, CODEC_U64, UINT32_MAX),
     CODEC_OPTIONAL(struct registration_view, 31, organisation, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODED_FIELD(struct registration_view, 32, error_coded),
 };
 static const struct codec registration_codec =
     CODEC(struct registration_view, "registration", registration_fields);
@@ -106,6 +107,7 @@ static const struct codec_field export_fields[] = {
     CODEC_OPTIONAL(struct export_row, 9, not_selected, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct export_row, 10, screened, CODEC_LIST, SCREENED_SPANS_MAX,
                           &screened_span_codec),
+    CODED_FIELD(struct export_row, 11, cloud_pause_reason_coded),
 };
 static const struct codec export_codec = CODEC(struct export_row, "export", export_fields);
 
@@ -154,6 +156,7 @@ static const struct codec_field credential_fields[] = {
     CODEC_OPTIONAL(struct credential_view, 13, exposed_to, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct credential_view, 14, exposed_at_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct credential_view, 15, organisation, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODED_FIELD(struct credential_view, 16, error_coded),
 };
 const struct codec credential_row_codec =
     CODEC(struct credential_view, "credential", credential_fields);
@@ -171,6 +174,7 @@ const struct codec operator_row_codec = CODEC(struct operator_view, "operator", 
 static const struct codec_field dead_letter_fields[] = {
     CODEC_OPTIONAL(struct dead_letter_row, 1, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct dead_letter_row, 2, at_ms, CODEC_U64, UINT64_MAX),
+    CODED_FIELD(struct dead_letter_row, 3, reason_coded),
 };
 const struct codec dead_letter_row_codec =
     CODEC(struct dead_letter_row, "dead_letter", dead_letter_fields);

@@ -36,6 +36,7 @@ struct export_row {
     bool only_threats;
     uint64_t not_selected;
     struct codec_list screened; /* Of struct screened_span, the oldest first. */
+    struct coded cloud_pause_reason_coded;
 };
 
 /* The organisation's calls, by minutes. */
@@ -56,6 +57,7 @@ struct calls_row {
 struct dead_letter_row {
     struct slice reason;
     uint64_t at_ms;
+    struct coded reason_coded;
 };
 extern const struct codec dead_letter_row_codec;
 

@@ -128,7 +128,7 @@ static void go_on(struct fuzz_input *input, struct bundle *bundle)
     unsigned how = fuzz_u8(input);
     bool over = input->left == 0; /* From now on everything is taken. */
     if (!over && how < 64) {
-        (void)bundle_on_refused(bundle, "the cloud refused it (400)");
+        (void)bundle_on_refused(bundle, fail(STATUS_IO, "the cloud refused it (400)"));
     } else if (!over && how < 96) {
         (void)bundle_on_taken(bundle, fuzz_bytes(input, 256));
     } else {

@@ -97,8 +97,8 @@ static void try_oauth(const struct http_response *response, const json_t *value)
         fuzz_must(answer.lifetime_s >= 1 && answer.lifetime_s <= OAUTH_LIFETIME_S_MAX,
                   "a token lives, and not for ever");
     } else {
-        check_words(answer.reason, sizeof answer.reason);
-        fuzz_must(answer.reason[0] != '\0', "a refusal has its reason");
+        check_words(answer.reason.message, sizeof answer.reason.message);
+        fuzz_must(answer.reason.message[0] != '\0', "a refusal has its reason");
     }
 }
 
@@ -125,11 +125,11 @@ static void try_exchange(struct fuzz_input *input, const struct http_response *r
     struct exchange_answer answer;
     exchange_answer_read(kind, response, value, &answer);
     check_words(answer.code, sizeof answer.code);
-    check_words(answer.reason, sizeof answer.reason);
+    check_words(answer.reason.message, sizeof answer.reason.message);
     if (answer.result == EXCHANGE_REGISTERED) {
         check_registered(&answer);
     }
-    fuzz_must(answer.result != EXCHANGE_REFUSED || answer.reason[0] != '\0',
+    fuzz_must(answer.result != EXCHANGE_REFUSED || answer.reason.message[0] != '\0',
               "a refusal has its reason");
     const struct command note = {
         .type = COMMAND_REGISTRATION_NOTE,
@@ -138,7 +138,7 @@ static void try_exchange(struct fuzz_input *input, const struct http_response *r
                                                           ? answer.registration_id
                                                           : (struct slice){0},
                                    .attempt = 1,
-                                   .error = slice_of(answer.reason),
+                                   .error = slice_of(answer.reason.message),
                                    .code = slice_of(answer.code)}};
     check_command(&note);
 }
@@ -159,10 +159,10 @@ static void try_connector(struct fuzz_input *input, const struct http_response *
     repeating.body = buffer_slice(&body);
     connector_answer_read(step, &repeating, slice_of(token), &answer);
     check_words(answer.code, sizeof answer.code);
-    check_words(answer.reason, sizeof answer.reason);
+    check_words(answer.reason.message, sizeof answer.reason.message);
     bool good = answer.result == CONNECTOR_DONE || answer.result == CONNECTOR_ALREADY;
-    fuzz_must(good == (answer.reason[0] == '\0'), "a refusal has its reason");
-    fuzz_must(strstr(answer.reason, token) == NULL, "a reason does not repeat the token");
+    fuzz_must(good == (answer.reason.message[0] == '\0'), "a refusal has its reason");
+    fuzz_must(strstr(answer.reason.message, token) == NULL, "a reason does not repeat the token");
     buffer_release(&body);
 }
 
@@ -173,7 +173,7 @@ static void try_instances(json_t *value)
 {
     const struct instance_filter filter = {.cluster_id = slice_of("ours")};
     struct instance_search search = {0};
-    char reason[REASON_SIZE];
+    struct status reason;
     json_t *page = json_pack("[O?]", value);
     fuzz_must(failed(instance_search_read(&search, &filter, value)) == !json_is_array(value),
               "only a list is a page");
@@ -184,8 +184,8 @@ static void try_instances(json_t *value)
     (void)instance_find_own_type(page, search.found);
     check_words(search.found, sizeof search.found);
     fuzz_must(strpbrk(search.found, "/.?#% \r\n") == NULL, "an id can stand in a path");
-    (void)instance_is_unwell(value, reason);
-    check_words(reason, sizeof reason);
+    (void)instance_is_unwell(value, &reason);
+    check_words(reason.message, sizeof reason.message);
     json_decref(page);
 }
 
@@ -196,8 +196,8 @@ static void try_ctia(const struct http_response *response)
     struct ctia_answer answer;
     ctia_answer_read(response, "https://a.example/import", &answer);
     if (answer.result != CTIA_TAKEN) {
-        check_words(answer.reason, sizeof answer.reason);
-        fuzz_must(answer.reason[0] != '\0', "a refusal has its reason");
+        check_words(answer.reason.message, sizeof answer.reason.message);
+        fuzz_must(answer.reason.message[0] != '\0', "a refusal has its reason");
     }
 }
 
@@ -226,7 +226,7 @@ static void try_words(struct slice body, const json_t *value)
         fuzz_must((unsigned char)*at >= ' ' && *at != 0x7F, "a quotation is one line");
     }
     (void)json_number(value, "expires_in", 1);
-    (void)exchange_error_text(body);
+    (void)exchange_error_ends_token(body);
 }
 
 /* ---- The pivot menu: whatever modules say can be sent on ---- */

@@ -60,15 +60,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         fuzz_must(may_be_typed(dialogue_read(&dialogue, output)),
                   "only the probe's lines are typed");
     }
-    dialogue_break(&dialogue, "closed");
+    dialogue_break(&dialogue, fail(STATUS_IO, "closed"));
     fuzz_must(dialogue.sight != SIGHT_NONE, "there is a result");
     fuzz_must(!sight_is_clear(dialogue.sight) || strcasecmp(dialogue.serial_shown, "S1") == 0,
               "the serial number was compared");
     fuzz_must(!sight_is_unregistered(dialogue.sight) ||
-                  strstr(dialogue.detail, " DEREGISTER ") == NULL,
+                  strstr(dialogue.detail.message, " DEREGISTER ") == NULL,
               "DEREGISTER means registered");
     fuzz_must(slice_is_text(slice_of(dialogue.transcript)) &&
-                  slice_is_text(slice_of(dialogue.detail)) &&
+                  slice_is_text(slice_of(dialogue.detail.message)) &&
                   slice_is_text(slice_of(dialogue.release)),
               "all of it can be stored");
     return 0;

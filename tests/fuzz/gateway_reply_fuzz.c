@@ -59,7 +59,7 @@ static void check_filters(struct slice body, struct arena *arena)
     fuzz_must(is_read || filters.count == 0, "filters come from a reply that is understood");
     for (size_t i = 0; i < TERM_DICTIONARY_COUNT; i++) {
         const struct filter_verdict verdict = filters_judge(&filters, &term_dictionaries[i]);
-        fuzz_must(slice_is_text(slice_of(verdict.words)) &&
+        fuzz_must(slice_is_text(slice_of(verdict.words.message)) &&
                       slice_is_text(slice_of(verdict.quarantine)),
                   "a verdict can be stored");
     }

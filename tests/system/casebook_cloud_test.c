@@ -355,9 +355,7 @@ static void test_changes_under_way(void **state)
 
 static bool explains(struct world *world)
 {
-    char reason[REASON_SIZE];
-    cloud_case_explain(world->cloud, reason);
-    return reason[0] != '\0';
+    return failed(cloud_case_explain(world->cloud));
 }
 
 /* Something on the way forbids it: that says nothing about whose casebook it is. */
@@ -427,7 +425,6 @@ static void test_hostile_texts(void **state)
 static void test_missing_scope(void **state)
 {
     struct world *world = *state;
-    char reason[REASON_SIZE];
     json_decref(world_admin(world, "POST", "/clients",
                             "{\"id\":\"client-poor\",\"password\":\"" WORLD_PASSWORD
                             "\",\"region\":\"nam\",\"scopes\":\"enrich response\"}"));
@@ -436,8 +433,8 @@ static void test_missing_scope(void **state)
     world_until(world, world_verified, "credentials verified");
     open_case(world, "First", "a");
     world_run_ms(world, 50);
-    cloud_case_explain(world->cloud, reason);
-    CHECK(strstr(reason, "scope casebook") != NULL);
+    const struct status reason = cloud_case_explain(world->cloud);
+    CHECK(strstr(reason.message, "scope casebook") != NULL);
     CHECK_U64(cloud_count(world), 0);
     world_put_credentials(world, WORLD_CLIENT, WORLD_PASSWORD, "AMERICAS");
     world_until(world, all_saved, "saved with another API client");

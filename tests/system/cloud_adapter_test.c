@@ -492,7 +492,7 @@ struct looked_up {
 
 static struct looked_up looked_up;
 
-static void on_looked_up(void *argument, enum cloud_check answer, const char *reason)
+static void on_looked_up(void *argument, enum cloud_check answer, struct status reason)
 {
     struct looked_up *out = argument;
     (void)reason;

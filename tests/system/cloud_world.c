@@ -558,7 +558,8 @@ void world_until(struct world *world, world_condition holds, const char *what)
     if (!run_until(world, holds)) {
         struct cloud_export_state state;
         cloud_export_state(world->cloud, &state);
-        print_error("not in time: %s (export: %s; %s)\n", what, state.state, state.last_error);
+        print_error("not in time: %s (export: %s; %s)\n", what, state.state,
+                    state.last_error.message);
     }
     CHECK(holds(world));
 }

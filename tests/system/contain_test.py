@@ -639,6 +639,19 @@ def test_guesses_and_faults_are_told(site: Site) -> None:
                 [("left", True), ("left", True), ("left", False)])
 
 
+def test_a_silent_gateway_is_not_waited_for(site: Site) -> None:
+    """mx2 fails after the plan is made. Only a silent cluster is asked again."""
+    site.one.state(hold_at="before POST")
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        step = pool.submit(site.contain, SEARCH, "--block", "sender", *ACT, expect=EXIT_FAILED)
+        wait_for("the block, which comes first", lambda: site.node.call("pivot.actions").get("actions"), 60)
+        site.two.state(requests=[], rest_fault="html", rest_fault_on="GET quarantine")
+        site.one.state(hold_at="")
+        failures = [one["detail"] for one in step.result()["items"] if one["state"] == "failed"]
+    contains(failures[0], "mx2: ")
+    check_equal("searches at mx2", sum(one.startswith("GET quarantine") for one in site.two.state()["requests"]), 1)
+
+
 def test_names_of_quarantines_in_capitals(site: Site) -> None:
     """As CEF logs write them. And a domain includes those below it."""
     names = {60: ("MY REVIEW", "My Review"), 61: ("DLP", "DLP"), 62: ("VIRUS", "Virus"), 63: ("ODDONE", "OddOne")}

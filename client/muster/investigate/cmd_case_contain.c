@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/random.h"
+#include "catalogue/appliance_calls.h"
 #include "cli/cli_output.h"
 #include "cli/cli_search.h"
 #include "cli/cmd.h"
@@ -440,16 +441,13 @@ static struct status send_item(struct cli *cli, const struct containment *contai
 /* Who did not answer. */
 enum silence { SILENCE_NONE, SILENCE_APPLIANCE, SILENCE_CLUSTER };
 
-/* The error of an appliance begins with its name. */
-static enum silence silence_of(const struct item *item, enum status_code code, const char *message)
+static enum silence silence_of(struct status status)
 {
-    if (code != STATUS_UNREACHABLE && code != STATUS_UNKNOWN && code != STATUS_NO_QUORUM) {
+    if (status.code != STATUS_UNREACHABLE && status.code != STATUS_UNKNOWN &&
+        status.code != STATUS_NO_QUORUM) {
         return SILENCE_NONE;
     }
-    const struct slice start = {message, strcspn(message, ":")};
-    return item->copy != NULL && slice_equal(start, item->copy->search.appliance)
-               ? SILENCE_APPLIANCE
-               : SILENCE_CLUSTER;
+    return failed_as(status, CODE_AT_APPLIANCE) ? SILENCE_APPLIANCE : SILENCE_CLUSTER;
 }
 
 enum presence { PRESENCE_UNKNOWN, PRESENCE_HELD, PRESENCE_GONE };
@@ -520,7 +518,7 @@ static enum silence carry_out(struct cli *cli, const struct containment *contain
             take_answer(cli, &answer, item);
             return SILENCE_NONE;
         }
-        const enum silence silence = silence_of(item, status.code, error.message);
+        const enum silence silence = silence_of(status);
         may_be_done = may_be_done || !failed(status) || status.code == STATUS_UNKNOWN;
         if (failed(status) && (silence != SILENCE_CLUSTER || is_late)) {
             item->state = slice_of(may_be_done ? "unknown" : "failed");

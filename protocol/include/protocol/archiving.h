@@ -49,6 +49,7 @@ struct rpc_archive {
     uint64_t retention_days;
     /* Of archive.enable: nothing was changed, and this is what `confirmed` would do. */
     struct slice question;
+    struct coded error_coded;
 };
 extern const struct codec rpc_archive_codec;
 

@@ -192,6 +192,7 @@ struct rpc_case {
     struct rpc_freshness freshness;
     uint64_t closed_ms; /* 0: it is open. */
     struct slice owner;
+    struct coded error_coded;
 };
 extern const struct codec rpc_case_codec;
 

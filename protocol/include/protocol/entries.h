@@ -82,6 +82,9 @@ struct rpc_entry {
     bool management;
     /* Why one of muster's dictionaries there has no effect. */
     struct slice filter_fault;
+    struct coded detail_coded;
+    struct coded rest_error_coded;
+    struct coded filter_fault_coded;
 };
 extern const struct codec rpc_entry_codec;
 
@@ -100,6 +103,8 @@ struct rpc_entry_need {
     /* ok, unsure or failed. */
     struct slice state;
     struct slice detail;
+    struct coded name_coded;
+    struct coded detail_coded;
 };
 extern const struct codec rpc_entry_need_codec;
 

@@ -114,6 +114,7 @@ extern const struct codec rpc_pivot_action_codec;
 struct rpc_pivot_fault {
     struct slice module;
     struct slice what;
+    struct coded what_coded;
 };
 extern const struct codec rpc_pivot_fault_codec;
 
@@ -125,6 +126,7 @@ struct rpc_pivot_menu {
     struct slice investigate_url;
     struct slice
         withheld; /* With unless_withheld: these omissions held it back; nothing was asked. */
+    struct coded no_actions_coded;
 };
 extern const struct codec rpc_pivot_menu_codec;
 
@@ -174,6 +176,7 @@ struct rpc_action_outcome {
     struct slice appliance;
     struct slice state;
     struct slice error;
+    struct coded error_coded;
 };
 extern const struct codec rpc_action_outcome_codec;
 
@@ -196,6 +199,7 @@ struct rpc_pivot_answer {
     /* The gateway's MID, or 0; and that gateway's host name if a management appliance held the message. */
     uint64_t mid;
     struct slice gateway;
+    struct coded error_coded;
 };
 extern const struct codec rpc_pivot_answer_codec;
 

@@ -23,6 +23,7 @@
 #include "base/address.h"
 #include "base/codec.h"
 #include "base/coded.h"
+#include "base/coded_field.h"
 #include "base/status.h"
 #include "protocol/method_table.h"
 #include "protocol/record.h"
@@ -129,6 +130,7 @@ struct rpc_missing {
     uint64_t since_ms;
     uint64_t until_ms;
     struct slice reason;
+    struct coded reason_coded;
 };
 extern const struct codec rpc_missing_codec;
 
@@ -261,6 +263,7 @@ struct rpc_registration {
     bool lost;                   /* The registered machine is not a member. */
     bool outdated;               /* Perhaps: nobody has confirmed it since a recovery or restore. */
     struct codec_list leftovers; /* rpc_leftover */
+    struct coded error_coded;
 };
 extern const struct codec rpc_registration_codec;
 
@@ -290,6 +293,8 @@ struct rpc_export {
     struct slice omitted;     /* subjects, recipients, internal, web-urls, with commas; nothing */
     struct slice only;        /* "threats"; empty: all records are selected. */
     uint64_t not_selected;
+    struct coded cloud_pause_reason_coded;
+    struct coded last_error_coded;
 };
 extern const struct codec rpc_export_codec;
 
@@ -656,6 +661,7 @@ struct rpc_credential {
     uint64_t put_at_ms;
     struct codec_list features; /* rpc_feature */
     struct slice organisation;  /* Its id; empty if the cloud has not told it. */
+    struct coded error_coded;
 };
 extern const struct codec rpc_credential_codec;
 
@@ -782,6 +788,7 @@ struct rpc_dead_letter {
     struct slice id;
     struct slice reason;
     uint64_t at_ms;
+    struct coded reason_coded;
 };
 extern const struct codec rpc_dead_letter_codec;
 
@@ -1088,6 +1095,7 @@ struct rpc_connector_answer {
     struct slice code;
     struct slice reason;
     struct slice guid; /* What the machine is registered as. */
+    struct coded reason_coded;
 };
 extern const struct codec rpc_connector_answer_codec;
 

@@ -11,6 +11,7 @@
 #ifndef PROTOCOL_WAVE_H
 #define PROTOCOL_WAVE_H
 
+#include "base/coded_field.h"
 #include "protocol/cases.h"
 #include "protocol/remedy.h"
 #include "protocol/triage.h"
@@ -150,6 +151,7 @@ struct rpc_held_copy {
     /* What is logged of its author, if that differs from the reported mail: "From: shop.example",
      * "Reply-To: ann@shop.example", or "Reply-To: <>" for none. */
     struct slice other_header;
+    struct coded error_coded;
 };
 extern const struct codec rpc_held_copy_codec;
 
@@ -173,6 +175,7 @@ struct rpc_wave_block {
     bool outgoing;
     /* Why it cannot be listed. */
     struct slice refusal;
+    struct coded refusal_coded;
 };
 extern const struct codec rpc_wave_block_codec;
 
@@ -192,6 +195,7 @@ struct rpc_wave_plan {
     /* Why the caller's actions would be refused. Then there are no copies and no blocks. */
     struct slice no_actions;
     struct rpc_freshness freshness;
+    struct coded no_actions_coded;
 };
 extern const struct codec rpc_wave_plan_codec;
 

@@ -42,6 +42,7 @@ struct archive_view {
     /* The months before these have expired; 0: none has. */
     uint64_t mail_from_month;
     uint64_t web_from_month;
+    struct coded error_coded;
 };
 
 #define ARCHIVE_REPAIR_LIFE_MS UINT64_C(86400000)

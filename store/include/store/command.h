@@ -26,6 +26,7 @@
 
 #include "base/address.h"
 #include "base/codec.h"
+#include "base/coded_field.h"
 #include "store/alert_commands.h"
 #include "store/backup.h"
 #include "store/command_table.h"
@@ -399,6 +400,7 @@ struct registration_note {
     struct slice error;   /* Empty after success. */
     uint64_t next_try_ms; /* Wall clock; 0 if none is due. */
     struct slice code;    /* The cloud's; optional. */
+    struct coded error_coded;
 };
 
 /* An answer of an older epoch is refused and changes nothing. Once REGISTERED, the same device's
@@ -425,6 +427,7 @@ struct registration_fail {
     uint64_t epoch;
     struct slice code;  /* The cloud's, e.g. "token_expired". */
     struct slice error; /* One sentence and the remedy. */
+    struct coded error_coded;
 };
 
 /* `cluster leave --hand-over NODE`: another member becomes the machine of a finished registration,
@@ -481,6 +484,7 @@ struct credential_verified {
     struct slice error;  /* Empty if valid. */
     /* Its id, or ORGANISATION_UNKNOWN. Empty unless valid, and below REGISTRATION_OWNER_LEVEL. */
     struct slice organisation;
+    struct coded error_coded;
 };
 
 struct credential_select {
@@ -617,6 +621,7 @@ struct index_rekey {
 struct export_reject {
     uint64_t sequence;
     struct slice reason;
+    struct coded reason_coded;
 };
 
 /* The records `from` + 1 to `to` were delivered, but for the rejects, which become dead letters.
@@ -687,6 +692,7 @@ struct dead_letter_discard {
 struct cloud_pause {
     uint64_t until_ms;
     struct slice reason;
+    struct coded reason_coded;
 };
 
 /* The leader made these calls of the organisation's quota since it said so last; counted at the minute
@@ -726,6 +732,7 @@ struct action_settle {
     uint64_t number;
     uint64_t state; /* enum action_state, not ASKED. */
     struct slice error;
+    struct coded error_coded;
 };
 
 /* A remedy is a response action at gateways. Stored: never renumbered. */
@@ -748,6 +755,7 @@ struct remedy_outcome {
     struct slice appliance;
     uint64_t state; /* enum action_state */
     struct slice error;
+    struct coded error_coded;
 };
 
 /* As action_ask. For a message, refused while another action on it is not settled, and if its entry
@@ -1014,6 +1022,7 @@ struct case_settle {
     uint64_t revision; /* That was tried: a newer one is not concerned. */
     uint64_t fault;    /* enum case_fault */
     struct slice error;
+    struct coded error_coded;
 };
 
 /* ---- Appliances ---- */
@@ -1100,6 +1109,7 @@ struct archive_advance {
     uint64_t from;
     uint64_t to;
     struct slice error;
+    struct coded error_coded;
 };
 
 /* Mail and web requests of the years 2000 to 2099. */

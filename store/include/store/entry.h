@@ -10,6 +10,7 @@
 #define STORE_ENTRY_H
 
 #include "base/codec.h"
+#include "base/coded_field.h"
 #include "store/seal.h"
 
 struct store;
@@ -83,6 +84,7 @@ struct entry_look {
     struct slice release;
     bool is_clustered;
     bool is_login_refused;
+    struct coded detail_coded;
 };
 
 /* How the last call of the REST API went. */
@@ -92,6 +94,7 @@ struct entry_reply {
     struct slice error;
     /* The login was refused, or another appliance answers. */
     bool is_stopped;
+    struct coded error_coded;
 };
 
 /* What the REST API has shown of a gateway. From level 4 on. */
@@ -100,6 +103,7 @@ struct entry_setup {
     bool is_serial_seen;
     /* Why one of muster's dictionaries there has no effect; empty if no reason is known. */
     struct slice filter_fault;
+    struct coded filter_fault_coded;
 };
 
 struct appliance_entry {
@@ -123,6 +127,7 @@ struct appliance_entry {
     /* The fields of struct entry_setup. */
     bool is_serial_seen;
     struct slice filter_fault;
+    struct coded filter_fault_coded;
 };
 
 /* One key for all appliances: those of one cluster share their users. */

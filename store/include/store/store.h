@@ -328,6 +328,7 @@ struct registration_view {
     struct codec_list leftovers; /* struct registration_leftover, the oldest first. */
     uint64_t confirmed_lineage;  /* In which registration_confirm was last applied. */
     struct slice organisation;   /* Of the last selected API client whose organisation was known. */
+    struct coded error_coded;
 };
 
 bool registration_is_through(const struct registration_view *registration, const char *way);
@@ -361,6 +362,7 @@ struct credential_view {
     struct slice exposed_to; /* A node that could read the password and is no member any more. */
     uint64_t exposed_at_ms;
     struct slice organisation; /* As in credential_verified; empty until the cloud accepts it. */
+    struct coded error_coded;
 };
 
 bool organisation_is_known(struct slice organisation);
@@ -399,6 +401,7 @@ struct export_view {
     uint64_t omitted;  /* See export_omit. */
     bool only_threats; /* See export_select. */
     uint64_t not_selected;
+    struct coded cloud_pause_reason_coded;
 };
 
 /* Did an admin allow metadata of mail to be sent? Where nobody said anything, registering by muster's
@@ -606,6 +609,7 @@ struct dead_letter_view {
     struct record_view record;
     struct slice reason;
     uint64_t at_ms;
+    struct coded reason_coded;
 };
 
 MUST_USE struct status store_dead_letters(struct store *store, struct arena *arena,
@@ -635,6 +639,7 @@ struct action_view {
     uint64_t casebook;
     uint64_t gateway_mid;
     struct slice gateway_host;
+    struct coded error_coded;
 };
 
 /* Newest first, those below `before` (0: all), at most `count_max`. */
@@ -726,6 +731,7 @@ struct case_view {
     uint64_t closed_ms;            /* 0: it is open. */
     struct slice owner;
     struct slice organisation; /* That has its casebook; empty: the one in use. */
+    struct coded error_coded;
 };
 
 struct case_brief {

@@ -182,8 +182,9 @@ static struct command enabling(const char *instance)
 
 static struct command advancing(uint64_t generation, uint64_t from, uint64_t to, const char *error)
 {
-    return (struct command){.type = COMMAND_ARCHIVE_ADVANCE,
-                            .body.archive_advance = {generation, from, to, slice_of(error)}};
+    return (struct command){
+        .type = COMMAND_ARCHIVE_ADVANCE,
+        .body.archive_advance = {generation, from, to, .error = slice_of(error)}};
 }
 
 static void open_with_records(struct fixture *fixture, struct arena *arena, size_t count)

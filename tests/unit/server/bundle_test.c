@@ -51,7 +51,7 @@ static enum bundle_progress run(struct bundle *bundle, const struct poison *pois
         CHECK_OK(bundle_request(bundle, &request));
         ++*requests;
         if (poisoned) {
-            progress = bundle_on_refused(bundle, "refused");
+            progress = bundle_on_refused(bundle, fail(STATUS_IO, "refused"));
         } else {
             outbox_answer(buffer_slice(&request), "created", &answer);
             progress = bundle_on_taken(bundle, buffer_slice(&answer));

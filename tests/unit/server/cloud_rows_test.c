@@ -229,8 +229,8 @@ static void test_import_answers(void **state)
         check_row(rows[i].body);
         ctia_answer_read(&response, "https://x", &answer);
         CHECK_U64(answer.result, rows[i].result);
-        CHECK(strstr(answer.reason, rows[i].words) != NULL);
-        CHECK(strstr(answer.reason, "SECRET") == NULL);
+        CHECK(strstr(answer.reason.message, rows[i].words) != NULL);
+        CHECK(strstr(answer.reason.message, "SECRET") == NULL);
     }
 }
 
@@ -282,7 +282,7 @@ static void test_device_answers(void **state)
         check_row(rows[i].name);
         exchange_answer_read(rows[i].kind, &response, value, &answer);
         CHECK_U64(answer.result, rows[i].result);
-        CHECK(strstr(answer.reason, rows[i].words) != NULL);
+        CHECK(strstr(answer.reason.message, rows[i].words) != NULL);
         json_decref(value);
     }
     /* A page that is not there says nothing of the token. */
@@ -321,7 +321,7 @@ static void test_token_answers(void **state)
         oauth_answer_read(&response, value, REGION_EUROPE, &answer);
         CHECK_U64(answer.result, rows[i].result);
         CHECK_U64(answer.lifetime_s, rows[i].lifetime_s);
-        CHECK(rows[i].result != OAUTH_REFUSED || strstr(answer.reason, "EUROPE") != NULL);
+        CHECK(rows[i].result != OAUTH_REFUSED || strstr(answer.reason.message, "EUROPE") != NULL);
         CHECK(!scopes_cover(answer.scopes, slice_of("casebook"))); /* None are said here. */
         json_decref(value);
     }

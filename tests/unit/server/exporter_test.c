@@ -97,14 +97,14 @@ static struct status advance(void *context, const struct bundle *bundle)
     return OK;
 }
 
-static void cloud_paused(void *context, uint64_t until_ms, const char *reason)
+static void cloud_paused(void *context, uint64_t until_ms, struct status reason)
 {
     (void)until_ms;
     (void)reason;
     note(context, "P");
 }
 
-static void credentials_refused(void *context, const char *reason)
+static void credentials_refused(void *context, struct status reason)
 {
     (void)reason;
     note(context, "K");
@@ -154,7 +154,8 @@ static void answer(struct world *world, char letter, unsigned slot)
         {'u', CTIA_UNAUTHORIZED}, {'c', CTIA_CREDENTIALS},
     };
     struct buffer body = {0};
-    struct ctia_answer answer_of = {.quota_remaining = UINT64_MAX, .reason = "words"};
+    struct ctia_answer answer_of = {.quota_remaining = UINT64_MAX,
+                                    .reason = fail(STATUS_IO, "words")};
 
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (rows[i].letter == letter) {

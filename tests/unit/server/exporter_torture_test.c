@@ -146,18 +146,18 @@ static struct status advance(void *context, const struct bundle *bundle)
     return status;
 }
 
-static void cloud_paused(void *context, uint64_t until_ms, const char *reason)
+static void cloud_paused(void *context, uint64_t until_ms, struct status reason)
 {
     (void)context;
     (void)until_ms;
-    bool never_comes = reason == NULL; /* The cloud asked for no pause. */
+    bool never_comes = !failed(reason); /* The cloud asked for no pause. */
     CHECK(never_comes);
 }
 
-static void credentials_refused(void *context, const char *reason)
+static void credentials_refused(void *context, struct status reason)
 {
     (void)context;
-    bool never_comes = reason == NULL; /* The cloud refused no credentials. */
+    bool never_comes = !failed(reason); /* The cloud refused no credentials. */
     CHECK(never_comes);
 }
 
@@ -240,7 +240,7 @@ static bool cloud_takes(struct world *world, const json_t *bundle)
 static void answer(struct world *world, unsigned slot)
 {
     struct slice request = buffer_slice(&world->requests[slot]);
-    struct ctia_answer said = {.quota_remaining = UINT64_MAX, .reason = "words"};
+    struct ctia_answer said = {.quota_remaining = UINT64_MAX, .reason = fail(STATUS_IO, "words")};
     world->sent[slot] = false;
     said.result = CTIA_FAILED;
     if (!fails(world, OPERATION_UNSENT)) {

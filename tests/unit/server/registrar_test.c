@@ -27,12 +27,12 @@
 struct world {
     struct registrar registrar;
     struct registration_view view;
-    char error[REASON_SIZE]; /* Of the view. */
+    char error[STATUS_MESSAGE_SIZE]; /* Of the view. */
     char code[EXCHANGE_CODE_SIZE];
     uint64_t now_ms;
     uint64_t timer_ms;
     struct command proposed;
-    char proposed_error[REASON_SIZE];
+    char proposed_error[STATUS_MESSAGE_SIZE];
     char proposed_code[EXCHANGE_CODE_SIZE];
     bool forgotten;
     struct buffer log;
@@ -192,7 +192,7 @@ static void answer(struct world *world, char letter)
                 .listed = rows[i].listed,
                 .registration_id = slice_of(letter == 'i' ? "reg-1" : ""),
                 .device_id = slice_of(letter == 'r' ? "dev-1" : ""),
-                .reason = "words",
+                .reason = fail(STATUS_IO, "words"),
             };
             (void)snprintf(answer_of.code, sizeof answer_of.code, "%s", rows[i].code);
             registrar_on_answer(&world->registrar, &answer_of);

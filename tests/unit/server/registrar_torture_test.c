@@ -34,14 +34,14 @@ static const char *const operation_names[OPERATION_COUNT] = {
 struct world {
     struct registrar registrar;
     struct registration_view view;
-    char error[REASON_SIZE]; /* Of the view. */
+    char error[STATUS_MESSAGE_SIZE]; /* Of the view. */
     uint64_t now_ms;
     uint64_t timer_ms;
     bool called;
     enum exchange_kind kind;
     bool proposed;
     enum command_type type;
-    char note[REASON_SIZE]; /* Of the proposal. */
+    char note[STATUS_MESSAGE_SIZE]; /* Of the proposal. */
     bool note_id;
     /* The cloud. */
     unsigned devices_made;
@@ -172,7 +172,7 @@ static enum exchange_result cloud_does(struct world *world)
 
 static void answer(struct world *world)
 {
-    struct exchange_answer said = {.result = EXCHANGE_FAILED, .reason = "words"};
+    struct exchange_answer said = {.result = EXCHANGE_FAILED, .reason = fail(STATUS_IO, "words")};
     world->called = false;
     if (!fails(world, OPERATION_UNSENT)) {
         said.result = cloud_does(world);

@@ -118,7 +118,7 @@ static struct status propose(void *context, const struct command *command)
     return OK;
 }
 
-static void cloud_paused(void *context, unsigned delay_s, const char *reason)
+static void cloud_paused(void *context, unsigned delay_s, struct status reason)
 {
     (void)context;
     (void)reason;
@@ -164,7 +164,7 @@ static void on_done(void *argument, struct status status)
 
 static void answer(struct world *world)
 {
-    struct oauth_answer said = {.result = OAUTH_GRANTED, .reason = "words"};
+    struct oauth_answer said = {.result = OAUTH_GRANTED, .reason = fail(STATUS_IO, "words")};
     if (world->asked == BAD) {
         said.result = OAUTH_REFUSED;
     }

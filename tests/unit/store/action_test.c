@@ -104,7 +104,8 @@ static struct command remedy_command(const char *request_id, enum remedy_kind ki
     struct command command = ask_command(request_id);
     const struct action_ask ask = command.body.action_ask;
     command.type = COMMAND_REMEDY_ASK;
-    command.body.remedy_ask = (struct remedy_ask){ask, kind, {appliances, count}, {0}, 7, 0, 0};
+    command.body.remedy_ask =
+        (struct remedy_ask){ask, kind, {appliances, count}, {0}, 7, 0, .casebook = 0};
     return command;
 }
 
@@ -113,7 +114,7 @@ static struct command outcome_command(uint64_t number, const char *appliance, ui
     struct command command = settle_command(number, state);
     command.type = COMMAND_REMEDY_SETTLE;
     command.body.remedy_settle = (struct remedy_settle){
-        number, {slice_of(appliance), state, slice_of(state == ACTION_DONE ? "" : "why")}};
+        number, {slice_of(appliance), state, .error = slice_of(state == ACTION_DONE ? "" : "why")}};
     return command;
 }
 
@@ -204,10 +205,33 @@ static void test_a_message_has_one_action_at_a_time(void **state)
     fixture_close(&fixture);
 }
 
+static void test_a_code_is_left_out_below_its_level(void **state)
+{
+    struct command command = outcome_command(1, "esa1", ACTION_FAILED);
+    struct buffer plain = {0};
+    struct buffer bytes = {0};
+    struct arena arena = {0};
+    (void)state;
+    CHECK(!failed(command_encode(&command, &plain)));
+    command.body.remedy_settle.outcome.error_coded.code = slice_of("rest_no_api");
+    CHECK(!failed(command_encode_at(&command, 4, &bytes)));
+    CHECK_SLICE(buffer_slice(&bytes), buffer_slice(&plain));
+
+    struct command decoded;
+    buffer_clear(&bytes);
+    CHECK(!failed(command_encode_at(&command, 5, &bytes)));
+    CHECK(!failed(command_decode(buffer_slice(&bytes), &arena, &decoded)));
+    CHECK(coded_is(&decoded.body.remedy_settle.outcome.error_coded, "rest_no_api"));
+    arena_release(&arena);
+    buffer_release(&bytes);
+    buffer_release(&plain);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_life),
+        cmocka_unit_test(test_a_code_is_left_out_below_its_level),
         cmocka_unit_test(test_the_newest_are_kept),
         cmocka_unit_test(test_a_listing_is_settled_by_its_gateways),
         cmocka_unit_test(test_a_message_is_of_one_entry),

@@ -509,7 +509,7 @@ static void test_settle(void **state)
     uint64_t id = open_case(&fixture, "First", "a");
     struct command settle = {.type = COMMAND_CASE_SETTLE,
                              .body.case_settle = {id, view_of(&fixture, id).revision,
-                                                  CASE_FAULT_REFUSED, slice_of("no")}};
+                                                  CASE_FAULT_REFUSED, .error = slice_of("no")}};
     const struct command add = {.type = COMMAND_CASE_ADD, .body.case_add = {{0}, id, domains("b")}};
     CHECK_U64(fixture_apply(&fixture, settle), REFUSAL_NONE);
     CHECK(!is_due(&fixture, id));

@@ -458,7 +458,8 @@ static void live_registration(struct life *life)
     step(life, enable_command());
     begin_registration(life, 1);
     STEP(life, REGISTRATION_NOTE, .registration_note = {.epoch = 1, .attempt = 2});
-    STEP(life, REGISTRATION_FAIL, .registration_fail = {1, slice_of("code"), slice_of("why")});
+    STEP(life, REGISTRATION_FAIL,
+         .registration_fail = {1, slice_of("code"), .error = slice_of("why")});
     begin_registration(life, 2);
     step(life, complete_command(2));
     renew_registration(life, 2);
@@ -483,7 +484,8 @@ static void live_registration(struct life *life)
 
 static void live_records(struct life *life)
 {
-    static struct export_reject rejects[] = {{1, {0}}, {2, {0}}, {3, {0}}};
+    static struct export_reject rejects[] = {
+        {1, .reason = {0}}, {2, .reason = {0}}, {3, .reason = {0}}};
     struct command advance = advance_command(0, 3);
     rejects[0].reason = rejects[1].reason = rejects[2].reason = slice_of("bad");
     advance.body.export_advance.rejects = (struct codec_list){.items = rejects, .count = 3};
@@ -506,7 +508,7 @@ static void live_records(struct life *life)
     STEP(life, PENDING_DISCARD, .pending_discard = {4});
     STEP(life, OUTBOX_LIMIT, .outbox_limit = {100000});
     STEP(life, PENDING_TRIM, .pending_trim = {.sequence = 3});
-    STEP(life, CLOUD_PAUSE, .cloud_pause = {8000, slice_of("429")});
+    STEP(life, CLOUD_PAUSE, .cloud_pause = {8000, .reason = slice_of("429")});
     STEP(life, CLOUD_CALLS, .cloud_calls = {3, 8000});
 }
 
@@ -516,7 +518,7 @@ static void live_actions(struct life *life)
          .action_ask = {slice_of("0123456789abcdef"), slice_of("domain"), slice_of("a.example"),
                         slice_of("Umbrella"), slice_of("i/block"), slice_of("Block"),
                         slice_of("phishing")});
-    STEP(life, ACTION_SETTLE, .action_settle = {1, ACTION_DONE, {0}});
+    STEP(life, ACTION_SETTLE, .action_settle = {1, ACTION_DONE, .error = {0}});
     STEP(life, REMEDY_ASK,
          .remedy_ask = {{slice_of("fedcba9876543210"), slice_of("domain"), slice_of("a.example"),
                          slice_of("Gateways"), slice_of("list"), slice_of("List"), slice_of("why")},
@@ -525,8 +527,8 @@ static void live_actions(struct life *life)
                         {0},
                         0,
                         0,
-                        0});
-    STEP(life, REMEDY_SETTLE, .remedy_settle = {2, {slice_of("esa1"), ACTION_DONE, {0}}});
+                        .casebook = 0});
+    STEP(life, REMEDY_SETTLE, .remedy_settle = {2, {slice_of("esa1"), ACTION_DONE, .error = {0}}});
     STEP(life, APPLIANCES_NOTE,
          .appliances_note = {
              {(struct appliance_arrival[]){{slice_of("A"), slice_of("esa1"), 2, 3, 40, 1, true},
@@ -570,7 +572,7 @@ static void live_outside(struct life *life)
                              .user = slice_of("muster"),
                              .sealed_password = seal(life, "archive_password", 0)},
                             .key_epoch = life->epoch});
-    STEP(life, ARCHIVE_ADVANCE, .archive_advance = {1, 0, 2, slice_of("429")});
+    STEP(life, ARCHIVE_ADVANCE, .archive_advance = {1, 0, 2, .error = slice_of("429")});
     struct archive_month month = {.month = 24300, .count = 2, .sequence = 2, .absent_count = 1};
     STEP(life, ARCHIVE_COUNT, .archive_count = {1, 0, {&month, 1}, 2});
     STEP(life, ARCHIVE_REPAIR, .archive_repair = {1, {1, 5, 5}});
@@ -658,7 +660,7 @@ static void live_cases(struct life *life)
     STEP(life, CASE_CURRENT, .case_current = {slice_of("r"), 1});
     STEP(life, CASE_BEGIN, .case_begin = {.casebook = 1});
     STEP(life, CASE_MERGE, .case_merge = {.casebook = 1, .content = content});
-    STEP(life, CASE_SETTLE, .case_settle = {1, 4, CASE_FAULT_REFUSED, slice_of("error")});
+    STEP(life, CASE_SETTLE, .case_settle = {1, 4, CASE_FAULT_REFUSED, .error = slice_of("error")});
     STEP(life, CASE_DROP, .case_drop = {slice_of("r"), 1, one});
     STEP(life, CASE_MIRROR, .case_mirror = {slice_of("r"), slice_of("key"), other});
     STEP(life, CASE_CONTAIN,

@@ -97,14 +97,16 @@ static const struct command before_registered[] = {
     CREDENTIAL("first"),
     CREDENTIAL("second"),
     {.type = COMMAND_CREDENTIAL_VERIFIED,
-     .body.credential_verified = {TEXT("first"), 1, true, TEXT("casebook inspect"), {0}, {0}}},
+     .body.credential_verified =
+         {TEXT("first"), 1, true, TEXT("casebook inspect"), {0}, .organisation = {0}}},
     {.type = COMMAND_CREDENTIAL_VERIFIED,
-     .body.credential_verified = {TEXT("second"), 1, false, {0}, TEXT("refused"), {0}}},
+     .body.credential_verified =
+         {TEXT("second"), 1, false, {0}, TEXT("refused"), .organisation = {0}}},
     {.type = COMMAND_CREDENTIAL_SELECT, .body.credential_select.name = TEXT("second")},
     {.type = COMMAND_OPERATOR_PUT,
      .body.operator_put = {TEXT("eve"), ROLE_OPERATOR, TEXT(HASH), 9000}},
     {.type = COMMAND_EXPORT_PAUSE, .body.export_pause = {true, TEXT("maintenance")}},
-    {.type = COMMAND_CLOUD_PAUSE, .body.cloud_pause = {8000, TEXT("429")}},
+    {.type = COMMAND_CLOUD_PAUSE, .body.cloud_pause = {8000, .reason = TEXT("429")}},
     {.type = COMMAND_REGISTRATION_ENABLE, .body.registration_enable.region = TEXT("EUROPE")},
     {.type = COMMAND_REGISTRATION_BEGIN,
      .body.registration_begin = {TEXT("machine"), NODE_A, TEXT("SA"), TEXT("sealed token"),
@@ -162,8 +164,9 @@ static void put_records(struct fixture *fixture, uint64_t first, uint64_t last)
 
 static void fill_registering(struct fixture *fixture)
 {
-    static struct export_reject rejects[] = {
-        {4085, TEXT("bad")}, {4086, TEXT("bad, too")}, {4087, TEXT("no such type")}};
+    static struct export_reject rejects[] = {{4085, .reason = TEXT("bad")},
+                                             {4086, .reason = TEXT("bad, too")},
+                                             {4087, .reason = TEXT("no such type")}};
     struct command advance = advance_command(TRIMMED, 4090);
     advance.body.export_advance.rejects = (struct codec_list){.items = rejects, .count = 3};
     apply_all(fixture, before_registered, sizeof before_registered / sizeof before_registered[0]);

@@ -210,9 +210,9 @@ static struct command case_command(struct script *script)
     case 6:
         return (struct command){.type = COMMAND_CASE_BEGIN, .body.case_begin = {.casebook = id}};
     case 7:
-        return (struct command){
-            .type = COMMAND_CASE_SETTLE,
-            .body.case_settle = {id, script_random(script, 9), script_random(script, 4), {0}}};
+        return (struct command){.type = COMMAND_CASE_SETTLE,
+                                .body.case_settle = {id, script_random(script, 9),
+                                                     script_random(script, 4), .error = {0}}};
     default:
         text = (struct case_text){.type = slice_of("text"), .text = request};
         return (struct command){

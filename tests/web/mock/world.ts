@@ -340,6 +340,7 @@ export function makeWorld(messages = 4000): World {
       serial: members[1]?.serial ?? '',
       id: `sighting-${i}`,
       reason: 'invalid: observed_time of the year 1970',
+      reason_coded: { code: '', values: [] },
       at: ago((i + 1) * DAY_MS),
     })),
     cases: cases(),

@@ -96,7 +96,14 @@ export function ClientDialog({ onClose, named }: { onClose: () => void; named?: 
     const client = await call('credentials.verify', { name });
     await refreshClients();
     if (!client.verified) {
-      throw new CallError(code.refused, client.error || t('client_refused'), t('client_refused_helps'), 'api_client');
+      const refusal = new CallError(
+        code.refused,
+        client.error || t('client_refused'),
+        t('client_refused_helps'),
+        'api_client',
+      );
+      refusal.coded = client.error_coded;
+      throw refusal;
     }
     tellInUse(t('client_works', { name }), inUse, client);
   };

@@ -9,17 +9,9 @@ import { Button, Dialog, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { failure, type Notice, tell } from '../show/notice';
 import { address } from '../show/route';
-import { CallError, call, randomId } from '../wire/call';
+import { call, randomId } from '../wire/call';
 import { exists } from '../wire/session';
-import {
-  code,
-  type HeldCopy,
-  type Observable,
-  type TriageGuess,
-  type TriageMember,
-  type WaveBlock,
-  type WavePlan,
-} from '../wire/types';
+import type { HeldCopy, Observable, TriageGuess, TriageMember, WaveBlock, WavePlan } from '../wire/types';
 import { outcomeText } from '../words/trouble';
 import { number, t, word } from '../words/words';
 import { carryOut, type Item, persist } from './contain_items';
@@ -203,7 +195,7 @@ function Copies({ plan: { copies = [] }, choices, choose }: ChoiceProps) {
           {left.map(one => (
             <p class="dim foreign">
               {copyName(one)}: {guessOf(one) === 'unlike' ? t('triage_guess') : word('copy', one.state)}{' '}
-              <Foreign text={outcomeText(one.error)} max={256} />
+              <Foreign text={outcomeText(one.error, one.error_coded)} max={256} />
             </p>
           ))}
         </details>
@@ -229,7 +221,7 @@ function Blocks({ plan: { blocks = [], gateways = [] }, choices, choose }: Choic
             {kindName(one.type)}: <Foreign text={one.value} max={200} />
             <div class={(one.earlier === 0 && !one.familiar_host && !one.unlike) || one.refusal ? 'dim' : 'danger'}>
               {one.refusal
-                ? failure(new CallError(code.refused, one.refusal, '', '', 409))?.text
+                ? outcomeText(one.refusal, one.refusal_coded)
                 : t('contain_block', { n: one.messages, earlier: one.earlier === null ? '?' : number(one.earlier) })}
               {one.outgoing && !one.refusal && <div class="danger">{t('contain_outgoing')}</div>}
               {one.type === 'email' && one.value.includes('=') && <div>{t('remedy_tagged')}</div>}
@@ -245,15 +237,14 @@ function Blocks({ plan: { blocks = [], gateways = [] }, choices, choose }: Choic
 }
 
 function Plan(props: ChoiceProps) {
-  const { wave, copies = [], blocks = [], no_actions } = props.plan;
-  const [, refusal = '', why = ''] = /^(?:\[(\w+)\] ?)?(.*)/.exec(no_actions ?? '') ?? [];
+  const { wave, copies = [], blocks = [], no_actions, no_actions_coded } = props.plan;
   return (
     <>
       <p>{t('contain_case', { n: wave.message_count })}</p>
       <WaveFacts of={wave} />
       {no_actions && (
         <p class="note">
-          {t('contain_no_actions')} {failure(new CallError(code.refused, why, '', refusal, 409))?.text}
+          {t('contain_no_actions')} {outcomeText(no_actions.split('\n')[0]?.replace(/^\[\w+\] /, ''), no_actions_coded)}
         </p>
       )}
       {copies.length > 0 && <Copies {...props} />}

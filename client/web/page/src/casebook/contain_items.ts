@@ -9,6 +9,7 @@
 import { failure } from '../show/notice';
 import { CallError, call, randomId, wait } from '../wire/call';
 import { code, type HeldCopy, type PivotAnswer } from '../wire/types';
+import { earlierSaid } from '../words/earlier';
 import { t } from '../words/words';
 
 /* As in the terminal. */
@@ -34,23 +35,21 @@ export interface Item {
 
 const passing: number[] = [code.noQuorum, code.noLeader, code.unknown, code.late, code.suspended];
 
-/* The error of an appliance begins with its name. */
-const isOfAppliance = (error: CallError, copy?: HeldCopy) =>
-  Boolean(copy) && error.message.startsWith(`${copy?.search.appliance}: `);
+const isOfAppliance = ({ failure, message }: CallError) =>
+  (failure?.name ?? earlierSaid(message)?.code) === 'at_appliance';
 
-const isOfCluster = (error: unknown, copy?: HeldCopy) =>
-  error instanceof CallError && passing.includes(error.code) && !isOfAppliance(error, copy);
+const isOfCluster = (error: unknown) =>
+  error instanceof CallError && passing.includes(error.code) && !isOfAppliance(error);
 
 interface Persistence<T> {
   isFinal?: (answer: T) => boolean;
-  copy?: HeldCopy | undefined;
   patienceMs?: number;
 }
 
 /* Asks until the cluster gives a final answer, or the time is up. */
 export async function persist<T>(
   ask: () => Promise<T>,
-  { isFinal = () => true, copy, patienceMs = CLUSTER_PATIENCE_MS }: Persistence<T> = {},
+  { isFinal = () => true, patienceMs = CLUSTER_PATIENCE_MS }: Persistence<T> = {},
 ): Promise<T> {
   const end = performance.now() + patienceMs;
   for (;;) {
@@ -60,7 +59,7 @@ export async function persist<T>(
         return answer;
       }
     } catch (error) {
-      if (!isOfCluster(error, copy) || performance.now() > end) {
+      if (!isOfCluster(error) || performance.now() > end) {
         throw error;
       }
     }
@@ -89,7 +88,7 @@ async function send(item: Item, to: Purpose): Promise<void> {
   const { copy } = item;
   item.requestId ??= randomId();
   const options = { request_id: item.requestId };
-  item.answer = await persist(() => item.send(to, options), { isFinal: one => one.state !== 'asked', copy });
+  item.answer = await persist(() => item.send(to, options), { isFinal: one => one.state !== 'asked' });
   item.state = item.answer.state === 'asked' ? 'unknown' : item.answer.state;
   if (copy && item.answer.state === 'unknown') {
     await lookFor(item, copy);
@@ -123,12 +122,12 @@ export async function carryOut(items: Item[], to: Purpose, redraw: () => void): 
       await send(item, to);
     } catch (error) {
       item.note = failure(error)?.text;
-      if (!(error instanceof CallError) || isOfCluster(error, copy)) {
+      if (!(error instanceof CallError) || isOfCluster(error)) {
         item.state = error instanceof CallError ? 'unknown' : before;
         return;
       }
       item.state = 'failed';
-      if (isOfAppliance(error, copy)) {
+      if (isOfAppliance(error)) {
         silent.add(copy?.search.appliance);
       }
     }

@@ -77,15 +77,18 @@ function Facts({ of, search }: { of: QuarantineMessage; search: QuarantineSearch
 async function send(act: Act, search: QuarantineSearch, message: QuarantineMessage, reason: string): Promise<void> {
   const { appliance, id, generation } = message;
   const params = { search: { ...search, appliance }, id, generation, reason };
-  const { state, error }: Pick<PivotAnswer, 'state' | 'error'> = await call(`quarantine.${act}`, params).catch(lost => {
+  const { state, error, error_coded }: Pick<PivotAnswer, 'state'> & Partial<PivotAnswer> = await call(
+    `quarantine.${act}`,
+    params,
+  ).catch(lost => {
     if (lost instanceof CallError && lost.code === code.unknown) {
-      return { state: 'unknown', error: '' };
+      return { state: 'unknown' };
     }
     throw lost;
   });
   const text = `${plain(appliance)}: ${word('remedy', act)} – ${word('action', state)}`;
   tell({
-    text: error ? `${text}: ${outcomeText(error)}` : text,
+    text: error ? `${text}: ${outcomeText(error, error_coded)}` : text,
     helps: state === 'unknown' || state === 'asked' ? t('held_not_repeated') : '',
     bad: state !== 'done',
   });
@@ -152,7 +155,12 @@ async function lookAt({ record, hold }: RecordAct, appliance: string): Promise<F
   for (const search of searchesFor(record, hold, appliance)) {
     const { messages = [], faults = [], more = false } = await call('quarantine.search', search, { reads: true });
     if (faults[0]) {
-      return { text: t('held_unread', { appliance: plain(appliance), what: outcomeText(faults[0].what) }) };
+      return {
+        text: t('held_unread', {
+          appliance: plain(appliance),
+          what: outcomeText(faults[0].what, faults[0].what_coded),
+        }),
+      };
     }
     const match = matchOf(record, messages);
     if (match.messages.length > 0) {

@@ -192,13 +192,13 @@ function Modules({ of, reply, act, more }: ModulesProps) {
         </p>
       )}
       {menu?.faults.map(fault => (
-        <p>{t('module_failed', { module: plain(fault.module), what: outcomeText(fault.what) })}</p>
+        <p>{t('module_failed', { module: plain(fault.module), what: outcomeText(fault.what, fault.what_coded) })}</p>
       ))}
       {mayCall('pivot.act') && menu && (menu.actions.length > 0 || menu.no_actions) && (
         <>
           <hr />
           <h3>{t('respond')}</h3>
-          {menu.no_actions && <p>{outcomeText(menu.no_actions)}</p>}
+          {menu.no_actions && <p>{outcomeText(menu.no_actions, menu.no_actions_coded)}</p>}
           {menu.actions.map(action => (
             <Item icon="stop" act={() => act(action)}>
               <Foreign text={`${action.module}: ${action.title}`} max={100} /> …
@@ -381,7 +381,7 @@ function Respond({
         });
         tell({
           text: t(`answer_${answer.state}`, { module: plain(action.module), action: plain(action.title) }),
-          helps: outcomeText(answer.error),
+          helps: outcomeText(answer.error, answer.error_coded),
           bad: answer.state === 'failed' || answer.state === 'unknown',
         });
       }}
@@ -457,7 +457,9 @@ function MoreSources({ observable: of, onClose }: { observable: Observable; onCl
         </p>
       ))}
       {report?.faults.map(fault => (
-        <p class="dim">{t('module_failed', { module: plain(fault.module), what: outcomeText(fault.what) })}</p>
+        <p class="dim">
+          {t('module_failed', { module: plain(fault.module), what: outcomeText(fault.what, fault.what_coded) })}
+        </p>
       ))}
     </Dialog>
   );

@@ -64,9 +64,12 @@ export function messageTitle({ action, title, quarantine, number, mid, gateway }
 
 export const isDoneToValue = (one: PivotAnswer) => one.state === 'done' && !isAboutMessage(one);
 
-export function StateTag({ state, error }: { state: PivotAnswer['state']; error?: string }) {
+export function StateTag({ state, error, error_coded }: Pick<PivotAnswer, 'state'> & Partial<PivotAnswer>) {
   return (
-    <span class={`tag ${state === 'done' ? '' : state === 'asked' ? 'warn' : 'bad'}`} title={outcomeText(error)}>
+    <span
+      class={`tag ${state === 'done' ? '' : state === 'asked' ? 'warn' : 'bad'}`}
+      title={outcomeText(error, error_coded)}
+    >
       {word('action', state)}
     </span>
   );
@@ -81,7 +84,7 @@ export function Outcomes({ of, all }: { of: PivotAnswer; all?: boolean }) {
         <div class="row wrap">
           <b>{plain(one.appliance)}</b>
           <StateTag state={one.state} />
-          <Foreign text={outcomeText(one.error)} max={512} />
+          <Foreign text={outcomeText(one.error, one.error_coded)} max={512} />
         </div>
       ))}
     </>
@@ -203,7 +206,7 @@ export function ListOnGateways({ observable, listing, onClose }: ListProps) {
     setAnswer(given);
     if (isClosed.current) {
       const text = `${actionName(given)} – ${word('action', given.state)}`;
-      tell({ text, helps: outcomeText(given.error), bad: given.state !== 'done' });
+      tell({ text, helps: outcomeText(given.error, given.error_coded), bad: given.state !== 'done' });
     }
   };
   const about = (

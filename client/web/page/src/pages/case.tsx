@@ -105,7 +105,7 @@ function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
     saved: of.saved ? t('saved_at', { time: moment(of.saved) }) : '',
     deleted: t('cloud_deleted'),
     foreign: t('cloud_foreign'),
-    failed: t('cloud_failed', { error: outcomeText(of.error) }),
+    failed: t('cloud_failed', { error: outcomeText(of.error, of.error_coded) }),
   };
   const again = async () => {
     const change = await call('case.new', {

@@ -38,7 +38,7 @@ export function ActionLog({ actions = [] }: { actions: PivotAnswer[] | undefined
                 {actionName(one)} <Foreign text={one.value} short />
                 {isAboutMessage(one) && (
                   <div class="dim">
-<Foreign text={messageTitle(one)} />
+                    <Foreign text={messageTitle(one)} />
                   </div>
                 )}
                 <Outcomes of={one} />
@@ -47,7 +47,7 @@ export function ActionLog({ actions = [] }: { actions: PivotAnswer[] | undefined
                 {actorName(one.by)} – <Foreign text={one.reason} />
               </td>
               <td class="num">
-                <StateTag state={one.state} error={one.error} />
+                <StateTag {...one} />
               </td>
             </tr>
           ))}

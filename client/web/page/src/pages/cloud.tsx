@@ -407,7 +407,9 @@ function RegisterStep({
 function Available({ client, feature }: { client: Credential; feature: string }) {
   const has = client.features?.find(one => one.feature === feature);
   if (!client.verified || !has) {
-    const words = client.error ? keptWords(client.error, t('client_refused')) : { text: t('not_checked') };
+    const words = client.error
+      ? keptWords(client.error, t('client_refused'), client.error_coded)
+      : { text: t('not_checked') };
     return (
       <span class="dim">
         <Reason {...words} helps="" />

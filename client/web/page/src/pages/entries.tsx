@@ -13,6 +13,7 @@ import { attempt, notice, tell } from '../show/notice';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
 import type { Entry, EntryChecked, EntryNeed, EntryPins } from '../wire/types';
+import type { Said } from '../words/coded';
 import { needName, outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
 import { Failed } from './freshness';
@@ -23,8 +24,8 @@ const DETAIL_MAX = 240;
 const isUnregistered = ({ registration }: Entry) => registration === 'not_registered' || registration === 'off';
 const isClear = (entry: Entry) => isUnregistered(entry) || entry.registration === 'registered';
 
-function Cause({ text }: { text: string | undefined }) {
-  const worded = outcomeText(text);
+function Cause({ text, coded }: { text: string; coded: Said }) {
+  const worded = outcomeText(text, coded);
   return (
     <div class="dim" lang={worded === text ? 'en' : undefined}>
       <Foreign text={worded} max={DETAIL_MAX} />
@@ -39,7 +40,11 @@ function Rest({ entry, needs = [] }: { entry: Entry; needs?: EntryNeed[] }) {
   return (
     <>
       <b>{needs.some(one => one.state === 'failed') ? t('rest_not_ready') : word('rest', entry.rest)}</b>
-      <Cause text={entry.rest_error || (needs.length === 0 ? entry.filter_fault : '')} />
+      {entry.rest_error || needs.length > 0 ? (
+        <Cause text={entry.rest_error} coded={entry.rest_error_coded} />
+      ) : (
+        <Cause text={entry.filter_fault} coded={entry.filter_fault_coded} />
+      )}
     </>
   );
 }
@@ -48,10 +53,10 @@ function Needs({ needs = [] }: Pick<EntryChecked, 'needs'>) {
   const kinds = { ok: '', unsure: 'warn', failed: 'bad' };
   return (
     <>
-      {needs.map(({ name, state, detail }) => (
+      {needs.map(need => (
         <div>
-          <b>{needName(name)}</b> <span class={`tag ${kinds[state]}`}>{word('need', state)}</span>
-          <Cause text={detail} />
+          <b>{needName(need)}</b> <span class={`tag ${kinds[need.state]}`}>{word('need', need.state)}</span>
+          <Cause text={need.detail} coded={need.detail_coded} />
         </div>
       ))}
     </>
@@ -67,7 +72,7 @@ function Sight({ entry }: { entry: Entry }) {
       <b>{word('sight', entry.registration)}</b>{' '}
       {isClear(entry) && <span class="tag">{t(entry.proven ? 'sight_proven' : 'sight_unproven')}</span>}
       {entry.stopped && <span class="tag bad">{t('logins_stopped')}</span>}
-      <Cause text={entry.detail} />
+      <Cause text={entry.detail} coded={entry.detail_coded} />
       {entry.accepted && (
         <div class="dim">
           {t('sight_accepted')} <Foreign text={entry.accepted} />

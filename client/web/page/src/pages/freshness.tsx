@@ -92,7 +92,7 @@ export function Incomplete() {
           ? t('archive_missing', { since: moment(since), until: moment(until) })
           : t('archive_missing_all', { until: moment(until) })}{' '}
         <span class="dim">
-          <Foreign text={outcomeText(periods[0]?.reason)} max={512} />
+          <Foreign text={outcomeText(periods[0]?.reason, periods[0]?.reason_coded)} max={512} />
         </span>
       </span>
       <span class="sp" />

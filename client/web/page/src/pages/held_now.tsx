@@ -92,7 +92,7 @@ function Found({ found, pick }: { found: QuarantineMessages; pick: (picked: Pick
     <>
       {faults.map(fault => (
         <p class="foot danger" role="alert">
-          {t('held_unread', { appliance: plain(fault.module), what: outcomeText(fault.what) })}
+          {t('held_unread', { appliance: plain(fault.module), what: outcomeText(fault.what, fault.what_coded) })}
         </p>
       ))}
       {messages.length > 0 && <Messages messages={messages} pick={pick} />}

@@ -192,7 +192,7 @@ function Refused({ onClose }: { onClose: () => void }) {
                   <Moment at={letter.at} />
                 </td>
                 <td>
-                  <Foreign text={outcomeText(letter.reason)} max={512} />
+                  <Foreign text={outcomeText(letter.reason, letter.reason_coded)} max={512} />
                 </td>
               </tr>
             ))}

@@ -9,7 +9,7 @@
  */
 import { signal } from '@preact/signals';
 import { askPassword } from './password';
-import { code, type Method, type Params, type Result, roleNeeded } from './types';
+import { type CodedField, code, type Method, type Params, type Result, roleNeeded } from './types';
 
 const PATIENCE_MS = 5000;
 const SLOW_AFTER_MS = 300;
@@ -51,6 +51,9 @@ const patience: Partial<Record<Method, number>> = {
 };
 
 export class CallError extends Error {
+  /* Of a stored outcome that the page throws as an error. */
+  coded?: CodedField;
+
   constructor(
     readonly code: number,
     message: string,

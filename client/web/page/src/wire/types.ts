@@ -96,6 +96,7 @@ export interface Tables {
     lost: boolean;
     outdated: boolean;
     leftovers: Leftover[];
+    error_coded: CodedField;
   };
   freshness: {
     index: number;
@@ -116,6 +117,18 @@ export interface Tables {
     since: Time;
     until: Time;
     reason: string;
+    reason_coded: CodedField;
+  };
+  coded_field: {
+    code: string;
+    values: CodedValue[];
+  };
+  coded_value: {
+    name: string;
+    text: string;
+    count: number;
+    at: Time;
+    code: string;
   };
   deleted: {
     mail_before: Time;
@@ -127,13 +140,6 @@ export interface Tables {
     values: CodedValue[];
     text: string;
     incomplete: boolean;
-  };
-  coded_value: {
-    name: string;
-    text: string;
-    count: number;
-    at: Time;
-    code: string;
   };
   leftover: {
     through: string;
@@ -170,6 +176,8 @@ export interface Tables {
     omitted: string;
     only: string;
     not_selected: number;
+    cloud_pause_reason_coded: CodedField;
+    last_error_coded: CodedField;
   };
   problem: {
     what: string;
@@ -298,6 +306,7 @@ export interface Tables {
     put_at: Time;
     features: Feature[];
     organisation: string;
+    error_coded: CodedField;
   };
   feature: {
     feature: string;
@@ -737,6 +746,7 @@ export interface Tables {
     id: string;
     reason: string;
     at: Time;
+    reason_coded: CodedField;
   };
   sequence: {
     sequence?: number;
@@ -943,6 +953,7 @@ export interface Tables {
     no_actions: string;
     investigate_url: string;
     withheld: string;
+    no_actions_coded: CodedField;
   };
   pivot_link: {
     module: string;
@@ -959,6 +970,7 @@ export interface Tables {
   pivot_fault: {
     module: string;
     what: string;
+    what_coded: CodedField;
   };
   pivot_report: {
     judgements: Judgement[];
@@ -1002,11 +1014,17 @@ export interface Tables {
     reason: string;
     error: string;
     outcomes: ActionOutcome[];
+    quarantine: string;
+    number: number;
+    mid: number;
+    gateway: string;
+    error_coded: CodedField;
   };
   action_outcome: {
     appliance: string;
     state: string;
     error: string;
+    error_coded: CodedField;
   };
   pivot_answers: {
     actions: PivotAnswer[];
@@ -1139,6 +1157,7 @@ export interface Tables {
     freshness: Freshness;
     closed: Time;
     owner: string;
+    error_coded: CodedField;
   };
   case_observable: {
     type: string;
@@ -1207,6 +1226,7 @@ export interface Tables {
     freshness: Freshness;
     more_blocks: string[];
     more_telling: boolean;
+    no_actions_coded: CodedField;
   };
   wave: {
     search: string;
@@ -1268,6 +1288,7 @@ export interface Tables {
     further: boolean;
     also_in: string;
     other_header: string;
+    error_coded: CodedField;
   };
   quarantine_search: {
     quarantine: string;
@@ -1287,6 +1308,7 @@ export interface Tables {
     familiar_host: boolean;
     unlike: boolean;
     outgoing: boolean;
+    refusal_coded: CodedField;
   };
   case_wave: {
     wave: Wave;
@@ -1499,6 +1521,9 @@ export interface Tables {
     rest_error: string;
     management: boolean;
     filter_fault: string;
+    detail_coded: CodedField;
+    rest_error_coded: CodedField;
+    filter_fault_coded: CodedField;
   };
   entry_pins: {
     host_key: string;
@@ -1514,6 +1539,8 @@ export interface Tables {
     name: string;
     state: string;
     detail: string;
+    name_coded: CodedField;
+    detail_coded: CodedField;
   };
   entry_accept: {
     name: string;
@@ -1581,6 +1608,7 @@ export interface Tables {
     loss: string;
     retention_days: number;
     question: string;
+    error_coded: CodedField;
   };
   directory: {
     enabled: boolean;
@@ -1647,9 +1675,10 @@ export type Member = Narrowed<'member'>;
 export type Registration = Narrowed<'registration'>;
 export type Freshness = Narrowed<'freshness'>;
 export type Missing = Narrowed<'missing'>;
+export type CodedField = Narrowed<'coded_field'>;
+export type CodedValue = Narrowed<'coded_value'>;
 export type Deleted = Narrowed<'deleted'>;
 export type AnswerNote = Narrowed<'answer_note'>;
-export type CodedValue = Narrowed<'coded_value'>;
 export type Leftover = Narrowed<'leftover'>;
 export type Export = Narrowed<'export'>;
 export type Problem = Narrowed<'problem'>;

@@ -9,7 +9,7 @@ import { language } from '../show/settings';
 import { moment, whole } from '../show/time';
 import type { CodedValue } from '../wire/types';
 import { rows } from './catalogue';
-import { earlierWords } from './earlier';
+import { earlierSaid } from './earlier';
 import { number } from './words';
 
 export type Code = keyof typeof rows;
@@ -75,9 +75,14 @@ function causeOf({ name, code, text = '' }: Value, outer: Wording): string {
       .map(value => ({ ...value, name: value.name.slice(name.length + 1) }));
     return fill(row.ja, { ...outer, row, values, depth: outer.depth + 1 });
   }
-  const words = earlierWords(text) ?? { text: '', detail: text };
-  outer.details.push(words.detail ?? '');
-  return words.text;
+  /* The hole `words` is always another program's. */
+  const earlier = name !== 'words' && outer.depth < DEPTH_MAX ? earlierSaid(text) : undefined;
+  const earlierRow = rowOf(earlier?.code);
+  if (earlierRow) {
+    return fill(earlierRow.ja, { ...outer, row: earlierRow, values: earlier?.values ?? [], depth: outer.depth + 1 });
+  }
+  outer.details.push(text);
+  return '';
 }
 
 function fill(sentence: string, wording: Wording): string {
@@ -101,6 +106,12 @@ function fill(sentence: string, wording: Wording): string {
         return textOf(text, form, wording);
     }
   });
+}
+
+/* Of an English text that has come without its code. */
+export function earlierWords(text: string): Words | undefined {
+  const said = earlierSaid(text);
+  return said && codedWords(said);
 }
 
 /* A code that this page does not know leaves the node's English. */

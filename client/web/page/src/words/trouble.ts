@@ -5,11 +5,11 @@
  */
 import { plain } from '../show/foreign';
 import type { CallError } from '../wire/call';
-import { code, type Finding, type Problem, type Registration } from '../wire/types';
-import { codedWords, isJapanese, rowOf, type Said, takeValues, type Words } from './coded';
-import { earlierText, earlierWords, registrationErrors } from './earlier';
+import { code, type EntryNeed, type Finding, type Problem, type Registration } from '../wire/types';
+import { codedText, codedWords, earlierWords, isJapanese, rowOf, type Said, takeValues, type Words } from './coded';
+import { earlierNeed, earlierSaid } from './earlier';
 import { exampleText } from './examples';
-import { needNames } from './outcomes';
+import { registrationErrors } from './outcomes';
 import { t } from './words';
 
 export type { Words };
@@ -29,12 +29,9 @@ export function problemWords(problem: Problem): Words | null {
     const namesButtons = row.pageHelp ?? phraseOf('advice')?.pageHelp;
     return { text: problem.what, helps: namesButtons ? codedWords(said).helps : problem.remedy };
   }
-  const reason = !find('reason')?.code && registrationErrors.get(find('error_code')?.text ?? '');
-  if (!reason) {
-    return codedWords(said);
-  }
-  const words = codedWords({ ...said, values: said.values.filter(value => value.name !== 'reason') });
-  return { ...words, text: words.text + reason };
+  const cause = find('reason')?.code || registrationCode(find('error_code')?.text);
+  const values = said.values.map(value => (value.name === 'reason' ? { ...value, code: cause } : value));
+  return codedWords({ ...said, values });
 }
 
 function saidBy({ failure, refusal, message }: CallError): Said {
@@ -53,6 +50,10 @@ export function errorWords(error: CallError): Words {
   }
   if (error.refusal === 'unreachable' || error.refusal === 'directory') {
     return { text: t(error.refusal === 'directory' ? 'directory_down' : 'gateway_silent') };
+  }
+  if (isJapanese() && error.coded?.code) {
+    const kept = keptWords(error.message, '', error.coded);
+    return { ...kept, helps: kept.helps || error.helps };
   }
   const said = saidBy(error);
   const row = rowOf(said.code);
@@ -86,25 +87,28 @@ export function findingWords({ code: found, subject, what, remedy }: Finding): W
     : { text: '確認で問題が見つかりました。', detail: `${subject}: ${what} — ${remedy}` };
 }
 
-/* ---- Stored outcomes ---- */
+/* ---- Outcomes: an English field such as `error`, and beside it `error_coded` ---- */
 
 /* A failure that the cluster has kept, such as that of an API client. `otherwise` says what failed. */
-export function keptWords(message: string, otherwise: string): Words {
+export function keptWords(text: string, otherwise: string, coded?: Said): Words {
   if (!isJapanese()) {
-    return { text: plain(message, VALUE_MAX) };
+    return { text: plain(text, VALUE_MAX) };
   }
-  return earlierWords(message) ?? { text: otherwise, detail: message };
+  const said = rowOf(coded?.code) ? coded : earlierSaid(text);
+  return said ? codedWords(said) : { text: otherwise, detail: text };
 }
 
-/* The stored error of a case or an action, for a line of text. A module's or a gateway's own words stay as they are. */
-export const outcomeText = (error = '') => (isJapanese() ? earlierText(error) : plain(error, VALUE_MAX));
+/* For a line of text. A module's or a gateway's own words stay as they are. */
+export const outcomeText = (text: string | undefined, coded: Said | undefined) =>
+  isJapanese() ? codedText({ ...coded, text: text ?? '' }) : plain(text ?? '', VALUE_MAX);
 
-export function needName(name: string): string {
-  const row = isJapanese() && Object.entries(needNames).find(([beginning]) => name.startsWith(beginning));
-  return plain(row ? name.replace(...row) : name);
-}
+export const needName = ({ name, name_coded }: EntryNeed) =>
+  outcomeText(name, name_coded?.code ? name_coded : earlierNeed(name));
 
-export function registrationWords({ error, error_code }: Registration): Words {
-  const term = isJapanese() && registrationErrors.get(error_code ?? '');
-  return term ? { text: term } : keptWords(error, 'クラウドとのやり取りでエラーが発生しました。');
+/* Of a registration's error that was stored with only the cloud's code. */
+const registrationCode = (error_code = '') => registrationErrors.get(error_code) ?? `device_error.${error_code}`;
+
+export function registrationWords({ error, error_code, error_coded }: Registration): Words {
+  const coded = error_coded?.code ? error_coded : { code: registrationCode(error_code) };
+  return keptWords(error, 'クラウドとのやり取りでエラーが発生しました。', coded);
 }
