@@ -59,6 +59,18 @@ bool store_is_paused(struct store *store)
     return failed(status) ? status.code != STATUS_NOT_FOUND : cluster.is_paused;
 }
 
+struct status store_encode_command(struct store *store, const struct command *command,
+                                   struct buffer *out)
+{
+    uint64_t level;
+    const struct status status = store_level(store, &level);
+    if (status.code == STATUS_NOT_FOUND) {
+        /* A store that is not initialised has no other members. */
+        return command_encode(command, out);
+    }
+    return failed(status) ? status : command_encode_at(command, level, out);
+}
+
 bool store_takes(struct store *store, enum command_type type)
 {
     uint64_t needed = command_level(type);

@@ -60,6 +60,7 @@ static const struct codec_field action_settle_fields[] = {
     CODEC_FIELD(struct action_settle, 1, number, CODEC_U64, UINT32_MAX),
     CODEC_FIELD(struct action_settle, 2, state, CODEC_U64, ACTION_UNKNOWN),
     CODEC_OPTIONAL(struct action_settle, 3, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODED_FIELD(struct action_settle, 4, error_coded),
 };
 COMMAND_CODEC(action_settle);
 
@@ -73,6 +74,7 @@ enum refusal apply_action_settle(struct apply *apply, const struct action_settle
     }
     row.state = settle->state;
     row.error = settle->error;
+    row.error_coded = settle->error_coded;
     action_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
@@ -87,6 +89,8 @@ static const struct codec_field remedy_ask_fields[] = {
     CODEC_OPTIONAL(struct remedy_ask, 5, mid, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct remedy_ask, 6, generation, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct remedy_ask, 7, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_SINCE(struct remedy_ask, 8, gateway_mid, CODEC_U64, UINT64_MAX, 5),
+    CODEC_SINCE(struct remedy_ask, 9, gateway_host, CODEC_TEXT, STORE_NAME_SIZE_MAX, 5),
 };
 COMMAND_CODEC(remedy_ask);
 
@@ -156,6 +160,8 @@ enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *reme
                                     .outcomes = {outcomes, remedy->appliances.count},
                                     .quarantine = remedy->quarantine,
                                     .mid = remedy->mid,
+                                    .gateway_mid = remedy->gateway_mid,
+                                    .gateway_host = remedy->gateway_host,
                                     .generation = remedy->generation,
                                     .casebook = remedy->casebook});
     return REFUSAL_NONE;

@@ -120,6 +120,7 @@ extern const struct codec rpc_pivot_action_codec;
 struct rpc_pivot_fault {
     struct slice module;
     struct slice what;
+    struct coded what_coded;
 };
 extern const struct codec rpc_pivot_fault_codec;
 
@@ -131,6 +132,7 @@ struct rpc_pivot_menu {
     struct slice investigate_url;
     struct slice
         withheld; /* With unless_withheld: these omissions held it back; nothing was asked. */
+    struct coded no_actions_coded;
 };
 extern const struct codec rpc_pivot_menu_codec;
 
@@ -180,6 +182,7 @@ struct rpc_action_outcome {
     struct slice appliance;
     struct slice state;
     struct slice error;
+    struct coded error_coded;
 };
 extern const struct codec rpc_action_outcome_codec;
 
@@ -196,6 +199,13 @@ struct rpc_pivot_answer {
     struct slice reason;
     struct slice error;
     struct codec_list outcomes; /* rpc_action_outcome; none for an action of the cloud. */
+    /* Of a release or a deletion: the quarantine, and its number for the message. */
+    struct slice quarantine;
+    uint64_t number;
+    /* The gateway's MID, or 0; and that gateway's host name if a management appliance held the message. */
+    uint64_t mid;
+    struct slice gateway;
+    struct coded error_coded;
 };
 extern const struct codec rpc_pivot_answer_codec;
 

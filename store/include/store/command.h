@@ -13,7 +13,8 @@
  * highest that every member is known to know. A command above the cluster's level is refused, by the
  * leader before it is proposed and, should it be proposed, by the state; so members of two versions
  * apply the same things. What a row of the store gains with a level is written by commands of that
- * level only. The cluster's level is raised by the leader and never falls.
+ * level only, or by fields that command_encode_at() leaves out below it.
+ * The cluster's level is raised by the leader and never falls.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -25,6 +26,7 @@
 
 #include "base/address.h"
 #include "base/codec.h"
+#include "base/coded_field.h"
 #include "store/alert_commands.h"
 #include "store/backup.h"
 #include "store/command_table.h"
@@ -398,6 +400,7 @@ struct registration_note {
     struct slice error;   /* Empty after success. */
     uint64_t next_try_ms; /* Wall clock; 0 if none is due. */
     struct slice code;    /* The cloud's; optional. */
+    struct coded error_coded;
 };
 
 /* An answer of an older epoch is refused and changes nothing. Once REGISTERED, the same device's
@@ -424,6 +427,7 @@ struct registration_fail {
     uint64_t epoch;
     struct slice code;  /* The cloud's, e.g. "token_expired". */
     struct slice error; /* One sentence and the remedy. */
+    struct coded error_coded;
 };
 
 /* `cluster leave --hand-over NODE`: another member becomes the machine of a finished registration,
@@ -480,6 +484,7 @@ struct credential_verified {
     struct slice error;  /* Empty if valid. */
     /* Its id, or ORGANISATION_UNKNOWN. Empty unless valid, and below REGISTRATION_OWNER_LEVEL. */
     struct slice organisation;
+    struct coded error_coded;
 };
 
 struct credential_select {
@@ -616,6 +621,7 @@ struct index_rekey {
 struct export_reject {
     uint64_t sequence;
     struct slice reason;
+    struct coded reason_coded;
 };
 
 /* The records `from` + 1 to `to` were delivered, but for the rejects, which become dead letters.
@@ -686,6 +692,7 @@ struct dead_letter_discard {
 struct cloud_pause {
     uint64_t until_ms;
     struct slice reason;
+    struct coded reason_coded;
 };
 
 /* The leader made these calls of the organisation's quota since it said so last; counted at the minute
@@ -725,6 +732,7 @@ struct action_settle {
     uint64_t number;
     uint64_t state; /* enum action_state, not ASKED. */
     struct slice error;
+    struct coded error_coded;
 };
 
 /* A remedy is a response action at gateways. Stored: never renumbered. */
@@ -747,6 +755,7 @@ struct remedy_outcome {
     struct slice appliance;
     uint64_t state; /* enum action_state */
     struct slice error;
+    struct coded error_coded;
 };
 
 /* As action_ask. For a message, refused while another action on it is not settled, and if its entry
@@ -759,6 +768,8 @@ struct remedy_ask {
     uint64_t mid;                 /* The quarantine's number for the message. */
     uint64_t generation;          /* Of the entry at which the message was found. */
     uint64_t casebook;            /* That keeps a copy of the action; 0: none. */
+    uint64_t gateway_mid;         /* The gateway's MID of the message; 0 in the spam quarantine. */
+    struct slice gateway_host; /* Of that gateway, if a management appliance holds the message. */
 };
 
 /* What became of it at one gateway. Refused unless that was asked and not settled yet. */
@@ -1011,6 +1022,7 @@ struct case_settle {
     uint64_t revision; /* That was tried: a newer one is not concerned. */
     uint64_t fault;    /* enum case_fault */
     struct slice error;
+    struct coded error_coded;
 };
 
 /* ---- Appliances ---- */
@@ -1097,6 +1109,7 @@ struct archive_advance {
     uint64_t from;
     uint64_t to;
     struct slice error;
+    struct coded error_coded;
 };
 
 /* Mail and web requests of the years 2000 to 2099. */
@@ -1214,6 +1227,10 @@ uint64_t command_level(enum command_type type);
 
 /* Append the encoding. STATUS_INVALID names the field out of its limits; STATUS_NO_MEMORY. */
 MUST_USE struct status command_encode(const struct command *command, struct buffer *out);
+
+/* The same for a cluster of this level, whose members would refuse the fields of later levels (CODEC_SINCE). */
+MUST_USE struct status command_encode_at(const struct command *command, uint64_t level,
+                                         struct buffer *out);
 
 /* Decode strictly. Everything in `*out` borrows from `entry` and `arena`. STATUS_INVALID,
  * STATUS_NO_MEMORY. */

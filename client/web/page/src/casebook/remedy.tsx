@@ -52,11 +52,24 @@ export function actionName({ module, action, title, type, outcomes }: PivotAnswe
 export const isAboutMessage = ({ action, outcomes }: PivotAnswer) =>
   Boolean(outcomes?.length) && (action === 'release' || action === 'delete');
 
+/* An older node sends only the title. */
+export function messageTitle({ action, title, quarantine, number, mid, gateway }: PivotAnswer): string {
+  if (!quarantine) {
+    return title;
+  }
+  const origin = gateway ? t('remedy_mid_of', { mid: `${mid}`, gateway }) : `MID ${mid}`;
+  const message = mid ? `${number} (${origin})` : `${number}`;
+  return t(action === 'release' ? 'remedy_message_release' : 'remedy_message_delete', { message, quarantine });
+}
+
 export const isDoneToValue = (one: PivotAnswer) => one.state === 'done' && !isAboutMessage(one);
 
-export function StateTag({ state, error }: { state: PivotAnswer['state']; error?: string }) {
+export function StateTag({ state, error, error_coded }: Pick<PivotAnswer, 'state'> & Partial<PivotAnswer>) {
   return (
-    <span class={`tag ${state === 'done' ? '' : state === 'asked' ? 'warn' : 'bad'}`} title={outcomeText(error)}>
+    <span
+      class={`tag ${state === 'done' ? '' : state === 'asked' ? 'warn' : 'bad'}`}
+      title={outcomeText(error, error_coded)}
+    >
       {word('action', state)}
     </span>
   );
@@ -71,7 +84,7 @@ export function Outcomes({ of, all }: { of: PivotAnswer; all?: boolean }) {
         <div class="row wrap">
           <b>{plain(one.appliance)}</b>
           <StateTag state={one.state} />
-          <Foreign text={outcomeText(one.error)} max={512} />
+          <Foreign text={outcomeText(one.error, one.error_coded)} max={512} />
         </div>
       ))}
     </>
@@ -194,7 +207,7 @@ export function ListOnGateways({ observable, listing, onClose }: ListProps) {
     setAnswer(given);
     if (isClosed.current) {
       const text = `${actionName(given)} – ${word('action', given.state)}`;
-      tell({ text, helps: outcomeText(given.error), bad: given.state !== 'done' });
+      tell({ text, helps: outcomeText(given.error, given.error_coded), bad: given.state !== 'done' });
     }
   };
   const about = (

@@ -65,7 +65,7 @@ export function Incomplete() {
       {missing && (
         <>
           <span class="dim">
-            <Foreign text={outcomeText(missing.reason)} max={512} />
+            <Foreign text={outcomeText(missing.reason, missing.reason_coded)} max={512} />
           </span>
           <span class="sp" />
           <button type="button" class="link" onClick={() => location.reload()}>

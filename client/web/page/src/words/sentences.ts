@@ -967,7 +967,6 @@ export const sentences = {
   share: ['Share', '割合'],
   share_of: ['{n} of {total}, {percent} %', '{total} 件中 {n} 件 ({percent}%)'],
   top_cut: ['The first {n} entries are shown.', '上位 {n} 件を表示しています。'],
-  ],
   top_threat_names: ['Top threats', '検出数の多い脅威'],
   other_appliances: ['Other appliances', 'その他のアプライアンス'],
   unknown_direction: [
@@ -1436,7 +1435,16 @@ export const sentences = {
   remedy_release: ['Release from quarantine', '隔離から解放'],
   remedy_delete: ['Delete from quarantine', '隔離から削除'],
   contain: ['Contain the wave', '一連のメールを封じ込め'],
-  contain_title: ['Wave of mail, ', '一連のメール、'],
+  contain_title: ['Wave of mail, {time} UTC', '一連のメール、{time} UTC'],
+  remedy_message_release: [
+    'Release message {message} in the quarantine {quarantine}',
+    '隔離 {quarantine} のメッセージ {message} を解放',
+  ],
+  remedy_message_delete: [
+    'Delete message {message} in the quarantine {quarantine}',
+    '隔離 {quarantine} のメッセージ {message} を削除',
+  ],
+  remedy_mid_of: ['MID {mid} of {gateway}', '{gateway} の MID {mid}'],
   contain_ok: ['Contain', '封じ込める'],
   contain_asking: ['Reading the logs, and asking the gateways …', 'ログを読み取り、ゲートウェイに問い合わせています…'],
   contain_case: [
