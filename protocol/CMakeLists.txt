@@ -16,6 +16,7 @@ add_room(protocol
         record/record_outcome.c
         record/record_reason.c
         record/record_result.c
+        record/record_tls.c
         record/record_verdict.c
         record/roster.c
         record/sender_tag.c
@@ -53,6 +54,7 @@ add_room(protocol
         rpc/protocol_relay.c
         rpc/protocol_report.c
         rpc/protocol_search.c
+        rpc/search_params.c
         rpc/protocol_triage.c
         rpc/triage_guess.c
         rpc/protocol_resume.c
@@ -75,6 +77,8 @@ add_room(protocol
         extract/indicator_list.c
         extract/mail_parts.c
         extract/pasted.c
+        extract/search_pattern.c
+        extract/search_refusal.c
         extract/search_terms.c
         extract/search_text.c
         extract/search_value.c

@@ -39,7 +39,11 @@ static bool fits_narrow_keys(const struct record_row *row, const struct index_ke
 bool query_fits_firmly(const struct record_query *query, const struct record_row *row)
 {
     for (size_t i = 0; i < query->key_count; i++) {
-        if (query_key_is_loose(query, i) && !record_row_has(row, &query->keys[i])) {
+        /* A key that was given below its level meant something else. */
+        const bool is_outdated =
+            query->levels[i] > STORE_LEVEL_REKEY && record_row_has_older(row, query, i);
+        if (is_outdated ||
+            (query_key_is_loose(query, i) && !record_row_has(row, &query->keys[i]))) {
             return false;
         }
     }

@@ -19,10 +19,7 @@
 #include "parse/mail_logs_parse.h"
 #include "parse/syslog.h"
 #include "parse/text_scan.h"
-
-/* Added to a revision, so that it is never that of a record made of mail_logs, whose times are whole
- * seconds: both are kept, and fold. */
-#define REVISION_OFFSET 500
+#include "protocol/record_tls.h"
 
 #define EPOCH_MS_DIGITS 13
 
@@ -88,11 +85,28 @@ static uint64_t number_of(const struct cef *cef, const char *key)
 }
 
 /* Empty if the line names none, which it also does when it is not set to. */
-static struct slice tls_protocol(const struct cef *cef, const char *key, const char *status_key)
+static struct slice tls_out_protocol(const struct cef *cef)
 {
-    return scan_mentions(cef_value(&cef->line, status_key, NULL), "fail")
+    return scan_mentions(cef_value(&cef->line, "ESATLSOutConnStatus", NULL), "fail")
                ? (struct slice){0}
-               : known(cef_value(&cef->line, key, NULL));
+               : known(cef_value(&cef->line, "ESATLSOutProtocol", NULL));
+}
+
+/* A line may have any of the three fields. A message that arrived although TLS failed came without it. */
+static void add_tls_in(struct cef *cef)
+{
+    const struct slice status = cef_value(&cef->line, "ESATLSInConnStatus", NULL);
+    struct mail_event event = {.kind = MAIL_ICID_TLS,
+                               .text = known(cef_value(&cef->line, "ESATLSInProtocol", NULL)),
+                               .more = known(cef_value(&cef->line, "ESATLSInCipher", NULL))};
+    if (scan_mentions(status, "fail")) {
+        event = (struct mail_event){.kind = MAIL_ICID_TLS, .text = slice_of(MESSAGE_WITHOUT_TLS)};
+    } else if (event.text.size == 0 && (event.more.size > 0 || scan_mentions(status, "success"))) {
+        event.text = slice_of("TLS");
+    }
+    if (event.text.size > 0) {
+        add(cef, event);
+    }
 }
 
 static void add_origin(struct cef *cef)
@@ -109,12 +123,7 @@ static void add_origin(struct cef *cef)
                                                    RECORD_WORD_SIZE_MAX),
                                  .more = cef_value(line, "ESASenderGroup", NULL),
                                  .third = score});
-    struct slice protocol = tls_protocol(cef, "ESATLSInProtocol", "ESATLSInConnStatus");
-    if (protocol.size > 0) {
-        add(cef, (struct mail_event){.kind = MAIL_ICID_TLS,
-                                     .text = protocol,
-                                     .more = cef_value(line, "ESATLSInCipher", NULL)});
-    }
+    add_tls_in(cef);
     add(cef,
         (struct mail_event){.kind = MAIL_POLICY,
                             .text = cef_labelled(line, "MailPolicy"),
@@ -401,12 +410,11 @@ static void add_outcome(struct cef *cef, size_t recipients)
         size += (size_t)snprintf(rids + size, sizeof(rids) - size, "%s%zu", i > 0 ? ", " : "", i);
     }
     if (scan_is_caseless(act, "DELIVERED")) {
-        add(cef, (struct mail_event){
-                     .kind = MAIL_DELIVERED,
-                     .dcid = number_of(cef, "ESADCID"),
-                     .number = recipients,
-                     .more = {.data = rids, .size = size},
-                     .fourth = tls_protocol(cef, "ESATLSOutProtocol", "ESATLSOutConnStatus")});
+        add(cef, (struct mail_event){.kind = MAIL_DELIVERED,
+                                     .dcid = number_of(cef, "ESADCID"),
+                                     .number = recipients,
+                                     .more = {.data = rids, .size = size},
+                                     .fourth = tls_out_protocol(cef)});
     }
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         if (scan_is_caseless(act, rows[i].act)) {
@@ -502,7 +510,7 @@ static struct status give_out(struct line_log *log, struct cef *cef, uint64_t st
     record->mid = number_of(cef, "ESAMID");
     record->start_ms = start_ms;
     record->last_ms = end_ms;
-    record->revision = end_ms + REVISION_OFFSET;
+    record->revision = end_ms + RECORD_CEF_OFFSET_MS;
     return line_log_give(log, record);
 }
 

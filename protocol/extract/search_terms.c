@@ -5,7 +5,11 @@
  */
 #include "protocol/search_terms.h"
 
+#include <string.h>
+
 #include "catalogue/search_text.h"
+#include "search_pattern.h"
+#include "search_refusal.h"
 #include "search_value.h"
 
 static struct status begin_term(struct search_terms *terms, struct arena *arena)
@@ -29,6 +33,18 @@ struct status search_terms_add(struct search_terms *terms, struct search_choice 
     return status;
 }
 
+/* A pair has no quotes, and its value is often a logged one. So only a star at its edge is a wildcard, and it is
+ * not rewritten: the sender "*@example.com" must not widen a search to a whole domain. */
+static struct status check_literal(const char *key, struct slice value, struct arena *arena)
+{
+    const char *bytes = value.data;
+    if (!search_pattern_is_meant(key, value) || memchr(bytes, ' ', value.size) != NULL ||
+        (bytes[0] != '*' && bytes[value.size - 1] != '*')) {
+        return OK;
+    }
+    return search_pattern_refuse(key, value, arena);
+}
+
 static struct status add_key(struct search_terms *terms, struct slice key, struct slice value,
                              struct arena *arena)
 {
@@ -37,7 +53,10 @@ static struct status add_key(struct search_terms *terms, struct slice key, struc
         return search_terms_parse(value, arena, terms);
     }
     if (slice_equal(key, slice_of(SEARCH_KEY_ADDRESS))) {
-        struct status status = begin_term(terms, arena);
+        struct status status = check_literal(SEARCH_KEY_ADDRESS, value, arena);
+        if (!failed(status)) {
+            status = begin_term(terms, arena);
+        }
         return failed(status) ? status
                               : search_value_add(&terms->items[terms->count - 1],
                                                  SEARCH_KEY_ADDRESS, value, arena);
@@ -45,7 +64,15 @@ static struct status add_key(struct search_terms *terms, struct slice key, struc
     if (!record_key_kind_parse(key, &choice.kind)) {
         return search_key_refuse(key, KEY_PAIR_NAMES, "docs/search.md lists the keys of pairs.");
     }
-    struct status status = search_choice_check(choice, key);
+    if ((choice.kind == RECORD_KEY_FILE || choice.kind == RECORD_KEY_EXTENSION) &&
+        search_pattern_extension(choice.text).size > 0) {
+        choice =
+            (struct search_choice){RECORD_KEY_EXTENSION, search_pattern_extension(choice.text)};
+    }
+    struct status status = check_literal(key_row_get(choice.kind)->text_name, choice.text, arena);
+    if (!failed(status)) {
+        status = search_choice_check(choice, key);
+    }
     return failed(status) ? status : search_terms_add(terms, choice, arena);
 }
 
@@ -79,7 +106,8 @@ uint64_t search_terms_key_level(const struct search_terms *terms)
     uint64_t highest = 0;
     for (size_t i = 0; i < terms->count; i++) {
         for (size_t k = 0; k < terms->items[i].count; k++) {
-            const uint64_t level = key_row_get(terms->items[i].choices[k].kind)->level;
+            const struct search_choice *choice = &terms->items[i].choices[k];
+            const uint64_t level = key_row_level(key_row_get(choice->kind), choice->text);
             highest =
                 level > highest && !search_choice_is_implied(&terms->items[i], k) ? level : highest;
         }
@@ -107,6 +135,16 @@ bool search_needs_level_4(const struct rpc_search *search)
         found = is_new_pair(also[i].key, also[i].value);
     }
     return found;
+}
+
+bool search_needs_level_5(const struct rpc_search *search)
+{
+    struct arena arena = {0};
+    struct search_terms terms = {0};
+    const bool is_new = failed(search_terms_of(search, &arena, &terms)) || terms.has_pattern ||
+                        search_terms_key_level(&terms) >= RECORD_ANSWERS_LEVEL;
+    arena_release(&arena);
+    return is_new;
 }
 
 bool search_term_matches(const struct search_term *term, const struct message_record *message)

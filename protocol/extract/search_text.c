@@ -16,10 +16,13 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
 #include "catalogue/search_text.h"
+#include "search_pattern.h"
+#include "search_refusal.h"
 #include "search_value.h"
 
 struct token {
@@ -27,6 +30,8 @@ struct token {
     /* NULL if it has none. */
     const char *key;
     struct slice value;
+    /* The value as it was typed. */
+    struct slice span;
     bool is_quoted;
     bool excludes;
     /* It has no key, excludes nothing, and has its line to itself. */
@@ -46,6 +51,8 @@ struct reader {
     bool takes_words;
     /* Its values are names, such as "cn=ann,ou=staff", so only a comma before a blank ends one. */
     bool takes_names;
+    /* See struct search_terms. */
+    bool is_stored;
     struct arena *arena;
     struct status status;
 };
@@ -94,28 +101,42 @@ static bool says(struct slice text, const char *word)
     return text.size == strlen(word) && strncasecmp(text.data, word, text.size) == 0;
 }
 
-/* "form:ann" is a slip of the pen, and would find nothing. "re:hello" and "fe80::1" are values. */
-static bool looks_like_key(struct slice name, const char *value, const char *word_end)
+static bool has_only(struct slice text, const char *bytes)
 {
-    const char *bytes = name.data;
-    bool is_hex = true;
-    for (size_t i = 0; i < name.size; i++) {
-        if ((bytes[i] < 'a' || bytes[i] > 'z') && bytes[i] != '_') {
+    for (size_t i = 0; i < text.size; i++) {
+        if (strchr(bytes, ((const char *)text.data)[i]) == NULL) {
             return false;
         }
-        is_hex = is_hex && bytes[i] <= 'f' && bytes[i] != '_';
     }
-    return value < word_end && *value != '/' && !is_hex && name.size > 1 && !says(name, "re") &&
-           !says(name, "fw") && !says(name, "fwd");
+    return true;
+}
+
+/* "form:ann", "TLS:none", "md5:0a1b" and "Size:>5M" would find nothing. "re:hello", "PO:4711" and "fe80::1" are
+ * values. `value` is the rest of the word. */
+static bool looks_like_key(struct slice name, struct slice value)
+{
+    const char *first = value.data;
+    if (name.size < 2 || value.size == 0 || *first == '/' ||
+        !isalpha(*(const unsigned char *)name.data) || says(name, "re") || says(name, "fw") ||
+        says(name, "fwd")) {
+        return false;
+    }
+    if (has_only(name, "abcdef0123456789")) {
+        return (says(name, "cc") || says(name, "bcc")) && memchr(first, ':', value.size) == NULL;
+    }
+    return has_only(name, "abcdefghijklmnopqrstuvwxyz0123456789_-") || *first == '>' ||
+           search_key_is_near(name);
 }
 
 static const char since_key[] = "since";
 static const char until_key[] = "until";
 
-/* "Valid until: Friday" and "Reason: late" are subjects, so these keys have one spelling, and no blank after them. */
+/* "Valid until: Friday", "Reason: late" and "Extension: 12" are subjects, so these keys have one spelling,
+ * and no blank after them. */
 static const char *find_key(struct slice name, bool has_value)
 {
-    const char *const words[] = {since_key, until_key, key_row_get(RECORD_KEY_REASON)->text_name};
+    const char *const words[] = {since_key, until_key, key_row_get(RECORD_KEY_REASON)->text_name,
+                                 key_row_get(RECORD_KEY_EXTENSION)->text_name};
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         if (says(name, words[i])) {
             return has_value && slice_equal(name, slice_of(words[i])) ? words[i] : NULL;
@@ -139,9 +160,9 @@ static const char *read_key(struct reader *reader)
         key = "to";
     }
     const char *value = after_blanks(colon + 1, reader->end);
-    if (key == NULL && looks_like_key(name, colon + 1, word_end)) {
+    if (key == NULL && !reader->is_stored && looks_like_key(name, between(colon + 1, word_end))) {
         reader->status = search_key_refuse(name, SEARCH_TEXT_KEYS " since until",
-                                           "`muster records search --help` lists the keys. To "
+                                           "`muster records search --help` lists the fields. To "
                                            "search for the text itself, put it in quotes.");
     }
     if (key == NULL || value == reader->end) {
@@ -259,6 +280,7 @@ static struct slice clean_address(struct slice value, struct arena *arena)
 
 static void read_value(struct reader *reader, struct token *token)
 {
+    const char *first = reader->at;
     token->is_quoted = mark_at(reader->at, reader->end, quotes) > 0;
     if (token->is_quoted) {
         token->value = read_quoted(reader);
@@ -274,6 +296,7 @@ static void read_value(struct reader *reader, struct token *token)
         token->has_comma = comma < end;
         reader->at = comma;
     }
+    token->span = between(first, reader->at);
     const char *next = after_blanks(reader->at, reader->end);
     if (reader->is_in_group && next < reader->end && *next == ')') {
         reader->at = next + 1;
@@ -348,43 +371,71 @@ static struct slice span_of(const struct token *first, const struct token *last)
     return between(first->typed.data, (const char *)last->typed.data + last->typed.size);
 }
 
-static struct status add_value(struct search_term *term, const char *key, struct slice value,
-                               struct arena *arena)
+/* Replace a pattern by the question that it stands for. Quotes make a star an ordinary character, except in
+ * "*.docm". */
+static struct status read_pattern(const char **key, struct token *token, struct arena *arena,
+                                  struct search_terms *terms)
 {
-    const char *keys[SEARCH_READINGS_MAX];
+    const bool is_file = strcmp(*key, "file") == 0 || strcmp(*key, "extension") == 0;
+    if (is_file && search_pattern_extension(token->value).size > 0) {
+        *key = "extension";
+        token->value = search_pattern_extension(token->value);
+        return OK;
+    }
+    if (token->is_quoted || !search_pattern_is_meant(*key, token->value)) {
+        return OK;
+    }
+    const struct slice plain = search_pattern_rewrite(*key, token->value, arena);
+    if (plain.size == 0) {
+        return terms->is_stored ? OK : search_pattern_refuse(*key, token->value, arena);
+    }
+    token->value = plain;
+    terms->has_pattern = true;
+    return OK;
+}
+
+static struct status add_value(struct search_term *term, const char *key, struct token token,
+                               struct arena *arena, struct search_terms *terms)
+{
     if (key == NULL || (strcmp(key, "subject") != 0 && strcmp(key, "file") != 0)) {
-        value = search_value_refang(value, arena);
+        token.value = search_value_refang(token.value, arena);
     }
     if (key == NULL) {
-        (void)search_readings(value, keys);
-        key = keys[0];
+        key = guess_key(token.value, arena);
     }
+    struct status status = read_pattern(&key, &token, arena, terms);
+    if (failed(status)) {
+        return status;
+    }
+    term->spans[term->value_count] = token.span;
     term->values[term->value_count++] =
-        (struct rpc_search_key){.key = slice_of(key), .value = value};
-    return search_value_add(term, key, value, arena);
+        (struct rpc_search_key){.key = slice_of(key), .value = token.value};
+    status = search_value_add(term, key, token.value, arena);
+    if (!failed(status) && !token.is_quoted && strcmp(key, "file") == 0 &&
+        search_may_be_extension(token.value)) {
+        status = search_value_add(term, "extension", token.value, arena);
+    }
+    return status;
 }
 
 /* Every second token is a value. */
 static struct status add_values(struct search_term *term, const struct token *tokens, size_t count,
-                                struct arena *arena)
+                                struct arena *arena, struct search_terms *terms)
 {
     const size_t value_count = (count + 1) / 2;
     const char *key = NULL;
     if (value_count > SEARCH_VALUES_MAX) {
-        return fail(STATUS_INVALID,
-                    "\"or\" joins at most %d values, and so does a list\nA case takes more.",
-                    SEARCH_VALUES_MAX);
+        return fail_as(STATUS_INVALID, CODED_SEARCH_TOO_MANY_VALUES(SEARCH_VALUES_MAX));
     }
     term->values = arena_alloc(arena, value_count, sizeof *term->values);
+    term->spans = arena_alloc(arena, value_count, sizeof *term->spans);
     term->choices =
         arena_alloc(arena, value_count * SEARCH_VALUE_CHOICES_MAX, sizeof *term->choices);
     struct status status = OK;
     for (size_t i = 0; i < count && !failed(status); i += 2) {
         key = tokens[i].key != NULL ? tokens[i].key : key;
-        status = i > 0 && tokens[i].excludes
-                     ? fail(STATUS_INVALID, "\"-\" cannot follow \"or\"\nTo exclude both, write "
-                                            "-to:ann or bob.")
-                     : add_value(term, key, tokens[i].value, arena);
+        status = i > 0 && tokens[i].excludes ? fail_as(STATUS_INVALID, CODED_SEARCH_OR_NOT())
+                                             : add_value(term, key, tokens[i], arena, terms);
     }
     return status;
 }
@@ -402,7 +453,7 @@ static bool is_reply_mark(const struct token *token)
 }
 
 static struct status read_subject(const struct token *tokens, size_t words, struct arena *arena,
-                                  struct search_term *term)
+                                  struct search_terms *terms, struct search_term *term)
 {
     size_t first = 0;
     while (first + 1 < words && is_reply_mark(&tokens[first])) {
@@ -414,7 +465,7 @@ static struct status read_subject(const struct token *tokens, size_t words, stru
             search_choice_check((struct search_choice){RECORD_KEY_WORD, all.value}, all.value))) {
         all.value = term->typed;
     }
-    return add_values(term, &all, 1, arena);
+    return add_values(term, &all, 1, arena, terms);
 }
 
 static bool has_at(const struct token *token)
@@ -485,7 +536,7 @@ static size_t list_people(const struct token *tokens, size_t count, struct arena
 
 /* Read the term that the tokens begin with. `*used` gets the number of its tokens. */
 static struct status read_term(const struct token *tokens, size_t count, struct arena *arena,
-                               struct search_term *term, size_t *used)
+                               struct search_terms *terms, struct search_term *term, size_t *used)
 {
     struct people people;
     const size_t first = begins_with_not(tokens, count, arena);
@@ -496,11 +547,11 @@ static struct status read_term(const struct token *tokens, size_t count, struct 
         *term = (struct search_term){.excludes = first > 0 || tokens[0].excludes,
                                      .typed = span_of(tokens, &tokens[*used - 1]),
                                      .is_guess = first == 0 && people.count == 1};
-        return add_values(term, people.addresses, people.count, arena);
+        return add_values(term, people.addresses, people.count, arena, terms);
     }
     *used = count_words(tokens, count, arena);
     if (*used > 1) {
-        return read_subject(tokens, *used, arena, term);
+        return read_subject(tokens, *used, arena, terms, term);
     }
     size_t last = first;
     while (has_or(&tokens[last], count - last)) {
@@ -510,7 +561,7 @@ static struct status read_term(const struct token *tokens, size_t count, struct 
                                  .typed = span_of(tokens, &tokens[last]),
                                  .is_guess = last == 0 && tokens[0].key == NULL};
     *used = last + 1;
-    return add_values(term, &tokens[first], last - first + 1, arena);
+    return add_values(term, &tokens[first], last - first + 1, arena, terms);
 }
 
 /* A dash or a single letter between other terms asks for nothing. */
@@ -527,7 +578,7 @@ static struct status add_terms(const struct token *tokens, size_t count, struct 
     struct status filler = OK;
     for (size_t i = 0, used = 0; i < count; i += used) {
         struct search_term term;
-        struct status status = read_term(&tokens[i], count - i, arena, &term, &used);
+        struct status status = read_term(&tokens[i], count - i, arena, terms, &term, &used);
         if (used == 1 && i > 0 && i + 1 < count && is_word(&tokens[i], "and")) {
             continue;
         }
@@ -630,7 +681,8 @@ static void continue_list(struct token_list *list, const struct token *next, str
 static struct status read_tokens(struct slice text, struct arena *arena, struct search_terms *terms,
                                  struct token_list *list)
 {
-    struct reader reader = {.end = (const char *)text.data + text.size, .arena = arena};
+    struct reader reader = {
+        .end = (const char *)text.data + text.size, .is_stored = terms->is_stored, .arena = arena};
     bool begins_line = true;
     size_t line_start = 0;
     reader.at = after_blanks(text.data, reader.end);
@@ -683,7 +735,7 @@ static struct status list_tokens(struct slice text, struct arena *arena, struct 
 struct status search_terms_parse(struct slice text, struct arena *arena, struct search_terms *terms)
 {
     if (text.size > RECORD_KEY_SIZE_MAX || !slice_is_text(text)) {
-        return fail(STATUS_INVALID, "a search is a text of at most %d bytes", RECORD_KEY_SIZE_MAX);
+        return fail_as(STATUS_INVALID, CODED_SEARCH_SIZE(RECORD_KEY_SIZE_MAX));
     }
     struct token_list list;
     struct status status = list_tokens(arena_copy(arena, text), arena, terms, &list);
@@ -696,17 +748,11 @@ struct status search_terms_parse(struct slice text, struct arena *arena, struct 
 
 /* ---- Writing ---- */
 
-void search_value_print(struct buffer *out, struct slice key, struct slice value)
+static void print_quoted(struct buffer *out, struct slice value)
 {
     const char *bytes = value.size == 0 ? "" : value.data;
     const char *end = bytes + value.size;
-    const bool is_plain = value.size > 0 && end_of_word(bytes, end) == end && *bytes != '(' &&
-                          mark_at(bytes, end, quotes) == 0 && find_comma(bytes, end) == end;
-    if (is_plain) {
-        buffer_print(out, "%.*s:%.*s", SLICE_ARG(key), SLICE_ARG(value));
-        return;
-    }
-    buffer_print(out, "%.*s:\"", SLICE_ARG(key));
+    buffer_append(out, "\"", 1);
     for (; bytes < end; bytes++) {
         if (*bytes == '"') {
             buffer_append(out, "\"\"", 2);
@@ -715,4 +761,85 @@ void search_value_print(struct buffer *out, struct slice key, struct slice value
         }
     }
     buffer_append(out, "\"", 1);
+}
+
+void search_value_quote(struct buffer *out, struct slice value)
+{
+    const char *bytes = value.size == 0 ? "" : value.data;
+    const char *end = bytes + value.size;
+    if (value.size > 0 && end_of_word(bytes, end) == end && *bytes != '(' &&
+        mark_at(bytes, end, quotes) == 0 && find_comma(bytes, end) == end &&
+        memchr(bytes, '*', value.size) == NULL) {
+        buffer_append(out, bytes, value.size);
+    } else {
+        print_quoted(out, value);
+    }
+}
+
+void search_value_print(struct buffer *out, struct slice key, struct slice value)
+{
+    buffer_print(out, "%.*s:", SLICE_ARG(key));
+    if (says(key, "file") && search_may_be_extension(value)) {
+        print_quoted(out, value);
+    } else {
+        search_value_quote(out, value);
+    }
+}
+
+static void print_time(struct buffer *out, const char *key, struct slice time)
+{
+    if (time.size > 0) {
+        search_value_print(out, slice_of(key), time);
+        buffer_append(out, " ", 1);
+    }
+}
+
+struct replacer {
+    const char *key;
+    void *context;
+    bool (*print)(void *context, struct slice value, struct buffer *out);
+    struct buffer out;
+    /* The end of the part of the text that `out` stands for. */
+    const char *copied;
+    bool has_replaced;
+};
+
+static void replace_in_term(struct replacer *replacer, const struct search_term *term)
+{
+    for (size_t i = 0; i < term->value_count; i++) {
+        if (!says(term->values[i].key, replacer->key)) {
+            continue;
+        }
+        const struct slice kept = between(replacer->copied, term->spans[i].data);
+        buffer_append(&replacer->out, kept.data, kept.size);
+        replacer->copied += kept.size;
+        if (replacer->print(replacer->context, term->values[i].value, &replacer->out)) {
+            replacer->copied += term->spans[i].size;
+            replacer->has_replaced = true;
+        }
+    }
+}
+
+struct slice
+search_text_replace(struct slice text, const char *key, struct arena *arena, void *context,
+                    bool (*print)(void *context, struct slice value, struct buffer *out))
+{
+    struct search_terms terms = {0};
+    if (failed(search_terms_parse(text, arena, &terms))) {
+        return text;
+    }
+    const char *first = terms.plain.data;
+    struct replacer replacer = {.key = key, .context = context, .print = print, .copied = first};
+    print_time(&replacer.out, since_key, terms.since);
+    print_time(&replacer.out, until_key, terms.until);
+    for (size_t i = 0; i < terms.count; i++) {
+        replace_in_term(&replacer, &terms.items[i]);
+    }
+    if (replacer.has_replaced) {
+        const struct slice rest = between(replacer.copied, first + terms.plain.size);
+        buffer_append(&replacer.out, rest.data, rest.size);
+        text = arena_copy(arena, buffer_slice(&replacer.out));
+    }
+    buffer_release(&replacer.out);
+    return text;
 }

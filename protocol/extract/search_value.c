@@ -11,10 +11,12 @@
 #include <strings.h>
 
 #include "base/clock.h"
-#include "catalogue/search_text.h"
 #include "protocol/pivot.h"
 #include "protocol/record_result.h"
+#include "protocol/record_tls.h"
 #include "protocol/record_verdict.h"
+#include "search_pattern.h"
+#include "search_refusal.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define KEY_KINDS_MAX 3
@@ -62,6 +64,12 @@ const char *search_key_find(struct slice name)
     return find_key(name).name;
 }
 
+const struct key_row *search_key_row(const char *key)
+{
+    const struct joint_key joint = find_key(slice_of(key));
+    return key_row_get(joint.kinds[joint.takes_first ? 1 : 0]);
+}
+
 bool search_is_slip(struct slice typed, struct slice name)
 {
     const char *one = typed.data;
@@ -80,18 +88,6 @@ bool search_is_slip(struct slice typed, struct slice name)
            (left == 2 && right == 2 && one[0] == other[1] && one[1] == other[0]);
 }
 
-struct status search_key_refuse(struct slice name, const char *names, const char *advice)
-{
-    char guess[64] = "";
-    for (const char *at = names; at != NULL && guess[0] == '\0'; at = strchr(at + 1, ' ')) {
-        const struct slice key = {at + 1, strcspn(at + 1, " ")};
-        if (search_is_slip(name, key)) {
-            (void)snprintf(guess, sizeof guess, "Did you mean %.*s? ", SLICE_ARG(key));
-        }
-    }
-    return fail_as(STATUS_INVALID, CODED_SEARCH_KEY(slice_cut(name, 40), guess, advice));
-}
-
 /* ---- The looks of a value ---- */
 
 static bool has(struct slice text, char byte)
@@ -106,14 +102,20 @@ static bool is_key_of(enum record_key_kind kind, struct slice text)
     return record_key_normalise(kind, text, buffer, &normal);
 }
 
-static bool is_question(enum record_key_kind kind, struct slice text)
+bool search_is_question(enum record_key_kind kind, struct slice text)
 {
     struct arena arena = {0};
     struct record_key_list keys;
     record_question(kind, text, &arena, &keys);
     bool found = keys.count > 0;
     arena_release(&arena);
-    return found;
+    /* A mistyped verdict would find nothing, which reads as "there was none". */
+    return found && (kind != RECORD_KEY_VERDICT || record_verdict_is_class(text));
+}
+
+bool search_may_be_extension(struct slice name)
+{
+    return !has(name, '.') && search_is_question(RECORD_KEY_EXTENSION, name);
 }
 
 static struct slice before(struct slice text, char byte)
@@ -135,19 +137,24 @@ static bool is_domain(struct slice text)
     return ending_of(text).size > 1 && is_key_of(RECORD_KEY_DOMAIN, text);
 }
 
-/* By endings that no domain has. "zip" is also a domain's, but far more often a file's. */
-static bool is_file_name(struct slice text)
+/* Endings that no domain has. "zip" is also a domain's, but far more often a file's. */
+static bool is_file_ending(struct slice text)
 {
     static const char *const endings[] = {
-        "7z",  "bat", "csv",  "dll", "doc", "docm", "docx", "eml",  "exe",  "gif",
-        "gz",  "htm", "html", "ics", "img", "iso",  "jar",  "jpeg", "jpg",  "js",
-        "lnk", "msg", "msi",  "pdf", "png", "ppt",  "ps1",  "pptm", "pptx", "rar",
-        "rtf", "scr", "svg",  "txt", "vbs", "xls",  "xml",  "zip",  "xlsm", "xlsx"};
+        "7z",   "bat", "csv",  "dll",  "doc",  "docm", "docx", "eml", "exe", "gif", "gz",  "htm",
+        "html", "ics", "img",  "iso",  "jar",  "jpeg", "jpg",  "js",  "lnk", "msg", "msi", "pdf",
+        "png",  "ppt", "ps1",  "pptm", "pptx", "rar",  "rtf",  "scr", "svg", "txt", "vbs", "xls",
+        "xml",  "zip", "xlsm", "xlsx", "xlsb", "xlam", "dotm", "hta", "wsf", "vhd", "tar"};
     bool found = false;
     for (size_t i = 0; i < COUNT(endings); i++) {
-        found = found || is_named(ending_of(text), endings[i]);
+        found = found || is_named(text, endings[i]);
     }
-    return found && !has(text, '/') && !has(text, '@');
+    return found;
+}
+
+static bool is_file_name(struct slice text)
+{
+    return is_file_ending(ending_of(text)) && !has(text, '/') && !has(text, '@');
 }
 
 static bool is_link(struct slice text)
@@ -166,9 +173,33 @@ static bool is_in_brackets(struct slice text)
     return text.size > 2 && bytes[0] == '<' && bytes[text.size - 1] == '>';
 }
 
+/* NULL unless the value stands for many, like "docm", "*.example.com" or "192.0.2.*". */
+static const char *keys_for_pattern(struct slice value)
+{
+    struct arena arena = {0};
+    const char *keys = NULL;
+    if (is_file_ending(value)) {
+        return "subject extension address user ";
+    }
+    if (!has(value, '*') || has(value, '@') || is_file_name(value)) {
+        return NULL;
+    }
+    if (search_pattern_rewrite("ip", value, &arena).size > 0) {
+        keys = "ip ";
+    } else if (is_domain(search_pattern_rewrite("domain", value, &arena))) {
+        keys = "domain ";
+    }
+    arena_release(&arena);
+    return keys;
+}
+
 /* The keys for a value of these looks, with a blank after each. */
 static const char *keys_for(struct slice value)
 {
+    const char *of_pattern = keys_for_pattern(value);
+    if (of_pattern != NULL) {
+        return of_pattern;
+    }
     if (is_key_of(RECORD_KEY_SHA256, value)) {
         return "sha256 ";
     }
@@ -278,14 +309,11 @@ bool search_time_parse(struct slice text, uint64_t now_ms, struct period *out)
 
 /* ---- Choices ---- */
 
-static struct status refuse(enum record_key_kind kind, struct slice name)
-{
-    return fail_as(STATUS_INVALID, CODED_SEARCH_VALUE(name, key_row_get(kind)->example));
-}
-
 struct status search_choice_check(struct search_choice choice, struct slice name)
 {
-    return is_question(choice.kind, choice.text) ? OK : refuse(choice.kind, name);
+    return search_is_question(choice.kind, choice.text)
+               ? OK
+               : search_value_refuse(key_row_get(choice.kind), name, choice.text);
 }
 
 /* Add the choice if it is a question. */
@@ -301,13 +329,17 @@ static void offer(struct search_term *term, enum record_key_kind kind, const cha
     for (int i = 0; is_lower && i < size; i++) {
         joined[i] = isascii(joined[i]) ? (char)tolower(joined[i]) : joined[i];
     }
-    /* A mistyped verdict would find nothing, which reads as "there was none". */
-    if (!is_question(kind, slice_of(joined)) ||
-        (kind == RECORD_KEY_VERDICT && !record_verdict_is_class(slice_of(joined)))) {
+    if (!search_is_question(kind, slice_of(joined))) {
         return;
     }
     const struct slice kept = arena_copy(arena, slice_of(joined));
     term->choices[term->count++] = (struct search_choice){.kind = kind, .text = kept};
+}
+
+static bool means_not_logged(enum record_key_kind kind, struct slice value)
+{
+    return (kind == RECORD_KEY_TLS_IN || kind == RECORD_KEY_TLS_OUT) &&
+           (is_named(value, "unknown") || is_named(value, "not logged"));
 }
 
 /* "ann.lee" and "example.com" look alike, so a person is asked for as both. */
@@ -333,7 +365,8 @@ static void offer_kind(struct search_term *term, enum record_key_kind kind, stru
     if (kind == RECORD_KEY_PARENT_DOMAIN && value.size > 1 && *(const char *)value.data == '@') {
         value = (struct slice){(const char *)value.data + 1, value.size - 1};
     }
-    offer(term, kind, "", value, arena);
+    offer(term, kind, "", means_not_logged(kind, value) ? slice_of(RECORD_TLS_NOT_LOGGED) : value,
+          arena);
 }
 
 struct status search_value_add(struct search_term *term, const char *key, struct slice value,
@@ -341,13 +374,12 @@ struct status search_value_add(struct search_term *term, const char *key, struct
 {
     const struct joint_key row = find_key(slice_of(key));
     const size_t count = term->count;
-    enum record_key_kind last = row.kinds[0];
     for (size_t i = 0; i < KEY_KINDS_MAX && row.kinds[i] != 0; i++) {
         if (row.takes_first && term->count > count) {
             break;
         }
-        last = row.takes_first ? row.kinds[i] : last;
         offer_kind(term, row.kinds[i], value, arena);
     }
-    return term->count > count ? OK : refuse(last, slice_of(key));
+    return term->count > count ? OK
+                               : search_value_refuse(search_key_row(key), slice_of(key), value);
 }

@@ -13,6 +13,15 @@
 /* The key's own name for any of its names, in any letter case. NULL if there is no such key. */
 const char *search_key_find(struct slice name);
 
+/* The row that describes the values of such a key. */
+const struct key_row *search_key_row(const char *key);
+
+/* Whether the key can have this value. */
+bool search_is_question(enum record_key_kind kind, struct slice text);
+
+/* Whether a file's name may be an extension alone, as "docm" is. */
+bool search_may_be_extension(struct slice name);
+
 /* Add the choices of a value to a term that has space for SEARCH_VALUE_CHOICES_MAX more. `key` is
  * from search_key_find(). STATUS_INVALID gives an example. */
 MUST_USE struct status search_value_add(struct search_term *term, const char *key,

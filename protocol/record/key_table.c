@@ -50,16 +50,34 @@ bool record_key_kind_parse(struct slice name, enum record_key_kind *out)
     return false;
 }
 
-bool key_row_takes(const struct key_row *row, struct slice value)
+bool key_terms_next(const char **list, struct slice *out)
 {
-    for (const char *rest = row->example; row->lists_terms && *rest != '\0';) {
-        const struct slice word = {.data = rest, .size = strcspn(rest, ", ")};
-        if (slice_equal(word, value) && !slice_equal(word, slice_of("or"))) {
+    do {
+        *out = (struct slice){.data = *list, .size = strcspn(*list, ", ")};
+        *list += out->size + strspn(*list + out->size, ", ");
+    } while (slice_equal(*out, slice_of("or")));
+    return out->size > 0;
+}
+
+static bool is_listed(const char *list, struct slice value)
+{
+    struct slice term;
+    while (key_terms_next(&list, &term)) {
+        if (slice_equal(term, value)) {
             return true;
         }
-        rest += word.size + strspn(rest + word.size, ", ");
     }
-    return !row->lists_terms;
+    return false;
+}
+
+unsigned key_row_level(const struct key_row *row, struct slice value)
+{
+    return row->new_terms == NULL || is_listed(row->new_terms, value) ? row->level : row->level - 1;
+}
+
+bool key_row_takes(const struct key_row *row, struct slice value)
+{
+    return !row->lists_terms || is_listed(row->example, value);
 }
 
 static bool is_named(struct slice text, const char *name)

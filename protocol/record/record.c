@@ -135,6 +135,7 @@ static const struct codec_field message_fields[] = {
     MESSAGE_FIELDS,
     RECORD_OPTIONAL(45, roster, CODEC_TEXT, ROSTER_SIZE_MAX),
     RECORD_OPTIONAL(47, any_zone, CODEC_BOOL, 1),
+    RECORD_OPTIONAL(48, tls_absence, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
@@ -185,6 +186,9 @@ const char *message_record_id(const struct message_record *record, char out[RECO
 
 void message_record_reduce(struct message_record *record, uint64_t level)
 {
+    if (level < RECORD_ANSWERS_LEVEL) {
+        record->tls_absence = (struct slice){0};
+    }
     if (level < MESSAGE_ROUTE_LEVEL) {
         record->reply_to = (struct slice){0};
         record->from_domain = (struct slice){0};
@@ -431,6 +435,18 @@ static void add_sender(const struct key_adder *adder, struct slice address)
     if (adder->level >= RECORD_LINKS_LEVEL && untagged.size != address.size) {
         add_key(adder, RECORD_KEY_SENDER, untagged);
     }
+}
+
+bool record_key_is_carrier(enum record_key_kind kind, struct slice value)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice carried;
+    if (kind == RECORD_KEY_URL) {
+        return link_unwrap(value, buffer, &carried);
+    }
+    carried = sender_strip_batv(value);
+    return kind == RECORD_KEY_SENDER && carried.size < value.size &&
+           record_mailbox_of(carried).size > 0;
 }
 
 static void add_keys(const struct key_adder *adder, const struct message_record *record,

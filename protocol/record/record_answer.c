@@ -95,6 +95,24 @@ static bool answers_network(const struct message_record *record, struct slice te
     return found;
 }
 
+/* The key of "tar.gz" is "gz". */
+static bool answers_extension(const struct message_record *record, struct slice text)
+{
+    const struct message_attachment *attachments = record->attachments.items;
+    char of_question[RECORD_KEY_SIZE_MAX + 1];
+    char of_name[RECORD_KEY_SIZE_MAX + 1];
+    const struct slice ending = record_file_name_fold(text, of_question);
+    for (size_t i = 0; i < record->attachments.count; i++) {
+        const struct slice name = record_file_name_fold(attachments[i].name, of_name);
+        if (name.size > ending.size &&
+            ((const char *)name.data)[name.size - ending.size - 1] == '.' &&
+            slice_equal(part(name, name.size - ending.size, name.size), ending)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool has_all_keys(const struct message_record *record, enum record_key_kind kind,
                          struct slice text)
 {
@@ -125,6 +143,9 @@ bool record_answers(const struct message_record *record, enum record_key_kind ki
     }
     if (kind == RECORD_KEY_DISPOSITION) {
         return !slice_equal(text, slice_of("rewritten")) || message_was_rewritten(record);
+    }
+    if (kind == RECORD_KEY_EXTENSION) {
+        return answers_extension(record, text);
     }
     if (kind == RECORD_KEY_FROM) {
         return is_whole_address(kind, text) || has_words(record->from, text);

@@ -18,12 +18,14 @@
 #include "protocol/link.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_tls.h"
 #include "protocol/sender_tag.h"
 #include "record_reason.h"
 #include "unicode_fold.h"
 
-#define WORD_SIZE_MAX 32     /* Bytes; a longer word is known by its beginning. */
-#define QUESTION_KEYS_MAX 16 /* Of a longer question the first ones are looked up. */
+#define WORD_SIZE_MAX 32      /* Bytes; a longer word is known by its beginning. */
+#define EXTENSION_SIZE_MAX 24 /* Bytes; "settingcontent-ms" has 17. */
+#define QUESTION_KEYS_MAX 16  /* Of a longer question the first ones are looked up. */
 
 /* Bytes of a key beside its value: packed, and as a field of a command of level 1. */
 #define KEY_COST_PACKED 4
@@ -375,6 +377,31 @@ static void collect_names(struct collector *to, const struct message_record *rec
     }
 }
 
+struct slice record_file_name_fold(struct slice name, char buffer[RECORD_KEY_SIZE_MAX + 1])
+{
+    name = unicode_fold(name, buffer, RECORD_KEY_SIZE_MAX);
+    while (name.size > 0 && strchr(". ", ((const char *)name.data)[name.size - 1]) != NULL) {
+        name.size--;
+    }
+    return name;
+}
+
+/* What follows the last dot. A question such as "docm" needs no dot. */
+static void collect_extension(struct collector *to, struct slice name, bool needs_dot)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    name = record_file_name_fold(name, buffer);
+    const char *bytes = name.data;
+    size_t first = name.size;
+    while (first > 0 && strchr(". /\\*?,;", bytes[first - 1]) == NULL) {
+        first--;
+    }
+    const bool is_extension = first == 0 ? !needs_dot : bytes[first - 1] == '.';
+    if (is_extension && name.size > 0 && name.size - first <= EXTENSION_SIZE_MAX) {
+        collect(to, RECORD_KEY_EXTENSION, part(name, first, name.size));
+    }
+}
+
 /* A proxy logs "DOMAIN\name@realm". */
 static void collect_user_names(struct collector *to, struct slice user)
 {
@@ -533,23 +560,24 @@ static void collect_from_domains(struct collector *to, const struct message_reco
     }
 }
 
-/* `protocol` may be followed by a blank and the cipher. */
-static void collect_tls(struct collector *to, enum record_key_kind kind, struct slice protocol)
+/* Members below RECORD_ANSWERS_LEVEL know no value for TLS that was not logged. */
+static void collect_tls(struct collector *to, const struct message_record *record)
 {
-    static const char *const rows[][2] = {
-        {"TLSv1.3", "1.3"}, {"TLSv1.2", "1.2"}, {MESSAGE_WITHOUT_TLS, "none"},
-        {"TLSv1.1", "1.1"}, {"TLSv1.0", "1.0"}, {"TLSv1", "1.0"},
-        {"SSLv3", "ssl"},   {"SSLv2", "ssl"},
-    };
-    const char *blank = protocol.size == 0 ? NULL : memchr(protocol.data, ' ', protocol.size);
-    size_t row = 0;
-    if (blank != NULL) {
-        protocol.size = (size_t)(blank - (const char *)protocol.data);
+    const struct slice *protocols = record->tls_out.items;
+    const struct slice not_logged = slice_of(RECORD_TLS_NOT_LOGGED);
+    const struct slice arrival = slice_of(record_tls_in(record));
+    if (!slice_equal(arrival, not_logged)) {
+        collect(to, RECORD_KEY_TLS_IN, arrival);
+    } else if (to->level >= RECORD_ANSWERS_LEVEL) {
+        collect(to, RECORD_KEY_TLS_IN, not_logged);
+        collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_TLS_IN));
     }
-    while (row < COUNT(rows) && !slice_equal(protocol, slice_of(rows[row][0]))) {
-        row++;
+    for (size_t i = 0; i < record->tls_out.count; i++) {
+        collect(to, RECORD_KEY_TLS_OUT, slice_of(record_tls_term(protocols[i])));
     }
-    collect(to, kind, slice_of(row < COUNT(rows) ? rows[row][1] : "other"));
+    if (to->level >= RECORD_ANSWERS_LEVEL && record_tls_out_is_missing(record)) {
+        collect(to, RECORD_KEY_TLS_OUT, not_logged);
+    }
 }
 
 /* A roster keeps no answers, so the reason of a bounce that only the roster has is not known. */
@@ -579,9 +607,7 @@ static void collect_not_stored(struct collector *to, const struct message_record
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_MESSAGE));
         return;
     }
-    if (record->tls_out.count == 0 &&
-        (message_disposition_is(record->disposition, MESSAGE_DELIVERED) ||
-         message_disposition_is(record->disposition, MESSAGE_PARTIAL))) {
+    if (record_tls_out_is_missing(record)) {
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_TLS_OUT));
     }
     if (record->reply_to.size > 0 && record_address_domain(record->reply_to).size == 0) {
@@ -593,20 +619,11 @@ static void collect_not_stored(struct collector *to, const struct message_record
     }
 }
 
-/* The kinds of MESSAGE_ROUTE_LEVEL that few bytes hold. A message came without TLS only if its
- * connection was seen to begin; a connection that was rejected got no chance. */
+/* The kinds of MESSAGE_ROUTE_LEVEL that few bytes hold. */
 static void collect_route(struct collector *to, const struct message_record *record)
 {
-    const struct slice *protocols = record->tls_out.items;
     const struct message_outcome *outcomes = record->outcomes.items;
-    if (record->tls.size > 0) {
-        collect_tls(to, RECORD_KEY_TLS_IN, record->tls);
-    } else if (record->mid != 0 && record->sender_ip.size > 0) {
-        collect_tls(to, RECORD_KEY_TLS_IN, slice_of(MESSAGE_WITHOUT_TLS));
-    }
-    for (size_t i = 0; i < record->tls_out.count; i++) {
-        collect_tls(to, RECORD_KEY_TLS_OUT, protocols[i]);
-    }
+    collect_tls(to, record);
     collect_reason(to, record, record->disposition, record->response);
     for (size_t i = 0; i < record->outcomes.count; i++) {
         collect_reason(to, record, outcomes[i].disposition, outcomes[i].response);
@@ -644,6 +661,14 @@ static void collect_files(struct collector *to, const struct message_record *rec
     }
 }
 
+static void collect_extensions(struct collector *to, const struct message_record *record)
+{
+    const struct message_attachment *attachments = record->attachments.items;
+    for (size_t i = 0; to->level >= RECORD_ANSWERS_LEVEL && i < record->attachments.count; i++) {
+        collect_extension(to, attachments[i].name, true);
+    }
+}
+
 /* A record is found by what a list shows of it. What comes last is the first to overflow. */
 static void derive(struct collector *to, const struct message_record *stored,
                    const struct codec_list *targets)
@@ -669,6 +694,7 @@ static void derive(struct collector *to, const struct message_record *stored,
         collect_from_domains(to, stored);
     }
     collect_origins(to, record);
+    collect_extensions(to, record);
     for (size_t i = 0; i < record->observables.count; i++) {
         if (slice_equal(observables[i].type, slice_of("domain"))) {
             collect_parents(to, RECORD_KEY_PARENT_DOMAIN, observables[i].value);
@@ -878,6 +904,8 @@ static void collect_question(struct collector *to, enum record_key_kind kind, st
     } else if (kind == RECORD_KEY_USER && text.size > 0 &&
                memchr(text.data, '@', text.size) == NULL) {
         collect_name(to, RECORD_KEY_USER_NAME, text);
+    } else if (kind == RECORD_KEY_EXTENSION) {
+        collect_extension(to, text, false);
     } else if (kind == RECORD_KEY_NETWORK) {
         collect(to, kind, network_of_question(text, room));
     } else if (kind != RECORD_KEY_MAILBOX && record_key_normalise(kind, text, room, &value)) {

@@ -25,6 +25,9 @@ bool record_has_keys(const struct message_record *record, struct arena *arena,
 struct slice record_key_older(const struct record_key *key, struct slice text,
                               char out[RECORD_KEY_SIZE_MAX + 1]);
 
+/* The folded name, without the dots and blanks at its end that Windows ignores. It may point into `buffer`. */
+struct slice record_file_name_fold(struct slice name, char buffer[RECORD_KEY_SIZE_MAX + 1]);
+
 /* What stands before the "@", or all of it. */
 struct slice record_mailbox_of(struct slice address);
 

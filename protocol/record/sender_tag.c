@@ -54,13 +54,22 @@ struct slice sender_batv_prefix(size_t form)
     return (struct slice){batv_forms[form], strcspn(batv_forms[form], "*")};
 }
 
-struct slice sender_strip_batv(struct slice address)
+static size_t batv_size(struct slice address)
 {
     size_t size = 0;
     for (size_t i = 0; i < SENDER_BATV_FORM_COUNT && size == 0; i++) {
         size = tag_size(address, batv_forms[i], "-_.");
     }
-    return skip(address, size);
+    return size;
+}
+
+/* Each gateway on a message's way may add a tag. */
+struct slice sender_strip_batv(struct slice address)
+{
+    for (size_t size = batv_size(address); size > 0; size = batv_size(address)) {
+        address = skip(address, size);
+    }
+    return address;
 }
 
 struct slice sender_strip_tag(struct slice address)

@@ -127,10 +127,7 @@ static struct status complete_position(struct record_page *page, struct record_p
     }
     status = find_below(store, 0, position);
     if (!failed(status) && position->sequence > sequence) {
-        return fail(STATUS_NOT_FOUND,
-                    "record %llu, after which the page would begin, has been deleted\n"
-                    "Search again, until the time of the last row.",
-                    (unsigned long long)sequence);
+        return fail_as(STATUS_NOT_FOUND, CODED_SEARCH_PAGE_DELETED(sequence));
     }
     *position = (struct record_position){0};
     return status;

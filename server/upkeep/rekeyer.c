@@ -5,6 +5,9 @@
  */
 #include "rekeyer.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 #include "base/log.h"
 #include "merge/message_story.h"
 #include "retention/deletion_rules.h"
@@ -27,13 +30,38 @@ struct key_set {
     struct index_key *items;
     size_t count;
     size_t count_max;
+    /* A sorted copy of the first items: a large mailing has too many keys to compare each with each. */
+    struct index_key *sorted;
+    size_t sorted_count;
     /* The stored bodies tell each recipient's result. */
     bool knows_results;
 };
 
+static int compare_keys(const void *left, const void *right)
+{
+    const struct index_key *one = left;
+    const struct index_key *other = right;
+    if (one->kind != other->kind) {
+        return one->kind < other->kind ? -1 : 1;
+    }
+    return slice_compare(one->value, other->value);
+}
+
+static void sort_keys(struct key_set *set, struct arena *arena)
+{
+    set->sorted = arena_alloc(arena, set->count, sizeof *set->sorted);
+    set->sorted_count = set->count;
+    memcpy(set->sorted, set->items, set->count * sizeof *set->sorted);
+    qsort(set->sorted, set->count, sizeof *set->sorted, compare_keys);
+}
+
 static bool has_key(const struct key_set *set, uint64_t kind, struct slice value)
 {
-    for (size_t i = 0; i < set->count; i++) {
+    const struct index_key key = {.kind = kind, .value = value};
+    if (bsearch(&key, set->sorted, set->sorted_count, sizeof key, compare_keys) != NULL) {
+        return true;
+    }
+    for (size_t i = set->sorted_count; i < set->count; i++) {
         if (set->items[i].kind == kind && slice_equal(set->items[i].value, value)) {
             return true;
         }
@@ -83,13 +111,14 @@ static void add_new_keys(struct key_set *set, const struct outdated_record *reco
 }
 
 /* An old key can be of a field that a cluster of level 1 did not store, or of a record that was
- * trimmed. It is kept in its new form. Classes and verdicts are judged anew instead, and so are
- * known results: below level 4, a retry could make a record with an earlier result current. */
+ * trimmed. It is kept in its new form. Classes, verdicts and the TLS on arrival are judged anew instead,
+ * and so are known results: below level 4, a retry could make a record with an earlier result current. */
 static void carry_over(struct key_set *set, const struct index_key *old, struct arena *arena)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice value;
     if (old->kind == RECORD_KEY_CLASS || old->kind == RECORD_KEY_VERDICT ||
+        old->kind == RECORD_KEY_TLS_IN ||
         (old->kind == RECORD_KEY_DISPOSITION && set->knows_results) ||
         set->count == set->count_max || has_key(set, old->kind, old->value) ||
         slice_equal(old->value, slice_of(RECORD_KEY_OVERFLOW)) ||
@@ -111,6 +140,7 @@ static void choose_keys(struct key_set *set, const struct outdated_record *recor
         }
     }
     add_new_keys(set, record, keys);
+    sort_keys(set, arena);
     for (size_t i = 0; i < record->keys.count; i++) {
         if (!stays(record, old[i].kind)) {
             carry_over(set, &old[i], arena);

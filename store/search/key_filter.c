@@ -7,7 +7,8 @@
 
 #include "search_index.h"
 
-#define KEY_OUTDATED ((struct index_key){.value = {"outdated", 8}})
+/* A record has this key if its own keys are of a lower level. No value has a zero byte. */
+#define KEY_BELOW(level) ((struct index_key){.kind = (level), .value = {"\0below", 6}})
 
 static uint64_t hash_of(const struct index_key *key)
 {
@@ -40,8 +41,9 @@ void key_filter_add(struct key_filter filter, const struct record_row *row)
     if (record_row_is_bare(row)) {
         add(filter, &SEARCH_KEY_BARE);
     }
-    if (record_key_level(row->flags) < STORE_KEY_LEVEL_MAX) {
-        add(filter, &KEY_OUTDATED);
+    for (uint64_t level = STORE_KEY_LEVEL_MAX;
+         level >= STORE_LEVEL_REKEY && level > record_key_level(row->flags); level--) {
+        add(filter, &KEY_BELOW(level));
     }
 }
 
@@ -50,14 +52,15 @@ void key_probe_make(const struct record_query *query, struct key_probe *out)
     *out = (struct key_probe){.count = query->key_count,
                               .bare = hash_of(&SEARCH_KEY_BARE),
                               .loose = query->loose,
-                              .outdated = hash_of(&KEY_OUTDATED)};
+                              .outdated = hash_of(&KEY_BELOW(STORE_NARROW_KEY_LEVEL))};
     for (size_t i = 0; i < query->key_count; i++) {
         const struct index_key overflow = {.kind = query->keys[i].kind,
                                            .value = slice_of(STORE_KEY_OVERFLOW)};
         const struct index_key older = {.kind = query->keys[i].kind, .value = query->older[i]};
+        const struct index_key below = KEY_BELOW(query_key_level(query, i));
         out->hashes[i] = hash_of(&query->keys[i]);
         out->olders[i] = older.value.size == 0                      ? out->hashes[i]
-                         : slice_equal(older.value, overflow.value) ? out->outdated
+                         : slice_equal(older.value, overflow.value) ? hash_of(&below)
                                                                     : hash_of(&older);
         out->overflows[i] = hash_of(&overflow);
         out->is_narrow[i] = query->narrow[i] != NULL;

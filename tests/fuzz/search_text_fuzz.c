@@ -26,6 +26,13 @@ static void check_value(const struct rpc_search_key *value)
     arena_release(&arena);
 }
 
+static bool print_serial(void *context, struct slice value, struct buffer *out)
+{
+    (void)context;
+    search_value_quote(out, value);
+    return true;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct arena arena = {0};
@@ -37,6 +44,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
             check_value(&terms.items[i].values[k]);
         }
     }
+    const struct slice replaced =
+        search_text_replace((struct slice){data, size}, "serial", &arena, NULL, print_serial);
+    fuzz_must(!is_search || slice_is_text(replaced), "a text with other values is text");
     arena_release(&arena);
     return 0;
 }

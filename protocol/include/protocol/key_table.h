@@ -34,8 +34,9 @@ enum key_form {
     FORM_PARTS,
 };
 
-#define KEY_TLS_TERMS "none, ssl, 1.0, 1.1, 1.2, 1.3 or other"
+#define KEY_TLS_TERMS "none, ssl, 1.0, 1.1, 1.2, 1.3, other or not_logged"
 
+#define NOT_STORED_TLS_IN "tls_in"
 #define NOT_STORED_TLS_OUT "tls_out"
 #define NOT_STORED_FROM_DOMAIN "from_domain"
 #define NOT_STORED_REPLY_TO "reply_to"
@@ -53,28 +54,39 @@ enum key_form {
     ROW(RECIPIENT, 6, "recipient", "to", FORM_ADDRESS, 1,                                          \
         "ann@example.com, how it begins (at least two letters), or @example.com", .is_mail = true) \
     ROW(SENDER, 5, "sender", "sender", FORM_ADDRESS, 1,                                            \
-        "ann@example.com, how it begins (at least two letters), or @example.com", .is_mail = true) \
+        "ann@example.com, how it begins (at least two letters), or @example.com", .is_mail = true, \
+        .complete_level = 4)                                                                       \
     ROW(FROM, 20, "from", "header_from", FORM_PARTS, 3,                                            \
-        "ann@example.com, @example.com, or Ann Lee", .is_mail = true, .ranked = ".*[@].*")         \
+        "ann@example.com, @example.com, or Ann Lee", .is_mail = true, .ranked = ".*[@].*",         \
+        .complete_level = 4)                                                                       \
     ROW(REPLY_TO, 28, "reply_to", "reply_to", FORM_PARTS, 4,                                       \
-        "ann@example.com, or example.com", .text_alias = "reply-to", .is_mail = true)              \
+        "ann@example.com, or example.com", .text_alias = "reply-to", .is_mail = true,              \
+        .complete_level = 4)                                                                       \
     ROW(MAILBOX, 10, "mailbox", "mailbox", FORM_PARTS, 2,                                          \
-        "ann (at least two letters)", .is_mail = true, .is_unranked = true)                        \
+        "ann (at least two letters)", .is_mail = true, .is_unranked = true,                        \
+        .complete_level = 4)                                                                       \
     ROW(WORD, 12, "word", "subject", FORM_PARTS, 2,                                                \
         "invoice July (a word has at least two letters)", .pair_alias = "subject")                 \
-    ROW(FILE, 21, "file", "file", FORM_NAME, 3, "invoice.pdf", .text_alias = "attachment")         \
+    ROW(FILE, 21, "file", "file", FORM_NAME, 3,                                                    \
+        "invoice.pdf, or *.docm", .text_alias = "attachment")                                      \
+    ROW(EXTENSION, 35, "extension", "extension", FORM_PARTS, 5, "docm", )                          \
     ROW(SHA256, 4, "sha256", "sha256", FORM_SHA256, 1,                                             \
         "64 hexadecimal digits", .has_labels = true)                                               \
-    ROW(PARENT_DOMAIN, 9, "parent_domain", "domain", FORM_DOMAIN, 2, "example.com", )              \
-    ROW(DOMAIN, 2, "domain", "exact_domain", FORM_DOMAIN, 1, "example.com", )                      \
+    ROW(PARENT_DOMAIN, 9, "parent_domain", "domain", FORM_DOMAIN, 2, "example.com",                \
+        .complete_level = 5)                                                                       \
+    ROW(DOMAIN, 2, "domain", "exact_domain", FORM_DOMAIN, 1, "example.com",                        \
+        .complete_level = 5)                                                                       \
     ROW(SENDER_DOMAIN, 26, "sender_domain", "sender_domain", FORM_DOMAIN, 3,                       \
         "example.com", .is_mail = true)                                                            \
     ROW(FROM_DOMAIN, 34, "from_domain", "from_domain", FORM_DOMAIN, 4,                             \
-        "example.com", .is_mail = true)                                                            \
+        "example.com", .is_mail = true,                                                            \
+        .complete_level = 4)                                                                       \
     ROW(RECIPIENT_DOMAIN, 29, "recipient_domain", "recipient_domain", FORM_DOMAIN, 4,              \
         "example.com", .is_mail = true, .always_fits = true)                                       \
-    ROW(URL, 3, "url", "url", FORM_URL, 1, "https://example.com/a", .text_alias = "link")          \
-    ROW(IP, 1, "ip", "ip", FORM_IP, 1, "192.0.2.7", .pair_alias = "ipv6")                          \
+    ROW(URL, 3, "url", "url", FORM_URL, 1, "https://example.com/a", .text_alias = "link",          \
+        .complete_level = 5)                                                                       \
+    ROW(IP, 1, "ip", "ip", FORM_IP, 1, "192.0.2.7", .pair_alias = "ipv6",                          \
+        .complete_level = 5)                                                                       \
     ROW(NETWORK, 11, "network", "network", FORM_PARTS, 2,                                          \
         "192.0.2.0/24 (at least /16, or /48 of version 6)", .ranked = ".*/(24|64)")                \
     ROW(DISPOSITION, 13, "disposition", "result", FORM_TERM, 2,                                    \
@@ -85,13 +97,16 @@ enum key_form {
         "recipient, domain, full, size, expired, policy, sender, sender_group, filter, limit, "    \
         "tls, login or other", .is_mail = true, .lists_terms = true, .may_change = true,           \
         .is_outcome = true)                                                                        \
-    ROW(TLS_IN, 31, "tls_in", "tls_in", FORM_TERM, 4, KEY_TLS_TERMS,                               \
-        .is_mail = true, .is_broad = true, .lists_terms = true, .may_change = true)                \
-    ROW(TLS_OUT, 32, "tls_out", "tls_out", FORM_TERM, 4, KEY_TLS_TERMS,                            \
-        .is_mail = true, .is_broad = true, .lists_terms = true, .is_outcome = true)                \
-    ROW(NOT_STORED, 33, "not_stored", "not_stored", FORM_TERM, 4,                                  \
-        "tls_out, from_domain, reply_to, reply_address or message",                                \
-        .is_mail = true, .is_broad = true, .lists_terms = true, .may_change = true)                \
+    ROW(TLS_IN, 31, "tls_in", "tls_in", FORM_TERM, 5, KEY_TLS_TERMS,                               \
+        .is_mail = true, .is_broad = true, .lists_terms = true, .may_change = true,                \
+        .new_terms = "none or not_logged", .complete_level = 5)                                    \
+    ROW(TLS_OUT, 32, "tls_out", "tls_out", FORM_TERM, 5, KEY_TLS_TERMS,                            \
+        .is_mail = true, .is_broad = true, .lists_terms = true, .is_outcome = true,                \
+        .may_change = true, .new_terms = "not_logged", .complete_level = 4)                        \
+    ROW(NOT_STORED, 33, "not_stored", "not_stored", FORM_TERM, 5,                                  \
+        "tls_in, tls_out, from_domain, reply_to, reply_address or message",                        \
+        .is_mail = true, .is_broad = true, .lists_terms = true, .may_change = true,                \
+        .new_terms = NOT_STORED_TLS_IN)                                                            \
     ROW(VERDICT, 14, "verdict", "verdict", FORM_TERM, 2,                                           \
         "spam, suspect, marketing, virus, malware, phishing, outbreak, forged, unscanned, link, "  \
         "spf, dkim, dmarc, dlp or sender", .is_broad = true, .is_outcome = true)                   \
@@ -112,7 +127,7 @@ enum key_form {
     ROW(USER_NAME, 27, "user_name", "user_name", FORM_NAME, 3, "ann", )                            \
     ROW(CATEGORY, 19, "category", "category", FORM_NAME, 2, "IW_news", .has_labels = true)         \
     ROW(SERIAL, 17, "serial", "serial", FORM_VERBATIM, 2,                                          \
-        "the appliance as `muster records show` prints it", .text_alias = "appliance",             \
+        "mx1.example.com, or 564D0A1B2C3D-FFFF", .text_alias = "appliance",                        \
         .is_broad = true)
 /* clang-format on */
 
@@ -140,6 +155,10 @@ struct key_row {
     /* Other names; NULL if it has none. */
     const char *pair_alias;
     const char *text_alias;
+    /* If set, only these values came with `level`, and the others with the level before it. */
+    const char *new_terms;
+    /* Until records have the keys of this level, a search can miss some, or lack a note. */
+    unsigned complete_level;
     /* No web request has it. */
     bool is_mail;
     /* Many messages share each value, so a search looks up other keys first. */
@@ -166,6 +185,12 @@ extern const struct key_row key_rows[KEY_ROW_COUNT];
 
 /* For a number that is no kind, a row with the name "unknown". */
 const struct key_row *key_row_get(enum record_key_kind kind);
+
+/* The level from which records have this value if and only if they should. */
+unsigned key_row_level(const struct key_row *row, struct slice value);
+
+/* Take the first value off a list such as "a, b or c". False at its end. */
+bool key_terms_next(const char **list, struct slice *out);
 
 /* False only if the row lists its terms, and this is none of them. */
 bool key_row_takes(const struct key_row *row, struct slice value);

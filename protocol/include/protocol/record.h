@@ -51,7 +51,8 @@ enum record_kind {
  * a sender's address without its BATV tag (sender_tag.h). */
 #define RECORD_LINKS_LEVEL 4
 
-/* Of the cluster, from which on records have the keys of release 0.5.0: see docs/upgrade.md. */
+/* Of the cluster, from which on records have keys for the extensions of their files and for the targets of more
+ * links, and TLS that was not logged is told from no TLS (record_tls.h). */
 #define RECORD_ANSWERS_LEVEL 5
 
 /* The highest level at which records got other keys. Raising it has the stored ones indexed again. */
@@ -130,6 +131,10 @@ struct record_key_list {
 
 /* If keys of a kind had to be left out, the record has one with this value instead. */
 #define RECORD_KEY_OVERFLOW "*"
+
+/* Whether the value only carries another of its kind, which the record has as a key too: a sender's address with a
+ * BATV tag, or a wrapped link. Top lists leave it out, so a change needs a new FORMAT in summary_file.c. */
+bool record_key_is_carrier(enum record_key_kind kind, struct slice value);
 
 /* Whether a stored record can lack a key of this kind that a search should find it by: after an overflow, or
  * because release 0.1.0 stored it. */
@@ -308,6 +313,8 @@ struct message_record {
     /* Since level 4. Texts: the protocols of its deliveries, each once: "TLSv1.2", or
      * MESSAGE_WITHOUT_TLS. A delivery whose connection was not seen to begin adds none. */
     struct codec_list tls_out;
+    /* Since level 5. Rarely set, and only by record_tls_set_plain(). */
+    struct slice tls_absence;
     /* Since level 4. All recipients, if `outcomes` cannot list them: see roster.h. */
     struct slice roster;
     /* Since level 4, the leader sets it in each supplement: see message_scan_reach_ms(). Older ones were not merged

@@ -23,6 +23,9 @@
 
 #define SEARCH_READINGS_MAX 12
 
+/* Bytes of what was typed that a refusal repeats. */
+#define SEARCH_QUOTED_SIZE_MAX 40
+
 /* The keys of a text, each with a blank before it. */
 #define SEARCH_TEXT_KEYS " from " SEARCH_KEY_ADDRESS KEY_TEXT_NAMES
 
@@ -42,6 +45,8 @@ struct search_term {
     struct slice typed;
     /* What was understood, under the names that a text has for keys. */
     struct rpc_search_key *values;
+    /* Where each value stands in `plain`, with its quotes. */
+    struct slice *spans;
     size_t value_count;
     /* It has one value, whose key was chosen by its looks. */
     bool is_guess;
@@ -58,6 +63,11 @@ struct search_terms {
     /* The last text without those, and with "or" between the values of a list. Every release
      * that takes a text reads this one alike. */
     struct slice plain;
+    /* A wildcard was rewritten (search_pattern.h). */
+    bool has_pattern;
+
+    /* Set before parsing the text of a stored watch: what 0.4.0 took literally is not refused. */
+    bool is_stored;
 };
 
 /*
@@ -83,6 +93,9 @@ uint64_t search_terms_key_level(const struct search_terms *terms);
 /* Whether a node before level 4 would refuse or misread a text of the request. */
 bool search_needs_level_4(const struct rpc_search *search);
 
+/* The same for a node before level 5. It may also answer what is refused now. */
+bool search_needs_level_5(const struct rpc_search *search);
+
 /* Add a term with one choice, whose text is borrowed. Fails as above. */
 MUST_USE struct status search_terms_add(struct search_terms *terms, struct search_choice choice,
                                         struct arena *arena);
@@ -105,7 +118,16 @@ MUST_USE struct status search_key_refuse(struct slice name, const char *names, c
 /* The text without "hxxp" and "[.]" if that makes it an address, a link or the like; else itself. */
 struct slice search_value_refang(struct slice text, struct arena *arena);
 
-/* Append `key:value`, in quotes if it needs them. */
+/* The text with other values for one key. `print` appends what replaces a value, or returns false to keep it.
+ * A text that is no search stays as it is. */
+struct slice
+search_text_replace(struct slice text, const char *key, struct arena *arena, void *context,
+                    bool (*print)(void *context, struct slice value, struct buffer *out));
+
+/* Append a value, in quotes if it needs them to be taken literally. */
+void search_value_quote(struct buffer *out, struct slice value);
+
+/* Append `key:value` likewise. */
 void search_value_print(struct buffer *out, struct slice key, struct slice value);
 
 #endif

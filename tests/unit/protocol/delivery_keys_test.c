@@ -82,10 +82,15 @@ static void test_tls(void **state)
     struct slice protocols[] = {slice_of("TLSv1"), slice_of("none"), slice_of("TLSv9")};
     struct message_record record = {.mid = 1};
     (void)state;
+    check_keys(&record, RECORD_KEY_TLS_IN, "not_logged|");
+    record.started = true; /* Without a connection: the gateway made it. */
     check_keys(&record, RECORD_KEY_TLS_IN, "");
     check_keys(&record, RECORD_KEY_TLS_OUT, "");
     record.sender_ip = slice_of("192.0.2.7");
     check_keys(&record, RECORD_KEY_TLS_IN, "none|");
+    record.sbrs =
+        slice_of("1.0"); /* Without a sender group: of the line about an incoming relay. */
+    check_keys(&record, RECORD_KEY_TLS_IN, "not_logged|");
     record.mid = 0;
     check_keys(&record, RECORD_KEY_TLS_IN, "");
     record.tls = slice_of("TLSv1.2 AES128-SHA");
@@ -171,7 +176,8 @@ static void test_headers(void **state)
     (void)state;
     for (size_t i = 0; i < COUNT(rows); i++) {
         const struct slice header = slice_of(rows[i].header);
-        const struct message_record record = {.mid = 1, .from = header, .reply_to = header};
+        const struct message_record record = {
+            .mid = 1, .started = true, .from = header, .reply_to = header};
         check_row(rows[i].header);
         check_keys(&record, RECORD_KEY_FROM_DOMAIN, rows[i].domain);
         check_keys(&record, RECORD_KEY_NOT_STORED,
@@ -182,7 +188,8 @@ static void test_headers(void **state)
     }
 
     check_row("an address as the name is found, but gives no domain");
-    struct message_record record = {.mid = 1, .from = slice_of("x@other.test <a@bank.test>")};
+    struct message_record record = {
+        .mid = 1, .started = true, .from = slice_of("x@other.test <a@bank.test>")};
     check_keys(&record, RECORD_KEY_FROM_DOMAIN, "bank.test|");
     CHECK(record_answers(&record, RECORD_KEY_FROM, slice_of("x@other.test")));
 
@@ -201,7 +208,7 @@ static void test_cut_header(void **state)
     char text[MESSAGE_SUBJECT_SIZE_MAX + 1];
     (void)state;
     (void)snprintf(text, sizeof text, "%-*s", MESSAGE_SUBJECT_SIZE_MAX, "Ann <a@bank.test>");
-    const struct message_record record = {.mid = 1, .from = slice_of(text)};
+    const struct message_record record = {.mid = 1, .started = true, .from = slice_of(text)};
     check_keys(&record, RECORD_KEY_NOT_STORED, "reply_to|from_domain|");
 }
 

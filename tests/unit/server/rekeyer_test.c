@@ -125,6 +125,7 @@ static const struct {
     {RECORD_KEY_DOMAIN, "xn--bcher-kva.example", MESSAGES / 3},
     {RECORD_KEY_FROM, "ann@shop.example", MESSAGES / 2},
     {RECORD_KEY_FILE, "a.pdf", MESSAGES / 10},
+    {RECORD_KEY_EXTENSION, "pdf", MESSAGES / 10},
     {RECORD_KEY_CLASS, "clean", MESSAGES},
     {RECORD_KEY_MID, "10", 1},
     {RECORD_KEY_TLS_IN, "1.2", MESSAGES / 4},

@@ -16,6 +16,7 @@ const textNames = {
   mailbox: 'mailbox',
   word: 'subject',
   file: 'file',
+  extension: 'extension',
   sha256: 'sha256',
   parent_domain: 'domain',
   domain: 'exact_domain',
@@ -102,9 +103,23 @@ export function searchOf(query: Query, range: Range | undefined): Search {
   };
 }
 
-/* One criterion of a search text. */
+/* One criterion of a search text. Quotes keep the value from being taken as a wildcard or an extension. */
 export const criterion = (key: string, value: string) =>
-  `${key}:${/^[("“”]|[\s,;、，]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value}`;
+  `${key}:${/^[("“”]|[\s,;、，*]/.test(value) || (key === 'file' && !value.includes('.')) ? `"${value.replaceAll('"', '""')}"` : value}`;
+
+/* The text with what the node has suggested for a field: "tls_in:" or "result:delivered". Undefined unless the text
+ * has that field exactly once. */
+export function corrected(text: string, field: string, meant: string): string | undefined {
+  const words = text.split(' ');
+  const found = words.filter(word => word.replace(/^-/, '').startsWith(`${field}:`));
+  const [typed] = found;
+  const isField = meant.endsWith(':');
+  if (!typed || found.length > 1 || (!isField && /[",;(]|:$/.test(typed)) || (!isField && /\sor\s/i.test(text))) {
+    return undefined;
+  }
+  const right = (typed.startsWith('-') ? '-' : '') + meant + (isField ? typed.slice(typed.indexOf(':') + 1) : '');
+  return words.map(word => (word === typed ? right : word)).join(' ');
+}
 
 /* A field of one line would join the values of a list with blanks, which asks for all of them. */
 export function anyOfLines(text: string): string | undefined {

@@ -11,7 +11,6 @@ const exampleWords = {
   ' (a word has at least two letters)': '（各単語は 2 文字以上）',
   ' (at least /16, or /48 of version 6)': '（/16 以上、IPv6 は /48 以上）',
   '64 hexadecimal digits': '64 桁の 16 進数',
-  'the appliance as `muster records show` prints it': '`muster records show` が表示するシリアル番号',
   ', or ': '、',
   ' or ': '、',
   ', ': '、',

@@ -1,0 +1,67 @@
+/*
+ * The table of params with searches.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/search_params.h"
+
+#include <string.h>
+
+#include "protocol/affected.h"
+#include "protocol/alert_messages.h"
+#include "protocol/mail_report.h"
+#include "protocol/wave.h"
+
+#define NONE SIZE_MAX
+
+/* Offsets of the members of struct search_params. */
+static const struct row {
+    const struct codec *codec;
+    size_t search;
+    size_t text;
+    size_t serial;
+} rows[] = {
+    {&rpc_search_codec, 0, NONE, NONE},
+    {&rpc_affected_query_codec, offsetof(struct rpc_affected_query, search), NONE, NONE},
+    {&rpc_wave_query_codec, offsetof(struct rpc_wave_query, search), NONE, NONE},
+    {&rpc_flow_query_codec, offsetof(struct rpc_flow_query, search), NONE,
+     offsetof(struct rpc_flow_query, serial)},
+    {&rpc_top_query_codec, offsetof(struct rpc_top_query, search), NONE,
+     offsetof(struct rpc_top_query, serial)},
+    {&rpc_message_codec, NONE, NONE, offsetof(struct rpc_message, serial)},
+    {&rpc_watch_add_codec, NONE, offsetof(struct rpc_watch_add, search), NONE},
+};
+
+static const struct row *find_row(const struct codec *codec)
+{
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (rows[i].codec == codec) {
+            return &rows[i];
+        }
+    }
+    return NULL;
+}
+
+bool search_params_exist(const struct codec *codec)
+{
+    return find_row(codec) != NULL;
+}
+
+static void *member_at(char *whole, size_t offset)
+{
+    return offset == NONE ? NULL : whole + offset;
+}
+
+struct search_params search_params_copy(const struct codec *codec, const void *params,
+                                        struct arena *arena)
+{
+    const struct row *row = find_row(codec);
+    if (row == NULL) {
+        return (struct search_params){0};
+    }
+    char *whole = memcpy(arena_alloc(arena, 1, codec->size), params, codec->size);
+    return (struct search_params){.whole = whole,
+                                  .search = member_at(whole, row->search),
+                                  .text = member_at(whole, row->text),
+                                  .serial = member_at(whole, row->serial)};
+}
