@@ -12,6 +12,7 @@
 #include "message_merge.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_tls.h"
 #include "record_revision.h"
 
 #define PAGE_COUNT 32U
@@ -208,6 +209,7 @@ void file_sweep_recall(struct file_sweep *sweep, struct file_step *step,
     const struct message_record part = *whole;
     message_merge(&story->whole, &part, &step->arena, whole);
     whole->revision = part.revision;
+    record_tls_set_plain(whole, record_tls_is_plain(&story->whole));
     /* A message too large for one record gets the verdict alone, and the archiver joins the two. */
     struct buffer body = {0};
     if (failed(message_record_check(whole)) ||

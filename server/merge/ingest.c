@@ -24,6 +24,7 @@
 #include "base/clock.h"
 #include "base/state_machine.h"
 #include "consensus/consensus.h"
+#include "protocol/record_tls.h"
 #include "record_puts.h"
 #include "record_revision.h"
 
@@ -157,6 +158,7 @@ static struct status collect_raised(struct ingest *ingest)
             continue;
         }
         record.revision = choice.revision;
+        record_tls_set_plain(&record, record_tls_is_plain(&records[index]));
         ingest->is_accepted[index] = ingest->is_accepted[index] || choice.was_stored;
         buffer_append(&ingest->raised, &record, sizeof record);
         buffer_append(&ingest->raised_from, &index, sizeof index);

@@ -7,6 +7,7 @@
 
 #include "message_merge.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_tls.h"
 #include "protocol/roster.h"
 
 static bool is_to_rewritten_original(const struct message_relation *relation)
@@ -173,6 +174,7 @@ void message_inherit(const struct message_record *copy, const struct message_rec
     content.sender_group = original->sender_group;
     content.sender_action = original->sender_action;
     content.tls = original->tls;
+    record_tls_set_plain(&content, record_tls_is_plain(original));
     content.request.user = original->request.user;
     content.verdicts = original->verdicts;
     content.attachments = original->attachments;

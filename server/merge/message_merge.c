@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "protocol/record_outcome.h"
+#include "protocol/record_tls.h"
 #include "protocol/roster.h"
 #include "store/store.h"
 
@@ -208,6 +209,7 @@ static void merge_scalars(const struct message_record *one, const struct message
     out->from_domain = longer(one->from_domain, other->from_domain);
     merge_subject(one, other, out);
     merge_origin(one, other, out);
+    record_tls_set_plain(out, record_tls_is_plain(one) || record_tls_is_plain(other));
 }
 
 /* ---- Lists ---- */

@@ -100,6 +100,8 @@ static struct status compare(struct revision_reader *reader, const struct messag
     if (!record->started) {
         after.passed_on = before.passed_on;
     }
+    /* It follows from the revisions, and older records lack it. */
+    after.tls_absence = before.tls_absence;
     *adds = differ_in_substance(&before, &after);
     ignore_order(&before.observables, &after.observables);
     ignore_order(&before.verdicts, &after.verdicts);

@@ -6,6 +6,7 @@
 #include "second_copy.h"
 
 #include "message_merge.h"
+#include "protocol/record_tls.h"
 
 /* This runs on the loop. Beyond these limits a copy is stored as one more revision. */
 #define READ_SIZE_MAX ((size_t)2 << 20U)
@@ -54,6 +55,7 @@ static struct status encode_merged(const struct message_record *one,
 {
     struct message_record merged;
     message_merge(one, other, arena, &merged);
+    merged.tls_absence = (struct slice){0};
     return codec_encode(&message_record_codec, CODEC_TAGS, &merged, out);
 }
 
@@ -82,6 +84,7 @@ static struct status align(struct revision_reader *reader, struct arena *arena,
     struct buffer before = {0};
     struct buffer after = {0};
     take_times(&copy, first, arena);
+    record_tls_set_plain(&copy, record_tls_is_plain(record));
     struct status status = encode_merged(first, first, reader->arena, &before);
     status = failed(status) ? status : encode_merged(first, &copy, reader->arena, &after);
     bool is_copy = !failed(status) && slice_equal(buffer_slice(&before), buffer_slice(&after)) &&
