@@ -297,6 +297,7 @@ add_room(server
         handlers/password.c
         handlers/session.c
         handlers/withheld_view.c
+        rpc/appliance_names.c
         rpc/dispatch.c
         rpc/forward.c
         rpc/mixed.c

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "rows/appliance_row.h"
+#include "rows/record_store.h"
 #include "store/appliance.h"
 #include "store_state.h"
 
@@ -91,4 +92,13 @@ struct status store_appliance(struct store *store, struct arena *arena, uint64_t
         *out = view_of(&row, now_ms);
     }
     return reader_end(&txn, store, found, "appliance");
+}
+
+struct status store_has_serial(struct store *store, uint64_t kind, struct slice serial, bool *out)
+{
+    struct txn txn;
+    struct head head;
+    flushed_begin(&txn, store, NULL, &head);
+    *out = record_serial_exists(&txn, kind, serial);
+    return flushed_end(&txn, store);
 }

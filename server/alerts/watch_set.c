@@ -91,6 +91,7 @@ struct status watch_set_init(struct watch_set *set, struct codec_list watched, s
     }
     for (size_t i = 0; i < set->count; i++) {
         const struct slice search = set->watches[i].watch.search;
+        set->terms[i].is_stored = true;
         const struct status status = search.size > 0
                                          ? search_terms_parse(search, arena, &set->terms[i])
                                          : add_entries(set, i, arena);

@@ -36,7 +36,8 @@ static struct status on_done(struct read_job *read)
     uint64_t level = 0;
     rpc_freshness_merge(&job->view.freshness, reads_freshness(read));
     /* Until the upgrade has ended, no record is found by the target of a wrapped link. */
-    if (failed(store_level(read->call->daemon->store, &level)) || level < RECORD_LINKS_LEVEL) {
+    if (read->is_reindexing || failed(store_level(read->call->daemon->store, &level)) ||
+        level < RECORD_LINKS_LEVEL) {
         job->view.freshness.reindexing = true;
     }
     return call_reply(read->call, &job->view);

@@ -43,6 +43,12 @@ typedef void (*call_answer)(struct call *call, struct slice frame);
 /* Continues a call, and returns as a handler does. */
 typedef struct status (*call_step)(struct call *call);
 
+/* A serial number that the cluster does not know, and the answer unless the archive knows it. */
+struct unknown_serial {
+    struct slice serial;
+    struct status refusal;
+};
+
 struct call {
     struct daemon *daemon;
     struct call *next; /* In the daemon's list of calls. */
@@ -58,6 +64,8 @@ struct call {
     size_t params_counted; /* In the daemon's calls_size. */
     /* The params, decoded for the handler. They live as long as the call. */
     const void *in;
+    /* Of struct unknown_serial, in the params. A read checks them before it runs (search/reads.h). */
+    struct codec_list unknown_serials;
     struct rpc_options options;
     /* Of call_read_options(). Handlers change `options`, and a repeated call begins with these again. */
     struct rpc_options sent_options;

@@ -259,7 +259,9 @@ static void compare_choice(const struct selecting *selecting, const struct searc
             (void)selection_narrow(selection, selecting->sure, &stand_in.key, found);
             unite(selection, sets->possible, found);
         } else if (stand_in.kind == STAND_IN_ANYTHING) {
+            /* An older record may also have the key wrongly. */
             unite(selection, sets->possible, selecting->sure);
+            return;
         }
         (void)selection_narrow(selection, with_keys, &query.keys[i], found);
         with_keys = found;

@@ -20,6 +20,7 @@
 #include <string.h>
 
 #include "access/access_note.h"
+#include "appliance_names.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "catalogue/access.h"
@@ -61,6 +62,9 @@ static struct status run_handler(struct call *call)
         return call_fail_unchanged(call, status);
     }
     status = call_decode(call);
+    if (!failed(status)) {
+        status = appliance_names_resolve(call);
+    }
     return failed(status) ? status : handlers[method](call);
 }
 

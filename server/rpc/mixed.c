@@ -6,16 +6,18 @@
  * refused connections go by the leader, because nearly every mail log has some.
  *
  * A leader of release 0.2.0 lacks some search keys and their forms. Such searches and top lists are
- * answered from this node's copy, too. So are those that a leader of 0.3.0 would misread.
+ * answered from this node's copy, too. So are those that a leader of 0.3.0 or 0.4.0 would misread.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "mixed.h"
 
+#include "appliance_names.h"
 #include "node/daemon.h"
 #include "protocol/affected.h"
 #include "protocol/mail_report.h"
 #include "protocol/rpc_level.h"
+#include "protocol/search_params.h"
 #include "protocol/search_terms.h"
 
 #define UNMIXED_LEVEL 2
@@ -134,6 +136,41 @@ static struct status keep_question_here(struct call *call, enum rpc_method metho
     return OK;
 }
 
+/* A leader of 0.4.0 finds nothing for a wildcard or the name of an appliance, and lacks some keys. */
+static bool needs_level_5(struct call *call, enum rpc_method method)
+{
+    const void *typed = call->in;
+    const struct search_params params = search_params_copy(call->row->params, typed, &call->arena);
+    const struct key_row *ranked =
+        method == RPC_REPORT_TOP ? key_row_find_ranked(((const struct rpc_top_query *)typed)->kind)
+                                 : NULL;
+    if ((ranked != NULL && ranked->level >= RECORD_ANSWERS_LEVEL) ||
+        (params.search != NULL && search_needs_level_5(params.search)) ||
+        (params.text != NULL && search_needs_level_5(&(struct rpc_search){
+                                    .key = slice_of(SEARCH_KEY_QUERY), .value = *params.text}))) {
+        return true;
+    }
+    return failed(appliance_names_resolve(call)) || call->in != typed ||
+           call->unknown_serials.count > 0;
+}
+
+static struct status check_at_level_4(struct call *call, enum rpc_method method)
+{
+    if (!search_params_exist(call->row->params) || !has_older_leader(call, RECORD_ANSWERS_LEVEL) ||
+        !knows_level(call)) {
+        return OK;
+    }
+    const struct status status = call_decode(call);
+    if (failed(status) || !needs_level_5(call, method)) {
+        return status;
+    }
+    if (call->row->routing != RPC_READ) {
+        return call_refuse(call, REFUSAL_LEVEL);
+    }
+    call->options.stale = true;
+    return OK;
+}
+
 /* As mixed_check_call(), for what a member of 0.1.0 would misunderstand. */
 static struct status check_at_level_1(struct call *call, enum rpc_method method)
 {
@@ -175,6 +212,9 @@ static struct status check_at_level_1(struct call *call, enum rpc_method method)
 struct status mixed_check_call(struct call *call)
 {
     const enum rpc_method method = (enum rpc_method)(call->row - rpc_methods);
-    const struct status status = keep_question_here(call, method);
+    struct status status = keep_question_here(call, method);
+    if (!failed(status)) {
+        status = check_at_level_4(call, method);
+    }
     return failed(status) ? status : check_at_level_1(call, method);
 }

@@ -43,10 +43,44 @@ static void finish(struct read_job *job)
     }
 }
 
+/* True, too, if the archive cannot be asked: the answer then says that it is incomplete. */
+static bool is_archived(struct archive_reach *reach, struct slice serial)
+{
+    if (archive_reach_cut_ms(reach, ARCHIVE_ALL) == 0) {
+        return false;
+    }
+    struct archive_link *link = archive_reach_link(reach);
+    if (link == NULL) {
+        return true;
+    }
+    struct arena arena = {0};
+    struct codec_list hits = {0};
+    json_t *query = archive_query_all(json_pack(
+        "[o,o]", archive_query_term(ARCHIVE_FIELD_SERIAL, serial), archive_query_period(0, 0)));
+    const bool has_answered = archive_reach_note(
+        reach, archive_query_find(link, query, (struct record_position){0}, 1, &arena, &hits));
+    arena_release(&arena);
+    return !has_answered || hits.count > 0;
+}
+
+static struct status check_serials(struct read_job *job)
+{
+    const struct unknown_serial *unknown = job->call->unknown_serials.items;
+    for (size_t i = 0; i < job->call->unknown_serials.count; i++) {
+        if (!is_archived(&job->reach, unknown[i].serial)) {
+            return unknown[i].refusal;
+        }
+    }
+    return archive_reach_check(&job->reach);
+}
+
 static void on_work(uv_work_t *work)
 {
     struct read_job *job = work->data;
-    job->status = job->kind->run(job);
+    job->status = check_serials(job);
+    if (!failed(job->status)) {
+        job->status = job->kind->run(job);
+    }
 }
 
 static void on_worked(uv_work_t *work, int code)
@@ -200,6 +234,8 @@ struct status reads_begin(struct read_job *job, struct status prepared)
         return OK;
     }
     job->is_reindexing = store_is_reindexing(daemon->store);
+    job->has_outdated_results =
+        job->is_reindexing && store_key_level(daemon->store) < RECORD_LINKS_LEVEL;
     if (job->kind->may_reach) {
         archive_reach_begin(&job->reach, daemon, reads_end_at_ms(job->call));
     }
@@ -220,6 +256,6 @@ struct rpc_freshness reads_freshness(const struct read_job *job)
     struct rpc_freshness freshness = daemon_freshness(job->call->daemon, job->call->options.stale);
     freshness.missing = job->reach.missing;
     freshness.deleted = job->reach.deleted;
-    freshness.reindexing = job->is_reindexing;
+    freshness.reindexing = job->has_outdated_results;
     return freshness;
 }

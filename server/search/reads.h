@@ -57,6 +57,8 @@ struct read_job {
     const struct read_kind *kind;
     struct arena own_arena;
     uv_work_t work;
+    /* The pass under way may change any answer. For later passes, search_plan_note_gaps() decides. */
+    bool has_outdated_results;
     bool is_reindexing;     /* When it began. */
     struct reads *reads;    /* In which it waits or runs. */
     uint64_t number;        /* In the order of arrival. */

@@ -5,6 +5,8 @@
  */
 #include "search_plan.h"
 
+#include <sys/param.h>
+
 #include "base/clock.h"
 
 void search_query_add_key(struct record_query *query, const struct record_key *key)
@@ -12,7 +14,8 @@ void search_query_add_key(struct record_query *query, const struct record_key *k
     if (query->key_count < STORE_QUERY_KEYS_MAX) {
         query->loose[query->key_count] = record_key_may_be_missing(key->kind);
         query->older[query->key_count] = key->older;
-        query->levels[query->key_count] = (uint8_t)key_row_get(key->kind)->level;
+        query->levels[query->key_count] =
+            (uint8_t)key_row_level(key_row_get(key->kind), key->value);
         query->keys[query->key_count++] =
             (struct index_key){.kind = key->kind, .value = key->value};
     }
@@ -238,12 +241,22 @@ uint64_t search_plan_key_level(const struct search_plan *plan)
 
 /* ---- What keys cannot find ---- */
 
-/* Whether RECORD_LINKS_LEVEL gives records more values of it. */
-static bool has_new_values(enum record_key_kind kind)
+/* The level of keys from which the answer lacks nothing. A search reads the records that lack a key of a higher
+ * level, but a top list cannot. */
+static uint64_t complete_level(const struct search_plan *plan, const struct key_row *ranked)
 {
-    return key_row_get(kind)->level >= RECORD_LINKS_LEVEL || kind == RECORD_KEY_SENDER ||
-           kind == RECORD_KEY_FROM || kind == RECORD_KEY_MAILBOX || kind == RECORD_KEY_URL ||
-           kind == RECORD_KEY_DOMAIN || kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_IP;
+    uint64_t level = needs_single_letters(&plan->terms) ? RECORD_LINKS_LEVEL : 0;
+    if (ranked != NULL) {
+        level = MAX(level, ranked->level);
+        level = MAX(level, ranked->complete_level);
+    }
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        const struct search_term *term = &plan->terms.items[i];
+        for (size_t k = 0; k < term->count; k++) {
+            level = MAX(level, key_row_get(term->choices[k].kind)->complete_level);
+        }
+    }
+    return level;
 }
 
 static bool is_key_of_recipient(enum record_key_kind kind)
@@ -333,10 +346,11 @@ static struct status find_overflow(const struct search_plan *plan,
 struct status search_plan_note_gaps(const struct search_plan *plan, const struct key_row *ranked,
                                     struct store *store, struct rpc_freshness *freshness)
 {
-    if (asks_for(plan, ranked, has_new_values) || needs_single_letters(&plan->terms)) {
+    const uint64_t needed = complete_level(plan, ranked);
+    if (needed > RECORD_KEYS_LEVEL) {
         /* With 0, store_is_reindexing() tells whether there are records at all. */
         const uint64_t level = store_key_level(store);
-        freshness->reindexing = freshness->reindexing || (level != 0 && level < RECORD_LINKS_LEVEL);
+        freshness->reindexing = freshness->reindexing || (level != 0 && level < needed);
     }
     if (!search_plan_needs_recipients(plan, ranked)) {
         return OK;

@@ -85,8 +85,8 @@ bool search_plan_answers(const struct search_plan *plan, const struct search_bra
 uint64_t search_plan_key_level(const struct search_plan *plan);
 
 /*
- * Add to `freshness` what the stored keys cannot find for this plan: the targets of wrapped links,
- * untagged senders and short Japanese parts below RECORD_LINKS_LEVEL, and recipients that a message
+ * Add to `freshness` what the stored keys cannot find for this plan: values below a key's
+ * `complete_level`, short Japanese parts below RECORD_LINKS_LEVEL, and recipients that a message
  * had no room for. `ranked` is the key of a top list, or NULL. From any thread.
  */
 MUST_USE struct status search_plan_note_gaps(const struct search_plan *plan,

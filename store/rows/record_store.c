@@ -728,3 +728,27 @@ size_t record_serials(struct txn *txn, struct arena *arena, size_t count_max, st
     add_serials(txn, TABLE_IDENTITY, slice_of(""), &serials);
     return serials.count;
 }
+
+static bool has_key_with_prefix(struct txn *txn, enum table table, struct slice prefix)
+{
+    struct scan scan;
+    scan_open(&scan, txn, table);
+    const bool found = scan_seek(&scan, prefix) && scan.key.size >= prefix.size &&
+                       memcmp(scan.key.data, prefix.data, prefix.size) == 0;
+    scan_close(&scan);
+    return found;
+}
+
+bool record_serial_exists(struct txn *txn, uint64_t kind, struct slice serial)
+{
+    assert(txn->write_buffer == NULL);
+    uint8_t key[1 + RECORD_IDENTITY_SIZE_MAX] = {BLOCK_ROW_IDENTITIES};
+    if (serial.size > STORE_SERIAL_SIZE_MAX) {
+        return false;
+    }
+    (void)record_identity(kind, serial, slice_of(""), 0, key + 1);
+    /* An identity begins with the kind, the serial's size and the serial. */
+    const size_t size = 2 + serial.size;
+    return has_key_with_prefix(txn, TABLE_IDENTITY, (struct slice){key + 1, size}) ||
+           has_key_with_prefix(txn, TABLE_BLOCK, (struct slice){key, 1 + size});
+}

@@ -98,4 +98,7 @@ bool record_would_become_current(struct txn *txn, uint64_t sequence, const struc
  * Not within the write transaction. */
 size_t record_serials(struct txn *txn, struct arena *arena, size_t count_max, struct slice *out);
 
+/* Whether a record of this kind has this serial. Not within the write transaction. */
+bool record_serial_exists(struct txn *txn, uint64_t kind, struct slice serial);
+
 #endif

@@ -13,7 +13,7 @@
 #define CLI_SEARCH_OPTIONS                                                                         \
     CLI_OPTION_SINCE, CLI_OPTION_UNTIL,                                                            \
         CLI_OPTION("--serial", "SERIAL",                                                           \
-                   "Only what the appliance with this serial number handled")
+                   "Only what the appliance with this name or serial handled")
 
 /* The search of the arguments, --serial, --since and --until. False after saying what is wrong. */
 bool record_search_read(struct cli *cli, struct rpc_search *search);

@@ -46,4 +46,8 @@ MUST_USE struct status store_appliances(struct store *store, struct arena *arena
 MUST_USE struct status store_appliance(struct store *store, struct arena *arena, uint64_t now_ms,
                                        struct slice serial, struct appliance_view *out);
 
+/* Whether a flushed record of this kind has this serial number, even if the appliance is not listed. */
+MUST_USE struct status store_has_serial(struct store *store, uint64_t kind, struct slice serial,
+                                        bool *out);
+
 #endif

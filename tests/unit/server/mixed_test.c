@@ -7,6 +7,7 @@
 
 #include "node/daemon.h"
 #include "node/machine.h"
+#include "protocol/alert_messages.h"
 #include "protocol/mail_report.h"
 #include "protocol/record.h"
 #include "protocol/rpc_frame.h"
@@ -191,6 +192,36 @@ static void test_questions_of_level_4(void **state)
     }
 }
 
+/* A leader of release 0.4.0 would find nothing, or too much. */
+static void test_questions_of_level_5(void **state)
+{
+    const struct row questions[] = {
+        {"a version", RPC_RECORDS_SEARCH, GOES_ON,
+         &(struct rpc_search){.key = TEXT("tls_in"), .value = TEXT("1.2")}},
+        {"no TLS", RPC_RECORDS_SEARCH, OWN_COPY,
+         &(struct rpc_search){.key = TEXT("tls_in"), .value = TEXT("none")}},
+        {"a wildcard", RPC_REPORT_COUNT, OWN_COPY,
+         &(struct rpc_search){.key = TEXT("query"), .value = TEXT("to:*@x.test")}},
+        {"a new key", RPC_REPORT_TOP, OWN_COPY, &(struct rpc_top_query){.kind = TEXT("extension")}},
+        {"a watch", RPC_WATCH_ADD, REFUSED,
+         &(struct rpc_watch_add){.name = TEXT("macros"), .search = TEXT("*.docm")}},
+    };
+    (void)state;
+    for (uint64_t level = 4; level <= 5; level++) {
+        struct fixture fixture;
+        struct command init = cluster_init_command();
+        init.body.cluster_init.member.level = level;
+        fixture_open(&fixture);
+        CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+        for (size_t i = 0; i < sizeof questions / sizeof questions[0]; i++) {
+            check_row(questions[i].name);
+            CHECK_U64(fate_of(&questions[i], fixture.store, false),
+                      level == 4 ? questions[i].fate : GOES_ON);
+        }
+        fixture_close(&fixture);
+    }
+}
+
 static void test_entries_are_compressed_from_level_4(void **state)
 {
     (void)state;
@@ -208,9 +239,9 @@ static void test_entries_are_compressed_from_level_4(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_fates),
-                                       cmocka_unit_test(test_keys_of_level_3),
-                                       cmocka_unit_test(test_questions_of_level_4),
-                                       cmocka_unit_test(test_entries_are_compressed_from_level_4)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_fates), cmocka_unit_test(test_keys_of_level_3),
+        cmocka_unit_test(test_questions_of_level_4), cmocka_unit_test(test_questions_of_level_5),
+        cmocka_unit_test(test_entries_are_compressed_from_level_4)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
