@@ -1,5 +1,5 @@
 /*
- * The filter's context is a regex_t, which is anchored at both ends as Lucene's expressions are.
+ * A filter's context is NULL or a regex_t, which is anchored at both ends as Lucene's expressions are.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "protocol/record.h"
 
 static bool matches(void *expression, struct slice value)
 {
@@ -17,8 +18,26 @@ static bool matches(void *expression, struct slice value)
     return slice_to_text(value, text, sizeof text) && regexec(expression, text, 0, NULL, 0) == 0;
 }
 
+static bool is_plain_sender(void *context, struct slice value)
+{
+    (void)context;
+    return !record_key_is_carrier(RECORD_KEY_SENDER, value);
+}
+
+static bool is_plain_link(void *context, struct slice value)
+{
+    (void)context;
+    return !record_key_is_carrier(RECORD_KEY_URL, value);
+}
+
 struct value_filter ranked_values_compile(const struct key_row *key)
 {
+    if (key->kind == RECORD_KEY_SENDER) {
+        return (struct value_filter){.admits = is_plain_sender};
+    }
+    if (key->kind == RECORD_KEY_URL) {
+        return (struct value_filter){.admits = is_plain_link};
+    }
     if (key->ranked == NULL) {
         return (struct value_filter){0};
     }

@@ -277,9 +277,12 @@ static struct candidate choose_values(struct archive_ranking *ranking, struct to
                               .count_min = own.bound + archived.bound};
     out->values.count = 0;
     for (size_t i = 0; i < count; i++) {
-        if (i < ranking->asked.limit + SPARE_ROWS) {
-            rows[i] = (struct rpc_top_value){.value = arena_copy(&report->arena, all[i].value)};
-            out->values.count++;
+        if (record_key_is_carrier(ranking->asked.key->kind, all[i].value)) {
+            continue; /* The archive cannot leave these out. */
+        }
+        if (out->values.count < ranking->asked.limit + SPARE_ROWS) {
+            rows[out->values.count++] =
+                (struct rpc_top_value){.value = arena_copy(&report->arena, all[i].value)};
         } else {
             raise_rival(&rival, all[i].value, all[i].count_max);
         }
