@@ -24,6 +24,7 @@ void rpc_freshness_merge(struct rpc_freshness *all, struct rpc_freshness one)
     one.missing = join_missing(all->missing, one.missing);
     one.reindexing = one.reindexing || all->reindexing;
     one.recipients_cut = one.recipients_cut || all->recipients_cut;
+    one.lacks_tls_in = one.lacks_tls_in || all->lacks_tls_in;
     one.lacks_tls_out = one.lacks_tls_out || all->lacks_tls_out;
     one.lacks_from_domain = one.lacks_from_domain || all->lacks_from_domain;
     one.lacks_reply_to = one.lacks_reply_to || all->lacks_reply_to;
@@ -49,6 +50,7 @@ struct codec_list answer_gaps_notes(const struct rpc_freshness *gaps, struct are
         {deleted.misdated, CODED_MISDATED_DELETED()},
         {gaps->reindexing, CODED_RECORDS_REINDEXING()},
         {gaps->recipients_cut, CODED_RECIPIENTS_CUT()},
+        {gaps->lacks_tls_in, CODED_LACKS_TLS_IN()},
         {gaps->lacks_tls_out, CODED_LACKS_TLS_OUT()},
         {gaps->lacks_from_domain, CODED_LACKS_FROM_DOMAIN()},
         {gaps->lacks_reply_to, CODED_LACKS_REPLY_TO()},

@@ -73,6 +73,7 @@ static const struct codec_field freshness_fields[] = {
     CODEC_OPTIONAL(struct rpc_freshness, 10, lacks_reply_address, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_freshness, 11, lone_scans, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_freshness, 12, lacks_from_domain, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_freshness, 13, lacks_tls_in, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct rpc_freshness, 20, notes, CODEC_LIST, RPC_NOTES_MAX,
                           &rpc_note_codec),
 };

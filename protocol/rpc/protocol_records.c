@@ -71,6 +71,7 @@ static const struct codec_field record_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_record, 8, results, CODEC_LIST, MESSAGE_OUTCOMES_MAX,
                           &record_result_codec),
     CODEC_OPTIONAL(struct rpc_record, 9, findings, CODEC_TEXTS, RECORD_FINDINGS_MAX),
+    CODEC_OPTIONAL(struct rpc_record, 10, tls_in, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
 const struct codec rpc_record_codec = CODEC(struct rpc_record, "record", record_fields);
 

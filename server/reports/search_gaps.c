@@ -8,6 +8,7 @@
 #include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/header_address.h"
+#include "protocol/record_tls.h"
 #include "search/search_archive.h"
 #include "search_count.h"
 
@@ -75,8 +76,8 @@ static struct search_count count(struct report *report, struct search_plan *plan
 /* ---- TLS, From and Reply-To ---- */
 
 /* The keys that mail can lack. It then has the key's name as a value of not_stored. */
-static const enum record_key_kind facts[] = {RECORD_KEY_TLS_OUT, RECORD_KEY_FROM_DOMAIN,
-                                             RECORD_KEY_REPLY_TO};
+static const enum record_key_kind facts[] = {RECORD_KEY_TLS_IN, RECORD_KEY_TLS_OUT,
+                                             RECORD_KEY_FROM_DOMAIN, RECORD_KEY_REPLY_TO};
 #define FACT_COUNT (sizeof facts / sizeof facts[0])
 
 /* True, too, if the time runs out. */
@@ -168,6 +169,32 @@ static bool may_lack(struct gap_search *search, const struct key_row *ranked,
     return may_exist(search, &lacking);
 }
 
+static bool is_choice(struct search_choice choice, enum record_key_kind kind, const char *text)
+{
+    return choice.kind == kind && slice_equal(choice.text, slice_of(text));
+}
+
+static bool has_choice(const struct search_term *term, enum record_key_kind kind, const char *text)
+{
+    bool found = false;
+    for (size_t i = 0; i < term->count; i++) {
+        found = found || is_choice(term->choices[i], kind, text);
+    }
+    return found;
+}
+
+/* A top list has a row for TLS that was not logged, and a search that names this value has allowed for it. */
+static bool may_lack_tls(struct gap_search *search, enum record_key_kind kind)
+{
+    const struct search_terms *terms = &search->plan->terms;
+    for (size_t i = 0; i < terms->count; i++) {
+        if (has_choice(&terms->items[i], kind, RECORD_TLS_NOT_LOGGED)) {
+            return false;
+        }
+    }
+    return may_lack(search, NULL, kind);
+}
+
 /* Whether mail whose log has only the domain of Reply-To may have one of the term's addresses. */
 static bool may_have_address(struct gap_search *search, const struct search_term *term)
 {
@@ -194,22 +221,8 @@ static bool may_have_address(struct gap_search *search, const struct search_term
 
 static bool is_key_of_scan(enum record_key_kind kind)
 {
-    return kind == RECORD_KEY_FILE || kind == RECORD_KEY_SHA256 || kind == RECORD_KEY_THREAT ||
-           kind == RECORD_KEY_VERDICT;
-}
-
-static bool is_choice(struct search_choice choice, enum record_key_kind kind, const char *text)
-{
-    return choice.kind == kind && slice_equal(choice.text, slice_of(text));
-}
-
-static bool names_lone_scans(const struct search_term *term)
-{
-    bool found = false;
-    for (size_t i = 0; i < term->count; i++) {
-        found = found || is_choice(term->choices[i], RECORD_KEY_NOT_STORED, NOT_STORED_MESSAGE);
-    }
-    return found;
+    return kind == RECORD_KEY_FILE || kind == RECORD_KEY_EXTENSION || kind == RECORD_KEY_SHA256 ||
+           kind == RECORD_KEY_THREAT || kind == RECORD_KEY_VERDICT;
 }
 
 /* Whether the term asks for a file or a finding. It gets new choices: a scan is a threat without a direction. */
@@ -255,7 +268,7 @@ static uint64_t count_lone_scans(struct gap_search *search, const struct key_row
     bool is_about_scan[SEARCH_TERMS_MAX] = {false};
     bool asks_for_scan = ranked != NULL && is_key_of_scan(ranked->kind);
     for (size_t i = 0; i < terms.count; i++) {
-        if (names_lone_scans(&terms.items[i])) {
+        if (has_choice(&terms.items[i], RECORD_KEY_NOT_STORED, NOT_STORED_MESSAGE)) {
             return 0;
         }
         is_about_scan[i] = adapt_to_scan(&search->report, &terms.items[i]);
@@ -291,7 +304,10 @@ struct status search_note_gaps(struct archive_reach *reach, const struct search_
     freshness->recipients_cut =
         freshness->recipients_cut || (search_plan_needs_recipients(plan, ranked) &&
                                       search_archive_may_cut_recipients(reach, plan));
-    freshness->lacks_tls_out |= may_lack(&search, ranked, RECORD_KEY_TLS_OUT);
+    /* A case stores this flag, which members of a lower level cannot read. */
+    freshness->lacks_tls_in |=
+        may_lack_tls(&search, RECORD_KEY_TLS_IN) && store_key_level(store) >= RECORD_ANSWERS_LEVEL;
+    freshness->lacks_tls_out |= may_lack_tls(&search, RECORD_KEY_TLS_OUT);
     freshness->lacks_from_domain |= may_lack(&search, ranked, RECORD_KEY_FROM_DOMAIN);
     freshness->lacks_reply_to |= may_lack(&search, ranked, RECORD_KEY_REPLY_TO);
     for (size_t i = 0; i < plan->terms.count && !freshness->lacks_reply_address; i++) {

@@ -12,6 +12,7 @@
 #include "protocol/answer_gaps.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
+#include "protocol/record_tls.h"
 #include "protocol/sighting.h"
 
 /* What stands in an answer beside the rows. */
@@ -165,6 +166,7 @@ struct status record_page_add(struct record_page *page, const struct message_sto
         .stored_at_ms = newest->stored_at_ms,
         .record = story->whole,
         .class = slice_of(record_class(&story->whole)),
+        .tls_in = slice_of(record_tls_in(&story->whole)),
         .history = page->tells_history ? story->history : (struct codec_list){0},
     };
     struct status status = encode_row(page, &row);

@@ -15,6 +15,7 @@
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_tls.h"
 #include "result_text.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -70,14 +71,33 @@ static struct slice reason_of(struct cli *cli, const struct message_outcome *out
                : record_text(cli, "%.*s: %.*s", SLICE_ARG(host), SLICE_ARG(response));
 }
 
+static struct slice with_tls_in(struct cli *cli, const struct rpc_record *row, struct slice origin)
+{
+    struct slice name = row->record.tls;
+    if (row->tls_in.size == 0 || !cli->terminal || cli->csv) {
+        return origin;
+    }
+    if (slice_equal(row->tls_in, slice_of(MESSAGE_WITHOUT_TLS))) {
+        name = slice_of("no TLS");
+    } else if (slice_equal(row->tls_in, slice_of(RECORD_TLS_NOT_LOGGED))) {
+        name = slice_of("TLS not logged");
+    }
+    return origin.size == 0 ? name
+                            : record_text(cli, "%.*s, %.*s", SLICE_ARG(origin), SLICE_ARG(name));
+}
+
 /* The protocols are stored for the message, not for each recipient. */
 static struct slice with_tls(struct cli *cli, const struct message_record *record,
-                             struct slice reason)
+                             const struct message_outcome *delivery, struct slice reason)
 {
     const struct slice *protocols = record->tls_out.items;
     const size_t count = record->tls_out.count;
-    if (count == 0 || !cli->terminal || cli->csv) {
+    if (!cli->terminal || cli->csv || record->mid == 0) {
         return reason;
+    }
+    if (count == 0 || (delivery->host.size == 0 && record_tls_out_is_missing(record))) {
+        return record_text(cli, "%.*s%s(TLS not logged)", SLICE_ARG(reason),
+                           reason.size > 0 ? " " : "");
     }
     for (size_t i = 0; i < count; i++) {
         const bool is_plain = slice_equal(protocols[i], slice_of(MESSAGE_WITHOUT_TLS));
@@ -128,10 +148,8 @@ static void add_outcomes(struct steps *steps, const struct message_record *recor
         struct step step = {.who = outcomes[i].recipient,
                             .what = terms_outcome(steps->cli, record, outcomes[i].disposition),
                             .why = reason_of(steps->cli, &outcomes[i])};
-        /* The host is known, like the protocol, if the connection was seen to begin. */
-        if (outcomes[i].host.size > 0 &&
-            message_disposition_is(outcomes[i].disposition, MESSAGE_DELIVERED)) {
-            step.why = with_tls(steps->cli, record, step.why);
+        if (message_disposition_is(outcomes[i].disposition, MESSAGE_DELIVERED)) {
+            step.why = with_tls(steps->cli, record, &outcomes[i], step.why);
         }
         if (!is_delay(steps->cli, &outcomes[i])) {
             add_step(steps, record, at_ms, step);
@@ -225,7 +243,7 @@ static void add_steps(struct steps *steps, const struct rpc_record *row)
     add_step(steps, record, record->start_ms,
              (struct step){.who = record->sender,
                            .what = slice_of(record->started || record->complete ? "began" : "seen"),
-                           .why = origin_of(steps->cli, record)});
+                           .why = with_tls_in(steps->cli, row, origin_of(steps->cli, record))});
     add_quarantine_events(steps, row);
     for (size_t i = 0; i < record->relations.count; i++) {
         /* If only some recipients released it, the copy alone tells when. */
@@ -472,7 +490,7 @@ const struct cli_command story_commands[] = {
         .summary = "Show what happened to a message for each recipient, and to related messages",
         .example = "muster records show 4711",
         .options = CLI_OPTIONS(CLI_OPTION(
-            "--serial", "SERIAL", "Only what the appliance with this serial number handled")),
+            "--serial", "SERIAL", "Only what the appliance with this name or serial handled")),
         .run = run_records_show,
     },
     {0},

@@ -162,6 +162,7 @@ struct rpc_freshness {
     /* Of a question about recipients: a message that fits the rest of it has more than are stored. */
     bool recipients_cut;
     /* Of a question about this fact: it is not stored of a message that fits the rest. */
+    bool lacks_tls_in;
     bool lacks_tls_out;
     bool lacks_from_domain;
     bool lacks_reply_to;
@@ -738,8 +739,9 @@ struct rpc_record {
     uint64_t stored_at_ms;
     struct message_record record;
     struct codec_list
-        history;        /* Of struct message_outcome: what was true earlier. records.show only. */
-    struct slice class; /* record_class() */
+        history;         /* Of struct message_outcome: what was true earlier. records.show only. */
+    struct slice class;  /* record_class() */
+    struct slice tls_in; /* record_tls_in() */
     /* Of record_results() and record_findings(). */
     struct codec_list results;
     struct codec_list findings;

@@ -39,7 +39,7 @@ static void test_rows(void **state)
                "\"lacks_reply_to\":false,"
                "\"lacks_reply_address\":false,"
                "\"lone_scans\":0,"
-               "\"lacks_from_domain\":false,"
+               "\"lacks_from_domain\":false,\"lacks_tls_in\":false,"
                "\"notes\":[]}");
     struct slice texts[] = {slice_of("a: number"), slice_of("b")};
     struct rpc_method_view method = {.method = slice_of("m"),

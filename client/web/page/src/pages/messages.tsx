@@ -137,7 +137,7 @@ function Happened({ of }: { of: StoredRecord }) {
   const record = of.record;
   const from = [record.sender_ip, record.sender_host && `(${record.sender_host})`].filter(Boolean).join(' ');
   const rest = [
-    record.tls,
+    of.tls_in === 'none' || of.tls_in === 'not_logged' ? t(`tls_${of.tls_in}`) : record.tls,
     !isWeb(record) && record.request?.user && t('logged_in_as', { user: record.request.user }),
     record.sender_group && t('in_group', { group: record.sender_group }),
     record.sbrs && t('reputation', { score: record.sbrs }),

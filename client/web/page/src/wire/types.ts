@@ -110,6 +110,7 @@ export interface Tables {
     lacks_reply_address: boolean;
     lone_scans: number;
     lacks_from_domain: boolean;
+    lacks_tls_in: boolean;
     notes: AnswerNote[];
   };
   missing: {
@@ -352,6 +353,7 @@ export interface Tables {
     class: string;
     results: RecordResult[];
     findings: string[];
+    tls_in: string;
   };
   message_record: {
     serial: string;
@@ -400,6 +402,7 @@ export interface Tables {
     from_domain: string;
     roster: string;
     any_zone: boolean;
+    tls_absence: string;
     request: WebRequest;
   };
   attachment: {
