@@ -23,6 +23,8 @@ ROWS = [
     ("credentials.add", {"name": "main", "client_id": "id", "password": "", "region": "EUROPE"},
      "credential_empty", []),
     ("records.search", {"key": "query", "value": "since:1d since:2d"}, "search_period", ["since"]),
+    ("records.search", {"key": "query", "value": "tls:none"}, "search_key",
+     ["tls", "Did you mean tls_in: or tls_out:?", "", "search_meant_either", "tls_in:", "tls_out:"]),
     ("pivot.menu", {"observable": {"type": "ip", "value": "10.0.0.7"}}, "internal_address", []),
     ("registration.enable", {"region": "EUROPE", "through": "pigeon"}, None, None),
 ]

@@ -227,6 +227,22 @@ test('a report whose search the node ignores shows no numbers', async () => {
   });
 });
 
+test('a refused search leads to what was meant, and is not tried again', async () => {
+  await stage.visit({ who: 'analyst' }, async page => {
+    const guess = 'Did you mean tls_in: or tls_out:?';
+    const values = ['tls', guess, '', 'search_meant_either', 'tls_in:', 'tls_out:'];
+    const json = { code: 1, message: `there is no field "tls"\n${guess}`, name: 'search_key', values };
+    await page.route('**/call/records.search', route => route.fulfill({ status: 400, json }));
+    const box = page.getByLabel('Search messages');
+    await box.fill('to:ann -tls:none');
+    await box.press('Enter');
+    await page.getByText(guess).waitFor();
+    assert.equal(await page.getByRole('button', { name: 'Try again' }).count(), 0);
+    await page.getByRole('link', { name: 'to:ann -tls_out:none' }).click();
+    await page.waitForURL(/tls_out/);
+  });
+});
+
 test('mail that did not arrive: a name, a near miss and a rejected connection lead on', async () => {
   for (const [q, name, next] of [
     ['Hanna Roth', 'hr@example.com 1 message', 'address:hr@example.com'],

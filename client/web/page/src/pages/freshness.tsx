@@ -12,8 +12,10 @@ import { Icon } from '../show/icon';
 import { Reason } from '../show/reason';
 import { route } from '../show/route';
 import { ago, moment } from '../show/time';
+import { code } from '../wire/types';
 import { errorWords, outcomeText } from '../words/trouble';
 import { t } from '../words/words';
+import { MeantLinks } from './search_meant';
 
 type Asked = Pick<Reply<unknown>, 'at' | 'error' | 'again'>;
 
@@ -41,9 +43,13 @@ export function Failed({ reply }: { reply: Asked }) {
       <Icon name="warn" />
       <Reason {...errorWords(error)} />
       <span class="sp" />
-      <button type="button" class="link" onClick={() => reply.again()}>
-        {t('try_again')}
-      </button>
+      {error.code === code.invalid ? (
+        <MeantLinks error={error} />
+      ) : (
+        <button type="button" class="link" onClick={() => reply.again()}>
+          {t('try_again')}
+        </button>
+      )}
     </div>
   ) : null;
 }
