@@ -30,6 +30,9 @@ GROUPS = {
     "class": "SELECT id, class, '' FROM records",
     "disposition": "SELECT id, result, '' FROM records UNION SELECT record, result, '' FROM recipients",
     "file": "SELECT DISTINCT record, fold(name), '' FROM files",
+    # rtrim() leaves the name up to its last dot.
+    "extension": "SELECT DISTINCT record, fold(substr(name, length(rtrim(name, replace(name, '.', ''))) + 1)), '' "
+                 "FROM files WHERE instr(name, '.')",
     "from": "SELECT id, from_address, '' FROM records",
     "message_id": "SELECT id, message_id, '' FROM records",
     "network": "SELECT DISTINCT id, network_of(ip), '' FROM (" + values_of("ip") + ")",

@@ -503,7 +503,7 @@ def test_facts_not_stored(one: Gateway) -> None:
                       (f"reply_to:help@desk.test or reply_to:desk.test to:{ANN}", "")):
         one.same(text, gaps_of(one, text), {gap: True} if gap else {})
     one.same("both", gaps_of(one, "tls_out:none reply_to:desk.test"), {"lacks_tls_out": True, "lacks_reply_to": True})
-    one.same("a top list", gaps_in(one.ranking("tls_out")), {"lacks_tls_out": True})
+    one.same("a top list", (one.top("tls_out"), gaps_in(one.ranking("tls_out"))), ({"none": 1, "not_logged": 1}, {}))
     one.same("the note", one.on_terminal("records", "search", "tls_out:none").count("not_stored:tls_out"), 1)
     one.feed(at(9, *arrives(4, "Both", CARLA), f"MID 4 {sdr} desk.test", *leaves(4)[1:]))
     one.same("one mail lacks both", gaps_of(one, f"tls_out:none reply_to:help@desk.test to:{CARLA}"),
@@ -1246,7 +1246,7 @@ def test_another_command(one: Gateway) -> None:
     for command, advice in (("report top address", "group by sender, from or recipient"),
                             ("report top category", "muster report web category"),
                             ("report top domain class:web", "muster report web domain"),
-                            ("records search order sendr:mia", "Did you mean sender?"),
+                            ("records search order sendr:mia", "Did you mean sender:?"),
                             ("records show icid 7", "(--serial)")):
         _, _, said = one.site.world.muster(one.site.node, *command.split())
         check(advice in said, f"{command}: {said}")

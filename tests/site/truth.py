@@ -151,8 +151,8 @@ def route_facts(message: Message) -> Facts:
     """Mail logs show that all mail arrives with TLS 1.2, and leaves without. The CEF logs have no such fields."""
     has_mail_log = "mail_logs" in message.gateway.logs
     has_arrived = FATES[message.mail.fate].source != "gateway"
-    facts = {("tls_out", "none" if has_mail_log and message.did(Action.DELIVER) else ""),
-             ("tls_in", ("1.2" if has_mail_log else "none") if has_arrived else ""),
+    facts = {("tls_out", ("none" if has_mail_log else "not_logged") if message.did(Action.DELIVER) else ""),
+             ("tls_in", ("1.2" if has_mail_log else "not_logged") if has_arrived else ""),
              ("reason", "recipient" if message.unknown_recipient or message.malformed_recipient else "")}
     return facts | {("reason", REASONS.get(step.reason, "other")) for step in message.did(Action.BOUNCE, Action.REFUSE)}
 
