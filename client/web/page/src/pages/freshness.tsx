@@ -14,8 +14,10 @@ import { rangeOf } from '../show/range';
 import { Reason } from '../show/reason';
 import { route } from '../show/route';
 import { ago, moment } from '../show/time';
+import { code } from '../wire/types';
 import { errorWords, outcomeText } from '../words/trouble';
 import { t } from '../words/words';
+import { MeantLinks } from './search_meant';
 
 type Asked = Pick<Reply<unknown>, 'at' | 'error' | 'again'>;
 
@@ -43,9 +45,13 @@ export function Failed({ reply }: { reply: Asked }) {
       <Icon name="warn" />
       <Reason {...errorWords(error)} />
       <span class="sp" />
-      <button type="button" class="link" onClick={() => reply.again()}>
-        {t('try_again')}
-      </button>
+      {error.code === code.invalid ? (
+        <MeantLinks error={error} />
+      ) : (
+        <button type="button" class="link" onClick={() => reply.again()}>
+          {t('try_again')}
+        </button>
+      )}
     </div>
   ) : null;
 }
