@@ -212,6 +212,7 @@ add_room(server
         reports/search_offers.c
         reports/search_similar.c
         reports/search_tls.c
+        reports/search_reply_to.c
         reports/search_select.c
         alerts/account_habit.c
         alerts/alert_look.c

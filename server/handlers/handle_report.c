@@ -19,6 +19,7 @@
 #include "reports/search_count.h"
 #include "reports/search_gaps.h"
 #include "reports/search_offers.h"
+#include "reports/search_reply_to.h"
 #include "reports/search_tls.h"
 #include "search/reads.h"
 
@@ -61,6 +62,9 @@ static struct status run_job(struct read_job *read)
     if (!failed(status)) {
         status = search_note_gaps(&read->reach, &job->plan, job->ranking.key, job->report.store,
                                   job->freshness);
+    }
+    if (!failed(status)) {
+        status = search_reply_to_note(read, &job->plan, &job->freshness->notes);
     }
     if (!failed(status)) {
         status = search_tls_note(read, &job->plan, job->ranking.key, &job->freshness->notes);

@@ -6,6 +6,7 @@
 #include "catalogue/search_text.h"
 #include "handlers.h"
 #include "reports/search_gaps.h"
+#include "reports/search_reply_to.h"
 #include "reports/search_tls.h"
 #include "search/message_finder.h"
 #include "search/record_page.h"
@@ -163,6 +164,9 @@ static struct status find_messages(struct record_page *page)
     page->view.next = position->sequence;
     page->view.next_time_ms = position->time_ms;
     page->view.more = page->view.next != 0;
+    if (!failed(status)) {
+        status = search_reply_to_note(&page->job, &search->plan, &page->view.freshness.notes);
+    }
     if (!failed(status)) {
         status = search_tls_note(&page->job, &search->plan, NULL, &page->view.freshness.notes);
     }

@@ -959,6 +959,10 @@ def test_reply_to_in_a_list(one: Gateway) -> None:
     answer = one.site.node.call("report.indicators", {"text": "boss@fraud.test"})
     one.same("the address", (answer["rows"][0]["messages"], gaps_in(answer)), (1, {}))
     one.finds(answer["rows"][0]["query"], 1)
+    for text, codes in {"boss@fraud.test": ["address_is_reply_to"], "mia@partner.test": [],
+                        "from:boss@fraud.test": [], f"boss@fraud.test to:{BOB}": []}.items():
+        notes = one.site.node.call("records.search", {"key": "query", "value": text})["freshness"].get("notes", [])
+        one.same(text, [note["code"] for note in notes], codes)
     values = ["boss@fraud.test", "boss@swindle.test", "e" * 64, f"{b'listed.exe3'.hex():0>64}"]
     for order in (values, values[::-1]):
         one.same("the notes", gaps_in(one.site.node.call("report.indicators", {"text": "\n".join(order)})),

@@ -1,0 +1,69 @@
+/*
+ * Looking for mail that has a searched address only as its Reply-To.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "search_reply_to.h"
+
+#include "base/clock.h"
+#include "catalogue/notes.h"
+#include "protocol/note_list.h"
+#include "protocol/observable_table.h"
+#include "search_count.h"
+
+/* The answer waits for this. */
+#define COUNTING_MS_MAX 500U
+
+static bool has_choice(const struct search_term *term, enum record_key_kind kind, struct slice text)
+{
+    bool found = false;
+    for (size_t i = 0; !found && i < term->count; i++) {
+        found = term->choices[i].kind == kind && slice_equal(term->choices[i].text, text);
+    }
+    return found;
+}
+
+/* The whole addresses that the term asks for both as sender and as recipient. */
+static struct search_term reply_term_of(const struct search_term *term, struct arena *arena)
+{
+    struct search_term reply = {.choices = arena_alloc(arena, term->count, sizeof *term->choices)};
+    for (size_t i = 0; !term->excludes && i < term->count; i++) {
+        const struct search_choice choice = term->choices[i];
+        if (choice.kind == RECORD_KEY_SENDER && observable_type_of_choice(choice) != NULL &&
+            has_choice(term, RECORD_KEY_RECIPIENT, choice.text)) {
+            reply.choices[reply.count++] = (struct search_choice){RECORD_KEY_REPLY_TO, choice.text};
+        }
+    }
+    return reply;
+}
+
+struct status search_reply_to_note(struct read_job *job, const struct search_plan *plan,
+                                   struct codec_list *notes)
+{
+    if (plan->terms.count == SEARCH_TERMS_MAX) {
+        return OK;
+    }
+    struct report report = {.store = job->store,
+                            .end_at_ms = clock_monotonic_ms() + COUNTING_MS_MAX};
+    for (size_t i = 0; i < plan->terms.count && !failed(report.status); i++) {
+        const struct search_term reply = reply_term_of(&plan->terms.items[i], &report.arena);
+        if (reply.count == 0 || store_key_level(job->store) < MESSAGE_ROUTE_LEVEL) {
+            continue;
+        }
+        struct search_plan others = *plan;
+        others.terms.items[i].excludes = true;
+        others.terms.items[others.terms.count++] = reply;
+        search_plan_branch(&others, &report.arena);
+        if (search_count(&report, &others, COUNTING_MS_MAX).count > 0) {
+            struct buffer search = {0};
+            for (size_t k = 0; k < reply.count; k++) {
+                buffer_print(&search, "%s", k > 0 ? " or " : "");
+                search_value_print(&search, slice_of("reply_to"), reply.choices[k].text);
+            }
+            note_list_add(notes, job->arena, CODED_ADDRESS_IS_REPLY_TO(buffer_slice(&search)));
+            buffer_release(&search);
+        }
+    }
+    arena_release(&report.arena);
+    return report.status.code == STATUS_BUSY ? OK : report.status;
+}

@@ -1,0 +1,17 @@
+/*
+ * The note for a search by `address`, which finds senders and recipients, if other mail has that address as its Reply-To.
+ * The search itself is not widened, because containment deletes what a search finds, and the help desk sees no Reply-To.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_SEARCH_REPLY_TO_H
+#define SERVER_SEARCH_REPLY_TO_H
+
+#include "search/reads.h"
+#include "search/search_plan.h"
+
+/* After the job has read its answer. */
+MUST_USE struct status search_reply_to_note(struct read_job *job, const struct search_plan *plan,
+                                            struct codec_list *notes);
+
+#endif
