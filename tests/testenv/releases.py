@@ -13,7 +13,6 @@ import shutil
 import subprocess
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-# 0.3.0 is the last release with a lower feature level.
 COMMITS = {"0.3.0": "019c078b", "0.4.0": "19db8911"}
 PREVIOUS = "0.4.0"
 # Without optimisation, which compiles much sooner. A newer compiler may warn of more.
