@@ -259,7 +259,8 @@ static bool is_of_another(const struct message *known, const struct mail_event *
         known->is_finished ? MESSAGE_ENDING_MAX_MS : MESSAGE_QUEUED_MAX_MS;
     return (kind == MAIL_DELIVERY_START || kind == MAIL_DELIVERED || kind == MAIL_RESPONSE ||
             kind == MAIL_BOUNCED || kind == MAIL_FINISHED) &&
-           !known->is_held && known->last_ms + silence_max_ms < now_ms;
+           !known->is_held && (known->is_finished || !known->was_held) &&
+           known->last_ms + silence_max_ms < now_ms;
 }
 
 /* A message that has left without being held is not the one that a quarantine releases. */

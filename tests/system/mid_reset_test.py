@@ -43,6 +43,8 @@ def test_lines_that_cannot_be_the_first_message(node: Node, feed: Feed, in_one_r
         "SPAM": (first(DELIVERED), stamped(START_S, SPAM_RELEASE), "delivered"),
         "SILENT": (waiting(), stamped(START_S, DELIVERY), "pending"),
         "DELAYED": (waiting(), stamped(FIRST_S + 5 * DAY_S, DELIVERY), "delivered"),
+        "RELEASED": (waiting() + stamped(FIRST_S, [HELD.format(mid=7), RELEASE.strip()]), stamped(START_S, DELIVERY),
+                     "delivered"),
         "HELD": (first(HELD), stamped(START_S, RELEASE + DELIVERY), "delivered"),
     }
     for serial, (earlier, later, result) in rows.items():
