@@ -54,9 +54,8 @@ struct slice file_withdrawal_verdict(struct file_withdrawal withdrawal, struct s
 {
     char time[CLOCK_TEXT_SIZE];
     const bool holds = file_withdrawal_holds(withdrawal);
-    (void)snprintf(room, MESSAGE_TEXT_SIZE_MAX, "Verdict %s at %.19sZ for %.*s",
-                   holds ? "withdrawn" : "MALICIOUS",
+    (void)snprintf(room, MESSAGE_TEXT_SIZE_MAX, "Verdict of %.19sZ: %s, for the file %.*s",
                    clock_format(holds ? withdrawal.withdrawn_ms : withdrawal.malicious_ms, time),
-                   SLICE_ARG(sha256));
+                   holds ? "threat withdrawn" : "malicious", SLICE_ARG(sha256));
     return slice_of(room);
 }

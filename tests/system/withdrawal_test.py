@@ -23,7 +23,7 @@ def test_a_withdrawn_verdict_raises_no_alert(node: Node, feed: Feed) -> None:
     feed.mail("MX", lines(1, "ann", scan_lines(LOGO) + HELD) + verdict_line(LOGO, began_s), began_s)
     wait_for("the verdict", lambda: "MALICIOUS" in verdicts(node, 1))
     feed.mail("MX", verdict_line(LOGO, began_s + 60, "CLEAN"), began_s + 60)
-    withdrawn = time.strftime(f"Verdict withdrawn at %Y-%m-%dT%H:%M:%SZ for {LOGO}", time.gmtime(began_s + 60))
+    withdrawn = time.strftime(f"%Y-%m-%dT%H:%M:%SZ: threat withdrawn, for the file {LOGO}", time.gmtime(began_s + 60))
     wait_for("the withdrawal", lambda: withdrawn in verdicts(node, 1))
 
     feed.mail("MX", ["MID 1 released from all quarantines", *DELIVERED.format(mid=1).splitlines(),
