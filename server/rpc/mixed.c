@@ -20,7 +20,7 @@
 #include "protocol/mail_report.h"
 #include "protocol/rpc_level.h"
 #include "protocol/search_params.h"
-#include "protocol/search_terms.h"
+#include "protocol/search_results.h"
 
 #define UNMIXED_LEVEL 2
 #define SEARCHING_REPORTS_LEVEL 4
@@ -137,6 +137,19 @@ static struct status keep_question_here(struct call *call, enum rpc_method metho
     return OK;
 }
 
+/* A leader of 0.4.0 takes any recipient's result, and lists originals. */
+static bool needs_result_rules(const struct rpc_search *search, const struct key_row *ranked,
+                               struct arena *arena)
+{
+    struct search_terms terms = {0};
+    if (search == NULL || failed(search_terms_of(search, arena, &terms))) {
+        return false;
+    }
+    const struct result_rules rules = search_results_rules(&terms, ranked);
+    return (rules.names_recipient && (rules.names_result || rules.names_reason)) ||
+           rules.may_repeat_rejection || rules.excludes_finding;
+}
+
 /* A leader of 0.4.0 finds nothing for a wildcard or the name of an appliance, and lacks some keys. */
 static bool needs_level_5(struct call *call, enum rpc_method method)
 {
@@ -151,8 +164,32 @@ static bool needs_level_5(struct call *call, enum rpc_method method)
                                     .key = slice_of(SEARCH_KEY_QUERY), .value = *params.text}))) {
         return true;
     }
+    if (call->row->routing == RPC_READ && needs_result_rules(params.search, ranked, &call->arena)) {
+        return true;
+    }
     return failed(appliance_names_resolve(call)) || call->in != typed ||
            call->unknown_serials.count > 0;
+}
+
+/* Any member may lead later, so each must understand a watch. */
+static struct status check_watch(struct call *call)
+{
+    uint64_t level;
+    if (failed(store_level(call->daemon->store, &level)) || level >= RECORD_ANSWERS_LEVEL ||
+        !knows_level(call)) {
+        return OK;
+    }
+    const struct status status = call_decode(call);
+    if (failed(status)) {
+        return status;
+    }
+    const struct slice *text = search_params_copy(call->row->params, call->in, &call->arena).text;
+    struct search_terms terms = {0};
+    if (text != NULL && !failed(search_terms_parse(*text, &call->arena, &terms)) &&
+        (terms.has_pattern || search_terms_key_level(&terms) >= RECORD_ANSWERS_LEVEL)) {
+        return call_refuse(call, REFUSAL_LEVEL);
+    }
+    return OK;
 }
 
 static struct status check_at_level_4(struct call *call, enum rpc_method method)
@@ -214,6 +251,9 @@ struct status mixed_check_call(struct call *call)
     struct status status = keep_question_here(call, method);
     if (!failed(status)) {
         status = check_at_level_4(call, method);
+    }
+    if (!failed(status) && method == RPC_WATCH_ADD) {
+        status = check_watch(call);
     }
     return failed(status) ? status : check_at_level_1(call, method);
 }

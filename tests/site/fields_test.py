@@ -177,6 +177,8 @@ def test_upgrade(world: World) -> None:
         cluster.leader()
 
     restart(MUSTER_HOLD_LEVEL="1")
+    with pytest.raises(RpcError, match="level"):
+        node.call("watch.add", {"name": "macros", "search": "*.docm"})
     check_searches(node)
     for key in "sender", "tls_in", "extension":
         told = ranking(node, key)

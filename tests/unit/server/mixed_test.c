@@ -203,6 +203,8 @@ static void test_questions_of_level_5(void **state)
         {"a wildcard", RPC_REPORT_COUNT, OWN_COPY,
          &(struct rpc_search){.key = TEXT("query"), .value = TEXT("to:*@x.test")}},
         {"a new key", RPC_REPORT_TOP, OWN_COPY, &(struct rpc_top_query){.kind = TEXT("extension")}},
+        {"a recipient's result", RPC_RECORDS_SEARCH, OWN_COPY,
+         &(struct rpc_search){.key = TEXT("query"), .value = TEXT("to:ann result:delivered")}},
         {"a watch", RPC_WATCH_ADD, REFUSED,
          &(struct rpc_watch_add){.name = TEXT("macros"), .search = TEXT("*.docm")}},
     };
