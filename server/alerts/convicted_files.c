@@ -85,9 +85,9 @@ static struct status examine_file(struct store *store, const struct message_reco
     struct codec_list page = {0};
     struct record_position position = {0};
     struct status status = store_find_newest(store, arena, &query, VERDICTS_MAX, &page, &position);
-    struct file_withdrawal withdrawal = {0};
-    if (!failed(status) && page.count > 0) {
-        status = file_withdrawal_find(store, arena, file.sha256, &withdrawal);
+    struct withdrawal_search withdrawal = {0};
+    while (!failed(status) && page.count > 0 && withdrawal.state != WITHDRAWAL_KNOWN) {
+        status = file_withdrawal_step(store, arena, file.sha256, &withdrawal);
     }
     for (size_t i = 0; !failed(status) && i < page.count; i++) {
         struct message_record record;
@@ -96,7 +96,7 @@ static struct status examine_file(struct store *store, const struct message_reco
         if (failed(status) || !record_is_file_verdict(&record)) {
             continue;
         }
-        if (file_withdrawal_holds(withdrawal) && record.verdicts.count > 0) {
+        if (file_withdrawal_holds(withdrawal.found) && record.verdicts.count > 0) {
             remove_verdict(standing, *(const struct slice *)record.verdicts.items);
             continue;
         }

@@ -8,9 +8,11 @@
 #include "alerts/watch_set.h"
 #include "catalogue/alerts.h"
 #include "handlers.h"
+#include "merge/file_verdicts.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "protocol/note_list.h"
 
 _Static_assert(RPC_WATCHES_MAX == STORE_WATCHES_MAX &&
                    RPC_WATCH_SEARCH_SIZE_MAX == STORE_WATCH_SEARCH_SIZE_MAX,
@@ -23,6 +25,34 @@ static bool has_alerts(const struct call *call)
 }
 
 /* ---- Alerts ---- */
+
+/* The search of a malware alert begins with its file's digest, if the log has one. */
+static bool is_withdrawn(struct call *call, const struct alert_view *alert)
+{
+    struct search_terms terms = {0};
+    return alert->finding.kind == ALERT_MALWARE && call->daemon->file_verdicts != NULL &&
+           !failed(search_terms_parse(alert->finding.search, &call->arena, &terms)) &&
+           terms.count > 0 &&
+           file_verdicts_is_withdrawn(call->daemon->file_verdicts, terms.items[0].choices[0].text);
+}
+
+static void note_withdrawn(struct call *call, const struct alert_view *const *alerts, size_t count,
+                           struct codec_list *notes)
+{
+    struct buffer named = {0};
+    for (size_t i = 0; i < count; i++) {
+        if (alerts[i]->done_ms == 0 && is_withdrawn(call, alerts[i])) {
+            const struct alert_finding *finding = &alerts[i]->finding;
+            const struct slice name = finding->value.size > 0 ? finding->value : finding->detail;
+            buffer_print(&named, "%s%llu (%.*s)", named.size > 0 ? ", " : "",
+                         (unsigned long long)alerts[i]->number, SLICE_ARG(name));
+        }
+    }
+    if (named.size > 0) {
+        note_list_add(notes, &call->arena, CODED_ALERT_VERDICT_WITHDRAWN(buffer_slice(&named)));
+    }
+    buffer_release(&named);
+}
 
 static struct status reply_alerts(struct call *call, const struct alert_view *const *alerts,
                                   size_t count, uint64_t next)
@@ -37,7 +67,7 @@ static struct status reply_alerts(struct call *call, const struct alert_view *co
     if (failed(status)) {
         return status;
     }
-    const struct rpc_alerts answer = {
+    struct rpc_alerts answer = {
         .alerts = {rows, count},
         .next = next,
         .open = counters.open,
@@ -45,6 +75,7 @@ static struct status reply_alerts(struct call *call, const struct alert_view *co
         .waiting = alerter_waiting(daemon->alerter, daemon, &counters),
         .freshness = daemon_freshness(daemon, call->options.stale),
     };
+    note_withdrawn(call, alerts, count, &answer.freshness.notes);
     return call_reply(call, &answer);
 }
 

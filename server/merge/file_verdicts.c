@@ -36,8 +36,7 @@ struct malicious_file {
     struct buffer verdicts[FILE_VERDICTS_MAX];
     size_t verdict_count;
     /* Looked up before the first sweep that follows a verdict record. */
-    struct file_withdrawal withdrawal;
-    bool is_withdrawal_known;
+    struct withdrawal_search withdrawal;
 
     bool is_queued;
     struct malicious_file *next_queued;
@@ -108,6 +107,12 @@ static void become(struct file_verdicts *worker, enum worker_state next)
 static struct slice digest_of(const struct malicious_file *file)
 {
     return (struct slice){.data = file->sha256, .size = FILE_DIGEST_SIZE};
+}
+
+static bool is_withdrawn(const struct malicious_file *file)
+{
+    return file->withdrawal.state == WITHDRAWAL_KNOWN &&
+           file_withdrawal_holds(file->withdrawal.found);
 }
 
 /* NULL if the digest is not there. `*position` is where it stands, or would. */
@@ -235,7 +240,7 @@ static struct status load_record(struct file_verdicts *worker, const struct reco
     add_verdict(file, *(const struct slice *)record.verdicts.items);
     file->sequence = view->sequence > file->sequence ? view->sequence : file->sequence;
     file->is_unasked = true;
-    file->is_withdrawal_known = false;
+    file->withdrawal = (struct withdrawal_search){0};
     enqueue(&worker->table, file, 0);
     return OK;
 }
@@ -277,7 +282,7 @@ static void prepare_sweep(const struct malicious_file *file, struct file_sweep *
 {
     *out = (struct file_sweep){.sha256 = digest_of(file),
                                .verdict_count = file->verdict_count,
-                               .withdrawal = file->withdrawal};
+                               .withdrawal = file->withdrawal.found};
     for (size_t i = 0; i < file->verdict_count; i++) {
         out->verdicts[i] = buffer_slice(&file->verdicts[i]);
     }
@@ -290,32 +295,22 @@ static struct status find_withdrawal(struct file_step *step, struct malicious_fi
     struct status status = store_flush_for(step->store, &of_file);
     if (!failed(status)) {
         status =
-            file_withdrawal_find(step->store, &step->arena, digest_of(file), &file->withdrawal);
-    }
-    if (failed(status)) {
-        return status;
+            file_withdrawal_step(step->store, &step->arena, digest_of(file), &file->withdrawal);
     }
     step->read_size += FILE_QUERY_SIZE;
-    file->is_withdrawal_known = true;
-    file->is_unasked = file->is_unasked && !file_withdrawal_holds(file->withdrawal);
-    return OK;
+    file->is_unasked = file->is_unasked && !is_withdrawn(file);
+    return status;
 }
 
-static struct status start_sweep(struct file_verdicts *worker)
+static void start_sweep(struct file_verdicts *worker)
 {
     struct file_table *table = &worker->table;
     struct malicious_file *file = table->first_queued;
-    const struct status status =
-        file->is_withdrawal_known ? OK : find_withdrawal(&worker->step, file);
-    if (failed(status)) {
-        return status;
-    }
     table->first_queued = file->next_queued;
     table->queued_count--;
     table->swept = file;
     file->is_queued = false;
     prepare_sweep(file, &worker->sweep);
-    return OK;
 }
 
 /* A sweep that changed messages is repeated: the next one confirms them, and finds their copies. */
@@ -358,8 +353,10 @@ static struct status work(struct file_verdicts *worker)
         } else if (may_load) {
             worker->submitted = NULL;
             status = load_page(worker);
+        } else if (table->first_queued->withdrawal.state != WITHDRAWAL_KNOWN) {
+            status = find_withdrawal(&worker->step, table->first_queued);
         } else {
-            status = start_sweep(worker);
+            start_sweep(worker);
         }
     }
     return status;
@@ -454,8 +451,10 @@ static void on_record(struct file_table *table, const struct message_record *rec
         struct malicious_file *file = observables[i].value.size == FILE_DIGEST_SIZE
                                           ? table_find(table, observables[i].value, &position)
                                           : NULL;
-        if (file != NULL && (is_verdict || !file_withdrawal_holds(file->withdrawal))) {
-            file->is_withdrawal_known = file->is_withdrawal_known && !is_verdict;
+        if (file != NULL && is_verdict) {
+            file->withdrawal = (struct withdrawal_search){0};
+        }
+        if (file != NULL && !is_withdrawn(file)) {
             enqueue(table, file, 0);
         }
     }
@@ -530,7 +529,8 @@ void file_verdicts_ask(const struct file_verdicts *worker, struct file_question 
 {
     out->count = 0;
     for (size_t i = 0; i < worker->table.count && out->count < FILE_QUESTION_MAX; i++) {
-        if (worker->table.files[i]->is_unasked && worker->table.files[i]->is_withdrawal_known) {
+        if (worker->table.files[i]->is_unasked &&
+            worker->table.files[i]->withdrawal.state == WITHDRAWAL_KNOWN) {
             memcpy(out->digests[out->count++], worker->table.files[i]->sha256, FILE_DIGEST_SIZE);
         }
     }
@@ -562,7 +562,7 @@ static void recall_message(struct file_verdicts *worker, const struct message_st
     for (size_t i = 0; story->whole.mid != 0 && i < story->whole.observables.count; i++) {
         size_t position = 0;
         struct malicious_file *file = table_find(&worker->table, observables[i].value, &position);
-        if (first == NULL && file != NULL && !file_withdrawal_holds(file->withdrawal)) {
+        if (first == NULL && file != NULL && !file_withdrawal_holds(file->withdrawal.found)) {
             first = file;
         }
     }
@@ -625,6 +625,13 @@ size_t file_verdicts_alerts(const struct file_verdicts *worker, uint64_t now_ms,
         }
     }
     return count;
+}
+
+bool file_verdicts_is_withdrawn(const struct file_verdicts *worker, struct slice sha256)
+{
+    size_t position = 0;
+    const struct malicious_file *file = table_find(&worker->table, sha256, &position);
+    return file != NULL && is_withdrawn(file);
 }
 
 void file_verdicts_create(const struct file_verdicts_options *options, struct file_verdicts **out)

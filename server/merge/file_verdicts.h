@@ -74,6 +74,9 @@ void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint6
 /* Whether all verdicts are loaded and all files swept. */
 bool file_verdicts_are_idle(const struct file_verdicts *worker);
 
+/* False, too, unless this node leads and has loaded the file. */
+bool file_verdicts_is_withdrawn(const struct file_verdicts *worker, struct slice sha256);
+
 #define FILE_QUESTION_MAX 256U
 
 /* Files that the archive is to be searched for. */

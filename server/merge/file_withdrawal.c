@@ -9,23 +9,25 @@
 
 #include "base/clock.h"
 
-/* Records that are read for each kind of verdict. */
-#define RECORDS_MAX 16
+#define PAGE_COUNT 16
 
 /* Verdict records have no key of their own, but the words of their verdict are indexed as a subject. */
-static struct status find_newest(struct store *store, struct arena *arena, struct slice sha256,
-                                 bool is_malicious, uint64_t *at_ms)
+struct status file_withdrawal_step(struct store *store, struct arena *arena, struct slice sha256,
+                                   struct withdrawal_search *search)
 {
+    const bool is_malicious = search->state == WITHDRAWAL_SEEK_MALICIOUS;
+    uint64_t *at_ms = is_malicious ? &search->found.malicious_ms : &search->found.withdrawn_ms;
     const struct record_query query = {
         .keys = {{RECORD_KEY_SHA256, sha256},
                  {RECORD_KEY_WORD, slice_of(is_malicious ? "malicious" : "retrospective")},
                  {RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(MESSAGE_FINISHED))}},
         .key_count = 3,
         .kind = RECORD_MESSAGE,
+        .before_sequence = search->before_sequence,
     };
     struct codec_list page = {0};
-    struct record_position position = {0};
-    struct status status = store_find_newest(store, arena, &query, RECORDS_MAX, &page, &position);
+    uint64_t next = 0;
+    struct status status = store_find(store, arena, &query, PAGE_COUNT, &page, &next);
     const struct record_view *views = page.items;
     for (size_t i = 0; !failed(status) && i < page.count; i++) {
         struct message_record record;
@@ -35,18 +37,14 @@ static struct status find_newest(struct store *store, struct arena *arena, struc
             *at_ms = record.last_ms;
         }
     }
-    return status;
-}
-
-struct status file_withdrawal_find(struct store *store, struct arena *arena, struct slice sha256,
-                                   struct file_withdrawal *out)
-{
-    *out = (struct file_withdrawal){0};
-    const struct status status = find_newest(store, arena, sha256, false, &out->withdrawn_ms);
-    if (failed(status) || out->withdrawn_ms == 0) {
+    if (failed(status)) {
         return status;
     }
-    return find_newest(store, arena, sha256, true, &out->malicious_ms);
+    search->before_sequence = next;
+    if (next == 0) {
+        search->state = is_malicious || *at_ms == 0 ? WITHDRAWAL_KNOWN : WITHDRAWAL_SEEK_MALICIOUS;
+    }
+    return OK;
 }
 
 struct slice file_withdrawal_verdict(struct file_withdrawal withdrawal, struct slice sha256,

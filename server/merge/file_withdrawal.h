@@ -25,9 +25,16 @@ static inline bool file_withdrawal_holds(struct file_withdrawal withdrawal)
     return withdrawal.withdrawn_ms > withdrawal.malicious_ms;
 }
 
-/* Reads what was flushed. `malicious_ms` is looked up only if there is a withdrawal. */
-MUST_USE struct status file_withdrawal_find(struct store *store, struct arena *arena,
-                                            struct slice sha256, struct file_withdrawal *out);
+/* Zero begins a search. It looks for malicious verdicts only if there is a withdrawal. */
+struct withdrawal_search {
+    enum { WITHDRAWAL_SEEK_WITHDRAWN, WITHDRAWAL_SEEK_MALICIOUS, WITHDRAWAL_KNOWN } state;
+    uint64_t before_sequence;
+    struct file_withdrawal found;
+};
+
+/* One bounded query of what was flushed. Repeat it until the state is WITHDRAWAL_KNOWN. */
+MUST_USE struct status file_withdrawal_step(struct store *store, struct arena *arena,
+                                            struct slice sha256, struct withdrawal_search *search);
 
 /* The verdict by which messages show the latest change: the withdrawal, or that it no longer holds. */
 struct slice file_withdrawal_verdict(struct file_withdrawal withdrawal, struct slice sha256,

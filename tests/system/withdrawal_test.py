@@ -36,3 +36,10 @@ def test_a_withdrawn_verdict_raises_no_alert(node: Node, feed: Feed) -> None:
     alerts = json.loads(node.muster("alert", "list", "-o", "json"))["alerts"]
     assert [alert["people"] for alert in alerts] == [["cleo@corp.example"]]
     assert "MALICIOUS" not in verdicts(node, 2)
+
+    def notes() -> list[str]:
+        return [note["code"] for note in node.call("alert.list")["freshness"].get("notes", [])]
+
+    assert notes() == []
+    feed.mail("MX", verdict_line(WORM, began_s + 300, "UNKNOWN"), began_s + 300)
+    wait_for("the open alert has a note", lambda: notes() == ["alert_verdict_withdrawn"])

@@ -505,7 +505,11 @@ static void test_newest_verdict_decides(void **state)
     CHECK_U64(highest("A", 1, 3).verdicts.count, 2);
 
     check_row("an older verdict is read last, and the leader changes");
-    submit(verdict_at(2, VERDICT));
+    for (uint64_t i = 0; i < 40; i++) { /* More than one query reads. */
+        struct message_record older = verdict_at(2, VERDICT);
+        older.icid += 100 + i;
+        submit(older);
+    }
     node.term++;
     (void)settle();
     CHECK_U64(highest("A", 2, 1).verdicts.count, 0);
