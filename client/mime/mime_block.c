@@ -36,15 +36,16 @@ enum role {
     ROLE_OTHER,
 };
 
-/* The names of RFC 5322 mean what they say. Only Reply-To has translations, because it has the shape of Cc. */
-static const struct {
-    const char *label;
-    enum role role;
-} names[] = {
-    {"From", ROLE_FROM},           {"Date", ROLE_DATE},           {"To", ROLE_RECIPIENTS},
-    {"Cc", ROLE_RECIPIENTS},       {"Subject", ROLE_SUBJECT},     {"Received", ROLE_OTHER},
-    {"References", ROLE_OTHER},    {"Sender", ROLE_OTHER},        {"Reply-To", ROLE_REPLY_TO},
-    {"Antwort an", ROLE_REPLY_TO}, {"Répondre à", ROLE_REPLY_TO}, {"返信先", ROLE_REPLY_TO},
+/* These decide where they stand, since a subject can look like any other value. Each row ends with NULL. */
+static const char *const labels[][20] = {
+    [ROLE_FROM] = {"From", "Von", "De", "差出人", "送信者", "送信元"},
+    [ROLE_DATE] = {"Sent", "Date", "Gesendet", "Datum", "Envoyé", "送信日時", "送信済み", "日付",
+                   "日時"},
+    [ROLE_RECIPIENTS] = {"To", "An", "À", "Pour", "宛先", "送信先", "Cc", "Kopie (CC)", "Kopie",
+                         "Copie à"},
+    [ROLE_SUBJECT] = {"Subject", "Betreff", "Objet", "Sujet", "件名"},
+    [ROLE_REPLY_TO] = {"Reply-To", "Antwort an", "Répondre à", "返信先"},
+    [ROLE_OTHER] = {"Received", "References", "Sender", "Organization", "Organisation", "組織"},
 };
 
 struct line {
@@ -76,6 +77,16 @@ static bool begins(const char *text, const char *word)
 static bool has(struct slice text, const char *part)
 {
     return text.size > 0 && memmem(text.data, text.size, part, strlen(part)) != NULL;
+}
+
+static bool has_caseless(struct slice text, struct slice part)
+{
+    for (size_t i = 0; part.size > 0 && i + part.size <= text.size; i++) {
+        if (strncasecmp((const char *)text.data + i, part.data, part.size) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- Values ---- */
@@ -150,11 +161,19 @@ static bool is_addresses(struct slice value)
 
 /* ---- Lines ---- */
 
+static bool is_among(struct slice label, const char *const *known)
+{
+    while (*known != NULL && slice_compare_caseless(label, slice_of(*known)) != 0) {
+        known++;
+    }
+    return *known != NULL;
+}
+
 static enum role role_of_label(struct slice label)
 {
-    for (size_t i = 0; i < COUNT(names); i++) {
-        if (slice_compare_caseless(label, slice_of(names[i].label)) == 0) {
-            return names[i].role;
+    for (size_t role = 0; role < COUNT(labels); role++) {
+        if (is_among(label, labels[role])) {
+            return (enum role)role;
         }
     }
     return has(label, "-") && !has(label, " ") ? ROLE_OTHER : ROLE_UNKNOWN;
@@ -230,16 +249,27 @@ static struct line read_folded(const char *at)
     return line;
 }
 
+static bool is_second(const struct lines *lines, const struct line *line)
+{
+    const bool is_single = line->role != ROLE_UNKNOWN && line->role != ROLE_RECIPIENTS;
+    for (size_t i = 0; i < lines->count; i++) {
+        if (slice_equal(lines->items[i].label, line->label) ||
+            (is_single && lines->items[i].role == line->role)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The text below a block may begin with "Note:" or "Link:", and its links must be read. */
 static bool belongs(const struct lines *lines, const struct line *line, bool follows_blank,
                     struct slice subject)
 {
-    for (size_t i = 0; i < lines->count; i++) {
-        if (slice_equal(lines->items[i].label, line->label)) {
-            return false;
-        }
+    if (is_second(lines, line)) {
+        return false;
     }
-    if (line->role != ROLE_UNKNOWN && line->role != ROLE_OTHER) {
+    if (line->role != ROLE_UNKNOWN && line->role != ROLE_OTHER &&
+        (!follows_blank || lines->items[0].role != ROLE_UNKNOWN)) {
         return true;
     }
     if (lines->count == 0 && (line->role == ROLE_OTHER || line->value.size == 0)) {
@@ -248,7 +278,7 @@ static bool belongs(const struct lines *lines, const struct line *line, bool fol
     if (line->label.size == 0 || (lines->count > 1 && follows_blank != lines->is_spaced)) {
         return false;
     }
-    return !(has(line->value, "://") || has(line->value, "www.")) ||
+    return !(has(line->value, "://") || (line->role == ROLE_UNKNOWN && has(line->value, "www."))) ||
            repeats_subject(line->value, subject);
 }
 
@@ -367,12 +397,35 @@ static bool has_two_signs(struct lines *lines, const struct line *from, bool is_
     return is_full && date == from + 1 && (is_in_report || is_repeated);
 }
 
+/* "Email: ann@example.com" right above a block looks like its sender. The true sender then stands between it and the date,
+ * where a few programs write the recipients, so two more signs are needed. */
+static bool is_signature(const struct lines *lines, const struct line *from,
+                         const struct line *date, struct slice reporter)
+{
+    bool has_rival = false;
+    bool has_later_recipients = false;
+    if (date == NULL || role_of_label(from->label) == ROLE_FROM) {
+        return false;
+    }
+    for (const struct line *line = from + 1; line < lines->items + lines->count; line++) {
+        has_rival |= line < date && line->role != ROLE_SUBJECT;
+        has_later_recipients |= line > date && line->role == ROLE_RECIPIENTS;
+    }
+    const bool is_own = has_caseless(from->value, reporter);
+    return has_rival && is_own + !is_mailbox(from->value) + has_later_recipients >= 2;
+}
+
 static bool is_of_mail(struct lines *lines, const struct rpc_reported_mail *outer)
 {
     const struct line *from = find(lines, ROLE_FROM);
     const struct line *subject = find(lines, ROLE_SUBJECT);
     const struct line *date = find(lines, ROLE_DATE);
-    if (from == NULL) {
+    const struct line *first = lines->items;
+    if (from == NULL || is_signature(lines, from, date, outer->from)) {
+        return false;
+    }
+    /* Any other line above the sender is the reporter's. */
+    if (first != from && first != subject && role_of_label(first->label) == ROLE_UNKNOWN) {
         return false;
     }
     if (subject == NULL) {

@@ -6,9 +6,9 @@
  *     Para: Ann Lee
  *     Asunto: Your payslip
  *
- * It is a few lines of "label: value". The values show what each line is: a date, addresses, or the subject of the mail
- * around it. The order decides the rest, since all programs name the sender before the recipients. Signatures and invoices
- * have such lines too, so a block needs two signs of being a mail's.
+ * It is a few lines of "label: value". English, French, German and Japanese labels are known. Otherwise the values show what
+ * each line is: a date, addresses, or the subject of the mail around it. The order decides the rest, since all programs name
+ * the sender before the recipients. Signatures and invoices have such lines too, so such a block needs two signs of being a mail's.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

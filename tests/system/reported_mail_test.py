@@ -103,6 +103,32 @@ def test_forwards_are_known_by_their_shape(analyst: Analyst) -> None:
                     [(sender, "2025-01-14T09:05:00.000Z")])
 
 
+def forwarded(analyst: Analyst, subject: str, text: str) -> list[tuple[str, str, list[str]]]:
+    mails = read(analyst, source("ann@home.example", "help@home.example", subject, f"{text}\n\n{LINK}\n"))
+    return [(one["from"], one["subject"], one["recipients"]) for one in mails[1:]]
+
+
+def test_a_signature_is_no_part_of_a_forward(analyst: Analyst) -> None:
+    ann = "ann@home.example"
+    for labels in ("From Sent To Subject", "差出人 送信日時 宛先 件名", "De Enviado Para Asunto", "Van Verzonden Aan Onderwerp"):
+        for signature, sender, to in (
+                ("Email: Ann@home.example", EVE, "Lee"), (f"Tel: 1\nMail: <mailto:{ann}>\nFax: 2", EVE, ann),
+                ("Email: desk@home.example", EVE, ann), ("Tel: 1\nEmail: desk@home.example\n", EVE, ann),
+                ("I never sent this.", ann, ann)):
+            values = (f"Post <{sender}>", "14.01.2025 9:05", to, SUBJECT)
+            text = signature + "".join(f"\n{label}: {value}" for label, value in zip(labels.split(), values))
+            for subject in (f"XY: {SUBJECT}", "Odd"):
+                check_equal(f"{text} under {subject}", forwarded(analyst, subject, text), [(sender, SUBJECT, [ann])])
+
+
+def test_known_labels_decide(analyst: Analyst) -> None:
+    for block in ("Von: {}\nDatum: 14.01.2025 9:05\nBetreff: {}\nAn: Lee", "De : {}\nObjet : {}\n\nSujet : Autre",
+                  "差出人: {}\n件名: {}", "From: {}\nMessage-ID: <1@www.parcel.test>\nSubject: {}"):
+        for subject in (SUBJECT, "ben@home.example has mail", "Renew www.home.example", "Call of 13.01.2025 8:00"):
+            text = block.format(EVE, subject)
+            check_equal(text, forwarded(analyst, "Odd", text), [(EVE, subject, ["ann@home.example"])])
+
+
 def test_other_labelled_lines_are_no_forward(analyst: Analyst) -> None:
     for text in ("Tel: 0123\nMail: eve@parcel.test<mailto:eve@parcel.test>\nOffice: Lyon",
                  "Account: ann@home.example\nDate: 14 Jan 2025 09:05\nDevice: Phone\nPlace: Lyon",
