@@ -17,6 +17,9 @@
 #define BASE64_HTTP "aHR0c"
 #define BASE64_VERSION_SIZE_MAX 2
 
+/* Google leads from this path to the address that follows it without a scheme. */
+#define AMP_PATH "/amp/s/"
+
 /* In the order of their values (RFC 4648, section 5). */
 static const char base64_digits[] =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
@@ -223,6 +226,9 @@ static bool restore_all(struct slice text, struct slice removed, bool counts_byt
 /* Some mail programs make one slash of the two after the scheme, since they stand in a path. */
 static void restore_slash(struct target *target)
 {
+    if (target->size >= LINK_SIZE_MAX) {
+        return;
+    }
     const size_t colon = before_any((struct slice){target->bytes, target->size}, ":/").size;
     char *at = target->bytes + colon;
     if (colon + 2 < target->size && at[0] == ':' && at[1] == '/' && at[2] != '/') {
@@ -251,7 +257,7 @@ static void decode_starred(struct slice rest, struct target *out)
     if (removed.size > LINK_SIZE_MAX ||
         !(restore_all(text, characters, true, out) || restore_all(text, characters, false, out))) {
         out->size = 0;
-    } else if (out->size < LINK_SIZE_MAX) {
+    } else {
         restore_slash(out);
     }
 }
@@ -320,6 +326,7 @@ static bool decode_rest(struct slice rest, struct target *out)
     } else {
         decode_escapes(rest, '%', '/', out);
     }
+    restore_slash(out);
     return is_link(text_of(out));
 }
 
@@ -436,6 +443,11 @@ static const struct wrapper {
     {"clicktime.symantec.com", "", NULL},
     {"protect2.fireeye.com", "", NULL},
     {"protect.checkpoint.com", "", NULL},
+    {"inky.com", "/link?", NULL},
+    {"google.com", AMP_PATH, NULL},
+    {"google.??", AMP_PATH, NULL},
+    {"google.co.??", AMP_PATH, NULL},
+    {"google.com.??", AMP_PATH, NULL},
 };
 
 static bool is_in_domain(struct slice host, const char *domain)
@@ -479,12 +491,17 @@ static bool unwrap_once(struct slice link, uint64_t level, struct target *out)
     if (wrapper == NULL) {
         return false;
     }
-    if (level >= RECORD_ANSWERS_LEVEL) {
-        return find_carried(path_of(link), out);
-    }
+    const struct slice rest = after(path_of(link), strlen(wrapper->path));
     out->size = 0;
-    if (wrapper->unwrap_released != NULL) {
-        wrapper->unwrap_released(after(path_of(link), strlen(wrapper->path)), out);
+    if (level < RECORD_ANSWERS_LEVEL) {
+        if (wrapper->unwrap_released != NULL) {
+            wrapper->unwrap_released(rest, out);
+        }
+    } else if (strcmp(wrapper->path, AMP_PATH) == 0) {
+        put_all(out, slice_of("https://"));
+        decode_escapes(rest, '%', '/', out);
+    } else {
+        return find_carried(path_of(link), out);
     }
     return text_of(out).size > 0;
 }

@@ -19,6 +19,8 @@ static const char *const beginnings[] = {
     "https://urldefense.com/v2/url?u=http-3A__a.test_",
     "https://urldefense.com/v3/__",
     "https://urldefense.com/v3/__http://a.test/**A*__;",
+    "https://google.com/amp/s/",
+    "https://protect.checkpoint.com/v2/___https:/",
 };
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
