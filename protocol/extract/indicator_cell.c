@@ -155,6 +155,19 @@ static bool is_lost_in_sentence(const struct plain_text *plain, struct slice wor
            plain_text_dense_end(before(word, ".")) > 0 && finding_of(word).kind == FINDING_DOMAIN;
 }
 
+/* A label holds up to the next, as in "Subject: Invoice, Sender: eve@evil.example". */
+static unsigned kinds_from(struct slice rest, unsigned kinds)
+{
+    if (!begins_among(rest, ",;|\t")) {
+        return kinds;
+    }
+    const struct slice field = slice_cut(after(rest, 1), INDICATOR_NAME_SIZE);
+    const struct slice label = before(field, ":,;|\t");
+    const bool is_label =
+        begins(after(field, label.size), ":") && indicator_type_kinds(label) != INDICATOR_KINDS_ANY;
+    return is_label ? indicator_type_kinds_behind(label) : kinds;
+}
+
 static void add_words(struct indicator_cells *cells, struct slice source, unsigned kinds)
 {
     const size_t found_size = cells->found.size;
@@ -163,6 +176,7 @@ static void add_words(struct indicator_cells *cells, struct slice source, unsign
     bool has_word = false;
     for (struct slice rest = line; rest.size > 0 && !is_comment(line, rest);) {
         const struct slice word = {rest.data, word_size(rest)};
+        kinds = kinds_from(rest, kinds);
         if (is_lost_in_sentence(&plain, word, after(rest, word.size))) {
             cells->unread = word;
         } else if (word.size > 0 && !is_filler(word, after(rest, word.size))) {
@@ -213,14 +227,11 @@ void indicator_cell_add(struct indicator_cells *cells, struct typed_value stated
     }
 }
 
-/* After "File name:" or "filename,", only the file's hash counts. In an advisory, "Link:" is the malicious one. */
 static unsigned kinds_of_line(struct slice line, struct arena *arena)
 {
     const struct slice start = plain_text_of(slice_cut(line, INDICATOR_NAME_SIZE), arena).text;
     const struct slice label = trim(before(start, ":,;|\t"), " \"-*", " \"");
-    const bool is_other = !has(label, ".") && !is_listed(label, " link other text ") &&
-                          indicator_type_kinds(label) == 0;
-    return is_other ? 1U << (unsigned)FINDING_SHA256 : INDICATOR_KINDS_ANY;
+    return indicator_type_kinds_behind(label);
 }
 
 void indicator_cell_add_line(struct indicator_cells *cells, struct slice line)

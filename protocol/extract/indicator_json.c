@@ -14,6 +14,7 @@
  */
 #include "indicator_json.h"
 
+#include <ctype.h>
 #include <jansson.h>
 
 #include "catalogue/indicators.h"
@@ -33,6 +34,8 @@ struct document {
     struct buffer *table;
     /* By a STIX id, the property that makes the object no indicator. */
     json_t *excluded;
+    /* The same by a value in the pattern of such an object. OpenCTI repeats those as observable objects. */
+    json_t *withdrawn;
     /* It has an object of STIX or MISP. */
     bool is_known;
     bool lacks_memory;
@@ -88,6 +91,13 @@ static void write_unread(struct buffer *table, struct typed_value stated, const 
     buffer_print(table, "\n");
 }
 
+/* The address in "Eve <eve@evil.example>", or else the value. */
+static struct slice without_display_name(struct slice value)
+{
+    const struct slice address = trim(after(value, before(value, "<").size), "<", ">");
+    return ends(value, ">") && has(address, "@") && !has(value, "://") ? address : value;
+}
+
 static void write_stated(void *context, struct typed_value stated)
 {
     struct typed_value halves[2];
@@ -98,7 +108,8 @@ static void write_stated(void *context, struct typed_value stated)
     for (size_t i = 0; i < count; i++) {
         char buffer[INDICATOR_NAME_SIZE];
         const struct slice type = indicator_name(halves[i].type, buffer);
-        const struct slice value = trim(halves[i].value, TEXT_BLANKS, TEXT_BLANKS);
+        const struct slice value =
+            without_display_name(trim(halves[i].value, TEXT_BLANKS, TEXT_BLANKS));
         if (value.size > RECORD_KEY_SIZE_MAX || before(value, TEXT_BLANKS "\"").size < value.size) {
             write_unread(context, halves[i], NULL);
         } else {
@@ -142,6 +153,35 @@ static void exclude_all(struct document *document, const json_t *ids, const char
     }
 }
 
+/* Letter case matters only in a link. */
+static const char *key_of(struct slice value, char out[RECORD_KEY_SIZE_MAX + 1])
+{
+    const bool is_link = has(value, "/");
+    const unsigned char *bytes = value.data;
+    size_t size = 0;
+    for (; size < value.size && size < RECORD_KEY_SIZE_MAX; size++) {
+        out[size] = (char)(is_link ? bytes[size] : tolower(bytes[size]));
+    }
+    out[size] = '\0';
+    return out;
+}
+
+struct withdrawal {
+    struct document *document;
+    const char *reason;
+};
+
+static void withdraw(void *context, struct typed_value stated)
+{
+    const struct withdrawal *withdrawal = context;
+    char key[RECORD_KEY_SIZE_MAX + 1];
+    if (stated.type.size > 0 &&
+        json_object_set_new_nocheck(withdrawal->document->withdrawn, key_of(stated.value, key),
+                                    json_string(withdrawal->reason)) != 0) {
+        withdrawal->document->lacks_memory = true;
+    }
+}
+
 /* MISP exports an attribute without to_ids as observed data. */
 static bool is_misp_context(const json_t *object)
 {
@@ -163,7 +203,11 @@ static void note_exclusions(struct document *document, const json_t *object)
         reason = "to_ids: false";
     }
     if (reason != NULL) {
+        struct arena arena = {0};
         exclude(document, json_object_get(object, "id"), reason);
+        stix_pattern_read(text_at(object, "pattern"), &arena,
+                          &(struct withdrawal){document, reason}, withdraw);
+        arena_release(&arena);
     }
     if (reason != NULL && is_listed(text_at(object, "type"), " observed-data ")) {
         exclude_all(document, json_object_get(object, "object_refs"), reason);
@@ -204,17 +248,23 @@ static struct typed_value stated_by(const json_t *object)
 
 static void write_observable(struct document *document, const json_t *object, const char *reason)
 {
+    char key[RECORD_KEY_SIZE_MAX + 1];
+    const struct typed_value stated = stated_by(object);
+    if (reason == NULL) {
+        reason = json_string_value(json_object_get(document->withdrawn, key_of(stated.value, key)));
+    }
     if (reason != NULL) {
-        write_unread(document->table, stated_by(object), reason);
+        write_unread(document->table, stated, reason);
     } else {
-        write_stated(document->table, stated_by(object));
+        write_stated(document->table, stated);
     }
 }
 
 /* STIX 2.0 keeps observable objects inside observed data, under keys that hold only there. */
 static void write_observed(struct document *document, json_t *objects, const char *reason)
 {
-    struct document inner = {.table = document->table, .excluded = json_object()};
+    struct document inner = {
+        .table = document->table, .excluded = json_object(), .withdrawn = document->withdrawn};
     for (void *at = json_object_iter(objects); at != NULL;
          at = json_object_iter_next(objects, at)) {
         note_exclusions(&inner, json_object_iter_value(at));
@@ -383,7 +433,8 @@ static struct status parse(struct slice text, json_t *roots)
 
 struct status indicator_json_to_table(struct slice text, struct buffer *out)
 {
-    struct document document = {.table = out, .excluded = json_object()};
+    struct document document = {
+        .table = out, .excluded = json_object(), .withdrawn = json_object()};
     json_t *roots = json_array();
     const struct status status = parse(text, roots);
     if (!failed(status)) {
@@ -395,6 +446,7 @@ struct status indicator_json_to_table(struct slice text, struct buffer *out)
     }
     json_decref(roots);
     json_decref(document.excluded);
+    json_decref(document.withdrawn);
     if (document.lacks_memory) {
         return fail(STATUS_NO_MEMORY, "read a list");
     }

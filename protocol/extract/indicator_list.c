@@ -2,8 +2,9 @@
  * Reading a list of indicators.
  *
  * A list is a table from a line on that names a column of indicators. If that is one for all kinds, such as
- * "ioc", it alone counts, and the columns "type" and "to_ids" say what its values are. Beside a column "url", those
- * count whose titles speak of indicators. Otherwise all count but references and comments.
+ * "ioc", it alone counts, and the columns "type" and "to_ids" say what its values are. Otherwise all count but
+ * references, comments and recipients. Beside a column "url", a column whose title does not speak of indicators is
+ * doubtful: its links and domains may be the publisher's or the victim's, so they are named and not looked up.
  * indicator_cell.h reads each cell, and each line outside a table.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -22,6 +23,9 @@
 #define PLACE_BITS 5U
 #define COLUMNS_MAX 40U
 #define PLACE_MAX ((1U << PLACE_BITS) - 1)
+/* With this as the place of the type, the upper half of the columns' bits marks the doubtful ones. */
+#define PLACE_OF_DOUBTS PLACE_MAX
+#define DOUBTFUL_MAX (COLUMNS_MAX / 2)
 
 /* By their number in a layout. The others are not a table: see INDICATOR_LAYOUT_LINES. */
 static const char separators[1U << SEPARATOR_BITS] = {0, '\t', ';', ',', '|'};
@@ -33,6 +37,8 @@ struct layout {
     unsigned to_ids;
     /* A bit for each column that counts. */
     uint64_t columns;
+    /* Those of them that are doubtful. Such a table has no type. */
+    uint64_t doubtful;
 };
 
 static const char column_names[] =
@@ -56,10 +62,15 @@ static const char remark_names[] =
     " reference references ref link urlhauslink source reporter comment comments note notes"
     " referenceurl referenceurls referencelink refurl reporturl advisoryurl"
     " description context tags file filename name kommentar bemerkung beschreibung quelle"
+    " to cc recipient recipients reportedby empfänger 宛先 受信者 報告者"
     " dateiname 備考 コメント 説明 出典 参考 参考url ファイル名 ";
 
 static uint64_t layout_pack(struct layout layout)
 {
+    if (layout.doubtful != 0) {
+        layout.type = PLACE_OF_DOUBTS;
+        layout.columns |= layout.doubtful << DOUBTFUL_MAX;
+    }
     return ((layout.columns << PLACE_BITS | layout.to_ids) << PLACE_BITS | layout.type)
                << SEPARATOR_BITS |
            layout.separator;
@@ -68,8 +79,15 @@ static uint64_t layout_pack(struct layout layout)
 static struct layout layout_unpack(uint64_t number)
 {
     const uint64_t places = number >> SEPARATOR_BITS;
-    return (struct layout){(unsigned)(number % sizeof separators), (unsigned)(places & PLACE_MAX),
-                           (unsigned)(places >> PLACE_BITS & PLACE_MAX), places >> 2 * PLACE_BITS};
+    struct layout layout = {(unsigned)(number % sizeof separators), (unsigned)(places & PLACE_MAX),
+                            (unsigned)(places >> PLACE_BITS & PLACE_MAX), places >> 2 * PLACE_BITS,
+                            0};
+    if (layout.type == PLACE_OF_DOUBTS) {
+        layout.type = 0;
+        layout.doubtful = layout.columns >> DOUBTFUL_MAX;
+        layout.columns &= (UINT64_C(1) << DOUBTFUL_MAX) - 1;
+    }
+    return layout;
 }
 
 /* 0 outside a table. */
@@ -126,10 +144,10 @@ static bool is_name(struct slice cell, const char *names)
 /* "C2 server" and "final_url" do; "detail_url" and "target" do not. */
 static bool speaks_of_indicators(struct slice title)
 {
-    static const char *const parts[] = {"domain",   "host",  "server",   "c2",      "addr",
-                                        "sha256",   "hash",  "sender",   "from",    "replyto",
-                                        "redirect", "final", "landing",  "payload", "download",
-                                        "通信先",   "送信",  "ハッシュ", "ドメイン"};
+    static const char *const parts[] = {
+        "domain",    "host",    "server",   "c2",     "addr",    "sha256",  "hash",     "sender",
+        "from",      "replyto", "redirect", "final",  "landing", "payload", "download", "phishing",
+        "malicious", "defang",  "接続先",   "誘導先", "通信先",  "送信",    "ハッシュ", "ドメイン"};
     char buffer[INDICATOR_NAME_SIZE];
     const struct slice name = indicator_name(title, buffer);
     bool found = is_name(title, column_names) || begins(name, "ip") || ends(name, "ip") ||
@@ -152,7 +170,8 @@ static uint64_t columns_named(const struct slice *titles, unsigned count, const 
 
 static unsigned place_named(const struct slice *titles, unsigned count, const char *names)
 {
-    return (unsigned)ffs((int)columns_named(titles, count < PLACE_MAX ? count : PLACE_MAX, names));
+    return (unsigned)ffs(
+        (int)columns_named(titles, count < PLACE_MAX ? count : PLACE_MAX - 1, names));
 }
 
 /* 0 if the line has no titles with this separator. */
@@ -168,18 +187,19 @@ static uint64_t layout_with(struct slice line, unsigned separator, const char *n
     }
     struct layout layout = {separator, place_named(titles, count, type_names),
                             place_named(titles, count, " toids "),
-                            columns_named(titles, count, general_names)};
+                            columns_named(titles, count, general_names), 0};
     if (layout.columns == 0 && layout.type != 0) {
         layout.columns = columns_named(titles, count, value_names);
     }
     if (layout.columns != 0) {
         return layout_pack(layout);
     }
-    const bool has_url = columns_named(titles, count, " url ") != 0;
+    const bool has_doubts = count <= DOUBTFUL_MAX && columns_named(titles, count, " url ") != 0;
     for (unsigned i = 0; i < count; i++) {
-        const bool counts =
-            !is_name(titles[i], remark_names) && (!has_url || speaks_of_indicators(titles[i]));
+        const bool counts = !is_name(titles[i], remark_names);
         layout.columns |= (uint64_t)counts << i;
+        layout.doubtful |= (uint64_t)(counts && has_doubts && !speaks_of_indicators(titles[i]))
+                           << i;
     }
     layout.type = 0;
     return layout_pack(layout);
@@ -195,14 +215,62 @@ static uint64_t layout_of(struct slice line, bool is_in_table)
     return layout;
 }
 
-/* MISP's rows begin with ids, which tell a reader nothing. */
-static struct slice describe(struct typed_value stated, bool is_unwanted, struct arena *arena)
+/* Some cells are dates or numbers. But a whole row without an indicator must not pass in silence. */
+static struct slice describe_row(struct slice row, struct typed_value stated, bool is_unwanted,
+                                 struct arena *arena)
 {
+    if (trim(row, TEXT_BLANKS ",;|\"", "").size == 0 ||
+        (is_unwanted && indicator_type_is_remark(stated.type))) {
+        return (struct slice){0};
+    }
+    if (stated.type.size == 0 || stated.value.size == 0) {
+        return trim(row, TEXT_BLANKS, TEXT_BLANKS);
+    }
+    /* MISP's rows begin with ids, which tell a reader nothing. */
     struct buffer text = {0};
     buffer_print(&text, "%s%.*s %.*s", is_unwanted ? "(to_ids: false) " : "",
                  SLICE_ARG(stated.type), SLICE_ARG(stated.value));
     const struct slice kept = arena_copy(arena, buffer_slice(&text));
     buffer_release(&text);
+    return kept;
+}
+
+/* Returns a link or a domain that was left out, or nothing. */
+static struct slice add_doubtful(struct indicator_cells *cells, struct slice cell)
+{
+    struct indicator_cells all = {.arena = cells->arena};
+    struct slice left_out = {0};
+    indicator_cell_add(&all, (struct typed_value){.value = cell});
+    const struct record_observable *found = buffer_slice(&all.found).data;
+    for (size_t i = 0; i < all.found.size / sizeof *found; i++) {
+        if (is_listed(found[i].type, " url domain ")) {
+            left_out = found[i].value;
+        } else {
+            buffer_append(&cells->found, &found[i], sizeof *found);
+        }
+    }
+    buffer_release(&all.found);
+    return left_out;
+}
+
+/* "(column 3, 5) a.example b.example". A layout has no room for titles, and the end of the text may be cut off. */
+static struct slice describe_columns(const struct slice left_out[COLUMNS_MAX], struct arena *arena)
+{
+    struct buffer text = {0};
+    struct buffer values = {0};
+    struct slice kept = {0};
+    for (unsigned i = 0; i < COLUMNS_MAX; i++) {
+        if (left_out[i].size > 0) {
+            buffer_print(&text, "%s %u", text.size == 0 ? "(column" : ",", i + 1);
+            buffer_print(&values, " %.*s", SLICE_ARG(left_out[i]));
+        }
+    }
+    if (text.size > 0) {
+        buffer_print(&text, ")%.*s", SLICE_ARG(buffer_slice(&values)));
+        kept = arena_copy(arena, buffer_slice(&text));
+    }
+    buffer_release(&text);
+    buffer_release(&values);
     return kept;
 }
 
@@ -215,6 +283,7 @@ static void add_row(struct indicator_cells *cells, struct slice row, struct layo
     struct typed_value halves[2];
     /* Elsewhere an unknown type may be "phishing", but MISP has only types of values. */
     const bool is_misp = layout.to_ids != 0 && stated.type.size > 0;
+    struct slice left_out[COLUMNS_MAX] = {0};
     struct slice rest = row;
     for (unsigned column = 0; rest.size > 0 && column < COLUMNS_MAX; column++) {
         const struct slice cell = take_cell(&rest, separator);
@@ -222,19 +291,17 @@ static void add_row(struct indicator_cells *cells, struct slice row, struct layo
             continue;
         }
         stated.value = cell;
-        if (!is_unwanted && (!is_misp || indicator_type_split(stated, halves) > 0)) {
+        if (is_unwanted || (is_misp && indicator_type_split(stated, halves) == 0)) {
+            continue;
+        }
+        if ((layout.doubtful >> column & 1U) != 0) {
+            left_out[column] = add_doubtful(cells, cell);
+        } else {
             indicator_cell_add(cells, stated);
         }
     }
-    /* Some cells are dates or numbers. But a whole row without an indicator must not pass in silence. */
-    if (cells->found.size > 0 || trim(row, TEXT_BLANKS ",;|\"", "").size == 0 ||
-        (is_unwanted && indicator_type_is_remark(stated.type))) {
-        cells->unread = (struct slice){0};
-    } else if (stated.type.size > 0 && stated.value.size > 0) {
-        cells->unread = describe(stated, is_unwanted, cells->arena);
-    } else {
-        cells->unread = trim(row, TEXT_BLANKS, TEXT_BLANKS);
-    }
+    cells->unread = cells->found.size > 0 ? describe_columns(left_out, cells->arena)
+                                          : describe_row(row, stated, is_unwanted, cells->arena);
 }
 
 /* "domain,evil.example" has no titles, nor has a row of the type "regkey|value", or a comment that says "value". */

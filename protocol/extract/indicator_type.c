@@ -10,29 +10,33 @@
 #include "text_span.h"
 
 #define KIND(name) (1U << (unsigned)FINDING_##name)
+/* These show by their form what they are. A domain may also be the name of a file. */
+#define EVIDENT (KIND(IP) | KIND(NETWORK) | KIND(URL) | KIND(EMAIL) | KIND(SHA256))
+
+static const char files[] =
+    " filename filenames filepath path attachment emailattachment malwaresample process dateiname"
+    " ファイル名 添付ファイル 添付ファイル名 ";
 
 static const char remarks[] = " comment text link other datetime reference ";
 
-/* Publishers call a bare host a URL, and an IP address a host. */
+/* Publishers call a host a URL, a link a domain, and an IP address a sender. The first row with the name holds. */
 static const struct {
     unsigned kinds;
     const char *names;
 } rows[] = {
-    {KIND(IP) | KIND(NETWORK),
+    {EVIDENT,
      " ip ipv4 ipv6 ipsrc ipdst ipaddr ipaddress ipv4addr ipv6addr ipv4address ipv6address ipport"
      " cidr ipアドレス "},
-    {KIND(DOMAIN) | KIND(IP) | KIND(NETWORK),
-     " domain domainname host hostname fqdn ドメイン ホスト名 "},
-    {KIND(URL) | KIND(BARE_LINK) | KIND(DOMAIN) | KIND(IP), " url uri "},
-    {KIND(EMAIL) | KIND(DOMAIN),
+    {EVIDENT | KIND(DOMAIN) | KIND(BARE_LINK),
+     " domain domainname host hostname fqdn ドメイン ホスト名 url uri link other"
      " email emailsrc emailreplyto emailaddr emailaddress sender メールアドレス "},
     {KIND(SHA256), " sha256 sha256hash filesha256 filehashsha256 hash filehash file ハッシュ値 "},
-    {0,
-     " filename filenames filepath path attachment emailattachment malwaresample pdb process mutex"
-     " regkey registry registrykey useragent yara sigma snort subject emailsubject emaildst"
-     " recipient messageid emailmessageid targetemail targetuser targetmachine username"
-     " whoisregistrantemail dnssoaemail authentihash sha3256 sha512256 x509fingerprintsha256"
-     " dateiname betreff ファイル名 添付ファイル 添付ファイル名 件名 "},
+    {0, " pdb mutex regkey registry registrykey useragent yara sigma snort subject emailsubject "
+        "emaildst"
+        " recipient messageid emailmessageid targetemail targetuser targetmachine username"
+        " whoisregistrantemail dnssoaemail authentihash sha3256 sha512256 x509fingerprintsha256"
+        " betreff 件名 "},
+    {0, files},
     {0, remarks},
 };
 
@@ -63,6 +67,16 @@ unsigned indicator_type_kinds(struct slice type)
     return INDICATOR_KINDS_ANY;
 }
 
+unsigned indicator_type_kinds_behind(struct slice label)
+{
+    char buffer[INDICATOR_NAME_SIZE];
+    const struct slice name = indicator_name(label, buffer);
+    if (has(label, ".") || is_listed(name, " text ") || indicator_type_kinds(name) != 0) {
+        return INDICATOR_KINDS_ANY;
+    }
+    return is_listed(name, files) ? KIND(SHA256) | KIND(URL) : KIND(SHA256);
+}
+
 bool indicator_type_is_remark(struct slice type)
 {
     return is_listed(type, remarks);
@@ -70,15 +84,18 @@ bool indicator_type_is_remark(struct slice type)
 
 size_t indicator_type_split(struct typed_value whole, struct typed_value out[2])
 {
-    struct typed_value halves[2] = {whole};
+    char buffer[INDICATOR_NAME_SIZE];
+    struct typed_value halves[2] = {{before(whole.type, "|"), whole.value}};
     size_t count = 0;
     if (has(whole.type, "|") && has(whole.value, "|")) {
         /* A file's name may have a bar too, but the second half never has. */
         const char *bar = memrchr(whole.value.data, '|', whole.value.size);
-        halves[0].type = before(whole.type, "|");
         halves[0].value.size = (size_t)(bar - (const char *)whole.value.data);
         halves[1] = (struct typed_value){after(whole.type, halves[0].type.size + 1),
                                          after(whole.value, halves[0].value.size + 1)};
+    } else if (is_listed(indicator_name(halves[0].type, buffer), files) &&
+               finding_of(whole.value).kind == FINDING_SHA256) {
+        halves[0].type = slice_of("sha256");
     }
     for (size_t i = 0; i < 2; i++) {
         if (indicator_type_is_searchable(halves[i].type)) {

@@ -24,7 +24,10 @@ static inline bool indicator_type_is_searchable(struct slice type)
     return kinds != 0 && kinds != INDICATOR_KINDS_ANY;
 }
 
-/* Whether it is a remark about the event, such as MISP's "comment". Nobody expects that to be looked up. */
+/* The same for the words behind a label in a text. Behind "File name:", only the file's hash and its links count. */
+unsigned indicator_type_kinds_behind(struct slice label);
+
+/* Whether it is a remark about the event, such as MISP's "comment". Without to_ids, nobody misses it. */
 bool indicator_type_is_remark(struct slice type);
 
 struct typed_value {

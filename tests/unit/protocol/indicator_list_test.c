@@ -65,7 +65,21 @@ static const char *const lists[][2] = {
      "?File name a.zip;b.zip;c.example;?IPv4 d.example;"},
     {"種別,値\nファイル名,a.zip\nドメイン,a.example", "?ファイル名 a.zip;a.example;"},
     {"id,url,detail_url,target,Server IP\n1,http://a.example/,https://feed.example/1,Shop.example,192.0.2.1",
-     "http://a.example/;192.0.2.1;"},
+     "http://a.example/;192.0.2.1;?(column 3, 4) https://feed.example/1 shop.example;"},
+    {"受信日,差出人,宛先,URL,Relay,Digest\n2026/1/2,Eve <eve@a.example>,ann@b.example,c.example,192.0.2.1," DIGEST,
+     "eve@a.example;c.example;192.0.2.1;" DIGEST ";"},
+    {"url,,,,,,,,,,,,,,,,,,,Site\na.example,,,,,,,,,,,,,,,,,,,b.example", "a.example;?(column 20) b.example;"},
+    {"url,,,,,,,,,,,,,,,,,,,,Site\na.example,,,,,,,,,,,,,,,,,,,,b.example", "a.example;b.example;"},
+    {"type,ioc\nLink,hxxp://a[.]example/\nHost,http://b.example/\nSender,192.0.2.1\nURL|Host,c.example\n"
+     "Attachment," DIGEST "\nReference,http://d.example/",
+     "http://a.example/;http://b.example/;192.0.2.1;c.example;" DIGEST ";?Reference http://d.example/;"},
+    {"Subject: Pay, Sender: eve@a.example, Recipient: ann@b.example\nAttachment: a.zip opens http://c.example/",
+     "eve@a.example;?ann@b.example;http://c.example/;?a.zip;"},
+    {EVENT(ATTRIBUTE("email-src", "Doe, Eve <eve@a.example>") "," ATTRIBUTE("link", "http://b.example/")),
+     "eve@a.example;http://b.example/;"},
+    {BUNDLE(OBJECT("domain-name", "1", "`value`:`a.example`") "," PATTERN("[url:value = 'b.example']") ","
+            OBJECT("indicator", "2", "`revoked`:true,`pattern`:`[url:value='A.example' OR url:value='b.example']`")),
+     "?(revoked) domain-name a.example;b.example;?(revoked) [url:value='A.example' OR url:value='b.example'];"},
     {"filename,a.zip\nファイル名：b.zip\nc.docm\nev*l.example", "?filename,a.zip;?ファイル名：b.zip;?c.docm;?ev*l.example;"},
     {"; by https://feed.example/\n! feed.example\n192.0.2.1 ; see feed.example\n192.0.2.2 ; https://feed.example/2\n"
      "a.example ; b.example", "192.0.2.1;192.0.2.2;a.example;b.example;"},
