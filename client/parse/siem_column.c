@@ -34,11 +34,15 @@ static const char *const hosts[] = {
     "hostname",
     "logsource", /* Logstash */
     "syslog_hostname",
+    "syslog_host",
+    "sysloghost",
     "log.source.address", /* Filebeat, whose "host" is the machine that it runs on. */
+    "observer.name",
     "host",
     "host.hostname", /* Elastic's agents put their own name into the next. */
     "host.name",
     "host.ip",
+    "computer",
     "source",
     "gl2_remote_ip",
     "location",
@@ -154,6 +158,9 @@ struct siem_column siem_column_of(struct slice name)
     letters[letter_count] = '\0';
     column.time_rank = time_rank_of(lower, letters);
     column.host_rank = host_rank_of(lower, letters);
+    column.may_be_file = strcmp(lower, "source") == 0 || strcmp(lower, "location") == 0;
+    column.is_sender = column.host_rank > 0 &&
+                       (has(lower, "log.") || has(lower, "syslog") || has(lower, "predecoder."));
     column.is_original = has(letters, "raw") || has(letters, "original") || has(letters, "full");
     return column;
 }

@@ -22,15 +22,19 @@ enum siem_time_rank {
     SIEM_TIME_FRONT, /* In front of the row. The products' own names follow. */
 };
 
+/* The value is a display name, such as "Cisco ESA 1". Any real host wins over it. */
+#define SIEM_HOST_DISPLAYED 1
 /* The name only suggests a host. The products' own names have higher ranks. */
-#define SIEM_HOST_LIKELY 1
+#define SIEM_HOST_LIKELY 2
 
 struct siem_column {
     char name[SIEM_NAME_SIZE]; /* Its beginning, without containers such as "_source.". */
     uint64_t hash;             /* Of the name; never 0. */
     unsigned time_rank;
     unsigned host_rank; /* 0: it is no host. */
-    bool is_original;   /* As "_raw" and "event.original": what a product has not changed. */
+    bool may_be_file; /* In some products the column has a host, and in others a file or a port. */
+    bool is_sender;   /* Its host is never the collector. */
+    bool is_original; /* As "_raw" and "event.original": what a product has not changed. */
 };
 
 /* `name` is a column's title, or the path of a JSON value with dots: "_source.host.name". It may be empty. */

@@ -5,6 +5,7 @@
  */
 #include "siem_row.h"
 
+#include <ctype.h>
 #include <stdio.h>
 
 #include "cef_line.h"
@@ -15,6 +16,8 @@
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define GRADED_LINES_MAX 8 /* Of a value that has several. */
+#define UNNAMED_WORDS_MAX                                                                          \
+    (SIEM_WORDS_MAX - 8) /* Leaves room for columns that are named like hosts. */
 
 /* What programs write for a field that a row lacks. Kibana may put a quote before what looks like a formula. */
 static const char *const placeholders[] = {"-", "'-", "(empty)", "(blank)", "(null)", "null"};
@@ -214,32 +217,65 @@ static void offer_time(struct siem_rows *rows, const struct siem_column *column,
     }
 }
 
+static bool is_around_label(char byte)
+{
+    return byte == ' ' || byte == '"' || byte == '\'' || byte == '{' || byte == '}';
+}
+
+/* "Cisco ESA (10.0.0.1)" becomes "Cisco-ESA-10-0-0-1", since a dot would begin a domain. Empty if letters would be lost. */
+static struct slice host_of_display_name(struct slice name, char out[SIEM_NAME_SIZE])
+{
+    const unsigned char *bytes = name.data;
+    size_t size = 0;
+    for (size_t i = 0; i < name.size; i++) {
+        if (bytes[i] >= 0x80 || i == SIEM_NAME_SIZE) {
+            return (struct slice){0};
+        }
+        if (size > 0 && isalnum(bytes[i]) && !isalnum(bytes[i - 1])) {
+            out[size++] = '-';
+        }
+        if (isalnum(bytes[i])) {
+            out[size++] = (char)bytes[i];
+        }
+    }
+    return (struct slice){out, size};
+}
+
+static void add_word(struct siem_rows *rows, const struct siem_column *column, struct slice value)
+{
+    struct buffer *words = &rows->open[rows->depth].words;
+    struct siem_word word = {.is_named = column->host_rank > 0};
+    if (words->size / sizeof(word) < (word.is_named ? SIEM_WORDS_MAX : UNNAMED_WORDS_MAX)) {
+        memcpy(word.column, column->name, sizeof(word.column));
+        (void)slice_to_text(slice_cut(value, sizeof(word.value) - 1), word.value,
+                            sizeof(word.value));
+        siem_rows_append(rows, words, &word, sizeof(word));
+    }
+}
+
 static void offer_host(struct siem_rows *rows, const struct siem_column *column, struct slice value)
 {
     struct siem_open_row *row = &rows->open[rows->depth];
+    const bool is_named = column->host_rank > 0 && !column->may_be_file;
+    unsigned rank = column->host_rank;
+    char room[SIEM_NAME_SIZE];
     struct slice type;
     if (strcmp(column->name, "location") == 0) {
         row->path_hash = scan_hash(value);
     }
     (void)scan_until(&value, " @ ", &type); /* QRadar: "IronPort @ esa1". */
-    value = without_port(value);
-    if (!syslog_is_host(value)) {
-        return;
+    value = slice_trim(value, is_around_label);
+    value = scan_contains(value, " ") ? value : without_port(value);
+    if (is_named || (rank == 0 && row->host.rank == 0 && syslog_is_host(value))) {
+        add_word(rows, column, value);
     }
-    if (column->host_rank > row->host.rank) {
-        choose(rows, &row->host, column, column->host_rank, value);
-    } else if (row->host.rank == 0 && row->words.size < SIEM_WORDS_MAX * sizeof(struct siem_word)) {
-        struct siem_word word = {0};
-        memcpy(word.column, column->name, sizeof(word.column));
-        (void)slice_to_text(slice_cut(value, sizeof(word.value) - 1), word.value,
-                            sizeof(word.value));
-        siem_rows_append(rows, &row->words, &word, sizeof(word));
+    if (is_named && scan_contains(value, " ")) {
+        value = host_of_display_name(value, room);
+        rank = SIEM_HOST_DISPLAYED;
     }
-}
-
-static bool is_around_label(char byte)
-{
-    return byte == ' ' || byte == '"' || byte == '{' || byte == '}';
+    if (rank > row->host.rank && syslog_is_host(value)) {
+        choose(rows, &row->host, column, rank, value);
+    }
 }
 
 void siem_rows_offer_labels(struct siem_rows *rows, struct slice labels)
@@ -252,7 +288,7 @@ void siem_rows_offer_labels(struct siem_rows *rows, struct slice labels)
         }
         if (scan_until(&label, "\":", &name) || scan_until(&label, "=", &name)) {
             const struct siem_column column = siem_column_of(slice_trim(name, is_around_label));
-            offer_host(rows, &column, slice_trim(label, is_around_label));
+            offer_host(rows, &column, label);
         }
     }
 }
@@ -340,6 +376,7 @@ static void hand_out(struct siem_rows *rows, const struct siem_open_row *open)
     for (size_t i = 0; i <= rows->depth; i++) {
         if (is_appliance(&rows->open[i].host, &open->line)) {
             row.host = buffer_slice(&rows->open[i].host.value);
+            row.is_host_sure = rows->open[i].host.column.is_sender;
         }
         if (rows->open[i].words.size > 0) {
             row.words = buffer_slice(&rows->open[i].words);

@@ -25,7 +25,7 @@
 /* Bytes of a value. Splunk joins up to 256 lines into one event. A row with a longer line is damaged. */
 #define SIEM_VALUE_SIZE_MAX ((size_t)1 << 20)
 #define SIEM_ROW_DEPTH_MAX 6 /* Deeper lists belong to the row around them. */
-#define SIEM_WORDS_MAX 32    /* Of a row. Further ones are left out. */
+#define SIEM_WORDS_MAX 40    /* Of a row. Further ones are left out. */
 
 /* How much a value looks like a log line. */
 enum siem_grade {
@@ -38,10 +38,11 @@ enum siem_grade {
 
 enum siem_grade siem_grade_of(struct slice value);
 
-/* A value of an unused column that could be a host. */
+/* A value that could be a host. */
 struct siem_word {
     char column[SIEM_NAME_SIZE];
     char value[SIEM_NAME_SIZE];
+    bool is_named; /* The name of the column suggests a host. */
 };
 
 /* Values are empty if the row has none. The line is not. */
@@ -49,6 +50,7 @@ struct siem_row {
     struct slice line;
     struct slice time;
     struct slice host;
+    bool is_host_sure;  /* It cannot be the collector. */
     uint64_t path_hash; /* Of the file that Wazuh has read the line from; 0: unknown. */
     bool is_utc;        /* The title of the time says so. */
     enum siem_date_order date_order; /* For the caller to fill in. */

@@ -119,7 +119,10 @@ static bool begin(struct log_codec *codec)
         return lzma_stream_decoder(&codec->xz, XZ_MEMORY_MAX, 0) == LZMA_OK;
     }
     codec->zstd = ZSTD_createDStream();
-    return codec->zstd != NULL;
+    /* "zstd --long=31" has a window of 2 GiB, of which only as much is touched as the text fills. */
+    const int window_log = ZSTD_dParam_getBounds(ZSTD_d_windowLogMax).upperBound;
+    return codec->zstd != NULL &&
+           !ZSTD_isError(ZSTD_DCtx_setParameter(codec->zstd, ZSTD_d_windowLogMax, window_log));
 }
 
 /* Each library takes a stream that was never begun. */

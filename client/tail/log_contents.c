@@ -35,9 +35,10 @@ struct walk {
     /* Of the export being read. */
     struct siem_rows rows;
     struct buffer room;
-    const struct siem_row *row; /* NULL: it is a raw export. */
-    bool is_row_counted;        /* In `hosts`. */
-    struct siem_hosts hosts;
+    const struct siem_row *row;          /* NULL: it is a raw export. */
+    bool is_row_counted;                 /* In one of the next two. */
+    struct siem_hosts hosts;             /* Of rows without a host. */
+    struct siem_hosts rivals;            /* Of rows whose host may be the collector. */
     bool is_date_open;                   /* Nothing tells the order of the row's date. */
     char open_date[sizeof "06/03/2025"]; /* The last such date that a line needed. */
     uint64_t undated_count;              /* Lines that are left out for it. */
@@ -78,13 +79,14 @@ static bool is_stopped(const struct walk *walk)
 static void note_hostless(struct walk *walk, enum mail_event_kind event)
 {
     const uint64_t path_hash = walk->row->path_hash;
-    if (path_hash != 0 && event == MAIL_START) {
+    if (path_hash != 0 && walk->row->host.size == 0 && event == MAIL_START) {
         walk->has_several_paths |= walk->last_path_hash != 0 && walk->last_path_hash != path_hash;
         walk->last_path_hash = path_hash;
     }
     if (!walk->is_row_counted && (event == MAIL_START || event == MAIL_FROM)) {
         walk->is_row_counted = true;
-        siem_hosts_add(&walk->hosts, walk->row, event == MAIL_START);
+        siem_hosts_add(walk->row->host.size == 0 ? &walk->hosts : &walk->rivals, walk->row,
+                       event == MAIL_START);
     }
 }
 
@@ -106,7 +108,8 @@ static struct status on_line(void *context, const struct siem_line *line)
     if (line->lacks_time || line->what.kind == LOG_KIND_WRAPPED) {
         return OK;
     }
-    if (walk->row != NULL && line->host.size == 0) {
+    if (walk->row != NULL && !walk->row->is_host_sure &&
+        (line->host.size == 0 || line->host.data == walk->row->host.data)) {
         note_hostless(walk, line->what.event.kind);
     }
     return walk->visitor->on_line(walk->visitor->context, line);
@@ -252,6 +255,7 @@ static void tell_doubts(const struct walk *walk)
 {
     char why[WHY_SIZE];
     const struct siem_hosts_column *column = siem_hosts_find(&walk->hosts);
+    column = column != NULL ? column : siem_hosts_find(&walk->rivals);
     if (walk->undated_count > 0) {
         (void)snprintf(why, sizeof(why),
                        "lines with a date such as %s, in which the day or the month may come first "
@@ -276,8 +280,8 @@ static void tell_doubts(const struct walk *walk)
         (void)snprintf(
             why, sizeof(why),
             "warning: the lines name no host, and count as one gateway's, but the column \"%s\" "
-            "has "
-            "values such as %s and %s. If those are gateways, rename the column to \"host\"",
+            "has values such as %s and %s. If those are gateways, export their host names in a "
+            "column \"host\", and no other hosts",
             column->first.column, column->first.value, column->second);
         skip(walk, LOG_SKIP_GUESS, why);
     }
@@ -288,6 +292,7 @@ static struct status visit_export(struct walk *walk, enum log_kind kind)
     const struct siem_rows *rows = &walk->rows;
     walk->rows = (struct siem_rows){.on_row = on_row, .context = walk};
     walk->hosts = (struct siem_hosts){0};
+    walk->rivals = (struct siem_hosts){0};
     walk->open_date[0] = '\0';
     walk->undated_count = 0;
     walk->timeless_count = 0;

@@ -12,7 +12,8 @@
 static bool may_be_host(const struct siem_word *word, struct slice line)
 {
     return strcmp(word->column, "_index") != 0 && strstr(word->column, "date") == NULL &&
-           text_is_clean(slice_of(word->column)) && strchr(word->value, ':') == NULL &&
+           text_is_clean(slice_of(word->column)) && word->value[0] != '\0' &&
+           text_is_clean(slice_of(word->value)) && strchr(word->value, ':') == NULL &&
            (strlen(word->value) < 3 || !scan_contains(line, word->value));
 }
 
@@ -38,8 +39,11 @@ static void add_value(struct siem_hosts_column *column, const struct siem_word *
 void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row, bool is_start)
 {
     const struct siem_word *words = row->words.data;
+    const uint64_t host_hash = scan_hash(row->host);
+    hosts->has_several_hosts |= hosts->row_count > 0 && hosts->host_hash != host_hash;
+    hosts->host_hash = host_hash;
     for (size_t i = 0; i < row->words.size / sizeof(*words); i++) {
-        if (!may_be_host(&words[i], row->line)) {
+        if ((row->host.size > 0 && !words[i].is_named) || !may_be_host(&words[i], row->line)) {
             continue;
         }
         if (hosts->row_count == 0) {
@@ -59,7 +63,7 @@ void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row, bool i
 
 const struct siem_hosts_column *siem_hosts_find(const struct siem_hosts *hosts)
 {
-    for (size_t i = 0; i < hosts->column_count; i++) {
+    for (size_t i = 0; i < hosts->column_count && !hosts->has_several_hosts; i++) {
         const struct siem_hosts_column *column = &hosts->columns[i];
         /* A message has two such rows, so a value that comes only once is the number of a row. */
         if (column->row_count == hosts->row_count && column->has_start[0] && column->has_start[1] &&

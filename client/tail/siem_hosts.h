@@ -1,5 +1,6 @@
 /*
- * Finding a column that seems to tell gateways apart, in an export whose lines have no host.
+ * Finding a column that seems to tell gateways apart, in an export whose lines have no host, or all get the same one
+ * from a column. That one may be the collector, but only a column that is named like a host casts doubt on it.
  *
  * Each row that begins a message has a value in such a column. The values are few, look like hosts, and are no part of
  * the lines. The indexers of a SIEM look the same, so the column is only named to the user.
@@ -25,10 +26,12 @@ struct siem_hosts_column {
 struct siem_hosts {
     struct siem_hosts_column columns[SIEM_WORDS_MAX];
     size_t column_count;
+    uint64_t host_hash; /* Of the last row. */
+    bool has_several_hosts;
     uint64_t row_count;
 };
 
-/* A row without a host, with the first line of a message or that of its sender. */
+/* A row with the first line of a message or that of its sender. */
 void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row, bool is_start);
 
 /* NULL if there is no such column. */

@@ -361,6 +361,26 @@ def test_zone_in_a_title(world: World) -> None:
     Printed(world, EXPORTS["Sentinel, CSV"](TEXTS), "--timezone=Asia/Tokyo").check_message("UTC")
 
 
+@pytest.mark.parametrize("columns, serials, named", [
+    ({"Log Source": "Mail (10.0.0.#)"}, ["Mail-10-0-0-1", "Mail-10-0-0-2"], ""),
+    ({"Host": '"mx#"'}, ["mx1", "mx2"], ""),
+    ({"Device": "Cisco ESA", "dvc": "mx#"}, ["mx1", "mx2"], ""),
+    ({"Source": "syslog", "Computer": "mx#"}, ["mx1", "mx2"], ""),
+    ({"host.name": "relay", "observer.name": "mx#"}, ["mx1", "mx2"], ""),
+    ({"host": "relay#", "sysloghost": "mx"}, ["mx", "mx"], ""),
+    ({"host": "mx#", "dvc": "192.0.2.#"}, ["mx1", "mx2"], ""),
+    ({"splunk_server": "index#", "source": "mail.#", "host": "mx"}, ["mx", "mx"], ""),
+    ({"host": "relay", "appliance": "mx#"}, ["relay", "relay"], "appliance"),
+    ({"host": "relay", "Log Source": "東京 #"}, ["relay", "relay"], "Log Source"),
+])
+def test_the_column_of_gateways(world: World, columns: dict[str, str], serials: list[str], named: str) -> None:
+    rows = ([*(value.replace("#", str(n)) for value in columns.values()), full(n, text)] for n in (1, 2) for text in (
+        f"Start MID {n} ICID {n}", f"MID {n} ICID {n} From: <ann@example.org>", f"Message finished MID {n} done"))
+    printed = Printed(world, table([*columns, "text"], rows), "--host-as-serial")
+    printed.check("gateways", 0, [(serials[0], 1), (serials[1], 2)], named)
+    check_equal(printed.said, "warning" in printed.said, bool(named))
+
+
 def test_unknown_hosts(world: World) -> None:
     other = [(at, text.replace("MID 5", "MID 6").replace("ICID 7", "ICID 8")) for at, text in TEXTS]
     for box, warns in ("mx2", True), ("mx1", False):
@@ -544,6 +564,12 @@ def test_equal_times(world: World) -> None:
         for source in folder, zipped(files):
             check_equal(f"the order from {fronts[0]}", Printed(world, source, "--serial=A").fields(
                 "mid", "sender_ip", "complete"), [(51, "203.0.113.4", True), (52, "203.0.113.4", True)])
+
+
+def test_the_largest_window_of_zstd(world: World) -> None:
+    frame = zstd(plain(1, "A"))
+    magic, block = frame[:4], frame[9:]
+    Printed(world, magic + bytes([0, (31 - 10) << 3]) + block).check("--long=31", 0, [("A", 1)])
 
 
 def test_archives(world: World) -> None:
