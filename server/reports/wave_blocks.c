@@ -14,6 +14,7 @@
 /* The places after so many are kept for values that tell the wave. */
 #define UNTELLING_MAX 10
 #define COUNT_READING_MS 300
+#define CARRIERS_READ_MAX 2000
 
 enum block_kind { BLOCK_SENDER, BLOCK_FROM, BLOCK_DOMAIN, BLOCK_LINK, BLOCK_KIND_COUNT };
 
@@ -147,7 +148,7 @@ static void mark_unlike(const struct wave_reading *reading, enum block_kind kind
 {
     for (size_t i = 0; i < reading->member_count && (block->suggested || !block->unlike); i++) {
         const struct wave_member *member = &reading->members[i];
-        if (member->is_unlike && has_block(member, kind, block->value)) {
+        if (member->is_unlike && !member->is_indirect && has_block(member, kind, block->value)) {
             block->unlike = true;
             block->suggested = block->suggested && kind == BLOCK_SENDER && member->is_of_sender;
         }
@@ -172,6 +173,41 @@ static uint64_t count_earlier(struct report *report, struct search_choice choice
     return count.is_exact ? count.count : UINT64_MAX;
 }
 
+static struct status stop_at_direct(void *context, const struct message_story *story)
+{
+    struct message_finder *finder = context;
+    finder->is_full |= !wave_match_is_indirect(&finder->plan->terms, &story->whole);
+    return OK;
+}
+
+/* Whether the link's host stands only in carried links from the wave's lead up to `direct_ms`. */
+static bool is_only_carried(struct report *report, struct slice link, uint64_t first_ms,
+                            uint64_t direct_ms)
+{
+    struct search_choice choice = affected_host_choice(record_url_host(link));
+    struct search_plan plan = {
+        .terms = {.items = {{.choices = &choice, .count = 1}}, .count = 1},
+        .period = {.from_ms = first_ms > AFFECTED_LEAD_MS ? first_ms - AFFECTED_LEAD_MS : 0,
+                   .until_ms = direct_ms}};
+    struct message_finder finder = {
+        .revision_max = CARRIERS_READ_MAX, .context = &finder, .visit = stop_at_direct};
+    search_plan_branch(&plan, &report->arena);
+    return affected_walk(report, &plan, &finder) && !finder.is_full;
+}
+
+/* What came before this time makes a value familiar. An early bulletin must neither count as such
+ * mail, nor hide the honest mail that followed it. */
+static uint64_t find_start(struct report *report, uint64_t first_ms,
+                           const struct wave_member *direct, enum block_kind kind,
+                           struct slice value)
+{
+    const uint64_t direct_ms = direct != NULL ? direct->message.at_ms : first_ms;
+    return kind == BLOCK_LINK && first_ms < direct_ms &&
+                   is_only_carried(report, value, first_ms, direct_ms)
+               ? first_ms
+               : direct_ms;
+}
+
 static void judge(struct report *report, enum block_kind kind, uint64_t first_ms,
                   struct rpc_wave_block *block)
 {
@@ -188,7 +224,7 @@ static void judge(struct report *report, enum block_kind kind, uint64_t first_ms
         block->suggested && !block->outgoing && block->earlier == 0 && host == FAMILIARITY_NEW;
 }
 
-static void add_named_links(struct choosing *choosing)
+static void add_named_links(struct choosing *choosing, bool has_direct)
 {
     const struct observable *all = choosing->observables.items;
     for (size_t i = 0; i < choosing->observables.count; i++) {
@@ -196,9 +232,21 @@ static void add_named_links(struct choosing *choosing)
                                            ? find_or_add(choosing, BLOCK_LINK, all[i].value, true)
                                            : NULL;
         if (block != NULL) {
-            block->suggested = true;
+            block->suggested = has_direct;
+            block->unlike = !has_direct;
         }
     }
+}
+
+/* NULL if all members are indirect. */
+static const struct wave_member *find_first_direct(const struct wave_reading *reading)
+{
+    for (size_t i = 0; i < reading->member_count; i++) {
+        if (!reading->members[i].is_indirect) {
+            return &reading->members[i];
+        }
+    }
+    return NULL;
 }
 
 struct wave_blocks wave_blocks(struct report *report, const struct wave_reading *reading,
@@ -207,15 +255,16 @@ struct wave_blocks wave_blocks(struct report *report, const struct wave_reading 
     struct choosing choosing = {.report = report, .observables = observables};
     struct rpc_wave_block *blocks = arena_alloc(&report->arena, WAVE_BLOCKS_MAX, sizeof *blocks);
     struct slice *more = arena_alloc(&report->arena, BLOCK_KIND_COUNT, sizeof *more);
+    const struct wave_member *direct = find_first_direct(reading);
     size_t more_count = 0;
     size_t count = 0;
     _Static_assert(BLOCK_KIND_COUNT * OF_KIND_MAX <= WAVE_BLOCKS_MAX, "a plan has all");
     /* A gateway need not log links, so these come whether a message has them or not. */
-    add_named_links(&choosing);
+    add_named_links(&choosing, direct != NULL);
     /* Unlike messages come last, so that they do not take the room of the others. */
     for (size_t i = 0; i < 2 * reading->member_count; i++) {
         const struct wave_member *member = &reading->members[i % reading->member_count];
-        if (member->is_unlike == (i >= reading->member_count)) {
+        if (!member->is_indirect && member->is_unlike == (i >= reading->member_count)) {
             add_member(&choosing, member);
         }
     }
@@ -226,7 +275,9 @@ struct wave_blocks wave_blocks(struct report *report, const struct wave_reading 
         for (size_t i = 0; i < choosing.counts[kind]; i++) {
             blocks[count] = choosing.blocks[kind][i];
             mark_unlike(reading, (enum block_kind)kind, &blocks[count]);
-            judge(report, (enum block_kind)kind, reading->wave.first_ms, &blocks[count++]);
+            const uint64_t start_ms = find_start(report, reading->wave.first_ms, direct,
+                                                 (enum block_kind)kind, blocks[count].value);
+            judge(report, (enum block_kind)kind, start_ms, &blocks[count++]);
         }
     }
     return (struct wave_blocks){{blocks, count}, {more, more_count}, choosing.has_more_telling};

@@ -10,6 +10,8 @@
  * stored mail from before the wave has it. A link's host must be new, too. Nothing is suggested that an
  * unlike message (wave_likeness.h) has, nor a tagged sender, whose next mail has another address.
  *
+ * An indirect member (wave_reading.h) adds no candidate, and speaks against none.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_WAVE_BLOCKS_H

@@ -68,7 +68,8 @@ static bool may_ignore_tags(const struct wave_reading *reading, const struct sea
     }
     for (size_t i = 0; i < reading->member_count && !has_plain; i++) {
         const struct slice sender = reading->members[i].message.sender;
-        has_plain = !sender_is_tagged(sender) && is_named(search, observables, sender);
+        has_plain = !reading->members[i].is_indirect && !sender_is_tagged(sender) &&
+                    is_named(search, observables, sender);
     }
     return !has_plain;
 }
@@ -179,12 +180,6 @@ static bool asks_for_subject(const struct search_terms *search)
     return found;
 }
 
-static bool is_link_kind(enum record_key_kind kind)
-{
-    return kind == RECORD_KEY_URL || kind == RECORD_KEY_DOMAIN ||
-           kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_IP;
-}
-
 /* Whether the criterion names one of the member's links or files. */
 static bool has_content(const struct wave_member *member, struct search_choice choice)
 {
@@ -192,7 +187,7 @@ static bool has_content(const struct wave_member *member, struct search_choice c
     const struct slice *links = member->links.items;
     char buffers[2][RECORD_KEY_SIZE_MAX + 1];
     struct observable named = {.type = slice_of(choice.kind == RECORD_KEY_URL ? "url" : "domain")};
-    const bool is_link = is_link_kind(choice.kind);
+    const bool is_link = wave_is_link_kind(choice.kind);
     bool found = false;
     if (!record_key_normalise(choice.kind, choice.text, buffers[0], &named.value)) {
         return false;
@@ -257,7 +252,8 @@ static bool covers(struct search_choice choice, struct slice value)
         named.value = (struct slice){(const char *)named.value.data + 1, named.value.size - 1};
     }
     return slice_equal(named.value, value) ||
-           (is_link_kind(choice.kind) && wave_link_is_named((struct codec_list){&named, 1}, value));
+           (wave_is_link_kind(choice.kind) &&
+            wave_link_is_named((struct codec_list){&named, 1}, value));
 }
 
 static bool asks_for_value(const struct search_terms *search, struct slice value)
@@ -391,25 +387,30 @@ void wave_likeness_mark(struct report *report, struct wave_reading *reading,
                         const struct search_terms *search, const struct rpc_triage_member *reported,
                         struct codec_list observables)
 {
-    const size_t count = reading->member_count;
+    size_t count = 0;
     const bool ignores_tags = may_ignore_tags(reading, search, reported, observables);
     struct candidate model = {0};
-    struct candidate *all = arena_alloc(&report->arena, count, sizeof *all);
+    struct candidate *all = arena_alloc(&report->arena, reading->member_count, sizeof *all);
     if (reported != NULL) {
         model.traits[TRAIT_SENDER] =
             normalise_sender(report, slice_cut(reported->sender, WAVE_TEXT_SIZE_MAX), ignores_tags);
         model.traits[TRAIT_SUBJECT] = reported->subject;
     }
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < reading->member_count; i++) {
         struct wave_member *member = &reading->members[i];
-        all[i] = (struct candidate){
+        if (member->is_indirect) {
+            member->is_unlike = true;
+            continue;
+        }
+        struct candidate *one = &all[count++];
+        *one = (struct candidate){
             .member = member,
             .is_reported = reported != NULL && member->message.mid == reported->mid &&
                            slice_equal(member->message.serial, reported->serial),
             .traits = {normalise_sender(report, member->message.sender, ignores_tags),
                        member->whole_subject}};
-        all[i].is_named = has_named_sender(search, observables, &all[i],
-                                           reported != NULL ? &model.traits[TRAIT_SENDER] : NULL);
+        one->is_named = has_named_sender(search, observables, one,
+                                         reported != NULL ? &model.traits[TRAIT_SENDER] : NULL);
     }
     if (reported != NULL) {
         wave_author_mark(report, reading, reported);

@@ -15,6 +15,8 @@
  * Without a reported mail, the model is the message that shares its sender or subject with most others, if
  * these are more than half of the wave. A message needs one of the two, or a sender that the search names.
  *
+ * An indirect member (wave_reading.h) is always unlike, and the others are compared without it.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_WAVE_LIKENESS_H

@@ -27,6 +27,8 @@ struct walk {
     bool is_told;
     struct affected_wave told;
     struct message_finder finder;
+    /* Of the message that was found last, and so of its copies. */
+    bool is_indirect;
     /* Of struct wave_member. One may be there several times. */
     struct buffer members;
     struct codec_list malware;
@@ -92,6 +94,42 @@ static void ignore_other_hosts(struct walk *walk, const struct message_record *r
 }
 
 /* ---- Messages ---- */
+
+bool wave_is_link_kind(enum record_key_kind kind)
+{
+    return kind == RECORD_KEY_URL || kind == RECORD_KEY_DOMAIN ||
+           kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_IP;
+}
+
+static bool answers_directly(const struct message_record *record, struct search_choice choice)
+{
+    if (!wave_is_link_kind(choice.kind)) {
+        return record_answers(record, choice.kind, choice.text);
+    }
+    /* A web request has no keys for carried links: see record_link_targets(). */
+    struct message_record as_request = *record;
+    as_request.direction = slice_of(RECORD_DIRECTION_WEB);
+    /* It has none for the domains of a mail's headers either. */
+    struct message_record headers = *record;
+    headers.observables.count = 0;
+    return record_answers(&as_request, choice.kind, choice.text) ||
+           record_answers(&headers, choice.kind, choice.text);
+}
+
+bool wave_match_is_indirect(const struct search_terms *terms, const struct message_record *record)
+{
+    for (size_t i = 0; i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        bool is_met = term->excludes || !search_term_asks_for(term, wave_is_link_kind);
+        for (size_t k = 0; k < term->count && !is_met; k++) {
+            is_met = answers_directly(record, term->choices[k]);
+        }
+        if (!is_met) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static struct codec_list values_of(struct walk *walk, const struct message_record *record,
                                    const char *type)
@@ -198,6 +236,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
         .files = values_of(walk, record, "sha256"),
         .is_crowded = record->cut || record->observables.count > TRIAGE_CONTENT_MIN,
         .holds = holds,
+        .is_indirect = walk->is_indirect,
         .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
     };
     buffer_append(&walk->members, &member, sizeof member);
@@ -259,6 +298,7 @@ static struct status visit_message(void *context, const struct message_story *st
         walk->finder.is_full = true;
         return OK;
     }
+    walk->is_indirect = wave_match_is_indirect(&walk->plan->terms, &story->whole);
     for (size_t i = 0; i < family.count && !failed(status); i++) {
         status = add_with_copies(walk, family.members[i], &family);
     }
@@ -295,6 +335,7 @@ static void list_members(struct walk *walk, struct wave_reading *out)
     wave->messages.items = messages;
     for (size_t i = 0; i < count; i++) {
         if (i > 0 && compare_members(&members[out->member_count - 1], &members[i]) == 0) {
+            members[out->member_count - 1].is_indirect &= members[i].is_indirect;
             continue;
         }
         members[out->member_count++] = members[i];

@@ -33,6 +33,8 @@ struct wave_member {
     /* Of struct record_result: those that are quarantined, with the response as it was logged. */
     struct codec_list holds;
     bool is_outgoing;
+    /* The search finds it only through a carried link, as in a bulletin that warns of that link. */
+    bool is_indirect;
     /* It may have more links and files than its record or a triage holds. */
     bool is_crowded;
     /* As in struct rpc_held_copy. Set by wave_author_mark(). */
@@ -57,6 +59,13 @@ struct wave_reading {
  * count as clicks. With NULL, they are those of the search. */
 void wave_read(struct report *report, const struct search_plan *plan,
                const struct codec_list *telling, struct wave_reading *out);
+
+/* Whether a record that the search has found matches only through a carried link (protocol/link.h).
+ * The target of a wrapper counts as the record's own link. */
+bool wave_match_is_indirect(const struct search_terms *terms, const struct message_record *record);
+
+/* Whether a search by this key can find a link. */
+bool wave_is_link_kind(enum record_key_kind kind);
 
 /* Encode it for a case. Rows are left out at the end of its lists until it has at most `size_max` bytes. */
 MUST_USE struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer *out);

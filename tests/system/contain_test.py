@@ -261,6 +261,37 @@ def test_mail_of_strangers_is_left(site: Site) -> None:
         check_equal(f"clicks on {told}", [one["people"] for one in wave["lists"] if one["list"] == "clicked"], [1])
 
 
+def test_mail_that_only_carries_the_link_is_left(site: Site) -> None:
+    """Bulletins that quote a link outnumber the mail that has it, and the first is days older."""
+    bait, quoted = "https://lure.example/a", "https%3A%2F%2Flure.example%2Fa"
+    bulletin = ("soc@ally.example", f"https://scan.example/?q={quoted}", "Bulletin")
+    mails = {61: ("x@crook.example", bait, "Verify"), 62: bulletin, 63: bulletin, 64: bulletin,
+             65: ("x@crook.example", f"https://eu.safelinks.protection.outlook.com/?url={quoted}", "Verify"),
+             66: ("a@shop.example", "https://shop.example/?ref=https%3A%2F%2Fblog.example", "Sale"),
+             67: ("a@fine.example", "https://protect-eu.mimecast.com/s/q?domain=share.example", "Notes")}
+    site.feed("MX2", lines(60, "ned", DELIVERED, *bulletin), START_S - 5 * 86400)
+    site.feed("MX2", "".join(lines(mid, "ned", HELD, *mail) for mid, mail in mails.items()))
+    site.two.state(deleted=[], quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
+                                            for mid, (sender, _, subject) in mails.items()])
+
+    def suggested(search: str) -> list[str]:
+        return [one["value"] for one in site.contain(search, "--check")["plan"]["blocks"] if one["suggested"]]
+
+    for search, mid in ("domain:blog.example", 66), ("url:https://share.example/", 67):
+        check_equal(search, (site.states(search), suggested(search)), ([(mid, "guessed")], []))
+    for search in "domain:blog.example or sender:a@shop.example", "domain:shop.example":
+        check_equal(search, site.states(search), [(66, "found")])
+    check_equal("preselected blocks", suggested(f"url:{bait}"), [bait])
+    check_equal("what --block can take", [one["value"] for one in site.contain(bait, "--check")["plan"]["blocks"]],
+                ["x@crook.example", "crook.example", bait])
+    site.feed("MX2", lines(59, "ned", DELIVERED, link="https://lure.example/news"), START_S - 3 * 86400)
+    check_equal("with honest mail after the first bulletin", suggested(f"url:{bait}"), [])
+    site.contain(f"url:{bait}", *ACT, expect=EXIT_LEFT)
+    check_equal("deleted", sorted(site.two.state()["deleted"]), [61, 65])
+    site.contain("domain:blog.example", "--guessed", *ACT)
+    check_equal("deleted by choice", sorted(site.two.state()["deleted"]), [61, 65, 66])
+
+
 def test_copies_of_the_reported_mail(site: Site) -> None:
     """A subject does not tell whose mail was reported: there may be none, or strangers may have it, too."""
     logo, icon, bait, scan, known = map("https://{}.example/".format, ("logo", "icon", "lure", "scan", "good"))
