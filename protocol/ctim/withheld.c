@@ -12,12 +12,14 @@
 #include <strings.h>
 
 #include "base/hex.h"
+#include "protocol/link.h"
 #include "protocol/sender_tag.h"
 
 #define UTF8_SIZE_MAX 4
 #define ENCODED_SIZE_MIN 8     /* "a@b.cd" in base64. */
 #define LOCAL_PART_SIZE_MAX 64 /* RFC 5321. */
 #define MASK "..."
+#define BASE64_HTTP "aHR0c" /* How "http:" and "https:" begin. */
 /* A shorter subject, such as "spam", stands in texts by chance, and masking it there would reveal it. */
 #define QUOTED_SUBJECT_SIZE_MIN 8
 
@@ -504,6 +506,28 @@ static uint64_t omissions_of_attachment(const struct message_record *record, str
            (may_have_address && !lists_all_recipients(record) ? SIGHTING_OMIT_RECIPIENTS : 0);
 }
 
+/* Of the host after each "://", also an escaped one. */
+static uint64_t omissions_of_hosts(struct slice text)
+{
+    bool found = false;
+    for (size_t at = 0; at < text.size && !found; at++) {
+        const char *mark = "://";
+        size_t from = at;
+        for (; *mark != '\0' && byte_at(text, from, *mark) > 0; mark++) {
+            from += byte_at(text, from, *mark);
+        }
+        if (*mark == '\0') {
+            const struct slice host = word_at(text, from, is_name_byte);
+            const size_t end = from + host.size;
+            /* Otherwise it is a user's name, or goes on after an escape. */
+            const bool is_whole =
+                end == text.size || byte_at(text, end, '/') > 0 || byte_at(text, end, '&') > 0;
+            found = is_whole && is_internal_host(host);
+        }
+    }
+    return found ? SIGHTING_OMIT_INTERNAL : 0;
+}
+
 /* The omissions that concern a value as a whole. */
 static uint64_t omissions_of_type(const struct message_record *record, struct slice type,
                                   struct slice value)
@@ -513,6 +537,7 @@ static uint64_t omissions_of_type(const struct message_record *record, struct sl
     if (is_type(type, "url")) {
         bool may_be_request = record == NULL || record_form_of(record)->kind == RECORD_WEB;
         found = may_be_request ? SIGHTING_OMIT_WEB_URLS : 0;
+        found |= omissions_of_hosts(value);
         host = record_url_host(value);
     } else if (is_type(type, "email") || is_type(type, "email_messageid")) {
         found = record == NULL && is_type(type, "email") ? SIGHTING_OMIT_RECIPIENTS : 0;
@@ -528,11 +553,9 @@ static uint64_t omissions_of_type(const struct message_record *record, struct sl
     return found | (is_internal_host(host) ? SIGHTING_OMIT_INTERNAL : 0);
 }
 
-uint64_t withheld_by(const struct withheld *withheld, struct slice type, struct slice value)
+static uint64_t omissions_of_value(const struct withheld *withheld, struct slice type,
+                                   struct slice value)
 {
-    if (withheld->omitted == 0 || value.size == 0) {
-        return 0;
-    }
     uint64_t found = omissions_of_type(withheld->record, type, value) & withheld->omitted;
     struct withheld within = *withheld;
     if (!is_type(type, "file_name")) { /* A subject that names the sender does not withhold it. */
@@ -548,6 +571,68 @@ uint64_t withheld_by(const struct withheld *withheld, struct slice type, struct 
         (void)withheld_at(&within, value, at, &found);
     }
     return found;
+}
+
+/* Proofpoint writes "-" or "*" for "%", and "_" for "/". */
+static uint64_t omissions_of_respelt(const struct withheld *withheld, struct slice link)
+{
+    char bytes[LINK_SIZE_MAX];
+    link = slice_cut(link, sizeof bytes);
+    const bool has_dashes = memmem(link.data, link.size, "-3A__", strlen("-3A__")) != NULL;
+    if (!has_dashes && memmem(link.data, link.size, "__;", strlen("__;")) == NULL) {
+        return 0;
+    }
+    memcpy(bytes, link.data, link.size);
+    const struct slice host = record_url_host(link);
+    const size_t path =
+        host.size > 0 ? (size_t)((const char *)host.data - (const char *)link.data) + host.size : 0;
+    for (size_t i = path; i < link.size; i++) {
+        if (bytes[i] == (has_dashes ? '-' : '*')) {
+            bytes[i] = '%';
+        } else if (has_dashes && bytes[i] == '_') {
+            bytes[i] = '/';
+        }
+    }
+    return omissions_of_value(withheld, slice_of("url"), (struct slice){bytes, link.size});
+}
+
+static uint64_t omissions_of_base64_links(const struct withheld *withheld, struct slice link)
+{
+    char decoded[LINK_SIZE_MAX];
+    uint64_t found = 0;
+    for (size_t at = 0; at < link.size; at++) {
+        if (has_at(link, at, slice_of(BASE64_HTTP))) {
+            const struct slice digits =
+                slice_cut(word_at(link, at, is_base64_byte), sizeof decoded);
+            found |= omissions_of_value(withheld, slice_of("url"),
+                                        decode(&encodings[0], digits, decoded));
+            at += digits.size;
+        }
+    }
+    return found;
+}
+
+/* link_find_carried() gives one link of several, and without its fragment. All of them would leave
+ * whole, so each carrier is also decoded as a text. */
+static uint64_t omissions_of_link(const struct withheld *withheld, struct slice link)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    uint64_t found = 0;
+    size_t depth = 0;
+    do {
+        found |= omissions_of_value(withheld, slice_of("url"), link) |
+                 omissions_of_respelt(withheld, link) | omissions_of_base64_links(withheld, link);
+    } while (depth++ <= LINK_CARRIED_MAX && link_find_carried(link, buffer, &link));
+    return found;
+}
+
+uint64_t withheld_by(const struct withheld *withheld, struct slice type, struct slice value)
+{
+    if (withheld->omitted == 0 || value.size == 0) {
+        return 0;
+    }
+    return is_type(type, "url") ? omissions_of_link(withheld, value)
+                                : omissions_of_value(withheld, type, value);
 }
 
 /* ---- Texts ---- */

@@ -88,6 +88,34 @@ static void test_values(void **state)
     }
 }
 
+static void test_inner_links(void **state)
+{
+    static const struct {
+        const char *link;
+        uint64_t omissions;
+    } rows[] = {
+        /* Links in links. In base64: db.internal, 10.1.2.3, wiki within another link, b.example. */
+        {"https://urldefense.com/v2/url?u=http-3A__b.example_-3Fm-3Dbob-40corp.test", RECIPIENTS},
+        {"https://urldefense.com/v2/url?u=http-3A__b.example_-23bob-40corp.test", RECIPIENTS},
+        {"https://urldefense.com/v3/__http://b.example/?m=bob*40corp.test__;JQ!!x$", RECIPIENTS},
+        {"https://urldefense.com/v2/url?u=http-3A__wiki_x", INTERNAL},
+        {"https://urldefense.com/v2/url?u=http-3A__b.example_a-2Db&d=Dw-x_y", 0},
+        {"http://a.example/?u=aHR0cDovL2RiLmludGVybmFsL3g=", INTERNAL},
+        {"http://a.example/?u=http://b.example/&r=aHR0cDovLzEwLjEuMi4zLw==", INTERNAL},
+        {"http://a.example/?u=aHR0cDovL2EuZXhhbXBsZS8_dT1hSFIwY0RvdkwzZHBhMmt2", INTERNAL},
+        {"http://a.example/?u=aHR0cDovL2IuZXhhbXBsZS8=", 0},
+        {"https://urldefense.com/v2/url?u=http-3A__my-2Dshop.example_", 0},
+    };
+    const struct message_record record = mail();
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        check_row(rows[i].link);
+        CHECK_U64(
+            withheld_by(&(struct withheld){ALL, &record}, slice_of("url"), slice_of(rows[i].link)),
+            rows[i].omissions);
+    }
+}
+
 static void check_return_addresses(const struct withheld *withheld)
 {
     static const struct {
@@ -233,9 +261,12 @@ static void test_description(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_values),   cmocka_unit_test(test_tagged_recipient),
-        cmocka_unit_test(test_texts),    cmocka_unit_test(test_unlisted_recipients),
-        cmocka_unit_test(test_markdown), cmocka_unit_test(test_description)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_values),
+                                       cmocka_unit_test(test_inner_links),
+                                       cmocka_unit_test(test_tagged_recipient),
+                                       cmocka_unit_test(test_texts),
+                                       cmocka_unit_test(test_unlisted_recipients),
+                                       cmocka_unit_test(test_markdown),
+                                       cmocka_unit_test(test_description)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
