@@ -444,7 +444,7 @@ static void fill_error(struct connection_error *error, uint64_t code, struct sli
     }
     error->code = code;
     (void)snprintf(error->message, sizeof(error->message), "%.*s", SLICE_ARG(message));
-    failure = rpc_failure_complete(&failure, message);
+    failure = rpc_failure_named(code, &failure, message);
     bool fits = slice_to_text(failure.name, error->name, sizeof error->name);
     for (size_t i = 0; fits && i < failure.value_count; i++) {
         fits = slice_to_text(slice_cut(failure.values[i], sizeof error->values[i] - 1),

@@ -13,6 +13,9 @@
 #include "base/hex.h"
 #include "base/secret.h"
 #include "catalogue/access.h"
+#include "catalogue/errors.h"
+#include "catalogue/refusals.h"
+#include "catalogue/web.h"
 #include "client/json_params.h"
 #include "client/json_view.h"
 #include "page_files.h"
@@ -48,18 +51,22 @@ bool web_api_offers(enum rpc_method method)
 
 /* ---- Errors ---- */
 
+static bool needs_sign_in(const struct connection_error *error)
+{
+    return strcmp(error->name, CODE_REFUSAL_SESSION) == 0 ||
+           strcmp(error->name, CODE_API_TOKEN_EXPIRED) == 0 ||
+           strcmp(error->name, CODE_API_TOKEN_INVALID) == 0;
+}
+
 static enum http http_of(const struct connection_error *error)
 {
-    static const char session_over[] = "[session]";
     switch ((enum rpc_error)(error->code > RPC_REFUSED ? RPC_REFUSED : error->code)) {
     case RPC_OK:
     case RPC_INTERNAL: return HTTP_INTERNAL;
     case RPC_INVALID: return HTTP_INVALID;
     case RPC_UNKNOWN_METHOD:
     case RPC_NOT_FOUND: return HTTP_NOT_FOUND;
-    case RPC_UNAUTHORIZED:
-        return strncmp(error->message, session_over, sizeof session_over - 1) == 0 ? HTTP_SIGN_IN
-                                                                                   : HTTP_FORBIDDEN;
+    case RPC_UNAUTHORIZED: return needs_sign_in(error) ? HTTP_SIGN_IN : HTTP_FORBIDDEN;
     case RPC_BUSY: return HTTP_WAIT;
     case RPC_REFUSED: return HTTP_REFUSED;
     case RPC_NO_QUORUM:
@@ -92,13 +99,6 @@ static json_t *error_object(uint64_t code, const char *message)
                      helps);
 }
 
-static void say_error(struct web_answer *answer, enum http status, uint64_t code,
-                      const char *message)
-{
-    answer->status = status;
-    say_json(answer, error_object(code, message));
-}
-
 /* A failure that is not the node's word, too. */
 static void say_failure(struct web_answer *answer, struct status status,
                         struct connection_error *error)
@@ -119,6 +119,17 @@ static void say_failure(struct web_answer *answer, struct status status,
     say_json(answer, object);
 }
 
+static void say_error(struct web_answer *answer, enum http status, uint64_t code,
+                      const struct coded_draft *draft)
+{
+    const struct status failure = fail_as(STATUS_REFUSED, draft);
+    struct connection_error error;
+    connection_error_of(failure, &error);
+    error.code = code;
+    say_failure(answer, failure, &error);
+    answer->status = status;
+}
+
 /* ---- Calls ---- */
 
 static void say_result(struct web_answer *answer, const struct codec *codec, const void *result)
@@ -134,24 +145,20 @@ static void say_result(struct web_answer *answer, const struct codec *codec, con
     }
     if (failed(status)) {
         buffer_clear(&answer->body);
-        say_error(answer, HTTP_INTERNAL, RPC_INTERNAL, status.message);
+        say_error(answer, HTTP_INTERNAL, RPC_INTERNAL, CODED_ERROR_11(&status));
     }
 }
 
 static void say_sign_in(struct web_answer *answer, const struct web_request *request)
 {
     say_error(answer, HTTP_SIGN_IN, RPC_UNAUTHORIZED,
-              request->has_token ? "the API token is cut short or mistyped" : "sign in first");
+              request->has_token ? CODED_WEB_TOKEN_MISTYPED() : CODED_WEB_SIGN_IN_FIRST());
 }
 
 /* A leader of version 0.1.0 knows nothing of passwords, and answers with a key. No browser gets that. */
 static struct status check_added(const struct rpc_operator_added *added)
 {
-    return added->key.size == 0
-               ? OK
-               : fail(STATUS_REFUSED, "the leader is of an older version, and has added a user "
-                                      "without a password\nRemove that one, and add it again when "
-                                      "all members are upgraded.");
+    return added->key.size == 0 ? OK : fail_as(STATUS_REFUSED, CODED_WEB_USER_WITHOUT_PASSWORD());
 }
 
 static void call(const struct web_api *api, const struct web_request *request,
@@ -171,7 +178,7 @@ static void call(const struct web_api *api, const struct web_request *request,
     }
     if (!failed(status) && method == RPC_OPERATOR_ADD &&
         ((const struct rpc_operator_add *)params)->web.size == 0) {
-        status = fail(STATUS_INVALID, "web: a password is wanted");
+        status = fail_as(STATUS_INVALID, CODED_WEB_PASSWORD_MISSING());
     }
     if (!failed(status)) {
         status = json_params(&web_options_codec, request->body, &arena, &ask.options);
@@ -199,12 +206,11 @@ static void handle_call(const struct web_api *api, const struct web_request *req
 {
     enum rpc_method method = rpc_method_find(slice_of(request->path + strlen(CALL)));
     if (strcmp(request->verb, "POST") != 0) {
-        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "calls must use POST");
+        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, CODED_WEB_CALL_NEEDS_POST());
     } else if (request->session.size == 0) {
         say_sign_in(answer, request);
     } else if (method == RPC_METHOD_COUNT || !web_api_offers(method)) {
-        say_error(answer, HTTP_NOT_FOUND, RPC_UNKNOWN_METHOD,
-                  "this method is not available through the web page");
+        say_error(answer, HTTP_NOT_FOUND, RPC_UNKNOWN_METHOD, CODED_WEB_METHOD_UNAVAILABLE());
     } else {
         call(api, request, method, answer);
     }
@@ -377,14 +383,13 @@ static void handle_events(const struct web_api *api, const struct web_request *r
     }
     buffer_release(&answer->body);
     if (request->has_token || !rpc_role_allows(role, RPC_CLUSTER_STATUS)) {
-        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED,
-                  "events are for pages that show the cluster's status");
+        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED, CODED_WEB_EVENTS_FORBIDDEN());
         return;
     }
     answer->stream = web_events_open(api->events, request->session);
     answer->type = "text/event-stream";
     if (answer->stream == NULL) {
-        say_error(answer, HTTP_WAIT, RPC_BUSY, "too many pages are open");
+        say_error(answer, HTTP_WAIT, RPC_BUSY, CODED_WEB_PAGES_TOO_MANY());
     }
 }
 
@@ -443,7 +448,7 @@ static void handle_triage(struct web_api *api, const struct web_request *request
                           struct web_answer *answer)
 {
     if (strcmp(request->verb, "POST") != 0) {
-        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "a mail must be sent with POST");
+        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, CODED_WEB_MAIL_NEEDS_POST());
         return;
     }
     const enum rpc_role role = show_session(api, request, answer);
@@ -452,7 +457,7 @@ static void handle_triage(struct web_api *api, const struct web_request *request
     }
     buffer_clear(&answer->body);
     if (!rpc_role_allows(role, RPC_REPORT_TRIAGE)) {
-        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED, "triage needs the role viewer");
+        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED, CODED_WEB_TRIAGE_ROLE());
         return;
     }
     if (request->asks_to_upload) {
@@ -493,7 +498,7 @@ static void handle_file(const struct web_request *request, struct web_answer *an
         answer->status = HTTP_OK;
         (void)buffer_try_append(&answer->body, no_page, sizeof no_page - 1);
     } else {
-        say_error(answer, HTTP_NOT_FOUND, RPC_NOT_FOUND, "there is no such page");
+        say_error(answer, HTTP_NOT_FOUND, RPC_NOT_FOUND, CODED_WEB_PAGE_UNKNOWN());
     }
 }
 
@@ -511,9 +516,7 @@ static bool may_read_metrics(const struct web_api *api, const struct web_request
         return true;
     }
     if (!request->has_token) {
-        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED,
-                  "metrics are served to localhost only, or with a token\n"
-                  "Create one: muster api token create NAME monitor.");
+        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED, CODED_WEB_METRICS_NEED_TOKEN());
         return false;
     }
     const enum rpc_role role = show_session(api, request, answer);
@@ -523,8 +526,7 @@ static bool may_read_metrics(const struct web_api *api, const struct web_request
     buffer_clear(&answer->body);
     answer->status = HTTP_INTERNAL;
     if (role != RPC_ROLE_MONITOR && !rpc_role_allows(role, RPC_CLUSTER_STATUS)) {
-        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED,
-                  "metrics need the role monitor or viewer");
+        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED, CODED_WEB_METRICS_ROLE());
         return false;
     }
     return true;
@@ -557,7 +559,7 @@ static void route(struct web_api *api, const struct web_request *request, struct
                strcmp(request->verb, "POST") == 0) {
         handle_download(api, request, WEB_FILE_TRIAGE, answer);
     } else if (!reads) {
-        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "only GET and HEAD are allowed here");
+        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, CODED_WEB_READ_ONLY());
     } else if (strcmp(path, "/api/v1/openapi.json") == 0) {
         answer->status = HTTP_OK;
         say_json(answer, web_openapi_make(&web_options_codec));

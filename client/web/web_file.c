@@ -11,6 +11,7 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "catalogue/web.h"
 #include "client/json_params.h"
 #include "protocol/csv.h"
 #include "protocol/ctim_casebook.h"
@@ -305,7 +306,7 @@ static struct status write_affected(struct web_node *node, const struct web_requ
     struct status status =
         json_params(&rpc_affected_query_codec, request->params, &file.arena, &file.query);
     if (!failed(status) && file.query.list.size == 0) {
-        status = fail(STATUS_INVALID, "name a `list`");
+        status = fail_as(STATUS_INVALID, CODED_WEB_LIST_MISSING());
     }
     if (!failed(status) && !buffer_try_append(out, titles, sizeof titles - 1)) {
         status = fail(STATUS_NO_MEMORY, "write a file");
@@ -335,9 +336,8 @@ static struct status ask_triage(struct triage_file *file, struct rpc_triage *out
     if (!failed(status)) {
         note_list_merge(&file->notes, &file->arena, out->freshness.notes);
     }
-    return failed(status) || out->found
-               ? status
-               : fail(STATUS_NOT_FOUND, "the stored logs do not have this mail");
+    return failed(status) || out->found ? status
+                                        : fail_as(STATUS_NOT_FOUND, CODED_WEB_MAIL_NOT_LOGGED());
 }
 
 /* One list of the first answer, and its further pages. */

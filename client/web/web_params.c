@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "catalogue/web.h"
 #include "client/json_params.h"
 
 static const struct codec_field options_fields[] = {
@@ -22,9 +23,8 @@ static struct status check_fields(const struct web_request *request, const struc
     struct arena arena = {0};
     struct rpc_options options;
     if (request->argument_count > (!is_posted && request->params.data != NULL ? 1U : 0U)) {
-        return fail(STATUS_INVALID,
-                    "the address has an unknown argument\nGive the fields as JSON, in %s.",
-                    is_posted ? "the body" : "the argument params");
+        return fail_as(STATUS_INVALID,
+                       is_posted ? CODED_WEB_ARGUMENT_NOT_BODY() : CODED_WEB_ARGUMENT_NOT_PARAMS());
     }
     void *params = arena_try_alloc(&arena, 1, codec->size);
     const struct status status =

@@ -7,6 +7,7 @@
 
 #include <arpa/inet.h>
 
+#include "catalogue/web.h"
 #include "protocol/web_messages.h"
 
 /* Some load balancers write "192.0.2.1:4711" and "[2001:db8::1]:4711". */
@@ -52,8 +53,7 @@ struct status web_proxy_identify(struct web_node *node, struct web_request *requ
     char address[sizeof request->address];
     struct rpc_session session = {0};
     if (headers->is_repeated) {
-        return fail(STATUS_INVALID, "a header of the reverse proxy is given twice\n"
-                                    "The proxy must replace these headers, not add to them.");
+        return fail_as(STATUS_INVALID, CODED_WEB_PROXY_HEADER_TWICE());
     }
     if (!read_address(headers->forwarded_for, address)) {
         memcpy(address, request->address, sizeof address);

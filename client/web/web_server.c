@@ -23,6 +23,7 @@
 #include "base/hex.h"
 #include "base/log.h"
 #include "base/secret.h"
+#include "catalogue/web.h"
 #include "protocol/triage.h"
 #include "protocol/web_messages.h"
 #include "web_guests.h"
@@ -233,15 +234,14 @@ static enum MHD_Result send_answer(struct MHD_Connection *connection, struct web
     return result;
 }
 
-static struct web_answer refusal_of(unsigned status, const char *words)
+/* `refusal` has a code without values, and nothing that JSON must escape. */
+static struct web_answer refusal_of(unsigned status, struct status refusal)
 {
     struct web_answer answer = {.status = status, .type = "application/json"};
-    enum rpc_error code = status == MHD_HTTP_TOO_MANY_REQUESTS ? RPC_BUSY : RPC_INVALID;
-    if (status == MHD_HTTP_FORBIDDEN || status == MHD_HTTP_UNAUTHORIZED) {
-        code = RPC_UNAUTHORIZED;
-    }
-    (void)buffer_try_print(&answer.body, "{\"code\":%d,\"message\":\"%s\",\"helps\":\"\"}",
-                           (int)code, words);
+    (void)buffer_try_print(
+        &answer.body,
+        "{\"code\":%d,\"message\":\"%s\",\"helps\":\"\",\"name\":\"%s\",\"values\":[]}",
+        (int)rpc_error_of_status(refusal.code), refusal.message, refusal.name);
     return answer;
 }
 
@@ -317,11 +317,11 @@ static bool is_anonymous_script(struct MHD_Connection *connection)
 
 /* MHD_HTTP_OK: go on. */
 static unsigned check_headers(const struct web_server *server, struct MHD_Connection *connection,
-                              const char *verb, const char **words)
+                              const char *verb, struct status *refusal)
 {
-    *words = "";
+    *refusal = OK;
     if (!is_our_host(server, connection)) {
-        *words = "unknown host name: see --name of muster-web";
+        *refusal = fail_as(STATUS_INVALID, CODED_WEB_HOST_UNKNOWN());
         return MHD_HTTP_MISDIRECTED_REQUEST;
     }
     if (is_read(verb) || token_of(connection) != NULL ||
@@ -329,14 +329,14 @@ static unsigned check_headers(const struct web_server *server, struct MHD_Connec
         return MHD_HTTP_OK;
     }
     if (bearer_of(connection) != NULL) {
-        *words = "this is not an API token: they begin with " RPC_API_TOKEN_PREFIX;
+        *refusal = fail_as(STATUS_UNAUTHORIZED, CODED_WEB_TOKEN_FOREIGN());
         return MHD_HTTP_UNAUTHORIZED;
     }
     if (is_anonymous_script(connection)) {
-        *words = "send an API token as Authorization: Bearer; a sign-in needs the header Origin";
+        *refusal = fail_as(STATUS_UNAUTHORIZED, CODED_WEB_TOKEN_MISSING());
         return MHD_HTTP_UNAUTHORIZED; /* RFC 6750, 3.1 */
     }
-    *words = "cross-origin request refused";
+    *refusal = fail_as(STATUS_UNAUTHORIZED, CODED_WEB_CROSS_ORIGIN());
     return MHD_HTTP_FORBIDDEN;
 }
 
@@ -452,8 +452,8 @@ static void begin_upload(struct web_server *server, struct MHD_Connection *conne
         exchange->refusal = (struct web_answer){0};
         set_late(server, connection, clock_monotonic_ms() + WEB_UPLOAD_MS, true);
     } else {
-        exchange->refusal =
-            refusal_of(MHD_HTTP_TOO_MANY_REQUESTS, "too many mails are being sent at the moment");
+        exchange->refusal = refusal_of(MHD_HTTP_TOO_MANY_REQUESTS,
+                                       fail_as(STATUS_BUSY, CODED_WEB_UPLOADS_TOO_MANY()));
     }
 }
 
@@ -467,13 +467,14 @@ static bool take_body(struct web_server *server, struct MHD_Connection *connecti
         if (is_mail) {
             begin_upload(server, connection, part.verb, exchange);
         } else {
-            exchange->refusal = refusal_of(MHD_HTTP_CONTENT_TOO_LARGE, "the request exceeds 1 MiB");
+            exchange->refusal = refusal_of(MHD_HTTP_CONTENT_TOO_LARGE,
+                                           fail_as(STATUS_INVALID, CODED_WEB_REQUEST_TOO_LARGE()));
         }
     }
     _Static_assert(TRIAGE_FILE_SIZE_MAX >> 20U == 50, "the refusal names the limit");
     if (exchange->refusal.status == 0 && size > TRIAGE_FILE_SIZE_MAX) {
         exchange->refusal = refusal_of(MHD_HTTP_CONTENT_TOO_LARGE,
-                                       "the mail is larger than 50 MiB: send its headers alone");
+                                       fail_as(STATUS_INVALID, CODED_WEB_MAIL_TOO_LARGE()));
     }
     return exchange->refusal.status != 0 ||
            buffer_try_append(&exchange->body, part.body.data, part.body.size);
@@ -488,10 +489,10 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
     struct exchange *exchange = *slot;
     (void)version;
     if (exchange == NULL) {
-        const char *words;
-        unsigned status = check_headers(server, connection, verb, &words);
+        struct status refusal;
+        unsigned status = check_headers(server, connection, verb, &refusal);
         if (status != MHD_HTTP_OK && !server->options->for_programs) {
-            struct web_answer answer = refusal_of(status, words);
+            struct web_answer answer = refusal_of(status, refusal);
             return send_answer(connection, &answer);
         }
         *slot = alloc_try_zeroed(1, sizeof *exchange);

@@ -6,6 +6,7 @@
 #include "web_triage.h"
 
 #include "catalogue/mail.h"
+#include "catalogue/web.h"
 #include "client/mail_reader.h"
 #include "web_params.h"
 
@@ -15,8 +16,7 @@ struct status web_triage_call(struct web_triage *triage, struct web_node *node,
 {
     struct rpc_triage_query query = {0};
     if (request->argument_count > 0) {
-        return fail(STATUS_INVALID, "the address has an unknown argument\nTo switch features, call "
-                                    "report.triage with the `mails` of the answer.");
+        return fail_as(STATUS_INVALID, CODED_WEB_TRIAGE_ARGUMENT());
     }
     const struct status status = atomic_fetch_add(&triage->reading, 1) < WEB_UPLOADS_MAX
                                      ? mail_reader_read(request->body, arena, &query)

@@ -11,6 +11,7 @@
  */
 #include <ctype.h>
 
+#include "catalogue/requests.h"
 #include "finding.h"
 #include "mail_parts.h"
 #include "plain_text.h"
@@ -323,10 +324,10 @@ struct status pivot_normalise(struct slice type, struct slice value, struct aren
     char room[RECORD_KEY_SIZE_MAX + 1];
     enum record_key_kind kind;
     if (!record_key_kind_parse(type, &kind) || kind > RECORD_KEY_SHA256) {
-        return fail(STATUS_INVALID, "an observable must be an ip, ipv6, domain, url or sha256");
+        return fail_as(STATUS_INVALID, CODED_PASTED_TYPE_INVALID());
     }
     if (!record_key_normalise(kind, value, room, &value)) {
-        return fail(STATUS_INVALID, "the value is not a valid %s", record_key_kind_name(kind));
+        return fail_as(STATUS_INVALID, CODED_PASTED_VALUE_INVALID(record_key_kind_name(kind)));
     }
     bool is_v6 = kind == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
     *out = (struct record_observable){

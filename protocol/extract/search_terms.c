@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "catalogue/requests.h"
 #include "catalogue/search_text.h"
 #include "search_pattern.h"
 #include "search_refusal.h"
@@ -81,8 +82,7 @@ struct status search_terms_of(const struct rpc_search *search, struct arena *are
 {
     const struct rpc_search_key *also = search->also.items;
     if (search->key.size == 0 && search->value.size > 0) {
-        return fail(STATUS_INVALID, "a value needs a key\nFor a search as people type it, give the "
-                                    "key \"query\".");
+        return fail_as(STATUS_INVALID, CODED_SEARCH_VALUE_WITHOUT_KEY());
     }
     struct status status =
         search->key.size > 0 ? add_key(terms, search->key, search->value, arena) : OK;

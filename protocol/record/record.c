@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "catalogue/record_checks.h"
 #include "protocol/link.h"
 #include "protocol/roster.h"
 #include "protocol/sender_tag.h"
@@ -231,21 +232,18 @@ static struct status check_observable(const struct record_observable *observable
 {
     enum record_key_kind kind;
     if (!observable_kind(observable, &kind)) {
-        return fail(STATUS_INVALID,
-                    "observable type must be ip, ipv6, domain, url or sha256, not %.*s",
-                    SLICE_ARG(observable->type));
+        return fail_as(STATUS_INVALID, CODED_RECORD_OBSERVABLE_TYPE(observable->type));
     }
     if (!is_normalised(kind, observable->value)) {
-        return fail(STATUS_INVALID, "observable of type %.*s is not in its normal form",
-                    SLICE_ARG(observable->type));
+        return fail_as(STATUS_INVALID, CODED_RECORD_OBSERVABLE_FORM(observable->type));
     }
     bool has_colon = memchr(observable->value.data, ':', observable->value.size) != NULL;
     bool is_v6 = slice_equal(observable->type, slice_of("ipv6"));
     if (kind == RECORD_KEY_IP && has_colon != is_v6) {
-        return fail(STATUS_INVALID, "observable type must say ip for version 4 and ipv6 for 6");
+        return fail_as(STATUS_INVALID, CODED_RECORD_OBSERVABLE_VERSION());
     }
     if (observable->internal && kind != RECORD_KEY_IP) {
-        return fail(STATUS_INVALID, "only an address can be an internal observable");
+        return fail_as(STATUS_INVALID, CODED_RECORD_OBSERVABLE_INTERNAL());
     }
     return OK;
 }
@@ -256,13 +254,12 @@ static struct status check_outcomes(const struct message_record *record)
     const struct message_outcome *outcomes = record->outcomes.items;
     for (size_t i = 0; i < record->outcomes.count; i++) {
         if (!message_disposition_parse(outcomes[i].disposition, &disposition)) {
-            return fail(STATUS_INVALID, "outcomes: disposition %.*s is not known",
-                        SLICE_ARG(outcomes[i].disposition));
+            return fail_as(STATUS_INVALID, CODED_RECORD_OUTCOME_INVALID(outcomes[i].disposition));
         }
     }
     struct slice overall = record->overall.disposition;
     if (overall.size > 0 && !message_disposition_parse(overall, &disposition)) {
-        return fail(STATUS_INVALID, "overall: disposition %.*s is not known", SLICE_ARG(overall));
+        return fail_as(STATUS_INVALID, CODED_RECORD_OVERALL_INVALID(overall));
     }
     return OK;
 }
@@ -272,7 +269,7 @@ static struct status check_texts(const struct codec_list *list, const char *name
     const struct slice *texts = list->items;
     for (size_t i = 0; i < list->count; i++) {
         if (texts[i].size > size_max) {
-            return fail(STATUS_INVALID, "%s: longer than %zu bytes", name, size_max);
+            return fail_as(STATUS_INVALID, CODED_RECORD_FIELD_LONG(name, size_max));
         }
     }
     return OK;
@@ -300,7 +297,7 @@ static struct status check_lists(const struct message_record *record)
     for (size_t i = 0; i < record->attachments.count; i++) {
         if (attachments[i].sha256.size > 0 &&
             !is_normalised(RECORD_KEY_SHA256, attachments[i].sha256)) {
-            return fail(STATUS_INVALID, "attachments: sha256 is not 64 lower-case hex digits");
+            return fail_as(STATUS_INVALID, CODED_RECORD_HASH_INVALID());
         }
     }
     const struct record_observable *observables = record->observables.items;
@@ -317,26 +314,25 @@ struct status message_record_check(const struct message_record *record)
 {
     enum message_disposition disposition;
     if (record->serial.size == 0) {
-        return fail(STATUS_INVALID, "serial is empty: a MID means nothing without its appliance");
+        return fail_as(STATUS_INVALID, CODED_RECORD_SERIAL_EMPTY());
     }
     if (record->last_ms < record->start_ms) {
-        return fail(STATUS_INVALID, "last_ms is before start_ms");
+        return fail_as(STATUS_INVALID, CODED_RECORD_TIMES_REVERSED());
     }
     if (!message_disposition_parse(record->disposition, &disposition)) {
-        return fail(STATUS_INVALID, "disposition %.*s is not known",
-                    SLICE_ARG(record->disposition));
+        return fail_as(STATUS_INVALID, CODED_RECORD_DISPOSITION_INVALID(record->disposition));
     }
     if (record->recipient_count < record->recipients.count) {
-        return fail(STATUS_INVALID, "recipient_count is less than the recipients listed");
+        return fail_as(STATUS_INVALID, CODED_RECORD_RECIPIENT_COUNT());
     }
     if (record->sender_ip.size > 0 && !is_normalised(RECORD_KEY_IP, record->sender_ip)) {
-        return fail(STATUS_INVALID, "sender_ip is not a canonical address");
+        return fail_as(STATUS_INVALID, CODED_RECORD_SENDER_IP_INVALID());
     }
     if (record->relay_ip.size > 0 && !is_normalised(RECORD_KEY_IP, record->relay_ip)) {
-        return fail(STATUS_INVALID, "relay_ip is not a canonical address");
+        return fail_as(STATUS_INVALID, CODED_RECORD_RELAY_IP_INVALID());
     }
     if (!roster_is_valid(record->roster)) {
-        return fail(STATUS_INVALID, "roster is not well-formed, or too large");
+        return fail_as(STATUS_INVALID, CODED_RECORD_ROSTER_INVALID());
     }
     struct status status = check_outcomes(record);
     return failed(status) ? status : check_lists(record);

@@ -10,6 +10,7 @@
 #include "base/crc32c.h"
 #include "base/hex.h"
 #include "base/secret.h"
+#include "catalogue/maintenance.h"
 #include "protocol/protocol.h"
 
 #define PREFIX "muster2."      /* With the members' keys. */
@@ -120,12 +121,12 @@ static struct status parse_addresses(const uint8_t *bytes, size_t size, struct j
         size_t address_size = bytes[at++];
         if (out->address_count == RPC_JOIN_TOKEN_ADDRESSES_MAX ||
             address_size + key_size > size - at || address_size >= sizeof(out->addresses[0])) {
-            return fail(STATUS_INVALID, "join token: its list of addresses is damaged");
+            return fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_ADDRESSES_DAMAGED());
         }
         const char *address = (const char *)bytes + at;
         if (!address_is_valid(address, address_size)) {
-            return fail(STATUS_INVALID, "join token: address %zu in it is not host:port",
-                        out->address_count + 1);
+            return fail_as(STATUS_INVALID,
+                           CODED_JOIN_TOKEN_ADDRESS_INVALID(out->address_count + 1));
         }
         memcpy(out->addresses[out->address_count], address, address_size);
         at += address_size;
@@ -133,7 +134,7 @@ static struct status parse_addresses(const uint8_t *bytes, size_t size, struct j
         at += key_size;
     }
     if (out->address_count == 0) {
-        return fail(STATUS_INVALID, "join token: it has no address to connect to");
+        return fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_NO_ADDRESS());
     }
     return OK;
 }
@@ -141,14 +142,14 @@ static struct status parse_addresses(const uint8_t *bytes, size_t size, struct j
 static struct status parse_bytes(const uint8_t *bytes, size_t size, struct join_token *out)
 {
     if (size < FIXED_SIZE + CRC_SIZE) {
-        return fail(STATUS_INVALID, "join token: the end is missing; copy the whole line");
+        return fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_CUT());
     }
     struct slice body = {.data = bytes, .size = size - CRC_SIZE};
     const uint8_t *crc = bytes + body.size;
     uint32_t stated =
         (uint32_t)crc[0] << 24U | (uint32_t)crc[1] << 16U | (uint32_t)crc[2] << 8U | crc[3];
     if (crc32c(0, body) != stated) {
-        return fail(STATUS_INVALID, "join token: it is mistyped or truncated; copy the whole line");
+        return fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_MISTYPED());
     }
     const uint8_t *at = bytes;
     memcpy(out->id, at, sizeof(out->id));
@@ -168,14 +169,12 @@ struct status join_token_parse(struct slice text, struct join_token *out)
     if (text.size < PREFIX_SIZE || (!named && memcmp(text.data, PREFIX_BARE, PREFIX_SIZE) != 0)) {
         bool other_version =
             text.size > sizeof(FAMILY) - 1 && memcmp(text.data, FAMILY, sizeof(FAMILY) - 1) == 0;
-        return fail(STATUS_INVALID, other_version
-                                        ? "join token: it is from another version of muster"
-                                        : "join token: it does not begin with \"" PREFIX
-                                          "\" or \"" PREFIX_BARE "\"");
+        return fail_as(STATUS_INVALID, other_version
+                                           ? CODED_JOIN_TOKEN_VERSION()
+                                           : CODED_JOIN_TOKEN_PREFIX(PREFIX, PREFIX_BARE));
     }
     if (text.size > RPC_JOIN_TOKEN_SIZE_MAX) {
-        return fail(STATUS_INVALID, "join token: it is longer than %d bytes",
-                    RPC_JOIN_TOKEN_SIZE_MAX);
+        return fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_LONG(RPC_JOIN_TOKEN_SIZE_MAX));
     }
     struct slice encoded = {.data = (const char *)text.data + PREFIX_SIZE,
                             .size = text.size - PREFIX_SIZE};
@@ -183,9 +182,7 @@ struct status join_token_parse(struct slice text, struct join_token *out)
     buffer_reserve(&bytes, RPC_JOIN_TOKEN_SIZE_MAX);
     struct status status = base64url_decode(encoded, &bytes);
     if (status.code == STATUS_INVALID) {
-        status =
-            fail(STATUS_INVALID,
-                 "join token: it has an invalid character or is truncated; copy the whole line");
+        status = fail_as(STATUS_INVALID, CODED_JOIN_TOKEN_CHARACTER());
     }
     if (!failed(status)) {
         out->named = named;

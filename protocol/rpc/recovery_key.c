@@ -9,6 +9,7 @@
 
 #include "base/crc32c.h"
 #include "base/hex.h"
+#include "catalogue/maintenance.h"
 #include "protocol/snapshot.h"
 
 #define PREFIX "muster-recovery"
@@ -61,13 +62,13 @@ struct status recovery_key_parse(struct slice text, struct secret *out)
     struct buffer bytes = {0};
     if (text.size <= PREFIX_SIZE || text.size > RECOVERY_KEY_TEXT_SIZE_MAX ||
         memcmp(text.data, PREFIX, sizeof PREFIX - 1) != 0) {
-        return fail(STATUS_INVALID, "not a recovery key: it must begin with " PREFIX);
+        return fail_as(STATUS_INVALID, CODED_RECOVERY_KEY_PREFIX(PREFIX));
     }
     struct slice rest = {.data = (const char *)text.data + PREFIX_SIZE,
                          .size = text.size - PREFIX_SIZE};
     struct status status = base64url_decode(rest, &bytes);
     if (failed(status) || !is_whole(text, &bytes)) {
-        status = fail(STATUS_INVALID, "the recovery key is truncated or mistyped");
+        status = fail_as(STATUS_INVALID, CODED_RECOVERY_KEY_MISTYPED());
     } else {
         status = secret_copy(out, (struct slice){bytes.data, bytes.size - CRC_SIZE});
     }

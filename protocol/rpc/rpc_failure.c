@@ -9,7 +9,9 @@
 #include "catalogue/actions.h"
 #include "catalogue/calls.h"
 #include "catalogue/cluster.h"
+#include "catalogue/errors.h"
 #include "catalogue/records.h"
+#include "protocol/protocol.h"
 
 /* What stands between the beginning and the end is the code's value, if it has one. */
 static const struct {
@@ -24,7 +26,8 @@ static const struct {
     {"the name or the password is wrong", "", CODE_SIGN_IN_WRONG},
 };
 
-struct coded_failure rpc_failure_of_refusal(struct slice message)
+/* "refusal.level" for a message that begins with "[level]". No name if there is no such refusal. */
+static struct coded_failure failure_of_refusal(struct slice message)
 {
     const char *text = message.data;
     const char *end = message.size > 0 && text[0] == '[' ? memchr(text, ']', message.size) : NULL;
@@ -54,7 +57,22 @@ struct coded_failure rpc_failure_complete(const struct coded_failure *sent, stru
                 .values = {{text + before, message.size - before - after}}};
         }
     }
-    return sent->name.size > 0 ? *sent : rpc_failure_of_refusal(message);
+    return sent->name.size > 0 ? *sent : failure_of_refusal(message);
+}
+
+struct coded_failure rpc_failure_named(uint64_t error, const struct coded_failure *sent,
+                                       struct slice message)
+{
+    const struct coded_failure failure = rpc_failure_complete(sent, message);
+    if (failure.name.size > 0) {
+        return failure;
+    }
+    char digits[sizeof "18446744073709551615"] = "";
+    (void)decimal_write(error > RPC_REFUSED ? RPC_REFUSED : error, digits);
+    const struct catalogue_row *row = catalogue_find_member(slice_of("error"), slice_of(digits));
+    return (struct coded_failure){.name = slice_of(row == NULL ? CODE_ERROR_11 : row->code),
+                                  .value_count = 1,
+                                  .values = {message}};
 }
 
 struct status rpc_failure_status(enum status_code code, const struct coded_failure *sent,

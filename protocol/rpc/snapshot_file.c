@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "catalogue/maintenance.h"
 #include "protocol/protocol.h"
 #include "protocol/snapshot.h"
 
@@ -88,9 +89,7 @@ static struct status explain(struct slice body, struct status status)
     size_t at = body.size > 0 && bytes[0] == 0xDE ? 3 : 1;
     if (body.size > at + 1 && bytes[at] == 1 && bytes[at + 1] > SNAPSHOT_FORMAT &&
         bytes[at + 1] < 0x80) {
-        return fail(STATUS_INVALID,
-                    "it is a snapshot of format %u, this muster reads up to %d: upgrade muster",
-                    bytes[at + 1], SNAPSHOT_FORMAT);
+        return fail_as(STATUS_INVALID, CODED_SNAPSHOT_FORMAT_NEWER(bytes[at + 1], SNAPSHOT_FORMAT));
     }
     return fail(STATUS_CORRUPT, "the snapshot's header was changed: %s", status.message);
 }
@@ -100,7 +99,7 @@ struct status snapshot_header_decode(struct slice bytes, struct arena *arena,
 {
     uint32_t stored;
     if (bytes.size < sizeof magic || memcmp(bytes.data, magic, sizeof magic) != 0) {
-        return fail(STATUS_INVALID, "it is not a snapshot of muster");
+        return fail_as(STATUS_INVALID, CODED_SNAPSHOT_FOREIGN());
     }
     if (bytes.size < SNAPSHOT_LEAD_SIZE) {
         return fail(STATUS_CORRUPT, "the snapshot is truncated within its header");
@@ -118,9 +117,7 @@ struct status snapshot_header_decode(struct slice bytes, struct arena *arena,
                          .size = header_size};
     struct status status = codec_decode(&snapshot_header_codec, CODEC_TAGS, body, arena, out);
     if (!failed(status) && out->format > SNAPSHOT_FORMAT) {
-        return fail(STATUS_INVALID,
-                    "it is a snapshot of format %llu, this muster reads up to %d: upgrade muster",
-                    (unsigned long long)out->format, SNAPSHOT_FORMAT);
+        return fail_as(STATUS_INVALID, CODED_SNAPSHOT_FORMAT_NEWER(out->format, SNAPSHOT_FORMAT));
     }
     if (!failed(status) &&
         (out->image_size == 0 || out->index == 0 || out->key_epoch == 0 || out->lineage == 0 ||

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "catalogue/requests.h"
 #include "node/ask.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -239,9 +240,10 @@ void access_review_begin(struct call *call, struct rpc_access_query query, bool 
         .end_at_ms = reads_end_at_ms(call),
         .waiting = 1,
     };
-    struct status status = query.action.size > 0 && !is_action(query.action)
-                               ? fail(STATUS_INVALID, "the actions are: " RPC_ACCESS_ACTIONS)
-                               : make_parts(review, asks_others);
+    struct status status =
+        query.action.size > 0 && !is_action(query.action)
+            ? fail_as(STATUS_INVALID, CODED_ACCESS_ACTION_INVALID(RPC_ACCESS_ACTIONS))
+            : make_parts(review, asks_others);
     status = failed(status) ? status : access_log_read(log, &review->read);
     if (failed(status)) {
         call_fail(call, status);

@@ -12,6 +12,7 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "catalogue/opensearch.h"
+#include "catalogue/requests.h"
 #include "https/http_client.h"
 #include "https/json_read.h"
 #include "https/reason.h"
@@ -96,23 +97,20 @@ struct status archive_place_check(const struct archive_place *place)
     char prefix[STORE_NAME_SIZE_MAX + 1];
     const size_t count = split_urls(place->urls, urls);
     if (count == 0 || count > ARCHIVE_URLS_MAX) {
-        return fail(STATUS_INVALID, "give 1 to %d URLs, with commas between them",
-                    ARCHIVE_URLS_MAX);
+        return fail_as(STATUS_INVALID, CODED_ARCHIVE_URLS_COUNT(ARCHIVE_URLS_MAX));
     }
     for (size_t i = 0; i < count; i++) {
         /* The text is not repeated: it may have a password in it. */
         if (!is_plain_url(urls[i])) {
-            return fail(STATUS_INVALID, "a URL must look like https://search.example.com:9200, "
-                                        "without a user, a password or a query");
+            return fail_as(STATUS_INVALID, CODED_ARCHIVE_URL_INVALID());
         }
     }
     if (!slice_to_text(place->prefix, prefix, sizeof prefix) || prefix[0] == '\0' ||
         prefix[0] == '_' || prefix[strspn(prefix, PREFIX_LETTERS)] != '\0') {
-        return fail(STATUS_INVALID,
-                    "a prefix has lower-case letters and digits, and after the first also _");
+        return fail_as(STATUS_INVALID, CODED_ARCHIVE_PREFIX_INVALID());
     }
     if (place->user.size > 0 && memchr(place->user.data, ':', place->user.size) != NULL) {
-        return fail(STATUS_INVALID, "a user's name cannot have a colon");
+        return fail_as(STATUS_INVALID, CODED_ARCHIVE_USER_INVALID());
     }
     return OK;
 }

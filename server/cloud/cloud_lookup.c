@@ -14,6 +14,7 @@
 
 #include "base/alloc.h"
 #include "catalogue/cloud_calls.h"
+#include "catalogue/requests.h"
 #include "cloud_state.h"
 #include "https/reason.h"
 
@@ -244,11 +245,11 @@ static struct status ask(struct cloud *cloud, struct slice serial, cloud_lookup_
         i++;
     }
     if (i == CLOUD_LOOKUPS_MAX) {
-        return fail(STATUS_BUSY, "too many concurrent requests to the cloud");
+        return fail_as(STATUS_BUSY, CODED_LOOKUPS_TOO_MANY());
     }
     struct cloud_lookup *lookup = &cloud->lookups[i];
     if (!slice_to_text(serial, lookup->serial, sizeof lookup->serial)) {
-        return fail(STATUS_INVALID, "not a serial number");
+        return fail_as(STATUS_INVALID, CODED_LOOKUP_SERIAL_INVALID());
     }
     lookup->taken = true;
     lookup->cloud = cloud;

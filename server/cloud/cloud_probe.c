@@ -10,6 +10,7 @@
 
 #include "base/alloc.h"
 #include "catalogue/cloud_calls.h"
+#include "catalogue/requests.h"
 #include "cloud_state.h"
 #include "https/reason.h"
 
@@ -87,7 +88,7 @@ static struct status start_call(struct cloud *cloud, struct probe_run *run)
     struct status status =
         store_credential(cloud->context.store, &arena, (struct slice){0}, &client);
     if (!failed(status) && cloud_account(&client) != run->account) {
-        status = fail(STATUS_REFUSED, "the API client was changed during the check");
+        status = fail_as(STATUS_REFUSED, CODED_PROBE_CLIENT_CHANGED());
     }
     arena_release(&arena);
     if (!failed(status)) {
@@ -121,12 +122,10 @@ static struct status read_facts(struct cloud *cloud, struct probe_run *run, stru
     struct registration_view registration;
     struct status status = store_credential(store, &run->arena, (struct slice){0}, &client);
     if (status.code == STATUS_NOT_FOUND) {
-        return fail(STATUS_NOT_FOUND, "there is no API client to check the cloud with\n"
-                                      "`muster credentials add NAME --client-id ID` stores one.");
+        return fail_as(STATUS_NOT_FOUND, CODED_PROBE_CLIENT_MISSING());
     }
     if (!failed(status) && !client.verified) {
-        return fail(STATUS_REFUSED, "the cloud has not accepted the API client\n"
-                                    "`muster credentials verify` says why.");
+        return fail_as(STATUS_REFUSED, CODED_PROBE_CLIENT_REJECTED());
     }
     status = failed(status) ? status : region_parse(client.region, &run->region);
     status = failed(status) ? status : store_cluster(store, &run->arena, &cluster);
@@ -151,7 +150,7 @@ struct status cloud_begin_probe(struct cloud *cloud, enum probe_mode mode, const
         return fail_as(STATUS_NOT_LEADER, CODED_CLOUD_ONLY_LEADER());
     }
     if (cloud->probe != NULL && cloud->probe->probe.phase != PROBE_DONE) {
-        return fail(STATUS_BUSY, "a check of the cloud is under way; try again when it has ended");
+        return fail_as(STATUS_BUSY, CODED_PROBE_RUNNING());
     }
     cloud_end_probe(cloud);
     struct probe_run *run = cloud->probe = alloc_zeroed(1, sizeof *run);

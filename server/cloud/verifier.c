@@ -14,6 +14,7 @@
 #include "base/back_off.h"
 #include "base/state_machine.h"
 #include "catalogue/cloud_calls.h"
+#include "catalogue/requests.h"
 #include "https/reason.h"
 
 static const unsigned verifier_moves[VERIFIER_STATE_COUNT] = {
@@ -204,7 +205,7 @@ struct status verifier_request(struct verifier *verifier, struct slice name, ver
     size_t i = 0;
 
     if (!verifier->leading) {
-        return fail(STATUS_NOT_LEADER, "only the leader verifies API clients");
+        return fail_as(STATUS_NOT_LEADER, CODED_VERIFY_NOT_LEADER());
     }
     struct status status = verifier->ops->credentials(verifier->context, &arena, &credentials);
     const struct credential_view *found = failed(status) ? NULL : find(&credentials, name);
@@ -213,7 +214,7 @@ struct status verifier_request(struct verifier *verifier, struct slice name, ver
                                 : fail_as(STATUS_NOT_FOUND, CODED_CLOUD_CLIENT_UNKNOWN());
     }
     if (found != NULL && !slice_to_text(found->name, request.name, sizeof request.name)) {
-        status = fail(STATUS_INVALID, "the API client's name is too long");
+        status = fail_as(STATUS_INVALID, CODED_VERIFY_NAME_LONG());
     }
     arena_release(&arena);
     while (i < VERIFIER_REQUESTS_MAX && verifier->requests[i].taken) {
@@ -255,7 +256,7 @@ void verifier_on_follower(struct verifier *verifier)
         verifier->ops->cancel(verifier->context);
         become(verifier, VERIFIER_IDLE);
     }
-    tell(verifier, NULL, fail(STATUS_UNKNOWN, "this node is no longer the leader; try again"));
+    tell(verifier, NULL, fail_as(STATUS_UNKNOWN, CODED_VERIFY_LEADER_CHANGED()));
 }
 
 void verifier_on_change(struct verifier *verifier)
@@ -301,9 +302,7 @@ void verifier_on_proposed(struct verifier *verifier, bool applied)
         tell(verifier, verifier->name, OK);
     } else {
         back_off(verifier, 0);
-        tell(verifier, verifier->name,
-             fail(STATUS_UNKNOWN, "the verification may not have been recorded, or the API client "
-                                  "was replaced in the meantime: try again"));
+        tell(verifier, verifier->name, fail_as(STATUS_UNKNOWN, CODED_VERIFY_UNRECORDED()));
     }
     run(verifier);
 }

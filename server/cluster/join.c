@@ -33,6 +33,7 @@
 #include "base/log.h"
 #include "base/state_machine.h"
 #include "base/tls.h"
+#include "catalogue/maintenance.h"
 #include "join_obstacles.h"
 #include "join_request.h"
 #include "join_route.h"
@@ -128,8 +129,7 @@ void joiner_stop(struct joiner *joiner)
     joiner->stopped = true;
     ask_cancel(joiner->ask);
     join_route_cancel(joiner->route);
-    answer_failure(joiner, fail(STATUS_UNKNOWN,
-                                "musterd is stopping; check the cluster status, then try again"));
+    answer_failure(joiner, fail_as(STATUS_UNKNOWN, CODED_STOPPING_OUTCOME_UNKNOWN()));
     drop_connection(joiner);
 }
 
@@ -532,8 +532,7 @@ void joiner_begin(struct joiner *joiner, struct call *call, const struct rpc_joi
         return;
     }
     if (joiner->state != JOINER_IDLE) {
-        status =
-            fail(STATUS_BUSY, "a join is in progress on this node; try again when it has finished");
+        status = fail_as(STATUS_BUSY, CODED_JOIN_RUNNING());
     } else if (!failed(status) && !is_member(joiner) && !daemon_leads(joiner->daemon)) {
         status = daemon_no_leader(joiner->daemon);
     }

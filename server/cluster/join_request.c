@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/x509.h"
+#include "catalogue/maintenance.h"
 #include "node/daemon.h"
 #include "node/names.h"
 #include "protocol/rpc_frame.h"
@@ -104,7 +105,7 @@ static struct status check_authority(const struct join_token *token,
     uint8_t fingerprint[X509_HASH_SIZE];
     struct status status = x509_fingerprint(admitted->ca_certificate, fingerprint);
     if (!failed(status) && memcmp(fingerprint, token->ca_fingerprint, sizeof fingerprint) != 0) {
-        status = fail(STATUS_REFUSED, "the CA in the answer differs from the token's");
+        status = fail_as(STATUS_REFUSED, CODED_JOIN_CA_DIFFERS());
     }
     return failed(status) ? status
                           : x509_check_issuer(admitted->certificate, admitted->ca_certificate);
@@ -119,7 +120,7 @@ struct status join_identity(struct daemon *daemon, const struct join_token *toke
     hex_encode((struct slice){.data = token->cluster_id, .size = sizeof token->cluster_id},
                cluster_id);
     if (!slice_equal(admitted->cluster_id, slice_of(cluster_id))) {
-        return fail(STATUS_INVALID, "the token is for another cluster, not the one that answered");
+        return fail_as(STATUS_INVALID, CODED_JOIN_OTHER_CLUSTER());
     }
     if (admitted->cluster_key.size != RPC_SECRET_SIZE ||
         !slice_to_text(admitted->cluster_id, staged->cluster_id, sizeof staged->cluster_id)) {

@@ -28,6 +28,7 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/state_machine.h"
+#include "catalogue/maintenance.h"
 #include "doubt.h"
 #include "join.h"
 #include "membership_worker.h"
@@ -116,8 +117,7 @@ void leaver_stop(struct leaver *leaver)
     if (leaver->call != NULL) {
         struct call *call = leaver->call;
         leaver->call = NULL;
-        call_fail(call, fail(STATUS_UNKNOWN,
-                             "musterd is stopping; check the cluster status, then try again"));
+        call_fail(call, fail_as(STATUS_UNKNOWN, CODED_STOPPING_OUTCOME_UNKNOWN()));
         call_release(call);
     }
 }
@@ -340,7 +340,7 @@ static bool take_call(struct leaver *leaver, struct call *call, size_t *others)
     bool in_cluster = false;
     struct status status = count_others(leaver->daemon, &in_cluster, others);
     if (!failed(status) && leaver->state != LEAVER_IDLE) {
-        status = fail(STATUS_BUSY, "this node is already leaving");
+        status = fail_as(STATUS_BUSY, CODED_LEAVE_RUNNING());
     }
     if (failed(status)) {
         call_fail(call, status);

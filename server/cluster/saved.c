@@ -22,6 +22,7 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "catalogue/cluster.h"
+#include "catalogue/maintenance.h"
 #include "node/ask.h"
 #include "node/daemon.h"
 
@@ -429,10 +430,8 @@ uint64_t saved_undelivered(struct saved *saved)
 
 static struct status not_found(struct slice lineage)
 {
-    return fail(STATUS_NOT_FOUND,
-                "there is no saved data named %.*s; `muster node saved list` shows them",
-                (int)(lineage.size > IDENTITY_LINEAGE_SIZE ? IDENTITY_LINEAGE_SIZE : lineage.size),
-                lineage.size == 0 ? "" : (const char *)lineage.data);
+    return fail_as(STATUS_NOT_FOUND,
+                   CODED_SAVED_DATA_UNKNOWN(slice_cut(lineage, IDENTITY_LINEAGE_SIZE)));
 }
 
 struct status saved_submit(struct saved *saved, struct slice lineage)

@@ -13,6 +13,7 @@
 #include "case_view.h"
 #include "catalogue/actions.h"
 #include "catalogue/appliance_calls.h"
+#include "catalogue/requests.h"
 #include "node/audit_reason.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -154,9 +155,8 @@ static struct status reply_known(struct call *call)
 struct status action_request_reply(struct call *call)
 {
     const struct status status = reply_known(call);
-    return status.code == STATUS_NOT_FOUND
-               ? fail(STATUS_UNKNOWN, "the cluster no longer has a record of this action")
-               : status;
+    return status.code == STATUS_NOT_FOUND ? fail_as(STATUS_UNKNOWN, CODED_ACTION_FORGOTTEN())
+                                           : status;
 }
 
 struct status action_check_role(const struct call *call)
@@ -180,7 +180,7 @@ static struct status check_request(const struct call *call, struct slice reason,
         return fail_as(STATUS_INVALID, CODED_ACTION_REASON());
     }
     if (id.size != 0 && id.size != PIVOT_REQUEST_SIZE) {
-        return fail(STATUS_INVALID, "request_id must be %d bytes long", PIVOT_REQUEST_SIZE);
+        return fail_as(STATUS_INVALID, CODED_REQUEST_ID_SIZE(PIVOT_REQUEST_SIZE));
     }
     return OK;
 }

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "catalogue/requests.h"
 #include "catalogue/site.h"
 #include "handlers.h"
 #include "health/appliance_list.h"
@@ -30,9 +31,8 @@ struct status handle_appliance_report(struct call *call, const struct rpc_applia
     const struct rpc_appliance_lines *items = in->appliances.items;
     for (size_t i = 0; i < in->appliances.count; i++) {
         if (items[i].serial.size == 0 || items[i].lines_not_understood > items[i].lines) {
-            return call_fail_unchanged(call, fail(STATUS_INVALID,
-                                                  "each appliance needs a serial, and "
-                                                  "lines_not_understood is at most lines"));
+            return call_fail_unchanged(call,
+                                       fail_as(STATUS_INVALID, CODED_APPLIANCE_REPORT_INVALID()));
         }
     }
     arrivals_add_report(call->daemon->arrivals, in, clock_now_ms());

@@ -9,6 +9,8 @@
 #include "archive/archive_origin.h"
 #include "archive/archiver.h"
 #include "base/clock.h"
+#include "catalogue/link.h"
+#include "catalogue/requests.h"
 #include "catalogue/site.h"
 #include "handlers.h"
 #include "node/call.h"
@@ -129,10 +131,12 @@ static struct status on_checked(struct read_job *job)
         archive_checker_wake(&job->call->daemon->archiver->checker);
     }
     if (failed(job->status)) {
-        return fail(STATUS_REFUSED, "%.200s", job->status.message);
+        struct status refusal = job->status;
+        refusal.code = STATUS_REFUSED;
+        return refusal;
     }
     if (absent.count > 0) {
-        return fail(STATUS_REFUSED, "it has lost %.*s", SLICE_ARG(sum_text(job->call, absent)));
+        return fail_as(STATUS_REFUSED, CODED_ARCHIVE_HAS_LOST(sum_text(job->call, absent)));
     }
     return call_done(job->call, "the archive answers");
 }
@@ -287,12 +291,11 @@ static struct status on_tried(struct read_job *job)
         return OK; /* Its deadline passed meanwhile. */
     }
     if (failed(job->status)) {
-        return call_fail_unchanged(call,
-                                   fail(STATUS_REFUSED, "the archive cannot be used: %.170s\n%s",
-                                        job->status.message, "Check URL, CA, user and password."));
+        return call_fail_unchanged(
+            call, fail_as(STATUS_REFUSED, CODED_ARCHIVE_TRIAL_FAILED(&job->status)));
     }
     if (call->daemon->phase != DAEMON_RUNNING) {
-        return call_fail_unchanged(call, fail(STATUS_BUSY, "the node is stopping"));
+        return call_fail_unchanged(call, fail_as(STATUS_BUSY, CODED_LINK_NODE_STOPPING()));
     }
     return store_place(call, (struct trial *)job);
 }
@@ -347,9 +350,8 @@ struct status handle_archive_verify(struct call *call, const struct rpc_archive_
         archive_checker_verify(checker);
     }
     if (failed(checker->own_trouble.status)) {
-        return fail(STATUS_UNREACHABLE,
-                    "the archive is not verified: %.150s\nSee `muster archive status`.",
-                    checker->own_trouble.status.message);
+        return fail_as(STATUS_UNREACHABLE,
+                       CODED_ARCHIVE_NOT_VERIFIED(&checker->own_trouble.status));
     }
     const struct archive_sum absent = archive_sum_absent(&view.months);
     const struct rpc_archive_verified answer = {

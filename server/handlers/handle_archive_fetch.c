@@ -7,6 +7,8 @@
 
 #include "archive/archive_query.h"
 #include "archive/archiver.h"
+#include "catalogue/requests.h"
+#include "catalogue/site.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -100,7 +102,7 @@ static struct status read_page(struct read_job *job)
 static struct status on_read(struct read_job *job)
 {
     if (failed(job->status)) {
-        return fail(STATUS_REFUSED, "the archive: %.200s", job->status.message);
+        return fail_as(STATUS_REFUSED, CODED_ARCHIVE_FETCH_FAILED(&job->status));
     }
     return call_reply(job->call, &((struct fetch *)job)->page);
 }
@@ -121,7 +123,7 @@ struct status handle_archive_fetch(struct call *call, const struct rpc_archive_f
                                      &fetch->link);
     }
     if (status.code == STATUS_NOT_FOUND) {
-        status = fail(STATUS_REFUSED, "no archive is enabled");
+        status = fail_as(STATUS_REFUSED, CODED_ARCHIVE_NOT_ENABLED());
     }
     fetch->asked = *in;
     fetch->end_at_ms = reads_end_at_ms(call);

@@ -10,6 +10,8 @@
 
 #include "base/random.h"
 #include "case_view.h"
+#include "catalogue/cloud_calls.h"
+#include "catalogue/requests.h"
 #include "cloud/casebook_json.h"
 #include "cloud/cloud_pivot.h"
 #include "handlers.h"
@@ -81,7 +83,7 @@ struct status check_case_removal_in_cloud(struct call *call, uint64_t id)
 static struct status reply_found(struct call *call, const json_t *found)
 {
     if (!json_is_array(found)) {
-        return fail(STATUS_UNREACHABLE, "the cloud's answer is incomplete");
+        return fail_as(STATUS_UNREACHABLE, CODED_CASEBOOK_INCOMPLETE());
     }
     size_t count = json_array_size(found);
     struct rpc_cloud_case *rows = arena_alloc(&call->arena, RPC_CLOUD_CASES_MAX, sizeof *rows);
@@ -121,7 +123,7 @@ struct status handle_case_find(struct call *call, const struct rpc_case_find *in
 {
     char path[CTIA_PATH_SIZE] = "/ctia/casebook/search?limit=20&simple_query=";
     if (in->text.size == 0 || in->text.size > FIND_TEXT_MAX) {
-        return fail(STATUS_INVALID, "text: expected 1 to %u bytes", FIND_TEXT_MAX);
+        return fail_as(STATUS_INVALID, CODED_CASE_FIND_TEXT_SIZE(FIND_TEXT_MAX));
     }
     size_t size = strlen(path);
     const unsigned char *bytes = in->text.data;
@@ -180,7 +182,7 @@ struct status handle_case_mirror(struct call *call, const struct rpc_case_mirror
     char path[CTIA_PATH_SIZE];
     struct slice id;
     if (!casebook_read_id(in->cloud_id, &id)) {
-        return fail(STATUS_INVALID, "cloud_id: expected an id returned by case.find");
+        return fail_as(STATUS_INVALID, CODED_CASE_CLOUD_ID_INVALID());
     }
     (void)snprintf(path, sizeof path, "/ctia/casebook/%.*s", SLICE_ARG(id));
     call_hold(call);

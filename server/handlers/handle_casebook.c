@@ -13,6 +13,7 @@
 #include "case_view.h"
 #include "catalogue/actions.h"
 #include "catalogue/cases.h"
+#include "catalogue/requests.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -72,13 +73,10 @@ static struct status take_observable(struct arena *arena, const struct record_ob
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice value = given->value;
     if (kind == NULL || kind->is_search_only) {
-        return fail(STATUS_INVALID,
-                    "%.*s is not an observable type\n"
-                    "Types include ip, domain, url, sha256 and email.",
-                    SLICE_ARG(given->type));
+        return fail_as(STATUS_INVALID, CODED_CASE_TYPE_UNKNOWN(given->type));
     }
     if (!unify(kind, given->value, room, &value)) {
-        return fail(STATUS_INVALID, "an observable is not of the type %s", kind->type);
+        return fail_as(STATUS_INVALID, CODED_CASE_TYPE_MISMATCH(kind->type));
     }
     *out = (struct observable){
         .type =

@@ -4,6 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "catalogue/maintenance.h"
 #include "cluster/membership_worker.h"
 #include "handlers.h"
 #include "health/views.h"
@@ -63,11 +64,10 @@ struct status handle_peer_quarantine(struct call *call, const struct rpc_quarant
     struct quarantine_state *state = arena_alloc(&call->arena, 1, sizeof *state);
     struct member member;
     if (!daemon_leads(call->daemon) || call->daemon->stopping) {
-        return fail(STATUS_UNREACHABLE,
-                    "this node is not the leader; nothing was changed, try again");
+        return fail_as(STATUS_UNREACHABLE, CODED_DAMAGE_NOT_LEADER());
     }
     if (!quarantine_parse(in->step, &state->step) || state->step == QUARANTINE_OUT) {
-        return fail(STATUS_INVALID, "step must be told, asked or none");
+        return fail_as(STATUS_INVALID, CODED_DAMAGE_STEP_INVALID());
     }
     state->node_id = call->caller.peer_id;
     state->life = in->life;

@@ -11,6 +11,7 @@
 #include "appliance/term.h"
 #include "catalogue/actions.h"
 #include "catalogue/appliance_calls.h"
+#include "catalogue/requests.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -201,7 +202,7 @@ struct status handle_dictionary_show(struct call *call, const struct rpc_name *i
         return status;
     }
     if (in->name.size == 0) {
-        return fail(STATUS_INVALID, "name an appliance");
+        return fail_as(STATUS_INVALID, CODED_DICTIONARY_NEEDS_APPLIANCE());
     }
     struct showing *showing = arena_alloc(&call->arena, 1, sizeof *showing);
     showing->call = call;

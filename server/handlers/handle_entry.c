@@ -8,6 +8,7 @@
 #include "appliance/rest.h"
 #include "appliance/shell.h"
 #include "appliance/survey.h"
+#include "catalogue/requests.h"
 #include "catalogue/site.h"
 #include "handlers.h"
 #include "node/audit_reason.h"
@@ -194,9 +195,7 @@ static void run_identify(struct visit *visit)
         visit->status = rest_identify(visit, access->rest_url, errand->certificate);
     }
     if (failed(visit->status)) {
-        visit->status =
-            fail(visit->status.code, "%.170s\nCheck the address, and that the leader can reach it.",
-                 visit->status.message);
+        visit->status = fail_as(visit->status.code, CODED_ENTRY_VISIT_FAILED(&visit->status));
     }
 }
 

@@ -19,6 +19,7 @@
 #include "appliance/survey.h"
 #include "base/clock.h"
 #include "catalogue/appliance_calls.h"
+#include "catalogue/requests.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -301,12 +302,11 @@ static struct status act(struct call *call, const struct rpc_quarantine_act *in,
     state->kind = kind;
     state->request.casebook = state->params.casebook;
     if (state->params.search.appliance.size == 0) {
-        return call_fail_unchanged(
-            call, fail(STATUS_INVALID, "name the appliance that holds the message"));
+        return call_fail_unchanged(call, fail_as(STATUS_INVALID, CODED_HELD_NEEDS_APPLIANCE()));
     }
     if (quarantine.size > 0 && memchr(quarantine.data, ',', quarantine.size) != NULL) {
         /* The search may take it as a list, but the action would not. */
-        return call_fail_unchanged(call, fail(STATUS_INVALID, "name one quarantine"));
+        return call_fail_unchanged(call, fail_as(STATUS_INVALID, CODED_HELD_NEEDS_QUARANTINE()));
     }
     return begin_search(call, &state->params.search, pick_message);
 }

@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "catalogue/actions.h"
+#include "catalogue/requests.h"
 #include "cloud/cloud_pivot.h"
 #include "handlers.h"
 #include "https/investigate.h"
@@ -37,8 +38,7 @@ bool is_found_here(const struct call *call)
 struct status check_cloud_leader(const struct call *call)
 {
     if (call->daemon->cloud == NULL || !daemon_leads(call->daemon)) {
-        return fail(STATUS_UNREACHABLE,
-                    "only the leader asks the cloud\nTry again without --stale.");
+        return fail_as(STATUS_UNREACHABLE, CODED_PIVOT_NOT_LEADER());
     }
     return OK;
 }

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "catalogue/requests.h"
 #include "cloud/cloud_probe.h"
 #include "handlers.h"
 #include "node/call.h"
@@ -42,7 +43,7 @@ static struct status begin(struct call *call, struct slice word)
             return call_propose(call, &command, on_audited);
         }
     }
-    return fail(STATUS_INVALID, "begin: expected check, leave or clean");
+    return fail_as(STATUS_INVALID, CODED_PROBE_BEGIN_INVALID());
 }
 
 struct status handle_cloud_check(struct call *call, const struct rpc_probe_order *in)

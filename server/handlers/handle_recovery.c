@@ -9,6 +9,7 @@
 
 #include "base/log.h"
 #include "base/random.h"
+#include "catalogue/maintenance.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -113,8 +114,7 @@ static struct status make_key(const struct keyring *keys, struct new_key *out)
 struct status handle_recovery_key(struct call *call, const struct rpc_key_request *in)
 {
     if (in->replace && !in->pending) {
-        return fail(STATUS_INVALID, "`replace` needs `pending`\nSave the key, then call "
-                                    "cluster.recovery_key_saved.");
+        return fail_as(STATUS_INVALID, CODED_RECOVERY_REPLACE_NEEDS_PENDING());
     }
     if (in->replace && !store_takes(call->daemon->store, COMMAND_RECOVERY_KEY_REPLACE)) {
         return call_refuse(call, REFUSAL_LEVEL);
@@ -139,7 +139,7 @@ static struct status read_saved_key(struct slice text, const struct keyring *key
     struct secret temporary = {0};
     struct status status = recovery_key_parse(text, &key);
     if (!failed(status) && secret_slice(&key).size != RECOVERY_KEY_LASTING_SIZE) {
-        status = fail(STATUS_INVALID, "not a lasting recovery key");
+        status = fail_as(STATUS_INVALID, CODED_RECOVERY_KEY_NOT_LASTING());
     }
     if (!failed(status)) {
         status = snapshot_recovery_key(secret_slice(&keys->key), &temporary);

@@ -11,6 +11,7 @@
 #include "base/secret.h"
 #include "catalogue/cloud.h"
 #include "catalogue/cluster.h"
+#include "catalogue/requests.h"
 #include "cloud/device_secrets.h"
 #include "cluster/registration_advice.h"
 #include "handlers.h"
@@ -468,7 +469,7 @@ struct status handle_connector(struct call *call, const struct rpc_connector_que
     enum registration_state state;
     char guid[CONNECTOR_GUID_SIZE];
     if (!registration_state_parse(in->state, &state)) {
-        return fail(STATUS_INVALID, "unknown registration state");
+        return fail_as(STATUS_INVALID, CODED_REGISTRATION_STATE_INVALID());
     }
     cloud_ask_connector(call->daemon->cloud, in->epoch, state, &answer, guid);
     const struct rpc_connector_answer reply = {

@@ -13,6 +13,7 @@
 #include <assert.h>
 
 #include "base/clock.h"
+#include "catalogue/requests.h"
 #include "cloud/instance.h"
 #include "handlers.h"
 #include "https/json_read.h"
@@ -94,7 +95,7 @@ static struct status append(struct observation *observation, struct slice sighti
     struct buffer *out = &observation->sightings;
     if (observation->count++ == RELAY_SIGHTINGS_MAX ||
         out->size + sighting.size + sizeof ",]" > RELAY_ANSWER_SIZE_MAX) {
-        return fail(STATUS_BUSY, "the answer has reached its size limit");
+        return fail_as(STATUS_BUSY, CODED_RELAY_ANSWER_FULL());
     }
     buffer_print(out, "%c%.*s", out->size == 0 ? '[' : ',', SLICE_ARG(sighting));
     return OK;
@@ -187,7 +188,7 @@ static struct status add_all(struct observation *observation, enum record_key_ki
         status = message_finder_step(&finder, RELAY_SIGHTINGS_MAX + 1, &found_count);
         left = finder.position.sequence != 0;
         if (left && !failed(status) && message_finder_is_spent(&finder)) {
-            status = fail(STATUS_BUSY, "the time limit was reached");
+            status = fail_as(STATUS_BUSY, CODED_RELAY_TIME_OVER());
         }
     }
     observation->more = observation->more || status.code == STATUS_BUSY;
@@ -279,11 +280,11 @@ static struct status check_caller(struct call *call, struct slice authorization)
     }
     if (!failed(status) &&
         (secret.size == 0 || !secret_equal(secret_slice(&secret), authorization))) {
-        status = fail(STATUS_REFUSED, "the secret does not match this cluster's relay");
+        status = fail_as(STATUS_REFUSED, CODED_RELAY_SECRET_MISMATCH());
     }
     secret_release(&secret);
     if (!failed(status) && daemon_freshness(daemon, true).age_ms > CUT_OFF_MS) {
-        return fail(STATUS_NO_QUORUM, "this node is cut off from its cluster");
+        return fail_as(STATUS_NO_QUORUM, CODED_RELAY_NODE_CUT_OFF());
     }
     return status;
 }
@@ -307,7 +308,7 @@ static void on_export_status(struct call *question, struct slice bytes)
         /* Its deadline passed. */
     } else if (call->daemon->phase > DAEMON_RUNNING || daemon_is_suspended(call->daemon) ||
                !read_omitted(bytes, &call->arena, &omitted)) {
-        call_fail(call, fail(STATUS_NO_QUORUM, "no leader has confirmed what is withheld"));
+        call_fail(call, fail_as(STATUS_NO_QUORUM, CODED_RELAY_OMISSIONS_UNCONFIRMED()));
     } else {
         call_fail_if(call, (*admitted)(call, omitted));
     }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "catalogue/requests.h"
 #include "handlers.h"
 #include "https/investigate.h"
 #include "node/call.h"
@@ -90,7 +91,7 @@ static struct status answer_tile(struct call *call, uint64_t omitted)
         return reply_data(call, tile_define_all());
     }
     if (query.tile == NULL || query.days == 0) {
-        return fail(STATUS_NOT_FOUND, "there is no such tile or period");
+        return fail_as(STATUS_NOT_FOUND, CODED_RELAY_TILE_UNKNOWN());
     }
     if (in->content) {
         return begin_tile(call, &query);

@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "case_view.h"
+#include "catalogue/requests.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -130,9 +131,10 @@ struct status handle_records_explain(struct call *call, const struct rpc_search 
 {
     struct job *job = create_job(call, run_explain);
     job->freshness = &job->view.explanation.freshness;
-    return start_job(job, slice_equal(in->key, slice_of(SEARCH_KEY_QUERY))
-                              ? search_plan_of(in, &job->report.arena, &job->plan)
-                              : fail(STATUS_INVALID, "`key` must be " SEARCH_KEY_QUERY));
+    return start_job(job,
+                     slice_equal(in->key, slice_of(SEARCH_KEY_QUERY))
+                         ? search_plan_of(in, &job->report.arena, &job->plan)
+                         : fail_as(STATUS_INVALID, CODED_REPORT_KEY_INVALID(SEARCH_KEY_QUERY)));
 }
 
 /* ---- report.affected and report.held ---- */
@@ -161,9 +163,8 @@ static struct status add_case(struct job *job, struct slice name)
             observable_choices(one->type, one->value, key_level, &term.choices[term.count]);
     }
     if (term.count == 0 || terms->count == SEARCH_TERMS_MAX) {
-        return fail(STATUS_INVALID, "%s",
-                    term.count == 0 ? "the case has no observable that mail can be searched by"
-                                    : "the search has too many criteria");
+        return fail_as(STATUS_INVALID, term.count == 0 ? CODED_REPORT_CASE_UNSEARCHABLE()
+                                                       : CODED_REPORT_CRITERIA_TOO_MANY());
     }
     terms->items[terms->count++] = term;
     search_plan_branch(&job->plan, arena);
@@ -177,9 +178,7 @@ static struct status check_list(struct slice name)
         is_known =
             is_known || slice_equal(name, slice_of(affected_list_name((enum affected_list)list)));
     }
-    return is_known ? OK
-                    : fail(STATUS_INVALID, "the list must be received, held, waiting, stopped, "
-                                           "unknown, clicked, blocked or same_host");
+    return is_known ? OK : fail_as(STATUS_INVALID, CODED_REPORT_LIST_INVALID());
 }
 
 static void run_affected(struct job *job)
@@ -220,10 +219,10 @@ static struct status narrow_plan(struct search_plan *plan, struct period period,
                                  struct slice serial, struct slice direction)
 {
     if (period.from_ms >= period.until_ms) {
-        return fail(STATUS_INVALID, "the period must end after it begins");
+        return fail_as(STATUS_INVALID, CODED_REPORT_PERIOD_REVERSED());
     }
     if (serial.size > 0 && plan->serial.size > 0 && !slice_equal(serial, plan->serial)) {
-        return fail(STATUS_INVALID, "the report and its search name different appliances");
+        return fail_as(STATUS_INVALID, CODED_REPORT_APPLIANCES_DIFFER());
     }
     if (serial.size > 0) {
         plan->serial = serial;
@@ -271,11 +270,10 @@ static struct status plan_flow(struct job *job, const struct rpc_flow_query *ask
         return status;
     }
     if (asked->until_ms - asked->from_ms > RPC_FLOW_STEPS_MAX * job->steps.step_ms) {
-        return fail(STATUS_INVALID, "a report has at most %d steps; choose a shorter period",
-                    RPC_FLOW_STEPS_MAX);
+        return fail_as(STATUS_INVALID, CODED_REPORT_STEPS_TOO_MANY(RPC_FLOW_STEPS_MAX));
     }
     if (asked->step.size > 0 && !is_daily && !slice_equal(asked->step, slice_of("hour"))) {
-        return fail(STATUS_INVALID, "the step must be hour or day");
+        return fail_as(STATUS_INVALID, CODED_REPORT_STEP_INVALID());
     }
     return job->plan.serial.size == 0 ? list_appliances(job) : OK;
 }
@@ -298,8 +296,7 @@ static struct status read_order(const struct rpc_top_query *asked, enum report_o
                slice_equal(asked->direction, slice_of(RECORD_DIRECTION_WEB))) {
         *out = REPORT_BY_BLOCKED;
     } else {
-        return fail(STATUS_INVALID,
-                    "the order must be messages or threats, or blocked for web requests");
+        return fail_as(STATUS_INVALID, CODED_REPORT_ORDER_INVALID());
     }
     return OK;
 }
@@ -309,13 +306,11 @@ static struct status plan_top(struct job *job, const struct rpc_top_query *asked
     job->ranking = (struct report_ranking){.key = key_row_find_ranked(asked->kind),
                                            .limit = (size_t)asked->limit};
     if (slice_equal(asked->kind, slice_of(SEARCH_KEY_ADDRESS))) {
-        return fail(STATUS_INVALID,
-                    "`address` stands for three keys: group by sender, from or recipient");
+        return fail_as(STATUS_INVALID, CODED_REPORT_ADDRESS_AMBIGUOUS());
     }
     if (job->ranking.key == NULL) {
         return key_row_find_in_text(asked->kind) != NULL
-                   ? fail(STATUS_INVALID,
-                          "that key is only an aid to searching, and has no top list")
+                   ? fail_as(STATUS_INVALID, CODED_REPORT_KEY_UNRANKED())
                    : search_key_refuse(asked->kind, KEY_PAIR_NAMES,
                                        "`muster report top --help` lists the keys.");
     }

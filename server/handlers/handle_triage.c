@@ -5,6 +5,7 @@
  */
 
 #include "base/clock.h"
+#include "catalogue/requests.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -50,9 +51,9 @@ static struct status check_query(const struct rpc_triage_query *asked)
         is_known = slice_equal(asked->list, slice_of(affected_list_name((enum affected_list)list)));
     }
     if (!is_known) {
-        return fail(STATUS_INVALID, "`list` must be one of the answer's lists, such as received");
+        return fail_as(STATUS_INVALID, CODED_TRIAGE_LIST_INVALID());
     }
-    return asked->mails.count > 0 ? OK : fail(STATUS_INVALID, "`mails` must hold a mail");
+    return asked->mails.count > 0 ? OK : fail_as(STATUS_INVALID, CODED_TRIAGE_MAILS_EMPTY());
 }
 
 static struct status begin_triage(struct call *call, const struct rpc_own_domains *own)

@@ -17,6 +17,7 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/typed_text.h"
+#include "catalogue/maintenance.h"
 #include "checkup_node.h"
 #include "https/http_client.h"
 #include "node/call.h"
@@ -323,7 +324,7 @@ void checkup_stop(struct checkup *checkup)
         return;
     }
     if (!checkup->call->answered) {
-        call_fail(checkup->call, fail(STATUS_BUSY, "this node is stopping; try again"));
+        call_fail(checkup->call, fail_as(STATUS_BUSY, CODED_CHECKUP_NODE_STOPPING()));
     }
     close_parts(checkup);
 }
@@ -345,7 +346,7 @@ void checkup_begin(struct call *call, const struct rpc_check *in)
 {
     struct daemon *daemon = call->daemon;
     if (daemon->checkup != NULL) {
-        call_fail(call, fail(STATUS_BUSY, "a check of this node is already running; try again"));
+        call_fail(call, fail_as(STATUS_BUSY, CODED_CHECKUP_RUNNING()));
         return;
     }
     struct checkup *checkup = alloc_zeroed(1, sizeof *checkup);

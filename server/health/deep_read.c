@@ -10,6 +10,7 @@
 #include <uv.h>
 
 #include "base/alloc.h"
+#include "catalogue/maintenance.h"
 #include "node/call.h"
 #include "node/daemon.h"
 
@@ -63,10 +64,7 @@ void deep_read_begin(struct call *call, enum deep_read_kind kind, deep_read_done
 {
     struct daemon *daemon = call->daemon;
     if (daemon->deep_reads >= DEEP_READS_MAX) {
-        call_fail(
-            call,
-            fail(STATUS_BUSY,
-                 "this node is already reading its whole state for another request; try again"));
+        call_fail(call, fail_as(STATUS_BUSY, CODED_DEEP_READ_RUNNING()));
         return;
     }
     struct status status = store_flush(daemon->store);

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/x509.h"
+#include "catalogue/maintenance.h"
 #include "cluster/neighbours.h"
 #include "node/names.h"
 #include "problems.h"
@@ -127,9 +128,7 @@ struct status view_member_named(struct daemon *daemon, struct arena *arena, stru
             return OK;
         }
     }
-    return fail(STATUS_NOT_FOUND, "no member is called %.*s; `muster cluster members` lists them",
-                (int)(name.size > RPC_NAME_SIZE_MAX ? RPC_NAME_SIZE_MAX : name.size),
-                (const char *)name.data);
+    return fail_as(STATUS_NOT_FOUND, CODED_MEMBER_NAME_UNKNOWN(slice_cut(name, RPC_NAME_SIZE_MAX)));
 }
 
 /* How far a registration through the appliance was seen there. */

@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "catalogue/cloud.h"
+#include "catalogue/requests.h"
 
 #define REGION_NAMES_MAX 3
 
@@ -60,14 +61,13 @@ struct status region_parse(struct slice name, enum region *out)
     size_t i = 0;
 
     if (!slice_to_text(name, text, sizeof text)) {
-        return fail(STATUS_INVALID, "not a region; choose AMERICAS, EUROPE or APJC");
+        return fail_as(STATUS_INVALID, CODED_REGION_INVALID());
     }
     while (i < REGION_COUNT && !row_has(&rows[i], text)) {
         i++;
     }
     if (i == REGION_COUNT) {
-        return fail(STATUS_INVALID, "\"%s\" is not a region; choose AMERICAS, EUROPE or APJC",
-                    text);
+        return fail_as(STATUS_INVALID, CODED_REGION_NAME_UNKNOWN(text));
     }
     *out = (enum region)i;
     return OK;

@@ -8,6 +8,7 @@
  */
 #include "record_puts.h"
 
+#include "catalogue/record_checks.h"
 #include "record_revision.h"
 #include "zone_shift.h"
 
@@ -89,7 +90,7 @@ static struct status write_body(const struct record_puts_options *options,
     }
     struct status status = codec_encode(&message_record_codec, CODEC_TAGS, &body, bodies);
     if (!failed(status) && bodies->size - start > size_max) {
-        return fail(STATUS_INVALID, "the record has more than %zu bytes", size_max);
+        return fail_as(STATUS_INVALID, CODED_RECORD_SIZE_EXCEEDED(size_max));
     }
     return status;
 }
@@ -185,7 +186,7 @@ static struct status check_record(const struct message_record *record, uint64_t 
 {
     struct status status = message_record_check(record);
     if (!failed(status) && level < record_form_of(record)->level) {
-        return fail(STATUS_BUSY, "this kind of record can be stored once all nodes are upgraded");
+        return fail_as(STATUS_BUSY, CODED_RECORD_KIND_NEEDS_UPGRADE());
     }
     return status;
 }

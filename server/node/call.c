@@ -109,15 +109,16 @@ static bool wants_names(struct call *call)
 struct status call_named_error(struct call *call, uint64_t error, struct slice message,
                                struct coded_failure failure)
 {
+    message = presentable(message);
     if (failure.name.size == 0) {
-        failure = rpc_failure_of_refusal(message);
+        failure = rpc_failure_named(error, &failure, message);
     }
-    if (failure.name.size > 0 && !wants_names(call)) {
+    if (!wants_names(call)) {
         failure = (struct coded_failure){0}; /* MessagePack-RPC has no result beside an error. */
     }
     if (!call->answered) {
         struct buffer frame = {0};
-        if (!rpc_frame_named_error(&frame, call->id, error, presentable(message), &failure)) {
+        if (!rpc_frame_named_error(&frame, call->id, error, message, &failure)) {
             buffer_release(&frame);
         }
         send_frame(call, buffer_slice(&frame));

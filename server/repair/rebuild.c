@@ -22,6 +22,7 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
+#include "catalogue/maintenance.h"
 #include "damage.h"
 #include "node/ask.h"
 #include "node/daemon.h"
@@ -437,20 +438,17 @@ static struct status may_begin(struct daemon *daemon)
 {
     struct identity *identity = &daemon->identity;
     if (identity->path[0] == '\0') {
-        return fail(STATUS_REFUSED, "its identity is damaged, and no peer has a copy: remove the "
-                                    "node, empty its data folder, then join it again");
+        return fail_as(STATUS_REFUSED, CODED_REBUILD_IDENTITY_DAMAGED());
     }
     if (daemon_is_suspended(daemon) && daemon->damage->state == DAMAGE_NONE) {
-        return fail(
-            STATUS_REFUSED,
-            "its data is not known to be damaged; `muster node status` says why it is suspended");
+        return fail_as(STATUS_REFUSED, CODED_REBUILD_NOT_DAMAGED());
     }
     if (!daemon_is_suspended(daemon)) {
         save_contacts(daemon);
     }
     damage_load_contacts(identity->path, identity);
     if (identity->contacts.count == 0) {
-        return fail(STATUS_REFUSED, "there is no other member to rebuild from: restore a snapshot");
+        return fail_as(STATUS_REFUSED, CODED_REBUILD_NO_SOURCE());
     }
     return OK;
 }

@@ -20,6 +20,7 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "catalogue/maintenance.h"
 #include "node/ask.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -70,7 +71,7 @@ void recoverer_stop(struct recoverer *recoverer)
 {
     struct call *call = recoverer == NULL ? NULL : take_call(recoverer);
     if (call != NULL) {
-        call_fail(call, fail(STATUS_UNREACHABLE, "musterd is stopping; nothing was changed"));
+        call_fail(call, fail_as(STATUS_UNREACHABLE, CODED_STOPPING_UNCHANGED()));
         call_release(call);
     }
 }
@@ -194,7 +195,7 @@ static void ask_all(struct recoverer *recoverer)
 void recoverer_begin(struct recoverer *recoverer, struct call *call, const struct rpc_recover *in)
 {
     if (recoverer->call != NULL) {
-        call_fail(call, fail(STATUS_BUSY, "a recovery is already being evaluated; try again"));
+        call_fail(call, fail_as(STATUS_BUSY, CODED_RECOVERY_RUNNING()));
         return;
     }
     struct status status = plan_begin(&recoverer->plan, recoverer->daemon, &call->arena);

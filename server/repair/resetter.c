@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "catalogue/maintenance.h"
 #include "cluster/leave.h"
 #include "cluster/standing.h"
 #include "node/ask.h"
@@ -36,8 +37,7 @@ void resetter_destroy(struct resetter *resetter)
     }
     ask_cancel(resetter->ask);
     if (resetter->call != NULL) {
-        call_fail(resetter->call,
-                  fail(STATUS_UNREACHABLE, "musterd is stopping; nothing was changed"));
+        call_fail(resetter->call, fail_as(STATUS_UNREACHABLE, CODED_STOPPING_UNCHANGED()));
         call_release(resetter->call);
     }
     free(resetter);
@@ -136,11 +136,9 @@ void resetter_begin(struct resetter *resetter, struct call *call, const struct r
 {
     struct status status = OK;
     if (resetter->call != NULL) {
-        status = fail(STATUS_BUSY, "this node is already being reset");
+        status = fail_as(STATUS_BUSY, CODED_RESET_RUNNING());
     } else if (resetter->daemon->identity.contacts.count == 0) {
-        status = fail(STATUS_REFUSED,
-                      "this node knows of no other member that could confirm its membership\n"
-                      "Empty its data folder and restore a snapshot.");
+        status = fail_as(STATUS_REFUSED, CODED_RESET_NO_WITNESS());
     } else {
         status = ask(resetter);
     }

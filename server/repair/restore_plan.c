@@ -6,6 +6,7 @@
 #include "restore_plan.h"
 
 #include "base/clock.h"
+#include "catalogue/maintenance.h"
 #include "cluster/registration_advice.h"
 #include "node/daemon.h"
 #include "node/names.h"
@@ -93,7 +94,7 @@ static struct status judge_own(struct restore_plan *plan)
 static void judge_key(struct restore_plan *plan, struct slice text, struct secret *cluster_key)
 {
     struct secret recovery_key = {0};
-    struct status status = text.size == 0 ? fail(STATUS_INVALID, "no recovery key was given")
+    struct status status = text.size == 0 ? fail_as(STATUS_INVALID, CODED_RESTORE_KEY_MISSING())
                                           : recovery_key_parse(text, &recovery_key);
     if (!failed(status)) {
         status = snapshot_open_key(&plan->header, secret_slice(&recovery_key), cluster_key);

@@ -16,6 +16,7 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "catalogue/maintenance.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "restore_plan.h"
@@ -56,7 +57,7 @@ void restorer_stop(struct restorer *restorer)
     if (restorer != NULL && restorer->call != NULL) {
         struct call *call = restorer->call;
         restorer->call = NULL;
-        call_fail(call, fail(STATUS_UNREACHABLE, "musterd is stopping; nothing was changed"));
+        call_fail(call, fail_as(STATUS_UNREACHABLE, CODED_STOPPING_UNCHANGED()));
         call_release(call);
     }
 }
@@ -88,11 +89,10 @@ static struct status store_part(struct restorer *restorer, const struct rpc_snap
 {
     uint64_t most = (restorer->daemon->config.store_size_max_mib << 20U) * 2;
     if (part->offset != restorer->size || restorer->file < 0) {
-        return fail(STATUS_INVALID, "%llu bytes have been uploaded, but this part begins at %llu",
-                    (unsigned long long)restorer->size, (unsigned long long)part->offset);
+        return fail_as(STATUS_INVALID, CODED_RESTORE_PART_MISPLACED(restorer->size, part->offset));
     }
     if (restorer->size + part->bytes.size > most) {
-        return fail(STATUS_FULL, "the snapshot is larger than this node's store size limit");
+        return fail_as(STATUS_FULL, CODED_RESTORE_TOO_LARGE());
     }
     for (size_t done = 0; done < part->bytes.size;) {
         ssize_t count = pwrite(restorer->file, (const char *)part->bytes.data + done,
@@ -112,8 +112,7 @@ static struct status store_part(struct restorer *restorer, const struct rpc_snap
 void restorer_upload(struct restorer *restorer, struct call *call,
                      const struct rpc_snapshot_upload *in)
 {
-    struct status status =
-        restorer->checking ? fail(STATUS_BUSY, "a snapshot is already being restored") : OK;
+    struct status status = restorer->checking ? fail_as(STATUS_BUSY, CODED_RESTORE_RUNNING()) : OK;
     if (!failed(status)) { /* Only where it could be of use: nobody fills a member's disk. */
         status = restore_plan_fresh(restorer->daemon);
     }
@@ -138,7 +137,7 @@ static struct status check_header(int file, struct slice lead)
     uint8_t bytes[SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX];
     if (lead.size > sizeof bytes || pread(file, bytes, lead.size, 0) != (ssize_t)lead.size ||
         memcmp(bytes, lead.data, lead.size) != 0) {
-        return fail(STATUS_INVALID, "the uploaded snapshot is not the one that was checked");
+        return fail_as(STATUS_INVALID, CODED_RESTORE_SNAPSHOT_DIFFERS());
     }
     return OK;
 }
@@ -206,7 +205,7 @@ static void on_checked(uv_work_t *work, int code)
     restorer->call = NULL;
     restorer->checking = false;
     if (code != 0) {
-        restorer->result = fail(STATUS_UNREACHABLE, "musterd is stopping; nothing was changed");
+        restorer->result = fail_as(STATUS_UNREACHABLE, CODED_STOPPING_UNCHANGED());
     }
     if (call != NULL) {
         answer_checked(restorer, call);
@@ -236,10 +235,10 @@ static struct status start_check(struct restorer *restorer, struct call *call, s
     }
     if (restorer->file < 0 ||
         restorer->size != snapshot_file_size(&restorer->plan.header, restorer->plan.lead.size)) {
-        return fail(STATUS_INVALID, "%llu bytes were uploaded, but the snapshot has %llu",
-                    (unsigned long long)restorer->size,
-                    (unsigned long long)snapshot_file_size(&restorer->plan.header,
-                                                           restorer->plan.lead.size));
+        return fail_as(STATUS_INVALID,
+                       CODED_RESTORE_SIZE_DIFFERS(
+                           restorer->size,
+                           snapshot_file_size(&restorer->plan.header, restorer->plan.lead.size)));
     }
     restorer->work.data = restorer;
     if (uv_queue_work(restorer->daemon->loop, &restorer->work, check, on_checked) != 0) {
@@ -256,7 +255,7 @@ void restorer_begin(struct restorer *restorer, struct call *call, const struct r
 {
     struct rpc_recovery view;
     if (restorer->checking) {
-        call_fail(call, fail(STATUS_BUSY, "a snapshot is already being restored"));
+        call_fail(call, fail_as(STATUS_BUSY, CODED_RESTORE_RUNNING()));
         return;
     }
     struct status status = restore_plan_make(&restorer->plan, restorer->daemon, &call->arena, in,

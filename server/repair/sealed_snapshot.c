@@ -18,6 +18,7 @@
 
 #include "base/hex.h"
 #include "base/random.h"
+#include "catalogue/maintenance.h"
 #include "image_compression.h"
 #include "lasting_key.h"
 #include "node/file.h"
@@ -60,7 +61,7 @@ static struct status derive_body_key(const struct snapshot_header *header, struc
                                      struct secret *out)
 {
     if (keys.size != keys_size(header)) {
-        return fail(STATUS_INVALID, "these are the keys of another snapshot");
+        return fail_as(STATUS_INVALID, CODED_SNAPSHOT_KEYS_DIFFER());
     }
     const struct slice key = {(const uint8_t *)keys.data + keys.size - SEAL_KEY_SIZE,
                               SEAL_KEY_SIZE};
@@ -279,7 +280,7 @@ struct status snapshot_open_key(const struct snapshot_header *header, struct sli
     }
     if (status.code == STATUS_CORRUPT || (!failed(status) && keys->size != keys_size(header))) {
         secret_release(keys);
-        return fail(STATUS_INVALID, "the recovery key does not match this snapshot");
+        return fail_as(STATUS_INVALID, CODED_SNAPSHOT_KEY_WRONG());
     }
     return status;
 }

@@ -20,6 +20,8 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "catalogue/cluster.h"
+#include "catalogue/maintenance.h"
 #include "cluster/key_rotation.h"
 #include "image_compression.h"
 #include "node/call.h"
@@ -199,8 +201,7 @@ static struct status choose_keys(const struct snapshotter *snapshotter, struct s
         .is_key_exposed = key_is_retiring(image, arena),
     };
     if (out->cluster_key.size == 0) {
-        return fail(STATUS_BUSY,
-                    "the cluster key was rotated in the meantime; save the snapshot again");
+        return fail_as(STATUS_BUSY, CODED_SNAPSHOT_KEY_ROTATED());
     }
     struct status status = snapshotter->asked.lasting ? store_backup(image, arena, &backup) : OK;
     out->lasting_keys = backup.keys;
@@ -281,7 +282,7 @@ static void on_made(uv_work_t *work, int code)
 {
     struct snapshotter *snapshotter = work->data;
     struct status status =
-        code != 0 ? fail(STATUS_UNKNOWN, "musterd is stopping") : snapshotter->result;
+        code != 0 ? fail_as(STATUS_UNKNOWN, CODED_DAEMON_STOPPING()) : snapshotter->result;
     keyring_release(&snapshotter->keys);
     atomic_store(&snapshotter->is_working, false);
     snapshotter->used_at_ms = clock_monotonic_ms();
@@ -304,9 +305,8 @@ static struct status check_space(const struct daemon *daemon)
     store_size(daemon->store, &size);
     struct status status = disk_space_of(daemon->config.data_directory, &space);
     if (!failed(status) && space.free < 2 * size.used) {
-        return fail(STATUS_FULL, "the data folder's disk has %llu MiB free, %llu are needed",
-                    (unsigned long long)(space.free >> 20U),
-                    (unsigned long long)(2 * size.used >> 20U));
+        return fail_as(STATUS_FULL,
+                       CODED_SNAPSHOT_SPACE_SHORT(space.free >> 20U, 2 * size.used >> 20U));
     }
     return status;
 }
@@ -343,8 +343,7 @@ static struct status go_on(struct snapshotter *snapshotter, uint64_t now_ms)
     }
     return now_ms < snapshotter->give_up_at_ms
                ? OK
-               : fail(STATUS_UNREACHABLE, "this node is behind the leader and is not catching up\n"
-                                          "Save the snapshot on another member.");
+               : fail_as(STATUS_UNREACHABLE, CODED_SNAPSHOT_NODE_BEHIND());
 }
 
 static struct status wait_for(struct snapshotter *snapshotter, uint64_t index, uint64_t now_ms)
@@ -375,7 +374,7 @@ void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint6
          now_ms < snapshotter->used_at_ms + LEFT_MS);
     struct status status = OK;
     if (in_use) {
-        status = fail(STATUS_BUSY, "a snapshot of this node is being saved; try again later");
+        status = fail_as(STATUS_BUSY, CODED_SNAPSHOT_RUNNING());
     }
     if (!failed(status)) {
         snapshotter->asked = *begin;
@@ -420,7 +419,7 @@ bool snapshotter_read(struct snapshotter *snapshotter, struct call *call,
     struct rpc_snapshot_part part = {.bytes = slice_of("")};
     struct status status = OK;
     if (snapshotter->state == SNAPSHOTTER_IDLE || in->id != snapshotter->id) {
-        status = fail(STATUS_NOT_FOUND, "that snapshot no longer exists; start again");
+        status = fail_as(STATUS_NOT_FOUND, CODED_SNAPSHOT_GONE());
     } else if (snapshotter->state == SNAPSHOTTER_FAILED) {
         status = snapshotter->failure;
     } else if (snapshotter->state == SNAPSHOTTER_READY) {

@@ -9,6 +9,7 @@
 
 #include "base/bits.h"
 #include "base/clock.h"
+#include "catalogue/requests.h"
 #include "merge/message_story.h"
 #include "report_archive.h"
 #include "report_overlap.h"
@@ -18,10 +19,7 @@
 
 static struct status fail_for_time(void)
 {
-    return fail(STATUS_BUSY,
-                "there is more mail than can be counted in %d s\n"
-                "Try again, which continues the work, or choose a shorter period.",
-                REPORT_MS_MAX / 1000);
+    return fail_as(STATUS_BUSY, CODED_REPORT_TOO_SLOW(REPORT_MS_MAX / 1000));
 }
 
 bool report_goes_on(struct report *report)

@@ -9,6 +9,7 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "catalogue/requests.h"
 #include "search/message_copies.h"
 #include "search/search_archive.h"
 
@@ -562,10 +563,7 @@ void search_select_until(struct report *report, const struct search_plan *plan, 
 
 struct status search_select_refuse(void)
 {
-    return fail(STATUS_BUSY,
-                "this search must read more messages than it can in %d s\n"
-                "Choose a shorter period, or search by whole addresses and single words.",
-                REPORT_MS_MAX / 1000);
+    return fail_as(STATUS_BUSY, CODED_SEARCH_READS_TOO_MANY(REPORT_MS_MAX / 1000));
 }
 
 void search_select(struct report *report, const struct search_plan *plan, struct search_set *out)

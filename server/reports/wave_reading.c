@@ -9,6 +9,7 @@
 
 #include "affected_people.h"
 #include "base/clock.h"
+#include "catalogue/requests.h"
 #include "malware.h"
 #include "protocol/header_address.h"
 #include "protocol/record_outcome.h"
@@ -447,5 +448,5 @@ struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer 
             return status;
         }
     } while (shorten(wave));
-    return fail(STATUS_INVALID, "the wave does not fit into a case");
+    return fail_as(STATUS_INVALID, CODED_WAVE_EXCEEDS_CASE());
 }

@@ -25,6 +25,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/secret.h"
+#include "catalogue/requests.h"
 #include "dispatch.h"
 #include "node/daemon.h"
 #include "protocol/rpc_frame.h"
@@ -250,12 +251,25 @@ static void end_with_error(struct connection *connection, uint32_t id, uint64_t 
     stream_shutdown(connection->stream);
 }
 
-static void tell_to_wait(struct connection *connection, uint32_t id)
+static bool asks_for_names(const struct rpc_frame *request)
 {
-    static const char words[] = "too many requests per second from this address; try again in a "
-                                "second (requests_per_s_max)";
+    struct arena arena = {0};
+    struct rpc_options options;
+    const bool asks =
+        request->params.size > 0 &&
+        !failed(codec_decode(&rpc_options_codec, CODEC_NAMES, request->params, &arena, &options)) &&
+        options.named_errors;
+    arena_release(&arena);
+    return asks;
+}
+
+static void tell_to_wait(struct connection *connection, const struct rpc_frame *request)
+{
+    const struct status status = fail_as(STATUS_BUSY, CODED_REQUESTS_TOO_FAST());
+    const struct coded_failure failure =
+        asks_for_names(request) ? coded_failure_of_status(&status) : (struct coded_failure){0};
     struct buffer frame = {0};
-    if (rpc_frame_error(&frame, id, RPC_BUSY, slice_of(words))) {
+    if (rpc_frame_named_error(&frame, request->id, RPC_BUSY, slice_of(status.message), &failure)) {
         send_bytes(connection, buffer_slice(&frame));
     }
     buffer_release(&frame);
@@ -300,7 +314,7 @@ static void take_frame(struct connection *connection, struct slice bytes)
     }
     if (!rpc_doors_let_ask(connection->server->doors, &connection->pass,
                            is_anonymous(connection, frame.method))) {
-        tell_to_wait(connection, frame.id);
+        tell_to_wait(connection, &frame);
         return;
     }
     connection->calls++;

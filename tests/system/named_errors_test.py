@@ -117,6 +117,30 @@ def test_names_reach_those_who_ask_for_them(world: World) -> None:
                     ["region_unsupported", "APJC"])
 
 
+def test_wrong_input_has_its_own_name_or_a_general_one(node: Node) -> None:
+    for method, params, name in (("report.flow", {"from_ms": 1, "until_ms": 2, "step": "week"}, "report_step_invalid"),
+                                 ("records.search", {"key": "", "value": "invoice"}, "search_value_without_key"),
+                                 ("records.search", {"key": 7}, "error.1")):
+        with pytest.raises(RpcError) as raised:
+            node.call(method, params)
+        check_equal(f"{method}: {raised.value}", raised.value.name, name)
+
+
+def test_the_web_server_names_its_own_errors(page: Browser) -> None:
+    call = "/api/v1/call/records.search"
+    for verb, path, body, headers, expected in (
+            ("GET", call, None, {}, (405, 1, "web_call_needs_post")),
+            ("GET", "/api/v1/weather", None, {}, (404, 3, "web_page_unknown")),
+            ("POST", call, "{}", {}, (401, 4, "web_sign_in_first")),
+            ("POST", call, "{}", {"Cookie": "__Host-muster=" + "A" * 43}, (401, 4, "refusal.session")),
+            ("POST", call, None, {"Origin": None}, (401, 4, "web_token_missing")),
+            ("POST", call, None, {"Origin": "https://other.example"}, (403, 4, "web_cross_origin")),
+            ("POST", call, " " * (2 << 20), {}, (413, 1, "web_request_too_large")),
+            ("POST", "/api/v1/session", "{", {}, (400, 1, "error.1"))):
+        status, _, answer = page.ask(verb, path, body, headers)
+        check_equal(answer["message"], (status, answer["code"], answer["name"]), expected)
+
+
 def test_a_script_gets_the_code(node: Node) -> None:
     error = json.loads(node.muster("alert", "show", "4711", "-o", "json", expect=3))
     check_equal("the tool", (error["name"], error["failure"], error["values"]),

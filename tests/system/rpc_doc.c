@@ -122,7 +122,7 @@ static void print_errors(void)
                                "with the kind in brackets.");
     print_error(RPC_REFUSED, "Refused by the state; nothing was changed. The message begins with "
                              "the refusal's name in brackets, and its second line is the remedy.");
-    (void)printf("\nWith the option `named_errors`, an error that has a name carries `[name, "
+    (void)printf("\nWith the option `named_errors`, every error of the call carries `[name, "
                  "value, ...]`, all texts, in place of the nil result. "
                  "[Codes and values](api.md#codes-and-values) explains them.\n");
 }

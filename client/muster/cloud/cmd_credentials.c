@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/secret.h"
+#include "catalogue/refusals.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 
@@ -112,17 +113,17 @@ static int show_tried(struct cli *cli, const struct rpc_credential *stored)
 static int call_with_consent(struct cli *cli, enum rpc_method method, const void *params,
                              bool *other_organisation, void *result)
 {
-    static const char refusal[] = "[other_organisation] ";
     struct connection_error error;
     int exit_code = 0;
     *other_organisation = cli_has(cli, "--yes");
     if (!failed(cli_try_patiently(cli, method, params, result, &error))) {
         return 0;
     }
-    if (strncmp(error.message, refusal, strlen(refusal)) != 0 || isatty(STDIN_FILENO) == 0) {
+    if (strcmp(error.name, CODE_REFUSAL_OTHER_ORGANISATION) != 0 || isatty(STDIN_FILENO) == 0) {
         return cli_explain(cli, &error);
     }
-    const char *reason = error.message + strlen(refusal);
+    const char *label_end = strstr(error.message, "] ");
+    const char *reason = label_end == NULL ? error.message : label_end + strlen("] ");
     if (!cli_confirm(cli, &exit_code, "%s",
                      output_safe(&cli->arena, (struct slice){reason, strcspn(reason, "\n")}))) {
         return exit_code;

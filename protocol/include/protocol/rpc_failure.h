@@ -9,11 +9,12 @@
 
 #include "base/coded.h"
 
-/* "refusal.level" for a message that begins with "[level]". No name if there is no such refusal. */
-struct coded_failure rpc_failure_of_refusal(struct slice message);
-
 /* `sent` if this release knows its code; else what the message tells, if anything. Borrows from both. */
 struct coded_failure rpc_failure_complete(const struct coded_failure *sent, struct slice message);
+
+/* The same, but never without a name: the general one of `error` (enum rpc_error) is the last resort. */
+struct coded_failure rpc_failure_named(uint64_t error, const struct coded_failure *sent,
+                                       struct slice message);
 
 /* A received error as a status, with its completed code. */
 MUST_USE struct status rpc_failure_status(enum status_code code, const struct coded_failure *sent,

@@ -39,8 +39,33 @@ static void test_codes(void **state)
     }
 }
 
+static void test_every_error_has_a_name(void **state)
+{
+    static const struct {
+        uint64_t error;
+        const char *message;
+        const char *code;
+    } rows[] = {
+        {1, "", "error.1"},
+        {12, "[disk-full] suspended", "error.12"},
+        {999, "of next year", "error.11"},
+        {1999, "[of_next_year] no", "error.1000"},
+        {4, "[session] the API token ci has expired", "refusal.session"},
+        {1000, "[other_organisation] The API client", "refusal.other_organisation"},
+        {8, "this node has just started\nAsk again.", "not_now"},
+    };
+    const struct coded_failure none = {0};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        const struct coded_failure failure =
+            rpc_failure_named(rows[i].error, &none, slice_of(rows[i].message));
+        CHECK_SLICE(failure.name, slice_of(rows[i].code));
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_codes)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_codes),
+                                       cmocka_unit_test(test_every_error_has_a_name)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

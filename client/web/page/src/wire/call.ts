@@ -90,7 +90,9 @@ function errorOf(http: number, body: unknown): CallError {
   const [, refusal = '', sentence = '', rest = ''] = /^(?:\[(\w+)\] ?)?([^\n]*)\n?(.*)$/s.exec(whole) ?? [];
   const number = typeof said.code === 'number' ? said.code : http === 503 ? code.noLeader : code.internal;
   const { name, values } = said;
-  const failure = typeof name === 'string' && Array.isArray(values) ? { name, values: values.map(String) } : undefined;
+  /* A general name, such as error.11, says no more than the number. */
+  const isSpecific = typeof name === 'string' && !name.startsWith('error.');
+  const failure = isSpecific && Array.isArray(values) ? { name, values: values.map(String) } : undefined;
   return new CallError(number, sentence, typeof said.helps === 'string' ? said.helps : rest, refusal, http, failure);
 }
 
