@@ -51,8 +51,11 @@ const HOLE = /\{(\w+)(?::([^}]*))?\}/g;
 
 export const isJapanese = () => language.value === 'ja';
 
+/* Indexed by any Code, `rows` would give a union that is too large for the compiler. */
+const table: Record<Code, Row> = rows;
+
 /* Codes come from the network: "constructor" is none. */
-export const rowOf = (code = ''): Row | undefined => (Object.hasOwn(rows, code) ? rows[code as Code] : undefined);
+export const rowOf = (code = ''): Row | undefined => (Object.hasOwn(table, code) ? table[code as Code] : undefined);
 
 function textOf(text: string, family: string | undefined, outer: Wording): string {
   const row = family && rowOf(`${family}.${text.replaceAll(/[^a-z0-9]/gi, '_').toLowerCase()}`);
