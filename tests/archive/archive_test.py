@@ -11,6 +11,7 @@ import pytest
 import checking
 import daily
 import familiar
+import fields
 import holding
 import invented
 import overlapping
@@ -25,6 +26,7 @@ STORIES = {
     "site": invented.play,
     "daily": daily.play,
     "familiar": familiar.play,
+    "fields": fields.play,
     "losing": checking.play_losing,
     "adopting": checking.play_adopting,
     "filling": checking.play_filling,
