@@ -23,6 +23,7 @@ LIVES = {
     # With this seed, a case and a closed alert outlast a restore, and the deletion of their waves.
     "waves": "--seed 33394 --steps 7 --also retention,wave,contain,watch,done,snapshot --without dead-letters,copies",
     "upgraded": "--seed 5 --steps 6 --previous 0.3.0 --also upgrade,retention",
+    "upgraded_from_previous": "--seed 5 --steps 6 --previous 0.4.0 --also upgrade,retention",
 }
 
 

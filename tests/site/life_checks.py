@@ -31,11 +31,12 @@ from fates import DAY, HOUR
 from installation import PASSING, Failure, check, wait_for
 from life_alerts import check_alerts
 from life_cases import check_reports
+from life_meanings import check_meanings
 from life_model import KINDS, STEP_S, Outlet, Stored, has_expired_in_quarantine, logged_from, some
 from life_pages import Known, pages
 from life_searches import AskedNode, check_random_search
 from life_site import Site
-from life_traffic import BULK, GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Key
+from life_traffic import BULK, GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Key, lacks_connection
 from life_triage import check_triage
 from testenv.cluster import ELECTING, Node
 from questions import Criterion, Flow, Search, Top
@@ -91,6 +92,9 @@ class ItemTruth(Truth):
             self.remove(item)
         self.late_facts = {("verdict", "malware"), ("threat", item.verdict.event.threat)} if is_convicted else set()
         self.add(item.event)
+        if isinstance(item.event, Message) and lacks_connection(item.event):
+            self.database.execute("UPDATE facts SET value = 'not_logged' WHERE record = ? AND kind = 'tls_out'",
+                                  (self.last_id,))
         (record,) = self.expected.rows("SELECT * FROM records WHERE id = ?", self.last_id)
         self.rows[item] = self.expected.listed(record) | ({} if has_digests else {"sha256": []})
         if not has_digests:
@@ -318,7 +322,7 @@ class Checker:
                                    sorted(rows, key=lambda row: -row["at_ms"]))
 
     def ask_case(self, view: View, _chance: random.Random) -> Iterator[str]:
-        """The previous release has another meaning of a domain."""
+        """0.3.0 has another meaning of a domain."""
         domain = self.site.case_domain
         criteria = {SUPPLIER: (FROM_SUPPLIER, Criterion("from", SUPPLIER, SUPPLIER)), SUPPLIER_LINK: (TO_SUPPLIER,),
                     domain: (Criterion("parent_domain", domain, domain),)}
@@ -349,14 +353,21 @@ class Checker:
                 yield f"who is affected, list {name}: differs in {sorted(wrong)[:5]}"
 
     def ask_random_search(self, view: View, chance: random.Random) -> Iterator[str]:
-        """The previous release takes no search in reports, and its records have no tls_out."""
-        if self.site.has_gate():
+        if self.site.has_answers():
             remnants_ms = {key[2] for key in self.model.state.remnants}
             yield from check_random_search(AskedNode(view.node, self.run), self.truth.database, remnants_ms,
-                                           {"tls_out"} if self.site.began_with_previous else set(), chance)
+                                           self.site.unread_keys, chance)
+
+    def ask_meanings(self, view: View, chance: random.Random) -> Iterator[str]:
+        if self.site.has_answers():
+            remnants_ms = {key[2] for key in self.model.state.remnants}
+            may_lack_mail = self.site.has_read_again or any(
+                item.kind == "mail" for item in self.model.fed.keys() - view.left)
+            yield from check_meanings(AskedNode(view.node, self.run), self.truth.database, remnants_ms,
+                                      self.site.unread_keys, may_lack_mail, chance)
 
     def check_waves(self, view: View, chance: random.Random) -> Iterator[str]:
-        """The newest is triaged, and one other. The previous release has no triage, reports or alerts."""
+        """The newest is triaged, and one other. 0.3.0 has no triage, reports or alerts."""
         if not self.site.waves or not self.site.has_gate():
             return
         *older, newest = self.site.waves
@@ -470,7 +481,7 @@ class Checker:
     def questions(self) -> list[Callable[[View, random.Random], Iterator[str]]]:
         """While the archive fails, reports say that they are incomplete."""
         reports = [self.ask_counts, self.ask_flow, self.ask_top, self.ask_histories, self.ask_case, self.ask_affected,
-                   self.ask_random_search]
+                   self.ask_random_search, self.ask_meanings]
         return [self.ask_csv, self.ask_json, *(reports if self.model.archive is not Outlet.FAILING else ()),
                 self.check_completeness, self.check_deletion_log, self.check_export, self.check_problems,
                 self.check_waves]

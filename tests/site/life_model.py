@@ -134,7 +134,7 @@ class Model:
         self.records_max = math.inf
         self.store_size_max = store_size_max
         self.is_cloud_down = self.is_archive_down = False
-        self.is_mixed = False  # A member still runs the previous release, and the leader does not.
+        self.is_mixed = False  # A member still runs 0.3.0, and the leader does not.
         self.archived: dict[Item, Stored] = {}  # What only the archive has, as the cluster last had it.
         self.fed: dict[Item, int] = {}  # When each item was first fed, by a right clock.
         self.counted_at: dict[Item, set[int]] = {}  # A misdated item counts as an arrival of the day of its storing.

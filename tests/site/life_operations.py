@@ -254,29 +254,30 @@ def snapshot(site: Site, chance: random.Random) -> str:
 
 
 def upgrade(site: Site, _chance: random.Random) -> str:
-    """Mail reaches its age while one member is not upgraded yet, and must stay until it is."""
+    """Mail reaches its age while one member is not upgraded yet. If that one runs 0.3.0, the mail must stay."""
     days = (site.model.now - site.imported_from) // DAY + 2
     site.model.set_days("mail", days)
     site.muster("retention", "set", "mail", str(days), "--yes")
     *others, last = site.nodes
+    must_stay = not site.has_gate()
     site.world.build = site.current_build
     for node in others:
         site.restart([node])
     if len(others) > 1:
         site.lead(others[0].name)
         term = site.cluster.call("cluster.status")["term"]
-        site.model.is_mixed = True
+        site.model.is_mixed = must_stay
         site.pass_hours(4 * 24)
         site.feed_new(site.live_logs())
         # After an election the old member may have led, and deleted by its own rules.
-        site.model.is_mixed = site.cluster.call("cluster.status")["term"] == term
+        site.model.is_mixed = must_stay and site.cluster.call("cluster.status")["term"] == term
         site.model.allow()
         site.check()
         site.model.is_mixed = False
         site.model.allow()
     site.restart([last])
     # Until the last member has announced its new level, the cluster already has the level of its members.
-    wait_for("the level has risen", site.has_gate)
+    wait_for("the level has risen", site.has_answers)
     site.wait_level()
     return f"with mail {days}"
 

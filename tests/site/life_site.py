@@ -33,6 +33,7 @@ FEED_S = 60 * PATIENCE
 FEED_REFUSED = 3  # An exit code.
 MACHINES_MAX = 4  # From so many on, former members are used again.
 GATE_LEVEL = 4  # From this level on there are plans, and a log of deletions.
+ANSWERS_LEVEL = 5  # From this level on, a search means what the truth takes it for.
 
 
 class NodeClock(Clock):
@@ -84,7 +85,7 @@ class Site:
         self.clock.set(START)
         self.current_build = world.build
         world.build = previous or world.build
-        self.began_with_previous = previous is not None
+        self.unread_keys: set[str] = set()  # That the first release did not store.
         self.cluster = Cluster(world, 0, self.cloud)
         self.estate = Estate(world, self.cluster, equipment)
         self.clocks: dict[Node, NodeClock] = {}
@@ -119,6 +120,9 @@ class Site:
 
     def has_gate(self) -> bool:
         return self.cluster.call("cluster.status")["level"] >= GATE_LEVEL
+
+    def has_answers(self) -> bool:
+        return self.cluster.call("cluster.status")["level"] >= ANSWERS_LEVEL
 
     def limits(self) -> dict[str, int]:
         records_max = {} if self.model.records_max == math.inf else {"records_max": int(self.model.records_max)}
@@ -160,6 +164,8 @@ class Site:
         self.cluster.nodes = [self.new_node() for _ in range(count)]
         self.cluster.form()
         self.wait_level()
+        if not self.has_gate():
+            self.unread_keys.add("tls_out")
         self.estate.set_up()
         if self.transcript.withheld:
             self.omit(self.transcript.withheld)

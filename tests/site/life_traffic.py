@@ -90,6 +90,18 @@ def is_digest(text: str) -> bool:
     return text.startswith("Response received for file reputation query")
 
 
+def lacks_connection(message: Message) -> bool:
+    """The line that opens its delivery is lost, so the logs do not tell of its TLS."""
+    return message.mail.fate == "outgoing" and message.mid % 3 == 0
+
+
+def logged_lines(message: Message) -> Iterable[Line]:
+    """A lost line has an idle one in its place, since the number of lines decides what a seed draws next."""
+    for at, text in mail_log.message_lines(message):
+        is_lost = lacks_connection(message) and text.startswith("New SMTP DCID")
+        yield at, f"MID {message.mid} queued for delivery" if is_lost else text
+
+
 def message_of(item: Item) -> Message:
     assert isinstance(item.event, Message)
     return item.event
@@ -193,8 +205,7 @@ class Appliances:
             item.is_scanned_apart = (self.has_amp_log and bool(logged_files(item))
                                      and all(map(self.is_only_use, item.family))
                                      and not FATES[message.mail.fate].findings)
-            lines += (line for line in mail_log.message_lines(message)
-                      if not (item.is_scanned_apart and is_digest(line[1])))
+            lines += (line for line in logged_lines(message) if not (item.is_scanned_apart and is_digest(line[1])))
         self.unscanned += (item for item in items if item.is_scanned_apart)
         self.held += (item for item in items if message_of(item).did(Action.HOLD))
         return self.write(gateway, "mail_logs", "whole", items, lines)
