@@ -209,6 +209,7 @@ add_room(server
         reports/row_tally.c
         reports/search_count.c
         reports/search_gaps.c
+        reports/search_notes.c
         reports/search_offers.c
         reports/search_similar.c
         reports/search_tls.c

@@ -101,10 +101,15 @@ struct status search_key_refuse(struct slice name, const char *names, const char
     char buffer[SEARCH_QUOTED_SIZE_MAX];
     char guesses[2][GUESS_SIZE];
     struct slice keys[2];
-    const size_t count = guess_keys(to_lower(name, buffer), names, keys);
+    const struct slice lower = to_lower(name, buffer);
+    const size_t count = guess_keys(lower, names, keys);
     const char *colon = strcmp(names, KEY_PAIR_NAMES) == 0 ? "" : ":";
     for (size_t i = 0; i < count; i++) {
-        (void)snprintf(guesses[i], GUESS_SIZE, "%.*s%s", SLICE_ARG(keys[i]), colon);
+        /* "dmarc:fail" has the value in the place of the field. */
+        const bool is_value = *colon != '\0' && slice_equal(keys[i], slice_of("verdict")) &&
+                              search_is_question(RECORD_KEY_VERDICT, lower);
+        (void)snprintf(guesses[i], GUESS_SIZE, "%.*s%s%.*s", SLICE_ARG(keys[i]), colon,
+                       is_value ? (int)lower.size : 0, buffer);
     }
     name = slice_cut(name, SEARCH_QUOTED_SIZE_MAX);
     if (count == 0) {

@@ -394,9 +394,21 @@ static struct status read_pattern(const char **key, struct token *token, struct 
     return OK;
 }
 
+static bool is_md5_or_sha1(const struct token *token)
+{
+    enum { MD5_DIGITS = 32, SHA1_DIGITS = 40 };
+    return !token->is_quoted &&
+           (token->value.size == MD5_DIGITS || token->value.size == SHA1_DIGITS) &&
+           has_only(token->value, "0123456789abcdefABCDEF") &&
+           !has_only(token->value, "0123456789");
+}
+
 static struct status add_value(struct search_term *term, const char *key, struct token token,
                                struct arena *arena, struct search_terms *terms)
 {
+    if (key == NULL && !terms->is_stored && is_md5_or_sha1(&token)) {
+        return fail_as(STATUS_INVALID, CODED_SEARCH_DIGEST());
+    }
     if (key == NULL || (strcmp(key, "subject") != 0 && strcmp(key, "file") != 0)) {
         token.value = search_value_refang(token.value, arena);
     }
@@ -461,6 +473,11 @@ static struct status read_subject(const struct token *tokens, size_t words, stru
     }
     struct token all = {.key = "subject", .value = span_of(&tokens[first], &tokens[words - 1])};
     *term = (struct search_term){.typed = span_of(tokens, &tokens[words - 1]), .is_guess = true};
+    /* Among other words, it may be the number of a ticket. */
+    if (!terms->is_stored && is_md5_or_sha1(&tokens[words - 1]) &&
+        (is_md5_or_sha1(tokens) || is_word(tokens, "md5:") || is_word(tokens, "sha1:"))) {
+        return fail_as(STATUS_INVALID, CODED_SEARCH_DIGEST());
+    }
     if (failed(
             search_choice_check((struct search_choice){RECORD_KEY_WORD, all.value}, all.value))) {
         all.value = term->typed;

@@ -54,7 +54,7 @@ struct codec_list answer_gaps_notes(const struct rpc_freshness *gaps, struct are
         {gaps->lacks_tls_out, CODED_LACKS_TLS_OUT()},
         {gaps->lacks_from_domain, CODED_LACKS_FROM_DOMAIN()},
         {gaps->lacks_reply_to, CODED_LACKS_REPLY_TO()},
-        {gaps->lacks_reply_address, CODED_LACKS_REPLY_ADDRESS()},
+        {gaps->lacks_reply_address, CODED_LACKS_REPLY_ADDRESS("not_stored:reply_address")},
         {gaps->lone_scans > 0, CODED_LONE_SCANS(gaps->lone_scans)},
     };
     struct codec_list notes = gaps->notes;

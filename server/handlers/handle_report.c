@@ -17,10 +17,8 @@
 #include "reports/report_read.h"
 #include "reports/report_share.h"
 #include "reports/search_count.h"
-#include "reports/search_gaps.h"
+#include "reports/search_notes.h"
 #include "reports/search_offers.h"
-#include "reports/search_reply_to.h"
-#include "reports/search_tls.h"
 #include "search/reads.h"
 
 /* A count that must read records gives up soon. */
@@ -47,6 +45,8 @@ struct job {
     /* The view before the first run. */
     union view blank;
     struct rpc_freshness *freshness; /* In `view`. */
+    /* The run has shown that the plan finds nothing. */
+    bool is_empty;
 };
 
 /* ---- Beginning and ending ---- */
@@ -60,14 +60,10 @@ static struct status run_job(struct read_job *read)
     job->run(job);
     struct status status = job->report.status;
     if (!failed(status)) {
-        status = search_note_gaps(&read->reach, &job->plan, job->ranking.key, job->report.store,
-                                  job->freshness);
-    }
-    if (!failed(status)) {
-        status = search_reply_to_note(read, &job->plan, &job->freshness->notes);
-    }
-    if (!failed(status)) {
-        status = search_tls_note(read, &job->plan, job->ranking.key, &job->freshness->notes);
+        status = search_notes_add(read, (struct search_answer){.plan = &job->plan,
+                                                               .ranked = job->ranking.key,
+                                                               .is_empty = job->is_empty,
+                                                               .freshness = job->freshness});
     }
     if (job->ranking.key != NULL && job->freshness->recipients_cut) {
         job->view.top.exact = false;
@@ -110,6 +106,7 @@ static void run_count(struct job *job)
     job->view.count.count = found.is_exact ? found.count : UINT64_MAX;
     job->view.count.requests = found.is_exact ? found.requests : 0;
     job->view.count.uncounted = found.is_exact ? found.uncounted : 0;
+    job->is_empty = job->view.count.count == 0;
 }
 
 struct status handle_report_count(struct call *call, const struct rpc_search *in)
@@ -184,7 +181,9 @@ static struct status check_list(struct slice name)
 
 static void run_affected(struct job *job)
 {
-    affected_people(&job->report, &job->plan, job->read.call->in, &job->view.affected);
+    struct rpc_affected *affected = &job->view.affected;
+    affected_people(&job->report, &job->plan, job->read.call->in, affected);
+    job->is_empty = !affected->limited && affected->messages + affected->requests == 0;
 }
 
 struct status handle_report_affected(struct call *call, const struct rpc_affected_query *in)

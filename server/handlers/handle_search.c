@@ -6,8 +6,7 @@
 #include "catalogue/search_text.h"
 #include "handlers.h"
 #include "reports/search_gaps.h"
-#include "reports/search_reply_to.h"
-#include "reports/search_tls.h"
+#include "reports/search_notes.h"
 #include "search/message_finder.h"
 #include "search/record_page.h"
 
@@ -164,17 +163,12 @@ static struct status find_messages(struct record_page *page)
     page->view.next = position->sequence;
     page->view.next_time_ms = position->time_ms;
     page->view.more = page->view.next != 0;
-    if (!failed(status)) {
-        status = search_reply_to_note(&page->job, &search->plan, &page->view.freshness.notes);
-    }
-    if (!failed(status)) {
-        status = search_tls_note(&page->job, &search->plan, NULL, &page->view.freshness.notes);
-    }
-    if (failed(status)) {
-        return status;
-    }
-    return search_note_gaps(&page->job.reach, &search->plan, NULL, page->job.store,
-                            &page->view.freshness);
+    const struct search_answer answer = {.plan = &search->plan,
+                                         .is_empty = search->start.position.sequence == 0 &&
+                                                     page->view.records.count == 0 &&
+                                                     !page->view.more,
+                                         .freshness = &page->view.freshness};
+    return failed(status) ? status : search_notes_add(&page->job, answer);
 }
 
 struct status handle_records_search(struct call *call, const struct rpc_search *in)

@@ -6,13 +6,16 @@
 #include "affected_people.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "affected_tally.h"
 #include "base/clock.h"
+#include "catalogue/notes.h"
 #include "link_history.h"
 #include "merge/message_inherit.h"
 #include "protocol/header_address.h"
 #include "protocol/link.h"
+#include "protocol/note_list.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "protocol/sender_tag.h"
@@ -731,6 +734,23 @@ static bool asks_for_words(const struct search_terms *terms)
     return found;
 }
 
+/* Somebody received the mail and nobody clicked: say so if the logs could not have shown a click. */
+static void note_unseen_clicks(const struct gathering *gathering, struct codec_list *notes)
+{
+    struct report *report = gathering->report;
+    struct search_choice web = {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)};
+    uint64_t first_ms = UINT64_MAX;
+    for (size_t i = 0; i < gathering->hosts.count; i++) {
+        first_ms = MIN(first_ms, gathering->hosts.items[i].first_ms);
+    }
+    const struct period since = {.from_ms = before(first_ms, CLOCK_SLACK_MS)};
+    if (gathering->hosts.count == 0) {
+        note_list_add(notes, &report->arena, CODED_LINKS_NOT_LOGGED());
+    } else if (affected_probe_choices(report, &web, 1, since) == FAMILIARITY_NEW) {
+        note_list_add(notes, &report->arena, CODED_REQUESTS_NOT_STORED());
+    }
+}
+
 void affected_people(struct report *report, const struct search_plan *plan,
                      const struct rpc_affected_query *asked, struct rpc_affected *out)
 {
@@ -740,6 +760,14 @@ void affected_people(struct report *report, const struct search_plan *plan,
     /* The lists also have the people of further copies, which no other total includes. */
     if (gathering.counted_count > 0) {
         out->messages = gathering.counted_count;
+    }
+    const struct rpc_affected_list *lists = out->lists.items;
+    const bool shows_clicks =
+        asked->list.size == 0 ||
+        slice_equal(asked->list, slice_of(affected_list_name(AFFECTED_CLICKED)));
+    if (!failed(report->status) && shows_clicks && !out->limited && out->requests == 0 &&
+        lists[AFFECTED_RECEIVED].people > 0) {
+        note_unseen_clicks(&gathering, &out->freshness.notes);
     }
 }
 

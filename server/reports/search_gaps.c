@@ -108,7 +108,7 @@ static bool asks_for(const struct search_plan *plan, const struct key_row *ranke
 
 bool search_may_lack_facts(const struct search_plan *plan)
 {
-    bool found = false;
+    bool found = asks_for(plan, NULL, RECORD_KEY_FROM);
     for (size_t i = 0; i < FACT_COUNT; i++) {
         found = found || asks_for(plan, NULL, facts[i]);
     }
