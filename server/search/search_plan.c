@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "base/clock.h"
+#include "catalogue/search_text.h"
 
 void search_query_add_key(struct record_query *query, const struct record_key *key)
 {
@@ -182,7 +183,11 @@ struct status search_plan_of(const struct rpc_search *search, struct arena *aren
     *out = (struct search_plan){.period = period_through(search->since_ms, search->until_ms),
                                 .serial = arena_copy(arena, search->serial)};
     struct status status = search_terms_of(search, arena, &out->terms);
-    out->period = period_both(out->period, search_terms_period(&out->terms, clock_now_ms()));
+    const struct period typed = search_terms_period(&out->terms, clock_now_ms());
+    if (!failed(status) && period_is_empty(typed)) {
+        return fail_as(STATUS_INVALID, CODED_SEARCH_PERIOD_REVERSED());
+    }
+    out->period = period_both(out->period, typed);
     if (!failed(status) && search->hide_browsing &&
         slice_equal(search->key, slice_of(SEARCH_KEY_QUERY))) {
         status = hide_requests(out, arena);

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from testenv.cluster import Cluster, Node, World
+from testenv.rpc import RpcError
 from testenv.wait import check, check_equal, wait_for
 
 DAY_MS = 86_400_000
@@ -62,7 +63,7 @@ def test_only_what_can_change_the_answer(shortened: Node) -> None:
 def test_cases_and_the_help_desk(shortened: Node, sender: str, expected: list[str]) -> None:
     case = shortened.call("case.new", {"observables": [{"type": "email", "value": sender}]})["case"]["id"]
     check_notes(shortened, f"case show {case}", expected)
-    check_notes(shortened, f"case affected {case}", expected)
+    check_notes(shortened, f"case affected {case}", expected or ["links_not_logged"])
     check_equal("the help desk", codes(shortened.call("delivery.search", {"text": sender})), expected)
 
 
@@ -79,3 +80,59 @@ def test_a_share_is_not_rounded_to_none_or_all(shortened: Node) -> None:
         table = shortened.muster("report", "top", "sender", search)
         check(share in table, table)
     check("SHARE" not in shortened.muster("report", "top", "sender", "serial:GW1"), "an appliance alone has no shares")
+
+
+@pytest.fixture
+def sparse(world: World) -> Node:
+    """The log has only the domains of the first message's headers, and the addresses of the second's."""
+    cluster = Cluster(world, 1)
+    cluster.start()
+    node = cluster.leader()
+    wait_for("new keys are in use", lambda: node.call(
+        "report.top", {"kind": "tls_in", "from_ms": 1, "until_ms": 2}).get("exact"))
+    node.call("records.submit", {"records": [
+        mail(1, 0, "a@bulk.example", from_domain="evil.example", reply_to="fraud.example",
+             observables=[{"type": "url", "value": "https://bait.example/a"}]),
+        {**mail(2, 0, "b@bulk.example", reply_to="desk@shop.example"), "from": "news@shop.example"}]})
+    return node
+
+
+def test_an_address_of_which_only_the_domain_is_logged(sparse: Node) -> None:
+    for text, code, search in (("header_from:eve@evil.example", "from_domain_only", "from_domain:evil.example"),
+                               ("from:eve@evil.example or x@evil.example or x@shop.example", "from_domain_only",
+                                "from_domain:evil.example"),
+                               ("x@fraud.example", "reply_domain_only", "reply_to:fraud.example"),
+                               ("reply_to:x@fraud.example", "lacks_reply_address", "reply_to:fraud.example")):
+        check_notes(sparse, f"records search {text}", [code])
+        check_notes(sparse, f"report affected {text}", [code])
+        said = sparse.world.muster(sparse, "records", "search", text, "-o", "csv")[2]
+        check(f"search for {search}\n" in said, said)
+        check_equal(search, sparse.call("report.count", {"key": "query", "value": search})["count"], 1)
+    for text in ("x@shop.example", "from:x@fraud.example", "to:eve@evil.example", "x@fraud.example to:bob",
+                 "from:eve@evil.example until:2d", "a@bulk.example"):
+        check_notes(sparse, f"records search {text}", [])
+    check_equal("the help desk", codes(sparse.call("delivery.search", {"text": "x@fraud.example"})), [])
+
+
+def test_a_zero_that_the_logs_cannot_prove(sparse: Node) -> None:
+    for command, expected in (("records search file:invoice", ["file_name_partial"]),
+                              ("records search file:invoice.pdf", []), ("records search file:docm", []),
+                              (f"records search {'e' * 64}", ["digests_not_logged"]),
+                              (f"records search sha256:{'e' * 64} until:2d", []),
+                              ("report affected mid:1", ["requests_not_stored"]),
+                              ("report affected mid:2", ["links_not_logged"]), ("report affected mid:9", [])):
+        check_notes(sparse, command, expected)
+    sparse.call("records.submit", {"records": [
+        mail(3, 0, "c@bulk.example", observables=[{"type": "sha256", "value": "d" * 64}]),
+        mail(4, 0, "", direction="web", recipients=[], recipient_count=0,
+             observables=[{"type": "url", "value": "https://news.example/"}])]})
+    check_notes(sparse, "report affected mid:1", [])
+    check_notes(sparse, f"records search {'e' * 64}", [])
+
+
+def test_a_reversed_period_is_refused(shortened: Node) -> None:
+    text = "since:today until:yesterday"
+    code, _, err = shortened.world.muster(shortened, "records", "search", text)
+    check(code == 2 and "must end after it begins" in err, err)
+    with pytest.raises(RpcError, match="must end after it begins"):
+        shortened.call("records.search", {"key": "query", "value": text})

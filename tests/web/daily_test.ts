@@ -172,6 +172,7 @@ test('since: and until: become the period, in days of the browser', () => {
   const day = (date: number) => new Date(2026, 2, date).toISOString();
   const period = { from: day(30), until: day(31) };
   assert.deepEqual(queryOfText('since:yesterday to:ann until:yesterday', now), { q: 'to:ann', ...period });
+  assert.deepEqual(queryOfText('since:today until:yesterday', now), { q: 'since:today until:yesterday' });
   assert.deepEqual(queryOfText('until:2026-03-30 since:2026-03-30', now), { q: '', ...period });
   assert.equal(queryOfText('until:2026-03-30T08:00:00Z', now).until, '2026-03-30T08:00:00.000Z');
   assert.equal(queryOfText('since:2h', now).from, new Date(now - 7_200_000).toISOString());

@@ -183,6 +183,8 @@ bool record_search_read(struct cli *cli, struct rpc_search *search)
 {
     *search = (struct rpc_search){.serial = cli_value(cli, "--serial")};
     const bool has_option = cli_has(cli, "--until");
+    /* With both options, a script that polls may ask for an empty period. */
+    const bool may_be_empty = has_option && cli_has(cli, "--since");
     if (!(has_pairs(cli) ? read_keys(cli, search) : read_text(cli, search)) ||
         !cli_time_ms(cli, "--since", &search->since_ms) ||
         !cli_time_ms(cli, "--until", &search->until_ms)) {
@@ -191,6 +193,10 @@ bool record_search_read(struct cli *cli, struct rpc_search *search)
     /* `until:` ends before a time of day. The released option and `until_ms` include it. */
     if (!has_option && search->until_ms > 1 && strchr(cli_text(cli, "--until"), ':') != NULL) {
         search->until_ms--;
+    }
+    if (!may_be_empty && period_is_empty(period_through(search->since_ms, search->until_ms))) {
+        (void)cli_usage(cli, "the period must end after it begins: give since: the earlier time");
+        return false;
     }
     return true;
 }

@@ -191,7 +191,8 @@ export function queryOfText(text: string, now: number): Query {
     times[key] = time[key === 'since' ? 0 : 1];
     return '';
   });
-  if (Object.keys(times).length === 0) {
+  const { since = -Infinity, until = Infinity } = times;
+  if (Object.keys(times).length === 0 || until <= since) {
     return { q: text };
   }
   return { q: q.trim(), ...periodWithin(times, now) };
