@@ -91,47 +91,52 @@ static bool is_recipient(enum record_key_kind kind)
     return kind == RECORD_KEY_RECIPIENT;
 }
 
-struct domain_list {
-    struct slice items[SEARCH_VALUES_MAX];
-    size_t count;
+/* A look for mail that has, under the key `stored`, only the domain of an address that the plan has under `asked`. */
+struct domain_look {
+    const struct search_plan *plan;
+    enum record_key_kind asked;
+    enum record_key_kind stored;
+    struct slice tried[SEARCH_VALUES_MAX];
+    size_t tried_count;
+    struct buffer search;
 };
 
-/* False if it is empty or listed already, or there is no space. */
-static bool add_domain(struct domain_list *list, struct slice domain)
+static void try_choice(struct report *report, struct domain_look *look, size_t index,
+                       struct search_choice choice)
 {
-    bool is_new = domain.size > 0 && list->count < SEARCH_VALUES_MAX;
-    for (size_t i = 0; is_new && i < list->count; i++) {
-        is_new = !slice_equal(list->items[i], domain);
+    const struct search_choice domain = {look->stored, domain_of(choice, look->asked)};
+    bool is_new = domain.text.size > 0 && look->tried_count < SEARCH_VALUES_MAX;
+    for (size_t i = 0; is_new && i < look->tried_count; i++) {
+        is_new = !slice_equal(look->tried[i], domain.text);
     }
-    if (is_new) {
-        list->items[list->count++] = domain;
+    if (!is_new) {
+        return;
     }
-    return is_new;
+    look->tried[look->tried_count++] = domain.text;
+    if (has_domain_only(report, *look->plan, index, domain)) {
+        buffer_print(&look->search, "%s", look->search.size > 0 ? " or " : "");
+        search_value_print(&look->search, slice_of(key_row_get(domain.kind)->text_name),
+                           domain.text);
+    }
 }
 
-/* The search for mail that has, under the key `stored`, only the domain of an address that the plan has under `asked`.
- * Empty if there is no such mail. */
+/* The search for such mail; empty if there is none. */
 static struct slice search_for_domains(struct report *report, const struct search_plan *plan,
                                        enum record_key_kind asked, enum record_key_kind stored)
 {
     /* `address` asks for any party, and may mean Reply-To. `from` does not. */
     const bool needs_any_party = asked == RECORD_KEY_FROM && stored == RECORD_KEY_REPLY_TO;
-    struct domain_list tried = {0};
-    struct buffer search = {0};
+    struct domain_look look = {.plan = plan, .asked = asked, .stored = stored};
     for (size_t i = 0; i < plan->terms.count; i++) {
         const struct search_term *term = &plan->terms.items[i];
         if (term->excludes || (needs_any_party && !search_term_asks_for(term, is_recipient))) {
             continue;
         }
         for (size_t k = 0; k < term->count; k++) {
-            const struct search_choice domain = {stored, domain_of(term->choices[k], asked)};
-            if (add_domain(&tried, domain.text) && has_domain_only(report, *plan, i, domain)) {
-                buffer_print(&search, "%s", search.size > 0 ? " or " : "");
-                search_value_print(&search, slice_of(key_row_get(stored)->text_name), domain.text);
-            }
+            try_choice(report, &look, i, term->choices[k]);
         }
     }
-    return report_keep_text(report, &search);
+    return report_keep_text(report, &look.search);
 }
 
 static void note_domains(struct report *report, struct search_answer answer, struct arena *arena)
