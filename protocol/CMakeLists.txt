@@ -83,6 +83,7 @@ add_room(protocol
         extract/mail_parts.c
         extract/observable_table.c
         extract/pasted.c
+        extract/pasted_document.c
         extract/plain_text.c
         extract/search_results.c
         extract/search_pattern.c

@@ -13,6 +13,7 @@
 #include "https/investigate.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/pasted_document.h"
 #include "protocol/pivot.h"
 #include "withheld_view.h"
 
@@ -92,12 +93,18 @@ static void on_inspected(struct cloud_ask *ask, struct status status)
 
 struct status handle_pivot_find(struct call *call, const struct rpc_pivot_find *in)
 {
+    struct pasted_document document;
+    struct status status = pasted_document_read(in->text, &call->arena, &document);
+    if (failed(status) || document.is_known) {
+        /* The cloud is not asked: it would read the document as words. */
+        return failed(status) ? status : call_reply(call, &document.found);
+    }
     struct find_state *state = arena_alloc(&call->arena, 1, sizeof *state);
     pivot_find(in->text, &call->arena, &state->found);
     if (!in->cloud) {
         return call_reply(call, &state->found);
     }
-    const struct status status = check_cloud_leader(call);
+    status = check_cloud_leader(call);
     if (failed(status)) {
         return status;
     }

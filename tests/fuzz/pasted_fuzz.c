@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "fuzz_input.h"
+#include "protocol/pasted_document.h"
 #include "protocol/pivot.h"
 
 static void check_found(const struct rpc_found *found)
@@ -30,6 +31,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         check_found((const struct rpc_found *)found.found.items + i);
     }
     fuzz_ok(codec_encode(&rpc_pivot_found_codec, CODEC_NAMES, &found, &out));
+    struct pasted_document document;
+    if (!failed(pasted_document_read(text, &arena, &document))) {
+        fuzz_ok(codec_encode(&rpc_pivot_found_codec, CODEC_NAMES, &document.found, &out));
+    }
     buffer_release(&out);
     arena_release(&arena);
     return 0;

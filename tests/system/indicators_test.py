@@ -157,3 +157,40 @@ def test_a_case_takes_no_doubtful_value_from_a_sentence(node: Node) -> None:
     node.muster("case", "add", "日本語.jp")
     check_equal("the case", sorted(one["value"] for one in node.call("case.show")["observables"]),
                 ["a.example", "listed.zip", "xn--wgv71a119e.jp"])
+
+
+PASTED_STIX = json.dumps({"type": "bundle", "id": "bundle--7", "objects": [
+    {"type": "indicator", "id": f"indicator--{number}", "pattern_type": "stix", "pattern": f"[{path} = '{value}']",
+     "external_references": [{"url": "https://publisher.example/advisory"}]}
+    for number, (path, value) in enumerate((("domain-name:value", "a.zip"), ("email-addr:value", "eve@free.example"),
+                                            ("file:hashes.MD5", MD5), ("ipv4-addr:value", "192.0.2.0/24")))]})
+PASTED_MISP = json.dumps({"Event": {"info": "See https://publisher.example/", "Attribute": [
+    {"type": kind, "value": value, "to_ids": True} for kind, value in (
+        ("domain", "a.zip"), ("email-src", "eve@free.example"), ("md5", MD5), ("ip-src", "192.0.2.0/24"))]}})
+
+
+@pytest.mark.parametrize("text", (PASTED_STIX, PASTED_MISP), ids=("stix", "misp"))
+def test_a_pasted_document_is_read_by_its_types(node: Node, text: str) -> None:
+    node.muster("case", "create", "Document")
+    node.muster("case", "add", "-", secret=text)
+    said = node.world.cli_outputs[-1][2]
+    check("2 indicators were left out" in said and MD5 in said, said)
+    for found in (node.call("case.show")["observables"], node.call("pivot.find", {"text": text})["found"]):
+        check_equal("the observables", sorted((one["type"], one["value"]) for one in found),
+                    [("domain", "a.zip"), ("email", "eve@free.example")])
+
+
+@pytest.mark.parametrize("text, words", [
+    (PASTED_STIX[:-9], "cut short"), ('<ioc xmlns="http://publisher.example/">a.example</ioc>', "OpenIOC"),
+    ('<stix:STIX_Package xmlns:stix="http://publisher.example/"/>', "STIX 1"),
+    ('rule a { meta: see = "http://publisher.example/" condition: true }', "YARA")],
+    ids=("cut", "openioc", "stix1", "yara"))
+def test_a_pasted_document_is_refused_by_name(node: Node, text: str, words: str) -> None:
+    check(words in node.muster("case", "add", "-", secret=text, expect=EXIT_USAGE), "the terminal names it")
+    with pytest.raises(RpcError, match=words):
+        node.call("pivot.find", {"text": text})
+
+
+def test_a_pasted_log_or_page_is_read_as_words(node: Node) -> None:
+    for text in ('{"host": "a.example"}', '{"host": "a.example", "po', "<html><p>a.example</p></html>"):
+        check_equal(text, [one["value"] for one in node.call("pivot.find", {"text": text})["found"]], ["a.example"])

@@ -14,6 +14,7 @@
 #include "protocol/cases.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/mail_report.h"
+#include "protocol/pasted_document.h"
 #include "protocol/pivot.h"
 #include "protocol/wave.h"
 #include "site/cmd_domain.h"
@@ -86,6 +87,27 @@ static struct status add_found(struct cli *cli, struct slice text, bool is_argum
     return OK;
 }
 
+static struct status add_pasted(struct cli *cli, struct slice text, struct values *values)
+{
+    struct pasted_document document;
+    const struct status status = pasted_document_read(text, &cli->arena, &document);
+    if (failed(status) || !document.is_known) {
+        return failed(status) ? status : add_found(cli, text, false, values);
+    }
+    const struct rpc_found *items = document.found.found.items;
+    values->cut = values->cut || document.found.more;
+    for (size_t i = 0; i < document.found.found.count; i++) {
+        add_value(values, items[i].type, items[i].value);
+    }
+    if (document.unread_count > 0) {
+        (void)fprintf(stderr, "note: %zu %s: %s\n", document.unread_count,
+                      document.unread_count == 1 ? "indicator was left out"
+                                                 : "indicators were left out, such as",
+                      output_safe(&cli->arena, document.first_unread));
+    }
+    return OK;
+}
+
 /* An argument is an observable as a whole. */
 static struct status add_argument(struct cli *cli, struct slice text, struct values *values)
 {
@@ -124,7 +146,7 @@ static struct status take_values(struct cli *cli, size_t first, struct values *o
             status = cli_pasted_read("-", &cli->arena, &text);
         }
         if (!failed(status)) {
-            status = is_stdin ? add_found(cli, text, false, out) : add_argument(cli, text, out);
+            status = is_stdin ? add_pasted(cli, text, out) : add_argument(cli, text, out);
         }
     }
     if (!failed(status) && out->cut) {
