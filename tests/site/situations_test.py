@@ -1547,3 +1547,12 @@ def test_scanned_before_the_upgrade(world: World) -> None:
     counts = {key: node.call("report.count", {"key": "query", "value": f"{key}:bank.test"})["count"]
               for key in ("from_domain", "from", "domain", "exact_domain")}
     check(counts == {"from_domain": 1, "from": 1, "domain": 1, "exact_domain": 0}, f"DMARC's domain: {counts}")
+
+
+def test_top_list_says_what_it_counts(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Order", BOB), *leaves(1)))
+    top = ("report", "top", "sender", "--since", "2020-03-10")
+    one.same("a share is explained", "A share is of the row's mail" in one.on_terminal(*top, "subject:order"), True)
+    one.same("no share is explained", "A share" in one.on_terminal(*top), False)
+    empty = one.on_terminal(*top, "--until", "2020-03-11")
+    one.same(empty, "No top entries from 2020-03-10 00:00:00 until 2020-03-12 00:00:00." in empty, True)

@@ -313,8 +313,8 @@ static struct top_row make_top_row(struct cli *cli, struct rpc_top_value value, 
 }
 
 /* The columns that depend on the format and the search follow the given ones. */
-static int list_top(struct cli *cli, const struct rpc_top *top, const struct column *given,
-                    size_t count)
+static int list_top(struct cli *cli, const struct rpc_top_query *query, const struct rpc_top *top,
+                    const struct column *given, size_t count)
 {
     static const struct codec_field more[] = {
         CODEC_FIELD(struct top_row, 1, ranking, CODEC_TEXT, 0),
@@ -340,8 +340,25 @@ static int list_top(struct cli *cli, const struct rpc_top *top, const struct col
     } else if (top->values.count > 0 && values[0].total != 0) {
         columns[count++] = (struct column){"SHARE", "share", COLUMN_TEXT};
     }
+    char from[OUTPUT_TEXT_SIZE];
+    char until[OUTPUT_TEXT_SIZE];
+    char none[2 * OUTPUT_TEXT_SIZE + 32];
+    (void)snprintf(none, sizeof none, "No top entries from %s until %s.",
+                   output_time(query->from_ms, from), output_time(query->until_ms, until));
     return output_list(cli, &codec, &(struct codec_list){rows, top->values.count}, columns, count,
-                       "No top entries in this period.");
+                       none);
+}
+
+static void explain_shares(const struct cli *cli, const struct rpc_top *top, bool is_web)
+{
+    const struct rpc_top_value *values = top->values.items;
+    if (cli->terminal && !cli->csv && top->values.count > 0 && values[0].total != 0) {
+        (void)puts(
+            is_web
+                ? "A share is of the row's requests in the chosen period and appliances."
+                : "A share is of the row's mail in the chosen period, appliances and direction.\n"
+                  "A search by TLS or From domain counts only mail for which that is known.");
+    }
 }
 
 static void point_to_web(struct slice kind)
@@ -395,10 +412,11 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     if (exit_code != 0 || output_json(cli, &rpc_top_codec, &top, &exit_code)) {
         return exit_code;
     }
-    exit_code = list_top(cli, &top, columns, count);
+    exit_code = list_top(cli, &query, &top, columns, count);
     if (top.values.count == 0) {
         explain_empty_top(cli, &query, top.searched);
     }
+    explain_shares(cli, &top, query.direction.size > 0);
     name_default_period(cli, query.from_ms);
     if (query.limit == 0 && top.values.count == RPC_TOP_DEFAULT) {
         (void)fprintf(cli->terminal && !cli->csv ? stdout : stderr,
