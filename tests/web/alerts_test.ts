@@ -60,7 +60,7 @@ test('alerts: watches are added and removed, but not by a viewer', async () => {
   });
   await stage.visit({ at: 'alerts', who: 'helpdesk', language: 'ja' }, async page => {
     await page.getByRole('row', { name: /マルウェアが配信されました/ }).waitFor();
-    await page.getByRole('row', { name: /インジケータ 200 件/ }).waitFor();
+    await page.getByRole('row', { name: /インジケーター 200 件/ }).waitFor();
     assert.equal(await page.getByRole('button', { name: /対応済みにする|ウォッチを追加|削除/ }).count(), 0);
   });
 });

@@ -12,6 +12,7 @@ describe('the page', () => {
   require('./flows_test');
   require('./composition_test');
   require('./daily_test');
+  require('./answers_test');
   require('./calm_test');
   require('./triage_test');
   require('./retention_test');

@@ -287,7 +287,10 @@ test('when no leader is found within 5 s the page says so', async () => {
     await page.evaluate(() => {
       still.at += 6000;
     });
-    await page.getByRole('dialog').getByText('the leader cannot be reached').waitFor();
+    await page
+      .getByRole('dialog')
+      .getByText(/The leader cannot be reached/)
+      .waitFor();
   });
 });
 

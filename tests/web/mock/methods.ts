@@ -187,6 +187,7 @@ function top(world: World, params: Required<Params<'report.top'>>): Result<'repo
     delivered: delivered(all),
     blocked: all.filter(one => one.record.disposition === 'dropped').length,
     last_seen: all.at(-1)?.record.start ?? null,
+    ...(params.search && { total: all.length * 250, percent: '0.4' }),
   }));
   const by = params.by;
   const exact = params.kind !== 'ip'; /* So that both can be seen. */
@@ -196,6 +197,7 @@ function top(world: World, params: Required<Params<'report.top'>>): Result<'repo
       .sort((a, b) => b[by] - a[by])
       .slice(0, params.limit),
     exact,
+    searched: Boolean(params.search),
     freshness: exact ? world.status.freshness : { ...world.status.freshness, notes: [note('ranking_approximate')] },
   });
 }

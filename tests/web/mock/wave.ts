@@ -131,6 +131,9 @@ export function waveMethods(world: World) {
       left_count: kept.has(params.case) ? 1 : 0,
     }),
     'case.report': (params: Params<'case.report'>) => ({ markdown: `# Case ${params.case}\n` }),
-    'report.indicators': lookUp,
+    'report.indicators': (params: Params<'report.indicators'>) => ({
+      ...lookUp(params),
+      freshness: world.status.freshness,
+    }),
   };
 }

@@ -33,6 +33,7 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
       setFound((await call('pivot.find', cloud ? { text, cloud } : { text })).found);
       setProblem(null);
     } catch (error) {
+      setFound(before => (cloud ? before : undefined));
       setProblem(failure(error));
     }
   };

@@ -5,7 +5,8 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { read } from '../live/reply';
+import { dropNotes, takeNotes } from '../live/notes';
+import { readAnywhere } from '../live/reply';
 import { TimeMenu } from '../pages/time_menu';
 import { Button, Problem } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -87,7 +88,11 @@ async function lookUp(list: string, range: Range | undefined, show: (found: Look
   for (let at = 0, layout = 0; show({ ...found }) && !found.isDone; ) {
     const text = list.slice(at, at + PART).replace(/[\ud800-\udbff]$/, '');
     const part = document ? { document } : { text, more: at + PART < list.length };
-    const answer = await read('report.indicators', { ...part, layout, ...period });
+    const answer = await readAnywhere('report.indicators', { ...part, layout, ...period });
+    if (!show({ ...found })) {
+      return;
+    }
+    takeNotes(`report.indicators ${at} ${layout}`, answer);
     const size = text.length - (answer.rest?.length ?? 0);
     for (const row of answer.rows ?? []) {
       rows.set(row.query, row);
@@ -203,10 +208,16 @@ export function Indicators() {
     if (list) {
       Promise.resolve(typeof list.text === 'string' ? list.text : textOf(list.text))
         .then(text => lookUp(text, range, show))
-        .catch(error => show(undefined) && setProblem(failure(error)));
+        .catch(error => {
+          if (show(undefined)) {
+            dropNotes('report.indicators');
+            setProblem(failure(error));
+          }
+        });
     }
     return () => {
       isWanted = false;
+      dropNotes('report.indicators');
     };
   }, [list, range?.from, range?.until]);
   return (

@@ -51,6 +51,10 @@ export function VerdictMark({ of, brief }: { of: Observable; brief?: boolean }) 
   if (!exists('pivot.verdicts')) {
     return null;
   }
+  if (!['ip', 'ipv6', 'domain', 'url', 'sha256'].includes(of.type)) {
+    /* A question that includes a mail address is refused as a whole. */
+    return <span class="v" />;
+  }
   if (!verdict?.disposition) {
     const why = missing(verdict);
     return (

@@ -19,6 +19,11 @@ export function takeNotes(question: string, answer: unknown): void {
   }
 }
 
+/* For answers that leave the page while its address stays. */
+export function dropNotes(method: string): void {
+  noted.value = Object.fromEntries(Object.entries(noted.value).filter(([asked]) => asked.split(' ')[0] !== method));
+}
+
 function wider(one: CodedValue, other = one): CodedValue {
   const isLater = (other.at ?? '') > (one.at ?? '');
   return other.count > one.count || (one.name === 'since' ? !isLater : isLater) ? other : one;

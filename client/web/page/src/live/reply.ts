@@ -39,7 +39,7 @@ export function forgetReplies(): void {
   kept.clear();
 }
 
-async function readAnywhere<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
+export async function readAnywhere<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
   if (blocked.value && method !== 'cluster.status') {
     return await call(method, params, { reads: true, stale: true });
   }

@@ -99,6 +99,7 @@ function TopRow({ kind, one, view, verdicts }: { kind: Key; one: TopValue; view:
   const observable = observableOf(kind, one.value);
   const own = { ...view, criteria: narrowed(view.criteria, { [addressKey(kind)]: one.value }) };
   const to = (more: Query) => messages(own, more);
+  const share = one.total ? t('share_of', { n: one.messages, total: one.total, percent: one.percent ?? '' }) : '';
   return (
     <tr onClick={onRowClick(() => go(to({})))}>
       <td>
@@ -114,6 +115,7 @@ function TopRow({ kind, one, view, verdicts }: { kind: Key; one: TopValue; view:
             )}
           </span>
         )}
+        {share && <div class="share-below dim">{share}</div>}
       </td>
       {verdicts && <td class="wide">{observable && <VerdictMark of={observable} />}</td>}
       {view.direction === 'web' ? (
@@ -130,12 +132,10 @@ function TopRow({ kind, one, view, verdicts }: { kind: Key; one: TopValue; view:
           </td>
         </>
       )}
-      <td class="num">
+      <td class="num matches">
         <Count count={one.messages} to={to({})} />
       </td>
-      {Boolean(one.total) && (
-        <td class="num">{t('share_of', { n: one.messages, total: one.total ?? 0, percent: one.percent ?? '' })}</td>
-      )}
+      {share && <td class="num w-share">{share}</td>}
       <td class="num dim wide">
         <Moment at={one.last_seen} briefly />
       </td>
@@ -162,7 +162,7 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
   const hasShares = values.some(one => one.total);
   const verdicts = observableOf(kind, '') !== null && has('pivot_menu');
   return (
-    <section class="panel" aria-label={title}>
+    <section class={isSearched(view) ? 'panel ranking searched' : 'panel ranking'} aria-label={title}>
       <header>
         <h2>{title}</h2>
         {about && <span class="dim">{about}</span>}
@@ -186,7 +186,7 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
       </header>
       <Failed reply={reply} />
       {values.length > 0 ? (
-        <table class="fixed">
+        <table class={verdicts ? 'fixed judged' : 'fixed'}>
           <thead>
             <tr>
               <th>{word('key', addressKey(kind))}</th>
@@ -205,8 +205,9 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
           </tbody>
         </table>
       ) : (
-        reply.value && <p class="none">{t('none_stands_out')}</p>
+        reply.value && <p class="none">{t('none_stands_out', { period: period(view.from, view.until) })}</p>
       )}
+      {hasShares && <p class="help foot">{t(web ? 'share_about_web' : 'share_about')}</p>}
       {!all && values.length === params.limit && <p class="help foot">{t('top_cut', { n: values.length })}</p>}
     </section>
   );

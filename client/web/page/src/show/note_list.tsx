@@ -5,12 +5,9 @@
  */
 import type { ComponentChildren } from 'preact';
 import type { AnswerNote } from '../wire/types';
-import { codedWords } from '../words/coded';
+import { asSentence, codedWords } from '../words/coded';
 import { Icon } from './icon';
 import { Reason } from './reason';
-
-/* The catalogue's English follows "note:" in a terminal. The product's name has no capital. */
-const asSentence = (text: string) => text.replace(/^(?!muster)[a-z]/, letter => letter.toUpperCase());
 
 /* One box for all. `children` follow the notes. */
 export function NoteList({ notes = [], children }: { notes: AnswerNote[] | undefined; children?: ComponentChildren }) {
@@ -19,9 +16,9 @@ export function NoteList({ notes = [], children }: { notes: AnswerNote[] | undef
     <div class={isIncomplete ? 'note bad' : 'note'} role={isIncomplete ? 'alert' : 'status'}>
       <Icon name="warn" />
       <div>
-        {notes.map(codedWords).map(words => (
+        {notes.map(note => (
           <div>
-            <Reason {...words} text={asSentence(words.text)} even />
+            <Reason {...asSentence(codedWords(note), note)} even />
           </div>
         ))}
       </div>

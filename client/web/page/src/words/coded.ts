@@ -128,6 +128,18 @@ export function codedWords({ code, values = [], text = '' }: Said): Words {
   return { text: fill(what, wording).trim(), helps: fill(help, wording), detail: wording.details.join(' ').trim() };
 }
 
+/* The node's English follows "note:" or "muster:" in a terminal. Only a plain word gets a capital: a program's name,
+ * a key and a value such as a file's name stay as they are written. */
+export function asSentence(words: Words, { code, values = [] }: Said): Words {
+  const first = /^(?!muster|libldap)[a-z]+(?=,? )/.exec(words.text)?.[0];
+  const isValue = values.some(
+    ({ name, text }) => rowOf(code)?.holes?.[name] !== 'cause' && text?.split(/,? /)[0] === first,
+  );
+  return !first || isValue || isJapanese()
+    ? words
+    : { ...words, text: words.text.replace(/^./, letter => letter.toUpperCase()) };
+}
+
 /* For a line of text: what happened, without what helps. */
 export function codedText(said: Said): string {
   const { text, detail } = codedWords(said);

@@ -6,7 +6,17 @@
 import { plain } from '../show/foreign';
 import type { CallError } from '../wire/call';
 import { code, type EntryNeed, type Finding, type Problem, type Registration } from '../wire/types';
-import { codedText, codedWords, earlierWords, isJapanese, rowOf, type Said, takeValues, type Words } from './coded';
+import {
+  asSentence,
+  codedText,
+  codedWords,
+  earlierWords,
+  isJapanese,
+  rowOf,
+  type Said,
+  takeValues,
+  type Words,
+} from './coded';
 import { earlierNeed, earlierSaid } from './earlier';
 import { exampleText } from './examples';
 import { registrationErrors } from './outcomes';
@@ -60,7 +70,8 @@ export function errorWords(error: CallError): Words {
   const isOurs = error.http === 0 && !row;
   if (isOurs || !isJapanese()) {
     /* The node's sentence also says what was being done, and whether anything was changed. */
-    return { text: error.message, helps: row?.pageHelp ? codedWords(said).helps : error.helps };
+    const helps = row?.pageHelp ? codedWords(said).helps : error.helps;
+    return asSentence({ text: error.message, helps }, error.failure ? said : {});
   }
   const earlier = error.failure ? undefined : earlierWords(error.message);
   if (earlier?.helps) {
