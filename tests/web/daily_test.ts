@@ -220,7 +220,7 @@ test('the time menu has yesterday and last month', async () => {
     const ends = await page.evaluate(() => {
       const query = new URLSearchParams(location.hash.split('?')[1]);
       const [from, until] = ['from', 'until'].map(name => new Date(query.get(name) ?? '')) as [Date, Date];
-      const month = new Date().getMonth();
+      const month = new Date(still.at).getMonth();
       return [
         from.getDate(),
         from.getHours(),
@@ -234,10 +234,13 @@ test('the time menu has yesterday and last month', async () => {
 });
 
 test('a report whose search the node ignores shows no numbers', async () => {
-  await stage.visit({ who: 'analyst', at: 'reports/groups?q=verdict:spam' }, async page => {
-    await page.getByText('This node cannot yet apply a search to a report.').waitFor();
-    assert.equal(await page.getByRole('row').count(), 0);
-  });
+  await stage.visit(
+    { who: 'analyst', state: 'reports ignore searches', at: 'reports/groups?q=verdict:spam' },
+    async page => {
+      await page.getByText('This node cannot yet apply a search to a report.').waitFor();
+      assert.equal(await page.getByRole('row').count(), 0);
+    },
+  );
 });
 
 test('a refused search leads to what was meant, and is not tried again', async () => {

@@ -67,6 +67,7 @@ class Stage {
       await work(page);
       assert.deepEqual(complaints.get(page), []);
     } finally {
+      await page.unrouteAll();
       await page.goto(`${this.address}/blank`);
       await page.evaluate(() => localStorage.clear());
     }

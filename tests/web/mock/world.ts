@@ -39,6 +39,7 @@ export interface Person {
 
 /* What goes wrong, for tests to switch on. */
 export interface Faults {
+  ignoresSearch?: boolean;
   leaderless: number /* So many calls find no leader. */;
   loseAnswers: number /* So many changes are done, and their answers lost. */;
   modules: { module: string; what: string }[];
@@ -425,6 +426,9 @@ export const states: Record<string, (world: World) => void> = {
   },
   'no casebook and reports': world => {
     world.faults.lacks = /^(case|pivot|report)\./;
+  },
+  'reports ignore searches': world => {
+    world.faults.ignoresSearch = true;
   },
   'no mail records': world => {
     world.mail = [];

@@ -53,7 +53,11 @@ export function VerdictMark({ of, brief }: { of: Observable; brief?: boolean }) 
   }
   if (!['ip', 'ipv6', 'domain', 'url', 'sha256'].includes(of.type)) {
     /* A question that includes a mail address is refused as a whole. */
-    return <span class="v" />;
+    return (
+      <span class="v dim" aria-hidden="true">
+        –
+      </span>
+    );
   }
   if (!verdict?.disposition) {
     const why = missing(verdict);
