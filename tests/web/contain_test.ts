@@ -101,7 +101,8 @@ test('contain: it says what one step leaves, and deletes a message from one quar
         const json = await response.json();
         json.copies.push({ ...json.copies[0], quarantine: 'Virus', further: true, also_in: 'Outbreak' });
         json.more_blocks = ['url'];
-        json.wave.gaps = { deleted: { mail_before: '2026-01-15T12:00:00Z' } };
+        const at = '2026-01-15T12:00:00Z';
+        json.wave.gaps = { deleted: { mail_before: at }, notes: [note('mail_deleted', { name: 'before', at })] };
         await route.fulfill({ response, json });
       },
       { times: 1 },
