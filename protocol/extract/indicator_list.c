@@ -63,6 +63,7 @@ static const char remark_names[] =
     " referenceurl referenceurls referencelink refurl reporturl advisoryurl"
     " description context tags file filename name kommentar bemerkung beschreibung quelle"
     " to cc recipient recipients reportedby empfänger 宛先 受信者 報告者"
+    " recipientemail recipientaddress recipientemailaddress victim an"
     " dateiname 備考 コメント 説明 出典 参考 参考url ファイル名 ";
 
 static uint64_t layout_pack(struct layout layout)

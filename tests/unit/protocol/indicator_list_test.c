@@ -66,7 +66,8 @@ static const char *const lists[][2] = {
     {"種別,値\nファイル名,a.zip\nドメイン,a.example", "?ファイル名 a.zip;a.example;"},
     {"id,url,detail_url,target,Server IP\n1,http://a.example/,https://feed.example/1,Shop.example,192.0.2.1",
      "http://a.example/;192.0.2.1;?(column 3, 4) https://feed.example/1 shop.example;"},
-    {"受信日,差出人,宛先,URL,Relay,Digest\n2026/1/2,Eve <eve@a.example>,ann@b.example,c.example,192.0.2.1," DIGEST,
+    {"受信日,差出人,宛先,Recipient Email,URL,Relay,Digest\n"
+     "2026/1/2,Eve <eve@a.example>,ann@b.example,bob@b.example,c.example,192.0.2.1," DIGEST,
      "eve@a.example;c.example;192.0.2.1;" DIGEST ";"},
     {"url,,,,,,,,,,,,,,,,,,,Site\na.example,,,,,,,,,,,,,,,,,,,b.example", "a.example;?(column 20) b.example;"},
     {"url,,,,,,,,,,,,,,,,,,,,Site\na.example,,,,,,,,,,,,,,,,,,,,b.example", "a.example;b.example;"},
