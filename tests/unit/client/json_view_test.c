@@ -31,7 +31,8 @@ static void test_rows(void **state)
     struct rpc_freshness freshness = {.index = UINT64_MAX - 1, .stale = true, .age_ms = UINT64_MAX};
     check_view(&rpc_freshness_codec, &freshness,
                "{\"index\":\"18446744073709551614\",\"stale\":true,\"age_ms\":null,"
-               "\"missing\":{\"since\":null,\"until\":null,\"reason\":\"\"},"
+               "\"missing\":{\"since\":null,\"until\":null,\"reason\":\"\","
+               "\"reason_coded\":{\"code\":\"\",\"values\":[]}},"
                "\"deleted\":{\"mail_before\":null,\"web_before\":null,\"misdated\":false},"
                "\"reindexing\":false,"
                "\"recipients_cut\":false,"
