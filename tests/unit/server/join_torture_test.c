@@ -290,7 +290,8 @@ static int set_up(void **state)
     (void)state;
     for (size_t i = 0; i < 2; i++) {
         daemon_harness_make(&nodes[i], names[i]);
-        CHECK_OK(config_set(&nodes[i].config, "join_timeout_s", "5"));
+        /* A guest that ends for lack of memory must be back before its join is rolled back. */
+        CHECK_OK(config_set(&nodes[i].config, "join_timeout_s", "20"));
         daemon_harness_start(&nodes[i]);
     }
     CHECK_U64(ask(CLUSTER, RPC_CLUSTER_INIT, &init, NULL, NULL), 0);
