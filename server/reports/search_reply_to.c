@@ -37,6 +37,17 @@ static struct search_term reply_term_of(const struct search_term *term, struct a
     return reply;
 }
 
+static void add_note(const struct search_term *reply, struct arena *arena, struct codec_list *notes)
+{
+    struct buffer search = {0};
+    for (size_t i = 0; i < reply->count; i++) {
+        buffer_print(&search, "%s", i > 0 ? " or " : "");
+        search_value_print(&search, slice_of("reply_to"), reply->choices[i].text);
+    }
+    note_list_add(notes, arena, CODED_ADDRESS_IS_REPLY_TO(buffer_slice(&search)));
+    buffer_release(&search);
+}
+
 struct status search_reply_to_note(struct read_job *job, const struct search_plan *plan,
                                    struct codec_list *notes)
 {
@@ -55,13 +66,7 @@ struct status search_reply_to_note(struct read_job *job, const struct search_pla
         others.terms.items[others.terms.count++] = reply;
         search_plan_branch(&others, &report.arena);
         if (search_count(&report, &others, COUNTING_MS_MAX).count > 0) {
-            struct buffer search = {0};
-            for (size_t k = 0; k < reply.count; k++) {
-                buffer_print(&search, "%s", k > 0 ? " or " : "");
-                search_value_print(&search, slice_of("reply_to"), reply.choices[k].text);
-            }
-            note_list_add(notes, job->arena, CODED_ADDRESS_IS_REPLY_TO(buffer_slice(&search)));
-            buffer_release(&search);
+            add_note(&reply, job->arena, notes);
         }
     }
     arena_release(&report.arena);
