@@ -21,6 +21,8 @@ from testenv.wait import check, check_equal, wait_for
 MANUAL = pathlib.Path(__file__).parents[2] / "docs" / "logs.md"
 NOW = datetime.datetime.now(zoneinfo.ZoneInfo("Europe/Berlin"))
 NOON = NOW.replace(hour=12, minute=0, second=0, microsecond=0) - datetime.timedelta(days=1)
+# In RFC 5424, rsyslog gives a line the present year, so on 1 January yesterday's line would lie in the future.
+SENT = NOON if NOON.year == NOW.astimezone(datetime.timezone.utc).year else NOW.replace(second=0, microsecond=0)
 LOGS = {"mail_logs": [f"mail_logs: Info: {text}" for text in (
             "Start MID 5 ICID 0", "MID 5 ICID 0 From: <ann@example.org>", "Message finished MID 5 done")],
         "cef": ["CEF:0|Cisco|C1|15|ESA_CONSOLIDATED_LOG_EVENT|Event|5|ESAMID=5 act=DELIVERED "
@@ -60,8 +62,8 @@ def test_the_recipe_keeps_time_and_sender(world: World, node: Node, feed: Feed, 
     connect(inner).close()
     world.spawn(command.format(folder).split(), str(folder / "relay.log"), {"TZ": "UTC"})
     with connect(outer) as link:
-        link.sendall("".join(f"<22>{NOON:%b %e %T} esa1 {line}\n" for line in LOGS[form]).encode())
+        link.sendall("".join(f"<22>{SENT:%b %e %T} esa1 {line}\n" for line in LOGS[form]).encode())
     record = wait_for(f"the record of {serial}", lambda: next((
         row["record"] for row in node.call("records.search", {"limit": 100}).get("records", [])
         if row["record"]["serial"] == serial), None))
-    check_equal(serial, (record["sender"], record["start_ms"]), ("ann@example.org", int(NOON.timestamp()) * 1000))
+    check_equal(serial, (record["sender"], record["start_ms"]), ("ann@example.org", int(SENT.timestamp()) * 1000))
