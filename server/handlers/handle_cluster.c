@@ -75,6 +75,12 @@ struct status handle_cluster_standing(struct call *call, const struct rpc_node_i
 
 struct status handle_cluster_init(struct call *call, const struct rpc_cluster_init *in)
 {
+    /* A follower cannot propose, so the state's refusal would never reach it. */
+    struct cluster_view cluster;
+    if (!failed(store_cluster(call->daemon->store, &call->arena, &cluster)) &&
+        cluster.formed_at_ms != 0 && !daemon_leads(call->daemon)) {
+        return call_refuse(call, REFUSAL_ALREADY_MEMBER);
+    }
     struct command command = {
         .type = COMMAND_CLUSTER_FORM,
         .body.cluster_form = {.name = in->name, .voters = call->daemon->config.voters},

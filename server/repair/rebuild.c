@@ -23,6 +23,7 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "catalogue/maintenance.h"
+#include "cluster/doubt.h"
 #include "damage.h"
 #include "node/ask.h"
 #include "node/daemon.h"
@@ -440,6 +441,9 @@ static struct status may_begin(struct daemon *daemon)
     if (identity->path[0] == '\0') {
         return fail_as(STATUS_REFUSED, CODED_REBUILD_IDENTITY_DAMAGED());
     }
+    if (daemon->removed) {
+        return fail_as(STATUS_REFUSED, CODED_REBUILD_REMOVED());
+    }
     if (daemon_is_suspended(daemon) && daemon->damage->state == DAMAGE_NONE) {
         return fail_as(STATUS_REFUSED, CODED_REBUILD_NOT_DAMAGED());
     }
@@ -449,6 +453,11 @@ static struct status may_begin(struct daemon *daemon)
     damage_load_contacts(identity->path, identity);
     if (identity->contacts.count == 0) {
         return fail_as(STATUS_REFUSED, CODED_REBUILD_NO_SOURCE());
+    }
+    /* Nobody could fill it now, and perhaps it was removed while it was down. */
+    if (!daemon_is_suspended(daemon) && daemon->event.leader_id == 0) {
+        doubt_hurry(daemon->doubt);
+        return daemon_no_leader(daemon);
     }
     return OK;
 }

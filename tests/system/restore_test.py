@@ -187,3 +187,16 @@ def test_a_pending_deregistration_waits(world: World) -> None:
     check_equal("modules in the cloud", sum(one["enabled"] for one in cloud.json("/instances")["instances"].values()
                                             if "url" in one.get("settings", {})), 1)
     check("may have missed" in world.muster(heir, "registration", "register")[2], "registering warns first")
+
+
+def test_a_removed_node_is_not_rebuilt(world: World) -> None:
+    cluster = Cluster(world, 2)
+    cluster.form(voters=1)
+    leader, (other,) = cluster.leader(), cluster.followers()
+    check("already_member" in other.muster("cluster", "init", "second", expect=EXIT_REFUSED), "a follower knows")
+    other.stop()
+    leader.muster("cluster", "remove", other.name, "--force", "--yes")
+    other.start()
+    wait_for("the rebuild is refused, with the way out",
+             lambda: "cluster reset" in world.muster(other, "cluster", "rebuild", "--yes")[2], 60)
+    check(not other.call("node.status")["suspended"], "its data can still be read")
