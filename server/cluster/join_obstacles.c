@@ -14,6 +14,7 @@
 #include "node/call.h"
 #include "node/config.h"
 
+#define SETUP_HINT "`muster setup --host ADDRESS` sets both addresses."
 #define JOINER "the joining node"
 
 /* The beginnings of the settings' names. */
@@ -44,10 +45,11 @@ static void add_if_local(struct join_obstacles *obstacles, const char *node, enu
         obstacle->what, sizeof obstacle->what,
         "The %s_address of %.64s is %.127s, a %s address, which other hosts cannot reach.",
         prefixes[port], node, address, kind);
-    (void)snprintf(
-        obstacle->remedy, sizeof obstacle->remedy,
-        "On %.64s, set %s_%s to an address of its host on the network, and restart musterd.", node,
-        prefixes[port], address_scope_of(address) == ADDRESS_WILDCARD ? "address" : "listen");
+    (void)snprintf(obstacle->remedy, sizeof obstacle->remedy,
+                   "On %.64s, set %s_%s to an address of its host on the network, and restart "
+                   "musterd. " SETUP_HINT,
+                   node, prefixes[port],
+                   address_scope_of(address) == ADDRESS_WILDCARD ? "address" : "listen");
 }
 
 void join_obstacles_of_self(struct join_obstacles *obstacles, const struct config *config,
@@ -95,7 +97,7 @@ void join_obstacles_add_unreached(struct join_obstacles *obstacles, const struct
                    SLICE_ARG(slice_cut(cause_of(&reason), 200)));
     (void)snprintf(obstacle->remedy, sizeof obstacle->remedy,
                    "Check %s_listen and %s_address on " JOINER
-                   ", and that firewalls let the members connect to %s.",
+                   ", and that firewalls let the members connect to %s. " SETUP_HINT,
                    prefixes[port], prefixes[port], address);
 }
 

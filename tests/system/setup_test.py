@@ -293,7 +293,7 @@ def test_hosts_form_a_cluster_and_change_it(world: World) -> None:
              "keep mail records for 7 days, in the whole cluster", "NOT checked")
     joins(first, second, "muster setup --join - --yes")
     contains(third.run("muster setup --join - --yes --host 127.0.0.1", token_of(first), expect=REFUSED),
-             "at 127.0.0.1, add --host")
+             "muster setup --host ADDRESS")
     joins(first, third, f"muster setup --join TOKEN --yes --host {third.address}")
     wait_for("three voters", lambda: ask(first, "status")["can_lose"] == 1)
     changes(first, second)

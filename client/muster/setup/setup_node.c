@@ -289,11 +289,6 @@ static int join(struct setup *setup)
     }
     struct cli call = setup_begin_call(setup, "cluster join", NULL);
     const int exit_code = setup_end_call(&call, cmd_join(&call, secret_slice(&setup->token)));
-    if (exit_code == rpc_exit_code(RPC_REFUSED)) {
-        (void)fprintf(stderr,
-                      "If the other hosts do not reach this one at %s, add --host ADDRESS.\n",
-                      setup->host);
-    }
     return exit_code != 0 ? exit_code : setup_result(setup, await_node(setup));
 }
 
