@@ -155,6 +155,24 @@ void checks_sse_skipped(struct findings *findings)
         slice_of(""));
 }
 
+void checks_inbound(struct findings *findings, const struct registration_view *registration,
+                    bool is_paused)
+{
+    const bool is_tried = registration->state == REGISTRATION_REGISTERED && !is_paused;
+    findings->group = "cloud";
+    if (!registration_is_through(registration, REGISTRATION_THROUGH_RELAY)) {
+        add_coded(findings, "inbound", VERDICT_OK, "inbound-untried",
+                  CODED_FINDING_INBOUND_UNTRIED());
+    } else if (is_tried && registration->error.size == 0) {
+        add_coded(findings, "inbound", VERDICT_OK, "inbound-works", CODED_FINDING_INBOUND_WORKS());
+    } else if (is_tried && slice_equal(registration->error_code, slice_of("relay_unreachable"))) {
+        add_coded(findings, "inbound", VERDICT_WARNING, "inbound-fails",
+                  CODED_FINDING_INBOUND_FAILS());
+    } else {
+        add_coded(findings, "inbound", VERDICT_OK, "inbound-later", CODED_FINDING_INBOUND_LATER());
+    }
+}
+
 void checks_clock(struct findings *findings, bool known, int64_t skew_ms)
 {
     uint64_t off_ms = skew_ms < 0 ? (uint64_t)-skew_ms : (uint64_t)skew_ms;

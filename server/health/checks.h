@@ -16,6 +16,7 @@
 #include "https/http_trace.h"
 #include "node/disk_watch.h"
 #include "protocol/protocol.h"
+#include "store/store.h"
 
 struct findings {
     struct arena *arena;
@@ -40,6 +41,10 @@ void checks_no_region(struct findings *findings);
 
 /* The region's SSE host was left out, because the configuration names another cloud. */
 void checks_sse_skipped(struct findings *findings);
+
+/* The way from the cloud to this site. Only a relay's can be tried, by the cloud's health check. */
+void checks_inbound(struct findings *findings, const struct registration_view *registration,
+                    bool is_paused);
 
 /* Ours minus the cloud's; `known` is false when no host told the time. */
 void checks_clock(struct findings *findings, bool known, int64_t skew_ms);

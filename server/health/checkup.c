@@ -106,6 +106,14 @@ static bool skips_sse(const struct config *config)
            config->sse_url[0] == '\0';
 }
 
+static void report_inbound(struct store *store, struct findings *findings)
+{
+    struct registration_view registration;
+    if (store != NULL && !failed(store_registration(store, findings->arena, &registration))) {
+        checks_inbound(findings, &registration, store_is_paused(store));
+    }
+}
+
 static void report_hosts(struct checkup *checkup, struct findings *findings)
 {
     const char *proxy = checkup->daemon->config.cloud_proxy;
@@ -127,6 +135,7 @@ static void report_hosts(struct checkup *checkup, struct findings *findings)
     if (skips_sse(&checkup->daemon->config)) {
         checks_sse_skipped(findings);
     }
+    report_inbound(checkup->daemon->store, findings);
     checks_clock(findings, known, skew_ms);
 }
 

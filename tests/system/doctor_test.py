@@ -115,7 +115,9 @@ def test_another_cloud(node: Node, cloud: Cloud) -> None:
     found = doctor(node, (WARNING, FAILURE), "--region", "AMERICAS")
     expect_code(found, "cloud", "SSE host", "skipped", "not checked")
     subjects = {subject for group, subject in found if group == "cloud"}
-    check(subjects == {host_of(urls["visibility"]), host_of(urls["private_intel"]), "SSE host", "clock"}, f"{subjects}")
+    check(subjects == {host_of(urls["visibility"]), host_of(urls["private_intel"]), "SSE host", "inbound", "clock"},
+          f"{subjects}")
+    expect_code(found, "cloud", "inbound", "inbound-untried", "only the cloud can connect")
 
 
 def test_broken_hosts(node: Node, cloud: Cloud) -> None:

@@ -209,6 +209,8 @@ function WayStep({ region, open }: { region: Region | undefined; open: boolean }
   const findings = (reply.value?.findings ?? []).filter((one: Finding) => wayGroups.includes(one.group));
   const bad = findings.filter(one => !['ok', 'unknown'].includes(one.verdict));
   const skipped = findings.filter(one => one.code === 'skipped' || one.verdict === 'unknown');
+  const inbound = findings.filter(one => one.subject === 'inbound' && one.verdict === 'ok');
+  const passed = findings.length - skipped.length - inbound.length;
   const place = !open ? 'later' : findings.length > 0 && bad.every(one => one.verdict === 'warning') ? 'done' : 'now';
   return (
     <Step
@@ -226,9 +228,14 @@ function WayStep({ region, open }: { region: Region | undefined; open: boolean }
       {open && !reply.value && !reply.error && <p class="dim">{t('way_checking')}</p>}
       {reply.error && <Problem {...errorWords(reply.error)} />}
       {findings.length > 0 && bad.length === 0 && (
-        <p class="dim">{t('way_good', { n: findings.length - skipped.length, node: reply.value?.name ?? '' })}</p>
+        <p class="dim">{t('way_good', { n: passed, node: reply.value?.name ?? '' })}</p>
       )}
       {skipped.length > 0 && <p>{t('way_skipped', { what: skipped.map(one => one.subject).join(', ') })}</p>}
+      {inbound.map(one => (
+        <p class="dim">
+          <Reason {...findingWords(one)} />
+        </p>
+      ))}
       {bad.map(one => (
         <p class="problem">
           <Icon name="warn" />

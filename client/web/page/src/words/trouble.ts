@@ -94,7 +94,7 @@ export function findingWords({ code: found, subject, what, remedy }: Finding): W
   }
   const said = { code: `finding.${found.replaceAll('-', '_')}`, values: [{ name: 'name', text: subject }] };
   return rowOf(said.code)
-    ? { ...codedWords(said), detail: found === 'clock-unknown' ? '' : what }
+    ? { ...codedWords(said), detail: found === 'clock-unknown' || subject === 'inbound' ? '' : what }
     : { text: '確認で問題が見つかりました。', detail: `${subject}: ${what} — ${remedy}` };
 }
 
