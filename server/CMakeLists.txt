@@ -16,6 +16,7 @@ add_room(server
         https/region.c
         https/relay_url.c
         https/scopes.c
+        https/write_gate.c
         cloud/bundle.c
         cloud/case_clicks.c
         cloud/case_doubts.c

@@ -15,6 +15,7 @@
 #include "https/http_setup.h"
 #include "https/json_read.h"
 #include "https/reason.h"
+#include "https/write_gate.h"
 #include "protocol/protocol.h"
 
 #define LOGIN_SIZE (STORE_NAME_SIZE_MAX + 1 + RPC_PASSWORD_SIZE_MAX + 1)
@@ -281,7 +282,12 @@ struct status rest_log_in(struct visit *visit, struct rest_answer *out)
 struct status rest_call(struct visit *visit, struct rest_request request, struct rest_answer *out)
 {
     struct rest_answer login;
-    const struct status status = exchange(visit, request, out);
+    struct status status =
+        strcmp(request.method, "GET") == 0 ? OK : write_gate_wait(visit->write_gate);
+    *out = (struct rest_answer){0};
+    if (!failed(status)) {
+        status = exchange(visit, request, out);
+    }
     if (out->code != HTTP_UNAUTHORIZED) {
         return status;
     }

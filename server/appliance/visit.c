@@ -327,6 +327,7 @@ void visit_begin(struct daemon *daemon, struct visit *visit)
     }
     *link = visit;
     visit->daemon = daemon;
+    visit->write_gate = daemon->write_gate;
     visits_step(daemon);
 }
 

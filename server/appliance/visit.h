@@ -25,6 +25,7 @@
 
 struct daemon;
 struct visit;
+struct write_gate;
 
 /* Running visits without an entry; of those with one there are STORE_ENTRIES_MAX. */
 #define VISITS_UNNAMED_MAX 8
@@ -68,6 +69,8 @@ struct visit {
     struct appliance_entry entry;
     struct secret key;
     struct secret password;
+    /* For rest_call(). */
+    struct write_gate *write_gate;
     /* Set by shell_look() and rest_call(), and stored if they differ from the entry's. */
     struct entry_look look;
     struct entry_reply reply;

@@ -150,6 +150,10 @@ void cloud_look(struct cloud *cloud)
     if (!cloud->leading) {
         return;
     }
+    if (cloud->was_paused && !store_is_paused(cloud->context.store)) {
+        cloud->was_paused = false;
+        registrar_retry(&cloud->registrar); /* A relay's module needs the restored secret. */
+    }
     registrar_on_change(&cloud->registrar);
     verifier_on_change(&cloud->verifier);
     casebook_on_change(&cloud->casebook); /* Before what nobody waits for. */
@@ -170,6 +174,7 @@ void cloud_on_leader(struct cloud *cloud, bool ready)
         return;
     }
     cloud->leading = true;
+    cloud->was_paused = store_is_paused(cloud->context.store);
     cloud_follow_account(cloud);
     registrar_on_leader(&cloud->registrar);
     verifier_on_leader(&cloud->verifier);

@@ -3,7 +3,8 @@
  * door. It holds the exporter, the registrar and the verifier, introduces them to the HTTP client
  * and to the store, and gives the handlers what they ask of the cloud.
  *
- * Rules it keeps: nothing leaves unless this node leads and its barrier is applied; what
+ * Rules it keeps: nothing leaves unless this node leads and its barrier is applied, and no write
+ * unless the write gate agrees (https/write_gate.h); what
  * must be done is read from the store, flushed before it is acted upon, and what came of it is
  * proposed. So a new leader needs nothing but the store to go on.
  *
@@ -64,6 +65,7 @@ bool verdict_policy_parse(const char *name, enum verdict_policy *out);
 struct cloud_context {
     struct uv_loop_s *loop;
     struct store *store;
+    struct write_gate *write_gate;
     const struct keyring *keys; /* May be changed in place. */
     uint64_t node_id;
     const char *node_name;                    /* For the User-Agent; must outlive the cloud. */

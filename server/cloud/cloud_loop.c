@@ -72,6 +72,7 @@ struct status cloud_open_loop(struct cloud *cloud, const struct cloud_context *c
     if (failed(status)) {
         return status;
     }
+    http_client_set_gate(cloud->http, context->write_gate);
     for (size_t i = 0; i < CLOUD_TIMER_COUNT; i++) {
         (void)uv_timer_init(context->loop, &cloud->timers[i]); /* Cannot fail. */
         cloud->timers[i].data = cloud;

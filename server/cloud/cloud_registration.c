@@ -13,15 +13,12 @@
 #include "https/reason.h"
 #include "store/seal.h"
 
-/* What a restored snapshot was about to do may have been done, and undone, since. */
-static bool awaits_resume(struct store *store, struct arena *arena,
-                          const struct registration_view *registration)
+/* During the pause after a restore the registrar only watches, by the methods that can do so without writing. */
+static bool awaits_resume(struct store *store, const struct registration_view *registration)
 {
-    struct cluster_view cluster;
-    return (registration->state == REGISTRATION_REGISTERING ||
-            registration->state == REGISTRATION_DEREGISTERING) &&
-           !failed(store_cluster(store, arena, &cluster)) && cluster.is_paused &&
-           registration->since_ms < cluster.recovered_at_ms;
+    const bool can_watch =
+        registration->state == REGISTRATION_REGISTERED && registration->through.size > 0;
+    return !can_watch && store_is_paused(store);
 }
 
 static struct status view(void *context, struct arena *arena, struct registration_view *out)
@@ -30,7 +27,7 @@ static struct status view(void *context, struct arena *arena, struct registratio
     struct status status = store_registration(cloud->context.store, arena, out);
     if (!failed(status) && (registration_is_through(out, REGISTRATION_THROUGH_APPLIANCE) ||
                             (out->through.size == 0 && !cloud_speaks_exchange(cloud)) ||
-                            awaits_resume(cloud->context.store, arena, out))) {
+                            awaits_resume(cloud->context.store, out))) {
         out->state = REGISTRATION_DISABLED; /* Not for the registrar. */
     }
     return status;

@@ -4,6 +4,7 @@
  *     registering     LIST ─┬─ one of ours ─► WRITE
  *                           └─ none ─► READ_TYPE ─► (LIST_TYPES ─► (MAKE_TYPE)) ─► MAKE
  *     registered      READ ─► ((READ_OWN_TYPE ─► (WRITE_TYPE)) ─► WRITE) ─► LIST ⇄ PRUNE ─► CHECK
+ *       and paused    READ
  *     deregistering   LIST ⇄ PRUNE ─► DELETE
  *
  * The cloud makes a second instance when it is asked twice, and may list a new one late. So a round that follows a
@@ -191,6 +192,11 @@ static void go_on(struct round *round, enum relay_step step)
 
 /* ---- Answers ---- */
 
+static void end_disabled(struct round *round)
+{
+    end(round, EXCHANGE_REFUSED, "module_disabled", reason_of(CODED_RELAY_MODULE_OFF()));
+}
+
 static void on_listed(struct round *round)
 {
     struct relay *relay = round->relay;
@@ -205,7 +211,7 @@ static void on_listed(struct round *round)
     } else if (found) {
         go_on(round, RELAY_PRUNE);
     } else if (relay->disabled) {
-        end(round, EXCHANGE_REFUSED, "module_disabled", reason_of(CODED_RELAY_MODULE_OFF()));
+        end_disabled(round);
     } else {
         go_on(round, round->intent.state == REGISTRATION_REGISTERED ? RELAY_CHECK : RELAY_DELETE);
     }
@@ -262,7 +268,11 @@ static void on_read(struct round *round, const json_t *instance)
 
     relay->omits_tiles = relay->omits_tiles && current;
     relay->disabled = json_is_false(json_object_get(instance, "enabled"));
-    if (!current && instance_read_other_type(instance, relay->type_id)) {
+    if (round->cluster.is_paused && relay->disabled) {
+        end_disabled(round);
+    } else if (round->cluster.is_paused) {
+        end(round, EXCHANGE_DONE, "", OK);
+    } else if (!current && instance_read_other_type(instance, relay->type_id)) {
         go_on(round, RELAY_READ_OWN_TYPE);
     } else {
         go_on(round, current ? RELAY_LIST : RELAY_WRITE);

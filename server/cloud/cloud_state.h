@@ -148,6 +148,7 @@ struct cloud {
     struct cloud_endpoints endpoints[REGION_COUNT];
     struct http_client *http;
     bool leading;
+    bool was_paused; /* Since a restore, at the last look. */
     bool closing;
     size_t proposals; /* Not answered yet. */
     size_t handles;   /* uv handles that are not closed yet, and the HTTPS client. */

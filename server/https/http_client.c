@@ -5,7 +5,7 @@
  *             -- wake me in n ms ----> uv_timer -- due ----> curl_multi_socket_action()
  *                                                  then: take finished calls, answer them
  *
- * Calls are answered from go_on() only, outside of libcurl's own functions, so that a `done`
+ * Calls are answered from go_on() or by the write gate, outside of libcurl's own functions, so that a `done`
  * may start and cancel calls as it likes.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -36,6 +36,7 @@ struct http_client {
     CURLM *multi;
     char *user_agent;
     char *proxy_url;
+    struct write_gate *gate; /* May be NULL. */
     struct http_call *calls; /* Under way. */
     size_t handle_count;     /* uv handles that are not closed yet. */
     void (*closed)(void *context);
@@ -314,6 +315,47 @@ static bool open_multi(struct http_client *client)
 
 /* ---- Calls ---- */
 
+static void drop_unsent(struct http_call *call)
+{
+    curl_easy_cleanup(call->easy);
+    call->easy = NULL;
+    call->is_at_gate = false;
+    buffer_release(&call->received);
+}
+
+static struct status hand_to_curl(struct http_call *call)
+{
+    struct http_client *client = call->client;
+    bool open = client->multi != NULL || open_multi(client);
+    CURLMcode added = open ? curl_multi_add_handle(client->multi, call->easy) : CURLM_OUT_OF_MEMORY;
+    if (added != CURLM_OK) {
+        return fail(STATUS_NO_MEMORY, "start an HTTPS call: %s", curl_multi_strerror(added));
+    }
+    call->next = client->calls;
+    client->calls = call;
+    return OK;
+}
+
+static void on_gate(void *context, struct status status)
+{
+    struct http_call *call = context;
+    const struct http_response unsent = {
+        .status = failed(status) ? status : hand_to_curl(call),
+        .quota_limit = UINT64_MAX,
+        .quota_remaining = UINT64_MAX,
+    };
+    call->is_at_gate = false;
+    if (failed(unsent.status)) {
+        drop_unsent(call);
+        call->done(call, &unsent);
+    }
+}
+
+static bool may_write_outside(const struct http_call *call)
+{
+    return !call->local && !call->changes_nothing && strcmp(call->method, "GET") != 0;
+}
+
 struct status http_start(struct http_client *client, struct http_call *call, http_done done)
 {
     CURL *easy = fault_fires(FAULT_HTTP_START) ? NULL : curl_easy_init();
@@ -336,22 +378,23 @@ struct status http_start(struct http_client *client, struct http_call *call, htt
         return fail(STATUS_INVALID, "start an HTTPS call: %s", curl_easy_strerror(code));
     }
     buffer_reserve(&call->received, RECEIVE_SIZE_FIRST);
-
-    bool open = client->multi != NULL || open_multi(client);
-    CURLMcode added = open ? curl_multi_add_handle(client->multi, easy) : CURLM_OUT_OF_MEMORY;
-    if (added != CURLM_OK) {
-        curl_easy_cleanup(easy);
-        buffer_release(&call->received);
-        return fail(STATUS_NO_MEMORY, "start an HTTPS call: %s", curl_multi_strerror(added));
-    }
     call->easy = easy;
-    call->next = client->calls;
-    client->calls = call;
-    return OK;
+    call->permit = (struct write_request){.done = on_gate, .context = call};
+    call->is_at_gate = client->gate != NULL && may_write_outside(call);
+    const struct status status =
+        call->is_at_gate ? write_gate_ask(client->gate, &call->permit) : hand_to_curl(call);
+    if (failed(status)) {
+        drop_unsent(call);
+    }
+    return status;
 }
 
 void http_cancel(struct http_call *call)
 {
+    if (call->is_at_gate) {
+        write_gate_cancel(call->client->gate, &call->permit);
+        drop_unsent(call);
+    }
     if (call->easy == NULL && !call->lost) {
         return;
     }
@@ -424,6 +467,11 @@ struct status http_client_open(struct uv_loop_s *loop, const char *user_agent,
     client->handle_count = 1;
     *out = client;
     return OK;
+}
+
+void http_client_set_gate(struct http_client *client, struct write_gate *gate)
+{
+    client->gate = gate;
 }
 
 void http_client_close(struct http_client *client, void (*closed)(void *context), void *context)

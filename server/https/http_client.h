@@ -26,6 +26,7 @@
 #include "base/slice.h"
 #include "base/status.h"
 #include "http_trace.h"
+#include "write_gate.h"
 
 struct uv_loop_s;
 struct http_client;
@@ -45,7 +46,7 @@ struct http_response {
     /*
      * STATUS_OK: an answer arrived whole, whatever its code. Otherwise the message says where it
      * broke, in words for an operator:
-     *   STATUS_UNREACHABLE  nothing of the call was sent: name, connection, TLS, certificate
+     *   STATUS_UNREACHABLE  nothing of the call was sent: write gate, name, connection, TLS, certificate
      *   STATUS_TIMEOUT      the same, for lack of an answer in time
      *   STATUS_UNKNOWN      sent at least in part, and no whole answer came
      *   STATUS_CORRUPT      the answer is larger than allowed, or not decodable
@@ -75,6 +76,7 @@ struct http_call {
     size_t response_size_max;              /* 0: HTTP_RESPONSE_SIZE_DEFAULT. */
     bool patient;                          /* The answer may take all of timeout_ms to begin. */
     bool once;                             /* Sent at most once, whatever happens. */
+    bool changes_nothing;                  /* Although it is no GET: it needs no write gate. */
     struct slice ca_pem;                   /* Instead of the system's CAs; empty: those. */
     struct slice certificate_pem;          /* Our own, with key_pem; empty: none. */
     struct slice key_pem;
@@ -87,6 +89,8 @@ struct http_call {
     CURL *easy;
     struct curl_slist lines[HTTP_HEADERS_MAX + 1];
     struct buffer received;
+    struct write_request permit;
+    bool is_at_gate;
     bool overflowed;
     bool lost; /* By a libcurl that failed as a whole. */
     char error[CURL_ERROR_SIZE];
@@ -95,6 +99,9 @@ struct http_call {
 /* `user_agent` and `proxy_url` (NULL: none) are copied. STATUS_NO_MEMORY, STATUS_IO. */
 MUST_USE struct status http_client_open(struct uv_loop_s *loop, const char *user_agent,
                                         const char *proxy_url, struct http_client **out);
+
+/* From now on each call that may change something on another machine waits for this gate. */
+void http_client_set_gate(struct http_client *client, struct write_gate *gate);
 
 /* No call may be under way. `closed` comes from the loop when the client is gone. */
 void http_client_close(struct http_client *client, void (*closed)(void *context), void *context);

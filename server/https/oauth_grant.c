@@ -186,6 +186,7 @@ struct status oauth_grant_start(struct oauth_grant *grant, struct http_client *h
     grant->call = (struct http_call){
         .method = "POST",
         .url = grant->url,
+        .changes_nothing = true,
         .headers = {grant->basic.pages, "Content-Type: application/x-www-form-urlencoded",
                     "Accept: application/json"},
         .body = slice_of("grant_type=client_credentials"),

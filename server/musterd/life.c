@@ -41,6 +41,7 @@
 #include "cluster/renewal.h"
 #include "cluster/saved.h"
 #include "health/checkup.h"
+#include "https/write_gate.h"
 #include "node/call.h"
 #include "process.h"
 #include "repair/comparer.h"
@@ -313,6 +314,7 @@ static void close_parts(struct life *life)
         life->workers_open++;
         cloud_destroy(daemon->cloud, on_worker_closed, life);
     }
+    write_gate_close(daemon->write_gate);
     if (daemon->forwarder != NULL) {
         life->workers_open++;
         forwarder_close(daemon->forwarder, on_worker_closed, life);
@@ -533,6 +535,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->reads->archive = &life->archive_reads;
     daemon->archiver = &life->archiver;
     daemon->deleter = &life->deleter;
+    daemon->write_gate = write_gate_create();
     daemon->visits = &life->visits;
     daemon->remedies = &life->remedies;
     daemon->alerter = &life->alerter;
@@ -564,6 +567,7 @@ int life_run(const struct config *config, struct life_next *next)
         (void)close(life->signal_fd);
     }
     release(life);
+    write_gate_destroy(daemon->write_gate);
     int busy = uv_loop_close(&loop);
     assert(busy == 0); /* A handle left open would be one more at every restart. */
     (void)busy;

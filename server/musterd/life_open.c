@@ -18,6 +18,7 @@
 #include "cluster/membership_worker.h"
 #include "cluster/neighbours.h"
 #include "cluster/saved.h"
+#include "https/write_gate.h"
 #include "node/machine.h"
 #include "repair/comparer.h"
 #include "repair/rebuild.h"
@@ -94,6 +95,7 @@ static struct status open_cloud(struct daemon *daemon)
     struct cloud_context context = {
         .loop = daemon->loop,
         .store = daemon->store,
+        .write_gate = daemon->write_gate,
         .keys = &daemon->identity.keys,
         .node_id = daemon->identity.node_id,
         .node_name = config->name,
@@ -205,6 +207,7 @@ struct status life_open(struct life *life)
         life->unusable = suspension_suits(status);
     }
     if (!failed(status)) {
+        write_gate_open(daemon->write_gate, daemon->loop, daemon->store, daemon->consensus);
         daemon->founding_since_ms = daemon_is_new(daemon) ? clock_monotonic_ms() : 0;
         status = rpc_server_open(daemon, &daemon->rpc_server);
     }

@@ -60,6 +60,7 @@ struct succession;
 struct tls_context;
 struct visits;
 struct remedies;
+struct write_gate;
 
 enum daemon_phase {
     DAEMON_STARTING,
@@ -140,6 +141,7 @@ struct daemon {
     struct archiver *archiver;     /* Never NULL. */
     struct alerter *alerter;       /* Never NULL. */
     struct deleter *deleter;       /* Never NULL. */
+    struct write_gate *write_gate; /* Never NULL. */
     struct visits *visits;         /* To appliances. Never NULL. */
     struct remedies *remedies;     /* Never NULL. */
     struct access_log *access_log; /* Never NULL, nor is the next. */

@@ -19,9 +19,9 @@
 #include "store/web_access.h"
 
 static const enum rpc_method refused_methods[] = {
-    RPC_EXPORT_RESUME,     RPC_RELAY_ASK,          RPC_RELAY_TILE,
-    RPC_ARCHIVE_VERIFY,    RPC_DICTIONARY_ADD,     RPC_DICTIONARY_REMOVE,
-    RPC_QUARANTINE_DELETE, RPC_QUARANTINE_RELEASE, RPC_PIVOT_ACT,
+    RPC_EXPORT_RESUME,  RPC_RELAY_ASK,         RPC_RELAY_TILE,        RPC_ARCHIVE_VERIFY,
+    RPC_DICTIONARY_ADD, RPC_DICTIONARY_REMOVE, RPC_QUARANTINE_DELETE, RPC_QUARANTINE_RELEASE,
+    RPC_PIVOT_ACT,      RPC_CLOUD_CHECK,
 };
 
 struct status restore_pause_check(struct store *store, enum rpc_method method)
@@ -172,7 +172,7 @@ static struct status add_watches(struct settings *settings)
     return status;
 }
 
-/* Only one that is under way: resuming completes it. */
+/* Resuming completes one that is under way, and writes a relay's URL into its module. */
 static struct status add_registration(struct settings *settings)
 {
     struct registration_view view;
@@ -181,7 +181,21 @@ static struct status add_registration(struct settings *settings)
         (view.state == REGISTRATION_REGISTERING || view.state == REGISTRATION_DEREGISTERING)) {
         add(settings, "registration", slice_of(registration_state_name(view.state)));
     }
+    if (!failed(status) && view.url.size > 0) {
+        add(settings, "relay_url", view.url);
+    }
     return status;
+}
+
+static struct status add_client(struct settings *settings)
+{
+    struct credential_view client;
+    const struct status status =
+        store_credential(settings->store, settings->arena, (struct slice){0}, &client);
+    if (!failed(status)) {
+        add(settings, "api_client", client.name);
+    }
+    return status.code == STATUS_NOT_FOUND ? OK : status;
 }
 
 /* New snapshots are sealed to these again, and not to keys that were saved since. */
@@ -201,7 +215,7 @@ struct status restore_pause_settings(struct store *store, struct arena *arena,
                                      struct codec_list *out)
 {
     static struct status (*const parts[])(struct settings *) = {
-        add_registration, add_export, add_archive, add_retention,
+        add_registration, add_client, add_export,  add_archive, add_retention,
         add_access,       add_tokens, add_watches, add_keys};
     struct settings settings = {.store = store, .arena = arena};
     settings.items = arena_alloc(arena, RPC_RESUMED_SETTINGS_MAX, sizeof *settings.items);

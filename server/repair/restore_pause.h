@@ -1,6 +1,8 @@
 /*
  * The pause after a restore. A snapshot brings back the settings of its day, which may send what was withheld since, or
- * delete what should now be kept. So until an administrator has looked and resumed (cluster_view.is_paused):
+ * delete what should now be kept. And the restore may be a drill, beside the cluster that still runs. So until an
+ * administrator has looked and resumed (cluster_view.is_paused), https/write_gate.h lets no write out. The workers rest
+ * rather than fail there:
  *
  *   the export                  sends nothing: store_export() calls it paused
  *   the archive and gateways    get nothing: their workers are not stepped (node/chore.h, musterd/life.c)

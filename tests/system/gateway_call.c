@@ -83,6 +83,14 @@ static struct status call(struct visit *visit, const json_t *asked, json_t *resu
                           json_text(asked, "quarantine"), json_number(asked, "mid", 0));
 }
 
+/* This program is no node, so it may always write. */
+struct status __wrap_write_gate_wait(struct write_gate *gate);
+struct status __wrap_write_gate_wait(struct write_gate *gate)
+{
+    (void)gate;
+    return OK;
+}
+
 static void answer(const json_t *asked)
 {
     struct visit visit = {

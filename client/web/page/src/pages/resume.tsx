@@ -13,7 +13,7 @@ import { t, word } from '../words/words';
 import { Figures } from './deletion';
 
 /* Their values are names that people chose. The others are numbers, or words of muster's. */
-const NAMING = ['archive_prefix', 'appliances', 'users', 'api_tokens', 'watches', 'recovery_keys'];
+const NAMING = ['archive_prefix', 'appliances', 'users', 'api_client', 'api_tokens', 'watches', 'recovery_keys'];
 
 function Value({ name, value }: Resumed['settings'][number]) {
   if (NAMING.includes(name) || value.includes('://')) {

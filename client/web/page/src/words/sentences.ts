@@ -1961,6 +1961,8 @@ export const sentences = {
   restored_value_registering: ['registering', '登録'],
   restored_value_deregistering: ['deregistering', '登録解除'],
   restored_proxy: ['Sign-in through a proxy', 'プロキシ経由のサインイン'],
+  restored_relay_url: ['URL of the relay', 'リレーの URL'],
+  restored_api_client: ['API client', 'API クライアント'],
   restored_recovery_keys: ['Recovery keys', '復旧鍵'],
   restored_value_paused: ['paused', '一時停止中'],
   restored_value_enabled: ['enabled', '有効'],
