@@ -18,6 +18,7 @@
 #include "https/reason.h"
 
 #define STOP_LOOK_MS 100
+#define SHARD_START_MS 1500U
 #define ANSWER_SIZE_MAX ((size_t)64 << 20U)
 
 /* A parsed value takes up to 250 bytes. The largest answer, the days of a full case, has a third as many. */
@@ -374,7 +375,11 @@ static void call_node(struct archive_link *link, const char *url,
         .ca_pem = link->ca_pem,
         .context = link,
     };
-    link->status = open_loop(link);
+    const bool changes_documents = request->is_bulk || strcmp(request->method, "DELETE") == 0;
+    link->status = changes_documents ? write_gate_wait(link->shared->write_gate) : OK;
+    if (!failed(link->status)) {
+        link->status = open_loop(link);
+    }
     if (!failed(link->status)) {
         link->status = http_start(link->http, &link->call, on_answer);
     }
@@ -410,6 +415,19 @@ struct status archive_link_call(struct archive_link *link, const struct archive_
     buffer_release(&url);
     *out = link->answer;
     return link->status;
+}
+
+struct status archive_link_search(struct archive_link *link, const struct archive_request *request,
+                                  json_t **out)
+{
+    const uint64_t until_ms = clock_monotonic_ms() + SHARD_START_MS;
+    struct status status = archive_link_call(link, request, out);
+    while (link->code == 503 && !link->shared->is_stopping && clock_monotonic_ms() < until_ms &&
+           clock_monotonic_ms() + STOP_LOOK_MS < link->end_at_ms) {
+        uv_sleep(STOP_LOOK_MS);
+        status = archive_link_call(link, request, out);
+    }
+    return status;
 }
 
 struct status archive_link_identify(struct archive_link *link, char out[STORE_ID_SIZE_MAX + 1])

@@ -17,8 +17,12 @@
 
 #define ARCHIVE_URLS_MAX 8
 
-/* What the links of one daemon share, across threads. Zero-initialised is ready. */
+struct write_gate;
+
+/* What the links of one daemon share, across threads. All but the gate begins as zero. */
 struct archive_shared {
+    /* For the requests that write or delete documents. */
+    struct write_gate *write_gate;
     /* Ends every call within a tenth of a second. */
     atomic_bool is_stopping;
     /* Of the URL that answered last. */
@@ -82,6 +86,10 @@ unsigned archive_link_retry_after_s(const struct archive_link *link);
  */
 MUST_USE struct status archive_link_call(struct archive_link *link,
                                          const struct archive_request *request, json_t **out);
+
+/* The same, and again for a moment after a 503: every search gets that while a new month's index starts. */
+MUST_USE struct status archive_link_search(struct archive_link *link,
+                                           const struct archive_request *request, json_t **out);
 
 /* Ask for the UUID of the OpenSearch cluster. STATUS_REFUSED if the place names another. */
 MUST_USE struct status archive_link_identify(struct archive_link *link,

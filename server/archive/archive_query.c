@@ -115,7 +115,7 @@ struct status archive_query_send(struct archive_link *link, json_t *body, json_t
     if (body != NULL && json_dump_callback(body, append, &text, JSON_COMPACT) == 0) {
         const struct archive_request request = {
             .method = "POST", .path = path, .body = buffer_slice(&text)};
-        status = archive_link_call(link, &request, out);
+        status = archive_link_search(link, &request, out);
     }
     json_decref(body);
     buffer_release(&text);

@@ -186,7 +186,7 @@ static const struct chore_row row = {
 
 void archiver_init(struct archiver *archiver, struct chore_runner *runner)
 {
-    *archiver = (struct archiver){0};
+    *archiver = (struct archiver){.shared.write_gate = runner->daemon->write_gate};
     chore_init(&archiver->chore, &row, archiver, runner);
     archive_checker_init(&archiver->checker, runner);
     archive_recall_init(&archiver->recall, runner);

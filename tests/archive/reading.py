@@ -21,11 +21,12 @@ ODD_NAMES = ['a"}}]}.pdf', "*", "a*.pdf", "a\\u0022.pdf", "x OR _exists_:email",
 
 
 def ask_whole(cluster: Cluster, method: str, params: dict[str, Any]) -> dict[str, Any]:
-    """Again if OpenSearch was too slow, as it can be on a busy machine."""
+    """Again if OpenSearch was too slow to answer or to start a new index, as it can be on a busy machine."""
     def answered() -> dict[str, Any] | None:
         answer = cluster.call(method, params)
         reason = answer["freshness"].get("missing", {}).get("reason", "")
-        check(not reason or "time" in reason or "yet" in reason, f"{method} {params}: {reason}")
+        check(not reason or "time" in reason or "yet" in reason or "shards unavailable" in reason,
+              f"{method} {params}: {reason}")
         return None if reason else answer
     return wait_for(f"{method} is answered whole", answered, 120)
 
@@ -224,10 +225,20 @@ def check_failures(cluster: Cluster, archive: Archive) -> None:
     front.fault = front.forward
 
 
+def check_starting_index(cluster: Cluster, archive: Archive) -> None:
+    """While a new month's index starts, OpenSearch refuses every search."""
+    front = archive.front
+    refusals = [(503, b'{"error": {"type": "search_phase_execution_exception", "reason": "starting"}}')]
+    front.fault = lambda request: (refusals.pop() if refusals and b"list@example.org" in request.body
+                                   else front.forward(request))
+    check(len(search(cluster, key="sender", value="list@example.org")) == 130 and not refusals, "it is asked again")
+    front.fault = front.forward
+
+
 def play(world: World, ports: list[int]) -> None:
     cluster = Cluster(world, 1, log_level="info", **STEADY)
     cluster.form()
     archive = Archive(cluster, ports[:1])
     for step in (fill, check_pages, check_text, check_large_case, check_not_stored, check_mailings, check_late_part,
-                 check_failures, check_scans):
+                 check_starting_index, check_failures, check_scans):
         step(cluster, archive)
