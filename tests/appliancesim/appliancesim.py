@@ -63,6 +63,7 @@ class State(RestState):
     user_key: str = ""  # Of the user "muster".
     page_lines: int = 0  # 0: no pager.
     split: bool = False  # Each byte in a packet of its own.
+    delay_s: float = 0  # That each request to the REST API takes.
 
     # Faults.
     verbs: list[str] = dataclasses.field(default_factory=list)  # Instead of those of `registration`.
@@ -240,6 +241,7 @@ class RestServer:
         fault = state.rest_fault if state.requests[-1].startswith(state.rest_fault_on) else ""
         step = "tracking" if "message-tracking" in state.requests[-1] else method
         await state.reach("before " + step)
+        await asyncio.sleep(state.delay_s)
         if fault == "silence":
             await reader.read()
             return

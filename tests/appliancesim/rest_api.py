@@ -4,14 +4,16 @@ a gateway, or a management appliance with the quarantines of several.
 Routes and replies follow published clients and their recorded outputs. The vendor publishes that a bad date gives 404,
 and that a quarantine must be granted to an operator. INFERRED are: the words of all errors; 404 for other bad
 parameters; the status of a missing right; what happens to a duplicate or missing term, or at a level without the
-dictionary; what a gateway says of a quarantine that is central; that commas separate a message's quarantines; and that
-a management appliance has no `health`.
+dictionary; what a gateway says of a quarantine that is central; that commas separate a message's quarantines; that
+a management appliance has no `health`; the values in a quarantine's settings and filters, whose fields are published;
+and that a policy quarantine writes headers as HTML, as the spam quarantine does.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import base64
 import dataclasses
 import datetime
+import html
 import http
 import json
 import os
@@ -38,7 +40,7 @@ PVO_OPERATORS: dict[str, Test] = {
     "does_not_start_with": negated(str.startswith), "does_not_end_with": negated(str.endswith)}
 # The values of orderBy and filterBy, and the field of a message that each means. All messages have the same size.
 # Clients disagree on how an address is spelt here.
-SPAM_FIELDS = {"from_address": "sender", "fromAddress": "sender", "to_address": "recipients",
+SPAM_FIELDS = {"from_address": "header", "fromAddress": "header", "to_address": "recipients",
                "toAddress": "recipients", "subject": "subject", "date": "received", "size": "received"}
 PVO_FIELDS = {"sender": "sender", "subject": "subject", "received": "received", "scheduledExit": "received",
               "size": "received"}
@@ -83,8 +85,14 @@ class RestState:
     absent: list[str] = dataclasses.field(default_factory=list)  # Quarantines that are off, or central.
     # Each has quarantine ("" for spam), mid, esa_mid, sender, recipients, subject and received (epoch seconds).
     # Spam may have the sender's name, too, and `header`, a From address that is not the envelope sender. On a
-    # management appliance, esa_host is the gateway.
+    # management appliance, esa_host is the gateway. Any may have `headers`, further lines, and `exit`, a time.
+    # Spam shows esa_mid only in a header, and not if it is 0. In a gateway's one recorded reply, it equals mid.
     quarantined: list[dict[str, Any]] = dataclasses.field(default_factory=list)
+    # The settings of policy quarantines: days, action, users and content filters. None: the release lacks the routes.
+    quarantines: dict[str, dict[str, Any]] | None = dataclasses.field(
+        default_factory=lambda: {"Policy": {}, "Virus": {"days": 30}, "Outbreak": {"days": 1, "action": "release"}})
+    locked: list[int] = dataclasses.field(default_factory=list)  # Numbers that a release or deletion passes over.
+    leaving: list[int] = dataclasses.field(default_factory=list)  # Numbers that leave after the next search.
     tracks: bool = True  # Message tracking has a message, and so shows the serial number.
 
     # What happened.
@@ -247,6 +255,25 @@ class RestApi:
             rows.append({**one, **fault, "order": len(rows) + 1})
         return 200, {"meta": {"count": len(rows)}, "data": rows}
 
+    def settings_of(self, name: str) -> dict[str, Any]:
+        return {"days": 10, "action": "delete", "users": ["muster"], "filters": [],
+                **(self.state.quarantines or {}).get(name, {})}
+
+    def describe_quarantine(self, part: str, name: str, query: dict[str, str]) -> Reply:
+        state, own = self.state, self.settings_of(name)
+        if query.get("device_type") != state.product or name not in (state.quarantines or {}) or name in state.absent:
+            raise Refusal(404, "Not found.")
+        if part == "local_quarantines":
+            return 200, {"data": {
+                "quarantine_name": name, "quarantine_type": "pvo", "quarantine_automatic_action": True,
+                "quarantine_retention_period": own["days"], "quarantine_retention_units": "days",
+                "quarantine_normal_actions": {"quarantine_action": own["action"]}, "quarantine_users": own["users"],
+                "quarantine_groups": [], "quarantine_custom_roles": []}}
+        filters = [("Message Filter", one["name"]) for one in state.filters or [] if name in one["rules_and_actions"]]
+        filters += [("Content Filter", one) for one in own["filters"]]
+        return 200, {"data": {"quarantine_filters": [{"type": kind, "name": one, "esa": state.host}
+                                                     for kind, one in filters]}}
+
     def local_time(self, seconds: int) -> str:
         zone = self.state.zone
         moment = datetime.datetime.fromtimestamp(seconds, datetime.datetime.strptime(zone or "Z", "%z").tzinfo)
@@ -255,13 +282,14 @@ class RestApi:
     def row_of(self, message: dict[str, Any]) -> dict[str, Any]:
         if message["quarantine"]:
             names = [one["quarantine"] for one in self.state.quarantined if one["mid"] == message["mid"]]
+            days = self.settings_of(message["quarantine"])["days"]
             own = {"esaMid": message["esa_mid"], "esaHostName": message.get("esa_host", self.state.host),
                    "sender": message["sender"],
                    "inQuarantines": ", ".join(filter(None, names)), "recipient": message["recipients"],
                    "originatingEsaIp": "127.0.0.1", "quarantineForReason": ["A filter"],
                    "quarantineForReasonDict": [{"quarantineName": message["quarantine"], "reason": ["A filter"]}],
                    "received": self.local_time(message["received"]),
-                   "scheduledExit": self.local_time(message["received"] + 10 * 86400)}
+                   "scheduledExit": self.local_time(message.get("exit", message["received"] + days * 86400))}
         else:
             own = {"fromAddress": [f"{message.get('name', 'Some Body')} <{message.get('header', message['sender'])}>"],
                    "envelopeRecipient": message["recipients"], "date": self.local_time(message["received"]),
@@ -281,18 +309,37 @@ class RestApi:
         for name in names:
             self.require(name)
         order = fields[query["orderBy"]] if "orderBy" in query else "received"
-        return page_of(query, [
-            self.row_of(one) for one in sorted(self.state.quarantined, key=lambda one: one[order])
-            if one["quarantine"] in names and start <= one["received"] <= end
+        held = sorted(({"header": one["sender"], **one} for one in self.state.quarantined), key=lambda one: one[order])
+        code, page = page_of(query, [
+            one for one in held if one["quarantine"] in names and start <= one["received"] <= end
             and all(passes(query, tests, operator, value, one[field]) for operator, value, field in filters)])
+        page["data"] = [self.row_of(one) for one in page["data"]]
+        self.state.quarantined = [one for one in self.state.quarantined if one["mid"] not in self.state.leaving]
+        return code, page
 
-    def details(self, mid: int) -> Reply:
+    def headers_of(self, message: dict[str, Any]) -> str:
+        state = self.state
+        before = message.get("esa_host", state.host) if state.product == "sma" else "mail.sender.example"
+        lines = [f"Received: from {before} ([192.0.2.1])\r\n  by {state.host} with ESMTP",
+                 *([f"X-IronPort-MID: {message['esa_mid']}"] if message.get("esa_mid") else []),
+                 f"From: {message.get('name', 'Some Body')} <{message.get('header', message['sender'])}>",
+                 f"To: {', '.join(message['recipients'])}", f"Subject: {message['subject']}",
+                 *message.get("headers", [])]
+        return "<br />\n".join(html.escape(line) for line in lines)
+
+    def details(self, is_spam: bool, mid: int) -> Reply:
         for one in self.state.quarantined:
-            if (one["quarantine"], one["mid"]) == ("", mid):
-                row = self.row_of(one)
-                del row["attributes"]["size"]
-                row["attributes"].update(attachments=[], messageBody="")
-                return 200, {"data": row}
+            if (not one["quarantine"], one["mid"]) != (is_spam, mid):
+                continue
+            self.require(one["quarantine"])
+            own, body = self.row_of(one)["attributes"], "The body.\r<br>\n"
+            if is_spam:
+                del own["size"]
+                own.update(attachments=[], messageBody=f"{self.headers_of(one)}<br /><br />\n{body}")
+            else:
+                own = {"headers": self.headers_of(one), "messageBody": body, "matchedContents": [],
+                       "messageDetails": {key: own[key] for key in ("sender", "recipient", "subject")}}
+            return 200, {"data": {"mid": mid, "attributes": own}}
         raise Refusal(404, "The message does not exist.")
 
     def act(self, action: str, body: dict[str, Any]) -> Reply:
@@ -301,7 +348,8 @@ class RestApi:
         self.require(name)
         if body.get("action", "delete") != action or not all(isinstance(mid, int) for mid in body["mids"]):
             raise Refusal(400, "Invalid action or mids.")
-        hit = [one for one in state.quarantined if one["quarantine"] == name and one["mid"] in body["mids"]]
+        mids = set(body["mids"]) - set(state.locked)
+        hit = [one for one in state.quarantined if one["quarantine"] == name and one["mid"] in mids]
         state.quarantined = [one for one in state.quarantined if one not in hit]
         (state.released if action == "release" else state.deleted).extend(one["mid"] for one in hit)
         return 200, {"data": {"action": action, "totalCount": len(hit)}}
@@ -310,6 +358,8 @@ class RestApi:
         self.require(path.split("/")[0])
         if path.split("/")[:2] == ["config", "dictionaries"]:
             return self.configure(method, path, query, body)
+        if method == "GET" and (named := re.fullmatch("config/(local_quarantines|quarantine_filters)/([^/]+)", path)):
+            return self.describe_quarantine(named[1], urllib.parse.unquote(named[2]), query)
         match method, path:
             case "GET", "config/message_filters":
                 return self.list_filters(self.level_of(query))
@@ -320,8 +370,8 @@ class RestApi:
                     "messages_in_pvo_quarantines": sum(bool(one["quarantine"]) for one in self.state.quarantined)}}
             case "GET", "quarantine/messages":
                 return self.search(query)
-            case "GET", "quarantine/messages/details" if query["quarantineType"] == "spam":
-                return self.details(int(query["mid"]))
+            case "GET", "quarantine/messages/details":
+                return self.details(query["quarantineType"] == "spam", int(query["mid"]))
             case ("POST" | "DELETE"), "quarantine/messages":
                 return self.act("release" if method == "POST" else "delete", body)
             case "GET", "message-tracking/messages" if query["searchOption"] == "messages":
