@@ -84,6 +84,9 @@ add_room(server
         appliance/term.c
         appliance/filters.c
         appliance/held_copies.c
+        appliance/held_headers.c
+        appliance/held_likeness.c
+        appliance/sweep.c
         appliance/listing.c
         appliance/origin.c
         appliance/readiness.c

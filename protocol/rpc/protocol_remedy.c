@@ -66,6 +66,7 @@ static const struct codec_field message_fields[] = {
     CODEC_FIELD(struct rpc_quarantine_message, 12, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_quarantine_message, 13, gateway, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_quarantine_message, 14, from_header, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_quarantine_message, 15, exit_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_quarantine_message_codec =
     CODEC(struct rpc_quarantine_message, "quarantine_message", message_fields);
@@ -91,6 +92,22 @@ static const struct codec_field act_fields[] = {
 };
 const struct codec rpc_quarantine_act_codec =
     CODEC(struct rpc_quarantine_act, "quarantine_act", act_fields);
+
+static const struct codec_field copy_fields[] = {
+    CODEC_NESTED(struct rpc_quarantine_copy, 1, search, CODEC_MESSAGE, 0,
+                 &rpc_quarantine_search_codec),
+    CODEC_FIELD(struct rpc_quarantine_copy, 2, id, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_quarantine_copy, 3, generation, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_quarantine_copy_codec =
+    CODEC(struct rpc_quarantine_copy, "quarantine_copy", copy_fields);
+
+static const struct codec_field headers_fields[] = {
+    CODEC_FIELD(struct rpc_quarantine_headers, 1, headers, CODEC_TEXT, REMEDY_HEADERS_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_headers, 2, cut, CODEC_BOOL, 1),
+};
+const struct codec rpc_quarantine_headers_codec =
+    CODEC(struct rpc_quarantine_headers, "quarantine_headers", headers_fields);
 
 bool remedy_quarantine_next(struct slice *rest, struct slice *out)
 {

@@ -124,6 +124,8 @@ static const struct codec_field copy_fields[] = {
     CODEC_OPTIONAL(struct rpc_held_copy, 14, also_in, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 15, other_header, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
     CODED_FIELD(struct rpc_held_copy, 16, error_coded),
+    CODEC_OPTIONAL(struct rpc_held_copy, 30, exit_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 31, exit_action, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
 const struct codec rpc_held_copy_codec = CODEC(struct rpc_held_copy, "held_copy", copy_fields);
 

@@ -93,6 +93,13 @@ static void describe_quarantine(struct note *note, const void *params)
     note->entry.until_ms = search->until_ms;
 }
 
+static void describe_held_copy(struct note *note, const void *params)
+{
+    const struct rpc_quarantine_copy *copy = params;
+    describe_quarantine(note, &copy->search);
+    add_number(note, "number", copy->id);
+}
+
 static void describe_affected(struct note *note, const void *params)
 {
     const struct rpc_affected_query *query = params;
@@ -244,6 +251,7 @@ struct access_row {
 #define ACCESS_UNLOGGED NULL, NULL
 #define ACCESS_SEARCH "search", describe_search
 #define ACCESS_QUARANTINE "search", describe_quarantine
+#define ACCESS_HELD_COPY "open", describe_held_copy
 #define ACCESS_FETCH "download", describe_fetch
 #define ACCESS_MESSAGE "open", describe_message
 #define ACCESS_AFFECTED "report", describe_affected

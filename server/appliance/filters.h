@@ -2,7 +2,8 @@
  * Whether a gateway's message filters give one of muster's dictionaries an effect.
  *
  * A filter is found by its condition, whatever its name. It is known to work only if one listed term
- * is enough for it to quarantine, drop or bounce a message. No published route shows content filters.
+ * is enough for it to quarantine, drop or bounce a message. No published route shows the conditions of
+ * content filters.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -84,11 +84,19 @@ static struct status send_request(struct visit *visit, struct rest_request reque
     return failed(status) ? status : judge(out);
 }
 
-static struct status get(struct visit *visit, struct buffer *path, struct rest_answer *out)
+/* `large` is that of struct rest_request. */
+static struct status get_large(struct visit *visit, struct buffer *path, struct arena *large,
+                               struct rest_answer *out)
 {
-    struct status status = send_request(visit, (struct rest_request){.method = "GET"}, path, out);
+    struct status status =
+        send_request(visit, (struct rest_request){.method = "GET", .large = large}, path, out);
     status.code = status.code == STATUS_UNKNOWN ? STATUS_IO : status.code;
     return status;
+}
+
+static struct status get(struct visit *visit, struct buffer *path, struct rest_answer *out)
+{
+    return get_large(visit, path, NULL, out);
 }
 
 /* Releases `body`, which is NULL if it could not be made. */
@@ -147,13 +155,14 @@ static struct buffer dictionary_path(const struct visit *visit, struct dictionar
 
 /* A bad parameter gives 404 as a missing dictionary does, and so does a release without the route. */
 static struct status explain_missing(struct visit *visit, struct dictionary_place place,
-                                     struct status refusal, struct dictionary *out)
+                                     struct status refusal, struct arena *arena,
+                                     struct dictionary *out)
 {
     struct buffer path = {0};
     struct rest_answer answer;
     append_text(&path, "/config/dictionaries");
     append_level(&path, visit, place.level);
-    struct status status = get(visit, &path, &answer);
+    struct status status = get_large(visit, &path, arena, &answer);
     if (answer.code == HTTP_NOT_FOUND) {
         out->is_machine_unknown =
             place.level == DICTIONARY_OF_MACHINE && visit->entry.access.cluster.size > 0;
@@ -174,10 +183,10 @@ struct status dictionary_read(struct visit *visit, struct dictionary_place place
 {
     struct buffer path = dictionary_path(visit, place, "");
     struct rest_answer answer;
-    const struct status status = get(visit, &path, &answer);
+    const struct status status = get_large(visit, &path, arena, &answer);
     *out = (struct dictionary){0};
     if (answer.code == HTTP_NOT_FOUND) {
-        return explain_missing(visit, place, status, out);
+        return explain_missing(visit, place, status, arena, out);
     }
     return failed(status) ? status : gateway_reply_dictionary(answer.body, place.name, arena, out);
 }
@@ -267,7 +276,7 @@ static struct status search(struct visit *visit, const struct quarantine_query *
     struct buffer path = {0};
     struct rest_answer answer;
     /* With half of either pair, offset and limit or orderBy and orderDir, no data comes. */
-    buffer_print(&path, "/quarantine/messages?offset=0&limit=%d&orderDir=desc",
+    buffer_print(&path, "/quarantine/messages?offset=%zu&limit=%d&orderDir=desc", query->offset,
                  query->is_trial ? 1 : QUARANTINE_ROWS_MAX);
     append(&path,
            is_spam ? "&orderBy=date&quarantineType=spam"
@@ -288,10 +297,10 @@ static struct status search(struct visit *visit, const struct quarantine_query *
     const struct status status = get(visit, &path, &answer);
     *out = (struct quarantine_rows){.is_denied = answer.code == HTTP_UNAUTHORIZED ||
                                                  answer.code == HTTP_FORBIDDEN};
-    return failed(status) ? status : gateway_reply_rows(answer.body, arena, out);
+    return failed(status) ? status : gateway_reply_rows(answer.body, query->offset, arena, out);
 }
 
-/* No published route lists the quarantines, so only a message shows that one exists. */
+/* An empty namesake does no harm: none of its numbers can be meant. */
 static struct status check_namesake(struct visit *visit, struct slice name)
 {
     const uint64_t now_ms = clock_now_ms();
@@ -314,37 +323,118 @@ struct status quarantine_search(struct visit *visit, const struct quarantine_que
                                 struct arena *arena, struct quarantine_rows *out)
 {
     const struct slice name = query->spam_name;
-    const bool is_clear = name.size == 0 || slice_equal(name, slice_of(REMEDY_SPAM));
+    const bool is_clear =
+        name.size == 0 || query->offset > 0 || slice_equal(name, slice_of(REMEDY_SPAM));
     const struct status status = is_clear ? OK : check_namesake(visit, name);
     *out = (struct quarantine_rows){0};
     return failed(status) ? status : search(visit, query, arena, out);
 }
 
-struct status quarantine_act(struct visit *visit, enum quarantine_action action,
-                             struct slice quarantine, uint64_t mid)
+/* NULL if a number is too large for JSON. */
+static json_t *pack_numbers(const uint64_t *numbers, size_t count)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < count; i++) {
+        if (numbers[i] > INT64_MAX ||
+            json_array_append_new(list, json_integer((json_int_t)numbers[i])) != 0) {
+            json_decref(list);
+            return NULL;
+        }
+    }
+    return list;
+}
+
+struct status quarantine_act_all(struct visit *visit, enum quarantine_action action,
+                                 struct slice quarantine, const uint64_t *mids, size_t count,
+                                 uint64_t *done_count)
 {
     const bool is_release = action == QUARANTINE_RELEASE;
     const char *name = arena_copy(&visit->arena, without_mark(quarantine)).data;
-    if (mid > INT64_MAX || !slice_is_text(quarantine)) {
+    json_t *numbers = slice_is_text(quarantine) ? pack_numbers(mids, count) : NULL;
+    *done_count = 0;
+    if (numbers == NULL) {
         return fail_as(STATUS_INVALID, CODED_QUARANTINE_NAME_INVALID());
     }
     struct buffer path = {0};
     struct rest_answer answer;
     append_text(&path, "/quarantine/messages");
-    json_t *body =
-        json_pack("{s:s*,s:s,s:s*,s:[I]}", "action", is_release ? "release" : NULL,
-                  "quarantineType", quarantine.size > 0 ? "pvo" : "spam", "quarantineName",
-                  quarantine.size > 0 ? name : NULL, "mids", (json_int_t)mid);
+    json_t *body = json_pack("{s:s*,s:s,s:s*,s:o}", "action", is_release ? "release" : NULL,
+                             "quarantineType", quarantine.size > 0 ? "pvo" : "spam",
+                             "quarantineName", quarantine.size > 0 ? name : NULL, "mids", numbers);
     const struct status status =
         change(visit, is_release ? "POST" : "DELETE", &path, body, &answer);
     if (failed(status)) {
         return status;
     }
-    const uint64_t count = gateway_reply_count(answer.body);
-    if (count == 0) {
-        return fail_as(STATUS_NOT_FOUND, CODED_QUARANTINE_LACKS_MESSAGE());
+    const uint64_t told = gateway_reply_count(answer.body);
+    if (told == UINT64_MAX) {
+        return not_confirmed();
     }
-    return count == 1 ? OK : not_confirmed();
+    *done_count = told;
+    return OK;
+}
+
+struct status quarantine_act(struct visit *visit, enum quarantine_action action,
+                             struct slice quarantine, uint64_t mid)
+{
+    uint64_t count = 0;
+    const struct status status = quarantine_act_all(visit, action, quarantine, &mid, 1, &count);
+    if (failed(status) || count == 1) {
+        return status;
+    }
+    return count == 0 ? fail_as(STATUS_NOT_FOUND, CODED_QUARANTINE_LACKS_MESSAGE())
+                      : not_confirmed();
+}
+
+struct status quarantine_read_headers(struct visit *visit, struct slice quarantine, uint64_t mid,
+                                      struct arena *arena, struct held_headers *out)
+{
+    const bool is_spam = quarantine.size == 0;
+    struct arena message = {0};
+    struct buffer path = {0};
+    struct rest_answer answer;
+    buffer_print(&path, "/quarantine/messages/details?quarantineType=%s&mid=%llu",
+                 is_spam ? "spam" : "pvo", (unsigned long long)mid);
+    struct status status = get_large(visit, &path, &message, &answer);
+    *out = (struct held_headers){0};
+    if (!failed(status)) {
+        status = gateway_reply_headers(answer.body, mid, is_spam, arena, out);
+    }
+    arena_release(&message);
+    return status;
+}
+
+/* Empty on failure, which is no fault of the login. The published routes take no `mode`. */
+static struct slice get_configuration(struct visit *visit, const char *route,
+                                      struct slice quarantine)
+{
+    const struct entry_reply before = visit->reply;
+    struct buffer path = {0};
+    struct rest_answer answer;
+    append(&path, route, without_mark(quarantine));
+    append_text(&path,
+                entry_is_manager(&visit->entry.access) ? "?device_type=sma" : "?device_type=esa");
+    const uint64_t deadline_ms = visit_shorten(visit, 3);
+    const struct status status = get(visit, &path, &answer);
+    visit->deadline_ms = deadline_ms;
+    if (!visit->reply.is_stopped) {
+        visit->reply = before;
+    }
+    return failed(status) ? slice_of("") : answer.body;
+}
+
+struct quarantine_settings quarantine_read_settings(struct visit *visit, struct slice quarantine)
+{
+    return gateway_reply_settings(
+        get_configuration(visit, "/config/local_quarantines/", quarantine),
+        visit->entry.access.rest_user);
+}
+
+struct codec_list quarantine_read_filters(struct visit *visit, struct slice quarantine,
+                                          struct arena *arena)
+{
+    return gateway_reply_filter_names(
+        get_configuration(visit, "/config/quarantine_filters/", quarantine), arena);
 }
 
 /* ---- Checking ---- */

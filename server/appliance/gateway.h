@@ -22,6 +22,7 @@
 #ifndef SERVER_GATEWAY_H
 #define SERVER_GATEWAY_H
 
+#include "held_headers.h"
 #include "protocol/remedy.h"
 #include "visit.h"
 
@@ -42,6 +43,8 @@ struct dictionary_place {
 struct dictionary {
     const struct slice *terms;
     size_t term_count;
+    /* Of the answer that showed it. */
+    size_t size;
     /* Each is false if the answer does not say. */
     bool ignores_case;
     bool is_case_sensitive;
@@ -109,6 +112,8 @@ struct quarantine_query {
     struct slice recipient;
     /* Ask for the newest message only. */
     bool is_trial;
+    /* How many of the newest to pass over. */
+    size_t offset;
 };
 
 /* Texts are valid UTF-8, cut to GATEWAY_TEXT_SIZE_MAX, and come from a mail: they are hostile. */
@@ -118,7 +123,7 @@ struct quarantine_query {
 struct quarantine_row {
     /* The quarantine's own number, for quarantine_act(). */
     uint64_t mid;
-    /* The MID in the gateway's logs, and that gateway. 0 and empty in the spam quarantine. */
+    /* The MID in the gateway's logs, and that gateway. Spam has them only in its headers. */
     uint64_t esa_mid;
     struct slice esa_host;
     /* All that hold the message, as the appliance words it. Empty in the spam quarantine. */
@@ -134,12 +139,16 @@ struct quarantine_row {
     struct slice size;
     /* 0 if the appliance's words were not understood. */
     uint64_t received_ms;
+    /* When it leaves the quarantine by itself; 0 likewise, and for spam. */
+    uint64_t exit_ms;
 };
 
 struct quarantine_rows {
     /* The newest first; at most QUARANTINE_ROWS_MAX. */
     const struct quarantine_row *rows;
     size_t count;
+    /* Of all pages, as the appliance says; 0 if it does not. */
+    uint64_t total;
     /* More messages match, or may match. */
     bool is_cut;
     /* The search failed because the user lacks the right. */
@@ -155,6 +164,34 @@ enum quarantine_action { QUARANTINE_RELEASE, QUARANTINE_DELETE };
  * message; STATUS_NOT_FOUND if it counts none. */
 MUST_USE struct status quarantine_act(struct visit *visit, enum quarantine_action action,
                                       struct slice quarantine, uint64_t mid);
+
+/* One request for several rows. OK if the appliance tells a count, whichever it is; else that is 0. */
+MUST_USE struct status quarantine_act_all(struct visit *visit, enum quarantine_action action,
+                                          struct slice quarantine, const uint64_t *mids,
+                                          size_t count, uint64_t *done_count);
+
+/* `*out` is zero on failure. STATUS_NOT_FOUND if the answer has no headers. */
+MUST_USE struct status quarantine_read_headers(struct visit *visit, struct slice quarantine,
+                                               uint64_t mid, struct arena *arena,
+                                               struct held_headers *out);
+
+/* Of a policy, virus or outbreak quarantine. The texts are static, and empty if not understood. */
+struct quarantine_settings {
+    bool is_read;
+    /* The entry's user is one of its users. */
+    bool is_granted;
+    /* "release" or "delete", after a period in "minutes", "hours" or "days". */
+    struct slice exit_action;
+    uint64_t period;
+    struct slice unit;
+};
+
+/* Zero if they cannot be read: which releases and roles can is not published. */
+struct quarantine_settings quarantine_read_settings(struct visit *visit, struct slice quarantine);
+
+/* The printable names of the filters of any kind that send mail there. Empty if they cannot be read. */
+struct codec_list quarantine_read_filters(struct visit *visit, struct slice quarantine,
+                                          struct arena *arena);
 
 /* ---- Checking ---- */
 

@@ -7,11 +7,14 @@
 
 #include <ctype.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <time.h>
 
 #include "catalogue/appliance_calls.h"
+#include "catalogue/quarantines.h"
 #include "https/json_read.h"
 
+#define FILTER_NAMES_MAX 256
 #define ESCAPE_SIZE 6 /* \uXXXX */
 
 /* ---- Text that jansson refuses ---- */
@@ -138,6 +141,7 @@ struct status gateway_reply_dictionary(struct slice body, const char *name, stru
     const struct status status =
         read_dictionary(find_dictionary(json_object_get(reply, "data"), name), arena, out);
     json_decref(reply);
+    out->size = body.size;
     if (failed(status)) {
         *out = (struct dictionary){0};
     }
@@ -286,10 +290,11 @@ static struct quarantine_row read_row(struct arena *arena, const json_t *item)
         .subject = copy_text(arena, json_object_get(attributes, "subject")),
         .size = copy_text(arena, json_object_get(attributes, "size")),
         .received_ms = read_time_ms(first_text(either(attributes, "received", "date"))),
+        .exit_ms = read_time_ms(first_text(json_object_get(attributes, "scheduledExit"))),
     };
 }
 
-static struct status read_rows(const json_t *reply, struct arena *arena,
+static struct status read_rows(const json_t *reply, size_t offset, struct arena *arena,
                                struct quarantine_rows *out)
 {
     const json_t *data = json_object_get(reply, "data");
@@ -309,19 +314,86 @@ static struct status read_rows(const json_t *reply, struct arena *arena,
     /* A full page counts as cut, because `totalCount` may be that of the page. */
     *out = (struct quarantine_rows){.rows = rows,
                                     .count = count,
+                                    .total = total != UINT64_MAX ? total : 0,
                                     .is_cut = count == QUARANTINE_ROWS_MAX ||
-                                              (total != UINT64_MAX && total > count)};
+                                              (total != UINT64_MAX && total > offset + count)};
     return OK;
 }
 
-struct status gateway_reply_rows(struct slice body, struct arena *arena,
+struct status gateway_reply_rows(struct slice body, size_t offset, struct arena *arena,
                                  struct quarantine_rows *out)
 {
     json_t *reply = read_reply(body);
     *out = (struct quarantine_rows){0};
-    const struct status status = read_rows(reply, arena, out);
+    const struct status status = read_rows(reply, offset, arena, out);
     json_decref(reply);
     return status;
+}
+
+struct status gateway_reply_headers(struct slice body, uint64_t mid, bool is_spam,
+                                    struct arena *arena, struct held_headers *out)
+{
+    json_t *reply = read_reply(body);
+    const json_t *data = json_object_get(reply, "data");
+    const json_t *text =
+        json_object_get(json_object_get(data, "attributes"), is_spam ? "messageBody" : "headers");
+    const bool is_asked = json_number(data, "mid", 0) == mid;
+    const struct held_headers headers = held_headers_read(first_text(text).data, arena);
+    json_decref(reply);
+    if (!is_asked) {
+        return not_understood();
+    }
+    if (headers.shown.headers.size == 0) {
+        return fail_as(STATUS_NOT_FOUND, CODED_HELD_NO_HEADERS());
+    }
+    *out = headers;
+    return OK;
+}
+
+/* The fields of the settings are published, but not their values: "Day" and "d" are taken for "days". */
+static struct slice find_word(struct slice text, const char *const *words)
+{
+    for (; text.size > 0 && *words != NULL; words++) {
+        if (strncasecmp(text.data, *words, text.size) == 0) {
+            return slice_of(*words);
+        }
+    }
+    return slice_of("");
+}
+
+struct quarantine_settings gateway_reply_settings(struct slice body, struct slice user)
+{
+    static const char *const actions[] = {"release", "delete", NULL};
+    static const char *const units[] = {"minutes", "hours", "days", NULL};
+    json_t *reply = read_reply(body);
+    const json_t *data = json_object_get(reply, "data");
+    const json_t *users = json_object_get(data, "quarantine_users");
+    const json_t *normal = json_object_get(data, "quarantine_normal_actions");
+    struct quarantine_settings out = {
+        .is_read = json_text(data, "quarantine_name").size > 0,
+        .exit_action = find_word(json_text(normal, "quarantine_action"), actions),
+        .period = json_number(data, "quarantine_retention_period", 0),
+        .unit = find_word(json_text(data, "quarantine_retention_units"), units),
+    };
+    for (size_t i = 0; i < json_array_size(users); i++) {
+        out.is_granted |= slice_equal(first_text(json_array_get(users, i)), user);
+    }
+    json_decref(reply);
+    return out;
+}
+
+struct codec_list gateway_reply_filter_names(struct slice body, struct arena *arena)
+{
+    json_t *reply = read_reply(body);
+    const json_t *all = json_object_get(json_object_get(reply, "data"), "quarantine_filters");
+    struct slice *names = arena_alloc(arena, FILTER_NAMES_MAX, sizeof *names);
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(all) && i < FILTER_NAMES_MAX; i++) {
+        names[count] = copy_printable(arena, json_text(json_array_get(all, i), "name"));
+        count += names[count].size > 0;
+    }
+    json_decref(reply);
+    return (struct codec_list){names, count};
 }
 
 /* ---- Single values ---- */

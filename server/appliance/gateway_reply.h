@@ -13,10 +13,16 @@
 /* The results are in `arena`. STATUS_CORRUPT, STATUS_NO_MEMORY. */
 MUST_USE struct status gateway_reply_dictionary(struct slice body, const char *name,
                                                 struct arena *arena, struct dictionary *out);
-MUST_USE struct status gateway_reply_rows(struct slice body, struct arena *arena,
+MUST_USE struct status gateway_reply_rows(struct slice body, size_t offset, struct arena *arena,
                                           struct quarantine_rows *out);
 MUST_USE struct status gateway_reply_filters(struct slice body, struct arena *arena,
                                              struct filters *out);
+
+/* As quarantine_read_headers(), quarantine_read_settings() and quarantine_read_filters(). */
+MUST_USE struct status gateway_reply_headers(struct slice body, uint64_t mid, bool is_spam,
+                                             struct arena *arena, struct held_headers *out);
+struct quarantine_settings gateway_reply_settings(struct slice body, struct slice user);
+struct codec_list gateway_reply_filter_names(struct slice body, struct arena *arena);
 
 /* Is it a list of dictionaries, without one of this name? */
 bool gateway_reply_lacks(struct slice body, const char *name);

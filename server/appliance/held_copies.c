@@ -5,36 +5,17 @@
  */
 #include "held_copies.h"
 
-#include <ctype.h>
-#include <stdio.h>
-#include <strings.h>
-
+#include "base/clock.h"
 #include "catalogue/appliance_calls.h"
-#include "gateway.h"
+#include "held_likeness.h"
 #include "https/reason.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "origin.h"
 #include "store/entry.h"
 #include "survey.h"
 
-#define NEAR_MS UINT64_C(600000)
-/* A log may have been read in the wrong time zone. */
-#define FAR_MS UINT64_C(86400000)
-/* In UTF-8. A text is cut between characters. */
-#define CHARACTER_SIZE_MAX 4
-
-/* Of several appliances, the one that comes last here says what became of a message. */
-enum copy_state {
-    COPY_NO_ACCESS,
-    COPY_GONE,
-    COPY_UNREAD,
-    COPY_UNSURE,
-    COPY_GUESSED,
-    COPY_FOUND,
-    /* It is the copy of another recipient of the same message. */
-    COPY_SHARED,
-};
+/* Headers take a request for each message, and somebody waits. What is left then stays a guess. */
+#define HEADERS_MS_MAX 5000
 
 struct finding {
     enum copy_state state;
@@ -48,6 +29,8 @@ struct finding {
     bool has_twin;
     /* As in struct rpc_held_copy. */
     char also_in[RPC_NAME_SIZE_MAX + 1];
+    uint64_t exit_ms;
+    struct slice exit_action;
 };
 
 struct lookup;
@@ -55,12 +38,10 @@ struct lookup;
 struct lookup_visit {
     struct visit visit; /* First. */
     struct lookup *lookup;
-    struct slice serial;
-    bool is_manager;
+    struct holder holder;
     /* One for each message. */
     struct finding *findings;
-    /* After a failure the appliance is not asked for that quarantine again. */
-    struct slice failed_quarantine;
+    /* The last failure. */
     struct status status;
 };
 
@@ -76,15 +57,9 @@ struct lookup {
     held_copies_found found;
 };
 
-static bool is_same(struct slice one, struct slice other)
-{
-    return one.size == other.size &&
-           (one.size == 0 || strncasecmp(one.data, other.data, one.size) == 0);
-}
-
 bool held_message_is_spam(const struct held_message *held)
 {
-    return is_same(held->quarantine, slice_of(REMEDY_SPAM));
+    return quarantine_is_called_spam(held->quarantine);
 }
 
 /* ---- On the visit's thread ---- */
@@ -92,174 +67,8 @@ bool held_message_is_spam(const struct held_message *held)
 static bool may_hold(const struct lookup_visit *own, const struct held_message *held)
 {
     return held->quarantine.size > 0 &&
-           (own->is_manager || entry_serials_equal(own->serial, held->message->serial));
-}
-
-static bool is_within(const struct quarantine_row *row, const struct held_message *held,
-                      uint64_t span_ms)
-{
-    return row->received_ms + span_ms >= held->message->at_ms &&
-           row->received_ms <= held->last_ms + span_ms;
-}
-
-static bool has_recipient(const struct quarantine_row *row, struct slice recipient)
-{
-    for (size_t i = 0; i < row->recipient_count; i++) {
-        if (is_same(row->recipients[i], recipient)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-enum agreement { AGREEMENT_NO, AGREEMENT_UNKNOWN, AGREEMENT_YES };
-
-static enum agreement compare_recipients(const struct quarantine_row *row, struct codec_list logged)
-{
-    const struct slice *names = logged.items;
-    for (size_t i = 0; i < logged.count; i++) {
-        if (has_recipient(row, names[i])) {
-            return AGREEMENT_YES;
-        }
-    }
-    const bool is_whole = row->recipient_count > 0 && row->recipient_count == row->recipient_total;
-    return is_whole && logged.count > 0 ? AGREEMENT_NO : AGREEMENT_UNKNOWN;
-}
-
-/* Folding changes the blanks of a header. */
-static void remove_blanks(struct slice text, char out[WAVE_TEXT_SIZE_MAX + 1])
-{
-    const char *bytes = text.data;
-    size_t size = 0;
-    for (size_t i = 0; i < text.size && size < WAVE_TEXT_SIZE_MAX; i++) {
-        if ((unsigned char)bytes[i] > ' ') {
-            out[size++] = bytes[i];
-        }
-    }
-    out[size] = '\0';
-}
-
-/* Whether the text has only tags such as [SPAM]. If it `is_cut`, the last may lack its end. */
-static bool is_tags(const char *text, size_t size, bool is_cut)
-{
-    bool is_open = false;
-    for (size_t i = 0; i < size; i++) {
-        if (!is_open && text[i] != '[') {
-            return false;
-        }
-        is_open = text[i] != ']';
-    }
-    return !is_open || is_cut;
-}
-
-/* How a quarantine decodes and escapes a subject is not published, and a log's may be undecodable. */
-static bool is_readable(const char *subject)
-{
-    static const char *const marks[] = {"=?",    "??",   "\xEF\xBF\xBD", "&#",
-                                        "&amp;", "&lt;", "&gt;",         "&quot;"};
-    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
-        if (strstr(subject, marks[i]) != NULL) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* After logging a subject, a gateway may prepend or append any text (user guide, "Add Text to Subject").
- * Only tags are surely the gateway's, and "Invoice 12" is not "Invoice 1" with an added text. */
-static enum agreement compare_subjects(const struct quarantine_row *row, struct slice subject)
-{
-    char shown[WAVE_TEXT_SIZE_MAX + 1];
-    char logged[WAVE_TEXT_SIZE_MAX + 1];
-    const bool is_cut = row->subject.size + CHARACTER_SIZE_MAX > GATEWAY_TEXT_SIZE_MAX;
-    remove_blanks(row->subject, shown);
-    remove_blanks(subject, logged);
-    const size_t end = strlen(shown);
-    const size_t logged_size = strlen(logged);
-    bool may_agree = !is_readable(shown) || !is_readable(logged);
-    for (size_t at = 0; at <= end; at++) {
-        const size_t left = end - at;
-        const size_t size = is_cut && left > at && left < logged_size ? left : logged_size;
-        if (size > left || memcmp(shown + at, logged, size) != 0) {
-            continue;
-        }
-        if (is_tags(shown, at, false) && is_tags(shown + at + size, left - size, is_cut)) {
-            return AGREEMENT_YES;
-        }
-        may_agree = may_agree || !isdigit((unsigned char)shown[at + size]);
-    }
-    return may_agree ? AGREEMENT_UNKNOWN : AGREEMENT_NO;
-}
-
-struct likeness {
-    enum copy_state state;
-    /* Of COPY_UNSURE. */
-    const char *why;
-};
-
-static struct likeness compare_spam(const struct quarantine_row *row,
-                                    const struct held_message *held)
-{
-    const bool has_sender =
-        is_same(row->sender, held->from) || is_same(row->sender, held->message->sender);
-    const enum agreement recipients = compare_recipients(row, held->recipients);
-    const enum agreement subjects = compare_subjects(row, held->message->subject);
-    if (recipients == AGREEMENT_NO) {
-        return (struct likeness){.state = COPY_GONE};
-    }
-    if (has_sender && row->sender.size > 0 && recipients == AGREEMENT_YES &&
-        subjects == AGREEMENT_YES) {
-        return (struct likeness){.state = COPY_GUESSED};
-    }
-    /* A filter may rewrite the subject or the From header, which not every log has. */
-    if (has_sender || subjects == AGREEMENT_YES ||
-        (subjects == AGREEMENT_UNKNOWN && held->from.size == 0)) {
-        return (struct likeness){COPY_UNSURE, CODE_COPY_SIMILAR};
-    }
-    return (struct likeness){.state = COPY_GONE};
-}
-
-static struct likeness compare_by_mid(const struct lookup_visit *own,
-                                      const struct quarantine_row *row,
-                                      const struct held_message *held)
-{
-    const struct rpc_wave_message *message = held->message;
-    const bool has_sender = is_same(row->sender, message->sender);
-    if (row->esa_mid != message->mid || (!has_sender && message->sender.size > 0)) {
-        return (struct likeness){.state = COPY_GONE};
-    }
-    const struct slice serial =
-        own->is_manager ? origins_find(&own->lookup->origins, row->esa_host) : own->serial;
-    if (serial.size > 0 && !entry_serials_equal(serial, message->serial)) {
-        return (struct likeness){.state = COPY_GONE};
-    }
-    const enum agreement recipients = compare_recipients(row, held->recipients);
-    const enum agreement subjects = compare_subjects(row, message->subject);
-    if (!has_sender) {
-        return (struct likeness){COPY_UNSURE, CODE_COPY_HAS_SENDER};
-    }
-    if (recipients == AGREEMENT_NO) {
-        return (struct likeness){COPY_UNSURE, CODE_COPY_OTHER_RECIPIENTS};
-    }
-    if (subjects == AGREEMENT_NO) {
-        return (struct likeness){COPY_UNSURE, CODE_COPY_OTHER_SUBJECT};
-    }
-    const bool is_sure =
-        serial.size > 0 && recipients == AGREEMENT_YES && subjects == AGREEMENT_YES;
-    return (struct likeness){.state = is_sure ? COPY_FOUND : COPY_GUESSED};
-}
-
-/* `is_timely`: the appliance was asked for this message's period. It matters if the row has no time. */
-static struct likeness compare(const struct lookup_visit *own, const struct quarantine_row *row,
-                               const struct held_message *held, bool is_timely)
-{
-    const bool is_spam = held_message_is_spam(held);
-    /* The appliance tells whole minutes. */
-    const uint64_t span_ms = (is_spam ? NEAR_MS : FAR_MS) + 60000;
-    if (row->received_ms == 0 ? !is_timely : !is_within(row, held, span_ms)) {
-        return (struct likeness){.state = COPY_GONE};
-    }
-    return is_spam ? compare_spam(row, held) : compare_by_mid(own, row, held);
+           (own->holder.is_manager ||
+            entry_serials_equal(own->holder.serial, held->message->serial));
 }
 
 static bool is_logged_in(const struct lookup *lookup, const struct held_message *held,
@@ -288,53 +97,140 @@ static void note_other_quarantine(struct lookup_visit *own, const struct quarant
     }
 }
 
-/* The message that already has this number of the quarantine; NULL if none does. */
-static const struct held_message *find_owner(const struct lookup_visit *own,
-                                             struct slice quarantine, uint64_t id)
+/* One message that is looked for. */
+struct sought {
+    const struct holder *holder;
+    const struct held_message *held;
+    struct finding *finding;
+    /* All was read that the quarantine holds for it within HELD_NEAR_MS, and within HELD_FAR_MS. */
+    bool is_near_read;
+    bool is_far_read;
+};
+
+/* The look into one quarantine. */
+struct look {
+    struct lookup_visit *own;
+    struct slice name;
+    bool is_spam;
+    struct sweep sweep;
+    struct sought *sought;
+    size_t count;
+};
+
+/* A row with the MID and another recipient is a doubt, so only spam is searched by recipient. */
+static struct quarantine_query query_for(const struct look *look, const struct held_message *held,
+                                         uint64_t from_ms, uint64_t to_ms, uint64_t margin_ms)
 {
-    for (size_t i = 0; i < own->lookup->count; i++) {
-        const struct held_message *held = &own->lookup->messages[i];
-        if (own->findings[i].state >= COPY_GUESSED && own->findings[i].id == id &&
-            is_same(held->quarantine, quarantine)) {
-            return held;
-        }
-    }
-    return NULL;
+    return (struct quarantine_query){
+        .quarantine = look->is_spam ? slice_of("") : look->name,
+        .from_ms = from_ms > margin_ms ? from_ms - margin_ms : 1,
+        .to_ms = to_ms + margin_ms,
+        .sender = look->is_spam ? slice_of("") : held->message->sender,
+        .recipient = look->is_spam ? held->recipient : slice_of(""),
+    };
 }
 
-static void match_rows(struct lookup_visit *own, const struct quarantine_query *query,
-                       const struct quarantine_rows *rows, size_t index, bool is_timely)
+static bool is_surely(const struct sweep_want *want, const struct sweep_row *row)
 {
-    const struct held_message *held = &own->lookup->messages[index];
-    struct finding *finding = &own->findings[index];
-    for (size_t i = 0; i < rows->count && finding->state < COPY_FOUND; i++) {
-        const struct quarantine_row *row = &rows->rows[i];
-        const enum copy_state state = compare(own, row, held, is_timely).state;
-        if (state < COPY_GUESSED || state <= finding->state) {
+    const struct sought *sought = want->context;
+    return held_likeness(sought->holder, row, sought->held).state == COPY_FOUND;
+}
+
+/* For the messages that have no row yet. */
+static void read_rows(struct look *look, uint64_t margin_ms)
+{
+    struct sweep_want *wants = arena_alloc(&look->sweep.arena, look->count, sizeof *wants);
+    size_t count = 0;
+    for (struct sought *one = look->sought; one < look->sought + look->count; one++) {
+        const struct held_message *held = one->held;
+        if (one->finding->state < COPY_GUESSED) {
+            wants[count++] = (struct sweep_want){
+                .query = query_for(look, held, held->message->at_ms, held->last_ms, margin_ms),
+                .is_message = is_surely,
+                .context = one};
+        }
+    }
+    sweep_find(&look->sweep, wants, count);
+    for (size_t i = 0; i < count; i++) {
+        struct sought *one = wants[i].context;
+        one->is_near_read |= wants[i].is_covered;
+        one->is_far_read = wants[i].is_covered && margin_ms == HELD_FAR_MS;
+    }
+}
+
+static void take_row(struct look *look, const struct sought *one, const struct sweep_row *row,
+                     enum copy_state state)
+{
+    *one->finding = (struct finding){
+        .state = row->owner == NULL ? state : COPY_SHARED,
+        .query = query_for(look, one->held, row->from_ms, row->to_ms, HELD_NEAR_MS),
+        .id = row->row.mid,
+        .exit_ms = row->row.exit_ms};
+    /* So the copy's search stays short when it is made alone. */
+    if (row->row.recipient_count > 0 && slice_equal(row->row.recipients[0], one->held->recipient)) {
+        one->finding->query.recipient = one->held->recipient;
+    }
+    note_other_quarantine(look->own, &row->row, (size_t)(one->finding - look->own->findings));
+    sweep_own(&look->sweep, row->row.mid, one->held->message);
+}
+
+/* Give each message without a row the first free one that is so alike. A guess needs all rows that could
+ * be its twin. */
+static void match_rows(struct look *look, enum copy_state state)
+{
+    for (const struct sought *one = look->sought; one < look->sought + look->count; one++) {
+        if (state == COPY_GUESSED && !one->is_near_read) {
             continue;
         }
-        const struct held_message *owner = find_owner(own, held->quarantine, row->mid);
-        if (owner == NULL || owner->message == held->message) {
-            *finding = (struct finding){
-                .state = owner == NULL ? state : COPY_SHARED, .query = *query, .id = row->mid};
-            note_other_quarantine(own, row, index);
+        for (size_t i = 0; i < look->sweep.count && one->finding->state < COPY_GUESSED; i++) {
+            const struct sweep_row *row = look->sweep.rows[i];
+            if ((row->owner == NULL || row->owner == one->held->message) &&
+                held_likeness(one->holder, row, one->held).state == state) {
+                take_row(look, one, row, state);
+            }
         }
     }
 }
 
-/* After match_rows() for all messages: look at the rows that are left over. */
-static void note_doubts(struct lookup_visit *own, const struct quarantine_rows *rows, size_t index,
-                        bool is_timely)
+static bool resembles_unfound(const struct look *look, const struct sweep_row *row)
 {
-    const struct held_message *held = &own->lookup->messages[index];
-    struct finding *finding = &own->findings[index];
-    for (size_t i = 0; i < rows->count && !finding->has_twin; i++) {
-        const struct likeness likeness = compare(own, &rows->rows[i], held, is_timely);
-        if (likeness.state == COPY_GONE ||
-            find_owner(own, held->quarantine, rows->rows[i].mid) != NULL) {
+    for (const struct sought *one = look->sought; one < look->sought + look->count; one++) {
+        if (one->finding->state < COPY_GUESSED &&
+            held_likeness(one->holder, row, one->held).state != COPY_GONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void read_spam_mids(struct look *look)
+{
+    const uint64_t end_ms = clock_monotonic_ms() + HEADERS_MS_MAX;
+    struct status status = look->sweep.status;
+    for (size_t i = 0; i < look->sweep.count && clock_monotonic_ms() < end_ms &&
+                       (!failed(status) || status.code == STATUS_NOT_FOUND);
+         i++) {
+        struct sweep_row *row = look->sweep.rows[i];
+        struct held_headers headers;
+        if (row->owner == NULL && resembles_unfound(look, row)) {
+            status = quarantine_read_headers(&look->own->visit, slice_of(""), row->row.mid,
+                                             &look->sweep.arena, &headers);
+            row->row.esa_mid = headers.mid;
+            row->row.esa_host = headers.received_from;
+        }
+    }
+}
+
+/* Look at the rows that no message has. */
+static void note_doubts(const struct look *look, const struct sought *one)
+{
+    struct finding *finding = one->finding;
+    for (size_t i = 0; i < look->sweep.count && !finding->has_twin; i++) {
+        if (look->sweep.rows[i]->owner != NULL) {
             continue;
         }
-        if (likeness.state == COPY_UNSURE) {
+        const struct likeness likeness = held_likeness(one->holder, look->sweep.rows[i], one->held);
+        if (likeness.state == COPY_UNSURE && finding->doubt == NULL) {
             finding->doubt = likeness.why;
         } else if (likeness.state == finding->state) {
             finding->doubt = CODE_COPY_TWINS;
@@ -343,151 +239,94 @@ static void note_doubts(struct lookup_visit *own, const struct quarantine_rows *
     }
 }
 
-static bool is_searched(const struct lookup_visit *own, size_t index, struct slice quarantine)
-{
-    const struct held_message *held = &own->lookup->messages[index];
-    return may_hold(own, held) && is_same(held->quarantine, quarantine);
-}
-
-static struct quarantine_query query_for(const struct held_message *held, struct slice name,
-                                         bool is_narrow)
-{
-    const bool is_spam = held_message_is_spam(held);
-    const uint64_t span_ms = is_narrow ? NEAR_MS : FAR_MS;
-    const uint64_t at_ms = held->message->at_ms;
-    return (struct quarantine_query){
-        .quarantine = is_spam ? slice_of("") : name,
-        .from_ms = at_ms > span_ms ? at_ms - span_ms : 1,
-        .to_ms = held->last_ms + span_ms,
-        .sender = is_spam ? slice_of("") : held->message->sender,
-        .recipient = is_spam || is_narrow ? held->recipient : slice_of(""),
-    };
-}
-
-/* Search for one message, and compare what comes with the others, too. True if there may be more. */
-static bool search(struct lookup_visit *own, size_t index, struct slice name, bool is_narrow)
-{
-    const struct lookup *lookup = own->lookup;
-    const struct held_message *held = &lookup->messages[index];
-    const struct quarantine_query query =
-        query_for(held, name, is_narrow || held_message_is_spam(held));
-    struct quarantine_rows rows;
-    struct arena arena = {0};
-    const struct status status = quarantine_search(&own->visit, &query, &arena, &rows);
-    if (failed(status)) {
-        own->status = status;
-        own->failed_quarantine = name;
-    }
-    for (size_t i = 0; i < lookup->count && !failed(status); i++) {
-        if (is_searched(own, i, held->quarantine)) {
-            match_rows(own, &query, &rows, i, i == index);
-        }
-    }
-    for (size_t i = 0; i < lookup->count && !failed(status); i++) {
-        if (is_searched(own, i, held->quarantine)) {
-            note_doubts(own, &rows, i, i == index);
-        }
-    }
-    arena_release(&arena);
-    return failed(status) || rows.is_cut;
-}
-
-static bool has_failed_for(const struct lookup_visit *own, struct slice name)
-{
-    return slice_equal(own->failed_quarantine, name) || visit_is_over(&own->visit);
-}
-
-/* True if the quarantine of this name surely lacks the message. */
-static bool look_in(struct lookup_visit *own, size_t index, struct slice name)
-{
-    struct finding *finding = &own->findings[index];
-    if (finding->state != COPY_UNREAD || has_failed_for(own, name)) {
-        return false;
-    }
-    const bool is_cut = search(own, index, name, false);
-    if (finding->state != COPY_UNREAD || has_failed_for(own, name)) {
-        return false;
-    }
-    if (is_cut) {
-        (void)search(own, index, name, true);
-    }
-    if (is_cut && !has_failed_for(own, name)) {
-        finding->error = CODE_COPY_TOO_MANY;
-    }
-    return !is_cut;
-}
-
 /* A quarantine that does not exist may look empty, so a name in capitals never shows that a copy is gone. */
-static void look_for(struct lookup_visit *own, size_t index)
+static void note_absence(const struct look *look, const struct sought *one)
 {
-    const struct held_message *held = &own->lookup->messages[index];
-    struct finding *finding = &own->findings[index];
-    /* The search for another message has covered only a part of the period in which a twin may be. */
-    if (finding->state == COPY_GUESSED && held_message_is_spam(held) &&
-        !has_failed_for(own, held->quarantine)) {
-        (void)search(own, index, held->quarantine, false);
-    }
-    if (held->respelt.size > 0) {
-        (void)look_in(own, index, held->respelt);
-    }
-    if (!look_in(own, index, held->quarantine)) {
-        return;
-    }
-    if (held->respelt.size == 0) {
-        finding->state = held->is_central && !own->is_manager ? COPY_NO_ACCESS : COPY_GONE;
+    if (!one->is_far_read) {
+        one->finding->error = failed(look->sweep.status) ? NULL : CODE_COPY_TOO_MANY;
+    } else if (one->held->respelt.size > 0) {
+        one->finding->error = CODE_COPY_GONE_OR_MISSPELT;
+    } else if (one->held->is_central && !one->holder->is_manager) {
+        one->finding->state = COPY_NO_ACCESS;
     } else {
-        finding->error = CODE_COPY_GONE_OR_MISSPELT;
+        one->finding->state = COPY_GONE;
     }
 }
 
-/* The log may have been read in the wrong time zone, so spam is gone only if nothing similar is held within FAR_MS.
- * What is found so far away is never taken. Call this after look_for() for all messages. */
-static void confirm_spam_gone(struct lookup_visit *own, size_t index)
+static void look_in(struct look *look)
 {
-    const struct held_message *held = &own->lookup->messages[index];
-    struct finding *finding = &own->findings[index];
-    if (!held_message_is_spam(held) || finding->state != COPY_GONE || finding->doubt != NULL) {
-        return;
+    read_rows(look, HELD_NEAR_MS);
+    match_rows(look, COPY_FOUND);
+    if (look->is_spam) {
+        read_spam_mids(look);
+        match_rows(look, COPY_FOUND);
     }
-    finding->state = COPY_UNREAD;
-    if (has_failed_for(own, held->quarantine)) {
-        return;
+    match_rows(look, COPY_GUESSED);
+    read_rows(look, HELD_FAR_MS);
+    match_rows(look, COPY_FOUND);
+    match_rows(look, COPY_GUESSED);
+    struct quarantine_settings settings = {0};
+    if (failed(look->sweep.status)) {
+        look->own->status = look->sweep.status;
+    } else if (!look->is_spam && look->sweep.count > 0) {
+        settings = quarantine_read_settings(&look->own->visit, look->name);
     }
-    const struct quarantine_query query = query_for(held, held->quarantine, false);
-    struct quarantine_rows rows;
-    struct arena arena = {0};
-    const struct status status = quarantine_search(&own->visit, &query, &arena, &rows);
-    if (failed(status)) {
-        own->status = status;
-        own->failed_quarantine = held->quarantine;
-    } else if (rows.is_cut) {
-        finding->error = CODE_COPY_TOO_MANY;
-    } else {
-        finding->state = COPY_GONE;
-    }
-    for (size_t i = 0; !failed(status) && i < rows.count; i++) {
-        if (compare_spam(&rows.rows[i], held).state != COPY_GONE &&
-            find_owner(own, held->quarantine, rows.rows[i].mid) == NULL) {
-            finding->doubt = CODE_COPY_OTHER_TIME;
+    for (const struct sought *one = look->sought; one < look->sought + look->count; one++) {
+        note_doubts(look, one);
+        one->finding->exit_action = settings.exit_action;
+        if (one->finding->state == COPY_UNREAD) {
+            note_absence(look, one);
         }
     }
-    arena_release(&arena);
+}
+
+static struct slice name_of(const struct held_message *held, bool is_respelt)
+{
+    return is_respelt ? held->respelt : held->quarantine;
+}
+
+/* Look once into each quarantine, under its name in the log or its likely spelling. */
+static void look_in_all(struct lookup_visit *own, bool is_respelt)
+{
+    const struct held_message *messages = own->lookup->messages;
+    const size_t count = own->lookup->count;
+    struct sought *sought = arena_alloc(&own->visit.arena, count, sizeof *sought);
+    bool *is_taken = arena_alloc(&own->visit.arena, count, sizeof *is_taken);
+    for (size_t first = 0; first < count; first++) {
+        struct look look = {.own = own,
+                            .name = name_of(&messages[first], is_respelt),
+                            .is_spam = held_message_is_spam(&messages[first]),
+                            .sweep.visit = &own->visit,
+                            .sought = sought};
+        for (size_t i = first; i < count && look.name.size > 0; i++) {
+            if (!is_taken[i] && own->findings[i].state == COPY_UNREAD &&
+                slice_equal(name_of(&messages[i], is_respelt), look.name)) {
+                is_taken[i] = true;
+                sought[look.count++] = (struct sought){
+                    .holder = &own->holder, .held = &messages[i], .finding = &own->findings[i]};
+            }
+        }
+        if (look.count > 0) {
+            look_in(&look);
+            arena_release(&look.sweep.arena);
+        }
+    }
 }
 
 static void run_visit(struct visit *visit)
 {
     struct lookup_visit *own = (struct lookup_visit *)visit;
     /* The entry may have been replaced while the visit waited for its turn. */
-    own->status = slice_equal(visit->entry.access.serial, own->serial)
+    own->status = slice_equal(visit->entry.access.serial, own->holder.serial)
                       ? gateway_identify(visit)
                       : fail_as(STATUS_REFUSED, CODED_VISIT_LOGIN_REPLACED());
-    const bool is_identified = !failed(own->status);
-    for (size_t i = 0; i < own->lookup->count && is_identified; i++) {
-        look_for(own, i);
+    if (failed(own->status)) {
+        return;
     }
+    look_in_all(own, true);
+    look_in_all(own, false);
     for (size_t i = 0; i < own->lookup->count; i++) {
         struct finding *finding = &own->findings[i];
-        confirm_spam_gone(own, i);
         if (finding->doubt != NULL && (finding->has_twin || finding->state < COPY_GUESSED)) {
             finding->state = COPY_UNSURE;
             finding->error = finding->doubt;
@@ -562,6 +401,8 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
     }
     if (best != NULL && finding.state >= COPY_GUESSED) {
         out->id = finding.id;
+        out->exit_ms = finding.exit_ms;
+        out->exit_action = finding.exit_action;
         out->also_in = slice_of(best->findings[index].also_in);
         out->generation = best->visit.entry.generation;
         out->search = (struct rpc_quarantine_search){
@@ -612,8 +453,7 @@ static void add_visit(struct lookup *lookup, const struct entry_access *access)
     struct lookup_visit *own = &lookup->visits[lookup->visit_count];
     bool is_needed = false;
     own->lookup = lookup;
-    own->serial = access->serial;
-    own->is_manager = entry_is_manager(access);
+    own->holder = (struct holder){access->serial, entry_is_manager(access), &lookup->origins};
     own->findings = arena_alloc(&lookup->call->arena, lookup->count, sizeof *own->findings);
     for (size_t i = 0; i < lookup->count; i++) {
         if (may_hold(own, &lookup->messages[i])) {

@@ -1,19 +1,10 @@
 /*
  * Finding messages that the logs call held among those that the appliances hold now.
  *
- * A MID is unique only on one gateway, and begins again when that is reset. So a row of a quarantine is
- * compared with the log by gateway, MID, envelope sender, recipients, subject and time:
- *
- *   found    all agree
- *   guessed  none differs, but one cannot be compared. The spam quarantine tells no MID, so there
- *            sender, recipient and subject must agree, within 10 minutes
- *   unsure   it has the MID, but another recipient or subject, or only one side has a sender; or two
- *            rows fit equally; or it is spam of which only the sender or only the subject agrees.
- *            The answer has no number, so that nobody acts on it
- *
- * The page compares a single message likewise (held_match.ts). tests/web/held_cases.json tests both.
- *
- * Each appliance is visited once. One search by sender usually shows many of the messages.
+ * Each appliance is visited once, and each of its quarantines swept (sweep.h) around the logged times.
+ * A message that is not there is looked for within a day before it counts as gone. held_likeness.h says
+ * which row is which message. If two rows fit equally, the copy is unsure: its answer has no number, so
+ * that nobody acts on it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -34,6 +25,8 @@ struct held_message {
     struct slice quarantine;
     /* If the name is in capitals, as CEF logs write every name: its likely spelling. Otherwise empty. */
     struct slice respelt;
+    /* As logged: what an external spam quarantine answered. */
+    struct slice response;
     struct slice recipient;
     /* Texts: all for whom this copy is held. */
     struct codec_list recipients;

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "catalogue/appliance_calls.h"
+#include "catalogue/quarantines.h"
 #include "filters.h"
 #include "https/reason.h"
 #include "listing.h"
@@ -18,6 +19,8 @@
 #define TRIAL_SPAN_MS (UINT64_C(30) * 24 * 3600 * 1000)
 /* The one that the manual's filters name. */
 #define USUAL_QUARANTINE "Policy"
+/* So that the names of filters fit a message. */
+#define NAMES_SIZE_MAX 110
 
 static struct need *add_need(struct readiness *readiness, const struct coded_draft *name)
 {
@@ -54,14 +57,52 @@ static void add_trial(struct trials *trials, const char *quarantine)
 
 /* ---- Dictionaries and filters ---- */
 
-static void check_filter(struct readiness *out, size_t index, const struct filters *filters)
+static bool is_message_filter(const struct filters *filters, struct slice name)
+{
+    for (size_t i = 0; i < filters->count; i++) {
+        if (slice_equal(filters->all[i].name, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The quarantine names its filters, but not their conditions. `*words` stays if it has no others. */
+static void name_other_filters(struct visit *visit, const struct filters *filters,
+                               const char *dictionary, struct status *words)
+{
+    const struct codec_list all =
+        quarantine_read_filters(visit, slice_of(USUAL_QUARANTINE), &visit->arena);
+    const struct slice *names = all.items;
+    struct buffer others = {0};
+    for (size_t i = 0; i < all.count; i++) {
+        if (!is_message_filter(filters, names[i])) {
+            buffer_print(&others, "%s%.*s", others.size > 0 ? ", " : "", SLICE_ARG(names[i]));
+        }
+    }
+    if (others.size > NAMES_SIZE_MAX) {
+        others.size = slice_cut(buffer_slice(&others), NAMES_SIZE_MAX).size;
+        buffer_print(&others, "...");
+    }
+    if (others.size > 0) {
+        *words =
+            reason_of(CODED_FILTER_UNSEEN(dictionary, USUAL_QUARANTINE, buffer_slice(&others)));
+    }
+    buffer_release(&others);
+}
+
+static void check_filter(struct visit *visit, struct readiness *out, size_t index,
+                         const struct filters *filters)
 {
     static const enum need_state states[] = {[FILTER_MISSING] = NEED_UNSURE,
                                              [FILTER_OFF] = NEED_FAILED,
                                              [FILTER_UNCLEAR] = NEED_UNSURE,
                                              [FILTER_PRECEDED] = NEED_UNSURE,
                                              [FILTER_WORKS] = NEED_OK};
-    const struct filter_verdict verdict = filters_judge(filters, &term_dictionaries[index]);
+    struct filter_verdict verdict = filters_judge(filters, &term_dictionaries[index]);
+    if (verdict.state == FILTER_MISSING) {
+        name_other_filters(visit, filters, term_dictionaries[index].name, &verdict.words);
+    }
     settle(add_need(out, CODED_NEED_FILTER(term_dictionaries[index].name)), states[verdict.state],
            verdict.words);
     if (verdict.quarantine[0] != '\0') {
@@ -91,7 +132,7 @@ static void check_listing(struct visit *visit, struct readiness *out)
             settle(add_need(out, CODED_NEED_FILTER(dictionary->name)), NEED_UNSURE,
                    fail_as(read.code, CODED_FILTERS_UNREAD(&read)));
         } else {
-            check_filter(out, i, &filters);
+            check_filter(visit, out, i, &filters);
         }
     }
     arena_release(&arena);
@@ -143,6 +184,26 @@ void readiness_add_quarantines(struct readiness *readiness, const struct trials 
     }
 }
 
+/* After a search that was accepted. No published route has the spam quarantine's settings. */
+static void judge_settings(struct visit *visit, struct trial *trial)
+{
+    if (trial->quarantine[0] == '\0') {
+        trial->status = trial->result == TRIAL_EMPTY ? reason_of(CODED_TRIAL_ANSWERS()) : OK;
+        return;
+    }
+    const struct quarantine_settings settings =
+        quarantine_read_settings(visit, slice_of(trial->quarantine));
+    if (trial->result == TRIAL_EMPTY && !settings.is_granted) {
+        trial->result = TRIAL_UNSURE;
+        trial->status =
+            reason_of(settings.is_read ? CODED_TRIAL_NOT_GRANTED(visit->entry.access.rest_user)
+                                       : CODED_TRIAL_EMPTY());
+    } else if (settings.exit_action.size > 0 && settings.period > 0 && settings.unit.size > 0) {
+        trial->status =
+            reason_of(CODED_TRIAL_KEEPS(settings.exit_action, settings.period, settings.unit));
+    }
+}
+
 static void try_quarantine(struct visit *visit, struct trial *trial)
 {
     const uint64_t now_ms = clock_now_ms();
@@ -155,6 +216,7 @@ static void try_quarantine(struct visit *visit, struct trial *trial)
     trial->status = quarantine_search(visit, &query, &arena, &found);
     if (!failed(trial->status)) {
         trial->result = found.count > 0 ? TRIAL_HOLDS : TRIAL_EMPTY;
+        judge_settings(visit, trial);
     } else if (trial->status.code == STATUS_REFUSED && !found.is_denied) {
         trial->result = TRIAL_REFUSED;
     } else {
@@ -197,10 +259,10 @@ void readiness_add_central(struct readiness *readiness, const struct trials *tri
 static void settle_quarantine(struct need *need, const struct trial *trial, bool is_central,
                               bool may_be_elsewhere)
 {
-    if (trial->result == TRIAL_HOLDS) {
-        settle(need, NEED_OK, OK);
-    } else if (trial->result == TRIAL_EMPTY) {
-        settle(need, NEED_UNSURE, reason_of(CODED_TRIAL_EMPTY()));
+    if (trial->result >= TRIAL_EMPTY) {
+        settle(need, NEED_OK, trial->status);
+    } else if (trial->result == TRIAL_UNSURE) {
+        settle(need, NEED_UNSURE, trial->status);
     } else if (trial->result == TRIAL_REFUSED && may_be_elsewhere) {
         settle(need, NEED_UNSURE, fail_as(STATUS_REFUSED, CODED_TRIAL_REFUSED(&trial->status)));
     } else {

@@ -35,12 +35,21 @@ struct need {
 };
 
 /* What an appliance answers for a quarantine, from the worst to the best. */
-enum trial_result { TRIAL_NONE, TRIAL_REFUSED, TRIAL_FAILED, TRIAL_EMPTY, TRIAL_HOLDS };
+enum trial_result {
+    TRIAL_NONE,
+    TRIAL_REFUSED,
+    TRIAL_FAILED,
+    /* It shows no message, and its settings do not say that it would. */
+    TRIAL_UNSURE,
+    TRIAL_EMPTY,
+    TRIAL_HOLDS,
+};
 
 struct trial {
     /* Empty: the spam quarantine. */
     char quarantine[sizeof QUARANTINE_POLICY_MARK + STORE_NAME_SIZE_MAX];
     enum trial_result result;
+    /* The failure, or else what is said of the quarantine; may be OK. */
     struct status status;
 };
 

@@ -23,10 +23,13 @@
 /* Of an appliance's words about a refused login: what muster adds to them must fit a message. */
 #define REFUSAL_WORDS_SIZE_MAX 80
 
+/* The call's context is the request's `large`. */
 static size_t on_bytes(char *bytes, size_t size, size_t count, void *context)
 {
     struct http_call *call = context;
-    call->overflowed = size * count > REST_ANSWER_SIZE_MAX - call->received.size;
+    const size_t size_max =
+        call->context != NULL ? REST_LARGE_ANSWER_SIZE_MAX : REST_ANSWER_SIZE_MAX;
+    call->overflowed = size * count > size_max - call->received.size;
     return !call->overflowed && buffer_try_append(&call->received, bytes, size * count)
                ? size * count
                : 0;
@@ -128,7 +131,8 @@ static struct status perform(struct visit *visit, struct http_call *call, struct
         return failure(visit, call, code);
     }
     out->code = (unsigned)answered;
-    out->body = arena_try_copy(&visit->arena, buffer_slice(&call->received));
+    out->body = arena_try_copy(call->context != NULL ? call->context : &visit->arena,
+                               buffer_slice(&call->received));
     return out->body.data == NULL ? fail_as(STATUS_UNKNOWN, CODED_REST_NO_MEMORY()) : OK;
 }
 
@@ -224,6 +228,7 @@ static struct status exchange(struct visit *visit, struct rest_request request,
                     request.body.size > 0 ? "Content-Type: application/json" : NULL},
         .body = request.body,
         .once = true,
+        .context = request.large,
         .ca_pem = access->rest_ca,
     };
     status = perform(visit, &call, out);
@@ -246,14 +251,14 @@ static struct status try_login(struct visit *visit, struct rest_answer *out)
     char password[ENCODED_SIZE];
     char body[3 * ENCODED_SIZE];
     if (!entry_is_manager(&visit->entry.access)) {
-        return exchange(visit, (struct rest_request){"GET", slice_of("/health"), {0}}, out);
+        return exchange(visit, (struct rest_request){"GET", slice_of("/health"), {0}, NULL}, out);
     }
     encode(visit->entry.access.rest_user, user);
     encode(secret_slice(&visit->password), password);
     (void)snprintf(body, sizeof body, "{\"data\":{\"userName\":\"%s\",\"passphrase\":\"%s\"}}",
                    user, password);
-    const struct status status =
-        exchange(visit, (struct rest_request){"POST", slice_of("/login"), slice_of(body)}, out);
+    const struct status status = exchange(
+        visit, (struct rest_request){"POST", slice_of("/login"), slice_of(body), NULL}, out);
     secret_wipe(password, sizeof password);
     secret_wipe(body, sizeof body);
     return status;

@@ -15,6 +15,8 @@
 #define HTTP_UNAUTHORIZED 401
 
 #define REST_ANSWER_SIZE_MAX ((size_t)1 << 20U)
+/* Of a whole message, or of a dictionary that others have filled. */
+#define REST_LARGE_ANSWER_SIZE_MAX ((size_t)16 << 20U)
 /* With its terminating zero. */
 #define REST_PIN_SIZE (STORE_NAME_SIZE_MAX + 1)
 
@@ -24,11 +26,13 @@ struct rest_request {
     struct slice path;
     /* JSON, or empty. */
     struct slice body;
+    /* If it is not NULL, the answer may be a large one, and is allocated here. */
+    struct arena *large;
 };
 
 struct rest_answer {
     unsigned code;
-    /* In the visit's arena. */
+    /* In the visit's arena, or in `large`. */
     struct slice body;
 };
 

@@ -17,6 +17,7 @@
 #include "appliance/gateway.h"
 #include "appliance/origin.h"
 #include "appliance/survey.h"
+#include "appliance/sweep.h"
 #include "base/clock.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/requests.h"
@@ -41,6 +42,7 @@ struct held_visit {
     struct arena arena;
     struct status status;
     struct quarantine_rows found;
+    struct held_headers headers;
     /* Of the entry that was searched. */
     char serial[STORE_SERIAL_SIZE_MAX + 1];
     bool is_manager;
@@ -50,12 +52,53 @@ struct held_visit {
 struct held_search {
     struct call *call;
     struct quarantine_query query;
+    /* If it is not 0, only the message with this number is wanted, from whichever page. */
+    uint64_t id;
+    uint64_t generation;
+    bool wants_headers;
+    struct status (*use)(struct held_search *search, const struct quarantine_row *row);
     struct held_visit *visits;
     size_t visit_count;
     size_t done_count;
     /* What was found is valid until it returns. */
     struct status (*next)(struct held_search *search);
 };
+
+/* An action keeps the MID. Spam has it as its number at a gateway, and otherwise in its headers. */
+static void add_spam_mid(struct held_visit *own, struct quarantine_row *row)
+{
+    if (!own->is_manager) {
+        row->esa_mid = row->mid;
+    } else if (!failed(quarantine_read_headers(&own->visit, slice_of(""), row->mid, &own->arena,
+                                               &own->headers)) &&
+               own->headers.mid != 0) {
+        row->esa_mid = own->headers.mid;
+        row->esa_host = own->headers.received_from;
+    }
+}
+
+static struct status find_one(struct held_visit *own)
+{
+    struct held_search *search = own->search;
+    struct sweep sweep = {.visit = &own->visit};
+    struct sweep_want want = {
+        .query = search->query, .is_message = sweep_has_number, .context = &search->id};
+    sweep_find(&sweep, &want, 1);
+    own->arena = sweep.arena; /* Moved. */
+    if (want.found == NULL) {
+        own->found.is_cut = !want.is_covered;
+        return sweep.status;
+    }
+    own->found = (struct quarantine_rows){.rows = &want.found->row, .count = 1};
+    if (search->wants_headers) {
+        return quarantine_read_headers(&own->visit, search->query.quarantine, search->id,
+                                       &own->arena, &own->headers);
+    }
+    if (search->query.quarantine.size == 0) {
+        add_spam_mid(own, &want.found->row);
+    }
+    return OK;
+}
 
 static void run_search(struct visit *visit)
 {
@@ -64,7 +107,9 @@ static void run_search(struct visit *visit)
     own->is_manager = entry_is_manager(&visit->entry.access);
     own->status = gateway_identify(visit);
     if (!failed(own->status)) {
-        own->status = quarantine_search(visit, &own->search->query, &own->arena, &own->found);
+        own->status = own->search->id != 0
+                          ? find_one(own)
+                          : quarantine_search(visit, &own->search->query, &own->arena, &own->found);
     }
 }
 
@@ -106,8 +151,9 @@ static struct status read_query(const struct rpc_quarantine_search *params,
     return out->from_ms <= to_ms ? OK : fail_as(STATUS_INVALID, CODED_QUARANTINE_PERIOD_REVERSED());
 }
 
+/* `wanted` has `next`, and for one message the fields from `id` to `use`. */
 static struct status begin_search(struct call *call, const struct rpc_quarantine_search *params,
-                                  struct status (*next)(struct held_search *search))
+                                  struct held_search wanted)
 {
     struct codec_list names;
     struct status status = action_gateways(call, ACTION_ON_QUARANTINES, params->appliance, &names);
@@ -116,8 +162,10 @@ static struct status begin_search(struct call *call, const struct rpc_quarantine
     }
     struct held_search *search = arena_alloc(&call->arena, 1, sizeof *search);
     struct held_visit *visits = arena_alloc(&call->arena, names.count, sizeof *visits);
-    *search = (struct held_search){
-        .call = call, .visits = visits, .visit_count = names.count, .next = next};
+    *search = wanted;
+    search->call = call;
+    search->visits = visits;
+    search->visit_count = names.count;
     status = read_query(params, &search->query);
     if (failed(status)) {
         return status;
@@ -164,6 +212,7 @@ static struct rpc_quarantine_message show_message(struct found_row found,
         .id = row->mid,
         .mid = row->esa_mid,
         .at_ms = row->received_ms,
+        .exit_ms = row->exit_ms,
         .sender = row->sender,
         .recipients = {row->recipients, row->recipient_count},
         .recipient_count = row->recipient_total,
@@ -214,7 +263,54 @@ static struct status reply_search(struct held_search *search)
 
 struct status handle_quarantine_search(struct call *call, const struct rpc_quarantine_search *in)
 {
-    return begin_search(call, in, reply_search);
+    return begin_search(call, in, (struct held_search){.next = reply_search});
+}
+
+/* ---- One message ---- */
+
+static struct status pick_message(struct held_search *search)
+{
+    const struct held_visit *own = &search->visits[0];
+    /* Not as CODE_AT_APPLIANCE, which tells callers that the appliance is silent. */
+    if (own->visit.status.code == STATUS_UNREACHABLE) {
+        return call_fail_unchanged(search->call, own->visit.status);
+    }
+    if (own->visit.has_run && own->visit.entry.generation != search->generation) {
+        return call_refuse(search->call, REFUSAL_APPLIANCE_CHANGED);
+    }
+    for (size_t i = 0; i < own->found.count; i++) {
+        if (own->found.rows[i].mid == search->id) {
+            return search->use(search, &own->found.rows[i]);
+        }
+    }
+    if (failed(own->status)) {
+        return call_fail_unchanged(
+            search->call,
+            fail_as(STATUS_UNREACHABLE, CODED_AT_APPLIANCE(own->visit.name, &own->status)));
+    }
+    return call_fail_unchanged(search->call,
+                               fail_as(STATUS_NOT_FOUND, own->found.is_cut
+                                                             ? CODED_QUARANTINE_SEARCH_CUT()
+                                                             : CODED_QUARANTINE_SEARCH_OUTDATED()));
+}
+
+static struct status reply_headers(struct held_search *search, const struct quarantine_row *row)
+{
+    (void)row;
+    return call_reply(search->call, &search->visits[0].headers.shown);
+}
+
+struct status handle_quarantine_headers(struct call *call, const struct rpc_quarantine_copy *in)
+{
+    if (in->search.appliance.size == 0) {
+        return fail_as(STATUS_INVALID, CODED_HELD_NEEDS_APPLIANCE());
+    }
+    return begin_search(call, &in->search,
+                        (struct held_search){.next = pick_message,
+                                             .id = in->id,
+                                             .generation = in->generation,
+                                             .wants_headers = true,
+                                             .use = reply_headers});
 }
 
 /* ---- quarantine.release and quarantine.delete ---- */
@@ -262,33 +358,6 @@ static struct status ask_for_act(struct held_search *search, const struct quaran
     return action_request_remedy(call, &remedy);
 }
 
-static struct status pick_message(struct held_search *search)
-{
-    const struct act_state *state = search->call->state;
-    const struct held_visit *own = &search->visits[0];
-    /* Not as CODE_AT_APPLIANCE, which tells callers that the appliance is silent. */
-    if (own->visit.status.code == STATUS_UNREACHABLE) {
-        return call_fail_unchanged(search->call, own->visit.status);
-    }
-    if (own->visit.has_run && own->visit.entry.generation != state->params.generation) {
-        return call_refuse(search->call, REFUSAL_APPLIANCE_CHANGED);
-    }
-    for (size_t i = 0; i < own->found.count; i++) {
-        if (own->found.rows[i].mid == state->params.id) {
-            return ask_for_act(search, &own->found.rows[i]);
-        }
-    }
-    if (failed(own->status)) {
-        return call_fail_unchanged(
-            search->call,
-            fail_as(STATUS_UNREACHABLE, CODED_AT_APPLIANCE(own->visit.name, &own->status)));
-    }
-    return call_fail_unchanged(search->call,
-                               fail_as(STATUS_NOT_FOUND, own->found.is_cut
-                                                             ? CODED_QUARANTINE_SEARCH_CUT()
-                                                             : CODED_QUARANTINE_SEARCH_OUTDATED()));
-}
-
 static struct status act(struct call *call, const struct rpc_quarantine_act *in,
                          enum remedy_kind kind)
 {
@@ -308,7 +377,10 @@ static struct status act(struct call *call, const struct rpc_quarantine_act *in,
         /* The search may take it as a list, but the action would not. */
         return call_fail_unchanged(call, fail_as(STATUS_INVALID, CODED_HELD_NEEDS_QUARANTINE()));
     }
-    return begin_search(call, &state->params.search, pick_message);
+    return begin_search(
+        call, &state->params.search,
+        (struct held_search){
+            .next = pick_message, .id = in->id, .generation = in->generation, .use = ask_for_act});
 }
 
 struct status handle_quarantine_release(struct call *call, const struct rpc_quarantine_act *in)

@@ -26,6 +26,11 @@ static const struct {
     {ROW "\"date\":\"20 Sep ", "\"}}]}"},
     {ROW "\"received\":\"20 Sep 2022 15:13 (GMT ", ")\"}}]}"},
     {ROW "\"serialNumber\":\"", "\"}}]}"},
+    {"{\"data\":{\"mid\":1,\"attributes\":{\"messageBody\":\"", "\"}}}"},
+    {"{\"data\":{\"mid\":1,\"attributes\":{\"messageBody\":\"Received: from a<br>X-IronPort-MID: ",
+     "\"}}}"},
+    {"{\"data\":{\"quarantine_users\":[\"u\"],\"quarantine_retention_units\":", "}}"},
+    {"{\"data\":{\"quarantine_filters\":[{\"name\":", "}]}}"},
     {FILTER, "\"}]}"},
     {FILTER "dictionary-match('muster_urls') quarantine(", "\"}]}"},
     {FILTER "dictionary-match('muster_urls')\",\"invalid_reason\":\"", "\"}]}"},
@@ -65,6 +70,26 @@ static void check_filters(struct slice body, struct arena *arena)
     }
 }
 
+static void check_quarantine(struct slice body, struct arena *arena)
+{
+    struct held_headers read;
+    unsigned code = 0;
+    if (!failed(gateway_reply_headers(body, 1, true, arena, &read))) {
+        const struct slice lines = read.shown.headers;
+        fuzz_must(slice_is_text(lines) && lines.size <= REMEDY_HEADERS_SIZE_MAX,
+                  "headers can be sent");
+        for (size_t at = 0; at < lines.size; at++) {
+            fuzz_must(slice_control_at(lines, at, &code) == 0 || code == '\n',
+                      "headers are printable");
+        }
+    }
+    check_text(gateway_reply_settings(body, slice_of("u")).unit);
+    const struct codec_list names = gateway_reply_filter_names(body, arena);
+    for (size_t i = 0; i < names.count; i++) {
+        check_text(((const struct slice *)names.items)[i]);
+    }
+}
+
 static void read_all(struct slice body)
 {
     struct arena arena = {0};
@@ -78,7 +103,7 @@ static void read_all(struct slice body)
         fuzz_must(dictionary.terms[i].size > 0 && slice_is_text(dictionary.terms[i]),
                   "a term is text");
     }
-    const bool has_rows = !failed(gateway_reply_rows(body, &arena, &found));
+    const bool has_rows = !failed(gateway_reply_rows(body, 0, &arena, &found));
     fuzz_must(found.count <= (has_rows ? QUARANTINE_ROWS_MAX : 0), "rows are bounded");
     for (size_t i = 0; i < found.count; i++) {
         check_row(&found.rows[i]);
@@ -86,6 +111,7 @@ static void read_all(struct slice body)
     fuzz_must(has_data || gateway_reply_count(body) == UINT64_MAX, "a count comes from `data`");
     fuzz_must(!is_dictionary || !gateway_reply_lacks(body, "d"), "a dictionary is there or not");
     check_filters(body, &arena);
+    check_quarantine(body, &arena);
     gateway_reply_serial(body, serial);
     fuzz_must(slice_is_text(slice_of(serial)), "a serial number can be stored");
     arena_release(&arena);

@@ -109,6 +109,7 @@ target_include_directories(gateway_call PRIVATE $<TARGET_PROPERTY:server,ROOM_FO
 target_link_libraries(gateway_call PRIVATE server PkgConfig::CURL PkgConfig::JANSSON room_flags)
 add_system_test(appliance_rest 120 COST 15)
 add_system_test(appliance_setup 180 COST 45)
+add_system_test(held_copies 240 RELEASED COST 20)
 add_system_test(appliance_guards 120 COST 25)
 add_system_test(appliance_silent 300 COST 8)
 add_system_test(cloud_check 240 COST 15)

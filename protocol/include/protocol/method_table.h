@@ -532,6 +532,10 @@
         rpc_quarantine_search, rpc_quarantine_messages,                                            \
         OPERATOR, LEADER, WEB, NO, NONE, NEVER, QUARANTINE,                                        \
         "Ask the gateways what a quarantine holds now. That for spam is called `spam`.")           \
+    ROW(RPC_QUARANTINE_HEADERS, quarantine_headers, "quarantine.headers",                          \
+        rpc_quarantine_copy, rpc_quarantine_headers,                                               \
+        OPERATOR, LEADER, WEB, NO, NONE, NEVER, HELD_COPY,                                         \
+        "Read the headers of a held message that this search finds.")                              \
     ROW(RPC_QUARANTINE_RELEASE, quarantine_release, "quarantine.release",                          \
         rpc_quarantine_act, rpc_pivot_answer, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,    \
         "Release a message that this search finds, at most once.")                                 \

@@ -88,6 +88,8 @@ struct rpc_quarantine_message {
     struct slice gateway;
     /* `sender` is the address of the From header: the spam quarantine tells no envelope sender. */
     bool from_header;
+    /* When it leaves the quarantine by itself; 0 if that is not told. */
+    uint64_t exit_ms;
 };
 extern const struct codec rpc_quarantine_message_codec;
 
@@ -117,5 +119,24 @@ struct rpc_quarantine_act {
     struct slice casebook;
 };
 extern const struct codec rpc_quarantine_act_codec;
+
+/* ---- quarantine.headers ---- */
+
+#define REMEDY_HEADERS_SIZE_MAX 32768
+
+/* All as in struct rpc_quarantine_act. */
+struct rpc_quarantine_copy {
+    struct rpc_quarantine_search search;
+    uint64_t id;
+    uint64_t generation;
+};
+extern const struct codec rpc_quarantine_copy_codec;
+
+struct rpc_quarantine_headers {
+    /* The sender wrote most of them. Each line ends in a line feed, the only control character. */
+    struct slice headers;
+    bool cut;
+};
+extern const struct codec rpc_quarantine_headers_codec;
 
 #endif

@@ -148,6 +148,9 @@ struct rpc_held_copy {
     bool further;
     /* A quarantine that holds it too, of which the logs do not tell. A release leaves it there. */
     struct slice also_in;
+    /* When it leaves the quarantine by itself, and how: "release" or "delete". 0 and empty if not told. */
+    uint64_t exit_ms;
+    struct slice exit_action;
     /* What is logged of its author, if that differs from the reported mail: "From: shop.example",
      * "Reply-To: ann@shop.example", or "Reply-To: <>" for none. */
     struct slice other_header;

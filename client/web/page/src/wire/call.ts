@@ -46,6 +46,7 @@ const patience: Partial<Record<Method, number>> = {
   'dictionary.add': 65_000,
   'dictionary.remove': 65_000,
   'quarantine.search': 65_000,
+  'quarantine.headers': 65_000,
   'quarantine.release': 65_000,
   'quarantine.delete': 65_000,
 };

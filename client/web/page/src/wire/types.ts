@@ -1300,6 +1300,8 @@ export interface Tables {
     also_in: string;
     other_header: string;
     error_coded: CodedField;
+    exit: Time;
+    exit_action: string;
   };
   quarantine_search: {
     quarantine: string;
@@ -1594,6 +1596,16 @@ export interface Tables {
     serial: string;
     gateway: string;
     from_header: boolean;
+    exit: Time;
+  };
+  quarantine_copy: {
+    search: QuarantineSearch;
+    id: number;
+    generation: number;
+  };
+  quarantine_headers: {
+    headers: string;
+    cut: boolean;
   };
   quarantine_act: {
     search: QuarantineSearch;
@@ -1880,6 +1892,8 @@ export type DictionaryTerms = Narrowed<'dictionary_terms'>;
 export type DictionaryTerm = Narrowed<'dictionary_term'>;
 export type QuarantineMessages = Narrowed<'quarantine_messages'>;
 export type QuarantineMessage = Narrowed<'quarantine_message'>;
+export type QuarantineCopy = Narrowed<'quarantine_copy'>;
+export type QuarantineHeaders = Narrowed<'quarantine_headers'>;
 export type QuarantineAct = Narrowed<'quarantine_act'>;
 export type Archive = Narrowed<'archive'>;
 export type Directory = Narrowed<'directory'>;
@@ -2000,6 +2014,7 @@ export interface Methods {
   'dictionary.remove': [DictionaryChange, PivotAnswer];
   'dictionary.show': [Name, DictionaryTerms];
   'quarantine.search': [QuarantineSearch, QuarantineMessages];
+  'quarantine.headers': [QuarantineCopy, QuarantineHeaders];
   'quarantine.release': [QuarantineAct, PivotAnswer];
   'quarantine.delete': [QuarantineAct, PivotAnswer];
   'archive.status': [Empty, Archive];
@@ -2074,6 +2089,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'dictionary.remove': 'operator',
   'dictionary.show': 'operator',
   'quarantine.search': 'operator',
+  'quarantine.headers': 'operator',
   'quarantine.release': 'operator',
   'quarantine.delete': 'operator',
   'directory.status': 'admin',

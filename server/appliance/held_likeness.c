@@ -1,0 +1,223 @@
+/*
+ * Comparing a row with the log.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "held_likeness.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "catalogue/appliance_calls.h"
+#include "catalogue/quarantines.h"
+#include "store/entry.h"
+
+/* An appliance tells whole minutes. */
+#define ROUNDING_MS 60000
+/* In UTF-8. A text is cut between characters. */
+#define CHARACTER_SIZE_MAX 4
+
+static bool is_same(struct slice one, struct slice other)
+{
+    return one.size == other.size &&
+           (one.size == 0 || strncasecmp(one.data, other.data, one.size) == 0);
+}
+
+static bool has_recipient(const struct quarantine_row *row, struct slice recipient)
+{
+    for (size_t i = 0; i < row->recipient_count; i++) {
+        if (is_same(row->recipients[i], recipient)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum agreement { AGREEMENT_NO, AGREEMENT_UNKNOWN, AGREEMENT_YES };
+
+static enum agreement compare_recipients(const struct quarantine_row *row, struct codec_list logged)
+{
+    const struct slice *names = logged.items;
+    for (size_t i = 0; i < logged.count; i++) {
+        if (has_recipient(row, names[i])) {
+            return AGREEMENT_YES;
+        }
+    }
+    const bool is_whole = row->recipient_count > 0 && row->recipient_count == row->recipient_total;
+    return is_whole && logged.count > 0 ? AGREEMENT_NO : AGREEMENT_UNKNOWN;
+}
+
+/* Folding changes the blanks of a header. */
+static void remove_blanks(struct slice text, char out[WAVE_TEXT_SIZE_MAX + 1])
+{
+    const char *bytes = text.data;
+    size_t size = 0;
+    for (size_t i = 0; i < text.size && size < WAVE_TEXT_SIZE_MAX; i++) {
+        if ((unsigned char)bytes[i] > ' ') {
+            out[size++] = bytes[i];
+        }
+    }
+    out[size] = '\0';
+}
+
+/* Whether the text has only tags such as [SPAM]. If it `is_cut`, the last may lack its end. */
+static bool is_tags(const char *text, size_t size, bool is_cut)
+{
+    bool is_open = false;
+    for (size_t i = 0; i < size; i++) {
+        if (!is_open && text[i] != '[') {
+            return false;
+        }
+        is_open = text[i] != ']';
+    }
+    return !is_open || is_cut;
+}
+
+/* How a quarantine decodes and escapes a subject is not published, and a log's may be undecodable. */
+static bool is_readable(const char *subject)
+{
+    static const char *const marks[] = {"=?",    "??",   "\xEF\xBF\xBD", "&#",
+                                        "&amp;", "&lt;", "&gt;",         "&quot;"};
+    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+        if (strstr(subject, marks[i]) != NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* After logging a subject, a gateway may prepend or append any text (user guide, "Add Text to Subject").
+ * Only tags are surely the gateway's, and "Invoice 12" is not "Invoice 1" with an added text. */
+static enum agreement compare_subjects(const struct quarantine_row *row, struct slice subject)
+{
+    char shown[WAVE_TEXT_SIZE_MAX + 1];
+    char logged[WAVE_TEXT_SIZE_MAX + 1];
+    const bool is_cut = row->subject.size + CHARACTER_SIZE_MAX > GATEWAY_TEXT_SIZE_MAX;
+    remove_blanks(row->subject, shown);
+    remove_blanks(subject, logged);
+    const size_t end = strlen(shown);
+    const size_t logged_size = strlen(logged);
+    bool may_agree = !is_readable(shown) || !is_readable(logged);
+    for (size_t at = 0; at <= end; at++) {
+        const size_t left = end - at;
+        const size_t size = is_cut && left > at && left < logged_size ? left : logged_size;
+        if (size > left || memcmp(shown + at, logged, size) != 0) {
+            continue;
+        }
+        if (is_tags(shown, at, false) && is_tags(shown + at + size, left - size, is_cut)) {
+            return AGREEMENT_YES;
+        }
+        may_agree = may_agree || !isdigit((unsigned char)shown[at + size]);
+    }
+    return may_agree ? AGREEMENT_UNKNOWN : AGREEMENT_NO;
+}
+
+static struct slice gateway_of(const struct holder *holder, const struct quarantine_row *row)
+{
+    return holder->is_manager ? origins_find(holder->origins, row->esa_host) : holder->serial;
+}
+
+/* Of "ok:  Message 7 accepted"; 0 for another response. */
+static uint64_t accepted_number(struct slice response)
+{
+    static const char word[] = " Message ";
+    char text[RPC_NAME_SIZE_MAX + 1];
+    const char *at = slice_to_text(response, text, sizeof text) ? strstr(text, word) : NULL;
+    return at == NULL ? 0 : strtoull(at + strlen(word), NULL, 10);
+}
+
+static enum agreement compare_spam_numbers(const struct holder *holder,
+                                           const struct quarantine_row *row,
+                                           const struct held_message *held)
+{
+    if (row->mid == (holder->is_manager ? accepted_number(held->response) : held->message->mid)) {
+        return AGREEMENT_YES;
+    }
+    if (row->esa_mid != held->message->mid) {
+        return row->esa_mid == 0 ? AGREEMENT_UNKNOWN : AGREEMENT_NO;
+    }
+    const struct slice serial = gateway_of(holder, row);
+    if (serial.size == 0) {
+        return AGREEMENT_UNKNOWN;
+    }
+    return entry_serials_equal(serial, held->message->serial) ? AGREEMENT_YES : AGREEMENT_NO;
+}
+
+static struct likeness compare_spam(const struct holder *holder, const struct quarantine_row *row,
+                                    const struct held_message *held, bool is_near)
+{
+    const enum agreement recipients = compare_recipients(row, held->recipients);
+    if (recipients == AGREEMENT_NO) {
+        return (struct likeness){.state = COPY_GONE};
+    }
+    const enum agreement numbers = compare_spam_numbers(holder, row, held);
+    const enum agreement subjects = compare_subjects(row, held->message->subject);
+    const bool agrees = recipients == AGREEMENT_YES && subjects == AGREEMENT_YES;
+    if (numbers == AGREEMENT_YES && subjects == AGREEMENT_NO) {
+        return (struct likeness){COPY_UNSURE, CODE_COPY_OTHER_SUBJECT};
+    }
+    if (numbers == AGREEMENT_YES) {
+        return (struct likeness){.state = agrees ? COPY_FOUND : COPY_GUESSED};
+    }
+    /* A filter may rewrite the subject or the From header, which not every log has. */
+    const bool has_sender =
+        is_same(row->sender, held->from) || is_same(row->sender, held->message->sender);
+    if (!has_sender && subjects != AGREEMENT_YES &&
+        (subjects == AGREEMENT_NO || held->from.size > 0)) {
+        return (struct likeness){.state = COPY_GONE};
+    }
+    /* The header may be from before the gateway rewrote the message under a new MID. */
+    if (numbers == AGREEMENT_NO) {
+        return (struct likeness){COPY_UNSURE, CODE_COPY_OTHER_MID};
+    }
+    if (!is_near) {
+        return (struct likeness){COPY_UNSURE, CODE_COPY_OTHER_TIME};
+    }
+    return agrees && has_sender && row->sender.size > 0
+               ? (struct likeness){.state = COPY_GUESSED}
+               : (struct likeness){COPY_UNSURE, CODE_COPY_SIMILAR};
+}
+
+static struct likeness compare_by_mid(const struct holder *holder, const struct quarantine_row *row,
+                                      const struct held_message *held)
+{
+    const struct rpc_wave_message *message = held->message;
+    const bool has_sender = is_same(row->sender, message->sender);
+    if (row->esa_mid != message->mid || (!has_sender && message->sender.size > 0)) {
+        return (struct likeness){.state = COPY_GONE};
+    }
+    const struct slice serial = gateway_of(holder, row);
+    if (serial.size > 0 && !entry_serials_equal(serial, message->serial)) {
+        return (struct likeness){.state = COPY_GONE};
+    }
+    const enum agreement recipients = compare_recipients(row, held->recipients);
+    const enum agreement subjects = compare_subjects(row, message->subject);
+    if (!has_sender) {
+        return (struct likeness){COPY_UNSURE, CODE_COPY_HAS_SENDER};
+    }
+    if (recipients == AGREEMENT_NO) {
+        return (struct likeness){COPY_UNSURE, CODE_COPY_OTHER_RECIPIENTS};
+    }
+    if (subjects == AGREEMENT_NO) {
+        return (struct likeness){COPY_UNSURE, CODE_COPY_OTHER_SUBJECT};
+    }
+    const bool is_sure =
+        serial.size > 0 && recipients == AGREEMENT_YES && subjects == AGREEMENT_YES;
+    return (struct likeness){.state = is_sure ? COPY_FOUND : COPY_GUESSED};
+}
+
+struct likeness held_likeness(const struct holder *holder, const struct sweep_row *row,
+                              const struct held_message *held)
+{
+    if (row->to_ms + HELD_FAR_MS + ROUNDING_MS < held->message->at_ms ||
+        row->from_ms > held->last_ms + HELD_FAR_MS + ROUNDING_MS) {
+        return (struct likeness){.state = COPY_GONE};
+    }
+    if (!quarantine_is_called_spam(held->quarantine)) {
+        return compare_by_mid(holder, &row->row, held);
+    }
+    return compare_spam(holder, &row->row, held,
+                        row->from_ms + HELD_NEAR_MS + ROUNDING_MS >= held->message->at_ms &&
+                            row->to_ms <= held->last_ms + HELD_NEAR_MS + ROUNDING_MS);
+}
