@@ -337,6 +337,7 @@ static void add_member(struct holding *holding, const struct wave_member *member
                                     .quarantine = name_quarantine(holding, &holds[i])};
         /* An external spam quarantine answers "ok: Message 7 accepted". */
         held.is_central = begins(holds[i].response, "enqueued") || begins(holds[i].response, "ok");
+        held.response = arena_copy(holding->arena, holds[i].response);
         respell(holding, &held);
         add_held(holding, held, holds[i].recipients);
     }
