@@ -6,10 +6,14 @@
 #include "listing.h"
 
 #include "catalogue/appliance_calls.h"
+#include "catalogue/quarantines.h"
 #include "gateway.h"
+#include "rest.h"
 
-/* A gateway may keep each of a term's two forms twice, and delete one at a time. */
-#define DELETES_MAX 6
+/* A gateway may keep each of a term's three forms twice, and delete one at a time. */
+#define DELETES_MAX 8
+/* With one more term, however JSON escapes it, every release of muster can still read the dictionary. */
+#define FULL_SIZE (REST_ANSWER_SIZE_MAX - (size_t)8 * TERM_SIZE_MAX)
 
 struct change {
     struct visit *visit;
@@ -44,10 +48,24 @@ static struct status check_settings(const struct term_dictionary *own,
 static const char *find_pending(const struct change *change, const struct dictionary *found)
 {
     const struct term *term = change->term;
-    if (dictionary_has(found, slice_of(term->text)) != change->is_wanted) {
+    if (dictionary_has(found, slice_of(term->text))) {
+        return change->is_wanted ? NULL : term->text;
+    }
+    if (dictionary_has(found, slice_of(term->previous))) {
+        return change->is_wanted ? NULL : term->previous;
+    }
+    if (change->is_wanted) {
         return term->text;
     }
-    return !change->is_wanted && dictionary_has(found, slice_of(term->older)) ? term->older : NULL;
+    return dictionary_has(found, slice_of(term->older)) ? term->older : NULL;
+}
+
+/* STATUS_INVALID. */
+static struct status check_room(const struct term_dictionary *own, const struct dictionary *found)
+{
+    return found->size < FULL_SIZE
+               ? OK
+               : fail_as(STATUS_INVALID, CODED_LISTING_FULL(own->name, found->term_count));
 }
 
 /* `*pending` is that of find_pending(); it is unchanged on failure. */
@@ -59,6 +77,9 @@ static struct status look(struct change *change, const char **pending)
     change->is_machine_unknown = found.is_machine_unknown;
     if (!failed(status) && change->is_wanted) {
         status = check_settings(change->dictionary, &found);
+    }
+    if (!failed(status) && change->is_wanted && find_pending(change, &found) != NULL) {
+        status = check_room(change->dictionary, &found);
     }
     if (!failed(status)) {
         *pending = find_pending(change, &found);
@@ -186,6 +207,9 @@ struct status listing_try(struct visit *visit, const struct term_dictionary *dic
     struct status status = advise(dictionary_read(visit, place, &arena, &found));
     if (!failed(status)) {
         status = check_settings(dictionary, &found);
+    }
+    if (!failed(status)) {
+        status = check_room(dictionary, &found);
     }
     if (!failed(status) && visit->entry.access.cluster.size > 0) {
         status = try_machine(visit, dictionary, &found, &arena);

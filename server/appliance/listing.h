@@ -1,7 +1,8 @@
 /*
  * Listing or unlisting one term at one gateway: read, change if needed, read back.
  *
- * Listing adds the term's `text`. Unlisting deletes that and its older form.
+ * Listing adds the term's `text`, unless `previous` is there or the dictionary is full. Unlisting deletes
+ * all its forms, also from a dictionary that is many times too full.
  *
  * The read decides, not the answer to the change. So all of it can be repeated.
  *

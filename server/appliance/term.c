@@ -33,6 +33,7 @@ const struct term_dictionary term_dictionaries[TERM_DICTIONARY_COUNT] = {
  * visible ASCII, and means the same in bytes as in characters. */
 #define URL_END                                                                                    \
     "([.,;:!?)]+)?($|[^!-~]|[]\"'<>#]|&(gt|lt|quot|apos|nbsp|[#]0?3[49]|[#]x2[27]|[#]160);)"
+#define URL_LITERAL "://(?<="
 #define URL_LOGIN "(@|[^\\s\"<>/?#]+@)?"
 #define URL_PLAIN "@-_=:/%~!;"
 #define URL_SPECIAL ".?#$(),"
@@ -47,13 +48,15 @@ static const struct term_form {
     /* Besides letters and digits: what stands for itself, and what does so only in brackets. */
     const char *plain;
     const char *special;
+    /* Of a URL: what `prefix` means, as a look-behind. */
+    const char *behind;
 } forms[TERM_COUNT] = {
-    [TERM_EMAIL] = {"email", OF_SENDERS, "^", "$", "@-_=", ".+"},
-    [TERM_DOMAIN] = {"domain", OF_SENDERS, "@", "$", "-_", "."},
-    [TERM_FROM] = {"from", OF_FROM, "(^|[\\s<,:)])", "($|[\\s>,;(])", "@-_=", ".+"},
-    [TERM_URL] = {"url", OF_URLS, URL_START, URL_END, URL_PLAIN, URL_SPECIAL},
+    [TERM_EMAIL] = {"email", OF_SENDERS, "^", "$", "@-_=", ".+", NULL},
+    [TERM_DOMAIN] = {"domain", OF_SENDERS, "@", "$", "-_", ".", NULL},
+    [TERM_FROM] = {"from", OF_FROM, "(^|[\\s<,:)])", "($|[\\s>,;(])", "@-_=", ".+", NULL},
+    [TERM_URL] = {"url", OF_URLS, URL_START, URL_END, URL_PLAIN, URL_SPECIAL, "(?<![A-Za-z0-9/])"},
     [TERM_OLDER_URL] = {"url", OF_URLS, "(^|" OLDER_EDGE ")", "($|" OLDER_EDGE ")", URL_PLAIN,
-                        URL_SPECIAL},
+                        URL_SPECIAL, "(?<![^\\s\"<>])"},
 };
 
 /* After the host of a URL. Its one form has these characters decoded, and the HTML of a mail need not. */
@@ -337,6 +340,24 @@ static struct status write_text(const struct term_form *form, struct slice value
     return writer.status;
 }
 
+/* From `previous`, which has this form. That is kept if the few more bytes do not fit. */
+static void write_present(const struct term_form *form, struct term *term)
+{
+    if (form->behind != NULL) {
+        const char *scheme = term->previous + strlen(form->prefix);
+        const char *rest = strstr(scheme, "://") + strlen("://");
+        struct buffer text = {0};
+        buffer_print(&text, URL_LITERAL "%s%.*s)%s", form->behind, (int)(rest - scheme), scheme,
+                     rest);
+        const bool fits = slice_to_text(buffer_slice(&text), term->text, sizeof term->text);
+        buffer_release(&text);
+        if (fits) {
+            return;
+        }
+    }
+    memcpy(term->text, term->previous, sizeof term->text);
+}
+
 struct status term_make(struct slice type, struct slice value, struct arena *arena,
                         struct term *out)
 {
@@ -357,10 +378,15 @@ struct status term_make(struct slice type, struct slice value, struct arena *are
     out->dictionary = &term_dictionaries[form->dictionary];
     status = write_text(form == &forms[TERM_URL] ? &forms[TERM_OLDER_URL] : form,
                         out->observable.value, out->older);
-    if (!failed(status) && failed(write_text(form, out->observable.value, out->text))) {
-        memcpy(out->text, out->older, sizeof out->text);
+    if (failed(status)) {
+        return status;
     }
-    return status;
+    if (failed(write_text(form, out->observable.value, out->previous))) {
+        form = &forms[TERM_OLDER_URL];
+        memcpy(out->previous, out->older, sizeof out->previous);
+    }
+    write_present(form, out);
+    return OK;
 }
 
 void term_twin(const struct term *term, struct term *out)
@@ -370,6 +396,7 @@ void term_twin(const struct term *term, struct term *out)
     *out = (struct term){0};
     if ((is_email || is_type(term->observable.type, "from")) &&
         !failed(write_text(form, term->observable.value, out->text))) {
+        memcpy(out->previous, out->text, sizeof out->previous);
         memcpy(out->older, out->text, sizeof out->older);
         out->dictionary = &term_dictionaries[form->dictionary];
     }
@@ -449,7 +476,7 @@ bool term_matches(const struct term *term, struct slice given)
     const struct url url = split_url(given);
     const char *port = url.port.data;
     /* The hosts and the ports mean the same, so each can differ only in its spelling. */
-    return strcmp(term->text, term->older) != 0 && is_whole_login(url.login) &&
+    return strcmp(term->previous, term->older) != 0 && is_whole_login(url.login) &&
            url.host.size == own.host.size &&
            strncasecmp(url.host.data, own.host.data, own.host.size) == 0 &&
            (url.port.size == 0 || (url.port.size > 1 && port[1] != '0')) &&
@@ -484,18 +511,25 @@ static bool read_form(const struct term_form *form, struct slice text, struct ar
     char value[TERM_SIZE_MAX];
     size_t size = 0;
     struct slice middle = text;
-    if (!take(&middle, slice_of(form->prefix)) || middle.size <= strlen(form->suffix) ||
+    const bool is_literal = form->behind != NULL && take(&middle, slice_of(URL_LITERAL));
+    if (!take(&middle, slice_of(is_literal ? form->behind : form->prefix)) ||
+        middle.size <= strlen(form->suffix) ||
         !slice_to_text((struct slice){middle.data, middle.size - strlen(form->suffix)}, pieces,
                        sizeof pieces)) {
         return false;
     }
     for (const char *at = pieces; at != NULL && *at != '\0';) {
+        if (*at == ')') {
+            at++; /* The look-behind ends. */
+            continue;
+        }
         at = read_piece(at, &value[size]);
         size += value[size] != '\0';
     }
     return size > 0 &&
            !failed(term_make(slice_of(form->type), (struct slice){value, size}, arena, out)) &&
-           (slice_equal(slice_of(out->text), text) || slice_equal(slice_of(out->older), text));
+           (slice_equal(slice_of(out->text), text) || slice_equal(slice_of(out->previous), text) ||
+            slice_equal(slice_of(out->older), text));
 }
 
 bool term_read(struct slice text, struct arena *arena, struct term *out)

@@ -4,7 +4,7 @@
  *   email    ann@evil.example        muster_senders   ^ann@evil[.]example$
  *   domain   evil.example            muster_senders   @evil[.]example$
  *   from     ann@evil.example        muster_from      (^|[\s<,:)])ann@evil[.]example($|[\s>,;(])
- *   url      http://a.test/b?c       muster_urls      START[hH][tT][tT][pP]://LOGIN[aA][.]...(:80)?/b[?]cEND
+ *   url      http://a.test/b?c       muster_urls      ://(?<=START[hH][tT][tT][pP]://)LOGIN[aA][.]...(:80)?/b[?]cEND
  *
  * Values come from attackers. So a term is made of a narrow alphabet, is anchored at both ends, and
  * never has a `*`, which the gateway's guide calls a wildcard. That guide also says not to escape the
@@ -15,8 +15,12 @@
  * either case, a login, the default port, and the character references that HTML has in links. It leaves out
  * the login, and a fragment unless that chooses what a page shows; so several values may have one term.
  *
+ * A URL's term is tried on all mail. It begins with the literal "://", to which Python's engine skips,
+ * and looks behind for the scheme and what precedes that.
+ *
  * Unlisting makes the term again. So a form that was released stays here for good: release 0.3.0
- * wrote a URL in its one spelling, as (^|[\s"<>])http://a[.]test/b[?]c($|[\s"<>]).
+ * wrote a URL in its one spelling, as (^|[\s"<>])http://a[.]test/b[?]c($|[\s"<>]). Release 0.4.0
+ * wrote what the present form means, but began with (^|[^A-Za-z0-9/]).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -31,6 +35,8 @@
 
 /* Below this level a leader may know only the older form, and could not unlist the present one. */
 #define TERM_FORM_LEVEL 4
+/* Below this one, it may know the previous form at best. */
+#define TERM_LITERAL_LEVEL 5
 
 struct term_dictionary {
     const char *name;
@@ -48,8 +54,10 @@ struct term {
     /* "email", "from", "domain" or "url", and the value in its one form. */
     struct record_observable observable;
     const struct term_dictionary *dictionary;
-    /* In the present form; in the older one if only that is short enough. */
+    /* In the present form, which matches what `previous` does. */
     char text[TERM_SIZE_MAX + 1];
+    /* As release 0.4.0 wrote it: in the older form if only that is short enough. */
+    char previous[TERM_SIZE_MAX + 1];
     /* As release 0.3.0 wrote it; the same as `text` unless it is a URL. */
     char older[TERM_SIZE_MAX + 1];
 };

@@ -33,6 +33,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
             fuzz_must(term_read(slice_of(made.text), &arena, &read) &&
                           strcmp(read.text, made.text) == 0,
                       "a term is read back as a value that has it");
+            fuzz_must(term_read(slice_of(made.previous), &arena, &read) &&
+                          strcmp(read.text, made.text) == 0,
+                      "so is its previous form");
             fuzz_must(term_read(slice_of(made.older), &arena, &read) &&
                           slice_equal(read.observable.value, made.observable.value),
                       "its older form is read back as its value");

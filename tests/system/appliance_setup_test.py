@@ -1,4 +1,4 @@
-"""Gateways as sites have them: what a URL's term finds in mail, terms of release 0.3.0, From headers, filters that
+"""Gateways as sites have them: what a URL's term finds in mail, earlier terms, From headers, filters that
 are off, missing rights, a wrong address, and central quarantines. The truth is what the simulators hold, and what
 Python's `re`, the gateway's style of expressions, finds.
 
@@ -46,6 +46,9 @@ UNUSUAL = ["http://bücher.example/", "http://evil.example:080/", "http://evil.e
 # As docs/remediation.md of release 0.3.0 gives them.
 OLDER = {"http://evil.example/a?b": r'(^|[\s"<>])http://evil[.]example/a[?]b($|[\s"<>])',
          "http://evil.example/?a=b+c&d": r'(^|[\s"<>])http://evil[.]example/?[?]a=b([+]|&[#]43;)c&(amp;)?d($|[\s"<>])'}
+# Of http://a.example/b, by release 0.4.0.
+PREVIOUS = (r'(^|[^A-Za-z0-9/])[hH][tT][tT][pP]://(@|[^\s"<>/?#]+@)?[aA][.][eE][xX][aA][mM][pP][lL][eE](:80)?/b'
+            r"""([.,;:!?)]+)?($|[^!-~]|[]"'<>#]|&(gt|lt|quot|apos|nbsp|[#]0?3[49]|[#]x2[27]|[#]160);)""")
 
 
 def rule(name: str, condition: str, action: str = "quarantine('Policy');", **fields: str) -> dict[str, str]:
@@ -138,6 +141,54 @@ def test_terms_of_an_older_release(site: Site) -> None:
     check_equal("after unlisting", site.terms(URLS), [])
 
 
+def test_a_literal_term_matches_what_the_released_one_did(site: Site) -> None:
+    """Release 0.4.0 wrote a link that is too long for its own form as 0.3.0 did."""
+    long = "http://a.example/?" + "a=b&" * 60
+    released = {"http://a.example/b": PREVIOUS,
+                long: r'(^|[\s"<>])http://a[.]example/?[?]' + "a=b&(amp;)?" * 60 + r'($|[\s"<>])'}
+    edges = ["", "。", "://", "http://", *map(chr, range(256))]
+    for link, old in released.items():
+        site.reset()
+        site.muster("dictionary", "add", link, *ACT)
+        (term,) = site.terms(URLS)
+        check(term.startswith("://"), f"{term} begins with no literal")
+        texts = [text for edge in edges for scheme in ("http", "HtTp", "https", "ttp", "ftp", "")
+                 for text in (edge + scheme + link[4:], f"a{edge}{scheme}{link[4:]}", scheme + link[4:] + edge)]
+        check_equal("where they differ",
+                    [text for text in texts if bool(re.search(term, text)) != bool(re.search(old, text))], [])
+        site.state(dictionaries={"machine": {**EMPTY, URLS: [old]}})
+        site.muster("dictionary", "add", link, *ACT)
+        check_equal("the released term is enough", site.terms(URLS), [old])
+        site.state(dictionaries={"machine": {**EMPTY, URLS: [old, term]}})
+        check_equal("shown", [one["value"] for one in site.told("dictionary", "show", "esa")["terms"]], [link] * 2)
+        site.muster("dictionary", "remove", link, *ACT)
+        check_equal("after unlisting", site.terms(URLS), [])
+
+
+def test_a_full_dictionary_only_shrinks(site: Site) -> None:
+    """With 522 terms of 2,000 bytes, the answer is just below 1 MiB."""
+    for count in (522, 2000):
+        filler = [f"{n:02000}" for n in range(count - 1)]
+        site.reset(dictionaries={"machine": {**EMPTY, URLS: [*filler, PREVIOUS]}})
+        contains(site.muster("dictionary", "add", "http://b.example/", *ACT, expect=EXIT_FAILED), "is full")
+        contains(site.needs(EXIT_UNREACHABLE)[f"dictionary {URLS}"], f"{count:,} entries")
+        check(site.node.call("dictionary.show", {"name": "esa"}, 60)["more"], "a part is shown")
+        site.muster("dictionary", "add", "http://a.example/b", *ACT)
+        site.muster("dictionary", "remove", "http://a.example/b", *ACT)
+        check(site.terms(URLS) == filler, "only that term is gone")
+    site.reset(dictionaries={"machine": {**EMPTY, URLS: filler[:500]}})
+    site.muster("dictionary", "add", "http://b.example/", *ACT)
+
+
+def test_settings_tell_of_an_empty_quarantine(site: Site) -> None:
+    site.reset(quarantined=[], quarantines={"Policy": {"days": 1, "action": "release"}})
+    contains(site.muster("appliance", "check", "esa", "--rest", "--exit-code"), "it releases mail after 1 day\n")
+    site.state(quarantines={"Policy": {"users": ["ann"], "filters": ["Bad_links"]}}, filters=[OF_SENDERS])
+    needs = site.needs(EXIT_UNSURE)
+    contains(needs["quarantine Policy"], "does not have muster among its users")
+    contains(needs[f"filter for {URLS}"], "fill Policy: Bad_links")
+
+
 def test_from_headers_are_listed(site: Site) -> None:
     boss = "boss@bank.example"
     site.reset(quarantined=[message(1, "", header=boss)], dictionaries={"machine": {**EMPTY, FROM: []}},
@@ -225,7 +276,7 @@ def test_a_check_names_what_is_lacking(site: Site) -> None:
     contains(site.needs(EXIT_UNSURE)[of_urls], "unsure", "--machine")
     contains(site.muster("dictionary", "add", "evil.example", *ACT), "completed", "--machine")
     contains(site.muster("dictionary", "show", "esa"), "@evil[.]example$")
-    site.reset(absent=[""], quarantined=[])
+    site.reset(absent=[""], quarantined=[], quarantines=None)
     check_equal("quarantines that show nothing", [one[:6] for one in site.needs(EXIT_UNSURE).values()],
                 ["unsure"] * 2)
     contains(site.muster("appliance", "check", "esa", "--rest", expect=0), "unsure: the login works")
