@@ -166,7 +166,7 @@ static bool waits_in_cluster(const struct remedy_job *job, const struct remedy_j
     return (other->phase == JOB_VISITING && !other->is_checking) ||
            (other->number < job->number && other->kind != job->kind &&
             (strcmp(other->term.older, job->term.older) == 0 ||
-             strcmp(other->term.text, job->term.text) == 0));
+             strcmp(other->term.previous, job->term.previous) == 0));
 }
 
 static bool has_turn(const struct remedies *remedies, const struct remedy_job *job)
@@ -230,6 +230,9 @@ static void describe_job(struct remedy_job *job, const struct action_view *actio
             term_twin(&job->term, &job->twin);
         }
         job->term.observable = (struct record_observable){0};
+        if (job->kind == REMEDY_LIST && !visits_have_level(job->daemon, TERM_LITERAL_LEVEL)) {
+            memcpy(job->term.text, job->term.previous, sizeof job->term.text);
+        }
         if (job->kind == REMEDY_LIST && !visits_have_level(job->daemon, TERM_FORM_LEVEL)) {
             memcpy(job->term.text, job->term.older, sizeof job->term.text);
         }

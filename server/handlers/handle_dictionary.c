@@ -118,6 +118,8 @@ struct status handle_dictionary_remove(struct call *call, const struct rpc_dicti
 
 /* Of one dictionary, so that it leaves room for the next. */
 #define SHOWN_MAX (REMEDY_TERMS_MAX / 2)
+/* Of the terms and values in one answer, which must fit a frame. */
+#define SHOWN_SIZE_MAX (800U << 10)
 
 /* In the call's arena. */
 struct showing {
@@ -125,6 +127,7 @@ struct showing {
     struct call *call;
     struct arena arena;
     struct rpc_dictionary_terms view;
+    size_t size;
     struct rpc_dictionary_term terms[REMEDY_TERMS_MAX];
     struct rpc_pivot_fault faults[TERM_DICTIONARY_COUNT];
 };
@@ -137,6 +140,10 @@ static void show_terms(struct showing *showing, const struct term_dictionary *di
     struct term term;
     showing->view.more |= found->term_count > count_max;
     for (size_t i = 0; i < found->term_count && i < count_max; i++) {
+        if (showing->size > SHOWN_SIZE_MAX) {
+            showing->view.more = true;
+            return;
+        }
         struct rpc_dictionary_term *row = &showing->terms[showing->view.terms.count++];
         row->dictionary = slice_of(dictionary->name);
         row->term = slice_cut(found->terms[i], TERM_SIZE_MAX);
@@ -144,6 +151,7 @@ static void show_terms(struct showing *showing, const struct term_dictionary *di
             row->type = term.observable.type;
             row->value = term.observable.value;
         }
+        showing->size += row->term.size + row->value.size;
     }
 }
 
