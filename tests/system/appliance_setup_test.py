@@ -171,7 +171,7 @@ def test_a_full_dictionary_only_shrinks(site: Site) -> None:
         filler = [f"{n:02000}" for n in range(count - 1)]
         site.reset(dictionaries={"machine": {**EMPTY, URLS: [*filler, PREVIOUS]}})
         contains(site.muster("dictionary", "add", "http://b.example/", *ACT, expect=EXIT_FAILED), "is full")
-        contains(site.needs(EXIT_UNREACHABLE)[f"dictionary {URLS}"], f"{count:,} entries")
+        contains(site.needs(EXIT_UNREACHABLE)[f"dictionary {URLS}"], f"{count} entries")
         check(site.node.call("dictionary.show", {"name": "esa"}, 60)["more"], "a part is shown")
         site.muster("dictionary", "add", "http://a.example/b", *ACT)
         site.muster("dictionary", "remove", "http://a.example/b", *ACT)

@@ -96,7 +96,8 @@ def test_the_number_of_spam_is_not_enough(site: Site) -> None:
 def test_central_spam_is_confirmed(site: Site, world: World) -> None:
     """By the logged answer (1), or by its headers (2). 3 is from an unknown gateway, and 4 has a forged MID."""
     manager = Appliance(world, "sma", "SMA")
-    site.log({1: CENTRAL + "\nMID 1 RID [0] Response 'ok:  Message 61 accepted'", 2: CENTRAL, 3: CENTRAL, 4: CENTRAL})
+    site.log({mid: f"{CENTRAL}\nMID {mid} RID [0] Response 'ok:  Message {number} accepted'"
+              for mid, number in enumerate((61, 72, 73, 74), 1)})
     manager.state(product="sma", quarantined=[
         row(1, "", mid=61, esa_mid=0), row(2, "", mid=62, header="boss@bank.example"), row(2, "", esa_mid=9),
         row(3, "", mid=63, esa_host="other.example"), row(4, "", mid=64, esa_mid=8, headers=["X-IronPort-MID: 4"])])
