@@ -117,7 +117,7 @@ struct look {
     size_t count;
 };
 
-/* A row with the MID and another recipient is a doubt, so only spam is searched by recipient. */
+/* A row with the MID and another recipient is a doubt, so the wide search names only that of spam. */
 static struct quarantine_query query_for(const struct look *look, const struct held_message *held,
                                          uint64_t from_ms, uint64_t to_ms, uint64_t margin_ms)
 {
@@ -126,7 +126,7 @@ static struct quarantine_query query_for(const struct look *look, const struct h
         .from_ms = from_ms > margin_ms ? from_ms - margin_ms : 1,
         .to_ms = to_ms + margin_ms,
         .sender = look->is_spam ? slice_of("") : held->message->sender,
-        .recipient = look->is_spam ? held->recipient : slice_of(""),
+        .recipient = look->is_spam || margin_ms == HELD_NEAR_MS ? held->recipient : slice_of(""),
     };
 }
 
@@ -166,28 +166,33 @@ static void take_row(struct look *look, const struct sought *one, const struct s
         .query = query_for(look, one->held, row->from_ms, row->to_ms, HELD_NEAR_MS),
         .id = row->row.mid,
         .exit_ms = row->row.exit_ms};
-    /* So the copy's search stays short when it is made alone. */
-    if (row->row.recipient_count > 0 && slice_equal(row->row.recipients[0], one->held->recipient)) {
-        one->finding->query.recipient = one->held->recipient;
+    /* The copy's search must show the row, which may be for another of the logged recipients. */
+    if (row->row.recipient_count == 0 ||
+        slice_compare_caseless(row->row.recipients[0], one->held->recipient) != 0) {
+        one->finding->query.recipient = row->shown_by->recipient;
     }
     note_other_quarantine(look->own, &row->row, (size_t)(one->finding - look->own->findings));
     sweep_own(&look->sweep, row->row.mid, one->held->message);
 }
 
-/* Give each message without a row the first free one that is so alike. A guess needs all rows that could
- * be its twin. */
+/* If the message has no row, give it the first free one that is so alike. */
+static void match_one(struct look *look, const struct sought *one, enum copy_state state)
+{
+    for (size_t i = 0; i < look->sweep.count && one->finding->state < COPY_GUESSED; i++) {
+        const struct sweep_row *row = look->sweep.rows[i];
+        if ((row->owner == NULL || row->owner == one->held->message) &&
+            held_likeness(one->holder, row, one->held).state == state) {
+            take_row(look, one, row, state);
+        }
+    }
+}
+
+/* A guess needs all rows that could be its twin. */
 static void match_rows(struct look *look, enum copy_state state)
 {
     for (const struct sought *one = look->sought; one < look->sought + look->count; one++) {
-        if (state == COPY_GUESSED && !one->is_near_read) {
-            continue;
-        }
-        for (size_t i = 0; i < look->sweep.count && one->finding->state < COPY_GUESSED; i++) {
-            const struct sweep_row *row = look->sweep.rows[i];
-            if ((row->owner == NULL || row->owner == one->held->message) &&
-                held_likeness(one->holder, row, one->held).state == state) {
-                take_row(look, one, row, state);
-            }
+        if (state == COPY_FOUND || one->is_near_read) {
+            match_one(look, one, state);
         }
     }
 }
@@ -285,6 +290,21 @@ static struct slice name_of(const struct held_message *held, bool is_respelt)
     return is_respelt ? held->respelt : held->quarantine;
 }
 
+/* `is_taken` marks the messages that an earlier look had. */
+static void add_sought(struct look *look, bool is_respelt, bool *is_taken)
+{
+    struct lookup_visit *own = look->own;
+    for (size_t i = 0; i < own->lookup->count && look->name.size > 0; i++) {
+        const struct held_message *held = &own->lookup->messages[i];
+        if (!is_taken[i] && own->findings[i].state == COPY_UNREAD &&
+            slice_equal(name_of(held, is_respelt), look->name)) {
+            is_taken[i] = true;
+            look->sought[look->count++] =
+                (struct sought){.holder = &own->holder, .held = held, .finding = &own->findings[i]};
+        }
+    }
+}
+
 /* Look once into each quarantine, under its name in the log or its likely spelling. */
 static void look_in_all(struct lookup_visit *own, bool is_respelt)
 {
@@ -298,14 +318,7 @@ static void look_in_all(struct lookup_visit *own, bool is_respelt)
                             .is_spam = held_message_is_spam(&messages[first]),
                             .sweep.visit = &own->visit,
                             .sought = sought};
-        for (size_t i = first; i < count && look.name.size > 0; i++) {
-            if (!is_taken[i] && own->findings[i].state == COPY_UNREAD &&
-                slice_equal(name_of(&messages[i], is_respelt), look.name)) {
-                is_taken[i] = true;
-                sought[look.count++] = (struct sought){
-                    .holder = &own->holder, .held = &messages[i], .finding = &own->findings[i]};
-            }
-        }
+        add_sought(&look, is_respelt, is_taken);
         if (look.count > 0) {
             look_in(&look);
             arena_release(&look.sweep.arena);

@@ -93,6 +93,15 @@ static struct sweep_row *keep_row(struct sweep *sweep, const struct quarantine_q
     return kept;
 }
 
+static void offer_row(struct wants wants, struct sweep_row *row)
+{
+    for (struct sweep_want *want = wants.all; want < wants.all + wants.count; want++) {
+        if (want->found == NULL && want->is_message(want, row)) {
+            want->found = row;
+        }
+    }
+}
+
 /* Returns how many rows no earlier page of this search had. */
 static size_t keep_page(struct sweep *sweep, const struct quarantine_query *query,
                         const struct quarantine_rows *page, struct wants wants)
@@ -102,11 +111,7 @@ static size_t keep_page(struct sweep *sweep, const struct quarantine_query *quer
         struct sweep_row *row = keep_row(sweep, query, &page->rows[i]);
         new_count += row->shown_by != query;
         row->shown_by = query;
-        for (struct sweep_want *want = wants.all; want < wants.all + wants.count; want++) {
-            if (want->found == NULL && want->is_message(want, row)) {
-                want->found = row;
-            }
-        }
+        offer_row(wants, row);
     }
     return new_count;
 }

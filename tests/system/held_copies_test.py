@@ -73,6 +73,12 @@ def test_mail_that_leaves_between_pages_hides_no_other(site: Site) -> None:
         check_equal(f"if {count} of the first page leave", site.tally(), {"found": 300})
 
 
+def test_one_copy_of_many_takes_one_search(site: Site) -> None:
+    site.log({MANY[0]: HELD})
+    site.state(quarantined=[row(mid) for mid in MANY])
+    check_equal("the copy and its searches", (site.tally(), site.searches()), ({"found": 1}, 1))
+
+
 def test_spam_is_found_in_a_crowd(site: Site) -> None:
     """The log does not have the From header, by which alone the spam quarantine is searched."""
     site.log(dict.fromkeys(MANY, SPAM))
