@@ -699,7 +699,7 @@ def test_names_of_quarantines_in_capitals(site: Site) -> None:
 
 def test_held_copies_are_identified(site: Site) -> None:
     """Each row of the table has its own MID: at its gateway, and then centrally, from an unknown one."""
-    table = json.loads(pathlib.Path(__file__).parents[1].joinpath("web/held_cases.json").read_text())
+    table = json.loads(pathlib.Path(__file__).with_name("held_cases.json").read_text())
     long = {"logged": {"subject": "長" * 200}, "shown": {"subject": "[SPAM] " + "長" * 200}, "state": "found"}
     cases, link, text = dict(enumerate([*table["cases"], long], 200)), "https://twin.example/", ""
     for mid, case in cases.items():
