@@ -6,6 +6,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "catalogue/fields.h"
 #include "codec_error.h"
 
 #include <msgpack.h>
@@ -87,22 +88,24 @@ static bool within_limits(const struct codec_field *field, const void *member)
 
 struct status codec_bad_field(const struct codec *codec, const struct codec_field *field)
 {
-    const char *before = "";
-    const char *after = "";
+    const char *name = field->name;
+    const uint64_t limit = field->limit;
     switch (field->kind) {
     case CODEC_MESSAGE: /* Its own fields say what is wrong. */
-    case CODEC_BOOL:
-        return fail(STATUS_INVALID, "%s.%s has to be true or false", codec->name, field->name);
-    case CODEC_U64: before = "a whole number of at most"; break;
-    case CODEC_TEXT: before = "text of at most", after = " bytes"; break;
-    case CODEC_BYTES: before = "binary data of at most", after = " bytes"; break;
+    case CODEC_BOOL: break;
+    case CODEC_U64:
+        return fail_as(STATUS_INVALID, CODED_FIELD_NOT_NUMBER(codec->name, name, limit));
+    case CODEC_TEXT: return fail_as(STATUS_INVALID, CODED_FIELD_NOT_TEXT(codec->name, name, limit));
+    case CODEC_BYTES:
+        return fail_as(STATUS_INVALID, CODED_FIELD_NOT_BYTES(codec->name, name, limit));
     case CODEC_LIST:
-        before = field->optional ? "a list of at most" : "a list of 1 to", after = " items";
-        break;
-    case CODEC_TEXTS: before = "a list of at most", after = " texts"; break;
+        return fail_as(STATUS_INVALID, field->optional
+                                           ? CODED_FIELD_NOT_LIST(codec->name, name, limit)
+                                           : CODED_FIELD_NOT_FILLED_LIST(codec->name, name, limit));
+    case CODEC_TEXTS:
+        return fail_as(STATUS_INVALID, CODED_FIELD_NOT_TEXTS(codec->name, name, limit));
     }
-    return fail(STATUS_INVALID, "%s.%s has to be %s %llu%s", codec->name, field->name, before,
-                (unsigned long long)field->limit, after);
+    return fail_as(STATUS_INVALID, CODED_FIELD_NOT_BOOLEAN(codec->name, name));
 }
 
 #define REPEAT_SIZE_MIN 5 /* A reference takes up to 3 bytes. */

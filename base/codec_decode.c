@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "base/skim.h"
+#include "catalogue/fields.h"
 #include "codec_error.h"
 
 #define CODEC_SIZE_MAX ((size_t)64 << 20U)  /* Bytes; far above any frame or entry limit. */
@@ -328,8 +329,9 @@ static bool check_complete(struct decoder *decoder, const struct codec *codec, u
 {
     for (size_t i = 0; i < codec->field_count; i++) {
         if (!codec->fields[i].optional && (seen & UINT64_C(1) << i) == 0) {
-            return refuse(decoder, fail(STATUS_INVALID, "%s.%s is missing", codec->name,
-                                        codec->fields[i].name));
+            return refuse(
+                decoder,
+                fail_as(STATUS_INVALID, CODED_FIELD_MISSING(codec->name, codec->fields[i].name)));
         }
     }
     return true;

@@ -17,6 +17,7 @@
 #include "base/alloc.h"
 #include "base/secret.h"
 #include "base/x509.h"
+#include "catalogue/stream.h"
 #include "tls_chain.h"
 #include "tls_context.h"
 
@@ -56,11 +57,10 @@ static struct status fail_verification(const SSL *ssl)
 {
     long result = SSL_get_verify_result(ssl);
     if (result == X509_V_ERR_APPLICATION_VERIFICATION) {
-        return fail(STATUS_UNAUTHORIZED,
-                    "the other side's certificate authority is not the expected one");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_TLS_AUTHORITY_WRONG());
     }
-    return fail(STATUS_UNAUTHORIZED, "the other side's certificate was refused: %s",
-                X509_verify_cert_error_string(result));
+    return fail_as(STATUS_UNAUTHORIZED,
+                   CODED_TLS_CERTIFICATE_REFUSED(X509_verify_cert_error_string(result)));
 }
 
 struct status tls_fail(SSL *ssl, int ssl_error)
@@ -79,10 +79,10 @@ struct status tls_fail(SSL *ssl, int ssl_error)
         return fail_verification(ssl);
     }
     if (ERR_GET_LIB(error) == ERR_LIB_SSL && reason == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE) {
-        return fail(STATUS_UNAUTHORIZED, "the other side presented no certificate");
+        return fail_as(STATUS_UNAUTHORIZED, CODED_TLS_CERTIFICATE_MISSING());
     }
     if (ERR_GET_LIB(error) == ERR_LIB_SSL && is_certificate_alert(reason)) {
-        return fail(STATUS_UNAUTHORIZED, "the other side refused our certificate: %s", words);
+        return fail_as(STATUS_UNAUTHORIZED, CODED_TLS_OWN_CERTIFICATE_REFUSED(words));
     }
     return fail(STATUS_INVALID, "TLS: %s", words == NULL ? "unknown error" : words);
 }

@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/secret.h"
+#include "catalogue/fields.h"
 #include "client/json_view.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-."
@@ -59,7 +60,7 @@ static struct status read_number(const struct codec_field *field, const json_t *
     }
     return json_is_string(value) && read_digits(json_string_value(value), out)
                ? OK
-               : wrong(field, "a whole number");
+               : fail_as(STATUS_INVALID, CODED_JSON_NOT_NUMBER(field->name));
 }
 
 static struct status read_text(const struct codec_field *field, const json_t *value,
@@ -99,7 +100,7 @@ static struct status read_list(const struct codec_field *field, const json_t *va
     size_t count = json_array_size(value);
     struct status status = OK;
     if (!json_is_array(value) || count > field->limit) {
-        return wrong(field, "a list that is not too long");
+        return fail_as(STATUS_INVALID, CODED_JSON_NOT_LIST(field->name, field->limit));
     }
     if (count == 0) {
         return OK;

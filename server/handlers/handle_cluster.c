@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "base/fault.h"
+#include "catalogue/calls.h"
 #include "catalogue/cluster.h"
 #include "cluster/join.h"
 #include "cluster/leave.h"
@@ -398,8 +399,8 @@ static struct status may_lead(const struct call *call, const struct member *memb
         return fail_as(STATUS_REFUSED, CODED_MEMBER_DAMAGED(member->name));
     }
     if (told != NULL && told->suspended && !is_heard(call, member->node_id)) {
-        return fail(STATUS_REFUSED, "%.*s is suspended: %s\n%s", SLICE_ARG(member->name),
-                    told->reason, told->remedy);
+        return fail_as(STATUS_REFUSED,
+                       CODED_SUCCESSOR_SUSPENDED(member->name, told->reason, told->remedy));
     }
     return OK;
 }

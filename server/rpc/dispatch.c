@@ -192,7 +192,13 @@ static struct status route_suspended(struct call *call)
     suspension_explain(call->daemon->suspension, clock_monotonic_ms(), words);
     const struct slice out = way_out(call);
     (void)snprintf(all, sizeof all, "%s%.*s", words, SLICE_ARG(out));
-    return call_error(call, RPC_SUSPENDED, slice_of(all));
+    const struct suspension *suspension = call->daemon->suspension;
+    const struct coded coded =
+        coded_make(&call->arena,
+                   CODED_NODE_SUSPENDED(suspension_kind_name(suspension->kind), &suspension->reason,
+                                        suspension_remedy(suspension->kind)));
+    return call_named_error(call, RPC_SUSPENDED, slice_of(all),
+                            coded_failure_of(&call->arena, &coded));
 }
 
 /* Options stand in the same map as the params. */

@@ -120,7 +120,7 @@ def test_names_reach_those_who_ask_for_them(world: World) -> None:
 def test_wrong_input_has_its_own_name_or_a_general_one(node: Node) -> None:
     for method, params, name in (("report.flow", {"from_ms": 1, "until_ms": 2, "step": "week"}, "report_step_invalid"),
                                  ("records.search", {"key": "", "value": "invoice"}, "search_value_without_key"),
-                                 ("records.search", {"key": 7}, "error.1")):
+                                 ("records.search", {"key": 7}, "field_not_text")):
         with pytest.raises(RpcError) as raised:
             node.call(method, params)
         check_equal(f"{method}: {raised.value}", raised.value.name, name)
