@@ -266,7 +266,7 @@ static void offer_host(struct siem_rows *rows, const struct siem_column *column,
     (void)scan_until(&value, " @ ", &type); /* QRadar: "IronPort @ esa1". */
     value = slice_trim(value, is_around_label);
     value = scan_contains(value, " ") ? value : without_port(value);
-    if (is_named || (rank == 0 && row->host.rank == 0 && syslog_is_host(value))) {
+    if (is_named || (rank == 0 && syslog_is_host(value))) {
         add_word(rows, column, value);
     }
     if (is_named && scan_contains(value, " ")) {

@@ -17,6 +17,18 @@ static bool may_be_host(const struct siem_word *word, struct slice line)
            (strlen(word->value) < 3 || !scan_contains(line, word->value));
 }
 
+/* Whether the column tells where a SIEM has received or keeps the row. */
+static bool is_bookkeeping(const struct siem_word *word)
+{
+    static const char *const parts[] = {"splunk_", "gl2_", "index", "shard", "stream",
+                                        "agent.",  "file", "path",  "punct"};
+    bool found = word->column[0] == '_' && !scan_begins(slice_of(word->column), "_source");
+    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
+        found |= strcasestr(word->column, parts[i]) != NULL;
+    }
+    return found && !word->is_named;
+}
+
 static void add_value(struct siem_hosts_column *column, const struct siem_word *word, bool is_start)
 {
     const uint64_t hash = scan_hash(slice_of(word->value));
@@ -43,7 +55,8 @@ void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row, bool i
     hosts->has_several_hosts |= hosts->row_count > 0 && hosts->host_hash != host_hash;
     hosts->host_hash = host_hash;
     for (size_t i = 0; i < row->words.size / sizeof(*words); i++) {
-        if ((row->host.size > 0 && !words[i].is_named) || !may_be_host(&words[i], row->line)) {
+        if ((row->host.size > 0 && is_bookkeeping(&words[i])) ||
+            !may_be_host(&words[i], row->line)) {
             continue;
         }
         if (hosts->row_count == 0) {

@@ -1,6 +1,6 @@
 /*
  * Finding a column that seems to tell gateways apart, in an export whose lines have no host, or all get the same one
- * from a column. That one may be the collector, but only a column that is named like a host casts doubt on it.
+ * from a column. That one may be the collector, so any other column casts doubt on it, except the SIEM's own.
  *
  * Each row that begins a message has a value in such a column. The values are few, look like hosts, and are no part of
  * the lines. The indexers of a SIEM look the same, so the column is only named to the user.

@@ -371,6 +371,9 @@ def test_zone_in_a_title(world: World) -> None:
     ({"host": "mx#", "dvc": "192.0.2.#"}, ["mx1", "mx2"], ""),
     ({"splunk_server": "index#", "source": "mail.#", "host": "mx"}, ["mx", "mx"], ""),
     ({"host": "relay", "appliance": "mx#"}, ["relay", "relay"], "appliance"),
+    ({"host": "relay", "Kiste": "mx#"}, ["relay", "relay"], "Kiste"),
+    ({"機器": "mx#", "host": "relay"}, ["relay", "relay"], "機器"),
+    ({"host": "mx", "_bkt": "main#", "gl2_source_node": "node#", "level": "info"}, ["mx", "mx"], ""),
     ({"host": "relay", "Log Source": "東京 #"}, ["relay", "relay"], "Log Source"),
 ])
 def test_the_column_of_gateways(world: World, columns: dict[str, str], serials: list[str], named: str) -> None:
