@@ -281,6 +281,7 @@ static struct status add_hit(struct looker *looker, const struct watch_view *wat
         .value = hit->indicator.text,
         .detail = is_request ? record_url_host(change->after->request.url) : change->after->subject,
         .casebook = watch->casebook,
+        .is_guess = hit->is_guess,
     };
     const struct status status = add_message(looker, finding, change, was_found);
     buffer_release(&search);
@@ -299,7 +300,8 @@ static struct status look_for_watched(struct looker *looker, const struct change
     }
     for (size_t i = 0; !failed(status) && i < set->count; i++) {
         if (after[i].matches) {
-            status = add_hit(looker, &set->watches[i].watch, &after[i], change, before[i].matches);
+            const bool was_found = before[i].matches && (after[i].is_guess || !before[i].is_guess);
+            status = add_hit(looker, &set->watches[i].watch, &after[i], change, was_found);
         }
     }
     return status;

@@ -61,7 +61,9 @@ static void print_mail(struct buffer *out, const struct alert_finding *finding)
 {
     buffer_print(out, "mail");
     print_part(out, finding->count > 1 ? " such as \"" : " \"", finding->detail, "\"");
-    print_part(out, ", which matches the watch \"", finding->watch, "\",");
+    print_part(
+        out, finding->is_guess ? ", which may match the watch \"" : ", which matches the watch \"",
+        finding->watch, "\",");
     buffer_print(out, finding->has_reached ? " was delivered to "
                                            : " arrived, but was not delivered so far, to ");
     print_people(out, finding);

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "catalogue/indicators.h"
+#include "protocol/header_address.h"
 #include "protocol/indicators.h"
 #include "protocol/observable_table.h"
 #include "protocol/search_results.h"
@@ -18,13 +19,88 @@
 /* Of a line that a refusal quotes. A status holds it twice, as a value and in its text. */
 #define REFUSED_SIZE_MAX 64
 
+#define DOMAIN_ONLY " not_stored:" NOT_STORED_REPLY_ADDRESS
+
 struct watch_entry {
     /* A message that matches has this key, or an overflow of its kind. */
     struct record_key key;
     struct search_choice choice;
     size_t watch;
     uint64_t added_ms;
+    /* The choice is the domain of a watched Reply-To address. */
+    bool is_guess;
 };
+
+/* ---- Mail of whose Reply-To only the domain is logged ---- */
+
+/* Empty unless the choice is a whole Reply-To address. */
+static struct slice reply_domain_of(struct search_choice choice)
+{
+    const struct slice address = header_in_brackets(choice.text);
+    const struct slice domain = record_address_domain(address);
+    return choice.kind == RECORD_KEY_REPLY_TO && domain.size + 1 < address.size ? domain
+                                                                                : (struct slice){0};
+}
+
+static bool has_only_reply_domain(const struct message_record *message, struct slice domain)
+{
+    char buffers[2][RECORD_KEY_SIZE_MAX + 1];
+    struct slice logged;
+    return domain.size > 0 && record_address_domain(message->reply_to).size == 0 &&
+           record_key_normalise(RECORD_KEY_DOMAIN, message->reply_to, buffers[0], &logged) &&
+           record_key_normalise(RECORD_KEY_DOMAIN, domain, buffers[1], &domain) &&
+           slice_equal(logged, domain);
+}
+
+/* Whether the message would match if it had one of the Reply-To addresses of the search. */
+static bool may_match(const struct search_terms *terms, const struct message_record *message)
+{
+    for (size_t i = 0; i < terms->count; i++) {
+        for (size_t k = 0; k < terms->items[i].count; k++) {
+            const struct search_choice choice = terms->items[i].choices[k];
+            if (!has_only_reply_domain(message, reply_domain_of(choice))) {
+                continue;
+            }
+            struct message_record completed = *message;
+            completed.reply_to = choice.text;
+            if (search_terms_match(terms, &completed)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* An address in a list must not raise an alert for all mail from its domain, so replies have to go elsewhere. */
+static bool diverts_replies(const struct message_record *message, struct slice domain)
+{
+    return has_only_reply_domain(message, domain) &&
+           !record_answers(message, RECORD_KEY_SENDER_DOMAIN, domain);
+}
+
+static bool print_reply_domain(void *context, struct slice value, struct buffer *out)
+{
+    const struct slice domain = reply_domain_of((struct search_choice){RECORD_KEY_REPLY_TO, value});
+    (void)context;
+    if (domain.size > 0) {
+        search_value_quote(out, domain);
+    }
+    return domain.size > 0;
+}
+
+/* The search with domains in place of its Reply-To addresses. */
+static void print_guess(struct slice search, struct buffer *out)
+{
+    struct arena arena = {0};
+    struct search_terms terms = {0};
+    search = search_text_replace(search, "reply_to", &arena, NULL, print_reply_domain);
+    buffer_append(out, search.data, search.size);
+    /* The class needs the last place. */
+    if (!failed(search_terms_parse(search, &arena, &terms)) && terms.count + 1 < SEARCH_TERMS_MAX) {
+        buffer_print(out, DOMAIN_ONLY);
+    }
+    arena_release(&arena);
+}
 
 /* ---- The table ---- */
 
@@ -68,6 +144,12 @@ static struct status add_entries(struct watch_set *set, size_t watch, struct are
         for (size_t k = 0; !failed(status) && k < count; k++) {
             entry.choice = choices[k];
             status = add_entry(set, entry, arena);
+            struct watch_entry guess = entry;
+            guess.choice.text = reply_domain_of(entry.choice);
+            guess.is_guess = true;
+            if (!failed(status) && guess.choice.text.size > 0) {
+                status = add_entry(set, guess, arena);
+            }
         }
     }
     return status;
@@ -81,7 +163,7 @@ struct status watch_set_init(struct watch_set *set, struct codec_list watched, s
         count += set->watches[i].observables.count;
     }
     set->terms = arena_alloc(arena, set->count, sizeof *set->terms);
-    set->entries = arena_try_alloc(arena, OBSERVABLE_KEYS_MAX * count, sizeof *set->entries);
+    set->entries = arena_try_alloc(arena, (OBSERVABLE_KEYS_MAX + 1) * count, sizeof *set->entries);
     if (set->entries == NULL) {
         return fail(STATUS_NO_MEMORY, "read a watch");
     }
@@ -116,8 +198,12 @@ static size_t rank_of(enum record_key_kind kind)
     return rank;
 }
 
-static bool is_better(struct search_choice choice, const struct watch_hit *hit)
+static bool is_better(const struct watch_entry *entry, const struct watch_hit *hit)
 {
+    const struct search_choice choice = entry->choice;
+    if (hit->matches && hit->is_guess != entry->is_guess) {
+        return hit->is_guess;
+    }
     if (!hit->matches || rank_of(choice.kind) != rank_of(hit->indicator.kind)) {
         return !hit->matches || rank_of(choice.kind) < rank_of(hit->indicator.kind);
     }
@@ -147,6 +233,7 @@ static void match_key(const struct watch_set *set, const struct record_view *rec
                       struct watch_hit *hits)
 {
     const bool is_overflow = slice_equal(key.value, slice_of(RECORD_KEY_OVERFLOW));
+    const bool may_guess = key.kind == RECORD_KEY_REPLY_TO && diverts_replies(message, key.value);
     if (is_overflow) {
         key.value.size = 0;
     }
@@ -156,11 +243,13 @@ static void match_key(const struct watch_set *set, const struct record_view *rec
             (!is_overflow && !slice_equal(entry->key.value, key.value))) {
             break;
         }
+        if (entry->is_guess && !may_guess) {
+            continue;
+        }
         if (record->sequence > set->watches[entry->watch].watch.after &&
-            record->stored_at_ms >= entry->added_ms &&
-            is_better(entry->choice, &hits[entry->watch]) &&
+            record->stored_at_ms >= entry->added_ms && is_better(entry, &hits[entry->watch]) &&
             record_answers(message, entry->choice.kind, entry->choice.text)) {
-            hits[entry->watch] = (struct watch_hit){true, entry->choice};
+            hits[entry->watch] = (struct watch_hit){true, entry->choice, entry->is_guess};
         }
     }
 }
@@ -170,9 +259,11 @@ struct status watch_set_match(const struct watch_set *set, const struct record_v
                               struct watch_hit hits[STORE_WATCHES_MAX])
 {
     for (size_t i = 0; i < set->count; i++) {
-        hits[i].matches = set->terms[i].count > 0 &&
-                          record->sequence > set->watches[i].watch.after &&
-                          search_terms_match(&set->terms[i], message);
+        if (set->terms[i].count > 0 && record->sequence > set->watches[i].watch.after) {
+            const bool is_sure = search_terms_match(&set->terms[i], message);
+            hits[i].is_guess = !is_sure && may_match(&set->terms[i], message);
+            hits[i].matches = is_sure || hits[i].is_guess;
+        }
     }
     struct record_key_list keys = {0};
     if (set->entry_count > 0) {
@@ -187,10 +278,13 @@ struct status watch_set_match(const struct watch_set *set, const struct record_v
 void watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
                      struct buffer *out)
 {
-    if (watch->search.size > 0) {
+    if (watch->search.size > 0 && hit->is_guess) {
+        print_guess(watch->search, out);
+    } else if (watch->search.size > 0) {
         buffer_append(out, watch->search.data, watch->search.size);
     } else {
         observable_search_print(&hit->indicator, 1, out);
+        buffer_print(out, "%s", hit->is_guess ? DOMAIN_ONLY : "");
     }
     buffer_print(out, " class:%s", is_web ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL);
 }

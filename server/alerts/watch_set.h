@@ -28,6 +28,8 @@ struct watch_hit {
     /* Of several that match, the one that most messages of a wave share: a domain before a link. Its text
      * is empty if the watch is a search. */
     struct search_choice indicator;
+    /* An address is watched, and the log has only the domain of the message's Reply-To. */
+    bool is_guess;
 };
 
 /* `watched` is a list of struct watched, and is borrowed. The rest lies in `arena`. STATUS_NO_MEMORY. */

@@ -54,6 +54,23 @@ static void note_withdrawn(struct call *call, const struct alert_view *const *al
     buffer_release(&named);
 }
 
+static void note_guesses(struct call *call, const struct alert_view *const *alerts, size_t count,
+                         struct codec_list *notes)
+{
+    struct buffer named = {0};
+    for (size_t i = 0; i < count; i++) {
+        if (alerts[i]->done_ms == 0 && alerts[i]->finding.kind == ALERT_MAIL &&
+            alerts[i]->finding.is_guess) {
+            buffer_print(&named, "%s%llu", named.size > 0 ? ", " : "",
+                         (unsigned long long)alerts[i]->number);
+        }
+    }
+    if (named.size > 0) {
+        note_list_add(notes, &call->arena, CODED_ALERT_REPLY_DOMAIN_ONLY(buffer_slice(&named)));
+    }
+    buffer_release(&named);
+}
+
 static struct status reply_alerts(struct call *call, const struct alert_view *const *alerts,
                                   size_t count, uint64_t next)
 {
@@ -76,6 +93,7 @@ static struct status reply_alerts(struct call *call, const struct alert_view *co
         .freshness = daemon_freshness(daemon, call->options.stale),
     };
     note_withdrawn(call, alerts, count, &answer.freshness.notes);
+    note_guesses(call, alerts, count, &answer.freshness.notes);
     return call_reply(call, &answer);
 }
 

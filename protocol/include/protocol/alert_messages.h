@@ -47,7 +47,7 @@ struct rpc_alert {
     struct codec_list people;
     bool more_people;
     bool reached;
-    /* The account was judged by a part of its earlier mail. */
+    /* The account was judged by a part of its earlier mail, or a watched Reply-To by its domain. */
     bool guess;
     struct slice watch;
     uint64_t case_id;

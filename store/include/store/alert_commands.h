@@ -60,7 +60,7 @@ struct alert_finding {
     uint64_t casebook;
     /* It is no reason for an alert of its own. */
     bool only_adds;
-    /* The account was judged by a part of its earlier mail. */
+    /* The account was judged by a part of its earlier mail, or a watched Reply-To by its domain. */
     bool is_guess;
     /* Of the first record that it was found in. */
     uint64_t sequence;
