@@ -22,6 +22,7 @@
 
 #include "catalogue/search_text.h"
 #include "protocol/deliveries.h"
+#include "search_pattern.h"
 
 /* A '>' closes an address, or begins a quoted line. */
 #define BLANKS " \t\r>"
@@ -323,7 +324,7 @@ static void inherit_keys(struct word *words, size_t count)
 
 /* ---- 4. The query ---- */
 
-/* Wildcards, exclusions and groups would find nothing, which reads as "there was no such mail". */
+/* Exclusions and groups would find nothing, which reads as "there was no such mail". */
 static bool is_value(const struct word *word)
 {
     const struct slice value = word->value;
@@ -334,7 +335,7 @@ static bool is_value(const struct word *word)
         return true;
     }
     const bool is_operator = word->key == NULL && (says(value, "not") || find_key(value) != NULL);
-    return !is_operator && !has(value, '*') && strchr("-([", *(const char *)value.data) == NULL;
+    return !is_operator && strchr("-([", *(const char *)value.data) == NULL;
 }
 
 /* A quote in the value is doubled, so that no value can end its criterion and begin another. */
@@ -367,6 +368,25 @@ static void print_word(struct buffer *out, const struct word *word)
     }
 }
 
+/* A wildcard means what it does in any search for an address. */
+static struct status print_value(struct buffer *out, struct word word)
+{
+    if (!is_value(&word)) {
+        return refuse_text();
+    }
+    struct arena arena = {0};
+    if (word.form == WORD_PLAIN && has(word.value, '*')) {
+        const bool is_address = word.key == NULL || strcmp(word.key, "message_id") != 0;
+        word.value =
+            is_address ? search_pattern_rewrite("to", word.value, &arena) : (struct slice){0};
+    }
+    if (word.value.size > 0) {
+        print_word(out, &word);
+    }
+    arena_release(&arena);
+    return word.value.size > 0 ? OK : fail_as(STATUS_INVALID, CODED_DELIVERY_WILDCARD());
+}
+
 struct status delivery_query_print(struct slice typed, struct buffer *out)
 {
     char text[RECORD_KEY_SIZE_MAX + 1] = "";
@@ -374,7 +394,7 @@ struct status delivery_query_print(struct slice typed, struct buffer *out)
     make_plain(text);
 
     struct reader reader = {.at = text};
-    const struct status status = read_words(&reader);
+    struct status status = read_words(&reader);
     if (failed(status)) {
         return status;
     }
@@ -386,11 +406,8 @@ struct status delivery_query_print(struct slice typed, struct buffer *out)
     }
     join_lines(reader.words, reader.count);
     inherit_keys(reader.words, reader.count);
-    for (size_t i = 0; i < reader.count; i++) {
-        if (!is_value(&reader.words[i])) {
-            return refuse_text();
-        }
-        print_word(out, &reader.words[i]);
+    for (size_t i = 0; i < reader.count && !failed(status); i++) {
+        status = print_value(out, reader.words[i]);
     }
-    return OK;
+    return status;
 }

@@ -25,7 +25,9 @@ static const struct row {
     {"", NULL},
     {"subject:salaries", NULL},
     {"ann -bob", NULL},
-    {"*@example.org", NULL},
+    {"from:*@example.org to:ann*", "from:\"@example.org\" to:\"ann\""},
+    {"a*n@example.org", NULL},
+    {"message_id:*@example.org", NULL},
     {"a b c d e", NULL},
 };
 
