@@ -192,7 +192,9 @@ static struct status refuse_unknown(const struct resolver *resolver, struct slic
             (void)add_serial(&names, one->name);
         }
     }
-    return fail_as(STATUS_INVALID,
+    /* Scripts know this error of records.show for a message that is not stored. */
+    const bool is_show = resolver->call->row->params == &rpc_message_codec;
+    return fail_as(is_show ? STATUS_NOT_FOUND : STATUS_INVALID,
                    CODED_SEARCH_APPLIANCE(slice_cut(typed, SEARCH_QUOTED_SIZE_MAX),
                                           join_list(&names, &resolver->call->arena)));
 }
@@ -301,9 +303,7 @@ struct status appliance_names_resolve(struct call *call)
     if (resolver.has_replaced) {
         call->in = params.whole;
     }
-    /* records.show says itself that it has no such message, with an error that scripts know. */
-    if (resolver.unknown.size > 0 && !failed(resolver.status) &&
-        call->row->params != &rpc_message_codec) {
+    if (resolver.unknown.size > 0 && !failed(resolver.status)) {
         const size_t count = resolver.unknown.size / sizeof(struct unknown_serial);
         struct unknown_serial *unknown = arena_alloc(&call->arena, count, sizeof *unknown);
         memcpy(unknown, resolver.unknown.data, resolver.unknown.size);

@@ -13,6 +13,7 @@
 #include "cli/cli_search.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
+#include "protocol/appliances.h"
 #include "protocol/mail_report.h"
 
 #define HOUR_MS UINT64_C(3600000)
@@ -357,7 +358,8 @@ static void explain_shares(const struct cli *cli, const struct rpc_top *top, boo
             is_web
                 ? "A share is of the row's requests in the chosen period and appliances."
                 : "A share is of the row's mail in the chosen period, appliances and direction.\n"
-                  "A search by TLS or From domain counts only mail for which that is known.");
+                  "A search by TLS, From domain, DMARC, SPF or DKIM counts only mail whose log "
+                  "tells of that.");
     }
 }
 
@@ -381,6 +383,28 @@ static void explain_empty_top(struct cli *cli, const struct rpc_top_query *query
     if (!is_web &&
         (has_search || key_row_find_ranked(query->kind) == key_row_get(RECORD_KEY_CATEGORY))) {
         point_to_web(query->kind);
+    }
+}
+
+/* The rows keep no name if the node does not answer. */
+static void name_appliances(struct cli *cli, struct rpc_top *top)
+{
+    struct rpc_top_value *rows = top->values.items;
+    struct rpc_appliances known = {0};
+    struct connection_error error;
+    if (failed(cli_try(cli, RPC_APPLIANCE_LIST, &(struct rpc_empty){0}, &known, &error))) {
+        return;
+    }
+    for (size_t i = 0; i < known.appliances.count; i++) {
+        const struct rpc_appliance *appliance =
+            (const struct rpc_appliance *)known.appliances.items + i;
+        const struct slice name = rpc_appliance_name(appliance);
+        for (size_t k = 0; k < top->values.count; k++) {
+            if (slice_equal(rows[k].value, appliance->serial) &&
+                !slice_equal(name, appliance->serial)) {
+                rows[k].label = name;
+            }
+        }
     }
 }
 
@@ -411,6 +435,9 @@ static int show_top(struct cli *cli, const char *direction, const struct column 
     }
     if (exit_code != 0 || output_json(cli, &rpc_top_codec, &top, &exit_code)) {
         return exit_code;
+    }
+    if (key_row_find_ranked(query.kind) == key_row_get(RECORD_KEY_SERIAL)) {
+        name_appliances(cli, &top);
     }
     exit_code = list_top(cli, &query, &top, columns, count);
     if (top.values.count == 0) {
