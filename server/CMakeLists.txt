@@ -179,8 +179,10 @@ add_room(server
         reports/affected_people.c
         reports/affected_tally.c
         reports/case_trend.c
+        reports/copied_recipients.c
         reports/link_history.c
         reports/malware.c
+        reports/message_sample.c
         reports/wave_author.c
         reports/wave_blocks.c
         reports/wave_likeness.c
@@ -209,10 +211,12 @@ add_room(server
         reports/row_tally.c
         reports/search_count.c
         reports/search_gaps.c
+        reports/search_names.c
         reports/search_notes.c
         reports/search_offers.c
         reports/search_similar.c
         reports/search_tls.c
+        reports/search_unkeyed.c
         reports/search_reply_to.c
         reports/search_select.c
         alerts/account_habit.c

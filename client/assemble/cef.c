@@ -20,13 +20,12 @@
 #include "parse/syslog.h"
 #include "parse/text_scan.h"
 #include "protocol/record_tls.h"
+#include "protocol/record_verdict.h"
 
 #define EPOCH_MS_DIGITS 13
 
 /* A cut line may also have lost the beginning of a character, or what looked like a written line end. */
 #define CUT_SIZE_MIN (LINE_SIZE_MAX - 4)
-
-#define VERDICT_CUT "The log's line was cut: recipients and the outcome may be missing"
 
 struct cef {
     struct cef_line line;
@@ -543,7 +542,8 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
         add(cef, (struct mail_event){.kind = MAIL_START, .icid = number_of(cef, "ESAICID")});
     }
     if (was_cut) {
-        add(cef, (struct mail_event){.kind = MAIL_VERDICT, .text = slice_of(VERDICT_CUT)});
+        add(cef,
+            (struct mail_event){.kind = MAIL_VERDICT, .text = slice_of(RECORD_VERDICT_LINE_CUT)});
     }
     add_texts(cef);
     size_t recipients = add_recipients(cef);

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "catalogue/notes.h"
+#include "catalogue/search_notes.h"
 #include "protocol/affected.h"
 #include "protocol/cases.h"
 #include "protocol/deliveries.h"
@@ -149,10 +150,43 @@ static void note_affected(struct answer *answer)
     }
 }
 
+/* The name of the mail's first file with one of these extensions; empty if there is none. */
+static struct slice find_file(const struct rpc_reported_mail *mail, const char *extensions)
+{
+    struct message_attachment *files = mail->files.items;
+    for (size_t i = 0; i < mail->files.count; i++) {
+        const struct message_record alone = {.attachments = {&files[i], 1}};
+        struct slice extension;
+        for (const char *rest = extensions; key_terms_next(&rest, &extension);) {
+            if (record_answers(&alone, RECORD_KEY_EXTENSION, extension)) {
+                return files[i].name;
+            }
+        }
+    }
+    return (struct slice){0};
+}
+
+/* Most pictures are logos, and most links of a page are read. They matter if the mail shows no link at all. */
+static void note_file_links(struct answer *answer, const struct rpc_reported_mail *mail)
+{
+    struct slice name =
+        find_file(mail, "pdf doc docx docm xls xlsx xlsm xlsb ppt pptx pptm rtf one odt ods odp");
+    if (name.size == 0 && mail->links.count == 0) {
+        name = find_file(mail, "png jpg jpeg gif bmp webp svg htm html shtml");
+    }
+    if (name.size > 0) {
+        note_list_add(&answer->gaps.notes, answer->arena, CODED_FILE_LINKS_UNREAD(name));
+    }
+}
+
 static void note_triage(struct answer *answer)
 {
     const struct rpc_triage *triage = answer->result;
     note_people(answer, triage->complete, triage->limited, triage->unnamed);
+    if (triage->found && triage->reported < triage->mails.count) {
+        note_file_links(answer,
+                        (const struct rpc_reported_mail *)triage->mails.items + triage->reported);
+    }
 }
 
 static void note_held(struct answer *answer)

@@ -16,9 +16,11 @@
 #include "network.h"
 #include "protocol/header_address.h"
 #include "protocol/link.h"
+#include "protocol/observables.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_tls.h"
+#include "protocol/record_verdict.h"
 #include "protocol/sender_tag.h"
 #include "record_reason.h"
 #include "unicode_fold.h"
@@ -597,12 +599,37 @@ static bool lacks_recipients(const struct message_record *record)
            message_listed_count(record) < record->recipient_count;
 }
 
+/* `cut` does not tell which limit was exceeded, so a list counts as cut if it has no space for another item. */
+static void collect_cut(struct collector *to, const struct message_record *record)
+{
+    const struct record_observable *observables = record->observables.items;
+    const struct slice *verdicts = record->verdicts.items;
+    bool is_line_cut = false;
+    size_t size = 0;
+    for (size_t i = 0; i < record->verdicts.count; i++) {
+        is_line_cut |= slice_equal(verdicts[i], slice_of(RECORD_VERDICT_LINE_CUT));
+    }
+    for (size_t i = 0; i < record->observables.count; i++) {
+        size += observables[i].value.size;
+    }
+    if (is_line_cut || record->observables.count == RECORD_OBSERVABLES_MAX ||
+        size + RECORD_KEY_SIZE_MAX > OBSERVABLES_SIZE_MAX) {
+        collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_LINKS));
+    }
+    if (is_line_cut || record->attachments.count == MESSAGE_ATTACHMENTS_MAX) {
+        collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_FILES));
+    }
+}
+
 /* What its log left out, or an earlier release did not keep. The SDR line also tells that there is no Reply-To. */
 static void collect_not_stored(struct collector *to, const struct message_record *record)
 {
     if (record->supplement) {
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_MESSAGE));
         return;
+    }
+    if (record->cut && to->level >= RECORD_ANSWERS_LEVEL) {
+        collect_cut(to, record);
     }
     if (record_tls_out_is_missing(record)) {
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_TLS_OUT));

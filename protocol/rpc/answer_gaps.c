@@ -41,6 +41,9 @@ struct codec_list answer_gaps_notes(const struct rpc_freshness *gaps, struct are
 {
     const struct rpc_deleted deleted = gaps->deleted;
     const struct rpc_missing missing = gaps->missing;
+    const char *reply_search = gaps->lacks_reply_to
+                                   ? "not_stored:reply_address or not_stored:reply_to"
+                                   : "not_stored:reply_address";
     const struct {
         bool applies;
         const struct coded_draft *note;
@@ -53,8 +56,8 @@ struct codec_list answer_gaps_notes(const struct rpc_freshness *gaps, struct are
         {gaps->lacks_tls_in, CODED_LACKS_TLS_IN()},
         {gaps->lacks_tls_out, CODED_LACKS_TLS_OUT()},
         {gaps->lacks_from_domain, CODED_LACKS_FROM_DOMAIN()},
-        {gaps->lacks_reply_to, CODED_LACKS_REPLY_TO()},
-        {gaps->lacks_reply_address, CODED_LACKS_REPLY_ADDRESS("not_stored:reply_address")},
+        {gaps->lacks_reply_to && !gaps->lacks_reply_address, CODED_LACKS_REPLY_TO()},
+        {gaps->lacks_reply_address, CODED_LACKS_REPLY_ADDRESS(reply_search)},
         {gaps->lone_scans > 0, CODED_LONE_SCANS(gaps->lone_scans)},
     };
     struct codec_list notes = gaps->notes;

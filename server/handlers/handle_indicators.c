@@ -15,7 +15,7 @@
 #include "protocol/observable_table.h"
 #include "reports/report_read.h"
 #include "reports/search_count.h"
-#include "reports/search_gaps.h"
+#include "reports/search_notes.h"
 #include "search/message_finder.h"
 #include "search/reads.h"
 
@@ -35,6 +35,8 @@ struct indicator_job {
     struct report report;
     struct rpc_indicator_hits hits;
     size_t rows_size;
+    /* A bit for each key by which an indicator was not seen. */
+    uint64_t unseen_kinds;
 };
 
 struct newest {
@@ -103,14 +105,21 @@ static void count_row(struct report *report, const struct search_plan *plan,
     }
 }
 
-/* Gaps depend on the value: only some files have a scan without its message, for example. */
-static void note_gaps(struct indicator_job *job, const struct search_plan *plan)
+/* Notes depend on the value: only some files have a scan without its message, for example. But why a hash, a link or a
+ * domain may be unseen does not, so that is found out once for each key. */
+static void add_notes(struct indicator_job *job, const struct search_plan *plan,
+                      const struct rpc_indicator_row *row)
 {
-    struct report *report = &job->report;
-    if (!failed(report->status)) {
-        report->status =
-            search_note_gaps(report->reach, plan, NULL, report->store, &job->hits.freshness);
+    const enum record_key_kind kind = plan->terms.items[0].choices[0].kind;
+    const uint64_t bit = key_row_get(kind)->is_mail ? 0 : UINT64_C(1) << (unsigned)kind;
+    const bool is_empty =
+        row->messages + row->requests == 0 && !row->at_least && (job->unseen_kinds & bit) == 0;
+    if (is_empty) {
+        job->unseen_kinds |= bit;
     }
+    search_notes_add_to_report(
+        &job->report, (struct search_answer){
+                          .plan = plan, .is_empty = is_empty, .freshness = &job->hits.freshness});
 }
 
 static void look_up(struct indicator_job *job, const struct record_observable *indicator)
@@ -133,7 +142,7 @@ static void look_up(struct indicator_job *job, const struct record_observable *i
     } else {
         plan.terms.items[0].implies_reply_to = true;
         count_row(report, &plan, &row);
-        note_gaps(job, &plan);
+        add_notes(job, &plan, &row);
         ((struct rpc_indicator_row *)job->hits.rows.items)[job->hits.rows.count++] = row;
         job->rows_size += row.value.size + row.query.size;
     }
@@ -213,6 +222,7 @@ static struct status run_job(struct read_job *read)
     struct indicator_job *job = (struct indicator_job *)read;
     struct report *report = &job->report;
     arena_release(&report->arena);
+    job->unseen_kinds = 0;
     report->end_at_ms = job->end_at_ms;
     report->status = OK;
     job->rows_size = 0;

@@ -59,17 +59,14 @@ static struct status run_job(struct read_job *read)
     job->report.status = OK;
     job->view = job->blank;
     job->run(job);
-    struct status status = job->report.status;
-    if (!failed(status)) {
-        status = search_notes_add(read, (struct search_answer){.plan = &job->plan,
-                                                               .ranked = job->ranking.key,
-                                                               .is_empty = job->is_empty,
-                                                               .freshness = job->freshness});
-    }
+    search_notes_add_to_report(&job->report, (struct search_answer){.plan = &job->plan,
+                                                                    .ranked = job->ranking.key,
+                                                                    .is_empty = job->is_empty,
+                                                                    .freshness = job->freshness});
     if (job->ranking.key != NULL && job->freshness->recipients_cut) {
         job->view.top.exact = false;
     }
-    return status;
+    return job->report.status;
 }
 
 static struct status on_done(struct read_job *read)
@@ -97,6 +94,16 @@ static struct status start_job(struct job *job, struct status status)
 {
     job->blank = job->view;
     return reads_begin(&job->read, status);
+}
+
+/* A top list without rows may still have messages, none of which has a value of its key. */
+static bool finds_nothing(struct job *job)
+{
+    if (job->plan.terms.count == 0 || failed(job->report.status)) {
+        return false;
+    }
+    const struct search_count found = search_count(&job->report, &job->plan, COUNT_READING_MS);
+    return found.is_exact && found.count == 0;
 }
 
 /* ---- report.count ---- */
@@ -235,6 +242,13 @@ static struct status narrow_plan(struct search_plan *plan, struct period period,
 static void run_flow(struct job *job)
 {
     report_flow(&job->report, &job->plan, job->steps, &job->view.flow);
+    const struct rpc_flow_step *steps = job->view.flow.steps.items;
+    uint64_t count = 0;
+    for (size_t i = 0; i < job->view.flow.steps.count; i++) {
+        count +=
+            steps[i].clean + steps[i].graymail + steps[i].spam + steps[i].threat + steps[i].refused;
+    }
+    job->is_empty = count == 0;
 }
 
 /* The members, as the state has them now, in a list that has space for other appliances. */
@@ -328,6 +342,7 @@ static void run_top(struct job *job)
 {
     report_top(&job->report, &job->plan, job->ranking, &job->view.top);
     report_share_add(&job->report, &job->plan, job->ranking.key, &job->view.top);
+    job->is_empty = job->view.top.values.count == 0 && finds_nothing(job);
 }
 
 struct status handle_report_top(struct call *call, const struct rpc_top_query *in)

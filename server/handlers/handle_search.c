@@ -145,6 +145,25 @@ static void note_deleted(struct archive_reach *reach, const struct search_plan *
     }
 }
 
+static struct status add_notes(struct search *search)
+{
+    struct record_page *page = &search->page;
+    const struct rpc_record *rows = page->view.records.items;
+    const bool is_first = search->start.position.sequence == 0;
+    struct search_answer answer = {.plan = &search->plan,
+                                   .is_empty = is_first && page->view.records.count == 0 &&
+                                               !page->view.more,
+                                   .store = page->job.store,
+                                   .reach = &page->job.reach,
+                                   .freshness = &page->view.freshness,
+                                   .arena = page->job.arena};
+    /* The help desk gets no offers. A rejection is of interest to it until mail arrives again. */
+    if (is_first && search->paging.ends_at_match) {
+        answer.connections_from_ms = page->view.records.count > 0 ? rows[0].record.start_ms : 1;
+    }
+    return search_notes_add(&answer);
+}
+
 static struct status find_messages(struct record_page *page)
 {
     struct search *search = (struct search *)page;
@@ -163,12 +182,7 @@ static struct status find_messages(struct record_page *page)
     page->view.next = position->sequence;
     page->view.next_time_ms = position->time_ms;
     page->view.more = page->view.next != 0;
-    const struct search_answer answer = {.plan = &search->plan,
-                                         .is_empty = search->start.position.sequence == 0 &&
-                                                     page->view.records.count == 0 &&
-                                                     !page->view.more,
-                                         .freshness = &page->view.freshness};
-    return failed(status) ? status : search_notes_add(&page->job, answer);
+    return failed(status) ? status : add_notes(search);
 }
 
 struct status handle_records_search(struct call *call, const struct rpc_search *in)

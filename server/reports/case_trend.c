@@ -10,13 +10,14 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
+#include "protocol/note_list.h"
 #include "protocol/observable_table.h"
 #include "report_archive.h"
 #include "report_overlap.h"
 #include "report_read.h"
 #include "search/reads.h"
 #include "search/search_archive.h"
-#include "search_gaps.h"
+#include "search_notes.h"
 #include "search_select.h"
 
 #define TREND_MS_MAX 200U
@@ -168,15 +169,24 @@ static struct status run(struct read_job *job)
         return status;
     }
     struct search_plan plan = search_plan_all((struct period){0}, "");
-    plan.terms.items[plan.terms.count++] = term;
+    search_plan_add(&plan, term);
+    plan.counts_each_value = true;
     archive_reach_cover(&job->reach, search_archive_scope(&plan), 0, 0);
-    return search_note_gaps(&job->reach, &plan, NULL, job->store, &trend->casebook->freshness);
+    return search_notes_add(&(struct search_answer){.plan = &plan,
+                                                    .store = job->store,
+                                                    .reach = &job->reach,
+                                                    .freshness = &trend->casebook->freshness,
+                                                    .arena = job->arena});
 }
 
 /* Whatever was counted. */
 static struct status on_done(struct read_job *job)
 {
     struct trend *trend = (struct trend *)job;
+    /* The case outlives the job's arena. */
+    struct codec_list notes = {0};
+    note_list_merge(&notes, &job->call->arena, trend->casebook->freshness.notes);
+    trend->casebook->freshness.notes = notes;
     if (trend->has_counts) {
         rpc_freshness_merge(&trend->casebook->freshness, reads_freshness(job));
     }

@@ -8,14 +8,18 @@
 #include <string.h>
 
 #include "archive/archive_reach.h"
+#include "copied_recipients.h"
+#include "message_sample.h"
 #include "report_archive.h"
 #include "report_overlap.h"
+#include "search/search_archive.h"
 #include "search_select.h"
 
 /* ---- The base ---- */
 
 static const char *const directions[] = {"incoming", "outgoing", RECORD_CLASS_MAIL,
                                          RECORD_DIRECTION_WEB, NULL};
+static const char *const checks[] = {"dmarc", "spf", "dkim", NULL};
 static const char *const logged_tls[] = {"none", "ssl", "1.0", "1.1", "1.2", "1.3", "other", NULL};
 #define LOGGED_TLS_COUNT (sizeof logged_tls / sizeof logged_tls[0] - 1)
 
@@ -87,16 +91,94 @@ static struct search_term widen(const struct search_term *term, struct arena *ar
     return wider;
 }
 
-/* The base includes the plan's messages, and keys alone decide it. False if it is the plan itself. */
-static bool plan_base(const struct search_plan *plan, struct arena *arena, struct search_plan *out)
+/* ---- Gateways that do not log a check ---- */
+
+/* Whether a verdict, good or bad, begins with the name of the check: "DMARC: pass". Signing is no check. */
+static bool has_check(const struct message_record *message, struct slice check)
 {
+    const struct slice *verdicts = message->verdicts.items;
+    const struct slice signing = slice_of("DKIM: sign");
+    bool found = false;
+    for (size_t i = 0; i < message->verdicts.count; i++) {
+        found |= slice_compare_caseless(slice_cut(verdicts[i], check.size), check) == 0 &&
+                 !slice_equal(slice_cut(verdicts[i], signing.size), signing);
+    }
+    return found;
+}
+
+/* Whether no mail of the gateway failed the term's checks in the period, and its newest shows none of them. Single
+ * messages do not tell: a gateway that checks DKIM logs nothing for unsigned mail. */
+static bool omits_checks(struct report *reader, struct archive_reach *reach, struct period period,
+                         const struct search_term *term, struct search_choice serial)
+{
+    struct search_plan plan = search_plan_all(period, "");
+    search_plan_add(&plan, (struct search_term){.choices = &serial, .count = 1});
+    search_plan_add(&plan, *term);
+    if (message_sample_take(reader, plan, (struct message_test){0}).is_found ||
+        search_archive_may_have(reach, &plan)) {
+        return false;
+    }
+    /* Only the cluster is sampled, so for an archived period later mail has to tell. */
+    if (period.from_ms < archive_reach_cut_ms(reach, ARCHIVE_MAIL)) {
+        plan.period.until_ms = 0;
+    }
+    /* Rejected and outgoing mail is not checked. Some logs name no direction. */
+    static const char *const classes[] = {"incoming clean", RECORD_CLASS_MAIL};
+    struct search_choice class = {.kind = RECORD_KEY_CLASS};
+    struct message_sample sample = {0};
+    plan.terms.items[1] = (struct search_term){.choices = &class, .count = 1};
+    for (size_t i = 0; sample.count == 0 && i < sizeof classes / sizeof classes[0]; i++) {
+        class.text = slice_of(classes[i]);
+        for (size_t k = 0; !sample.is_found && k < term->count; k++) {
+            sample = message_sample_take(reader, plan,
+                                         (struct message_test){has_check, term->choices[k].text});
+        }
+    }
+    return sample.count > 0 && !sample.is_found;
+}
+
+/* A term that excludes such gateways. Without a choice if there is none. */
+static struct search_term exclude_unchecked(struct report *report, struct period period,
+                                            const struct search_term *term)
+{
+    struct arena arena = {0};
+    struct report reader = {
+        .store = report->store, .end_at_ms = report->end_at_ms, .status = report->status};
+    struct selection selection = report_selection_begin(&reader, &arena, period);
+    const struct codec_list list = selection_serials(&selection, REPORT_SERIALS_MAX);
+    const struct slice *serials = list.items;
+    struct search_term unchecked = {
+        .excludes = true,
+        .choices = arena_alloc(&report->arena, list.count, sizeof *unchecked.choices)};
+    for (size_t i = 0; i < list.count && report_goes_on(&reader); i++) {
+        const struct search_choice serial = {RECORD_KEY_SERIAL,
+                                             arena_copy(&report->arena, serials[i])};
+        if (omits_checks(&reader, report->reach, period, term, serial)) {
+            unchecked.choices[unchecked.count++] = serial;
+        }
+    }
+    report_selection_end(&reader, &selection);
+    report->status = reader.status;
+    return unchecked;
+}
+
+/* ---- The plan of the base ---- */
+
+/* The base includes the plan's messages, and keys alone decide it. False if it is the plan itself. */
+static bool plan_base(struct report *report, const struct search_plan *plan,
+                      struct search_plan *out)
+{
+    struct arena *arena = &report->arena;
     bool is_wider = false;
     *out = search_plan_all(plan->period, "");
     out->serial = plan->serial;
     out->counted = plan->counted;
     for (size_t i = 0; i < plan->terms.count; i++) {
         struct search_term term = plan->terms.items[i];
-        if (!is_scope(&term)) {
+        if (!term.excludes && has_only(&term, RECORD_KEY_VERDICT, checks)) {
+            is_wider = true;
+            term = exclude_unchecked(report, plan->period, &term);
+        } else if (!is_scope(&term)) {
             is_wider = true;
             term = term.excludes ? (struct search_term){0} : widen(&term, arena);
         }
@@ -141,7 +223,10 @@ static bool count_base(struct archive_ranking *base, struct rpc_top *totals)
         report_overlap_check(report, base->plan);
     }
     report_archive_rank_release(base);
-    const bool is_known = !failed(report->status) && !failed(reach->status);
+    struct copied_recipients copied = copied_recipients_find(report, base->plan, base->asked.key);
+    copied_recipients_subtract(&copied, totals);
+    buffer_release(&copied.entries);
+    const bool is_known = !copied.is_partial && !failed(report->status) && !failed(reach->status);
     reach->status = OK;
     if (report->status.code == STATUS_BUSY) {
         report->status = OK;
@@ -178,7 +263,7 @@ void report_share_add(struct report *report, const struct search_plan *plan,
     struct rpc_top_value *rows = top->values.items;
     const size_t count = top->values.count;
     struct search_plan base;
-    if (count == 0 || failed(report->status) || !plan_base(plan, &report->arena, &base)) {
+    if (count == 0 || failed(report->status) || !plan_base(report, plan, &base)) {
         return;
     }
     struct rpc_top_value *totals = arena_alloc(&report->arena, count, sizeof *totals);

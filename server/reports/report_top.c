@@ -9,6 +9,7 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "copied_recipients.h"
 #include "protocol/record_names.h"
 #include "protocol/record_result.h"
 #include "ranked_values.h"
@@ -387,10 +388,11 @@ static bool rank_with_archive(struct report *report, const struct search_plan *p
     return ranking.cut_ms != 0;
 }
 
-void report_top(struct report *report, const struct search_plan *plan, struct report_ranking asked,
-                struct rpc_top *out)
+/* ---- The whole list ---- */
+
+static void rank_by_keys(struct report *report, const struct search_plan *plan,
+                         struct report_ranking asked, struct rpc_top *out)
 {
-    asked.limit = asked.limit == 0 ? RPC_TOP_DEFAULT : asked.limit;
     struct rpc_top_value *rows =
         arena_alloc(&report->arena, asked.limit + SPARE_ROWS, sizeof *rows);
     out->values = (struct codec_list){.items = rows};
@@ -411,4 +413,43 @@ void report_top(struct report *report, const struct search_plan *plan, struct re
     row_tally_release(&tally);
     out->exact = out->exact && key_level >= asked.key->level;
     report_selection_end(report, &set.selection);
+}
+
+/* The list has up to SPARE_ROWS beyond its limit, which move up as others lose messages. */
+static void subtract_copied(const struct copied_recipients *copied, struct report_ranking asked,
+                            struct rpc_top *top)
+{
+    struct rpc_top_value *rows = top->values.items;
+    const size_t count = top->values.count;
+    /* No unlisted value comes before this one. */
+    const struct rpc_top_value bound =
+        count == asked.limit + SPARE_ROWS ? rows[count - 1] : (struct rpc_top_value){0};
+    copied_recipients_subtract(copied, top);
+    qsort_r(rows, count, sizeof *rows, compare_rows, &asked.by);
+    if (bound.messages > 0 && compare_rows(&rows[asked.limit - 1], &bound, &asked.by) > 0) {
+        top->exact = false;
+    }
+    size_t kept = 0;
+    while (kept < count && kept < asked.limit && rank_of(&rows[kept], asked.by) > 0) {
+        kept++;
+    }
+    top->values.count = kept;
+}
+
+void report_top(struct report *report, const struct search_plan *plan, struct report_ranking asked,
+                struct rpc_top *out)
+{
+    asked.limit = asked.limit == 0 ? RPC_TOP_DEFAULT : asked.limit;
+    rank_by_keys(report, plan, asked, out);
+    struct copied_recipients copied = copied_recipients_find(report, plan, asked.key);
+    if (copied_recipients_are_in(&copied, out)) {
+        if (out->values.count == asked.limit) {
+            struct report_ranking deeper = asked;
+            deeper.limit += SPARE_ROWS;
+            rank_by_keys(report, plan, deeper, out);
+        }
+        subtract_copied(&copied, asked, out);
+    }
+    out->exact = out->exact && !copied.is_partial;
+    buffer_release(&copied.entries);
 }

@@ -11,6 +11,7 @@
 #include "protocol/record_tls.h"
 #include "search/search_archive.h"
 #include "search_count.h"
+#include "search_names.h"
 
 /* For reading messages whose keys do not decide. */
 #define READING_MS_MAX 50U
@@ -39,14 +40,6 @@ static struct search_plan plan_lacking(struct gap_search *search, const char *fa
         search->report.status = search_terms_add(&plan.terms, choice, &search->report.arena);
     }
     return plan;
-}
-
-/* Without a term that has no space, the plan finds more. */
-static void add_term(struct search_plan *plan, const struct search_term *term)
-{
-    if (plan->terms.count < SEARCH_TERMS_MAX) {
-        plan->terms.items[plan->terms.count++] = *term;
-    }
 }
 
 /* Whether any record of the period has the key of the plan's first term. Most periods have none. */
@@ -108,7 +101,10 @@ static bool asks_for(const struct search_plan *plan, const struct key_row *ranke
 
 bool search_may_lack_facts(const struct search_plan *plan)
 {
-    bool found = asks_for(plan, NULL, RECORD_KEY_FROM);
+    bool found = asks_for(plan, NULL, RECORD_KEY_FROM) || asks_for(plan, NULL, RECORD_KEY_CLASS);
+    for (const struct key_row *row = key_rows; row < key_rows + KEY_ROW_COUNT; row++) {
+        found = found || (search_names_covers(row) && asks_for(plan, NULL, row->kind));
+    }
     for (size_t i = 0; i < FACT_COUNT; i++) {
         found = found || asks_for(plan, NULL, facts[i]);
     }
@@ -135,7 +131,7 @@ static void add_term_or_lacking(struct gap_search *search, struct search_plan *p
                                 const struct search_term *term)
 {
     if (term->excludes) {
-        add_term(plan, term);
+        search_plan_add(plan, *term);
         return;
     }
     struct search_term wider = *term;
@@ -149,7 +145,7 @@ static void add_term_or_lacking(struct gap_search *search, struct search_plan *p
                 .kind = RECORD_KEY_NOT_STORED, .text = slice_of(record_key_kind_name(facts[i]))};
         }
     }
-    add_term(plan, &wider);
+    search_plan_add(plan, wider);
 }
 
 /* Whether the question is about this key, and a message without it may fit the other terms. */
@@ -195,26 +191,51 @@ static bool may_lack_tls(struct gap_search *search, enum record_key_kind kind)
     return may_lack(search, NULL, kind);
 }
 
-/* Whether mail whose log has only the domain of Reply-To may have one of the term's addresses. */
-static bool may_have_address(struct gap_search *search, const struct search_term *term)
+/* Whether mail whose log has only the domain of Reply-To may have an address of `asked`, and fits the plan's terms other
+ * than `term`. Mail with a choice of `found` does not count. */
+static bool may_have_address(struct gap_search *search, const struct search_term *term,
+                             struct search_term asked, struct search_term found)
 {
     struct search_term domains = {
-        .choices = arena_alloc(&search->report.arena, term->count, sizeof *term->choices)};
-    add_reply_domains(term, &domains);
+        .choices = arena_alloc(&search->report.arena, asked.count, sizeof *asked.choices)};
+    add_reply_domains(&asked, &domains);
     if (domains.count == 0) {
         return false;
     }
     struct search_plan lacking = plan_lacking(search, NOT_STORED_REPLY_ADDRESS);
-    add_term(&lacking, &domains);
+    search_plan_add(&lacking, domains);
     for (size_t i = 0; i < search->plan->terms.count; i++) {
         if (&search->plan->terms.items[i] != term) {
             add_term_or_lacking(search, &lacking, &search->plan->terms.items[i]);
         }
     }
-    /* What the term finds in another way is in the answer, or is surely excluded. */
-    add_term(&lacking, &(struct search_term){
-                           .excludes = true, .choices = term->choices, .count = term->count});
+    if (found.count > 0) {
+        found.excludes = true;
+        search_plan_add(&lacking, found);
+    }
     return may_exist(search, &lacking);
+}
+
+/* What the term finds in another way is in the answer, or is surely excluded. But if each value has a number of its
+ * own, mail that one value finds is still missing from the number of another. */
+static bool may_lack_address(struct gap_search *search, const struct search_term *term)
+{
+    if (!search->plan->counts_each_value) {
+        return may_have_address(search, term, *term, *term);
+    }
+    /* One look spares most cases a look for each address. */
+    if (!may_have_address(search, term, *term, (struct search_term){0})) {
+        return false;
+    }
+    bool found = false;
+    for (size_t i = 0; !found && i < term->count;) {
+        struct search_term value = {.choices = &term->choices[i]};
+        for (; i < term->count && slice_equal(term->choices[i].text, value.choices->text); i++) {
+            value.count++;
+        }
+        found = !report_goes_on(&search->report) || may_have_address(search, term, value, value);
+    }
+    return found;
 }
 
 /* ---- Scans without their message ---- */
@@ -278,7 +299,7 @@ static uint64_t count_lone_scans(struct gap_search *search, const struct key_row
         const struct search_term *term = &terms.items[i];
         if (!asks_for_scan || is_about_scan[i] || has_kind(term, RECORD_KEY_SERIAL) ||
             has_kind(term, RECORD_KEY_MID)) {
-            add_term(&lone, term);
+            search_plan_add(&lone, *term);
         }
     }
     /* The message of an older scan may be in the archive. */
@@ -311,7 +332,7 @@ struct status search_note_gaps(struct archive_reach *reach, const struct search_
     freshness->lacks_from_domain |= may_lack(&search, ranked, RECORD_KEY_FROM_DOMAIN);
     freshness->lacks_reply_to |= may_lack(&search, ranked, RECORD_KEY_REPLY_TO);
     for (size_t i = 0; i < plan->terms.count && !freshness->lacks_reply_address; i++) {
-        freshness->lacks_reply_address = may_have_address(&search, &plan->terms.items[i]);
+        freshness->lacks_reply_address = may_lack_address(&search, &plan->terms.items[i]);
     }
     const uint64_t lone_count = count_lone_scans(&search, ranked);
     freshness->lone_scans = lone_count > freshness->lone_scans ? lone_count : freshness->lone_scans;

@@ -1,6 +1,9 @@
 /*
  * Finding out what the answer to a plan may lack. protocol/answer_gaps.h has the words for it.
  *
+ * An answer with a list of notes calls search_notes_add(), which includes this. Only code that stores or forwards the
+ * flags alone calls it directly.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_SEARCH_GAPS_H
@@ -14,7 +17,7 @@ MUST_USE struct status search_note_gaps(struct archive_reach *reach, const struc
                                         const struct key_row *ranked, struct store *store,
                                         struct rpc_freshness *freshness);
 
-/* Whether it asks for a fact that logs may leave out. Its notes then depend on mail that it does not find. */
+/* Whether it asks for a fact that logs may leave out, or a name that may be misspelt. Its notes then depend on mail that it does not find. */
 bool search_may_lack_facts(const struct search_plan *plan);
 
 #endif

@@ -7,70 +7,54 @@
 
 #include <string.h>
 
-#include "affected_links.h"
+#include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "catalogue/notes.h"
+#include "catalogue/search_notes.h"
+#include "message_sample.h"
 #include "protocol/header_address.h"
 #include "protocol/note_list.h"
 #include "search_gaps.h"
+#include "search_names.h"
 #include "search_reply_to.h"
 #include "search_select.h"
 #include "search_tls.h"
+#include "search_unkeyed.h"
 
-/* The answer waits for this. If the time runs out, it gets no note. */
+/* The answer waits so long for each look. If the time runs out, it gets no note. */
 #define LOOKING_MS_MAX 500U
-
-/* Gateways log alike from message to message, so the newest ones tell. */
-#define SAMPLE_COUNT_MAX 200U
-
-/* ---- Samples ---- */
-
-struct sample {
-    struct message_finder finder;
-    bool (*fits)(const struct message_record *message);
-    size_t count;
-    bool is_found;
-};
-
-static struct status visit_sample(void *context, const struct message_story *story)
-{
-    struct sample *sample = context;
-    sample->is_found |= sample->fits == NULL || sample->fits(&story->whole);
-    sample->finder.is_full = sample->is_found || ++sample->count >= SAMPLE_COUNT_MAX;
-    return OK;
-}
-
-/* Whether one of the plan's newest messages fits. With NULL, any does. It makes the plan's branches. */
-static bool sample_has(struct report *report, struct search_plan *plan,
-                       bool (*fits)(const struct message_record *message))
-{
-    struct sample sample = {
-        .finder = {.end_at_ms = report->end_at_ms, .context = &sample, .visit = visit_sample},
-        .fits = fits};
-    search_plan_branch(plan, &report->arena);
-    (void)affected_walk(report, plan, &sample.finder);
-    return sample.is_found;
-}
 
 /* ---- Headers of which only the domain is stored ---- */
 
-static bool lacks_from_address(const struct message_record *message)
+static bool is_sender(enum record_key_kind kind)
 {
-    return record_address_domain(header_address(message->from)).size == 0;
+    return kind == RECORD_KEY_SENDER;
+}
+
+/* Mail whose envelope sender is at `envelope_domain` does not count. That may be empty. */
+static bool lacks_from_address(const struct message_record *message, struct slice envelope_domain)
+{
+    return record_address_domain(header_address(message->from)).size == 0 &&
+           !record_answers(message, RECORD_KEY_SENDER_DOMAIN, envelope_domain);
 }
 
 /* Whether mail that has only this domain of a header fits all terms but the one at `index`. */
 static bool has_domain_only(struct report *report, struct search_plan plan, size_t index,
                             struct search_choice domain)
 {
-    const struct search_choice lacking = {RECORD_KEY_NOT_STORED,
-                                          slice_of(NOT_STORED_REPLY_ADDRESS)};
-    plan.terms.items[index] = (struct search_term){.choices = &domain, .count = 1};
+    struct search_choice lacking = {RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_REPLY_ADDRESS)};
+    struct message_test test = {0};
     if (domain.kind == RECORD_KEY_FROM_DOMAIN) {
-        return sample_has(report, &plan, lacks_from_address);
+        test.fits = lacks_from_address;
+        /* For `from:bob@a.example`, mail that ann@a.example has sent is Ann's. */
+        if (search_term_asks_for(&plan.terms.items[index], is_sender)) {
+            test.value = domain.text;
+        }
+    } else {
+        search_plan_add(&plan, (struct search_term){.choices = &lacking, .count = 1});
     }
-    return !failed(search_terms_add(&plan.terms, lacking, &report->arena)) &&
-           sample_has(report, &plan, NULL);
+    plan.terms.items[index] = (struct search_term){.choices = &domain, .count = 1};
+    return message_sample_take(report, plan, test).is_found;
 }
 
 /* Empty unless the choice asks for a whole address under this key. */
@@ -139,25 +123,87 @@ static struct slice search_for_domains(struct report *report, const struct searc
     return report_keep_text(report, &look.search);
 }
 
-static void note_domains(struct report *report, struct search_answer answer, struct arena *arena)
+/* One note stands for both gaps of Reply-To. */
+static void note_reply_address(struct report *report, const struct search_answer *answer)
 {
-    struct codec_list *notes = &answer.freshness->notes;
-    const bool is_asked = answer.freshness->lacks_reply_address;
-    if (is_asked || answer.is_empty) {
-        const struct slice search = search_for_domains(
-            report, answer.plan, is_asked ? RECORD_KEY_REPLY_TO : RECORD_KEY_FROM,
-            RECORD_KEY_REPLY_TO);
+    const struct slice domains =
+        search_for_domains(report, answer->plan, RECORD_KEY_REPLY_TO, RECORD_KEY_REPLY_TO);
+    struct buffer search = {0};
+    if (domains.size > 0) {
+        buffer_print(&search, "%.*s%s", SLICE_ARG(domains),
+                     answer->freshness->lacks_reply_to ? " or not_stored:reply_to" : "");
+        note_list_add(&answer->freshness->notes, answer->arena,
+                      CODED_LACKS_REPLY_ADDRESS(buffer_slice(&search)));
+    }
+    buffer_release(&search);
+}
+
+static void note_domains(struct report *report, const struct search_answer *answer)
+{
+    struct codec_list *notes = &answer->freshness->notes;
+    if (store_key_level(report->store) < MESSAGE_ROUTE_LEVEL) {
+        return;
+    }
+    if (answer->freshness->lacks_reply_address) {
+        note_reply_address(report, answer);
+    } else if (answer->is_empty) {
+        const struct slice search =
+            search_for_domains(report, answer->plan, RECORD_KEY_FROM, RECORD_KEY_REPLY_TO);
         if (search.size > 0) {
-            note_list_add(notes, arena,
-                          is_asked ? CODED_LACKS_REPLY_ADDRESS(search)
-                                   : CODED_REPLY_DOMAIN_ONLY(search));
+            note_list_add(notes, answer->arena, CODED_REPLY_DOMAIN_ONLY(search));
         }
     }
-    if (answer.is_empty) {
+    if (answer->is_empty) {
         const struct slice search =
-            search_for_domains(report, answer.plan, RECORD_KEY_FROM, RECORD_KEY_FROM_DOMAIN);
+            search_for_domains(report, answer->plan, RECORD_KEY_FROM, RECORD_KEY_FROM_DOMAIN);
         if (search.size > 0) {
-            note_list_add(notes, arena, CODED_FROM_DOMAIN_ONLY(search));
+            note_list_add(notes, answer->arena, CODED_FROM_DOMAIN_ONLY(search));
+        }
+    }
+}
+
+/* ---- Connections that were rejected before they named a sender ---- */
+
+static bool is_connection_from(const struct message_record *message, struct slice domain)
+{
+    return message->mid == 0 && message->sender.size == 0 &&
+           record_is_in_domain(message->sender_host, domain);
+}
+
+static void note_connection(struct report *report, const struct search_answer *answer,
+                            struct slice sender)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct search_choice domain = {.kind = RECORD_KEY_PARENT_DOMAIN};
+    struct search_choice reasons[] = {{RECORD_KEY_REASON, slice_of("sender_group")},
+                                      {RECORD_KEY_REASON, slice_of("tls")},
+                                      {RECORD_KEY_REASON, slice_of("login")},
+                                      {RECORD_KEY_REASON, slice_of("limit")}};
+    if (!record_key_normalise(RECORD_KEY_DOMAIN, record_address_domain(sender), buffer,
+                              &domain.text)) {
+        return;
+    }
+    const struct period since = {.from_ms = answer->connections_from_ms};
+    struct search_plan plan = search_plan_all(period_both(answer->plan->period, since), "");
+    search_plan_add(&plan, (struct search_term){.choices = &domain, .count = 1});
+    search_plan_add(&plan, (struct search_term){.choices = reasons,
+                                                .count = sizeof reasons / sizeof reasons[0]});
+    const struct message_sample sample =
+        message_sample_take(report, plan, (struct message_test){is_connection_from, domain.text});
+    if (sample.is_found) {
+        note_list_add(&answer->freshness->notes, answer->arena,
+                      CODED_CONNECTIONS_REJECTED(domain.text, sample.start_ms));
+    }
+}
+
+static void note_connections(struct report *report, const struct search_answer *answer)
+{
+    const struct search_terms *terms = &answer->plan->terms;
+    for (size_t i = 0; answer->connections_from_ms != 0 && i < terms->count; i++) {
+        for (size_t k = 0; k < terms->items[i].count; k++) {
+            if (is_sender(terms->items[i].choices[k].kind)) {
+                note_connection(report, answer, terms->items[i].choices[k].text);
+            }
         }
     }
 }
@@ -196,12 +242,12 @@ static bool is_digest(struct search_choice choice)
     return choice.kind == RECORD_KEY_SHA256;
 }
 
-static bool has_digest(const struct message_record *message)
+static bool has_observable(const struct message_record *message, struct slice type)
 {
     const struct observable *observables = message->observables.items;
     bool found = false;
     for (size_t i = 0; !found && i < message->observables.count; i++) {
-        found = slice_equal(observables[i].type, slice_of("sha256"));
+        found = slice_equal(observables[i].type, type);
     }
     return found;
 }
@@ -213,10 +259,12 @@ static bool lacks_digests(struct report *report, const struct search_plan *plan)
     struct search_plan mail = {.terms = {.items = {{.choices = &class, .count = 1}}, .count = 1},
                                .period = plan->period,
                                .serial = plan->serial};
-    if (sample_has(report, &mail, has_digest) || !report_goes_on(report)) {
+    const struct message_test has_digest = {has_observable, slice_of("sha256")};
+    if (message_sample_take(report, mail, has_digest).is_found || !report_goes_on(report)) {
         return false;
     }
     struct search_set set;
+    search_plan_branch(&mail, &report->arena);
     search_select(report, &mail, &set);
     const bool has_mail = selection_count(&set.selection, set.messages) > 0;
     const struct top_values top = selection_top(
@@ -226,37 +274,49 @@ static bool lacks_digests(struct report *report, const struct search_plan *plan)
     return !failed(report->status) && has_mail && top.is_exact && top.count == 0;
 }
 
-/* ---- All notes ---- */
-
-static struct status note_misses(struct read_job *job, struct search_answer answer)
+static void note_files(struct report *report, const struct search_answer *answer)
 {
-    const struct search_plan *plan = answer.plan;
-    struct report report = {.store = job->store,
-                            .end_at_ms = clock_monotonic_ms() + LOOKING_MS_MAX};
-    if (store_key_level(job->store) >= MESSAGE_ROUTE_LEVEL) {
-        note_domains(&report, answer, job->arena);
+    const struct search_plan *plan = answer->plan;
+    if (answer->is_empty && asks_for(&plan->terms, is_part_of_name)) {
+        note_list_add(&answer->freshness->notes, answer->arena, CODED_FILE_NAME_PARTIAL());
     }
-    if (answer.is_empty && asks_for(&plan->terms, is_part_of_name)) {
-        note_list_add(&answer.freshness->notes, job->arena, CODED_FILE_NAME_PARTIAL());
+    if (answer->is_empty && asks_for(&plan->terms, is_digest) &&
+        archive_reach_cut_ms(answer->reach, ARCHIVE_MAIL) <= plan->period.from_ms &&
+        lacks_digests(report, plan)) {
+        note_list_add(&answer->freshness->notes, answer->arena, CODED_DIGESTS_NOT_LOGGED());
     }
-    if (answer.is_empty && asks_for(&plan->terms, is_digest) &&
-        archive_reach_cut_ms(&job->reach, ARCHIVE_MAIL) <= plan->period.from_ms &&
-        lacks_digests(&report, plan)) {
-        note_list_add(&answer.freshness->notes, job->arena, CODED_DIGESTS_NOT_LOGGED());
-    }
-    arena_release(&report.arena);
-    return report.status.code == STATUS_BUSY ? OK : report.status;
 }
 
-struct status search_notes_add(struct read_job *job, struct search_answer answer)
+/* ---- All notes ---- */
+
+/* Each gets a report on the cluster alone, and returns at once unless the question concerns it. */
+static void (*const looks[])(struct report *report, const struct search_answer *answer) = {
+    search_names_note, search_reply_to_note, search_tls_note,     note_domains,
+    note_connections,  note_files,           search_unkeyed_note,
+};
+
+struct status search_notes_add(const struct search_answer *answer)
 {
-    struct status status =
-        search_note_gaps(&job->reach, answer.plan, answer.ranked, job->store, answer.freshness);
-    if (!failed(status)) {
-        status = search_reply_to_note(job, answer.plan, &answer.freshness->notes);
+    struct status status = search_note_gaps(answer->reach, answer->plan, answer->ranked,
+                                            answer->store, answer->freshness);
+    for (size_t i = 0; !failed(status) && i < sizeof looks / sizeof looks[0]; i++) {
+        struct report report = {.store = answer->store,
+                                .end_at_ms = clock_monotonic_ms() + LOOKING_MS_MAX};
+        looks[i](&report, answer);
+        arena_release(&report.arena);
+        if (report.status.code != STATUS_BUSY) {
+            status = report.status;
+        }
     }
-    if (!failed(status)) {
-        status = search_tls_note(job, answer.plan, answer.ranked, &answer.freshness->notes);
+    return status;
+}
+
+void search_notes_add_to_report(struct report *report, struct search_answer answer)
+{
+    answer.store = report->store;
+    answer.reach = report->reach;
+    answer.arena = &report->arena;
+    if (!failed(report->status)) {
+        report->status = search_notes_add(&answer);
     }
-    return failed(status) ? status : note_misses(job, answer);
 }

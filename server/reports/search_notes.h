@@ -6,8 +6,7 @@
 #ifndef SERVER_SEARCH_NOTES_H
 #define SERVER_SEARCH_NOTES_H
 
-#include "search/reads.h"
-#include "search/search_plan.h"
+#include "report.h"
 
 struct search_answer {
     const struct search_plan *plan;
@@ -15,10 +14,21 @@ struct search_answer {
     const struct key_row *ranked;
     /* The plan is known to find nothing. */
     bool is_empty;
+    /* If not 0, the reader cannot search for rejected connections, and is told of those from this time on. */
+    uint64_t connections_from_ms;
+
+    /* What it was read from. */
+    struct store *store;
+    struct archive_reach *reach;
+    /* It gets the gaps and the notes, which lie in `arena`. */
     struct rpc_freshness *freshness;
+    struct arena *arena;
 };
 
-/* After the job has read its answer. */
-MUST_USE struct status search_notes_add(struct read_job *job, struct search_answer answer);
+/* After the answer was read. */
+MUST_USE struct status search_notes_add(const struct search_answer *answer);
+
+/* The same for the answer of a report, unless that has failed. The store, the reach, the arena and a failure are the report's. */
+void search_notes_add_to_report(struct report *report, struct search_answer answer);
 
 #endif

@@ -5,7 +5,6 @@
  */
 #include "search_reply_to.h"
 
-#include "base/clock.h"
 #include "catalogue/notes.h"
 #include "protocol/note_list.h"
 #include "protocol/observable_table.h"
@@ -48,27 +47,23 @@ static void add_note(const struct search_term *reply, struct arena *arena, struc
     buffer_release(&search);
 }
 
-struct status search_reply_to_note(struct read_job *job, const struct search_plan *plan,
-                                   struct codec_list *notes)
+void search_reply_to_note(struct report *report, const struct search_answer *answer)
 {
+    const struct search_plan *plan = answer->plan;
     if (plan->terms.count == SEARCH_TERMS_MAX) {
-        return OK;
+        return;
     }
-    struct report report = {.store = job->store,
-                            .end_at_ms = clock_monotonic_ms() + COUNTING_MS_MAX};
-    for (size_t i = 0; i < plan->terms.count && !failed(report.status); i++) {
-        const struct search_term reply = reply_term_of(&plan->terms.items[i], &report.arena);
-        if (reply.count == 0 || store_key_level(job->store) < MESSAGE_ROUTE_LEVEL) {
+    for (size_t i = 0; i < plan->terms.count && !failed(report->status); i++) {
+        const struct search_term reply = reply_term_of(&plan->terms.items[i], &report->arena);
+        if (reply.count == 0 || store_key_level(report->store) < MESSAGE_ROUTE_LEVEL) {
             continue;
         }
         struct search_plan others = *plan;
         others.terms.items[i].excludes = true;
-        others.terms.items[others.terms.count++] = reply;
-        search_plan_branch(&others, &report.arena);
-        if (search_count(&report, &others, COUNTING_MS_MAX).count > 0) {
-            add_note(&reply, job->arena, notes);
+        search_plan_add(&others, reply);
+        search_plan_branch(&others, &report->arena);
+        if (search_count(report, &others, COUNTING_MS_MAX).count > 0) {
+            add_note(&reply, answer->arena, &answer->freshness->notes);
         }
     }
-    arena_release(&report.arena);
-    return report.status.code == STATUS_BUSY ? OK : report.status;
 }

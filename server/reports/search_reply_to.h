@@ -7,11 +7,9 @@
 #ifndef SERVER_SEARCH_REPLY_TO_H
 #define SERVER_SEARCH_REPLY_TO_H
 
-#include "search/reads.h"
-#include "search/search_plan.h"
+#include "search_notes.h"
 
-/* After the job has read its answer. */
-MUST_USE struct status search_reply_to_note(struct read_job *job, const struct search_plan *plan,
-                                            struct codec_list *notes);
+/* `report` reads the cluster alone. */
+void search_reply_to_note(struct report *report, const struct search_answer *answer);
 
 #endif

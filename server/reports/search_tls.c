@@ -47,9 +47,10 @@ static struct status find_in_cluster(struct store *store, struct search_plan pla
     return report.status;
 }
 
-struct status search_tls_note(struct read_job *job, const struct search_plan *plan,
-                              const struct key_row *ranked, struct codec_list *notes)
+void search_tls_note(struct report *report, const struct search_answer *answer)
 {
+    const struct search_plan *plan = answer->plan;
+    const struct key_row *ranked = answer->ranked;
     /* An excluded protocol may be another recipient's, too, so such terms are left out. */
     struct search_plan wider = *plan;
     bool asks_for_tls = ranked != NULL && is_tls(ranked->kind);
@@ -63,14 +64,13 @@ struct status search_tls_note(struct read_job *job, const struct search_plan *pl
         }
     }
     if (!asks_for_tls || !search_results_rules(&plan->terms, ranked).names_recipient) {
-        return OK;
+        return;
     }
     bool found = false;
-    search_plan_branch(&wider, job->arena);
-    const struct status status = find_in_cluster(job->store, wider, &found);
-    if (!failed(status) &&
-        (found || search_archive_may_mix(&job->reach, &wider, RECORD_KEY_TLS_OUT))) {
-        note_list_add(notes, job->arena, CODED_TLS_OF_OTHER_RECIPIENT());
+    search_plan_branch(&wider, &report->arena);
+    report->status = find_in_cluster(report->store, wider, &found);
+    if (!failed(report->status) &&
+        (found || search_archive_may_mix(answer->reach, &wider, RECORD_KEY_TLS_OUT))) {
+        note_list_add(&answer->freshness->notes, answer->arena, CODED_TLS_OF_OTHER_RECIPIENT());
     }
-    return status;
 }

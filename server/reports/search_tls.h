@@ -6,12 +6,9 @@
 #ifndef SERVER_SEARCH_TLS_H
 #define SERVER_SEARCH_TLS_H
 
-#include "search/reads.h"
-#include "search/search_plan.h"
+#include "search_notes.h"
 
-/* After the job has read its answer: add the note if a message with several protocols could change it. `ranked` is the
- * key of a top list, or NULL. */
-MUST_USE struct status search_tls_note(struct read_job *job, const struct search_plan *plan,
-                                       const struct key_row *ranked, struct codec_list *notes);
+/* `report` reads the cluster alone. */
+void search_tls_note(struct report *report, const struct search_answer *answer);
 
 #endif

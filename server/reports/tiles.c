@@ -12,7 +12,7 @@
 #include "protocol/answer_notes.h"
 #include "protocol/markdown.h"
 #include "protocol/withheld.h"
-#include "search_gaps.h"
+#include "search_notes.h"
 
 #define VALID_MS UINT64_C(300000)
 
@@ -238,10 +238,9 @@ static json_t *fill_top(const struct filling *filling)
     struct report *report = filling->report;
     top.freshness.deleted = report->reach->deleted;
     top.freshness.reindexing |= filling->is_reindexing;
-    if (!failed(report->status)) {
-        report->status =
-            search_note_gaps(report->reach, &plan, asked.key, report->store, &top.freshness);
-    }
+    search_notes_add_to_report(
+        report,
+        (struct search_answer){.plan = &plan, .ranked = asked.key, .freshness = &top.freshness});
     answer_notes_add(RPC_REPORT_TOP, NULL, &top, &report->arena);
     const struct rpc_note *notes = top.freshness.notes.items;
     json_t *lines = json_array();

@@ -193,12 +193,14 @@ static void begin_next(struct reads *reads)
     }
 }
 
-/* An answer warns of missing recipients and of lone scans, even if the search does not find those records. */
+/* An answer warns of missing recipients, links and files, and of lone scans, even if the search does not find those records. */
 static struct status flush_for(struct store *store, const struct record_query *query)
 {
     const struct index_key gaps[] = {
         {.kind = RECORD_KEY_RECIPIENT, .value = slice_of(RECORD_KEY_OVERFLOW)},
         {.kind = RECORD_KEY_NOT_STORED, .value = slice_of(NOT_STORED_MESSAGE)},
+        {.kind = RECORD_KEY_NOT_STORED, .value = slice_of(NOT_STORED_LINKS)},
+        {.kind = RECORD_KEY_NOT_STORED, .value = slice_of(NOT_STORED_FILES)},
     };
     struct status status = store_flush_for(store, query);
     for (size_t i = 0; !failed(status) && i < sizeof gaps / sizeof gaps[0]; i++) {

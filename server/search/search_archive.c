@@ -8,6 +8,7 @@
 #include "catalogue/opensearch.h"
 #include "https/json_read.h"
 #include "protocol/record_outcome.h"
+#include "protocol/sender_tag.h"
 
 static bool begins(struct slice text, const char *word)
 {
@@ -349,13 +350,58 @@ bool search_archive_may_mix(struct archive_reach *reach, const struct search_pla
     return found;
 }
 
+/* Mail that fits `filter`, which is taken over, and was written before documents had `level_field`. */
+static json_t *older_mail(const char *level_field, json_t *filter)
+{
+    return json_pack("{s:{s:[o,o],s:{s:{s:s}}}}", "bool", "filter",
+                     archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)), filter,
+                     "must_not", "exists", "field", level_field);
+}
+
+bool search_archive_may_lack_targets(struct archive_reach *reach, const struct search_plan *plan)
+{
+    char field[ARCHIVE_FIELD_SIZE];
+    bool found = false;
+    if (was_read(reach, plan)) {
+        archive_document_key_field(RECORD_KEY_URL, field);
+        json_t *linking = json_pack("{s:{s:s}}", "exists", "field", field);
+        (void)failed(
+            find_any(reach, *plan, older_mail(ARCHIVE_FIELD_KEY_LEVEL_5, linking), &found));
+    }
+    return found;
+}
+
+static json_t *tagged_senders(void)
+{
+    char field[ARCHIVE_FIELD_SIZE];
+    json_t *any = json_array();
+    archive_document_key_field(RECORD_KEY_SENDER, field);
+    for (size_t i = 0; i < SENDER_BATV_FORM_COUNT; i++) {
+        const struct slice prefix = sender_batv_prefix(i);
+        any = archive_query_add(any,
+                                json_pack("{s:{s:s%}}", "prefix", field, prefix.data, prefix.size));
+    }
+    return archive_query_any(any);
+}
+
+bool search_archive_may_lack_senders(struct archive_reach *reach, const struct search_plan *plan)
+{
+    bool found = false;
+    /* An archive may forbid prefixes. */
+    if (was_read(reach, plan) &&
+        failed(find_any(reach, *plan, older_mail(ARCHIVE_FIELD_KEY_LEVEL, tagged_senders()),
+                        &found))) {
+        json_t *any = older_mail(ARCHIVE_FIELD_KEY_LEVEL, json_pack("{s:{}}", "match_all"));
+        (void)failed(find_any(reach, *plan, any, &found));
+    }
+    return found;
+}
+
 /* Documents of 0.3.0 have no overflow of recipients. Those that fit `suspects` count as cut. */
 static json_t *cut_recipients(json_t *suspects)
 {
-    json_t *older = json_pack("{s:{s:[o,o],s:{s:{s:s}}}}", "bool", "filter",
-                              archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)),
-                              suspects, "must_not", "exists", "field", ARCHIVE_FIELD_KEY_LEVEL);
-    return archive_query_any(json_pack("[o,o]", overflow_of(RECORD_KEY_RECIPIENT), older));
+    return archive_query_any(json_pack("[o,o]", overflow_of(RECORD_KEY_RECIPIENT),
+                                       older_mail(ARCHIVE_FIELD_KEY_LEVEL, suspects)));
 }
 
 bool search_archive_may_cut_recipients(struct archive_reach *reach, const struct search_plan *plan)

@@ -27,13 +27,19 @@ json_t *search_archive_keys(const struct search_choice *choice);
 void search_archive_note_unkeyed(struct archive_reach *reach, const struct search_plan *plan,
                                  const struct key_row *ranked);
 
-/* The next two are asked after a read, and are false unless that went to the archive. If it fails now, they are true. */
+/* The following are asked after a read, and are false unless that went to the archive. If it fails now, they are true. */
 
 /* Whether a document has the plan's keys. */
 bool search_archive_may_have(struct archive_reach *reach, const struct search_plan *plan);
 
 /* Whether a document lacks recipients that could change the plan's answer. */
 bool search_archive_may_cut_recipients(struct archive_reach *reach, const struct search_plan *plan);
+
+/* Whether the plan has mail with a link that was archived before RECORD_ANSWERS_LEVEL. */
+bool search_archive_may_lack_targets(struct archive_reach *reach, const struct search_plan *plan);
+
+/* Whether it has mail with a tagged sender that was archived before RECORD_LINKS_LEVEL. */
+bool search_archive_may_lack_senders(struct archive_reach *reach, const struct search_plan *plan);
 
 /* Like search_archive_may_have(), for a message with several values of this key of results. */
 bool search_archive_may_mix(struct archive_reach *reach, const struct search_plan *plan,

@@ -115,6 +115,13 @@ static void add_keys(struct search_branch *branch, size_t term_count, struct are
     }
 }
 
+void search_plan_add(struct search_plan *plan, struct search_term term)
+{
+    if (plan->terms.count < SEARCH_TERMS_MAX) {
+        plan->terms.items[plan->terms.count++] = term;
+    }
+}
+
 void search_plan_branch(struct search_plan *plan, struct arena *arena)
 {
     const struct search_terms *terms = &plan->terms;

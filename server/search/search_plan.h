@@ -46,6 +46,8 @@ struct search_plan {
     struct slice counted;
     /* For `hide_browsing` of the request, a last term was added that excludes web requests. */
     bool hides_requests;
+    /* The answer has a number for each value of a term, as a case has for each observable. */
+    bool counts_each_value;
     /* The key of a top list whose rows depend on each recipient's result, or NULL. Messages that keys do
      * not decide are then not compared, but left to reports/row_tally.h. */
     const struct key_row *tallied;
@@ -64,6 +66,9 @@ MUST_USE struct status search_plan_of(const struct rpc_search *search, struct ar
 
 /* Take the term of `hides_requests` off again. The branches stay as they are. */
 void search_plan_show_requests(struct search_plan *plan);
+
+/* Add a term, whose choices are borrowed. A full plan stays as it is, and so finds more. */
+void search_plan_add(struct search_plan *plan, struct search_term term);
 
 /* Make the branches after `terms` were set or changed. */
 void search_plan_branch(struct search_plan *plan, struct arena *arena);

@@ -41,6 +41,8 @@ enum key_form {
 #define NOT_STORED_FROM_DOMAIN "from_domain"
 #define NOT_STORED_REPLY_TO "reply_to"
 #define NOT_STORED_REPLY_ADDRESS "reply_address"
+#define NOT_STORED_LINKS "links"
+#define NOT_STORED_FILES "files"
 #define NOT_STORED_MESSAGE "message"
 
 /*
@@ -104,9 +106,9 @@ enum key_form {
         .is_mail = true, .is_broad = true, .lists_terms = true, .is_outcome = true,                \
         .may_change = true, .new_terms = "not_logged", .complete_level = 4)                        \
     ROW(NOT_STORED, 33, "not_stored", "not_stored", FORM_TERM, 5,                                  \
-        "tls_in, tls_out, from_domain, reply_to, reply_address or message",                        \
+        "tls_in, tls_out, from_domain, reply_to, reply_address, links, files or message",          \
         .is_mail = true, .is_broad = true, .lists_terms = true, .may_change = true,                \
-        .new_terms = NOT_STORED_TLS_IN)                                                            \
+        .new_terms = "tls_in, links or files")                                                     \
     ROW(VERDICT, 14, "verdict", "verdict", FORM_TERM, 2,                                           \
         "spam, suspect, marketing, virus, malware, phishing, outbreak, forged, unscanned, link, "  \
         "spf, dkim, dmarc, dlp or sender", .is_broad = true, .is_outcome = true)                   \

@@ -8,6 +8,9 @@
 
 #include "protocol/record.h"
 
+/* The verdict of a CEF line whose end is missing. It is stored, so it never changes. */
+#define RECORD_VERDICT_LINE_CUT "The log's line was cut: recipients and the outcome may be missing"
+
 /* Whether record_verdict_class() gives this word for any verdict. */
 bool record_verdict_is_class(struct slice word);
 

@@ -1,0 +1,38 @@
+/*
+ * Walking until a message fits.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "message_sample.h"
+
+#include "affected_links.h"
+
+struct sampling {
+    struct message_finder finder;
+    struct message_test test;
+    struct message_sample sample;
+};
+
+static struct status visit(void *context, const struct message_story *story)
+{
+    struct sampling *sampling = context;
+    struct message_sample *sample = &sampling->sample;
+    if (sampling->test.fits == NULL || sampling->test.fits(&story->whole, sampling->test.value)) {
+        sample->is_found = true;
+        sample->start_ms = story->whole.start_ms;
+    }
+    sample->count++;
+    sampling->finder.is_full = sample->is_found || sample->count >= MESSAGE_SAMPLE_COUNT_MAX;
+    return OK;
+}
+
+struct message_sample message_sample_take(struct report *report, struct search_plan plan,
+                                          struct message_test test)
+{
+    struct arena arena = {0};
+    struct sampling sampling = {.finder = {.context = &sampling, .visit = visit}, .test = test};
+    search_plan_branch(&plan, &arena);
+    (void)affected_walk(report, &plan, &sampling.finder);
+    arena_release(&arena);
+    return sampling.sample;
+}

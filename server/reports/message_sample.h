@@ -1,0 +1,31 @@
+/*
+ * A look at the newest messages of a plan, for what keys do not tell. Gateways log alike from message to message.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_MESSAGE_SAMPLE_H
+#define SERVER_MESSAGE_SAMPLE_H
+
+#include "report.h"
+
+#define MESSAGE_SAMPLE_COUNT_MAX 200U
+
+struct message_test {
+    /* NULL: any message fits. */
+    bool (*fits)(const struct message_record *message, struct slice value);
+    struct slice value;
+};
+
+struct message_sample {
+    /* Of the messages that were read. */
+    size_t count;
+    bool is_found;
+    /* Of the newest message that fits. */
+    uint64_t start_ms;
+};
+
+/* Read until a message fits, or the report's time is up. The plan needs no branches. */
+struct message_sample message_sample_take(struct report *report, struct search_plan plan,
+                                          struct message_test test);
+
+#endif
