@@ -10,11 +10,13 @@
 #include <ctype.h>
 
 #include "catalogue/records.h"
+#include "catalogue/search_notes.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/deliveries.h"
 #include "protocol/delivery_query.h"
+#include "protocol/note_list.h"
 #include "protocol/record_result.h"
 #include "protocol/rpc_frame.h"
 #include "protocol/search_answers.h"
@@ -148,6 +150,13 @@ static struct status reply(struct call *call, const struct rpc_records *found)
     for (size_t i = 0; i < found->records.count; i++) {
         if (record_form_of(&rows[i].record)->direction == NULL) {
             copy_message(&rows[i], &call->arena, &shown[view.messages.count++]);
+        }
+    }
+    /* Other notes may tell of links, files or Reply-To. */
+    struct rpc_note *notes = found->freshness.notes.items;
+    for (size_t i = 0; i < found->freshness.notes.count; i++) {
+        if (slice_equal(notes[i].code, slice_of(CODE_CONNECTIONS_REJECTED))) {
+            note_list_merge(&view.notes, &call->arena, (struct codec_list){&notes[i], 1});
         }
     }
     return call_reply(call, &view);
