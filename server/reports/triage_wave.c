@@ -12,7 +12,7 @@
 #include "protocol/note_list.h"
 #include "protocol/observable_table.h"
 #include "protocol/sender_tag.h"
-#include "search_gaps.h"
+#include "search_notes.h"
 #include "triage_collect.h"
 #include "triage_doubts.h"
 #include "triage_identify.h"
@@ -216,10 +216,8 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     if (!failed(report->status)) {
         affected_people_of_wave(report, &plan, &page, &wave, &people);
     }
-    if (!failed(report->status)) {
-        report->status =
-            search_note_gaps(report->reach, &plan, NULL, report->store, &out->freshness);
-    }
+    search_notes_add_to_report(report,
+                               (struct search_answer){.plan = &plan, .freshness = &out->freshness});
     triage->has_hidden_link = wave.has_hidden_link;
     out->lists = people.lists;
     out->links = people.links;
