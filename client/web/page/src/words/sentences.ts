@@ -966,8 +966,8 @@ export const sentences = {
   none_stands_out: ['No top entries for {period}.', '{period} に該当する項目はありません。'],
   share: ['Share', '割合'],
   share_about: [
-    'A share is of the row’s mail in the chosen period, appliances and direction. A search by TLS or From domain counts only mail for which that is known.',
-    '割合の分母は、指定した期間・アプライアンス・方向での、その行のメール件数です。TLS や From ドメインで検索した場合、それが不明なメールは含みません。',
+    'A share is of the row’s mail in the chosen period, appliances and direction. A search by TLS, From domain, DMARC, SPF or DKIM counts only mail whose log tells of that.',
+    '割合の分母は、指定した期間・アプライアンス・方向での、その行のメール件数です。TLS、From ドメイン、DMARC、SPF、DKIM で検索した場合、それがログから分からないメールは含みません。',
   ],
   share_about_web: [
     'A share is of the row’s requests in the chosen period and appliances.',
