@@ -56,7 +56,9 @@ def fill(cluster: Cluster, archive: Archive) -> None:
     news = {"sender": "news@wave.test", "recipient_count": 300}
     submit(cluster, [message(401, OLD, **news, recipients=[f"s{i}@corp.test" for i in range(100)], cut=True,
                              observables=[{"type": "domain", "value": "linked.test"}]),
-                     message(403, OLD, sender="bill@mx.shop.test", **{"from": "Boss <boss@header.test>"}),
+                     message(403, OLD, sender="prvs=0123abcdef=bill@mx.shop.test",
+                             observables=[{"type": "url", "value": "https://outer.test/"}],
+                             **{"from": "Boss <boss@header.test>"}),
                      message(402, OLD, **news, disposition="split",
                              relations=[{"relation": "rewritten_as", "mid": 401}])])
     cluster.leader().muster("retention", "set", "mail", "7", "--yes")
@@ -120,6 +122,11 @@ def check_mailings(cluster: Cluster, archive: Archive) -> None:
         told = [lacks(text) for text in ("to:last@far.test", "to:last@far.test mid:3", "mid:401")]
         check(told == [{True}, {False}, {False}], f"the notes for documents of {written_by}: {told}")
         check(lacks("to:last from:linked.test") == lacks("to:last from:other.test"), f"{written_by}: a link is told")
+        for text, code in (("url:https://inner.test/", "archive_lacks_targets"), ("url:https://inner.test/ mid:3", ""),
+                           ("sender:joe@mx.shop.test", "archive_lacks_senders"), ("sender:joe@wave.test", "")):
+            notes = ask_whole(cluster, "report.count", {"key": "query", "value": text})["freshness"].get("notes", [])
+            check([one["code"] for one in notes] == ([code] if code and written_by == "0.3.0" else []),
+                  f"{written_by}: {text}: {notes}")
         for text, expected in (("from:wave.test", [401, 402]), ("to:corp.test", [401]), ("from:linked.test", []),
                                ("from:shop.test or to:corp.test", [401, 403])):
             check(sorted(mids(search(cluster, key="query", value=text))) == expected, f"{written_by}: {text}")

@@ -1,0 +1,167 @@
+"""What a question would miss or count twice is mended, or named in a note. Other answers have no note.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import time
+from typing import Any
+
+import pytest
+
+from answers import csv_cells
+from installation import Installation, World, check, wait_for
+from situations_test import ANN, BOB, CARLA, JUNE, Gateway, arrives, at, connects, held_as_spam, leaves, released_by
+
+INBOUND = "matched all recipients for per-recipient policy DEFAULT in the inbound table"
+
+
+@pytest.fixture(scope="module")
+def shared_site(module_world: World) -> Installation:
+    site = Installation(module_world)
+    wait_for("new keys are in use", lambda: site.node.call(
+        "report.top", {"kind": "tls_in", "from_ms": 1, "until_ms": 2}).get("exact"))
+    return site
+
+
+@pytest.fixture
+def one(shared_site: Installation, request: pytest.FixtureRequest) -> Gateway:
+    return Gateway(shared_site, request.node.originalname.removeprefix("test_"))
+
+
+def mail(mid: int, *lines: str, sender: str = "mia@partner.test", to: str = ANN) -> list[str]:
+    return [*arrives(mid, "Order", to, sender=sender), *(f"MID {mid} {line}" for line in lines), *leaves(mid)]
+
+
+def headers(shown: str, reply_to: str = "Not Present") -> str:
+    return f"SDR: Domains for which SDR is requested: header-from: {shown}, reply-to: {reply_to}"
+
+
+def notes(answer: dict[str, Any]) -> dict[str, str]:
+    return {note["code"]: note["text"] for note in answer.get("freshness", answer).get("notes", [])}
+
+
+def check_notes(one: Gateway, text: str, *codes: str) -> str:
+    """A list, a count, a top list and a flow have the same notes. Returns their words."""
+    flow = {"from_ms": round(JUNE) * 1000, "until_ms": round(JUNE + 3600) * 1000, "serial": one.serial,
+            "search": {"key": "query", "value": text}}
+    answers = [one.call("records.search", text), one.call("report.count", text), one.ranking("sender", text),
+               one.site.node.call("report.flow", flow)]
+    one.same(text, [tuple(notes(answer)) for answer in answers], [codes] * len(answers))
+    return " ".join(notes(answers[0]).values())
+
+
+def test_watched_reply_to(one: Gateway) -> None:
+    node = one.site.node
+    node.muster("watch", "add", "searched", "reply_to:pay@swindle.test")
+    node.call("watch.add", {"name": "listed", "indicators": "pay@swindle.test\nbill@supplier.test"})
+    one.feed(at(time.time() - JUNE - 60,
+                *mail(1, headers("supplier.test", "supplier.test"), sender="mia@supplier.test", to=BOB),
+                *mail(2, headers("partner.test", "other.test"), to=BOB),
+                *mail(3, headers("partner.test", "swindle.test"))))
+    wait_for("each watch has a possible match", lambda: sorted(
+        (alert["watch"], alert["people"], alert.get("guess")) for alert in node.call("alert.list").get("alerts", []))
+        == [("listed", [ANN], True), ("searched", [ANN], True)])
+    answer = node.call("alert.list")
+    one.same("the note", list(notes(answer)), ["alert_reply_domain_only"])
+    for alert in answer["alerts"]:
+        one.finds(alert["search"], 3)
+
+
+@pytest.mark.parametrize("name, good, bad", (
+    ("dmarc", "DMARC: Verification passed", "DMARC: Verification failed"),
+    ("spf", "SPF: mailfrom identity a@b.test Pass (v=spf1)", "SPF: mailfrom identity a@b.test Fail (v=spf1)"),
+    ("dkim", "DKIM: pass signature verified", "DKIM: permfail body hash did not verify")), ids=("dmarc", "spf", "dkim"))
+def test_share_of_checked_mail(one: Gateway, name: str, good: str, bad: str) -> None:
+    """Of three gateways, one has a failure, one has only passes, and one does not check."""
+    for number, lines in enumerate(((good, bad), (good, good), ("antivirus negative", "DKIM: signing with corp"))):
+        Gateway(one.site, f"{name}{number}").feed(at(0, *(
+            line for mid, verdict in enumerate(lines, 1) for line in mail(mid, verdict, sender=f"a@{name}.test"))))
+    rows = Gateway(one.site, "").ranking("sender_domain", f"verdict:{name}")["values"]
+    one.same("the share", [(row["messages"], row["total"]) for row in rows], [(1, 4)])
+
+
+def test_released_by_one(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Pills", ANN, BOB), *held_as_spam(1), *mail(2, to=CARLA), *mail(3, to=CARLA)) +
+             at(60, *released_by(1, 4, ANN)))
+    one.same("each has it once", one.top("recipient"), {CARLA: 2, ANN: 1, BOB: 1})
+    first = one.site.node.call("report.top", {"kind": "recipient", "from_ms": 1, "until_ms": round(JUNE + 99) * 1000,
+                                              "serial": one.serial, "limit": 1})
+    one.same("the first", ([row["value"] for row in first["values"]], first["exact"]), ([CARLA], True))
+    one.same("shares", [(row["messages"], row["total"]) for row in one.ranking("recipient", "class:spam")["values"]],
+             [(1, 1), (1, 1)])
+
+
+def test_no_direction(one: Gateway) -> None:
+    one.feed(at(0, *mail(1, INBOUND), *mail(2, to=BOB)))
+    one.finds(check_notes(one, "class:incoming", "direction_not_logged").partition("with: ")[2], 2)
+    check_notes(one, 'class:"outgoing clean"', "direction_not_logged")
+    for text in ("class:incoming to:ann", 'class:"incoming spam"', "not class:outgoing", "class:incoming or to:bob"):
+        check_notes(one, text)
+
+
+def test_misspelt_name(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Order", ANN), f"MID 1 {INBOUND}",
+                'MID 1 quarantined to "Policy" (content filter:Block_Macros)'))
+    for text, meant in (("quarantine:Polcy", "quarantine:policy"), ("filter:macros", "filter:block_macros"),
+                        ("to:ann not policy:DEFUALT", "policy:default")):
+        check(f"Did you mean {meant}?" in check_notes(one, text, "name_unknown"), text)
+        one.finds(meant, 1)
+    for text in ("quarantine:POLICY", "quarantine:Policy to:bob", "quarantine:Virus"):
+        check_notes(one, text)
+
+
+def test_header_domains(one: Gateway) -> None:
+    one.feed(at(0, *mail(1, headers("partner.test", "desk.test")), *mail(2, headers("brand.test")), *mail(3)))
+    check_notes(one, "from:joe@partner.test")
+    check_notes(one, "header_from:joe@partner.test", "from_domain_only")
+    check_notes(one, "from:joe@brand.test", "from_domain_only")
+    one.finds(check_notes(one, "reply_to:pay@desk.test", "lacks_reply_address").partition("search for ")[2], 1, 3)
+    case = one.site.node.call("case.new", {"observables": [
+        {"type": "email", "value": value} for value in ("mia@partner.test", "pay@desk.test")]})["case"]["id"]
+    one.same("the sender finds the mail, but the other address has a zero",
+             list(notes(one.site.node.call("case.show", {"case": case}))), ["lacks_reply_address"])
+
+
+def test_cut_lists(one: Gateway) -> None:
+    links = [f"URL https://many.test/{n} has reputation 1.0 matched Condition: URL Reputation Rule" for n in range(70)]
+    one.feed(at(0, *mail(1, *links), *mail(2, *(f"attachment 'part{n}.txt'" for n in range(40))),
+                *mail(3, *links[:40], to=BOB)))
+    one.finds("not_stored:links", 1)
+    one.finds("not_stored:files", 2)
+    check_notes(one, "url:https://many.test/69", "links_cut")
+    check_notes(one, "file:part39.txt", "files_cut")
+    for text in ("url:https://many.test/0", "url:https://many.test/69 to:bob", "file:part0.txt", "file:a.txt to:bob"):
+        check_notes(one, text)
+    one.same("a list", list(notes(one.site.node.call("report.indicators", {"text": "https://many.test/69"}))),
+             ["links_cut"])
+
+
+def test_rejected_connection(one: Gateway) -> None:
+    def told(text: str) -> list[str]:
+        return list(notes(one.site.node.call("delivery.search", {"text": text})))
+
+    one.feed(at(0, *mail(1, sender="joe@blocked.test")) +
+             at(60, connects(7, name="mx.blocked.test"), "ICID 7 REJECT SG BLOCKED_LIST match sbrs[-10:-3] SBRS -9.0",
+                "ICID 7 close"))
+    for text in ("joe@blocked.test", "from:blocked.test to:bob", "*@blocked.test"):
+        one.same(text, told(text), ["connections_rejected"])
+    one.same("others", told("to:blocked.test") + told("joe@open.test"), [])
+    one.feed(at(120, *mail(2, sender="joe@blocked.test")))
+    one.same("mail arrives again", told("joe@blocked.test"), [])
+
+
+def test_links_in_files(one: Gateway) -> None:
+    one.feed(at(0, *mail(1, "Message-ID '<scan@partner.test>'")))
+    for name, links, expected in (("Bill.PDF", ["https://a.test/"], True), ("code.png", [], True),
+                                  ("logo.png", ["https://a.test/"], False), ("notes.txt", [], False)):
+        answer = one.site.node.call("report.triage", {"mails": [
+            {"form": "whole", "message_id": "<scan@partner.test>", "links": links, "files": [{"name": name}]}]})
+        one.same(name, name in notes(answer).get("file_links_unread", ""), expected)
+
+
+def test_appliance_names(one: Gateway) -> None:
+    one.feed([f"2025-06-03T10:00:00Z mx9 mail_logs: Info: {line}" for line in mail(1)], "--serial", f"mx9={one.serial}")
+    top = ("muster", "report", "top", "serial", "since:2025-06-01", "--serial", one.serial, "-o", "csv")
+    wait_for("the row has the name", lambda: [row["name"] for row in csv_cells(one.site.run(*top))] == ["mx9"])
+    missing, unknown = (one.site.world.muster(one.site.node, "records", "show", "2", "--serial", name)
+                        for name in ("mx9", "mx8"))
+    check('unknown appliance "mx8"' in unknown[2] and "mx9" in unknown[2] and unknown[0] == missing[0], f"{unknown}")
