@@ -43,6 +43,7 @@ WEB_GROUPS = {key: values_of(key) for key in WEB_TOPS}
 # The records that cause a note if they have no value of the key.
 SHOULD_HAVE = {"tls_out": "result IN ('delivered', 'partial')", "from_domain": "message_id != ''"}
 LACKING_NOTE = re.compile(r'"NOTE: .* search for not_stored:(\w+).*\n')
+DIRECTION_NOTE = re.compile(r'"NOTE: .* its direction was not logged.*\n')
 
 
 class Asked(Protocol):
@@ -171,6 +172,9 @@ class Round:
         if downloads:
             self.same(f"the notes of the file by {key}", LACKING_NOTE.findall(downloads[0]), lacking)
             downloads[0] = LACKING_NOTE.sub("", downloads[0])
+            if re.search("incoming|outgoing", self.text) and self.truth.execute(
+                    f"SELECT 1 FROM records WHERE counts AND direction = '' AND {self.scope}").fetchone():
+                downloads[0] = DIRECTION_NOTE.sub("", downloads[0])
             if key == "from":
                 downloads[0], _, note = downloads[0].rpartition('"NOTE: ')
                 check("only logged From headers" in note, note)
