@@ -305,6 +305,9 @@ class Disks:
         check("read-write" in view["remedy"], f"no remedy: {view}")
         check(view["readable"] and node.call("export.status", {"stale": True})["freshness"]["stale"], "no stale reads")
         self.wait_refused(node, (SUSPENDED,), ("[read-only]", "suspended since", "next try"))
+        with pytest.raises(RpcError) as raised:
+            node.call("export.pause")
+        check_equal("its code", raised.value.name, "node_suspended")
         out = node.muster("export", "pause", expect=4)
         check("read-write" in out, f"the tool does not say what helps: {out}")
         for verb, words in (("leave", "muster cluster remove"), ("reset", "Then reset it")):
