@@ -150,17 +150,24 @@ static void note_affected(struct answer *answer)
     }
 }
 
+static bool has_extension(struct message_attachment file, const char *extensions)
+{
+    const struct message_record alone = {.attachments = {&file, 1}};
+    struct slice extension;
+    bool found = false;
+    while (!found && key_terms_next(&extensions, &extension)) {
+        found = record_answers(&alone, RECORD_KEY_EXTENSION, extension);
+    }
+    return found;
+}
+
 /* The name of the mail's first file with one of these extensions; empty if there is none. */
 static struct slice find_file(const struct rpc_reported_mail *mail, const char *extensions)
 {
-    struct message_attachment *files = mail->files.items;
+    const struct message_attachment *files = mail->files.items;
     for (size_t i = 0; i < mail->files.count; i++) {
-        const struct message_record alone = {.attachments = {&files[i], 1}};
-        struct slice extension;
-        for (const char *rest = extensions; key_terms_next(&rest, &extension);) {
-            if (record_answers(&alone, RECORD_KEY_EXTENSION, extension)) {
-                return files[i].name;
-            }
+        if (has_extension(files[i], extensions)) {
+            return files[i].name;
         }
     }
     return (struct slice){0};

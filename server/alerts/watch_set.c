@@ -55,20 +55,17 @@ static bool has_only_reply_domain(const struct message_record *message, struct s
 /* Whether the message would match if it had one of the Reply-To addresses of the search. */
 static bool may_match(const struct search_terms *terms, const struct message_record *message)
 {
+    struct message_record completed = *message;
+    bool found = false;
     for (size_t i = 0; i < terms->count; i++) {
-        for (size_t k = 0; k < terms->items[i].count; k++) {
+        for (size_t k = 0; !found && k < terms->items[i].count; k++) {
             const struct search_choice choice = terms->items[i].choices[k];
-            if (!has_only_reply_domain(message, reply_domain_of(choice))) {
-                continue;
-            }
-            struct message_record completed = *message;
             completed.reply_to = choice.text;
-            if (search_terms_match(terms, &completed)) {
-                return true;
-            }
+            found = has_only_reply_domain(message, reply_domain_of(choice)) &&
+                    search_terms_match(terms, &completed);
         }
     }
-    return false;
+    return found;
 }
 
 /* An address in a list must not raise an alert for all mail from its domain, so replies have to go elsewhere. */
@@ -131,6 +128,18 @@ static struct status add_entry(struct watch_set *set, struct watch_entry entry, 
     return status;
 }
 
+static struct status add_with_guess(struct watch_set *set, struct watch_entry entry,
+                                    struct arena *arena)
+{
+    const struct status status = add_entry(set, entry, arena);
+    entry.choice.text = reply_domain_of(entry.choice);
+    entry.is_guess = true;
+    if (failed(status) || entry.choice.text.size == 0) {
+        return status;
+    }
+    return add_entry(set, entry, arena);
+}
+
 static struct status add_entries(struct watch_set *set, size_t watch, struct arena *arena)
 {
     const struct codec_list *list = &set->watches[watch].observables;
@@ -143,13 +152,7 @@ static struct status add_entries(struct watch_set *set, size_t watch, struct are
                                                 RECORD_KEYS_LEVEL_MAX, choices);
         for (size_t k = 0; !failed(status) && k < count; k++) {
             entry.choice = choices[k];
-            status = add_entry(set, entry, arena);
-            struct watch_entry guess = entry;
-            guess.choice.text = reply_domain_of(entry.choice);
-            guess.is_guess = true;
-            if (!failed(status) && guess.choice.text.size > 0) {
-                status = add_entry(set, guess, arena);
-            }
+            status = add_with_guess(set, entry, arena);
         }
     }
     return status;

@@ -211,7 +211,11 @@ static bool count_base(struct archive_ranking *base, struct rpc_top *totals)
 {
     struct report *report = base->report;
     struct archive_reach *reach = report->reach;
-    if (failed(reach->status)) {
+    if (report->status.code == STATUS_BUSY) {
+        report->status = OK;
+        return false;
+    }
+    if (failed(report->status) || failed(reach->status)) {
         return false;
     }
     report_archive_rank_begin(base);

@@ -171,7 +171,7 @@ static bool is_connection_from(const struct message_record *message, struct slic
 }
 
 static void note_connection(struct report *report, const struct search_answer *answer,
-                            struct slice sender)
+                            struct search_choice asked)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct search_choice domain = {.kind = RECORD_KEY_PARENT_DOMAIN};
@@ -179,7 +179,8 @@ static void note_connection(struct report *report, const struct search_answer *a
                                       {RECORD_KEY_REASON, slice_of("tls")},
                                       {RECORD_KEY_REASON, slice_of("login")},
                                       {RECORD_KEY_REASON, slice_of("limit")}};
-    if (!record_key_normalise(RECORD_KEY_DOMAIN, record_address_domain(sender), buffer,
+    if (!is_sender(asked.kind) ||
+        !record_key_normalise(RECORD_KEY_DOMAIN, record_address_domain(asked.text), buffer,
                               &domain.text)) {
         return;
     }
@@ -201,9 +202,7 @@ static void note_connections(struct report *report, const struct search_answer *
     const struct search_terms *terms = &answer->plan->terms;
     for (size_t i = 0; answer->connections_from_ms != 0 && i < terms->count; i++) {
         for (size_t k = 0; k < terms->items[i].count; k++) {
-            if (is_sender(terms->items[i].choices[k].kind)) {
-                note_connection(report, answer, terms->items[i].choices[k].text);
-            }
+            note_connection(report, answer, terms->items[i].choices[k]);
         }
     }
 }

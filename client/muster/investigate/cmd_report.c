@@ -386,6 +386,19 @@ static void explain_empty_top(struct cli *cli, const struct rpc_top_query *query
     }
 }
 
+/* Empty if the appliance has only its serial number. */
+static struct slice find_name(const struct rpc_appliances *known, struct slice serial)
+{
+    const struct rpc_appliance *all = known->appliances.items;
+    for (size_t i = 0; i < known->appliances.count; i++) {
+        const struct slice name = rpc_appliance_name(&all[i]);
+        if (slice_equal(all[i].serial, serial) && !slice_equal(name, serial)) {
+            return name;
+        }
+    }
+    return (struct slice){0};
+}
+
 /* The rows keep no name if the node does not answer. */
 static void name_appliances(struct cli *cli, struct rpc_top *top)
 {
@@ -395,16 +408,8 @@ static void name_appliances(struct cli *cli, struct rpc_top *top)
     if (failed(cli_try(cli, RPC_APPLIANCE_LIST, &(struct rpc_empty){0}, &known, &error))) {
         return;
     }
-    for (size_t i = 0; i < known.appliances.count; i++) {
-        const struct rpc_appliance *appliance =
-            (const struct rpc_appliance *)known.appliances.items + i;
-        const struct slice name = rpc_appliance_name(appliance);
-        for (size_t k = 0; k < top->values.count; k++) {
-            if (slice_equal(rows[k].value, appliance->serial) &&
-                !slice_equal(name, appliance->serial)) {
-                rows[k].label = name;
-            }
-        }
+    for (size_t i = 0; i < top->values.count; i++) {
+        rows[i].label = find_name(&known, rows[i].value);
     }
 }
 
