@@ -624,7 +624,9 @@ def as_file(viewer: Script, helpdesk: Script) -> None:
                        for name, person, _ in rows(REPORTED)),
                 sorted((name, person) for name, all_of in {**WAVE, "replied": {"ben"}}.items() for person in all_of))
     filed = with_part("x@one.test", "application/vnd.ms-excel; name=c.xlsm", SHEET, Message_ID="<same@mail.test>")
-    check_equal("more than a page", sorted(row[1] for row in rows(filed)), sorted(MANY[0] + MANY[1]))
+    *listed, note = rows(filed)
+    check(note[0].startswith("NOTE: muster does not read the links inside c.xlsm"), f"the last row: {note}")
+    check_equal("more than a page", sorted(row[1] for row in listed), sorted(MANY[0] + MANY[1]))
     check(("received", "max@home.example", "'=RE: Order 2") in rows(staged("thread"), use=["sender"]), "no formula")
     check_equal("no file of a mail that is not found", ask(viewer, source("n@new.test", "a@b.test", "Hi"))[0], 404)
     check_equal("no file for the help desk", ask(helpdesk, REPORTED)[0], 403)
