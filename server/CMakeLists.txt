@@ -237,6 +237,7 @@ add_room(server
         health/problems_backup.c
         health/problems_entries.c
         health/problems_registration.c
+        health/registrants.c
         health/registration_doubts.c
         health/problems_intake.c
         health/problems_mail.c

@@ -30,6 +30,7 @@ add_room(store
         rows/record_block.c
         rows/record_row.c
         rows/record_store.c
+        rows/leftover_row.c
         rows/registered_machine.c
         rows/retention_row.c
         rows/rows.c
@@ -104,6 +105,7 @@ add_room(store
         query_case_wave.c
         query_casebook.c
         query_cluster.c
+        query_leftover.c
         query_compress.c
         query_newest.c
         query_own_domains.c

@@ -142,7 +142,12 @@ struct status store_registration(struct store *store, struct arena *arena,
     struct txn txn;
     reader_begin(&txn, store, arena);
     registration_row_get(&txn, out);
+    out->is_of_node = out->node_id != 0;
     out->node_id = registered_machine_id(&txn, out);
+    out->is_gone = registration_is_gone(&txn, out);
+    if (out->is_gone) {
+        out->state = REGISTRATION_ENABLED;
+    }
     return reader_end(&txn, store, true, "registration");
 }
 

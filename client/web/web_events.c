@@ -95,6 +95,7 @@ static uint64_t hash_registration(const struct rpc_registration *registration)
     mix(&hash, registration->state);
     mix(&hash, registration->region);
     mix(&hash, registration->machine);
+    mix(&hash, registration->verified);
     mix(&hash, registration->error);
     mix_number(&hash, registration->epoch);
     mix_number(&hash, registration->attempt);

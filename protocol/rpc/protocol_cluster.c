@@ -180,6 +180,7 @@ static const struct codec_field admit_fields[] = {
     CODEC_OPTIONAL(struct rpc_admit, 15, proof, CODEC_BYTES, RPC_PROOF_SIZE),
     CODEC_OPTIONAL(struct rpc_admit, 16, unchecked, CODEC_TEXT, RPC_UNCHECKED_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_admit, 17, route, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_admit, 18, leftovers, CODEC_BYTES, RPC_LEFTOVERS_SIZE_MAX),
 };
 const struct codec rpc_admit_codec = CODEC(struct rpc_admit, "admit", admit_fields);
 
@@ -197,6 +198,7 @@ static const struct codec_field admitted_fields[] = {
                           &rpc_member_codec),
     CODEC_OPTIONAL(struct rpc_admitted, 10, appliance_check, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_admitted, 11, peer_address, CODEC_TEXT, ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_admitted, 12, level, CODEC_U64, RPC_LEVEL_MAX),
 };
 const struct codec rpc_admitted_codec = CODEC(struct rpc_admitted, "admitted", admitted_fields);
 

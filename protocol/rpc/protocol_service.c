@@ -21,6 +21,15 @@ static const struct codec_field leftover_fields[] = {
 };
 const struct codec rpc_leftover_codec = CODEC(struct rpc_leftover, "leftover", leftover_fields);
 
+static const struct codec_field registrant_fields[] = {
+    CODEC_FIELD(struct rpc_registrant, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_registrant, 2, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_registrant, 3, registration, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_registrant, 4, suggested, CODEC_BOOL, 1),
+};
+const struct codec rpc_registrant_codec =
+    CODEC(struct rpc_registrant, "registrant", registrant_fields);
+
 static const struct codec_field registration_fields[] = {
     CODEC_FIELD(struct rpc_registration, 1, state, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_FIELD(struct rpc_registration, 2, region, CODEC_TEXT, RPC_WORD_SIZE_MAX),
@@ -47,6 +56,10 @@ static const struct codec_field registration_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_registration, 22, leftovers, CODEC_LIST, RPC_LEFTOVERS_MAX,
                           &rpc_leftover_codec),
     CODED_FIELD(struct rpc_registration, 23, error_coded),
+    CODEC_OPTIONAL(struct rpc_registration, 24, appliance, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_registration, 25, misplaced, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_registration, 26, appliances, CODEC_LIST, RPC_REGISTRANTS_MAX,
+                          &rpc_registrant_codec),
 };
 const struct codec rpc_registration_codec =
     CODEC(struct rpc_registration, "registration", registration_fields);
@@ -70,6 +83,7 @@ static const struct codec_field register_fields[] = {
     CODEC_OPTIONAL(struct rpc_register, 1, token, CODEC_TEXT, RPC_REGISTRATION_TOKEN_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_register, 2, mode, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_register, 3, machine, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_register, 4, appliance, CODEC_TEXT, RPC_NAME_SIZE_MAX),
 };
 const struct codec rpc_register_codec = CODEC(struct rpc_register, "register", register_fields);
 

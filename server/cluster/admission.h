@@ -22,7 +22,7 @@
  *   join.c                         a join is under way, or the cluster does not answer
  *   join_obstacles.c               an address cannot work (join_probe.h), or an impostor answers at the token's
  *   server/handlers/handle_admit.c      the node's signed statement is not valid
- *   join_request.c                 the cluster's answer does not match the token
+ *   join_request.c                 the cluster's answer does not match the token, or it is too old to keep the node's leftovers
  *
  * SPDX-License-Identifier: Apache-2.0
  */

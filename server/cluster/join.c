@@ -421,6 +421,14 @@ static void on_leader_named(void *context, struct status status, uint64_t error,
         last_step(joiner)(joiner, status, error, result);
         return;
     }
+    status = joiner->own.count > 0
+                 ? OK
+                 : join_check_leftovers(joiner->daemon, &joiner->token, admitted.level);
+    if (failed(status)) {
+        last_step(joiner)(joiner, status, rpc_error_of_status(status.code),
+                          slice_of(status.message));
+        return;
+    }
     /* The leader itself judges a loopback or wildcard address. */
     if (address_scope_of(joiner->leader) != ADDRESS_NETWORK) {
         on_route_tried(joiner, OK);

@@ -12,9 +12,63 @@
 #include "base/hex.h"
 #include "base/x509.h"
 #include "catalogue/maintenance.h"
+#include "catalogue/registration.h"
 #include "node/daemon.h"
 #include "node/names.h"
 #include "protocol/rpc_frame.h"
+
+_Static_assert(STORE_LEFTOVERS_SIZE_MAX <= RPC_LEFTOVERS_SIZE_MAX, "all can be sent");
+
+/* What this node knows of registrations, in the arena. */
+static struct status read_leftovers(struct store *store, struct arena *arena, struct slice *out)
+{
+    struct buffer packed = {0};
+    const struct status status = store_leftovers_pack(store, slice_of(""), clock_now_ms(), &packed);
+    *out = arena_copy(arena, buffer_slice(&packed));
+    buffer_release(&packed);
+    return status;
+}
+
+struct status join_check_leftovers(struct daemon *daemon, const struct join_token *token,
+                                   uint64_t cluster_level)
+{
+    struct arena arena = {0};
+    struct codec_list leftovers = {0};
+    struct slice packed;
+    char cluster_id[2 * sizeof token->cluster_id + 1];
+    if (cluster_level >= REGISTRATION_APPLIANCE_LEVEL) {
+        return OK;
+    }
+    hex_encode((struct slice){.data = token->cluster_id, .size = sizeof token->cluster_id},
+               cluster_id);
+    struct status status = read_leftovers(daemon->store, &arena, &packed);
+    if (!failed(status)) {
+        status = store_leftovers_unpack(packed, &arena, &leftovers);
+    }
+    const struct registration_leftover *all = leftovers.items;
+    for (size_t i = 0; !failed(status) && i < leftovers.count; i++) {
+        if (!slice_equal(all[i].cluster_id, slice_of(cluster_id))) {
+            status = fail_as(STATUS_REFUSED, CODED_LEFTOVERS_NEED_UPGRADE());
+        }
+    }
+    arena_release(&arena);
+    return status;
+}
+
+static struct status state_registration(struct store *store, unsigned question, struct arena *arena,
+                                        struct rpc_admit *admit)
+{
+    struct registration_view registration = {.state = REGISTRATION_DISABLED};
+    struct status status = OK;
+    if ((question & JOIN_AS_RESET) == 0) {
+        status = store_registration(store, arena, &registration);
+        if (!failed(status)) {
+            status = read_leftovers(store, arena, &admit->leftovers);
+        }
+    }
+    admit->registration = slice_of(registration_state_name(registration.state));
+    return status;
+}
 
 struct status join_request(struct daemon *daemon, const struct join_token *token, unsigned question,
                            struct slice unchecked, const uint8_t binding[RPC_BINDING_SIZE],
@@ -26,18 +80,11 @@ struct status join_request(struct daemon *daemon, const struct join_token *token
     struct buffer statement = {0};
     struct buffer signature = {0};
     struct arena arena = {0};
-    struct registration_view registration = {0};
     uint8_t proof[RPC_PROOF_SIZE];
     char token_id[2 * sizeof token->id + 1];
     hex_encode((struct slice){.data = token->id, .size = sizeof token->id}, token_id);
 
-    struct status status = store_registration(daemon->store, &arena, &registration);
-    if (!failed(status)) {
-        status = x509_make_request(key, slice_of(config->name), &request);
-    }
-    if ((question & JOIN_AS_RESET) != 0) {
-        registration.state = REGISTRATION_DISABLED;
-    }
+    struct status status = x509_make_request(key, slice_of(config->name), &request);
     struct rpc_admit admit = {
         .token_id = slice_of(token_id),
         .check = (question & JOIN_CHECK) != 0,
@@ -51,9 +98,11 @@ struct status join_request(struct daemon *daemon, const struct join_token *token
         .peer_address = slice_of(config->peer_address),
         .rpc_address = slice_of(config->rpc_address),
         .request = buffer_slice(&request),
-        .registration = slice_of(registration_state_name(registration.state)),
         .stated_at_ms = clock_now_ms(),
     };
+    if (!failed(status)) {
+        status = state_registration(daemon->store, question, &arena, &admit);
+    }
     if (!failed(status)) {
         status = rpc_admit_statement(&admit, &statement);
     }

@@ -27,6 +27,7 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
+#include "base/log.h"
 #include "base/state_machine.h"
 #include "catalogue/maintenance.h"
 #include "doubt.h"
@@ -127,12 +128,18 @@ void leaver_destroy(struct leaver *leaver)
     free(leaver);
 }
 
+/* Only a recovery or a restore gives a reason for the removal. */
+static bool was_left_behind(const struct daemon *daemon)
+{
+    return daemon->removed && daemon->removed_reason[0] != '\0';
+}
+
 /* The cluster has let this node go. */
 static void go(struct leaver *leaver)
 {
     struct call *call = leaver->call;
     fault_step(FAULT_LEAVE_GONE);
-    struct status status = leave_become_standalone(leaver->daemon);
+    struct status status = leave_become_standalone(leaver->daemon, was_left_behind(leaver->daemon));
     fault_step(FAULT_LEAVE_LEFT);
     leaver->call = NULL;
     become(leaver, LEAVER_IDLE);
@@ -404,7 +411,7 @@ static void reset(struct leaver *leaver)
     struct rpc_discarded view;
     struct status status = reset_view(leaver->daemon, &call->arena, leaver->check, &view);
     if (!failed(status) && !leaver->check) {
-        status = leave_become_standalone(leaver->daemon);
+        status = leave_become_standalone(leaver->daemon, was_left_behind(leaver->daemon));
     }
     leaver->call = NULL;
     become(leaver, LEAVER_IDLE);
@@ -461,13 +468,32 @@ void leaver_on_tick(struct leaver *leaver)
     }
 }
 
-struct status leave_become_standalone(struct daemon *daemon)
+/* A cluster that goes on knows the rest, so a node keeps only what is registered on its own machine. A damaged store
+ * must not prevent the reset that replaces it. */
+static void pack_leftovers(struct daemon *daemon, bool is_left_behind, struct buffer *out)
+{
+    bool in_cluster = false;
+    size_t others = 0;
+    struct status status = daemon->store != NULL ? count_others(daemon, &in_cluster, &others)
+                                                 : fail(STATUS_IO, "the store is closed");
+    if (!failed(status)) {
+        const char *serial = is_left_behind || others == 0 ? "" : daemon->config.serial;
+        status = store_leftovers_pack(daemon->store, slice_of(serial), clock_now_ms(), out);
+    }
+    if (failed(status)) {
+        log_event(LOG_LEVEL_NOTICE, "what this node knew of registrations is lost",
+                  log_text("error", status.message));
+    }
+}
+
+struct status leave_become_standalone(struct daemon *daemon, bool is_left_behind)
 {
     struct identity fresh = {0};
     struct status status = identity_make_standalone(secret_slice(&daemon->identity.node_key),
                                                     daemon->config.name, clock_now_ms(), &fresh);
     if (!failed(status)) {
         (void)snprintf(fresh.left, sizeof fresh.left, "%s", daemon->identity.lineage);
+        pack_leftovers(daemon, is_left_behind, &fresh.leftovers);
         status = join_switch_lineage(daemon, &fresh);
     }
     if (!failed(status) && daemon->identity.aside[0] != '\0') { /* It has the cluster's keys too. */

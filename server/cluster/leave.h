@@ -33,8 +33,9 @@ void leaver_on_tick(struct leaver *leaver);
 
 /*
  * This node is no longer a member: begin a fresh standalone lineage, wipe the secrets of the
- * cluster, and start again in it.
+ * cluster, and start again in it. `is_left_behind`: by a recovery or a restore, so that this node
+ * may know of registrations that the cluster does not (store/leftover.h).
  */
-MUST_USE struct status leave_become_standalone(struct daemon *daemon);
+MUST_USE struct status leave_become_standalone(struct daemon *daemon, bool is_left_behind);
 
 #endif

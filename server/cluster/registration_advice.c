@@ -56,13 +56,15 @@ struct slice registration_advice_recovery(struct daemon *daemon, struct arena *a
 {
     struct registration_view registration;
     if (failed(store_registration(daemon->store, arena, &registration)) ||
-        registration.serial.size == 0) {
+        registration.serial.size == 0 || registration.is_gone) {
         return slice_of("this node knows of no registration; if the others made one without it, "
                         "that stays in the cloud");
     }
     const struct slice name = daemon_name_of(daemon, arena, registration.node_id);
     struct slice fate = slice_of("stays with this node");
-    if (registration.node_id == daemon->identity.node_id) {
+    if (registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
+        fate = view_text(arena, "stays with the appliance %.*s", SLICE_ARG(registration.serial));
+    } else if (registration.node_id == daemon->identity.node_id) {
         /* Nothing changes. */
     } else if (is_taken_over(daemon, arena, &registration)) {
         fate = view_text(arena, "is handed over from %.*s to this node", SLICE_ARG(name));

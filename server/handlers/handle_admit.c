@@ -28,6 +28,7 @@
 #include "node/daemon.h"
 #include "node/issue.h"
 #include "node/names.h"
+#include "node/view_text.h"
 
 #define TOKEN_TTL_DEFAULT_S 3600
 #define TOKEN_TTL_MIN_S 60
@@ -208,6 +209,8 @@ struct admit_state {
     struct admission admission;
     struct admission_look look;
     struct join_obstacles obstacles;
+    struct codec_list leftovers;
+    bool surveys_all; /* The joiner knows of a registered appliance. */
 };
 
 static struct status verify_statement(struct call *call, struct admit_state *state)
@@ -304,6 +307,17 @@ static struct status on_admitted(struct call *call)
     return reply_admitted(call, true);
 }
 
+static struct slice audit_comment(const struct admit_state *state, struct arena *arena)
+{
+    const char *const brought = "knows of a registration that may still be in the cloud";
+    const struct slice look = state->look.words;
+    if (state->leftovers.count == 0) {
+        return look.size > 0 ? look : slice_of("not registered, on the administrator's word");
+    }
+    return look.size > 0 ? view_text(arena, "%.*s; %s", SLICE_ARG(look), brought)
+                         : slice_of(brought);
+}
+
 static struct status propose_admission(struct call *call, struct admit_state *state)
 {
     enum registration_state registration = REGISTRATION_REGISTERED;
@@ -318,6 +332,7 @@ static struct status propose_admission(struct call *call, struct admit_state *st
                 .statement = state->statement,
                 .cloud_check = state->cloud,
                 .unchecked = state->look.is_waived,
+                .leftovers = state->leftovers,
                 .member =
                     {
                         .node_id = state->node_id,
@@ -334,9 +349,7 @@ static struct status propose_admission(struct call *call, struct admit_state *st
                     },
             },
     };
-    call->options.comment = state->look.words.size > 0
-                                ? state->look.words
-                                : slice_of("not registered, on the administrator's word");
+    call->options.comment = audit_comment(state, &call->arena);
     return call_propose(call, &command, on_admitted);
 }
 
@@ -417,13 +430,16 @@ static void on_looked_up(void *argument, enum cloud_check answer, struct status 
 static void on_surveyed(struct call *call)
 {
     struct admit_state *state = call->state;
-    const struct status status = admission_of_appliance(
-        call->daemon->store, &state->admit, &call->arena, &state->admission, &state->look);
+    struct status status = admission_of_appliance(call->daemon->store, &state->admit, &call->arena,
+                                                  &state->admission, &state->look);
+    if (!failed(status)) {
+        status = store_leftovers_filter(call->daemon->store, &call->arena, &state->leftovers);
+    }
     if (failed(status)) {
         call_fail_unchanged(call, status);
         return;
     }
-    if (state->look.words.size == 0) { /* There was no appliance to look at. */
+    if (state->look.words.size == 0 && !state->surveys_all) { /* Nothing was looked at. */
         call->deadline_at_ms -= ASK_ADMIT_EXTRA_MS;
     }
     call_hold(call);
@@ -432,8 +448,16 @@ static void on_surveyed(struct call *call)
 
 static void on_probed(struct call *call)
 {
-    const struct admit_state *state = call->state;
-    if (state->admit.serial.size == 0) {
+    struct admit_state *state = call->state;
+    const struct registration_leftover *leftovers = state->leftovers.items;
+    for (size_t i = 0; i < state->leftovers.count; i++) {
+        if (slice_equal(leftovers[i].through, slice_of(REGISTRATION_THROUGH_APPLIANCE))) {
+            state->surveys_all = true;
+        }
+    }
+    if (state->surveys_all) {
+        survey_before(call, slice_of(""), on_surveyed);
+    } else if (state->admit.serial.size == 0) {
         on_surveyed(call);
     } else {
         survey_before(call, state->admit.serial, on_surveyed);
@@ -454,10 +478,14 @@ struct status handle_cluster_admit(struct call *call, const struct rpc_admit *in
         return call_refuse(call, reason);
     }
     if (state->admit.route) {
-        return call_reply(call, &(struct rpc_admitted){
-                                    .peer_address = slice_of(call->daemon->config.peer_address)});
+        struct rpc_admitted route = {.peer_address = slice_of(call->daemon->config.peer_address)};
+        const struct status status = store_level(call->daemon->store, &route.level);
+        return failed(status) ? status : call_reply(call, &route);
     }
     struct status status = verify_statement(call, state);
+    if (!failed(status)) {
+        status = store_leftovers_unpack(in->leftovers, &call->arena, &state->leftovers);
+    }
     if (!failed(status)) {
         status = admission_of_joiner(call->daemon->store, &state->admit, state->node_id,
                                      &state->admission);

@@ -11,10 +11,13 @@
 #include "base/secret.h"
 #include "catalogue/cloud.h"
 #include "catalogue/cluster.h"
+#include "catalogue/refusals.h"
+#include "catalogue/registration.h"
 #include "catalogue/requests.h"
 #include "cloud/device_secrets.h"
 #include "cluster/registration_advice.h"
 #include "handlers.h"
+#include "health/registrants.h"
 #include "health/views.h"
 #include "https/reason.h"
 #include "https/region.h"
@@ -73,14 +76,28 @@ static struct status check_scope(struct call *call, const struct scope *scope,
 
 /* ---- Status, enabling, disabling ---- */
 
+/* Of the node that the caller is connected to. Empty if that is not listed. */
+static struct slice caller_serial(struct call *call)
+{
+    struct member node;
+    return failed(store_member(call->daemon->store, &call->arena, call->caller.node_id, &node))
+               ? slice_of("")
+               : node.serial;
+}
+
 /* Also the answer to what was begun, which goes on by itself. */
 static struct status reply_status(struct call *call)
 {
     struct rpc_registration view;
+    struct registrants appliances = {0};
     struct status status = view_registration(call->daemon, &call->arena, &view);
+    if (!failed(status) && slice_equal(view.through, slice_of(REGISTRATION_THROUGH_APPLIANCE))) {
+        status = registrants_load(call->daemon->store, &call->arena, &appliances);
+    }
     if (failed(status)) {
         return status;
     }
+    view.appliances = registrants_view(&appliances, caller_serial(call), &call->arena);
     view.freshness = daemon_freshness(call->daemon, call->options.stale);
     return call_reply(call, &view);
 }
@@ -99,8 +116,8 @@ static const struct {
     {"", "`muster registration register` takes the token from the portal. Registering this way "
          "also enables the export, unless you run `muster export disable`"},
     {REGISTRATION_THROUGH_APPLIANCE,
-     "register the machine in its own interface (Network > Cloud Service "
-     "Settings), then run `muster registration register` on it"},
+     "register the appliance in its own interface (Network > Cloud Service "
+     "Settings), then run `muster registration register --appliance NAME`"},
     {REGISTRATION_THROUGH_CONNECTOR,
      "start the connector program on the machine that is to be registered, then "
      "run `muster registration register` there, which takes the token from the portal"},
@@ -292,19 +309,59 @@ static struct status propose_begin(struct call *call, const struct rpc_register 
 }
 
 /* The appliance did it itself; the cluster remembers which one, so that there is no second. */
-static struct status record_appliance(struct call *call, const struct rpc_register *params,
-                                      const struct member *machine, uint64_t epoch)
+static struct status record_appliance(struct call *call)
 {
-    if (params->token.size > 0) {
-        return fail_as(STATUS_REFUSED, CODED_REGISTRATION_BY_APPLIANCE());
+    struct store *store = call->daemon->store;
+    const struct slice typed = ((const struct rpc_register *)call->in)->appliance;
+    const struct slice node_serial = caller_serial(call);
+    const struct registrant *chosen = NULL;
+    struct registration_view present = {0};
+    struct registrants all = {0};
+    uint64_t level = 0;
+    struct status status = store_registration(store, &call->arena, &present);
+    if (!failed(status)) {
+        status = store_level(store, &level);
     }
-    struct command command = {
-        .type = COMMAND_REGISTRATION_RECORD,
-        .body.registration_record = {.node_id = machine->node_id,
-                                     .serial = machine->serial,
-                                     .epoch = epoch},
-    };
-    return propose_after_survey(call, &command, slice_of(""));
+    if (!failed(status)) {
+        status = registrants_load(store, &call->arena, &all);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    const bool corrects = registrants_is_misplaced(&all, &present);
+    status = registrants_choose(&all, typed, node_serial, &chosen);
+    if (failed(status) || chosen == NULL) {
+        const bool is_second = present.state == REGISTRATION_REGISTERED && !corrects;
+        return is_second ? call_refuse(call, REFUSAL_REGISTRATION_EXISTS) : status;
+    }
+    const bool is_own = slice_equal(chosen->serial, node_serial);
+    if (level < REGISTRATION_APPLIANCE_LEVEL && (!is_own || corrects)) {
+        return call_refuse(call, REFUSAL_LEVEL);
+    }
+    struct registration_record record = {
+        .serial = chosen->serial, .epoch = present.epoch + 1, .corrects = corrects};
+    /* If nobody has said that this node is the appliance, the record stays open to correction. */
+    if (level < REGISTRATION_APPLIANCE_LEVEL ||
+        (is_own && chosen->is_presumed && typed.size == 0)) {
+        record.node_id = call->caller.node_id;
+    } else {
+        record.name = chosen->name;
+    }
+    struct command command = {.type = COMMAND_REGISTRATION_RECORD,
+                              .body.registration_record = record};
+    return call_propose(call, &command, reply_status);
+}
+
+static void on_appliances_seen(struct call *call)
+{
+    call_fail_if(call, record_appliance(call));
+}
+
+/* For what needs a change in the cloud or at a connector program, which a restored copy must not make. */
+static struct status check_resumed(const struct call *call)
+{
+    return store_is_paused(call->daemon->store) ? fail_as(STATUS_REFUSED, CODED_REFUSAL_PAUSED())
+                                                : OK;
 }
 
 static struct status begin_relay(struct call *call, const struct rpc_register *params,
@@ -333,12 +390,24 @@ struct status handle_registration_register(struct call *call, const struct rpc_r
     if (failed(status)) {
         return status;
     }
+    if (params.appliance.size > 0 && present.state == REGISTRATION_DISABLED) {
+        return call_refuse(call, REFUSAL_DISABLED);
+    }
+    if (registration_is_through(&present, REGISTRATION_THROUGH_APPLIANCE)) {
+        if (params.token.size > 0) {
+            return fail_as(STATUS_REFUSED, CODED_REGISTRATION_BY_APPLIANCE());
+        }
+        survey_before(call, slice_of(""), on_appliances_seen);
+        return OK;
+    }
+    status = params.appliance.size > 0 ? fail_as(STATUS_INVALID, CODED_REGISTRANT_UNUSED())
+                                       : check_resumed(call);
+    if (failed(status)) {
+        return status;
+    }
     bool connector = registration_is_through(&present, REGISTRATION_THROUGH_CONNECTOR);
     if (registration_is_through(&present, REGISTRATION_THROUGH_RELAY)) {
         return begin_relay(call, &params, &machine, &present);
-    }
-    if (registration_is_through(&present, REGISTRATION_THROUGH_APPLIANCE)) {
-        return record_appliance(call, &params, &machine, present.epoch + 1);
     }
     if (params.token.size == 0) {
         return fail_as(STATUS_INVALID, CODED_REGISTRATION_TOKEN_MISSING());
@@ -358,8 +427,13 @@ static struct status check_registered_machine(struct call *call, const struct sc
 {
     struct member machine;
     const struct status status = check_scope(call, scope, &machine);
-    if (!failed(status) && scope->machine.size > 0 && present->node_id != 0 &&
-        present->node_id != machine.node_id) {
+    if (failed(status) || scope->machine.size == 0) {
+        return status;
+    }
+    const bool is_other = registration_is_of_appliance(present, present->serial)
+                              ? !entry_serials_equal(present->serial, machine.serial)
+                              : present->node_id != 0 && present->node_id != machine.node_id;
+    if (is_other) {
         return fail_as(STATUS_REFUSED, CODED_NOT_REGISTERED_MACHINE(machine.name, scope->verb));
     }
     return status;
@@ -370,9 +444,13 @@ static struct status check_deregistration(struct call *call,
                                           const struct registration_view *present)
 {
     struct rpc_registration view;
-    struct status status = OK;
-    if (present->state != REGISTRATION_REGISTERED) {
+    if (present->state != REGISTRATION_REGISTERED ||
+        registration_is_through(present, REGISTRATION_THROUGH_APPLIANCE)) {
         return OK;
+    }
+    struct status status = check_resumed(call);
+    if (failed(status)) {
+        return status;
     }
     if (present->through.size == 0 && !speaks_exchange(call)) {
         return fail_as(STATUS_REFUSED, CODED_REGISTRATION_WITHOUT_CLOUD());
@@ -418,7 +496,7 @@ struct status handle_registration_deregister(struct call *call, const struct rpc
             .type = COMMAND_REGISTRATION_FORGET,
             .body.registration_forget = {.epoch = present.epoch},
         };
-    } else if (present.state == REGISTRATION_REGISTERED &&
+    } else if (present.serial.size > 0 &&
                registration_is_through(&present, REGISTRATION_THROUGH_APPLIANCE)) {
         return propose_after_survey(call, &command, present.serial);
     }
@@ -449,6 +527,11 @@ struct status handle_registration_hand_over(struct call *call, const struct rpc_
     }
     if (present.state == REGISTRATION_REGISTERED && present.node_id == heir.node_id) {
         return call_done(call, "%.*s is already the registered machine", SLICE_ARG(heir.name));
+    }
+    status =
+        registration_is_through(&present, REGISTRATION_THROUGH_RELAY) ? check_resumed(call) : OK;
+    if (failed(status)) {
+        return status;
     }
     struct command command = {
         .type = COMMAND_REGISTRATION_HAND_OVER,

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "problem_list.h"
+#include "registrants.h"
 
 /* Of the problems that are not urgent. The list must keep room for those of other subjects. */
 #define NAMED_MAX 10
@@ -36,9 +37,6 @@ static void look_at_sight(struct problem_list *list, const struct appliance_entr
     } else if (sight == SIGHT_REGISTERED && !is_ours) {
         add_about(list, entry, "unrecorded_registration", CODE_PROBLEM_UNRECORDED_REGISTRATION,
                   NULL);
-    } else if (sight_is_unregistered(sight) && is_ours) {
-        add_about(list, entry, "registration_gone", CODE_PROBLEM_REGISTRATION_GONE, NULL);
-        severe(list);
     } else if (sight == SIGHT_NONE) {
         add_about(list, entry, "appliance_unchecked", CODE_PROBLEM_UNWATCHED, NULL);
     } else if (!sight_is_clear(sight)) {
@@ -97,6 +95,13 @@ void problems_entries(struct daemon *daemon, struct problem_list *list)
     if (daemon->store == NULL || failed(store_entries(daemon->store, list->arena, &view)) ||
         failed(store_registration(daemon->store, list->arena, &registration))) {
         return;
+    }
+    /* Beside a registration that is recorded for a server, that of an appliance is not a second one. */
+    struct registrants appliances;
+    if (registration.is_of_node && view.entries.count > 0 &&
+        !failed(registrants_load(daemon->store, list->arena, &appliances)) &&
+        registrants_is_misplaced(&appliances, &registration)) {
+        registration.state = REGISTRATION_ENABLED;
     }
     const struct appliance_entry *all = view.entries.items;
     for (size_t i = 0; i < view.entries.count; i++) {

@@ -1,8 +1,9 @@
 /*
- * Problems of the registration. Those that a look at an appliance shows are in problems_entries.c.
+ * Problems of the registration. Those that a look at another appliance shows are in problems_entries.c.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "catalogue/registration.h"
 #include "cloud/exchange_error.h"
 #include "cluster/registration_advice.h"
 #include "problem_list.h"
@@ -114,7 +115,18 @@ static bool look_at_client(struct daemon *daemon, struct problem_list *list,
     return is_elsewhere;
 }
 
-/* That of a machine which is no member is only listed: it was forgotten because the machine is lost. */
+static void look_at_appliance(struct problem_list *list, const struct rpc_registration *view)
+{
+    if (is(view->verified, "gone")) {
+        topic_of(list, "registration_gone", view->appliance);
+        add(list, CODE_PROBLEM_REGISTRATION_GONE, VALUES(.name = view->appliance));
+        severe(list);
+    } else if (view->misplaced) {
+        topic(list, "registration_misplaced");
+        add(list, CODE_PROBLEM_REGISTRATION_MISPLACED, VALUES(.node = view->machine));
+    }
+}
+
 static void look_at_leftover(struct problem_list *list, const struct rpc_leftover *leftover)
 {
     if (is(leftover->through, "relay")) {
@@ -123,7 +135,7 @@ static void look_at_leftover(struct problem_list *list, const struct rpc_leftove
             VALUES(.region = leftover->region, .organisation = leftover->tenant.size > 0
                                                                    ? leftover->tenant
                                                                    : slice_of("unknown")));
-    } else if (leftover->member) {
+    } else {
         list->topic = view_text(list->arena, "leftover:%.*s %.*s", SLICE_ARG(leftover->through),
                                 SLICE_ARG(leftover->machine));
         add(list, CODE_PROBLEM_DEVICE_LEFT,
@@ -153,6 +165,7 @@ void problems_registration(struct daemon *daemon, struct problem_list *list,
     topic(list, "way");
     look_at_way(daemon, list, view);
     look_at_machine(daemon, list, view);
+    look_at_appliance(list, view);
     const bool is_elsewhere = look_at_client(daemon, list, view);
     /* In both cases the calls fail for the reason that was just given. */
     if (!is_elsewhere && !(view->lost && is(view->through, "connector"))) {

@@ -5,6 +5,8 @@
  */
 #include "registration_doubts.h"
 
+#include "registrants.h"
+
 _Static_assert(STORE_LEFTOVERS_MAX <= RPC_LEFTOVERS_MAX, "all are shown");
 
 static bool is_lost(const struct codec_list *members, uint64_t node_id)
@@ -26,22 +28,36 @@ static bool is_seen_gone(const struct entries_view *entries,
            entry != NULL && sight_is_unregistered(entry->look.sight);
 }
 
-static struct status view_leftovers(struct store *store, struct arena *arena,
-                                    const struct codec_list *members,
-                                    const struct codec_list *leftovers, struct codec_list *out)
-{
+struct machines {
+    struct codec_list members;
     struct entries_view entries;
-    const struct registration_leftover *all = leftovers->items;
-    struct rpc_leftover *rows = arena_alloc(arena, leftovers->count, sizeof *rows);
-    struct status status = store_entries(store, arena, &entries);
-    *out = (struct codec_list){.items = rows};
-    for (size_t i = 0; !failed(status) && i < leftovers->count; i++) {
-        const struct member *machine = member_find_serial(members, all[i].serial);
-        if (!is_seen_gone(&entries, &all[i])) {
-            rows[out->count++] = (struct rpc_leftover){
+    struct registrants appliances;
+};
+
+/* The name of a node, of an appliance, or else the serial number. */
+static struct slice name_of(const struct machines *machines, struct slice serial)
+{
+    const struct member *member = member_find_serial(&machines->members, serial);
+    const struct registrant *appliance = registrants_find(&machines->appliances, serial);
+    if (member != NULL) {
+        return member->name;
+    }
+    return appliance != NULL ? appliance->name : serial;
+}
+
+static struct codec_list view_leftovers(const struct machines *machines,
+                                        struct codec_list leftovers, struct arena *arena)
+{
+    const struct registration_leftover *all = leftovers.items;
+    struct rpc_leftover *rows = arena_alloc(arena, leftovers.count, sizeof *rows);
+    size_t count = 0;
+    for (size_t i = 0; i < leftovers.count; i++) {
+        const struct member *machine = member_find_serial(&machines->members, all[i].serial);
+        if (!is_seen_gone(&machines->entries, &all[i])) {
+            rows[count++] = (struct rpc_leftover){
                 .through = all[i].through,
                 .region = all[i].region,
-                .machine = machine != NULL ? machine->name : all[i].serial,
+                .machine = name_of(machines, all[i].serial),
                 .serial = all[i].serial,
                 .device_id = all[i].device_id,
                 .tenant = all[i].tenant,
@@ -50,32 +66,66 @@ static struct status view_leftovers(struct store *store, struct arena *arena,
             };
         }
     }
-    return status;
+    return (struct codec_list){.items = rows, .count = count};
+}
+
+static void view_appliance(const struct machines *machines,
+                           const struct registration_view *registration,
+                           struct rpc_registration *out)
+{
+    const struct registrant *appliance =
+        registrants_find(&machines->appliances, registration->serial);
+    const struct appliance_entry *entry = appliance != NULL ? appliance->watched : NULL;
+    out->machine = name_of(machines, registration->serial);
+    out->appliance = appliance != NULL && !entry_serials_equal(appliance->name, appliance->serial)
+                         ? appliance->name
+                         : out->machine;
+    out->misplaced = registrants_is_misplaced(&machines->appliances, registration);
+    if (registration->is_gone) {
+        out->verified = slice_of("gone");
+        out->since_ms = 0;
+    } else if (entry == NULL || entry->look.sight != SIGHT_REGISTERED) {
+        out->verified = slice_of("recorded");
+    } else {
+        out->verified =
+            slice_of(entry_is_proven(&machines->entries, entry) ? "proven" : "unproven");
+    }
 }
 
 struct status registration_doubts_view(struct store *store, struct arena *arena,
                                        const struct registration_view *registration,
                                        struct rpc_registration *out)
 {
+    const bool has_machine = registration->serial.size > 0;
+    const bool has_appliance =
+        has_machine && registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE);
     struct cluster_view cluster;
-    struct codec_list members;
+    struct machines machines = {0};
     struct status status = store_cluster(store, arena, &cluster);
     if (status.code == STATUS_NOT_FOUND) {
         return OK; /* The first entry is not applied yet. */
     }
     if (!failed(status)) {
-        status = store_members(store, arena, &members);
+        status = store_members(store, arena, &machines.members);
+    }
+    if (!failed(status) && (has_appliance || registration->leftovers.count > 0)) {
+        status = store_entries(store, arena, &machines.entries);
+        if (!failed(status)) {
+            status = registrants_load(store, arena, &machines.appliances);
+        }
     }
     if (failed(status)) {
         return status;
     }
-    out->lost = registration->serial.size > 0 && is_lost(&members, registration->node_id);
+    if (has_appliance) {
+        view_appliance(&machines, registration, out);
+    } else {
+        out->lost = has_machine && is_lost(&machines.members, registration->node_id);
+    }
     if (out->machine.size == 0) {
         out->machine = registration->serial;
     }
     out->outdated = cluster.lineage > 1 && cluster.lineage > registration->confirmed_lineage;
-    if (registration->leftovers.count == 0) {
-        return OK;
-    }
-    return view_leftovers(store, arena, &members, &registration->leftovers, &out->leftovers);
+    out->leftovers = view_leftovers(&machines, registration->leftovers, arena);
+    return OK;
 }

@@ -1,6 +1,6 @@
 /*
- * Where the cloud may differ from the registration in the state: its machine is lost, the cluster was recovered or
- * restored, or an earlier registration was forgotten.
+ * Where the cloud may differ from the registration in the state: its appliance does not show it, its machine is lost, the
+ * cluster was recovered or restored, or an earlier registration was forgotten.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,7 +10,7 @@
 #include "protocol/protocol.h"
 #include "store/store.h"
 
-/* Fill in `lost`, `outdated` and `leftovers`, and name a machine that is unknown by its serial number. */
+/* Fill in `appliance`, `verified`, `misplaced`, `lost`, `outdated` and `leftovers`, and name a machine that is no node. */
 MUST_USE struct status registration_doubts_view(struct store *store, struct arena *arena,
                                                 const struct registration_view *registration,
                                                 struct rpc_registration *out);

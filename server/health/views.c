@@ -131,27 +131,6 @@ struct status view_member_named(struct daemon *daemon, struct arena *arena, stru
     return fail_as(STATUS_NOT_FOUND, CODED_MEMBER_NAME_UNKNOWN(slice_cut(name, RPC_NAME_SIZE_MAX)));
 }
 
-/* How far a registration through the appliance was seen there. */
-static const char *verification_of(struct store *store, struct arena *arena,
-                                   const struct registration_view *view)
-{
-    struct entries_view entries;
-    if (view->state != REGISTRATION_REGISTERED ||
-        !registration_is_through(view, REGISTRATION_THROUGH_APPLIANCE)) {
-        return "";
-    }
-    const struct appliance_entry *entry = failed(store_entries(store, arena, &entries))
-                                              ? NULL
-                                              : entry_find_serial(&entries, view->serial);
-    if (entry == NULL || !sight_is_clear(entry->look.sight)) {
-        return "recorded";
-    }
-    if (entry->look.sight != SIGHT_REGISTERED) {
-        return "gone";
-    }
-    return entry_is_proven(&entries, entry) ? "proven" : "unproven";
-}
-
 struct status view_registration(struct daemon *daemon, struct arena *arena,
                                 struct rpc_registration *out)
 {
@@ -178,7 +157,6 @@ struct status view_registration(struct daemon *daemon, struct arena *arena,
         .not_after_ms = view.not_after_ms,
         .through = view.through,
         .unconfirmed = view.unconfirmed,
-        .verified = slice_of(verification_of(daemon->store, arena, &view)),
         .url = view.url,
     };
     return registration_doubts_view(daemon->store, arena, &view, out);

@@ -83,7 +83,7 @@ void life_initialise(struct life *life)
     }
     const struct identity *identity = &daemon->identity;
     const struct config *config = &daemon->config;
-    const struct command command = {
+    struct command command = {
         .type = COMMAND_CLUSTER_INIT,
         .body.cluster_init =
             {
@@ -107,7 +107,13 @@ void life_initialise(struct life *life)
                     },
             },
     };
-    struct status status = daemon_propose(daemon, &command, on_initialised, life);
+    struct arena arena = {0};
+    struct status status = store_leftovers_unpack(buffer_slice(&identity->leftovers), &arena,
+                                                  &command.body.cluster_init.leftovers);
+    if (!failed(status)) {
+        status = daemon_propose(daemon, &command, on_initialised, life);
+    }
+    arena_release(&arena);
     if (failed(status)) {
         on_initialised(life, status, (struct apply_outcome){0});
     }

@@ -25,6 +25,7 @@
 #include "file.h"
 #include "root_secret.h"
 #include "sealed_file.h"
+#include "store/leftover.h"
 #include "store/seal.h"
 
 #define ROOT_KEY_EPOCH 1
@@ -49,6 +50,7 @@ struct identity_file {
     struct slice members; /* 8 bytes each, big-endian. */
     struct slice left;
     struct slice aside;
+    struct slice leftovers;
 };
 
 static const struct codec_field identity_fields[] = {
@@ -69,6 +71,7 @@ static const struct codec_field identity_fields[] = {
     CODEC_OPTIONAL(struct identity_file, 14, aside, CODEC_TEXT, IDENTITY_LINEAGE_SIZE - 1),
     CODEC_OPTIONAL(struct identity_file, 15, sealed_next_key, CODEC_BYTES, 256),
     CODEC_OPTIONAL(struct identity_file, 16, next_epoch, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct identity_file, 17, leftovers, CODEC_BYTES, STORE_LEFTOVERS_SIZE_MAX),
 };
 static const struct codec identity_codec = CODEC(struct identity_file, "identity", identity_fields);
 
@@ -145,6 +148,7 @@ static struct status take_file(const struct identity_file *file, const struct se
     buffer_append(&out->ca_certificate, file->ca_certificate.data, file->ca_certificate.size);
     buffer_append(&out->certificate, file->certificate.data, file->certificate.size);
     buffer_append(&out->sealed_ca_key, file->sealed_ca_key.data, file->sealed_ca_key.size);
+    buffer_append(&out->leftovers, file->leftovers.data, file->leftovers.size);
     struct status status = open_under_root(root, "node key", file->sealed_node_key, &out->node_key);
     if (!failed(status)) {
         status = open_under_root(root, "cluster key", file->sealed_cluster_key, &out->keys.key);
@@ -231,6 +235,7 @@ static struct status encode_identity(const struct identity *identity, const stru
             .members = {.data = members, .size = identity->member_count * sizeof members[0]},
             .left = slice_of(identity->left),
             .aside = slice_of(identity->aside),
+            .leftovers = buffer_slice(&identity->leftovers),
         };
         status = codec_encode(&identity_codec, CODEC_TAGS, &file, out);
     }
@@ -333,6 +338,7 @@ void identity_release(struct identity *identity)
     buffer_release(&identity->ca_certificate);
     buffer_release(&identity->certificate);
     buffer_release(&identity->sealed_ca_key);
+    buffer_release(&identity->leftovers);
     secret_release(&identity->node_key);
     keyring_release(&identity->keys);
     *identity = (struct identity){0};

@@ -54,6 +54,7 @@ struct identity {
     size_t member_count;
     char left[IDENTITY_LINEAGE_SIZE];  /* Lineage of the cluster that was left, to be removed. */
     char aside[IDENTITY_LINEAGE_SIZE]; /* Lineage that this one was recovered from: kept. */
+    struct buffer leftovers;           /* For cluster_init: packed in the cluster that was left. */
 };
 
 /*

@@ -69,7 +69,7 @@ static void reset(struct resetter *resetter, struct slice reason)
     write_view(resetter, reason, &view);
     struct status status = OK;
     if (!resetter->check) {
-        status = leave_become_standalone(resetter->daemon);
+        status = leave_become_standalone(resetter->daemon, reason.size > 0);
     }
     if (failed(status)) {
         call_fail(resetter->call, status);

@@ -157,6 +157,19 @@ static void check(uv_work_t *work)
 
 /* ---- Proceeding ---- */
 
+/* A store that cannot be read must not prevent the restore that replaces it. */
+static void pack_leftovers(struct store *store, struct succession *succession)
+{
+    struct buffer packed = {0};
+    if (store != NULL &&
+        !failed(store_leftovers_pack(store, slice_of(""), succession->at_ms, &packed)) &&
+        packed.size > 0 && packed.size <= sizeof succession->leftovers) {
+        memcpy(succession->leftovers, packed.data, packed.size);
+        succession->leftovers_size = packed.size;
+    }
+    buffer_release(&packed);
+}
+
 static struct status order(struct restorer *restorer, const struct call *call)
 {
     struct daemon *daemon = restorer->daemon;
@@ -167,6 +180,7 @@ static struct status order(struct restorer *restorer, const struct call *call)
         .by = call->caller,
         .recovery_key = restorer->recovery_key,
     };
+    pack_leftovers(daemon->store, succession);
     (void)slice_to_text(call->options.comment, succession->comment, sizeof succession->comment);
     (void)snprintf(succession->file, sizeof succession->file, "%s", restorer->path);
     log_event(LOG_LEVEL_WARNING, "this node is to go on with a snapshot",

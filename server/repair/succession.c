@@ -171,7 +171,7 @@ static struct status apply_first(struct heir *heir, const struct command *comman
 }
 
 static struct status apply_recovery(struct heir *heir, const struct member *member,
-                                    uint64_t lineage)
+                                    uint64_t lineage, struct codec_list leftovers)
 {
     const struct succession *order = heir->order;
     const struct command command = {
@@ -190,6 +190,7 @@ static struct status apply_recovery(struct heir *heir, const struct member *memb
                 .source = slice_of(heir->source),
                 .from_index = heir->end.index,
                 .from_taken_ms = heir->taken_at_ms,
+                .leftovers = leftovers,
             },
     };
     struct command commands[FIRST_COMMANDS_MAX] = {command};
@@ -212,12 +213,17 @@ static struct status take_over(struct heir *heir)
     struct arena arena = {0};
     struct cluster_view cluster;
     struct member member;
+    struct codec_list leftovers = {0};
     struct status status = store_cluster(heir->store, &arena, &cluster);
     if (!failed(status)) {
         status = fill_member(heir, &arena, &member);
     }
     if (!failed(status)) {
-        status = apply_recovery(heir, &member, cluster.lineage + 1);
+        const struct slice packed = {heir->order->leftovers, heir->order->leftovers_size};
+        status = store_leftovers_unpack(packed, &arena, &leftovers);
+    }
+    if (!failed(status)) {
+        status = apply_recovery(heir, &member, cluster.lineage + 1, leftovers);
     }
     arena_release(&arena);
     return status;

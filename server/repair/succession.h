@@ -19,6 +19,7 @@
 #include "node/config.h"
 #include "node/identity.h"
 #include "protocol/protocol.h"
+#include "store/leftover.h"
 
 enum succession_kind {
     SUCCESSION_NONE,
@@ -35,6 +36,9 @@ struct succession {
     struct secret cluster_key;          /* RESTORE: its keys (snapshot_open_key()). */
     /* RESTORE: the lasting key that was given, which the snapshot may be older than. Without an id: none. */
     struct lasting_public recovery_key;
+    /* RESTORE: what this node knows of registrations, packed. */
+    uint8_t leftovers[STORE_LEFTOVERS_SIZE_MAX];
+    size_t leftovers_size;
 };
 
 /* Make the new lineage and the one in use. On failure the present one stays, and the next start

@@ -192,6 +192,19 @@ static struct status check_watch(struct call *call)
     return OK;
 }
 
+/* A leader of 0.4.0 would record the node in place of the appliance. */
+static struct status check_registrant(struct call *call)
+{
+    if (!has_older_leader(call, RPC_REGISTRANTS_LEVEL) || !knows_level(call)) {
+        return OK;
+    }
+    const struct status status = call_decode(call);
+    if (failed(status) || ((const struct rpc_register *)call->in)->appliance.size == 0) {
+        return status;
+    }
+    return call_refuse(call, REFUSAL_LEVEL);
+}
+
 static struct status check_at_level_4(struct call *call, enum rpc_method method)
 {
     if (!search_params_exist(call->row->params) || !has_older_leader(call, RECORD_ANSWERS_LEVEL) ||
@@ -251,6 +264,9 @@ struct status mixed_check_call(struct call *call)
     struct status status = keep_question_here(call, method);
     if (!failed(status)) {
         status = check_at_level_4(call, method);
+    }
+    if (!failed(status) && method == RPC_REGISTRATION_REGISTER) {
+        status = check_registrant(call);
     }
     if (!failed(status) && method == RPC_WATCH_ADD) {
         status = check_watch(call);

@@ -37,7 +37,13 @@ COMMANDS(ROW)
 /* In apply_registration.c. They change the view; the caller stores it. */
 void registration_enter(struct apply *apply, struct registration_view *registration,
                         enum registration_state state);
-void registration_clear_device(struct registration_view *registration);
+void registration_clear_device(struct apply *apply, struct registration_view *registration);
+
+/* Read the registration. One that is gone from its appliance is ended in the view, so that it prevents nothing. */
+void registration_get_standing(struct apply *apply, struct registration_view *out);
+
+/* Store what the latest look at this appliance means for the registration and the leftovers. */
+void registration_see(struct apply *apply, const struct appliance_entry *entry);
 
 /* In apply_compress.c. */
 extern const struct codec compressed_block_codec;

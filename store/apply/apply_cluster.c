@@ -5,7 +5,9 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "leftovers.h"
 #include "rows/alert_row.h"
+#include "rows/leftover_row.h"
 #include "rows/rows.h"
 
 #define CLUSTER_ID_SIZE 32 /* Hex digits. */
@@ -31,6 +33,7 @@ static const struct codec_field cluster_init_fields[] = {
     CODEC_FIELD(struct cluster_init, 3, sealed_ca_key, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
     CODEC_FIELD(struct cluster_init, 4, key_epoch, CODEC_U64, UINT32_MAX),
     CODEC_NESTED(struct cluster_init, 5, member, CODEC_MESSAGE, 0, &member_codec),
+    LEFTOVERS_FIELD(struct cluster_init, 6),
 };
 COMMAND_CODEC(cluster_init);
 
@@ -57,6 +60,7 @@ enum refusal apply_cluster_init(struct apply *apply, const struct cluster_init *
     member.since_ms = apply->stamp->at_ms;
     cluster_row_put(apply->txn, &cluster);
     member_row_put(apply->txn, &member);
+    leftovers_adopt(apply, init->leftovers);
     return REFUSAL_NONE;
 }
 
@@ -180,7 +184,7 @@ static enum refusal check_unregistered(const struct registration_view *registrat
 static enum refusal lock_for_join(struct apply *apply, struct cluster_view *cluster)
 {
     struct registration_view registration;
-    registration_row_get(apply->txn, &registration);
+    registration_get_standing(apply, &registration);
     enum refusal refusal = check_unregistered(&registration);
     if (refusal != REFUSAL_NONE) {
         return refusal;

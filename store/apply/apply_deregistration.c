@@ -30,10 +30,10 @@ enum refusal apply_deregistration_begin(struct apply *apply,
     if (registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
         /* Done there: the cloud is not asked. */
         const enum refusal refusal = entries_confirm_deregistration(apply, registration.serial);
-        if (refusal != REFUSAL_NONE) {
+        if (refusal != REFUSAL_NONE && !registration.is_gone) {
             return refusal;
         }
-        registration_clear_device(&registration);
+        registration_clear_device(apply, &registration);
         registration_enter(apply, &registration, REGISTRATION_ENABLED);
         registration_row_put(apply->txn, &registration);
         return REFUSAL_NONE;
@@ -60,8 +60,8 @@ enum refusal apply_deregistration_complete(struct apply *apply,
     if (registration.state != REGISTRATION_DEREGISTERING) {
         return REFUSAL_NOT_REGISTERED;
     }
-    leftovers_drop(&registration);
-    registration_clear_device(&registration);
+    leftovers_drop(apply, &registration);
+    registration_clear_device(apply, &registration);
     registration_enter(apply, &registration, REGISTRATION_ENABLED);
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
@@ -87,7 +87,7 @@ enum refusal apply_registration_forget(struct apply *apply,
         registration.former_device_id = registration.device_id;
     }
     leftovers_add(apply, &registration);
-    registration_clear_device(&registration);
+    registration_clear_device(apply, &registration);
     registration_enter(apply, &registration, REGISTRATION_ENABLED);
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;

@@ -9,6 +9,8 @@
  */
 #include "apply.h"
 #include "apply_entry.h"
+#include "leftovers.h"
+#include "rows/leftover_row.h"
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
 
@@ -142,6 +144,7 @@ static const struct codec_field member_admit_fields[] = {
     CODEC_OPTIONAL(struct member_admit, 4, statement, CODEC_BYTES, STORE_PEM_SIZE_MAX),
     CODEC_FIELD(struct member_admit, 5, cloud_check, CODEC_U64, STORE_ENUM_MAX),
     CODEC_OPTIONAL(struct member_admit, 6, unchecked, CODEC_BOOL, 1),
+    LEFTOVERS_FIELD(struct member_admit, 7),
 };
 COMMAND_CODEC(member_admit);
 
@@ -191,6 +194,7 @@ enum refusal apply_member_admit(struct apply *apply, const struct member_admit *
     member.quarantine_reason = (struct slice){0};
     member.quarantine_since_ms = 0;
     member_row_put(apply->txn, &member);
+    leftovers_adopt(apply, admit->leftovers);
     return REFUSAL_NONE;
 }
 
@@ -229,7 +233,7 @@ static size_t count_present(struct apply *apply)
 static enum refusal check_departure(struct apply *apply, const struct member *member, bool force)
 {
     struct registration_view registration;
-    registration_row_get(apply->txn, &registration);
+    registration_get_standing(apply, &registration);
     if (!registration_exists(&registration)) {
         return REFUSAL_NONE;
     }

@@ -7,7 +7,9 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "leftovers.h"
 #include "rows/deletion_row.h"
+#include "rows/leftover_row.h"
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
 
@@ -76,6 +78,7 @@ static const struct codec_field cluster_recover_fields[] = {
     CODEC_FIELD(struct cluster_recover, 3, source, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_FIELD(struct cluster_recover, 4, from_index, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct cluster_recover, 5, from_taken_ms, CODEC_U64, UINT64_MAX),
+    LEFTOVERS_FIELD(struct cluster_recover, 6),
 };
 COMMAND_CODEC(cluster_recover);
 
@@ -97,6 +100,7 @@ enum refusal apply_cluster_recover(struct apply *apply, const struct cluster_rec
     (void)cluster_row_get(apply->txn, &cluster);
     revoke_tokens(apply);
     take_registration(apply, &member);
+    leftovers_adopt(apply, recover->leftovers);
     member_row_put(apply->txn, &member);
     cluster.standing = member.standing;
     cluster.lineage = recover->lineage;

@@ -19,7 +19,10 @@
  *
  * A registration belongs to a machine, which is known by its serial number whether or not it is a member
  * (rows/registered_machine.h); that of a relay belongs to an organisation (organisation.h). What is forgotten
- * stays known as a leftover (leftovers.h).
+ * stays known as a leftover (store/leftover.h).
+ *
+ * An appliance needs no node. While it is seen without its registration, that is gone: it counts as ENABLED, and is
+ * kept only to be reported, until the appliance shows it again or the next command ends it.
  *
  * The epoch rises by one with each begin and record; an answer that names another epoch is refused.
  * From begin to complete or fail the sealed token, key and request stay, so that whoever leads asks
@@ -32,6 +35,7 @@
 #include "leftovers.h"
 #include "organisation.h"
 #include "rows/entry_row.h"
+#include "rows/leftover_row.h"
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
 
@@ -49,8 +53,9 @@ void registration_enter(struct apply *apply, struct registration_view *registrat
 
 /* Forget everything about the device but the region, the way, the epoch, which only rises, and what is known of
  * those that a person gave up. */
-void registration_clear_device(struct registration_view *registration)
+void registration_clear_device(struct apply *apply, struct registration_view *registration)
 {
+    leftovers_note_end(apply, registration);
     *registration = (struct registration_view){
         .state = registration->state,
         .region = registration->region,
@@ -61,7 +66,37 @@ void registration_clear_device(struct registration_view *registration)
         .leftovers = registration->leftovers,
         .confirmed_lineage = registration->confirmed_lineage,
         .organisation = registration->organisation,
+        .ended_marks = registration->ended_marks,
     };
+}
+
+void registration_get_standing(struct apply *apply, struct registration_view *out)
+{
+    registration_row_get(apply->txn, out);
+    if (registration_is_gone(apply->txn, out) && registration_knows_appliances(apply->txn)) {
+        registration_clear_device(apply, out);
+        registration_enter(apply, out, REGISTRATION_ENABLED);
+    }
+}
+
+void registration_see(struct apply *apply, const struct appliance_entry *entry)
+{
+    struct registration_view registration;
+    if (!sight_is_clear(entry->look.sight) || !registration_knows_appliances(apply->txn)) {
+        return;
+    }
+    registration_row_get(apply->txn, &registration);
+    const bool is_unregistered = sight_is_unregistered(entry->look.sight);
+    if (registration_is_of_appliance(&registration, entry->access.serial)) {
+        registration.is_gone = is_unregistered;
+    } else if (is_unregistered && registration.leftovers.count > 0) {
+        const struct registration_leftover place = {
+            .through = slice_of(REGISTRATION_THROUGH_APPLIANCE), .serial = entry->access.serial};
+        leftover_remove(&registration.leftovers, &place);
+    } else {
+        return;
+    }
+    registration_row_put(apply->txn, &registration);
 }
 
 static bool joining(struct apply *apply)
@@ -73,7 +108,7 @@ static bool joining(struct apply *apply)
 static enum refusal enable(struct apply *apply, const struct registration_choose *chosen)
 {
     struct registration_view registration;
-    registration_row_get(apply->txn, &registration);
+    registration_get_standing(apply, &registration);
     if (chosen->region.size == 0) {
         return REFUSAL_FIELD;
     }
@@ -142,7 +177,7 @@ enum refusal apply_registration_disable(struct apply *apply,
 {
     (void)disable;
     struct registration_view registration;
-    registration_row_get(apply->txn, &registration);
+    registration_get_standing(apply, &registration);
     if (registration_exists(&registration)) {
         return REFUSAL_REGISTRATION_EXISTS;
     }
@@ -243,7 +278,7 @@ enum refusal apply_registration_begin(struct apply *apply, const struct registra
     if (refusal != REFUSAL_NONE) {
         return refusal;
     }
-    registration_clear_device(&registration);
+    registration_clear_device(apply, &registration);
     registration_enter(apply, &registration, REGISTRATION_REGISTERING);
     registration.mode = begin->mode;
     registration.node_id = begin->node_id;
@@ -264,6 +299,10 @@ static const struct codec_field registration_record_fields[] = {
     CODEC_FIELD(struct registration_record, 1, node_id, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct registration_record, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
     CODEC_FIELD(struct registration_record, 3, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_SINCE(struct registration_record, 4, name, CODEC_TEXT, STORE_NAME_SIZE_MAX,
+                REGISTRATION_APPLIANCE_LEVEL),
+    CODEC_SINCE(struct registration_record, 5, corrects, CODEC_BOOL, 1,
+                REGISTRATION_APPLIANCE_LEVEL),
 };
 COMMAND_CODEC(registration_record);
 
@@ -271,14 +310,14 @@ enum refusal apply_registration_record(struct apply *apply,
                                        const struct registration_record *record)
 {
     struct registration_view registration;
-    registration_row_get(apply->txn, &registration);
+    registration_get_standing(apply, &registration);
     if (joining(apply)) {
         return REFUSAL_STANDING_JOINING;
     }
     if (registration.state == REGISTRATION_DISABLED) {
         return REFUSAL_DISABLED;
     }
-    if (registration_exists(&registration)) {
+    if (registration_exists(&registration) && !record->corrects) {
         return REFUSAL_REGISTRATION_EXISTS;
     }
     if (!registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
@@ -287,19 +326,22 @@ enum refusal apply_registration_record(struct apply *apply,
     if (record->epoch != registration.epoch + 1) {
         return REFUSAL_EPOCH;
     }
-    enum refusal refusal = check_machine(apply, record->node_id, record->serial);
-    refusal =
-        refusal != REFUSAL_NONE ? refusal : entries_confirm_registration(apply, record->serial);
+    enum refusal refusal = record->name.size > 0
+                               ? REFUSAL_NONE
+                               : check_machine(apply, record->node_id, record->serial);
+    if (refusal == REFUSAL_NONE) {
+        refusal = entries_confirm_registration(apply, record->serial);
+    }
     if (refusal != REFUSAL_NONE) {
         return refusal;
     }
-    registration_clear_device(&registration);
+    registration_clear_device(apply, &registration);
     registration_enter(apply, &registration, REGISTRATION_REGISTERED);
     registration.mode = slice_of("machine");
     registration.node_id = record->node_id;
     registration.serial = record->serial;
     registration.epoch = record->epoch;
-    leftovers_drop(&registration);
+    leftovers_drop(apply, &registration);
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
@@ -431,7 +473,7 @@ enum refusal apply_registration_complete(struct apply *apply,
     registration.unconfirmed = complete->unconfirmed;
     registration.sealed_token = (struct slice){0}; /* Used: wiped. */
     registration.former_device_id = (struct slice){0};
-    leftovers_drop(&registration);
+    leftovers_drop(apply, &registration);
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
@@ -454,7 +496,7 @@ enum refusal apply_registration_fail(struct apply *apply, const struct registrat
     if (registration.state != REGISTRATION_REGISTERING) {
         return REFUSAL_NOT_REGISTERED;
     }
-    registration_clear_device(&registration);
+    registration_clear_device(apply, &registration);
     registration_enter(apply, &registration, REGISTRATION_FAILED);
     registration.error_code = failure->code;
     registration.error = failure->error;

@@ -271,6 +271,17 @@ static void print_registration_choose(struct txn *txn, const struct command *com
     print_text(out, chosen->through, region);
 }
 
+static void print_registration_record(struct txn *txn, const struct command *command,
+                                      char out[AUDIT_TARGET_SIZE])
+{
+    const struct registration_record *record = &command->body.registration_record;
+    if (record->name.size > 0) {
+        print_text(out, record->name, "");
+    } else {
+        print_member(txn, record->node_id, "", out);
+    }
+}
+
 static void print_member_remove(struct txn *txn, const struct command *command,
                                 char out[AUDIT_TARGET_SIZE])
 {

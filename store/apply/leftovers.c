@@ -5,31 +5,23 @@
  */
 #include "leftovers.h"
 
+#include <string.h>
+
+#include "rows/leftover_row.h"
 #include "rows/registered_machine.h"
 #include "rows/rows.h"
 
-static bool is_same_place(const struct registration_leftover *leftover,
-                          const struct registration_view *registration)
+void leftovers_drop(struct apply *apply, struct registration_view *registration)
 {
-    if (!slice_equal(leftover->through, registration->through)) {
-        return false;
-    }
-    const bool is_same_region = slice_equal(leftover->region, registration->region);
-    if (registration_is_through(registration, REGISTRATION_THROUGH_RELAY)) {
-        return is_same_region && slice_equal(leftover->tenant, registration->tenant);
-    }
-    /* A connector program that was registered already stays in the region that it had. */
-    const bool has_stayed = registration->unconfirmed && !is_same_region &&
-                            registration->state == REGISTRATION_REGISTERED;
-    return !has_stayed && entry_serials_equal(leftover->serial, registration->serial);
-}
-
-void leftovers_drop(struct registration_view *registration)
-{
+    const struct registration_leftover own = leftover_of(apply->txn, registration, 0);
     struct registration_leftover *all = registration->leftovers.items;
     size_t count = 0;
     for (size_t i = 0; i < registration->leftovers.count; i++) {
-        if (!is_same_place(&all[i], registration)) {
+        /* A connector program that was registered already stays in the region that it had. */
+        const bool has_stayed = registration->unconfirmed &&
+                                !slice_equal(all[i].region, own.region) &&
+                                registration->state == REGISTRATION_REGISTERED;
+        if (has_stayed || !leftover_is_same_place(&all[i], &own)) {
             all[count++] = all[i];
         }
     }
@@ -39,31 +31,66 @@ void leftovers_drop(struct registration_view *registration)
 void leftovers_add(struct apply *apply, struct registration_view *registration)
 {
     /* The test protocol replaces a forgotten device by itself. */
-    if (registration->through.size == 0 || !registration_knows_owner(apply->txn)) {
+    if (registration->through.size == 0 || registration->is_gone ||
+        !registration_knows_owner(apply->txn)) {
         return;
     }
-    leftovers_drop(registration);
-    const struct registration_leftover *before = registration->leftovers.items;
-    const size_t before_count = registration->leftovers.count;
-    struct registration_leftover *all =
-        arena_try_alloc(apply->txn->arena, before_count + 1, sizeof *all);
-    if (all == NULL) {
-        txn_fail(apply->txn, fail(STATUS_NO_MEMORY, "forget a registration"));
+    struct registration_leftover own = leftover_of(apply->txn, registration, apply->stamp->at_ms);
+    if (!registration_knows_appliances(apply->txn)) {
+        own.mark = 0;
+    }
+    leftovers_drop(apply, registration);
+    leftover_append(apply->txn, &registration->leftovers, &own);
+}
+
+/* The newest mark comes first. */
+static void keep_mark(struct txn *txn, struct registration_view *registration,
+                      const struct registration_leftover *ended)
+{
+    if (!registration_knows_appliances(txn)) {
         return;
     }
-    size_t count = 0;
-    for (size_t i = before_count == STORE_LEFTOVERS_MAX ? 1 : 0; i < before_count; i++) {
-        all[count++] = before[i];
+    const struct slice before = registration->ended_marks;
+    size_t size = LEFTOVER_MARK_SIZE + before.size;
+    uint8_t *marks = arena_try_alloc(txn->arena, size, 1);
+    uint64_t room;
+    if (marks == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "end a registration"));
+        return;
     }
-    all[count++] = (struct registration_leftover){
-        .through = registration->through,
-        .region = registration->region,
-        .serial = registration->serial,
-        .device_id = registration->device_id,
-        .tenant = registration->tenant,
-        .forgotten_ms = apply->stamp->at_ms,
-    };
-    registration->leftovers = (struct codec_list){.items = all, .count = count};
+    memcpy(marks, u64_key(leftover_mark(ended), &room).data, LEFTOVER_MARK_SIZE);
+    if (before.size > 0) {
+        memcpy(marks + LEFTOVER_MARK_SIZE, before.data, before.size);
+    }
+    if (size > LEFTOVER_MARKS_SIZE_MAX) {
+        size = LEFTOVER_MARKS_SIZE_MAX;
+    }
+    registration->ended_marks = (struct slice){.data = marks, .size = size};
+}
+
+void leftovers_note_end(struct apply *apply, struct registration_view *registration)
+{
+    if (registration->through.size > 0 && registration_exists(registration)) {
+        const struct registration_leftover own = leftover_of(apply->txn, registration, 0);
+        keep_mark(apply->txn, registration, &own);
+    }
+}
+
+void leftovers_adopt(struct apply *apply, struct codec_list brought)
+{
+    struct registration_view registration;
+    if (brought.count == 0 || !registration_knows_appliances(apply->txn)) {
+        return;
+    }
+    const struct codec_list unknown = leftover_select_unknown(apply->txn, brought);
+    const struct registration_leftover *all = unknown.items;
+    registration_row_get(apply->txn, &registration);
+    for (size_t i = 0; i < unknown.count; i++) {
+        leftover_remove(&registration.leftovers, &all[i]);
+        leftover_append(apply->txn, &registration.leftovers, &all[i]);
+        keep_mark(apply->txn, &registration, &all[i]);
+    }
+    registration_row_put(apply->txn, &registration);
 }
 
 static const struct codec_field registration_confirm_fields[] = {
@@ -80,6 +107,12 @@ enum refusal apply_registration_confirm(struct apply *apply,
     (void)cluster_row_get(apply->txn, &cluster);
     if (confirm->epoch != registration.epoch) {
         return REFUSAL_EPOCH;
+    }
+    const struct registration_leftover *all = registration.leftovers.items;
+    for (size_t i = 0; i < registration.leftovers.count; i++) {
+        if (all[i].mark == 0) {
+            keep_mark(apply->txn, &registration, &all[i]);
+        }
     }
     registration.leftovers = (struct codec_list){0};
     registration.confirmed_lineage = cluster.lineage;

@@ -1,11 +1,7 @@
 /*
- * Leftovers: registrations that were forgotten, and that the cloud may still have.
+ * What commands do to the leftovers. store/leftover.h has the overview.
  *
- * A leftover is in a place: an appliance or the connector program of a machine, known by the serial number, or an
- * organisation, which has the module of a relay. A place holds one registration of a cluster. So a leftover ends when
- * the cluster is registered or deregistered in the same place, or when an administrator confirms that it is gone.
- *
- * Both functions change the view; the caller stores it.
+ * The functions that are given a view change it; the caller stores it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -18,6 +14,12 @@
 void leftovers_add(struct apply *apply, struct registration_view *registration);
 
 /* Drop the leftover in the place of the present registration. */
-void leftovers_drop(struct registration_view *registration);
+void leftovers_drop(struct apply *apply, struct registration_view *registration);
+
+/* Keep the mark of the present registration, which ends, so that no node brings it back as a leftover. */
+void leftovers_note_end(struct apply *apply, struct registration_view *registration);
+
+/* Store those that a node brings, and that the state does not know. */
+void leftovers_adopt(struct apply *apply, struct codec_list brought);
 
 #endif

@@ -5,6 +5,7 @@
  */
 #include "registered_machine.h"
 
+#include "entry_row.h"
 #include "rows.h"
 
 const struct member *member_find_serial(const struct codec_list *members, struct slice serial)
@@ -32,6 +33,10 @@ uint64_t registered_machine_id(struct txn *txn, const struct registration_view *
     if (registration->through.size == 0 || registration->serial.size == 0) {
         return registration->node_id;
     }
+    if (registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE) &&
+        registration_knows_appliances(txn)) {
+        return 0;
+    }
     if (member_row_get(txn, registration->node_id, &stored) &&
         stored.standing != STANDING_REMOVED && slice_equal(stored.serial, registration->serial)) {
         return stored.node_id;
@@ -52,4 +57,22 @@ bool registration_knows_owner(struct txn *txn)
 {
     struct cluster_view cluster;
     return cluster_row_get(txn, &cluster) && cluster.level >= REGISTRATION_OWNER_LEVEL;
+}
+
+bool registration_knows_appliances(struct txn *txn)
+{
+    struct cluster_view cluster;
+    return cluster_row_get(txn, &cluster) && cluster.level >= REGISTRATION_APPLIANCE_LEVEL;
+}
+
+/* The stored flag outlasts the login. The look counts as well, for it may be older than the flag's level. */
+bool registration_is_gone(struct txn *txn, const struct registration_view *registration)
+{
+    struct entries_view view;
+    if (!registration_is_of_appliance(registration, registration->serial)) {
+        return false;
+    }
+    (void)entry_row_get(txn, &view);
+    const struct appliance_entry *entry = entry_find_serial(&view, registration->serial);
+    return registration->is_gone || (entry != NULL && sight_is_unregistered(entry->look.sight));
 }

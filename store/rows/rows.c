@@ -5,6 +5,8 @@
  */
 #include "rows.h"
 
+#include "leftover_row.h"
+
 static const struct codec_field cluster_fields[] = {
     CODEC_FIELD(struct cluster_view, 1, cluster_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct cluster_view, 2, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
@@ -37,17 +39,6 @@ static const struct codec_field key_rotation_fields[] = {
 };
 static const struct codec key_rotation_codec =
     CODEC(struct key_rotation_view, "key_rotation", key_rotation_fields);
-
-static const struct codec_field leftover_fields[] = {
-    CODEC_FIELD(struct registration_leftover, 1, through, CODEC_TEXT, STORE_MODE_SIZE_MAX),
-    CODEC_FIELD(struct registration_leftover, 2, region, CODEC_TEXT, STORE_REGION_SIZE_MAX),
-    CODEC_FIELD(struct registration_leftover, 3, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_leftover, 4, device_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_leftover, 5, tenant, CODEC_TEXT, STORE_ID_SIZE_MAX),
-    CODEC_OPTIONAL(struct registration_leftover, 6, forgotten_ms, CODEC_U64, UINT64_MAX),
-};
-static const struct codec leftover_codec =
-    CODEC(struct registration_leftover, "leftover", leftover_fields);
 
 static const struct codec_field registration_fields[] = {
     CODEC_FIELD(struct registration_view, 1, state, CODEC_U64, STORE_ENUM_MAX),
@@ -84,6 +75,8 @@ static const struct codec_field registration_fields[] = {
     CODEC_OPTIONAL(struct registration_view, 30, confirmed_lineage, CODEC_U64, UINT32_MAX),
     CODEC_OPTIONAL(struct registration_view, 31, organisation, CODEC_TEXT, STORE_ID_SIZE_MAX),
     CODED_FIELD(struct registration_view, 32, error_coded),
+    CODEC_OPTIONAL(struct registration_view, 33, is_gone, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct registration_view, 34, ended_marks, CODEC_BYTES, LEFTOVER_MARKS_SIZE_MAX),
 };
 static const struct codec registration_codec =
     CODEC(struct registration_view, "registration", registration_fields);

@@ -32,6 +32,10 @@ static bool check_form(struct slice bytes, struct arena *arena)
     struct buffer first = {0};
     struct buffer second = {0};
     struct command command;
+    struct codec_list leftovers;
+    fuzz_must(failed(store_leftovers_unpack(bytes, arena, &leftovers)) ||
+                  leftovers.count <= STORE_LEFTOVERS_MAX,
+              "unpacked leftovers fit a command");
     bool good = !failed(command_decode(bytes, arena, &command));
     if (good) {
         fuzz_ok(command_encode(&command, &first));

@@ -41,12 +41,12 @@ class Appliance:
 
 
 class NodeAppliance(Appliance):
-    """The simulated appliance that a node stands for."""
+    """The simulated appliance that a node stands for, or with another serial number the one beside it."""
 
-    def __init__(self, world: World, node: Node) -> None:
-        super().__init__(world, "esa-" + node.name, node.serial)
+    def __init__(self, world: World, node: Node, serial: str = "") -> None:
+        super().__init__(world, "esa-" + node.name, serial or node.serial)
         # The appliance and the node's setting spell it otherwise.
-        self.typed_serial = node.serial.swapcase()
+        self.typed_serial = self.serial.swapcase()
 
     def add(self, node: Node, *options: str, expect: int = 0) -> str:
         return node.muster("appliance", "add", self.name, "--host", self.endpoint("ssh"), "--serial", self.typed_serial,

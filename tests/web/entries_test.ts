@@ -70,8 +70,16 @@ test('a registration through the appliance needs a confirmation, and says that i
     const register = page.getByRole('button', { name: 'Register', exact: true });
     assert.equal(await register.getAttribute('aria-disabled'), 'true');
     await page.getByLabel('The appliance shows that it is registered').check();
+    assert.equal(await register.getAttribute('aria-disabled'), 'true');
+    await page.getByLabel('Appliance to register').selectOption('GW-2');
+    for (const text of ['let esa2 reach', 'Register esa2 in the appliance', 'Choose esa2 as the device']) {
+      await page.getByText(text).waitFor();
+    }
     await register.click();
     await page.getByText('recorded, not verified', { exact: true }).waitFor();
+    assert.deepEqual(stage.calls('registration.register'), [
+      { appliance: 'GW-2', mode: 'machine', deadline_ms: 30_000 },
+    ]);
   });
 });
 

@@ -131,6 +131,30 @@ test('a registration whose machine is lost, or that is stuck, can be forgotten',
   }
 });
 
+test('a registration that is recorded for a server is corrected with one button', async () => {
+  await stage.visit({}, async page => {
+    const appliances = [{ name: 'esa1', serial: 'GW-1', suggested: true }];
+    await openCloud(page, { through: 'appliance', misplaced: true, appliances });
+    await page.getByRole('button', { name: 'Correct the record' }).click();
+    await until('it is corrected', async () => stage.calls('registration.register').length > 0);
+    assert.deepEqual(stage.calls('registration.register')[0], {
+      appliance: 'GW-1',
+      mode: 'machine',
+      deadline_ms: 30_000,
+    });
+  });
+});
+
+test('an appliance that was deregistered is not shown as registered', async () => {
+  await stage.visit({}, async page => {
+    await openCloud(page, { state: 'enabled', through: 'appliance', appliance: 'esa1', verified: 'gone' });
+    await page.getByRole('button', { name: 'Record the deregistration' }).waitFor();
+    await page.getByRole('link', { name: 'Overview' }).click();
+    await page.getByText('Not registered', { exact: true }).waitFor();
+    await page.getByText('esa1 was deregistered in its own interface.').waitFor();
+  });
+});
+
 test('what may be left in the cloud is shown until the registration is compared with the portal', async () => {
   await stage.visit({}, async page => {
     const leftovers = [{ through: 'connector', region: 'EUROPE', machine: 'mx3', serial: 'S-3' }];

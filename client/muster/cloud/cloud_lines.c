@@ -36,6 +36,11 @@ void cloud_lines_registration(struct cli *cli, const struct rpc_registration *re
     if (registration->region.size > 0) {
         (void)printf(", region %s", output_safe(&cli->arena, registration->region));
     }
+    if (is_word(registration->verified, "gone") && registration->appliance.size > 0) {
+        (void)printf(", not registered: %s was deregistered\n",
+                     output_safe(&cli->arena, registration->appliance));
+        return;
+    }
     if (registration->machine.size > 0) {
         (void)printf(", as %s", output_safe(&cli->arena, registration->machine));
     }

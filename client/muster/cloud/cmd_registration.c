@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/secret.h"
+#include "catalogue/refusals.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cloud_lines.h"
@@ -73,6 +74,7 @@ static int show_registration(struct cli *cli, const void *result, bool compact)
         {"error", "error", COLUMN_TEXT},
         {"certificate until", "not_after_ms", COLUMN_TIME},
         {"not confirmed", "unconfirmed", COLUMN_YES_NO},
+        {"appliance", "appliance", COLUMN_TEXT},
     };
     if (compact) {
         cloud_lines_registration(cli, result);
@@ -88,6 +90,28 @@ static int show_registration(struct cli *cli, const void *result, bool compact)
     return exit_code;
 }
 
+static void print_appliances(struct cli *cli, const struct rpc_registration *registration)
+{
+    const struct rpc_registrant *all = registration->appliances.items;
+    if (registration->misplaced) {
+        (void)printf(
+            "\nThe registration is recorded for a server. Name its appliance to correct that.\n");
+    } else if (!slice_equal(registration->state, slice_of("enabled"))) {
+        return;
+    }
+    if (registration->appliances.count > 0) {
+        (void)printf("\nAppliances, for `muster registration register --appliance NAME`\n");
+    }
+    for (size_t i = 0; i < registration->appliances.count; i++) {
+        const struct slice seen = all[i].registration;
+        (void)printf("  %s (%s)%s%s\n", output_safe(&cli->arena, all[i].name),
+                     output_safe(&cli->arena, all[i].serial), seen.size > 0 ? ": " : "",
+                     slice_equal(seen, slice_of("not_registered"))
+                         ? "not registered"
+                         : output_safe(&cli->arena, seen));
+    }
+}
+
 /* With the way that was chosen, or those that there are. */
 static int show_with_ways(struct cli *cli, const void *result, bool compact)
 {
@@ -98,6 +122,7 @@ static int show_with_ways(struct cli *cli, const void *result, bool compact)
         return exit_code;
     }
     if (!slice_equal(registration->state, slice_of("disabled"))) {
+        print_appliances(cli, registration);
         (void)printf("\nRegistration method\n");
         print_way(chosen);
         return 0;
@@ -258,7 +283,8 @@ static bool read_way(struct cli *cli, struct slice *way, int *exit_code)
 /* Where no token is needed, a person's yes is. */
 static int register_confirmed(struct cli *cli, const char *what)
 {
-    struct rpc_register params = {.mode = cli_value(cli, "--mode"),
+    struct rpc_register params = {.appliance = cli_value(cli, "--appliance"),
+                                  .mode = cli_value(cli, "--mode"),
                                   .machine = cli_value(cli, "--machine")};
     int exit_code = 0;
     if (!cli_confirm(cli, &exit_code, "%s", what)) {
@@ -267,12 +293,33 @@ static int register_confirmed(struct cli *cli, const char *what)
     return run(cli, RPC_REGISTRATION_REGISTER, &params);
 }
 
-/* A member's appliance or connector whose registration was forgotten. muster may be unable to look there. */
-static const struct rpc_leftover *find_member_leftover(const struct rpc_registration *registration)
+static int register_appliance(struct cli *cli)
+{
+    const struct slice named = cli_value(cli, "--appliance");
+    struct rpc_cluster_status cluster = {0};
+    char what[RPC_TEXT_SIZE_MAX];
+    const int exit_code = cli_call(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &cluster);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    if (named.size > 0 && cluster.level < RPC_REGISTRANTS_LEVEL) {
+        return cli_explain_status(cli, fail_as(STATUS_REFUSED, CODED_REFUSAL_LEVEL()));
+    }
+    (void)snprintf(what, sizeof what,
+                   "%.64s was registered in its own interface (Network > Cloud Service "
+                   "Settings), with a token from the portal, and shows that it is registered.%s",
+                   named.size > 0 ? output_safe(&cli->arena, named) : "The appliance",
+                   cluster.registration.misplaced ? " This replaces what was recorded for a server."
+                                                  : "");
+    return register_confirmed(cli, what);
+}
+
+/* An appliance or a connector whose registration was forgotten. muster may be unable to look there. */
+static const struct rpc_leftover *find_device_leftover(const struct rpc_registration *registration)
 {
     const struct rpc_leftover *all = registration->leftovers.items;
     for (size_t i = 0; i < registration->leftovers.count; i++) {
-        if (all[i].member && !slice_equal(all[i].through, slice_of("relay"))) {
+        if (!slice_equal(all[i].through, slice_of("relay"))) {
             return &all[i];
         }
     }
@@ -288,7 +335,7 @@ static bool may_register(struct cli *cli, int *exit_code)
             cli_try(cli, RPC_REGISTRATION_STATUS, &(struct rpc_empty){0}, &registration, &error))) {
         return true;
     }
-    const struct rpc_leftover *leftover = find_member_leftover(&registration);
+    const struct rpc_leftover *leftover = find_device_leftover(&registration);
     if (registration.outdated) {
         (void)fputs("muster: warning: the cluster was recovered or restored, and may have missed a "
                     "registration. If the portal lists one, delete it first.\n",
@@ -318,10 +365,8 @@ static int run_registration_register(struct cli *cli)
         if (!read_way(cli, &way, &exit_code)) {
             return exit_code;
         }
-        if (slice_equal(way, slice_of("appliance"))) {
-            return register_confirmed(
-                cli, "This machine was registered in its own interface (Network > Cloud Service "
-                     "Settings), with a token from the portal, and shows that it is registered.");
+        if (slice_equal(way, slice_of("appliance")) || cli_has(cli, "--appliance")) {
+            return register_appliance(cli);
         }
         if (slice_equal(way, slice_of("relay"))) {
             return register_confirmed(
@@ -337,6 +382,7 @@ static int run_registration_register(struct cli *cli)
     }
     struct rpc_register params = {
         .token = secret_slice(&token),
+        .appliance = cli_value(cli, "--appliance"),
         .mode = cli_value(cli, "--mode"),
         .machine = cli_value(cli, "--machine"),
     };
@@ -357,7 +403,7 @@ static int run_registration_deregister(struct cli *cli)
     }
     const char *what =
         slice_equal(way, slice_of("appliance")) && !params.forget
-            ? "The machine was deregistered in its own interface, and the cluster forgets its "
+            ? "The appliance was deregistered in its own interface, and the cluster forgets its "
               "registration."
         : params.forget
             ? "The cluster will forget the registration and NOT ask the cloud to delete the "
@@ -379,10 +425,11 @@ static int run_registration_confirm(struct cli *cli)
         return exit_code;
     }
     const struct rpc_confirm params = {.epoch = registration.epoch};
+    const struct slice own =
+        is_state(&registration, "enabled") ? slice_of("") : registration.serial;
     if (!cli_confirm(cli, &exit_code,
                      "You confirm that the portal lists no registration of this cluster%s%s.",
-                     registration.serial.size > 0 ? " but that of " : "",
-                     output_safe(&cli->arena, registration.serial))) {
+                     own.size > 0 ? " but that of " : "", output_safe(&cli->arena, own))) {
         return exit_code;
     }
     return cli_call(cli, RPC_REGISTRATION_CONFIRM, &params, NULL);
@@ -467,7 +514,9 @@ static int run_registration_watch(struct cli *cli)
     CLI_OPTION("--mode", "MODE", "Must be \"machine\" in a cluster"),                              \
         CLI_OPTION("--machine", "NODE", "Must be the node that you are connected to")
 #define REGISTER                                                                                   \
-    CLI_OPTION("--token-file", "FILE", "Read the token from FILE, or from stdin if it is -"),      \
+    CLI_OPTION("--appliance", "NAME",                                                              \
+               "The appliance that you registered, by name or serial number"),                     \
+        CLI_OPTION("--token-file", "FILE", "Read the token from FILE, or from stdin if it is -"),  \
         CLI_OPTION_YES, CLI_FLAG("--wait", "Show progress until it is done (default)"),            \
         CLI_FLAG("--no-wait", "Do not wait for the outcome"), MACHINE
 #define DEREGISTER                                                                                 \
@@ -480,7 +529,8 @@ static int run_registration_watch(struct cli *cli)
 static const char enable_summary[] =
     "Enable the cloud service and choose its region: AMERICAS, EUROPE, or APJC (relay only)";
 static const char disable_summary[] = "Disable the cloud service";
-static const char register_summary[] = "Register the cluster as the node that you are connected to";
+static const char register_summary[] =
+    "Record which appliance is registered, or register this node's connector or a relay";
 static const char deregister_summary[] = "Deregister the cluster";
 static const char registration_status_summary[] = "Show the state of the registration";
 
@@ -523,7 +573,7 @@ const struct cli_command registration_commands[] = {
         .words = "registration register",
         .secret = REGISTRATION_TOKEN,
         .summary = register_summary,
-        .example = "muster registration register",
+        .example = "muster registration register --appliance esa1",
         .options = CLI_OPTIONS(REGISTER),
         .run = run_registration_register,
     },

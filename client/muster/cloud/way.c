@@ -42,7 +42,7 @@ const char *way_verification(struct slice verified)
         {"", ""},
         {"proven", "seen on the appliance"},
         {"unproven", "seen on the appliance, unproven"},
-        {"gone", "but the appliance no longer shows it"},
+        {"gone", "the appliance no longer shows the registration"},
     };
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         if (slice_equal(verified, slice_of(words[i][0]))) {

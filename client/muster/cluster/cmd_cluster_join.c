@@ -101,13 +101,11 @@ static void warn_of_leftovers(struct cli *cli, const struct rpc_cluster_status *
 {
     const struct rpc_leftover *all = status->registration.leftovers.items;
     for (size_t i = 0; i < status->registration.leftovers.count; i++) {
-        if (slice_equal(all[i].machine, status->node_name) && all[i].member &&
-            !slice_equal(all[i].through, slice_of("relay"))) {
-            (void)fprintf(stderr,
-                          "Warning: the %s of this machine may still hold a registration that the "
-                          "cluster has forgotten.\n  how to fix: see `muster status`\n",
-                          output_safe(&cli->arena, all[i].through));
-        }
+        (void)fprintf(stderr,
+                      "Warning: the %s of %s may still hold a registration that the "
+                      "cluster has forgotten.\n  how to fix: see `muster status`\n",
+                      output_safe(&cli->arena, all[i].through),
+                      output_safe(&cli->arena, all[i].machine));
     }
 }
 

@@ -163,7 +163,8 @@
     ROW(RPC_REGISTRATION_REGISTER, registration_register, "registration.register",                 \
         rpc_register, rpc_registration, ADMIN, LEADER, WEB, PASSWORD, PARAMS, NEVER, UNLOGGED,     \
         "Start registering the cluster as the node that the caller is connected to. Follow it "    \
-        "with `registration.status`.")                                                             \
+        "with `registration.status`. With the method `appliance`: record that `appliance` is "     \
+        "registered.")                                                                             \
     ROW(RPC_REGISTRATION_DEREGISTER, registration_deregister, "registration.deregister",           \
         rpc_deregister, rpc_registration, ADMIN, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,     \
         "Start deregistering the cluster. With `forget`: end the registration without asking "     \

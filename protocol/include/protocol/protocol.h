@@ -224,6 +224,7 @@ struct rpc_problem {
 extern const struct codec rpc_problem_codec;
 
 #define RPC_LEFTOVERS_MAX 16
+#define RPC_LEFTOVERS_SIZE_MAX 8192 /* Bytes, when they are packed. */
 
 /* A registration that was forgotten, and that the cloud may still have. */
 struct rpc_leftover {
@@ -238,11 +239,23 @@ struct rpc_leftover {
 };
 extern const struct codec rpc_leftover_codec;
 
+#define RPC_REGISTRANTS_MAX 384
+#define RPC_REGISTRANTS_LEVEL 5 /* Below it, a leader may ignore which appliance was chosen. */
+
+/* An appliance that a registration can belong to. */
+struct rpc_registrant {
+    struct slice name;
+    struct slice serial;
+    struct slice registration; /* As in rpc_entry; empty if muster does not look there. */
+    bool suggested;            /* registration.register would take it if none is named. */
+};
+extern const struct codec rpc_registrant_codec;
+
 struct rpc_registration {
     struct slice state; /* disabled, enabled, registering, registered, deregistering, failed */
     struct slice region;
     struct slice mode;
-    struct slice machine; /* Name of the node that is registered. */
+    struct slice machine; /* Name of the registered node, or of an appliance without one. */
     struct slice serial;
     struct slice device_id;
     struct slice tenant;
@@ -258,13 +271,16 @@ struct rpc_registration {
                                        connector program does. "relay". Empty: by `sse_url`. */
     bool unconfirmed;               /* The connector program said that it was registered before. */
     struct slice url;               /* Where the cloud reaches the relay. */
-    /* Registered through the appliance: proven, unproven (both: muster saw it), gone, or recorded
-     * (not verified). */
+    /* Registered through the appliance: proven, unproven (both: muster saw it), recorded (not
+     * verified), or gone (it was deregistered there, and the state is "enabled"). */
     struct slice verified;
     bool lost;                   /* The registered machine is not a member. */
     bool outdated;               /* Perhaps: nobody has confirmed it since a recovery or restore. */
     struct codec_list leftovers; /* rpc_leftover */
     struct coded error_coded;
+    struct slice appliance; /* Its name, with the method "appliance". */
+    bool misplaced;         /* It was recorded for a server; registration.register corrects that. */
+    struct codec_list appliances; /* rpc_registrant; not in cluster.status. */
 };
 extern const struct codec rpc_registration_codec;
 
@@ -460,6 +476,7 @@ struct rpc_admit {
     struct slice unchecked; /* As in rpc_join. */
     /* Only return the leader's `peer_address`. A leader before 0.4.0 ignores this, and goes on. */
     bool route;
+    struct slice leftovers; /* The registrations that the joiner knows of, packed by its store. */
 };
 extern const struct codec rpc_admit_codec;
 
@@ -474,7 +491,8 @@ struct rpc_admitted {
     struct slice cloud_check;     /* As in rpc_joined. */
     struct codec_list members;    /* rpc_member: whom to reach. */
     struct slice appliance_check; /* As in rpc_joined. */
-    struct slice peer_address;    /* The only field of the answer to `route`. */
+    struct slice peer_address;    /* This and `level` are the whole answer to `route`. */
+    uint64_t level;               /* Of the cluster; 0 from a leader before 0.5.0. */
 };
 extern const struct codec rpc_admitted_codec;
 
@@ -608,6 +626,7 @@ struct rpc_register {
     struct slice token; /* 32 lower-case hexadecimal digits; a secret. */
     struct slice mode;
     struct slice machine;
+    struct slice appliance; /* Its name or serial number, with the method "appliance". */
 };
 extern const struct codec rpc_register_codec;
 

@@ -141,6 +141,7 @@ struct cluster_init {
     struct slice sealed_ca_key; /* Purpose "ca_key", 0. */
     uint64_t key_epoch;         /* Of the cluster key that seals; from 1. */
     struct member member;
+    struct codec_list leftovers; /* What it knew in the cluster that it left (store/leftover.h). */
 };
 
 /* `cluster init NAME`: the standalone node becomes the first member of a named cluster. */
@@ -187,6 +188,7 @@ struct member_admit {
     struct slice statement;      /* The signed statement, kept for the audit. */
     uint64_t cloud_check;        /* enum cloud_check: what the cloud said of the serial. */
     bool unchecked;              /* Even if its appliance cannot be read. From level 3 on. */
+    struct codec_list leftovers; /* What the joiner knows (store/leftover.h). */
 };
 
 #define STORE_JOIN_REFUSALS_MAX 3
@@ -255,9 +257,10 @@ struct checkpoint {
 struct cluster_recover {
     uint64_t lineage; /* Present one + 1, or refused. */
     struct member member;
-    struct slice source;    /* In words: "the log of a, up to 812" or "the snapshot of ...". */
-    uint64_t from_index;    /* What the state was taken from. */
-    uint64_t from_taken_ms; /* A snapshot: when it was taken. Otherwise 0. */
+    struct slice source;         /* In words: "the log of a, up to 812" or "the snapshot of ...". */
+    uint64_t from_index;         /* What the state was taken from. */
+    uint64_t from_taken_ms;      /* A snapshot: when it was taken. Otherwise 0. */
+    struct codec_list leftovers; /* What the node knew before a restore (store/leftover.h). */
 };
 
 /* An administrator ends the pause with which a restored snapshot begins. */
@@ -366,12 +369,17 @@ struct registration_choose {
  * neither token nor key. */
 #define REGISTRATION_THROUGH_RELAY "relay"
 
-/* An operator says that this machine was registered in its own interface. Refused unless the appliance is the
- * way that was chosen, and nothing is registered. */
+/* From this level on a registration through an appliance needs no node, and leftovers travel with nodes. */
+#define REGISTRATION_APPLIANCE_LEVEL 5
+
+/* An administrator says that this appliance was registered in its own interface. Refused unless that is the
+ * method that was chosen, and nothing else is registered. */
 struct registration_record {
-    uint64_t node_id;    /* The machine; must be a member. */
-    struct slice serial; /* Its serial, as a check. */
-    uint64_t epoch;      /* Present epoch + 1, or refused: someone else registered. */
+    uint64_t node_id; /* Without `name`: a member, which is taken for the appliance. */
+    struct slice serial;
+    uint64_t epoch;    /* Present epoch + 1, or refused: someone else registered. */
+    struct slice name; /* Of the appliance, for the audit. */
+    bool corrects;     /* It replaces a registration that was recorded for a server. */
 };
 
 struct registration_disable {

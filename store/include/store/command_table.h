@@ -81,7 +81,7 @@
     /* 46 to 55: the cloud: ways to register, consent. */                                          \
     ROW(COMMAND_EXPORT_CONSENT,            46, export_consent,          2, OWN,    -)              \
     ROW(COMMAND_REGISTRATION_CHOOSE,       47, registration_choose,     2, OWN,    -)              \
-    ROW(COMMAND_REGISTRATION_RECORD,       48, registration_record,     2, MEMBER, node_id)        \
+    ROW(COMMAND_REGISTRATION_RECORD,       48, registration_record,     2, OWN,    -)              \
     ROW(COMMAND_EXPORT_OMIT,               49, export_omit,             2, NUMBER, omitted)        \
     ROW(COMMAND_PENDING_DISCARD,           50, pending_discard,         2, NUMBER, up_to)          \
     ROW(COMMAND_OUTBOX_LIMIT,              51, outbox_limit,            3, NONE,   -)              \

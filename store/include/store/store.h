@@ -25,6 +25,7 @@
 #define STORE_STORE_H
 
 #include "store/command.h"
+#include "store/leftover.h"
 #include "store/seal.h"
 
 struct store;
@@ -282,18 +283,6 @@ MUST_USE struct status store_join_tokens(struct store *store, struct arena *aren
 MUST_USE struct status store_join_token(struct store *store, struct arena *arena,
                                         struct slice token_id, struct join_token_view *out);
 
-#define STORE_LEFTOVERS_MAX 16 /* Beyond it the oldest is dropped. */
-
-/* A registration that was forgotten, and that the cloud may still have. The fields are those that it had. */
-struct registration_leftover {
-    struct slice through;
-    struct slice region;
-    struct slice serial;
-    struct slice device_id;
-    struct slice tenant;
-    uint64_t forgotten_ms;
-};
-
 struct registration_view {
     uint64_t state; /* enum registration_state */
     struct slice region;
@@ -329,6 +318,11 @@ struct registration_view {
     uint64_t confirmed_lineage;  /* In which registration_confirm was last applied. */
     struct slice organisation;   /* Of the last selected API client whose organisation was known. */
     struct coded error_coded;
+    /* The appliance was last seen without the registration. A query then gives the state ENABLED. */
+    bool is_gone;
+    struct slice ended_marks; /* Of the latest registrations that ended (store/leftover.h). */
+    bool
+        is_of_node; /* Only from a query: it was recorded for a node, not for a chosen appliance. */
 };
 
 bool registration_is_through(const struct registration_view *registration, const char *way);

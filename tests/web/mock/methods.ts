@@ -381,7 +381,8 @@ function cloudMethods(world: World, confirmed: Set<string>) {
   return {
     'registration.status': () => registration,
     'registration.enable': ({ region, through, url }) => {
-      Object.assign(registration, { state: 'enabled', region, through, url });
+      const appliances = ['1', '2'].map(n => ({ name: `esa${n}`, serial: `GW-${n}` }));
+      Object.assign(registration, { state: 'enabled', region, through, url, appliances });
       return done();
     },
     'registration.disable': () => {

@@ -31,11 +31,9 @@ import { errorWords, findingWords, keptWords, registrationWords } from '../words
 import { t, word } from '../words/words';
 import { Entries } from './entries';
 import { Failed } from './freshness';
+import { Gone, Misplaced, type Registrant, timeToLook, useRegistrant } from './registrant';
 
 const ways = ['appliance', 'relay', 'connector'];
-
-/* The leader may look at the appliances first. */
-const timeToLook = ({ through }: Registration) => (through ? { deadline_ms: 30_000 } : {});
 
 const clientInUse = () => apiClients.value?.find(client => client.selected);
 
@@ -142,7 +140,15 @@ function Prerequisites() {
   );
 }
 
-function EnableStep({ registration, enabled }: { registration: Registration; enabled: boolean }) {
+function EnableStep({
+  registration,
+  enabled,
+  appliance,
+}: {
+  registration: Registration;
+  enabled: boolean;
+  appliance: Registrant;
+}) {
   const region = regionOf(registration.region);
   const { fields, save, choice } = useChoice(registration);
   const [changing, setChanging] = useState(false);
@@ -154,7 +160,7 @@ function EnableStep({ registration, enabled }: { registration: Registration; ena
     return (
       <Step
         n={1}
-        place="done"
+        place={appliance?.serial === '' ? 'now' : 'done'}
         title={t('step_enable')}
         aside={
           mayCall('registration.enable') && (
@@ -173,6 +179,7 @@ function EnableStep({ registration, enabled }: { registration: Registration; ena
           {t('server_is', { region: word('region', region), host: hostOf(region, registration.through) })}
         </p>
         {registration.through && <p class="dim">{wayOf(registration)}</p>}
+        {appliance?.field}
         {changing && <ServerDialog registration={registration} onClose={() => setChanging(false)} />}
         {disabling && (
           <Dialog
@@ -204,7 +211,7 @@ function EnableStep({ registration, enabled }: { registration: Registration; ena
 const wayGroups = ['cloud', 'clock'];
 
 /* Whether this node reaches the cloud's hosts: asked when the step is open, and again when a person wants to know. */
-function WayStep({ region, open }: { region: Region | undefined; open: boolean }) {
+function WayStep({ region, open, appliance }: { region: Region | undefined; open: boolean; appliance: Registrant }) {
   const reply = useReply('node.check', open && region && mayCall('node.check') ? { region } : null);
   const findings = (reply.value?.findings ?? []).filter((one: Finding) => wayGroups.includes(one.group));
   const bad = findings.filter(one => !['ok', 'unknown'].includes(one.verdict));
@@ -223,6 +230,9 @@ function WayStep({ region, open }: { region: Region | undefined; open: boolean }
         )
       }
     >
+      {open && region && appliance && (
+        <p class="dim">{t('appliance_way', { name: appliance.name, host: hostOf(region) })}</p>
+      )}
       {open && !reply.value && !reply.error && <p class="dim">{t('way_checking')}</p>}
       {reply.error && <Problem {...errorWords(reply.error)} />}
       {findings.length > 0 && bad.length === 0 && (
@@ -267,11 +277,12 @@ function Instructions({ way, node }: { way: string | undefined; node: string }) 
 }
 
 /* muster cannot see whether a module was added, unless it is that of its own relay. */
-function ModuleHelp({ registration }: { registration: Registration }) {
+function ModuleHelp({ registration, name }: { registration: Registration; name: string | undefined }) {
   const region = regionOf(registration.region);
   return (
     <p class="dim narrow">
       {t(registration.through === 'relay' ? 'module_relay' : 'module_device')}{' '}
+      {name && `${t('appliance_module', { name })} `}
       {region && <Outside href={portalOf(region)}>{t('open_portal')}</Outside>}
     </p>
   );
@@ -303,24 +314,31 @@ function RegisterStep({
   registration,
   region,
   open,
+  appliance,
 }: {
   registration: Registration;
   region: Region | undefined;
   open: boolean;
+  appliance: Registrant;
 }) {
   const [token, setToken] = useState('');
   const [problem, setProblem] = useState<Notice | null>(null);
-  const node = here.value;
+  const node = appliance?.name ?? here.value;
   const busy = registration.state === 'registering' || registration.state === 'deregistering';
   const way = registration.through;
   const tokenless = way === 'appliance' || way === 'relay';
   const [confirmed, setConfirmed] = useState(false);
+  const missing = appliance?.serial ? !confirmed && t('register_confirm_first') : t('choose_appliance_first');
   const register = async () => {
     setProblem(null);
     try {
       await call(
         'registration.register',
-        { ...(tokenless ? {} : { token: token.trim() }), mode: 'machine' },
+        {
+          ...(tokenless ? {} : { token: token.trim() }),
+          ...(appliance && { appliance: appliance.serial }),
+          mode: 'machine',
+        },
         timeToLook(registration),
       );
       setToken('');
@@ -329,7 +347,15 @@ function RegisterStep({
     }
   };
   return (
-    <Step n={3} place={open ? 'now' : 'later'} title={t('step_register')}>
+    <Step
+      n={3}
+      place={open ? 'now' : 'later'}
+      title={
+        appliance || !open
+          ? t('step_register_appliance', { name: appliance?.name ?? t('the_appliance') })
+          : t('step_register')
+      }
+    >
       {open && (
         <div class="narrow">
           {!busy && <Instructions way={way} node={node} />}
@@ -356,12 +382,7 @@ function RegisterStep({
                   {t('register_confirm')}
                 </label>
               )}
-              <Button
-                kind="primary"
-                does="registration.register"
-                off={way === 'appliance' && !confirmed && t('register_confirm_first')}
-                onPress={register}
-              >
+              <Button kind="primary" does="registration.register" off={appliance ? missing : false} onPress={register}>
                 {t('register')}
               </Button>
               <Problem {...problem} />
@@ -536,13 +557,14 @@ function Clients() {
 function Steps({ registration }: { registration: Registration }) {
   const region = regionOf(registration.region);
   const enabled = registration.state !== 'disabled';
+  const appliance = useRegistrant(registration);
   return (
     <ol class="steps gap">
-      <EnableStep key={enabled} registration={registration} enabled={enabled} />
-      <WayStep region={region} open={enabled} />
-      <RegisterStep registration={registration} region={region} open={enabled} />
+      <EnableStep key={enabled} registration={registration} enabled={enabled} appliance={appliance} />
+      <WayStep region={region} open={enabled} appliance={appliance} />
+      <RegisterStep registration={registration} region={region} open={enabled} appliance={appliance} />
       <Step n={4} place="later" title={t('step_module')}>
-        {enabled && <ModuleHelp registration={registration} />}
+        {enabled && <ModuleHelp registration={registration} name={appliance?.serial && appliance.name} />}
       </Step>
       <Step n={5} place={clientInUse() ? 'done' : 'later'} title={t('step_client')}>
         <Clients />
@@ -601,7 +623,10 @@ function Registered({ registration }: { registration: Registration }) {
   const movable = !registration.through || registration.through === 'relay';
   const rows: [string, ComponentChildren][] = [
     [t('server'), region ? `${word('region', region)}, ${hostOf(region, registration.through)}` : registration.region],
-    [t('registered_machine_name'), t('machine_serial', { machine: registration.machine, serial: registration.serial })],
+    [
+      t('registered_machine_name'),
+      t('machine_serial', { machine: registration.appliance || registration.machine, serial: registration.serial }),
+    ],
     [t('registered_on'), registration.since ? fullDay(registration.since) : '–'],
     registration.through
       ? [t('through'), wayOf(registration)]
@@ -636,7 +661,7 @@ function Registered({ registration }: { registration: Registration }) {
         registration.error && <Problem {...registrationWords(registration)} />
       )}
       <h2 class="gap under">{t('step_module')}</h2>
-      <ModuleHelp registration={registration} />
+      <ModuleHelp registration={registration} name={registration.misplaced ? undefined : registration.appliance} />
       <h2 class="gap under">{t('clients')}</h2>
       <Clients />
       {asked === 'hand over' && <HandOver registration={registration} onClose={() => ask(null)} />}
@@ -713,6 +738,8 @@ export function CloudPage() {
         )}
       </div>
       <Failed reply={reply} />
+      {registration && <Gone registration={registration} />}
+      {registration && <Misplaced registration={registration} />}
       {registration && <Doubts registration={registration} />}
       {registration && <Mismatch registration={registration} />}
       {registration && registration.state !== 'registered' && <Prerequisites />}

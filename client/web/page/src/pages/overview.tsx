@@ -95,6 +95,7 @@ function exportState({ paused, state, exporter, delivered_at }: Export, quorum: 
 function Facts({ status }: { status: ClusterStatus }) {
   const { registration, export: balance } = status;
   const region = registration.region ? word('region', registration.region) : '';
+  const machine = registration.appliance || registration.machine;
   const [running, how] = exportState(balance, status.quorum);
   const calls = balance.calls_last_hour ?? 0;
   const limit = balance.quota_limit || 8000;
@@ -107,7 +108,9 @@ function Facts({ status }: { status: ClusterStatus }) {
         <dd class="big">{word('registration', registration.state)}</dd>
         <dd class="dim">
           {registration.state === 'registered' && registration.since ? (
-            t('registered_as', { region, machine: registration.machine, day: day(registration.since) })
+            t('registered_as', { region, machine, day: day(registration.since) })
+          ) : registration.verified === 'gone' ? (
+            t('appliance_deregistered', { name: machine })
           ) : registration.error ? (
             <Reason {...registrationWords(registration)} />
           ) : (

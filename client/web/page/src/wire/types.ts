@@ -97,6 +97,9 @@ export interface Tables {
     outdated: boolean;
     leftovers: Leftover[];
     error_coded: CodedField;
+    appliance: string;
+    misplaced: boolean;
+    appliances: Registrant[];
   };
   freshness: {
     index: number;
@@ -151,6 +154,12 @@ export interface Tables {
     tenant: string;
     member: boolean;
     forgotten_at: Time;
+  };
+  registrant: {
+    name: string;
+    serial: string;
+    registration: string;
+    suggested: boolean;
   };
   export: {
     produced: number;
@@ -281,6 +290,7 @@ export interface Tables {
     token?: string;
     mode?: string;
     machine?: string;
+    appliance?: string;
   };
   deregister: {
     mode?: string;
@@ -1691,6 +1701,7 @@ export type CodedValue = Narrowed<'coded_value'>;
 export type Deleted = Narrowed<'deleted'>;
 export type AnswerNote = Narrowed<'answer_note'>;
 export type Leftover = Narrowed<'leftover'>;
+export type Registrant = Narrowed<'registrant'>;
 export type Export = Narrowed<'export'>;
 export type Problem = Narrowed<'problem'>;
 export type Backup = Narrowed<'backup'>;

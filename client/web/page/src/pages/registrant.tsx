@@ -1,0 +1,81 @@
+/*
+ * The appliance that a registration belongs to: choosing it, correcting the choice, and its deregistration there.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useState } from 'preact/hooks';
+import { Button, Problem, Select } from '../show/controls';
+import { attempt } from '../show/notice';
+import { call } from '../wire/call';
+import type { Registration } from '../wire/types';
+import { t } from '../words/words';
+
+/* The leader may look at the appliances first. */
+export const timeToLook = ({ through }: Registration) => (through ? { deadline_ms: 30_000 } : {});
+
+export type Registrant = ReturnType<typeof useRegistrant>;
+
+/* The node's suggestion holds until a person chooses. Other methods have no appliance. */
+export function useRegistrant({ through, appliances = [] }: Registration) {
+  const [picked, pick] = useState('');
+  if (through !== 'appliance') {
+    return undefined;
+  }
+  const chosen = appliances.find(one => one.serial === picked) ?? appliances.find(one => one.suggested);
+  const choices = appliances.map(({ name, serial }): [string, string] => [
+    serial,
+    name === serial ? name : `${name} (${serial})`,
+  ]);
+  const field = (
+    <div class="narrow gap">
+      <Select
+        name={t('appliance_to_register')}
+        value={chosen?.serial ?? ''}
+        onValue={pick}
+        choices={chosen ? choices : [['', t('choose_appliance')], ...choices]}
+        help={t('appliance_not_listed')}
+      />
+    </div>
+  );
+  return { field, serial: chosen?.serial ?? '', name: chosen?.name ?? t('the_appliance') };
+}
+
+export function Misplaced({ registration }: { registration: Registration }) {
+  const appliance = useRegistrant(registration);
+  if (!appliance || !registration.misplaced) {
+    return null;
+  }
+  const correct = () =>
+    call('registration.register', { appliance: appliance.serial, mode: 'machine' }, timeToLook(registration));
+  return (
+    <div class="middle under">
+      <Problem text={t('recorded_for_server', { name: registration.machine })} />
+      {appliance.field}
+      <p class="gap">
+        <Button
+          kind="primary"
+          does="registration.register"
+          off={!appliance.serial && t('choose_appliance_first')}
+          onPress={() => attempt(correct)}
+        >
+          {t('correct_registration')}
+        </Button>
+      </p>
+    </div>
+  );
+}
+
+export function Gone({ registration }: { registration: Registration }) {
+  if (registration.verified !== 'gone') {
+    return null;
+  }
+  const record = () => call('registration.deregister', { mode: 'machine' }, timeToLook(registration));
+  return (
+    <div class="middle under">
+      <Problem text={t('appliance_deregistered', { name: registration.appliance || registration.machine })} />
+      <Button does="registration.deregister" onPress={() => attempt(record)}>
+        {t('record_deregistration')}
+      </Button>
+    </div>
+  );
+}

@@ -1,0 +1,182 @@
+/*
+ * Listing the appliances that a registration can belong to, and choosing one.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "registrants.h"
+
+#include "base/clock.h"
+#include "catalogue/registration.h"
+#include "protocol/setup_messages.h"
+#include "store/appliance.h"
+
+_Static_assert(STORE_ENTRIES_MAX + STORE_APPLIANCES_MAX + STORE_MEMBERS_MAX <= RPC_REGISTRANTS_MAX,
+               "all are shown");
+_Static_assert(RPC_REGISTRANTS_LEVEL == REGISTRATION_APPLIANCE_LEVEL, "clients know the level");
+
+static bool is_server(struct slice serial)
+{
+    const struct slice prefix = slice_of(RPC_SERVER_SERIAL_PREFIX);
+    return slice_equal(slice_cut(serial, prefix.size), prefix);
+}
+
+const struct registrant *registrants_find(const struct registrants *all, struct slice serial)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        if (entry_serials_equal(all->items[i].serial, serial)) {
+            return &all->items[i];
+        }
+    }
+    return NULL;
+}
+
+/* One that is listed already keeps its name. */
+static struct registrant *add(struct registrants *all, struct slice serial, struct slice name,
+                              bool is_presumed)
+{
+    const struct registrant *listed = registrants_find(all, serial);
+    if (listed != NULL) {
+        return &all->items[listed - all->items];
+    }
+    const bool is_named = name.size > 0 && name.size <= RPC_NAME_SIZE_MAX;
+    all->items[all->count] = (struct registrant){
+        .name = is_named ? name : serial, .serial = serial, .is_presumed = is_presumed};
+    return &all->items[all->count++];
+}
+
+struct status registrants_load(struct store *store, struct arena *arena, struct registrants *out)
+{
+    struct entries_view logins = {0};
+    struct codec_list logging = {0};
+    struct codec_list member_list = {0};
+    *out = (struct registrants){0};
+    struct status status = store_entries(store, arena, &logins);
+    if (!failed(status)) {
+        status = store_appliances(store, arena, clock_now_ms(), &logging);
+    }
+    if (!failed(status)) {
+        status = store_members(store, arena, &member_list);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    const struct appliance_entry *entries = logins.entries.items;
+    const struct appliance_view *logs = logging.items;
+    const struct member *members = member_list.items;
+    out->items = arena_alloc(arena, logins.entries.count + logging.count + member_list.count,
+                             sizeof *out->items);
+    for (size_t i = 0; i < logins.entries.count; i++) {
+        struct registrant *one = add(out, entries[i].access.serial, entries[i].access.name, false);
+        if (entry_has_ssh(&entries[i])) {
+            one->watched = &entries[i];
+            out->watched_count++;
+        }
+    }
+    for (size_t i = 0; i < logging.count; i++) {
+        if (!is_server(logs[i].serial)) {
+            add(out, logs[i].serial, logs[i].host, false)->host = logs[i].host;
+        }
+    }
+    for (size_t i = 0; i < member_list.count; i++) {
+        if (members[i].standing != STANDING_REMOVED && !is_server(members[i].serial)) {
+            struct registrant *one = add(out, members[i].serial, members[i].name, true);
+            one->node = members[i].name;
+            one->serial = members[i].serial; /* People type that of a login in any letter case. */
+        }
+    }
+    return OK;
+}
+
+/* Servers have been given serial numbers, too. Where muster looks at the appliances, a setting alone is not believed. */
+static bool is_believed(const struct registrants *all, const struct registrant *one)
+{
+    return (one != NULL && !one->is_presumed) || all->watched_count == 0;
+}
+
+bool registrants_is_misplaced(const struct registrants *all,
+                              const struct registration_view *registration)
+{
+    const struct slice serial = registration->serial;
+    return registration->is_of_node && registration_is_of_appliance(registration, serial) &&
+           (is_server(serial) || !is_believed(all, registrants_find(all, serial)));
+}
+
+static const struct registrant *suggest(const struct registrants *all, struct slice node_serial)
+{
+    const struct registrant *last = registrants_find(all, node_serial);
+    size_t count = 0;
+    if (last != NULL && is_believed(all, last)) {
+        return last;
+    }
+    for (size_t i = 0; i < all->count; i++) {
+        const struct appliance_entry *entry = all->items[i].watched;
+        if (entry != NULL && entry->look.sight == SIGHT_REGISTERED && !entry_is_accepted(entry)) {
+            return &all->items[i];
+        }
+        if (is_believed(all, &all->items[i])) {
+            last = &all->items[i];
+            count++;
+        }
+    }
+    return count == 1 ? last : NULL;
+}
+
+/* How well it fits; 0 is not at all. */
+static unsigned match(const struct registrant *one, struct slice typed)
+{
+    const char *host = one->host.data;
+    if (entry_serials_equal(one->serial, typed)) {
+        return 3;
+    }
+    if (entry_serials_equal(one->name, typed)) {
+        return 2;
+    }
+    return entry_serials_equal(one->node, typed) ||
+           (entry_serials_equal(slice_cut(one->host, typed.size), typed) &&
+            (one->host.size == typed.size || host[typed.size] == '.'));
+}
+
+struct status registrants_choose(const struct registrants *all, struct slice typed,
+                                 struct slice node_serial, const struct registrant **out)
+{
+    unsigned best = 0;
+    size_t best_count = 0;
+    if (all->count == 0) {
+        return fail_as(STATUS_REFUSED, CODED_REGISTRANTS_MISSING());
+    }
+    if (typed.size == 0) {
+        *out = suggest(all, node_serial);
+        return *out != NULL ? OK : fail_as(STATUS_REFUSED, CODED_REGISTRANT_NEEDED());
+    }
+    for (size_t i = 0; i < all->count; i++) {
+        const unsigned fit = match(&all->items[i], typed);
+        if (fit > best) {
+            best = fit;
+            best_count = 0;
+            *out = &all->items[i];
+        }
+        best_count += fit == best;
+    }
+    if (best == 0) {
+        return fail_as(STATUS_INVALID, CODED_REGISTRANT_UNKNOWN(typed));
+    }
+    return best_count == 1 ? OK : fail_as(STATUS_INVALID, CODED_REGISTRANT_AMBIGUOUS(typed));
+}
+
+struct codec_list registrants_view(const struct registrants *all, struct slice node_serial,
+                                   struct arena *arena)
+{
+    const struct registrant *suggested = suggest(all, node_serial);
+    struct rpc_registrant *rows = arena_alloc(arena, all->count, sizeof *rows);
+    for (size_t i = 0; i < all->count; i++) {
+        const struct registrant *one = &all->items[i];
+        rows[i] = (struct rpc_registrant){
+            .name = one->name,
+            .serial = one->serial,
+            .registration =
+                slice_of(one->watched != NULL ? sight_name(one->watched->look.sight) : ""),
+            .suggested = one == suggested,
+        };
+    }
+    return (struct codec_list){.items = rows, .count = all->count};
+}

@@ -1,0 +1,41 @@
+/*
+ * The stored form of leftovers, and how they are compared. store/leftover.h has the overview.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_LEFTOVER_ROW_H
+#define STORE_LEFTOVER_ROW_H
+
+#include "db/txn.h"
+#include "store/store.h"
+
+#define LEFTOVER_MARK_SIZE sizeof(uint64_t) /* Big-endian. */
+#define LEFTOVER_MARKS_SIZE_MAX (64 * LEFTOVER_MARK_SIZE)
+
+extern const struct codec leftover_codec;
+
+/* The row for the `leftovers` of a command. */
+#define LEFTOVERS_FIELD(type, tag_)                                                                \
+    {                                                                                              \
+        .tag = (tag_), .level = REGISTRATION_APPLIANCE_LEVEL, .kind = CODEC_LIST,                  \
+        .optional = true, .offset = offsetof(type, leftovers), .limit = STORE_LEFTOVERS_MAX,       \
+        .of = &leftover_codec, .name = "leftovers"                                                 \
+    }
+
+struct registration_leftover
+leftover_of(struct txn *txn, const struct registration_view *registration, uint64_t now_ms);
+uint64_t leftover_mark(const struct registration_leftover *leftover);
+bool leftover_is_same_place(const struct registration_leftover *left,
+                            const struct registration_leftover *right);
+
+/* Remove the one in the place of `place`. */
+void leftover_remove(struct codec_list *leftovers, const struct registration_leftover *place);
+
+/* A full list loses its oldest. */
+void leftover_append(struct txn *txn, struct codec_list *leftovers,
+                     const struct registration_leftover *leftover);
+
+/* Those of `brought` that the state does not know, in the form in which it stores them. */
+struct codec_list leftover_select_unknown(struct txn *txn, struct codec_list brought);
+
+#endif
