@@ -152,6 +152,7 @@ enum refusal apply_entry_see(struct apply *apply, const struct entry_see *see)
         entry->since_ms = apply->stamp->at_ms;
     }
     entry->look = see->look;
+    registration_see(apply, entry);
     entry_row_put(apply->txn, &view);
     return REFUSAL_NONE;
 }

@@ -164,6 +164,7 @@ export const sentences = {
   registration_deregistering: ['Deregistering', '登録解除中'],
   registration_failed: ['Failed', '失敗'],
   registered_as: ['{region}, as {machine}, since {day}', '{region}地域、{machine} で登録 ({day})'],
+  region_unknown: ['unknown region', '地域不明'],
   region_americas: ['Americas', 'アメリカ'],
   region_europe: ['Europe', 'ヨーロッパ'],
   region_apjc: ['Asia-Pacific', 'アジア太平洋'],
@@ -680,6 +681,30 @@ export const sentences = {
     'クラウドの調査でこのクラスタのメールを検索します。Integration スコープを持つ API クライアントが必要です。',
   ],
   relay_url: ['Public URL of the relay', 'リレーの公開 URL'],
+  appliance_to_register: ['Appliance to register', '登録するアプライアンス'],
+  choose_appliance: ['Choose …', '選択してください'],
+  choose_appliance_first: ['Choose the appliance first.', '先にアプライアンスを選んでください。'],
+  the_appliance: ['the appliance', 'アプライアンス'],
+  appliance_not_listed: [
+    'The list has the appliances whose logs arrive, and those that you add at the end of this page.',
+    'ログが届いているアプライアンスと、このページの下部で追加したアプライアンスから選べます。',
+  ],
+  appliance_way: [
+    'The firewall must let {name} reach {host} over HTTPS. muster can check the connection only from its own node.',
+    '{name} から {host} の 443 ポートに接続できる必要があります。muster が確認できるのは、自身のノードからの接続だけです。',
+  ],
+  step_register_appliance: ['Register {name}', '{name} を登録する'],
+  appliance_module: ['Choose {name} as the device.', 'デバイスには {name} を選びます。'],
+  appliance_deregistered: [
+    '{name} was deregistered in its own interface.',
+    '{name} はアプライアンス側で登録解除されました。',
+  ],
+  record_deregistration: ['Record the deregistration', '登録解除を記録'],
+  recorded_for_server: [
+    'This registration is recorded for the server {name}. Choose the appliance that is registered.',
+    'この登録はサーバ {name} のものとして記録されています。実際に登録されているアプライアンスを選んでください。',
+  ],
+  correct_registration: ['Correct the record', '記録を訂正'],
   register_appliance: [
     'Register {node} in the appliance’s web interface (Network > Cloud Service Settings), then record the registration here.',
     '{node} の管理画面（ネットワーク > クラウドサービス設定）で登録してから、ここに記録してください。',
