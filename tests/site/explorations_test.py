@@ -10,15 +10,18 @@ import outages
 
 # Together these lives play every operation that needs no OpenSearch; one fails if it leaves out any that it names.
 LIVES = {
-    "late_logs": "--seed 3 --also retention,amp-log,verdict,quarantine,import,dead-letters",
+    "late_logs": "--seed 3 --also retention,amp-log,verdict,quarantine,import,dead-letters --without drill,join-forgotten",
     "copies": "--seed 1 --also copies,amp-log,verdict,reinstall,retention,snapshot,omit",
-    "clocks": "--seed 7 --also retention,node-clock,appliance-clock,off,reinstall,confirm --without dead-letters",
+    "clocks": "--seed 7 --also retention,node-clock,appliance-clock,off,reinstall,confirm "
+              "--without dead-letters,join-forgotten",
     "nodes": "--seed 5 --also records-max,kill,join,snapshot,export,cloud --without wave,watch",
     "full": "--seed 37 --steps 6 --also read-again,backlog --without records-max,copies",
     "shrunk": "--seed 12 --steps 3 --also store-max,confirm "
               "--without records-max,retention,kill,join,read-again,copies",
     "registration": "--seed 2 --also register,deregister,forget,by-hand,portal,client --without dead-letters",
-    "lost_machines": "--seed 4 --also register,hand-over,outage,remove,recover,rejoin --without wave,dead-letters",
+    "lost_machines": "--seed 4 --also register,hand-over,outage,remove,recover,rejoin "
+                     "--without wave,dead-letters,drill",
+    "servers": "--seed 3 --steps 7 --also register,ended-by-hand,join-forgotten,drill --without dead-letters,copies",
     "withheld": "--seed 6 --steps 8 --also omit,snapshot,register --without wave",
     # With this seed, a case and a closed alert outlast a restore, and the deletion of their waves.
     "waves": "--seed 33394 --steps 7 --also retention,wave,contain,watch,done,snapshot --without dead-letters,copies",

@@ -68,6 +68,24 @@ def test_recovered_appliance(site: Site) -> None:
     play(site, do.deregister)
 
 
+def test_server_beside_its_gateway(site: Site) -> None:
+    a, _, c = site.estate.machines
+    play(site, do.register, "appliance", c)
+    play(site, do.remove, c)
+    play(site, do.join_with_forgotten, c)
+    play(site, do.compare_with_portal)
+    play(site, do.deregister_by_hand)
+    play(site, do.register, "connector", a)
+    play(site, do.deregister)
+
+
+@pytest.mark.parametrize("method", do.METHODS)
+def test_restore_drill(site: Site, method: str) -> None:
+    play(site, do.register, method)
+    play(site, do.drill)
+    play(site, do.deregister)
+
+
 def test_second_registration(site: Site) -> None:
     estate = site.estate
     a, b, _ = estate.machines

@@ -10,7 +10,7 @@ import random
 from installation import PASSING, check, wait_for
 from life_site import Site
 from testenv.wait import check_equal
-from registration_site import CLIENTS, EXCHANGES, Estate, Machine
+from registration_site import CLIENTS, EXCHANGES, Equipment, Estate, Machine, Place
 
 REFUSED = 3
 METHODS = ("appliance", "connector", "relay")
@@ -40,18 +40,23 @@ def victim(estate: Estate, chance: random.Random) -> Machine:
 def register(site: Site, chance: random.Random, method: str = "", machine: Machine | None = None) -> str:
     estate = site.estate
     method, machine = method or chance.choice(METHODS), machine or any_member(estate, chance)
+    if method == "appliance" and machine.is_server and not site.is_upgraded:
+        method = "connector"
     region = "AMERICAS" if method == "relay" else chance.choice(sorted(EXCHANGES))
     said = estate.cluster.registration()
     if (said["state"], said["region"], said.get("through")) != ("enabled", region, method):
         url = ["--url", estate.relay_url] if method == "relay" else []
         machine.muster("registration", "enable", region, "--through", method, *url)
     seen = [serial for how, serial in estate.held() if how == "appliance" and estate.is_watched]
-    is_second = bool(set(seen) - ({machine.serial} if method == "appliance" else set()))
+    is_second = bool(set(seen) - ({machine.appliance.serial} if method == "appliance" else set()))
     if method == "appliance" and not is_second:
         machine.appliance.state(registration="registered")
     words = ["--token-file", "-"] if method == "connector" else ["--yes"]
-    text = machine.muster("registration", "register", *words, secret=os.urandom(16).hex(),
-                          expect=REFUSED if is_second else 0)
+    node = machine
+    if method == "appliance" and machine.is_server:
+        node, words = any_member(estate, chance), [*words, "--appliance", machine.appliance.name]
+    text = node.muster("registration", "register", *words, secret=os.urandom(16).hex(),
+                       expect=REFUSED if is_second else 0)
     return f"{machine.name} through {method} in {region}" + (
         f", refused: {text.split('[')[1].split(']')[0]}" if is_second else "")
 
@@ -93,6 +98,16 @@ def register_by_hand(site: Site, chance: random.Random, machine: Machine | None 
     machine = machine or chance.choice(estate.machines)
     machine.appliance.state(registration="registered")
     estate.look(machine)
+    return machine.name
+
+
+def deregister_by_hand(site: Site, _chance: random.Random) -> str:
+    """Somebody deregisters the cluster's appliance, and tells nobody."""
+    estate = site.estate
+    machine = registered_machine(estate)
+    machine.appliance.state(registration="not_registered")
+    estate.look(machine)
+    check(f"registration_gone:{machine.appliance.name}" in estate.problems(), "the loss is not reported")
     return machine.name
 
 
@@ -180,6 +195,26 @@ def rejoin(site: Site, chance: random.Random, machine: Machine | None = None) ->
         site.start_alone(machine)
     else:
         site.start(machine)
+    admit(estate, machine)
+    return machine.name + (", reinstalled" if is_reinstalled else "")
+
+
+def join_with_forgotten(site: Site, chance: random.Random, machine: Machine | None = None) -> str:
+    """A machine registers its connector on its own, forgets that, and joins."""
+    machine = machine or site.spare(chance)
+    site.estate.watch()
+    site.start_alone(machine)
+    machine.muster("registration", "enable", "AMERICAS", "--through", "connector")
+    machine.muster("registration", "register", "--token-file", "-", secret=os.urandom(16).hex())
+    machine.muster("registration", "deregister", "--forget", "--yes")
+    admit(site.estate, machine)
+    return machine.name
+
+
+def admit(estate: Estate, machine: Machine) -> None:
+    def listed() -> set[Place]:
+        return set(map(estate.place_of, estate.cluster.registration().get("leftovers", [])))
+    before = listed()
     place = ("appliance", machine.serial)
     if estate.is_watched and place in estate.held() and place != estate.claimed():
         token = estate.cluster.call("cluster.token.create")["token"]
@@ -189,7 +224,26 @@ def rejoin(site: Site, chance: random.Random, machine: Machine | None = None) ->
     estate.cluster.join(machine)
     estate.cluster.nodes.append(machine)
     estate.cluster.wait_voters(3 if len(estate.cluster.nodes) == 3 else 1)
-    return machine.name + (", reinstalled" if is_reinstalled else "")
+    check_equal("the doubts without a reason that the join brought", listed() - before - set(estate.held()), set())
+
+
+def drill(site: Site, _chance: random.Random) -> str:
+    """A backup is restored on a spare host while the cluster runs, and somebody tries to deregister there."""
+    estate = site.estate
+    before = estate.held(), estate.claimed()
+    spare = Machine(site.world, f"drill{len(site.world.nodes)}", site.cloud, Equipment.CONNECTOR)
+    spare.start_alone()
+    spare.muster("snapshot", "restore", site.back_up("drill"), "--recovery-key-file", site.key_path, "--yes")
+    wait_for("the copy leads", lambda: spare.status(stale=False)["standing"] == "member", ignore=PASSING)
+    check(spare.call("registration.status")["outdated"], "the copy does not doubt its registration")
+    spare.call("credentials.verify", {"name": "main"})
+    if estate.claimed() and estate.claimed()[0] != "appliance":
+        has_words(spare.muster("registration", "deregister", "--yes", expect=REFUSED), "cluster resume")
+    spare.stop()
+    check(spare.serial not in str(estate.modules()), "the copy has rewritten the relay's module")
+    check_equal("what the copy's connector was asked", spare.connector.ask()["calls"], [])
+    check_equal("the registrations after the drill", (estate.held(), estate.claimed()), before)
+    return f"with {estate.claimed()}"
 
 
 def recover(site: Site, chance: random.Random, survivor: Machine | None = None) -> str:

@@ -1,4 +1,5 @@
 """The machines of a site, each with a node, an appliance and a connector program, and a cloud with two organisations.
+Where muster logs in to the appliances, most nodes are servers beside them.
 
 `Estate.check()` compares what muster says is registered with what the simulators hold. A registration is known by its
 place: the method, and the serial number or, of a relay, the organisation.
@@ -21,6 +22,7 @@ Place = tuple[str, str]
 CLIENTS = {"main": "org-1", "second": "org-1", "foreign": "org-2"}
 EXCHANGES = {"AMERICAS": "api-sse.cisco.com", "EUROPE": "api.eu.sse.itd.cisco.com"}
 AGREEMENT_S = 10
+ON_APPLIANCES = ("b", "e")  # These nodes are never servers.
 
 
 class Equipment(enum.IntEnum):
@@ -33,8 +35,9 @@ class Equipment(enum.IntEnum):
 class UnwatchedAppliance:
     """muster never speaks to it, so it has only its state."""
 
-    def __init__(self, name: str) -> None:
+    def __init__(self, name: str, serial: str) -> None:
         self.name = name
+        self.serial = serial
         self.fields = {"registration": "not_registered"}
 
     def state(self, **changes: str) -> dict[str, str]:
@@ -46,8 +49,13 @@ class Machine(Node):
     """Its appliance and its connector program outlive its node."""
 
     def __init__(self, world: World, name: str, cloud: Cloud, equipment: Equipment, **settings: object) -> None:
+        self.is_server = equipment is Equipment.WATCHED and name not in ON_APPLIANCES
+        if self.is_server:
+            settings["serial"] = f"server-{name}"
         super().__init__(world, name, cloud, sse_url="", **settings)
-        self.appliance = NodeAppliance(world, self) if equipment is Equipment.WATCHED else UnwatchedAppliance(name)
+        serial = f"564D-{name.upper()}" if self.is_server else self.serial
+        self.appliance = (NodeAppliance(world, self, serial) if equipment is Equipment.WATCHED
+                          else UnwatchedAppliance(name, serial))
         self.connector = Connector(world, name) if equipment else None
         if self.connector:
             self.settings.update(connector_url=self.connector.url, device_heartbeat_s=1)
@@ -105,7 +113,7 @@ class Estate:
             machine.appliance.check(self.cluster.leader(), machine.appliance.state()["registration"])
 
     def machine_of(self, serial: str) -> Machine:
-        return next(machine for machine in self.machines if machine.serial == serial)
+        return next(one for one in self.machines if serial.lower() in (one.serial.lower(), one.appliance.serial.lower()))
 
     def outsiders(self) -> list[Machine]:
         return [machine for machine in self.machines if machine not in self.cluster.nodes]
@@ -117,7 +125,7 @@ class Estate:
 
     def held(self) -> list[Place]:
         return sorted([
-            *(("appliance", one.serial) for one in self.machines
+            *(("appliance", one.appliance.serial) for one in self.machines
               if one.appliance.state()["registration"] == "registered"),
             *(("connector", one.serial) for one in self.machines
               if one.connector and one.connector.ask()["registered"]),
@@ -141,15 +149,23 @@ class Estate:
 
     def place_of(self, said: dict) -> Place:
         """0.3.0 does not say where a module is."""
+        if said["through"] == "appliance":
+            return "appliance", self.machine_of(said["serial"]).appliance.serial
         return said["through"], (said.get("tenant") or self.organisation) if said["through"] == "relay" \
             else said["serial"]
 
     def claimed(self) -> Place | None:
         said = self.cluster.registration()
-        return self.place_of(said) if said["serial"] else None
+        return self.place_of(said) if said["serial"] and said["state"] != "enabled" else None
 
     def check_machine(self, said: dict, problems: dict[str, dict]) -> None:
         machine = self.machine_of(said["serial"])
+        if said["through"] == "appliance":
+            check_equal("the registered serial number", said["serial"].lower(), machine.appliance.serial.lower())
+            names = (machine.name, machine.appliance.name)
+            check(said["machine"] in names, f"the appliance is called {said['machine']}, not one of {names}")
+            check(not {"machine", "registration_misplaced"} & set(problems), f"it needs no node: {list(problems)}")
+            return
         check_equal("the machine with the registered serial number", said["machine"], machine.name)
         is_lost = machine not in self.cluster.nodes
         check_equal(f"a problem says that {machine.name} is no member", "machine" in problems, is_lost)
@@ -167,7 +183,6 @@ class Estate:
             check("organisation" in problems, "nothing says that the module is in another organisation")
 
     def is_reported(self, place: Place, said: dict, problems: dict[str, dict]) -> bool:
-        """That of a member needs a problem; that of a lost machine is listed."""
         method, where = place
         is_listed = place in map(self.place_of, said.get("leftovers", []))
         if method == "relay":
@@ -175,11 +190,12 @@ class Estate:
         machine = self.machine_of(where)
         seen = {f"{kind}_registration:{machine.appliance.name}" for kind in ("second", "unrecorded")}
         return (method == "appliance" and bool(seen & set(problems))) or (
-            is_listed and (machine not in self.cluster.nodes or f"leftover:{method} {machine.name}" in problems))
+            is_listed and any(f"leftover:{method} {name}" in problems
+                              for name in (machine.name, machine.appliance.name, where)))
 
     def compare(self) -> bool:
         said, problems, held = self.cluster.registration(), self.problems(), self.held()
-        claimed = self.place_of(said) if said["serial"] else None
+        claimed = self.place_of(said) if said["serial"] and said["state"] != "enabled" else None
         check(said["state"] not in ("registering", "deregistering", "failed"), f"the registration is {said}")
         check(len(set(held)) == len(held), f"an organisation has two modules: {held}")
         if claimed:
