@@ -308,41 +308,24 @@ static struct status propose_begin(struct call *call, const struct rpc_register 
     return status;
 }
 
-/* The appliance did it itself; the cluster remembers which one, so that there is no second. */
-static struct status record_appliance(struct call *call)
+static struct status propose_record(struct call *call, const struct registrant *chosen,
+                                    uint64_t epoch, bool corrects)
 {
-    struct store *store = call->daemon->store;
-    const struct slice typed = ((const struct rpc_register *)call->in)->appliance;
-    const struct slice node_serial = caller_serial(call);
-    const struct registrant *chosen = NULL;
-    struct registration_view present = {0};
-    struct registrants all = {0};
+    const struct rpc_register *in = call->in;
+    const bool is_own = slice_equal(chosen->serial, caller_serial(call));
+    struct registration_record record = {
+        .serial = chosen->serial, .epoch = epoch, .corrects = corrects};
     uint64_t level = 0;
-    struct status status = store_registration(store, &call->arena, &present);
-    if (!failed(status)) {
-        status = store_level(store, &level);
-    }
-    if (!failed(status)) {
-        status = registrants_load(store, &call->arena, &all);
-    }
+    const struct status status = store_level(call->daemon->store, &level);
     if (failed(status)) {
         return status;
     }
-    const bool corrects = registrants_is_misplaced(&all, &present);
-    status = registrants_choose(&all, typed, node_serial, &chosen);
-    if (failed(status) || chosen == NULL) {
-        const bool is_second = present.state == REGISTRATION_REGISTERED && !corrects;
-        return is_second ? call_refuse(call, REFUSAL_REGISTRATION_EXISTS) : status;
-    }
-    const bool is_own = slice_equal(chosen->serial, node_serial);
     if (level < REGISTRATION_APPLIANCE_LEVEL && (!is_own || corrects)) {
         return call_refuse(call, REFUSAL_LEVEL);
     }
-    struct registration_record record = {
-        .serial = chosen->serial, .epoch = present.epoch + 1, .corrects = corrects};
     /* If nobody has said that this node is the appliance, the record stays open to correction. */
     if (level < REGISTRATION_APPLIANCE_LEVEL ||
-        (is_own && chosen->is_presumed && typed.size == 0)) {
+        (is_own && chosen->is_presumed && in->appliance.size == 0)) {
         record.node_id = call->caller.node_id;
     } else {
         record.name = chosen->name;
@@ -350,6 +333,35 @@ static struct status record_appliance(struct call *call)
     struct command command = {.type = COMMAND_REGISTRATION_RECORD,
                               .body.registration_record = record};
     return call_propose(call, &command, reply_status);
+}
+
+/* The appliance did it itself; the cluster remembers which one, so that there is no second. The call's state is the
+ * registration as it was before the appliances were looked at. */
+static struct status record_appliance(struct call *call)
+{
+    const struct rpc_register *in = call->in;
+    const struct registration_view *before = call->state;
+    const struct registrant *chosen = NULL;
+    struct registration_view present = {0};
+    struct registrants all = {0};
+    struct status status = store_registration(call->daemon->store, &call->arena, &present);
+    if (!failed(status)) {
+        status = registrants_load(call->daemon->store, &call->arena, &all);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    const bool corrects = registrants_is_misplaced(&all, &present);
+    status = registrants_choose(&all, in->appliance, caller_serial(call), &chosen);
+    const bool is_chosen = !failed(status) && chosen != NULL;
+    if (is_chosen && before->is_gone && registration_is_of_appliance(&present, chosen->serial)) {
+        return reply_status(call); /* The look has brought the registration back. */
+    }
+    if (is_chosen) {
+        return propose_record(call, chosen, present.epoch + 1, corrects);
+    }
+    const bool is_second = present.state == REGISTRATION_REGISTERED && !corrects;
+    return is_second ? call_refuse(call, REFUSAL_REGISTRATION_EXISTS) : status;
 }
 
 static void on_appliances_seen(struct call *call)
@@ -397,6 +409,9 @@ struct status handle_registration_register(struct call *call, const struct rpc_r
         if (params.token.size > 0) {
             return fail_as(STATUS_REFUSED, CODED_REGISTRATION_BY_APPLIANCE());
         }
+        struct registration_view *before = arena_alloc(&call->arena, 1, sizeof *before);
+        *before = present;
+        call->state = before;
         survey_before(call, slice_of(""), on_appliances_seen);
         return OK;
     }

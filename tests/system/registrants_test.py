@@ -68,7 +68,8 @@ def test_the_registration_follows_the_gateway(world: World) -> None:
     register(server, first.serial.lower())
     check_said(server, "registered", "mx1")
     change(server, first, "off")
-    change(server, first, "registered")
+    first.state(registration="registered")
+    register(server, "mx1")
     check_said(server, "registered", "mx1")
 
     change(server, first, "not_registered")

@@ -501,6 +501,58 @@ static void test_through_the_appliance(void **state)
     fixture_close(&fixture);
 }
 
+/* Each cluster has a module of its own, even in one organisation. A module is on no machine. */
+static void test_leftovers_of_other_clusters(void **state)
+{
+    struct registration_leftover brought[] = {
+        {.through = TEXT("relay"),
+         .region = TEXT("EUROPE"),
+         .serial = TEXT("SA"),
+         .mark = 1,
+         .cluster_id = TEXT("x")},
+        {.through = TEXT("relay"),
+         .region = TEXT("EUROPE"),
+         .serial = TEXT("SA"),
+         .mark = 2,
+         .cluster_id = TEXT("y")},
+        {.through = TEXT("connector"),
+         .region = TEXT("EUROPE"),
+         .serial = TEXT("SA"),
+         .mark = 3,
+         .cluster_id = TEXT("x")},
+        {.through = TEXT("connector"),
+         .region = TEXT("EUROPE"),
+         .serial = TEXT("sa"),
+         .mark = 4,
+         .cluster_id = TEXT("y")},
+    };
+    struct command init = cluster_init_command();
+    struct registration_view view;
+    struct codec_list unpacked;
+    struct buffer packed = {0};
+    struct arena arena = {0};
+    struct fixture fixture;
+    (void)state;
+    fixture_open(&fixture);
+    init.body.cluster_init.member.level = STORE_LEVEL;
+    init.body.cluster_init.leftovers = (struct codec_list){.items = brought, .count = 4};
+    CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+    read_registration(&fixture, &arena, &view);
+    CHECK_U64(view.leftovers.count, 3);
+
+    CHECK_OK(store_leftovers_pack(fixture.store, slice_of("SA"), 1, &packed));
+    CHECK_OK(store_leftovers_unpack(buffer_slice(&packed), &arena, &unpacked));
+    CHECK_U64(unpacked.count, 1);
+    CHECK_OK(store_leftovers_filter(fixture.store, &arena, &unpacked));
+    CHECK_U64(unpacked.count, 0);
+    packed.size--;
+    CHECK_U64(store_leftovers_unpack(buffer_slice(&packed), &arena, &unpacked).code,
+              STATUS_INVALID);
+    buffer_release(&packed);
+    arena_release(&arena);
+    fixture_close(&fixture);
+}
+
 /* A relay has a URL and no token; no other way has a URL. */
 static void test_through_a_relay(void **state)
 {
@@ -643,6 +695,7 @@ int main(void)
         cmocka_unit_test(test_through_the_appliance),
         cmocka_unit_test(test_through_a_connector),
         cmocka_unit_test(test_through_a_relay),
+        cmocka_unit_test(test_leftovers_of_other_clusters),
         cmocka_unit_test(test_forget_keeps_the_device_id_only),
         cmocka_unit_test(test_machine_is_found_by_its_serial),
         cmocka_unit_test(test_leftovers_are_limited),
