@@ -10,7 +10,8 @@ import outages
 
 # Together these lives play every operation that needs no OpenSearch; one fails if it leaves out any that it names.
 LIVES = {
-    "late_logs": "--seed 3 --also retention,amp-log,verdict,quarantine,import,dead-letters --without drill,join-forgotten",
+    "late_logs": "--seed 3 --also retention,amp-log,verdict,quarantine,import,dead-letters "
+                 "--without drill,join-forgotten",
     "copies": "--seed 1 --also copies,amp-log,verdict,reinstall,retention,snapshot,omit",
     "clocks": "--seed 7 --also retention,node-clock,appliance-clock,off,reinstall,confirm "
               "--without dead-letters,join-forgotten",

@@ -113,7 +113,8 @@ class Estate:
             machine.appliance.check(self.cluster.leader(), machine.appliance.state()["registration"])
 
     def machine_of(self, serial: str) -> Machine:
-        return next(one for one in self.machines if serial.lower() in (one.serial.lower(), one.appliance.serial.lower()))
+        return next(one for one in self.machines
+                    if serial.lower() in (one.serial.lower(), one.appliance.serial.lower()))
 
     def outsiders(self) -> list[Machine]:
         return [machine for machine in self.machines if machine not in self.cluster.nodes]

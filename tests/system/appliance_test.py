@@ -160,15 +160,17 @@ class Site:
         self.a.stop()
         self.a.settings["appliance_look_s"] = 1
         self.a.start()
-        for appliance, changes, topic in ((self.second, {"registration": "registered"}, "second_registration:esa-d"),
-                                          (self.second, {"mode": "Cluster"}, "joined_registered:esa-d"),
-                                          (self.first, {"registration": "off"}, "registration_gone:esa-a")):
+        for appliance, changes, topic, words in (
+                (self.second, {"registration": "registered"}, "second_registration:esa-d",
+                 ["a second registration", "appliance login accept esa-d --reason"]),
+                (self.second, {"mode": "Cluster"}, "joined_registered:esa-d", ["while it was registered"]),
+                (self.first, {"registration": "off"}, "registration_gone:esa-a",
+                 ["no longer shows the cluster's registration", "register --appliance esa-d"])):
             check(topic not in self.problems(), f"{topic} comes too early")
             appliance.state(**changes)
             check(wait_for(topic, lambda: self.problems().get(topic))["severe"], f"{topic} is a failure")
-        notices = self.a.muster("notify", "once", "--delay=0", f"--state-file={self.world.directory}/notices")
-        contains(notices, "a second registration", "no longer shows the cluster's registration")
-        contains(str(self.problems()["second_registration:esa-d"]), "appliance login accept esa-d --reason")
+            state_file = f"--state-file={self.world.directory}/notices"
+            contains(self.a.muster("notify", "once", "--delay=0", state_file), *words)
 
         self.second.state(user_key="")
         wait_for("the login is refused", lambda: "appliance_unseen:esa-d" in self.problems())

@@ -10,6 +10,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define RECORD(serial_, epoch_)                                                                    \
+    {                                                                                              \
+        .type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {                         \
+            .node_id = NODE_A,                                                                     \
+            .serial = TEXT(serial_),                                                               \
+            .epoch = (epoch_)                                                                      \
+        }                                                                                          \
+    }
+
 #define COLUMNS 6
 #define CELL_SIZE 64
 #define LINE_SIZE 1024
@@ -362,10 +371,7 @@ static const struct {
       .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("connector")}},
      REFUSAL_NONE,
      REGISTRATION_ENABLED},
-    {"recorded, as if it registered itself",
-     {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SA"), 1}},
-     REFUSAL_FIELD,
-     REGISTRATION_ENABLED},
+    {"recorded, as if it registered itself", RECORD("SA", 1), REFUSAL_FIELD, REGISTRATION_ENABLED},
     {"begun in group mode",
      {.type = COMMAND_REGISTRATION_BEGIN,
       .body.registration_begin = {.mode = TEXT("group"),
@@ -447,10 +453,7 @@ static void test_through_the_appliance(void **state)
         enum refusal refusal;
         enum registration_state after;
     } rows[] = {
-        {"not chosen yet",
-         {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SA"), 1}},
-         REFUSAL_DISABLED,
-         REGISTRATION_DISABLED},
+        {"not chosen yet", RECORD("SA", 1), REFUSAL_DISABLED, REGISTRATION_DISABLED},
         {"a way that nobody knows",
          {.type = COMMAND_REGISTRATION_CHOOSE,
           .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("pigeon")}},
@@ -461,18 +464,9 @@ static void test_through_the_appliance(void **state)
           .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("appliance")}},
          REFUSAL_NONE,
          REGISTRATION_ENABLED},
-        {"another serial",
-         {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SB"), 1}},
-         REFUSAL_OTHER_MACHINE,
-         REGISTRATION_ENABLED},
-        {"recorded",
-         {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SA"), 1}},
-         REFUSAL_NONE,
-         REGISTRATION_REGISTERED},
-        {"a second one",
-         {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SA"), 2}},
-         REFUSAL_REGISTRATION_EXISTS,
-         REGISTRATION_REGISTERED},
+        {"another serial", RECORD("SB", 1), REFUSAL_OTHER_MACHINE, REGISTRATION_ENABLED},
+        {"recorded", RECORD("SA", 1), REFUSAL_NONE, REGISTRATION_REGISTERED},
+        {"a second one", RECORD("SA", 2), REFUSAL_REGISTRATION_EXISTS, REGISTRATION_REGISTERED},
         {"handed over",
          {.type = COMMAND_REGISTRATION_HAND_OVER,
           .body.registration_hand_over = {1, NODE_A, TEXT("SA")}},

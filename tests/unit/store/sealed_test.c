@@ -474,7 +474,8 @@ static void live_registration(struct life *life)
     STEP(life, REGISTRATION_FORGET, .registration_forget = {3});
     STEP(life, REGISTRATION_CHOOSE,
          .registration_choose = {.region = slice_of("EUROPE"), .through = slice_of("appliance")});
-    STEP(life, REGISTRATION_RECORD, .registration_record = {NODE_A, slice_of("SA"), 4});
+    STEP(life, REGISTRATION_RECORD,
+         .registration_record = {.node_id = NODE_A, .serial = slice_of("SA"), .epoch = 4});
     step(life, deregister_begin_command(4));
     step(life, enable_command());
     begin_registration(life, 5);

@@ -61,7 +61,7 @@
                               REGISTRATION_ENABLED,                                                \
                               TEXT("signed"),                                                      \
                               CLOUD_CHECK_UNREACHABLE,                                             \
-                              false},                                                              \
+                              .unchecked = false},                                                 \
     }
 #define CREDENTIAL(name)                                                                           \
     {                                                                                              \
@@ -73,7 +73,7 @@
 static const struct command before_registered[] = {
     {.type = COMMAND_CLUSTER_INIT,
      .body.cluster_init = {TEXT(CLUSTER_ID), TEXT("CA"), TEXT("sealed ca key"), 1,
-                           MEMBER(NODE_A, "A", STANDING_STANDALONE)}},
+                           .member = MEMBER(NODE_A, "A", STANDING_STANDALONE)}},
     {.type = COMMAND_CLUSTER_FORM, .body.cluster_form = {TEXT("mail"), 3}},
     TOKEN("00000000000000b1", "B"),
     ADMIT("00000000000000b1", NODE_B, "B"),
@@ -130,7 +130,8 @@ static const struct command after_registering[] = {
     {.type = COMMAND_DEAD_LETTER_DISCARD, .body.dead_letter_discard.sequence = 4086},
     {.type = COMMAND_MEMBER_REMOVE, .body.member_remove = {NODE_C, true, false}},
     {.type = COMMAND_CLUSTER_RECOVER,
-     .body.cluster_recover = {2, MEMBER(NODE_B, "B", STANDING_MEMBER), TEXT("its own log"), 9, 0}},
+     .body.cluster_recover = {2, MEMBER(NODE_B, "B", STANDING_MEMBER), TEXT("its own log"),
+                              .from_index = 9}},
     {.type = COMMAND_RECOVERY_KEY_TAKE, .body.recovery_key_take.key_epoch = 1},
     {.type = COMMAND_KEY_ROTATE,
      .body.key_rotate = {2, TEXT(HASH), TEXT("C is no member any more"), {holders, 1}}},

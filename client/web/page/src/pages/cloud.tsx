@@ -335,6 +335,7 @@ function RegisterStep({
   const way = registration.through;
   const tokenless = way === 'appliance' || way === 'relay';
   const [confirmed, setConfirmed] = useState(false);
+  const title = t(appliance || !open ? 'step_register_any' : 'step_register');
   const missing = appliance?.serial ? !confirmed && t('register_confirm_first') : t('choose_appliance_first');
   const register = async () => {
     setProblem(null);
@@ -357,11 +358,7 @@ function RegisterStep({
     <Step
       n={3}
       place={open ? 'now' : 'later'}
-      title={
-        appliance || !open
-          ? t('step_register_appliance', { name: appliance?.name ?? t('the_appliance') })
-          : t('step_register')
-      }
+      title={appliance?.serial ? t('step_register_appliance', { name: node }) : title}
     >
       {open && (
         <div class="narrow">

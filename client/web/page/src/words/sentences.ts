@@ -694,6 +694,7 @@ export const sentences = {
     '{name} から {host} の 443 ポートに接続できる必要があります。muster が確認できるのは、自身のノードからの接続だけです。',
   ],
   step_register_appliance: ['Register {name}', '{name} を登録する'],
+  step_register_any: ['Register the appliance', 'アプライアンスを登録する'],
   appliance_module: ['Choose {name} as the device.', 'デバイスには {name} を選びます。'],
   appliance_deregistered: [
     '{name} was deregistered in its own interface.',
