@@ -10,6 +10,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define RECORD(serial_, epoch_)                                                                    \
+    {                                                                                              \
+        .type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {                         \
+            .node_id = NODE_A,                                                                     \
+            .serial = TEXT(serial_),                                                               \
+            .epoch = (epoch_)                                                                      \
+        }                                                                                          \
+    }
+
 #define COLUMNS 6
 #define CELL_SIZE 64
 #define LINE_SIZE 1024
@@ -362,10 +371,7 @@ static const struct {
       .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("connector")}},
      REFUSAL_NONE,
      REGISTRATION_ENABLED},
-    {"recorded, as if it registered itself",
-     {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SA"), 1}},
-     REFUSAL_FIELD,
-     REGISTRATION_ENABLED},
+    {"recorded, as if it registered itself", RECORD("SA", 1), REFUSAL_FIELD, REGISTRATION_ENABLED},
     {"begun in group mode",
      {.type = COMMAND_REGISTRATION_BEGIN,
       .body.registration_begin = {.mode = TEXT("group"),
@@ -447,10 +453,7 @@ static void test_through_the_appliance(void **state)
         enum refusal refusal;
         enum registration_state after;
     } rows[] = {
-        {"not chosen yet",
-         {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SA"), 1}},
-         REFUSAL_DISABLED,
-         REGISTRATION_DISABLED},
+        {"not chosen yet", RECORD("SA", 1), REFUSAL_DISABLED, REGISTRATION_DISABLED},
         {"a way that nobody knows",
          {.type = COMMAND_REGISTRATION_CHOOSE,
           .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("pigeon")}},
@@ -461,18 +464,9 @@ static void test_through_the_appliance(void **state)
           .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("appliance")}},
          REFUSAL_NONE,
          REGISTRATION_ENABLED},
-        {"another serial",
-         {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SB"), 1}},
-         REFUSAL_OTHER_MACHINE,
-         REGISTRATION_ENABLED},
-        {"recorded",
-         {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SA"), 1}},
-         REFUSAL_NONE,
-         REGISTRATION_REGISTERED},
-        {"a second one",
-         {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SA"), 2}},
-         REFUSAL_REGISTRATION_EXISTS,
-         REGISTRATION_REGISTERED},
+        {"another serial", RECORD("SB", 1), REFUSAL_OTHER_MACHINE, REGISTRATION_ENABLED},
+        {"recorded", RECORD("SA", 1), REFUSAL_NONE, REGISTRATION_REGISTERED},
+        {"a second one", RECORD("SA", 2), REFUSAL_REGISTRATION_EXISTS, REGISTRATION_REGISTERED},
         {"handed over",
          {.type = COMMAND_REGISTRATION_HAND_OVER,
           .body.registration_hand_over = {1, NODE_A, TEXT("SA")}},
@@ -498,6 +492,58 @@ static void test_through_the_appliance(void **state)
         CHECK_U64(view.state, rows[i].after);
         arena_release(&arena);
     }
+    fixture_close(&fixture);
+}
+
+/* Each cluster has a module of its own, even in one organisation. A module is on no machine. */
+static void test_leftovers_of_other_clusters(void **state)
+{
+    struct registration_leftover brought[] = {
+        {.through = TEXT("relay"),
+         .region = TEXT("EUROPE"),
+         .serial = TEXT("SA"),
+         .mark = 1,
+         .cluster_id = TEXT("x")},
+        {.through = TEXT("relay"),
+         .region = TEXT("EUROPE"),
+         .serial = TEXT("SA"),
+         .mark = 2,
+         .cluster_id = TEXT("y")},
+        {.through = TEXT("connector"),
+         .region = TEXT("EUROPE"),
+         .serial = TEXT("SA"),
+         .mark = 3,
+         .cluster_id = TEXT("x")},
+        {.through = TEXT("connector"),
+         .region = TEXT("EUROPE"),
+         .serial = TEXT("sa"),
+         .mark = 4,
+         .cluster_id = TEXT("y")},
+    };
+    struct command init = cluster_init_command();
+    struct registration_view view;
+    struct codec_list unpacked;
+    struct buffer packed = {0};
+    struct arena arena = {0};
+    struct fixture fixture;
+    (void)state;
+    fixture_open(&fixture);
+    init.body.cluster_init.member.level = STORE_LEVEL;
+    init.body.cluster_init.leftovers = (struct codec_list){.items = brought, .count = 4};
+    CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+    read_registration(&fixture, &arena, &view);
+    CHECK_U64(view.leftovers.count, 3);
+
+    CHECK_OK(store_leftovers_pack(fixture.store, slice_of("SA"), 1, &packed));
+    CHECK_OK(store_leftovers_unpack(buffer_slice(&packed), &arena, &unpacked));
+    CHECK_U64(unpacked.count, 1);
+    CHECK_OK(store_leftovers_filter(fixture.store, &arena, &unpacked));
+    CHECK_U64(unpacked.count, 0);
+    packed.size--;
+    CHECK_U64(store_leftovers_unpack(buffer_slice(&packed), &arena, &unpacked).code,
+              STATUS_INVALID);
+    buffer_release(&packed);
+    arena_release(&arena);
     fixture_close(&fixture);
 }
 
@@ -643,6 +689,7 @@ int main(void)
         cmocka_unit_test(test_through_the_appliance),
         cmocka_unit_test(test_through_a_connector),
         cmocka_unit_test(test_through_a_relay),
+        cmocka_unit_test(test_leftovers_of_other_clusters),
         cmocka_unit_test(test_forget_keeps_the_device_id_only),
         cmocka_unit_test(test_machine_is_found_by_its_serial),
         cmocka_unit_test(test_leftovers_are_limited),
