@@ -18,6 +18,21 @@ RETIRED = {
     r"kept aside": "set aside",
     r"in this time\b": "in this period",
 }
+RETIRED_JAPANESE = {
+    r"辞書|ディクショナリー": "ディクショナリ",
+    r"インジケータ(?!ー)": "インジケーター",
+    r"保持(する)?(期間|期限|日数)|保管期間": "保存期間",
+    r"ログアウト|ログオン|(muster|画面|ノード) ?(に|へ)ログイン": "サインイン, サインアウト",
+    r"(アプライアンス|ゲートウェイ)(に|へ|への)サインイン": "ログイン",
+    r"監視対象|オブザーバブル": "観測対象",
+    r"事例集": "ケースブック",
+    r"リージョン": "地域",
+    r"(?<![ァ-ー])ロール(?![ァ-ー])": "権限",
+    r"検疫": "隔離",
+    r"クォーラム": "定足数",
+    r"(クラスタ|サーバ|フィルタ|フォルダ|オペレータ|コネクタ|ブラウザ)ー": "it without the last ー",
+    r"(ユーザ|ヘッダ|メンバ)(?!ー)": "it with a last ー",
+}
 SOURCES = ("client/muster/**/*.c", "client/web/*.c", "server/handlers/*.c", "server/health/*.c",
            "protocol/include/protocol/method_table.h")
 TERMINAL = "client/muster/access/audit_text.c"
@@ -31,12 +46,13 @@ def c_texts(source: str) -> list[str]:
 
 
 def page_texts(source: str) -> list[str]:
-    return re.findall(r": \[\s*'([^']*)'", source)
+    """Both languages."""
+    return re.findall(r": \[\s*'([^']*)'", source) + re.findall(r"'([^'\n]*)',?\s*\]", source)
 
 
 def retired(texts: list[str]) -> Iterator[str]:
     for text in texts:
-        for pattern, instead in RETIRED.items():
+        for pattern, instead in (RETIRED | RETIRED_JAPANESE).items():
             if re.search(pattern, text, re.IGNORECASE):
                 yield f'"{text}": say "{instead}"'
 
@@ -60,11 +76,11 @@ def without_infinitive(terminal: str) -> Iterator[str]:
 
 def can_fail() -> bool:
     wrong = c_texts('/* "given up" */ f("it is under "\n  "way", \'"\', "fine");')
-    wrong += page_texts("a: ['What helps', ''],")
+    wrong += page_texts("a: ['What helps', '保持期間'], b: ['Scroll', 'スクロール'],")
     rows = "ROW(COMMAND_A, 1, a, 1, TEXT, name) ROW(COMMAND_B, 2, b, 1, NONE, -)"
     verbs = '{"a", "*", "ran *"},\n{"b", "*", "took *"},\n{"took", "take"},'
     return [len(list(found)) for found in (retired(wrong), unworded(rows, "", ""), without_infinitive(verbs))] == [
-        2, 2, 1]
+        3, 2, 1]
 
 
 def main(tree: pathlib.Path) -> int:

@@ -315,7 +315,7 @@ test('a case names the scopes that it waits for, and its observables can be copi
       await page.getByRole('cell', { name }).first().waitFor();
     }
     await page.locator('main .obs button').first().click();
-    await page.getByRole('dialog').getByTitle('no verdicts. Missing scope: enrich').waitFor();
+    await page.getByRole('dialog').getByTitle('no verdicts. Missing scope: Enrich:Read').waitFor();
   });
 });
 

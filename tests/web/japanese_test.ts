@@ -103,7 +103,7 @@ test('Japanese: the stored error of a registration is worded, and keeps the word
     ],
     [
       'deregistration pending: the API client lacks the scope integration',
-      /完了していません。API クライアントにスコープ integration が/,
+      /完了していません。API クライアントにスコープ「統合 \(Integration\)」が/,
     ],
     ['the API client belongs to EUROPE, and the registration to AMERICAS', /ヨーロッパのものですが.*アメリカです。/],
   ] as const;

@@ -13,7 +13,7 @@ import { dayRuns, joinDays } from '../../client/web/page/src/pages/flow_days';
 import { criterion } from '../../client/web/page/src/pages/search_key';
 import { decodeHost } from '../../client/web/page/src/show/punycode';
 import type { Flow } from '../../client/web/page/src/wire/types';
-import { actorName, auditSentence, infinitive, isRefusal } from '../../client/web/page/src/words/audit_text';
+import { auditSentence, infinitive, isRefusal, shortActor } from '../../client/web/page/src/words/audit_sentence';
 import { sentences } from '../../client/web/page/src/words/sentences';
 import { dist } from './harness';
 import { sketch } from './mock/sketch';
@@ -93,7 +93,7 @@ test('entries of the audit log read as sentences', () => {
     assert.equal(sentences[`did_${name}` as 'did_case_add'][0].replace('{target}', text), expected);
   }
   const actors = ['uid 0', 'uid 1000', 'operator admin', 'operator root', 'operator muster', 'muster'];
-  assert.deepEqual(actors.map(actorName), ['root', 'uid 1000', 'admin', 'operator root', 'operator muster', 'muster']);
+  assert.deepEqual(actors.map(shortActor), ['root', 'uid 1000', 'admin', 'operator root', 'operator muster', 'muster']);
 });
 
 test('a refused command is not worded as done', () => {

@@ -1,6 +1,6 @@
 /*
  * Entries of the audit log in words. What is stored is hash-chained and must be the same on every
- * version, so it is reworded for display. The page has the same sentences in words/audit_text.ts.
+ * version, so it is reworded for display. The page has the same sentences in words/audit_sentence.ts.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

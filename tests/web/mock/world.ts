@@ -440,7 +440,7 @@ export const states: Record<string, (world: World) => void> = {
   'inspect scope only': world => {
     const features = [
       { feature: 'casebook', available: false, missing: 'casebook' },
-      { feature: 'pivot_menu', available: false, missing: 'enrich' },
+      { feature: 'pivot_menu', available: false, missing: 'enrich:read' },
     ] as const;
     world.clients = [client('main', { scopes: 'inspect', features: [...features] })];
     for (const one of world.cases) {

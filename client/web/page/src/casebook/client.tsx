@@ -46,9 +46,9 @@ export const portalOf = (region: Region) => portalUrl.value || `https://${region
 
 /* The scopes that each use needs. */
 const scopeSets = [
-  ['scopes_full', ['casebook', 'enrich', 'private_intel', 'response', 'inspect']],
-  ['scopes_casebook', ['casebook', 'private_intel', 'inspect']],
-  ['scopes_pivot', ['enrich', 'response']],
+  ['scopes_full', ['casebook', 'enrich:read', 'private_intel', 'response', 'inspect:read']],
+  ['scopes_casebook', ['casebook', 'private_intel', 'inspect:read']],
+  ['scopes_pivot', ['enrich:read', 'response']],
 ] as const;
 
 const featuresOf = (client: Credential | undefined) =>

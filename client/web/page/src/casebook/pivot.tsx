@@ -20,6 +20,7 @@ import type { Observable, PivotAction, PivotAnswer, PivotLink } from '../wire/ty
 import { actorName } from '../words/audit_text';
 import { mailAndWeb } from '../words/counts';
 import { errorWords, outcomeText } from '../words/trouble';
+import { valueName } from '../words/values';
 import { number, t, word } from '../words/words';
 import { add, choosingCase, current } from './current';
 import { ActOnRecord, type RecordAct } from './held_act';
@@ -164,7 +165,7 @@ function Modules({ of, reply, act, more }: ModulesProps) {
     };
     return (
       <div class="modules">
-        <p>{t('pivot_withheld', { omitted: reply.withheld })}</p>
+        <p>{t('pivot_withheld', { omitted: valueName('omitted', reply.withheld) })}</p>
         <button type="button" class="it" data-item onClick={send}>
           <Icon name="search" />
           <span>{t('send_anyway')}</span>

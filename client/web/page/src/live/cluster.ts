@@ -7,6 +7,7 @@ import { computed, signal } from '@preact/signals';
 import { plain } from '../show/foreign';
 import { exists } from '../wire/session';
 import type { Appliance, ClusterStatus, Credential, Method } from '../wire/types';
+import { scopeNames } from '../words/values';
 import { t } from '../words/words';
 
 export const cluster = signal<ClusterStatus | undefined>(undefined);
@@ -40,9 +41,9 @@ export function has(feature: 'casebook' | 'pivot_menu'): boolean {
   return exists(asks[feature]) && (available ?? false);
 }
 
-/* Scopes that the client in use lacks for a feature, as the daemon lists them. */
+/* Scopes that the client in use lacks for a feature, by their names in the portal. */
 export function lacks(feature: 'casebook' | 'pivot_menu'): string {
-  return apiClient.value?.features.find(one => one.feature === feature)?.missing ?? '';
+  return scopeNames(apiClient.value?.features.find(one => one.feature === feature)?.missing ?? '');
 }
 
 /* The node lists members by their ids, which mean nothing to people. */

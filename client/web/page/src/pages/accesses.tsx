@@ -12,6 +12,7 @@ import { refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import type { Access, AccessGap, Params } from '../wire/types';
 import { actorName } from '../words/audit_text';
+import { storedText } from '../words/stored';
 import { parts, sentenceFor, t, word } from '../words/words';
 import { Failed } from './freshness';
 import { TimeMenu } from './time_menu';
@@ -36,16 +37,22 @@ function Gap({ node, cause, at, count, detail }: AccessGap) {
   );
 }
 
+/* A search stays as it was typed. Any other target begins with muster's word for what was read. */
+const targetOf = ({ action, target = '' }: Access) =>
+  action === 'search' ? target : target.replace(/^\S+/, first => storedText('access', first));
+
 function Entry({ of }: { of: Access }) {
+  const target = targetOf(of);
+  const actor = of.actor === 'cloud' ? t('the_cloud') : actorName(of.actor ?? '');
   return (
     <tr>
       <td class="dim nowrap">
         <Moment at={of.at} />
       </td>
-      <td class="nowrap">{of.actor ? <Foreign text={actorName(of.actor)} max={64} /> : t('access_unknown')}</td>
+      <td class="nowrap">{actor ? <Foreign text={actor} max={64} /> : t('access_unknown')}</td>
       <td class="nowrap">{word('access', of.action)}</td>
       <td>
-        {of.target ? <Foreign text={of.target} max={of.target.length} /> : t('access_everything')}
+        {target ? <Foreign text={target} max={target.length} /> : t('access_everything')}
         {(of.since || of.until) && (
           <span class="dim nowrap">
             {' ('}
@@ -54,7 +61,7 @@ function Entry({ of }: { of: Access }) {
         )}
       </td>
       <td class="dim wide">
-        <Foreign text={of.origin ?? ''} max={64} />
+        <Foreign text={storedText('origin', of.origin ?? '')} max={64} />
       </td>
       <td class="dim wide">
         <Foreign text={of.node ?? ''} max={64} />

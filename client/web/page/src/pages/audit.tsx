@@ -12,7 +12,9 @@ import { address, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { exists } from '../wire/session';
 import type { AuditLine, Time } from '../wire/types';
-import { actorName, auditSentence, infinitive, isRefusal } from '../words/audit_text';
+import { auditSentence, infinitive, isRefusal } from '../words/audit_sentence';
+import { actorName, commentText, failureText, targetText } from '../words/audit_text';
+import { storedText } from '../words/stored';
 import { parts, sentenceFor, t } from '../words/words';
 import { Accesses } from './accesses';
 import { Failed, Freshness } from './freshness';
@@ -64,24 +66,25 @@ export function useLatest(count: number): Reply<AuditLine[]> {
 export function Deed({ line }: { line: AuditLine }) {
   const [name, text] = auditSentence(line.command, line.target ?? '');
   const sentence = sentenceFor('did', name) as 'did_credential_put' | undefined;
-  const target = <Foreign text={text} max={200} />;
+  const target = <Foreign text={targetText(line.command, text)} max={200} />;
   const [start, ...rest] = sentence ? parts(sentence, { target }) : [`${line.command.replaceAll('_', ' ')} `, target];
+  const failure = failureText(line.outcome);
   const refused = isRefusal(line.outcome);
   return (
     <>
       {refused ? parts('tried_to', { deed: [infinitive(String(start)), ...rest] }) : [start, ...rest]}
-      {(refused || line.outcome === 'failed') && (
+      {failure && (
         <>
           {': '}
-          <span class="tag">
-            <Foreign text={refused ? t('was_refused', { name: line.outcome }) : line.outcome} max={200} />
+          <span class="tag prose">
+            <Foreign text={failure} max={200} />
           </span>
         </>
       )}
       {line.comment && (
         <span class="dim">
           {' – '}
-          <Foreign text={line.comment} max={200} />
+          <Foreign text={commentText(line)} max={200} />
         </span>
       )}
     </>
@@ -114,7 +117,7 @@ export function Deeds({ lines, briefly }: { lines: AuditLine[]; briefly?: boolea
               <Deed line={line} />
             </td>
             <td class="dim wide">
-              <Foreign text={line.origin} max={64} />
+              <Foreign text={storedText('origin', line.origin ?? '')} max={64} />
             </td>
           </tr>
         ))}

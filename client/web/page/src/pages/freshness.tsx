@@ -6,6 +6,7 @@
 import { useEffect } from 'preact/hooks';
 import { knownUntil, silent } from '../live/events';
 import { joinNotes, noted } from '../live/notes';
+import { now } from '../live/now';
 import type { Reply } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
@@ -31,9 +32,11 @@ export function Freshness({ reply, age = 0 }: { reply: Asked; age?: number | und
   }
   const at = reply.at - age;
   const old = silent.value || age > 5000 || reply.error;
+  const known = Math.max(at, knownUntil.value);
+  const fresh = now.value - known < 5000 ? t('just_updated') : t('up_to_date', { ago: ago(known) });
   return (
     <span class="dim" data-fresh={old ? 'no' : 'yes'}>
-      {old ? t('as_of', { time: moment(new Date(at)) }) : t('up_to_date', { ago: ago(Math.max(at, knownUntil.value)) })}
+      {old ? t('as_of', { time: moment(new Date(at)) }) : fresh}
     </span>
   );
 }

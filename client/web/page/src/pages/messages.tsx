@@ -22,6 +22,7 @@ import { messagesFile } from '../wire/files';
 import { exists } from '../wire/session';
 import type { MessageRecord, Records, Search, StoredRecord, Term } from '../wire/types';
 import { messagesIn } from '../words/counts';
+import { valueName } from '../words/values';
 import { number, t, word } from '../words/words';
 import { Affected } from './affected';
 import { Failed, Freshness, feedCommand } from './freshness';
@@ -302,7 +303,7 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
 }
 
 export function Chip({ name, value }: { name: string; value: string }) {
-  const shown = name === 'class' ? word(name, value) : name === 'serial' ? applianceName(value) : value;
+  const shown = name === 'class' ? word(name, value) : name === 'serial' ? applianceName(value) : valueName(name, value);
   return (
     <span class="chip">
       <span class="dim">{word('key', name)}</span>

@@ -18,6 +18,7 @@ import { reportFile } from '../wire/files';
 import { exists } from '../wire/session';
 import { code, type Flow, type FlowStep, type Observable, type Params, type TopValue } from '../wire/types';
 import type { MailClass } from '../wire/unions';
+import { valueName } from '../words/values';
 import { number, t, word } from '../words/words';
 import { classes, FlowChart, sumOf } from './charts';
 import { dayRuns, joinDays, joinParts } from './flow_days';
@@ -92,7 +93,7 @@ function textOf(kind: Key, { value, label }: TopValue, view: View): string {
   if (kind === 'disposition') {
     return word(view.direction === 'web' ? 'web' : 'outcome', value);
   }
-  return kind === 'serial' ? applianceName(value) : label || value;
+  return kind === 'serial' ? applianceName(value) : label || valueName(kind, value);
 }
 
 function TopRow({ kind, one, view, verdicts }: { kind: Key; one: TopValue; view: View; verdicts: boolean }) {
@@ -190,12 +191,12 @@ function TopTable({ view, kind, title, about, all, brief, by = 'threats' }: TopP
           <thead>
             <tr>
               <th>{word('key', addressKey(kind))}</th>
-              {verdicts && <th class="wide w-l">{t('verdict')}</th>}
-              <th class="num w-m">{t(web ? 'blocked' : 'threats')}</th>
-              {!web && <th class="num wide w-l">{t('threats_delivered')}</th>}
+              {verdicts && <th class="wide w-verdict">{t('verdict')}</th>}
+              <th class="num w-m">{t(web ? 'blocked' : 'threat_count')}</th>
+              {!web && <th class="num wide w-delivered">{t('threats_delivered')}</th>}
               <th class="num w-m">{t(web ? 'requests' : 'messages')}</th>
               {hasShares && <th class="num w-share">{t('share')}</th>}
-              <th class="num wide w-m">{t('last_seen')}</th>
+              <th class="num wide w-l">{t('last_seen')}</th>
             </tr>
           </thead>
           <tbody>

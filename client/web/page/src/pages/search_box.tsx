@@ -15,6 +15,7 @@ import { call } from '../wire/call';
 import { exists } from '../wire/session';
 import type { Offer, Term } from '../wire/types';
 import { mailAndWeb } from '../words/counts';
+import { valueName } from '../words/values';
 import { parts, t, word } from '../words/words';
 import { addressKeyOfText, anyOfLines, criterion, queryOfText, textKeys } from './search_key';
 
@@ -99,7 +100,7 @@ export function TermChip({ term: { values, excludes, without } }: { term: Term }
         at > 0 && <span class="dim">{t('search_or')}</span>,
         key !== values[at - 1]?.key && <span class="dim">{nameOf(key)}</span>,
         <b>
-          <Foreign text={value} max={100} short />
+          <Foreign text={valueName(addressKeyOfText(key), value)} max={100} short />
         </b>,
       ])}
       <Button
@@ -127,7 +128,7 @@ function offerText({ change, key, value: text, count }: Offer) {
     case 'near_miss':
       return value;
     default:
-      return [<span class="dim">{nameOf(key)} </span>, value];
+      return [<span class="dim">{nameOf(key)} </span>, <Foreign text={valueName(addressKeyOfText(key), text)} max={80} short />];
   }
 }
 

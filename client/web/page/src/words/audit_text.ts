@@ -1,105 +1,36 @@
 /*
- * Entries of the audit log in words. What is stored is hash-chained and must be the same on every version, so it is
- * reworded here. The terminal has the same sentences in client/muster/access/audit_text.c.
+ * The values of an audit entry in the language chosen: actor, target, outcome and comment.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import type { AuditLine } from '../wire/types';
+import { isRefusal, shortActor } from './audit_sentence';
+import { codedText, isJapanese, rowOf } from './coded';
+import { storedText } from './stored';
+import { valueName } from './values';
+import { t } from './words';
 
-/* Commands whose target selects another sentence: the command, the target, the sentence after did_. */
-const variants: [string, RegExp, string][] = [
-  ['export_consent', /^disable$/, 'export_disable'],
-  ['export_pause', /^resume$/, 'export_resume'],
-  ['member_quarantine', /^(.*) \(back\)$/, 'member_return'],
-  ['action_settle', /^action (\d+): done$/, 'action_settle'],
-  ['action_settle', /^action (\d+): failed$/, 'action_failed'],
-  ['action_settle', /^action (\d+): .*$/, 'action_unknown'],
-  ['remedy_settle', /^action (.+): done$/, 'remedy_settle'],
-  ['remedy_settle', /^action (.+): failed$/, 'action_failed'],
-  ['remedy_settle', /^action (.+): .*$/, 'action_unknown'],
-];
+export const actorName = (actor: string) => storedText('actor', shortActor(actor));
 
-/* Commands whose target is a labelled number, such as "casebook 3"; their sentences have the label. */
-const numbered =
-  /^(alert_close|case_(add|drop|edit|note|remove|close|reopen|assign)|dead_letter_.*|key_(rotate|reseal)|level_raise|pending_discard|recovery_key_take|settings_set)$/;
+export const targetText = (command: string, target: string) =>
+  command === 'export_omit' ? valueName('omitted', target) : storedText(command, target);
 
-/* By bit, from the lowest. */
-const omissions = ['subjects', 'recipients', 'internal', 'web-urls'];
-
-/* The name of an entry's sentence, without did_, and the text for its hole. */
-export function auditSentence(command: string, target: string): [string, string] {
-  for (const [of, pattern, sentence] of variants) {
-    const match = of === command ? pattern.exec(target) : null;
-    if (match) {
-      return [sentence, match[1] ?? ''];
-    }
+/* Empty for what was done. */
+export function failureText(outcome: string): string {
+  if (!isRefusal(outcome)) {
+    return outcome === 'failed' ? t('was_failed') : '';
   }
-  if (command === 'export_omit') {
-    const bits = Number(target.replace('omitted ', ''));
-    return [command, omissions.filter((_, bit) => bits & (1 << bit)).join(',') || 'nothing'];
-  }
-  return [command, numbered.test(command) ? target.replace(/^[a-z ]+(?=\d)/, '') : target];
+  const code = `refusal.${outcome}`;
+  return t('was_refused', { name: isJapanese() && rowOf(code) ? codedText({ code }) : outcome });
 }
 
-/* How an English sentence begins, and how it does after "tried to". The first that matches is used. */
-const verbs = Object.entries({
-  'added or updated': 'add or update',
-  added: 'add',
-  asked: 'ask',
-  changed: 'change',
-  closed: 'close',
-  confirmed: 'confirm',
-  'could not register': 'record a failure to register',
-  created: 'create',
-  deleted: 'delete',
-  deregistered: 'deregister',
-  disabled: 'disable',
-  discarded: 'discard',
-  edited: 'edit',
-  enabled: 'enable',
-  forgot: 'forget',
-  handed: 'hand',
-  initialised: 'initialise',
-  mirrored: 'mirror',
-  paused: 'pause',
-  raised: 'raise',
-  're-encrypted': 're-encrypt',
-  recorded: 'record',
-  recovered: 'recover',
-  refused: 'refuse',
-  registered: 'register',
-  removed: 'remove',
-  renewed: 'renew',
-  reopened: 'reopen',
-  requested: 'request',
-  Response: 'record that response',
-  resumed: 'resume',
-  retried: 'retry',
-  retrieved: 'retrieve',
-  returned: 'return',
-  revoked: 'revoke',
-  saved: 'save',
-  selected: 'select',
-  sent: 'send',
-  started: 'start',
-  tested: 'test',
-  took: 'take',
-  trimmed: 'trim',
-  updated: 'update',
-});
-
-/* "delete case 7" for "deleted case 7". Japanese sentences have no tense, and stay as they are. */
-export function infinitive(sentence: string): string {
-  const verb = verbs.find(([past]) => sentence.startsWith(`${past} `));
-  return verb ? verb[1] + sentence.slice(verb[0].length) : sentence;
-}
-
-/* Every other outcome is the name of a refusal. */
-export const isRefusal = (outcome: string) => !['', 'done', 'failed'].includes(outcome);
-
-/* "root" for "uid 0", "anna" for "operator anna". A user named root or muster keeps the prefix, to be told apart. */
-export function actorName(actor: string): string {
-  if (actor === 'no certificate') {
-    return 'joining node';
+/* muster writes the comment of a join. Any other is a user's. */
+export function commentText({ command, comment = '' }: AuditLine): string {
+  if (command !== 'member_admit' && command !== 'join_refuse') {
+    return comment;
   }
-  return actor === 'uid 0' ? 'root' : actor.replace(/^operator (?!(root|muster)$)/, '');
+  return comment
+    .split(/; (?=knows of a registration)/)
+    .map(part => storedText('admission', part))
+    .join('; ');
 }
