@@ -226,7 +226,7 @@ function shown(world: World, one: Case, who: Person): Case {
       days,
     };
   });
-  return sketch({ ...one, observables: counted, current: world.current.get(who.name) === one.id });
+  return sketch({ ...one, observables: counted, current: !one.closed && world.current.get(who.name) === one.id });
 }
 
 function caseOf(world: World, id: string | undefined, who: Person): Case {
@@ -688,7 +688,7 @@ function caseMethods(world: World) {
     saved: one.saved,
     closed: one.closed ?? null,
     owner: one.owner ?? '',
-    current_of: [...world.current].filter(([, id]) => id === one.id).map(([name]) => name),
+    current_of: [...world.current].filter(([, id]) => id === one.id && !one.closed).map(([name]) => name),
   });
   const handle = (id: string | undefined, who: Person, what: string, to: Partial<Case>) => {
     const one = Object.assign(caseOf(world, id, who), to);

@@ -46,10 +46,15 @@ export function newTitle(): string {
   return t('case_title', { day: fullDay(now), time: clock(now) });
 }
 
+/* A closed case is nobody's current one: what is added next belongs into a new case. */
+export function follow(chosen: Case): void {
+  current.value = chosen.closed ? null : chosen;
+}
+
 /* A case as an answer has it; the widget follows if it is the current one. */
 export function took(change: CaseChange): Case {
-  if (change.case.current) {
-    current.value = change.case;
+  if (change.case.current || change.case.id === current.value?.id) {
+    follow(change.case);
   }
   return change.case;
 }
@@ -73,9 +78,9 @@ async function addMany(id: string, observables: Observable[]): Promise<CaseChang
   return change as CaseChange;
 }
 
-export async function newCase(observables: Observable[]): Promise<Case> {
+export async function newCase(observables: Observable[], title = newTitle()): Promise<Case> {
   const all = observables.map(bare);
-  const made = took(await call('case.new', { title: newTitle(), observables: all.slice(0, CALL_MAX), current: true }));
+  const made = took(await call('case.new', { title, observables: all.slice(0, CALL_MAX), current: true }));
   current.value = made;
   if (all.length > CALL_MAX) {
     await addMany(made.id, all.slice(CALL_MAX));

@@ -22,7 +22,7 @@ import { mailAndWeb } from '../words/counts';
 import { errorWords, outcomeText } from '../words/trouble';
 import { valueName } from '../words/values';
 import { number, t, word } from '../words/words';
-import { add, choosingCase, current } from './current';
+import { add, choosingCase, current, newCase } from './current';
 import { ActOnRecord, type RecordAct } from './held_act';
 import { Item } from './menu_item';
 import { MessageMenu } from './message_menu';
@@ -307,10 +307,15 @@ function Open({ of, anchor, next }: { of: Observable; anchor: Element; next: (ne
         {!isAddress(of) && <Says of={of} />}
         <Done of={of} />
       </div>
+      {change && current.value && (
+        <Item icon="book" short="A" act={() => add([of])}>
+          {t('add_to_current')}
+        </Item>
+      )}
       {change && (
         <div class="two">
-          <Item icon="book" short="A" act={() => add([of])}>
-            {current.value ? t('add_to_current') : t('add_to_new')}
+          <Item icon="plus" {...(current.value ? {} : { short: 'A' })} act={() => newCase([of])}>
+            {t('add_to_new')}
           </Item>
           <Item
             short="N"

@@ -18,7 +18,7 @@ import { exists, mayCall } from '../wire/session';
 import { type Case, type CaseBrief, type CloudCase, code, type Observable } from '../wire/types';
 import { number, t } from '../words/words';
 import { ClientDialog } from './client';
-import { askingForClient, choosingCase, current, newCase, openWidget, took, tryAdd, widgetOpen } from './current';
+import { askingForClient, choosingCase, current, follow, newCase, openWidget, took, tryAdd, widgetOpen } from './current';
 import { FoundInText } from './found';
 import { DRAGGED, PivotButton, VerdictMark } from './observable';
 import { safeLink } from './pivot';
@@ -33,14 +33,14 @@ export function useCurrentCase(): void {
     if (error && (error.code === code.notFound || error.code >= code.refused)) {
       current.value = null;
     } else if (value) {
-      current.value = value;
+      follow(value);
     }
   }, [at, error]);
 }
 
 export async function makeCurrent(id: string): Promise<void> {
   await call('case.current', { case: id });
-  current.value = await call('case.show', { case: id });
+  follow(await call('case.show', { case: id }));
 }
 
 export function openCasebook(): void {
@@ -119,7 +119,8 @@ export function Investigate({ of }: { of: Case }) {
 }
 
 function CaseMenu() {
-  const list = useReply('case.list', { limit: 8 }, ['cases']).value?.cases ?? [];
+  const cases = useReply('case.list', { limit: 100 }, ['cases']).value?.cases ?? [];
+  const list = cases.filter(one => !one.closed).slice(0, 8);
   const title = current.value?.title ?? t('no_case');
   return (
     <Menu
@@ -244,16 +245,16 @@ function Widget() {
   );
 }
 
-/* Ours first, then, when asked for, the organisation's. */
+/* The text is the title of a new case, and finds existing ones: ours first, then, when asked for, the organisation's. */
 function ChooseCase({ observables }: { observables: Observable[] }) {
   const [text, setText] = useState('');
-  const [picked, setChosen] = useState('');
-  const chosen = picked || (text ? '' : NEW_CASE);
+  const [chosen, setChosen] = useState(NEW_CASE);
+  const title = text.trim();
   const [theirs, setTheirs] = useState<CloudCase[]>();
   const ours: CaseBrief[] = useReply('case.list', { text, limit: 20 }, ['cases']).value?.cases ?? [];
   const put = async () => {
     if (chosen === NEW_CASE) {
-      await newCase(observables);
+      await newCase(observables, title || undefined);
       return;
     }
     const mirrored = theirs?.find(one => one.cloud_id === chosen);
@@ -266,10 +267,10 @@ function ChooseCase({ observables }: { observables: Observable[] }) {
     await call('case.add', { case: to.id, observables }).then(took);
     tell({ text: t('added', { n: observables.length, title: to.title }) });
   };
-  const row = (id: string, title: string, count: number, more: preact.ComponentChildren, off = false) => (
+  const row = (id: string, name: string, count: number, more: preact.ComponentChildren, off = false) => (
     <label class="tick">
       <input type="radio" name="case" disabled={off} checked={chosen === id} onChange={() => setChosen(id)} />
-      <Foreign text={title} max={80} />
+      <Foreign text={name} max={80} />
       <span class="dim">{t('n_observables', { n: count })}</span>
       <span class="sp" />
       <span class="dim">{more}</span>
@@ -289,9 +290,9 @@ function ChooseCase({ observables }: { observables: Observable[] }) {
       <div class="found">
         <label class="tick">
           <input type="radio" name="case" checked={chosen === NEW_CASE} onChange={() => setChosen(NEW_CASE)} />
-          {t('new_case')}
+          {title ? t('new_case_titled', { title: plain(title, 80) }) : t('new_case')}
         </label>
-        {ours.map(one => row(one.id, one.title, one.count, <Moment at={one.changed} briefly />))}
+        {ours.map(one => row(one.id, one.title, one.count, one.closed ? t('cases_closed') : <Moment at={one.changed} briefly />))}
         {ours.length === 0 && <p class="none">{t('no_case_found')}</p>}
         {theirs?.map(one =>
           row(

@@ -1741,8 +1741,9 @@ export const sentences = {
   /* Casebook */
   casebook_tip: ['Right-click: API client', '右クリック: API クライアント'],
   choose_case: ['Choose the current case', '現在のケースを選ぶ'],
-  no_case: ['No case yet', 'ケースがありません'],
+  no_case: ['No current case', '現在のケースなし'],
   new_case: ['New case', '新しいケース'],
+  new_case_titled: ['New case “{title}”', '新しいケース「{title}」'],
   api_client_menu: ['API client …', 'API クライアント…'],
   edit_case: ['Open the case to edit it', 'ケースを開いて編集'],
   drop_here: ['Drop an observable here, or paste any text', '観測対象をドロップ、または文章を貼り付け'],
