@@ -257,7 +257,7 @@ struct status case_view(struct call *call, uint64_t id, struct rpc_case *out)
         .saved_revision = view.saved_revision,
         .error = view.error,
         .error_coded = view.error_coded,
-        .current = current == id,
+        .current = current == id && view.closed_ms == 0,
         .closed_ms = view.closed_ms,
         .owner = view.owner,
         .observables = view_observables(&call->arena, withheld_view_omitted(call), &view),

@@ -127,7 +127,7 @@ static struct rpc_case_brief view_brief(struct call *call, const struct case_bri
     struct slice *names = arena_alloc(&call->arena, holders->count, sizeof *names);
     size_t count = 0;
     for (size_t i = 0; i < holders->count; i++) {
-        if (items[i].casebook == brief->id) {
+        if (items[i].casebook == brief->id && brief->closed_ms == 0) {
             names[count++] = case_view_name(items[i].actor);
         }
     }
@@ -334,13 +334,28 @@ static struct status match_stored(struct call *call, uint64_t id, struct codec_l
     return status.code == STATUS_NO_MEMORY ? status : OK;
 }
 
+/* The case whose content is to change. A closed one is not current, so it must be named. */
+static struct status find_to_change(struct call *call, struct slice name, uint64_t *out)
+{
+    struct case_view row;
+    struct status status = case_find(call, name, out);
+    if (failed(status) || name.size > 0) {
+        return status;
+    }
+    status = store_case(call->daemon->store, &call->arena, *out, &row);
+    if (!failed(status) && row.closed_ms != 0) {
+        return fail_as(STATUS_NOT_FOUND, CODED_CASE_NOT_CHOSEN(call->caller.actor));
+    }
+    return status;
+}
+
 /* case.add and case.drop: their commands are alike. */
 static struct status change_observables(struct call *call, const struct rpc_case_observables *in,
                                         enum command_type type)
 {
     struct codec_list observables = {0};
     uint64_t id = 0;
-    struct status status = case_find(call, in->casebook, &id);
+    struct status status = find_to_change(call, in->casebook, &id);
     if (!failed(status)) {
         status = in->observables.count == 0
                      ? fail_as(STATUS_INVALID, CODED_CASE_OBSERVABLE_NEEDED())
@@ -378,7 +393,7 @@ struct status handle_case_edit(struct call *call, const struct rpc_case_edit *in
         .title = in->title,
         .description = in->description,
     };
-    struct status status = case_find(call, in->casebook, &edit->casebook);
+    struct status status = find_to_change(call, in->casebook, &edit->casebook);
     if (!failed(status)) {
         status = check_text("the title", in->title, TITLE_UNITS_MAX);
     }
@@ -396,7 +411,7 @@ struct status handle_case_note(struct call *call, const struct rpc_case_note *in
     struct command command = {.type = COMMAND_CASE_NOTE};
     struct case_note *note = &command.body.case_note;
     *note = (struct case_note){.request = in->request_id, .text = in->text};
-    struct status status = case_find(call, in->casebook, &note->casebook);
+    struct status status = find_to_change(call, in->casebook, &note->casebook);
     if (!failed(status)) {
         status = check_text("the note", in->text, MARKDOWN_UNITS_MAX);
     }
@@ -419,7 +434,12 @@ struct status handle_case_current(struct call *call, const struct rpc_case_id *i
     }
     struct command command = {.type = COMMAND_CASE_CURRENT,
                               .body.case_current = {in->request_id, id}};
-    return call_change(call, &command, "it is now the current case");
+    struct case_view row;
+    const bool is_closed =
+        !failed(store_case(call->daemon->store, &call->arena, id, &row)) && row.closed_ms != 0;
+    return call_change(call, &command,
+                       is_closed ? "it is closed, and becomes the current case when it is reopened"
+                                 : "it is now the current case");
 }
 
 struct status handle_case_close(struct call *call, const struct rpc_case_id *in)

@@ -546,9 +546,8 @@ function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
             <Foreign text={of.title} max={TITLE_MAX} />
           </Editable>
         </h1>
-        {of.current ? (
-          <span class="tag a">{t('your_current')}</span>
-        ) : (
+        {of.current && <span class="tag a">{t('your_current')}</span>}
+        {!of.current && !of.closed && (
           <Button
             kind="link"
             does="case.current"
