@@ -66,11 +66,9 @@ static bool is_chosen(struct slice text, struct slice value)
 }
 
 /* What is found in the text, one for each place: a URL stands for its host, too. */
-static struct status add_found(struct cli *cli, struct slice text, bool is_argument,
-                               struct values *values)
+static void add_found(struct cli *cli, struct slice text, struct rpc_pivot_found found,
+                      bool is_argument, struct values *values)
 {
-    struct rpc_pivot_found found = {0};
-    pivot_find(text, &cli->arena, &found);
     const struct rpc_found *items = found.found.items;
     const void *last_place = NULL;
     values->cut = values->cut || found.more;
@@ -84,21 +82,19 @@ static struct status add_found(struct cli *cli, struct slice text, bool is_argum
             add_value(values, items[i].type, items[i].value);
         }
     }
-    return OK;
 }
 
 static struct status add_pasted(struct cli *cli, struct slice text, struct values *values)
 {
     struct pasted_document document;
     const struct status status = pasted_document_read(text, &cli->arena, &document);
-    if (failed(status) || !document.is_known) {
-        return failed(status) ? status : add_found(cli, text, false, values);
+    if (failed(status)) {
+        return status;
     }
-    const struct rpc_found *items = document.found.found.items;
-    values->cut = values->cut || document.found.more;
-    for (size_t i = 0; i < document.found.found.count; i++) {
-        add_value(values, items[i].type, items[i].value);
+    if (!document.is_known) {
+        pivot_find(text, &cli->arena, &document.found);
     }
+    add_found(cli, text, document.found, false, values);
     if (document.unread_count > 0) {
         (void)fprintf(stderr, "note: %zu %s: %s\n", document.unread_count,
                       document.unread_count == 1 ? "indicator was left out"
@@ -116,15 +112,17 @@ static struct status add_argument(struct cli *cli, struct slice text, struct val
         add_value(values, cli_value(cli, "--type"), text);
         return OK;
     }
-    struct status status = add_found(cli, text, true, values);
+    struct rpc_pivot_found found;
+    pivot_find(text, &cli->arena, &found);
+    add_found(cli, text, found, true, values);
     if (!cli->json && values->count == before + 1 && memchr(text.data, '@', text.size) != NULL &&
         slice_equal(values->items[before].type, slice_of("domain"))) {
         (void)fprintf(stderr,
                       "note: %s stands for its domain; for the address, give --type email\n",
                       output_safe(&cli->arena, text));
     }
-    return failed(status) || values->count > before
-               ? status
+    return values->count > before
+               ? OK
                : fail(STATUS_INVALID,
                       "this is not an address, domain, URL or SHA-256: %.*s\nFor another kind, "
                       "name its type: --type email",
