@@ -92,6 +92,7 @@ add_room(protocol
         extract/search_text.c
         extract/search_value.c
         extract/stix_pattern.c
+        extract/text_links.c
         notes/answer_notes.c
     DOOR
         access_messages.h
@@ -113,6 +114,7 @@ add_room(protocol
         json_write.h
         key_table.h
         link.h
+        text_links.h
         mail_report.h
         markdown.h
         method_table.h

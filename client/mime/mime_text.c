@@ -1,5 +1,5 @@
 /*
- * Finding links and addresses in plain text.
+ * Keeping the links and addresses of a mail.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -7,23 +7,16 @@
 
 #include <ctype.h>
 #include <glib.h>
-#include <stdio.h>
-#include <strings.h>
 
 #include "base/typed_text.h"
 #include "protocol/link.h"
-#include "protocol/pivot.h"
+#include "protocol/text_links.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define IDEOGRAPHIC_FULL_STOP 0x3002U
 
 static struct slice between(const char *first, const char *end)
 {
     return (struct slice){first, (size_t)(end - first)};
-}
-
-static bool begins(const char *text, const char *word)
-{
-    return strncasecmp(text, word, strlen(word)) == 0;
 }
 
 /* ---- The fields of a mail ---- */
@@ -169,48 +162,6 @@ void mime_text_add_link(struct mime_reading *reading, struct rpc_reported_mail *
     }
 }
 
-/* Japanese puts no blank after a link. */
-static bool ends_link(const char *at, bool is_enclosed)
-{
-    const unsigned char byte = (unsigned char)*at;
-    if (byte <= ' ' || byte == '<' || byte == '>' || byte == '"') {
-        return true;
-    }
-    return !is_enclosed && (byte == 0xE3 || byte == 0xEF || begins(at, "\u00A0") ||
-                            begins(at, "”") || begins(at, "※"));
-}
-
-/* The first kanji of a sentence that follows a link's last letter or digit without a blank; else `end`. Kanji that
- * begin a part of the link, or stand before another part, belong to the link. */
-static const char *find_sentence(const char *first, const char *end)
-{
-    const char *kanji = first;
-    while (kanji < end && (unsigned char)*kanji < 0x80) {
-        kanji++;
-    }
-    if (kanji == first || kanji == end || !g_ascii_isalnum(kanji[-1]) ||
-        g_unichar_get_script(g_utf8_get_char_validated(kanji, end - kanji)) !=
-            G_UNICODE_SCRIPT_HAN) {
-        return end;
-    }
-    for (const char *at = kanji; at < end; at++) {
-        if (strchr("./?=&#@", *at) != NULL) {
-            return end;
-        }
-    }
-    return kanji;
-}
-
-static bool begins_link(const char *text, const char *at)
-{
-    static const char *const schemes[] = {"http://", "https://", "hxxp://", "hxxps://"};
-    bool found = begins(at, "www.") && (at == text || strchr(" \t\n(<", at[-1]) != NULL);
-    for (size_t i = 0; i < COUNT(schemes) && !found && (*at == 'h' || *at == 'H'); i++) {
-        found = begins(at, schemes[i]);
-    }
-    return found;
-}
-
 /* A browser decodes the percent signs of a host, folds its wide forms and drops what is invisible.
  * The caller frees the result. */
 static char *with_plain_host(struct slice link)
@@ -231,7 +182,7 @@ static char *with_plain_host(struct slice link)
     for (const char *at = folded; *at != '\0'; at = g_utf8_find_next_char(at, NULL)) {
         const gunichar character = g_utf8_get_char(at);
         if (g_unichar_type(character) != G_UNICODE_FORMAT) {
-            g_string_append_unichar(plain, begins(at, "。") ? '.' : character);
+            g_string_append_unichar(plain, character == IDEOGRAPHIC_FULL_STOP ? '.' : character);
         }
     }
     g_string_append(plain, first + host.size);
@@ -240,45 +191,23 @@ static char *with_plain_host(struct slice link)
     return g_string_free(plain, FALSE);
 }
 
-/* Returns its end. */
-static const char *read_link(struct mime_reading *reading, struct rpc_reported_mail *mail,
-                             const char *first, bool is_enclosed)
+struct link_target {
+    struct mime_reading *reading;
+    struct rpc_reported_mail *mail;
+};
+
+static void take_link(void *context, struct slice link)
 {
-    char link[LINK_SIZE_MAX];
-    struct arena arena = {0};
-    const char *end = first;
-    while (!ends_link(end, is_enclosed)) {
-        end++;
-    }
-    /* Outlook writes a link as its text, and then its destination in angle brackets. */
-    if (begins(end, "<http")) {
-        return end;
-    }
-    const char *last = end;
-    const bool has_bracket = memchr(first, '(', (size_t)(end - first)) != NULL;
-    while (!is_enclosed && last > first &&
-           strchr(has_bracket ? ".,;:!?'*]" : ".,;:!?'*])", last[-1]) != NULL) {
-        last--;
-    }
-    if (!is_enclosed) {
-        last = find_sentence(first, last);
-    }
-    (void)snprintf(link, sizeof link, "%s%.*s", begins(first, "www.") ? "http://" : "",
-                   SLICE_ARG(slice_cut(between(first, last), sizeof link - sizeof "http://")));
-    char *plain = with_plain_host(pivot_refang(slice_of(link), &arena));
-    mime_text_add_link(reading, mail, slice_of(plain));
+    const struct link_target *target = context;
+    char *plain = with_plain_host(link);
+    mime_text_add_link(target->reading, target->mail, slice_of(plain));
     g_free(plain);
-    arena_release(&arena);
-    return end;
 }
 
 void mime_text_find_links(struct mime_reading *reading, struct rpc_reported_mail *mail,
                           const char *text)
 {
-    for (const char *at = text; *at != '\0';) {
-        at = begins_link(text, at) ? read_link(reading, mail, at, at > text && at[-1] == '<')
-                                   : at + 1;
-    }
+    text_links_find(slice_of(text), &(struct link_target){reading, mail}, take_link);
 }
 
 void mime_text_add_carried_links(struct mime_reading *reading, struct rpc_reported_mail *mail)

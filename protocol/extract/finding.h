@@ -1,6 +1,6 @@
 /*
  * The second step of finding observables: what a word of a plain text (plain_text.h) is, and how sure that is.
- * Pasted texts and lists of indicators both ask here, and differ only in what they do with the answer.
+ * Pasted texts, lists of indicators and mails all ask here, and differ only in what they do with the answer.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

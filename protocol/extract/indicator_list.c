@@ -9,8 +9,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "indicator_list.h"
+
 #include "indicator_cell.h"
-#include "protocol/indicators.h"
 #include "text_span.h"
 
 /* A longer line is read in pieces. */
@@ -111,6 +112,16 @@ static struct slice take_cell(struct slice *row, char separator)
     }
     *row = after(*row, size < row->size ? size + 1 : size);
     return trim((struct slice){bytes, size}, " \t\r\n\"", " \t\r\n\"");
+}
+
+size_t indicator_list_cell_count(const struct indicator_list *list, struct slice line)
+{
+    const char separator[] = {separator_of(list->layout), '\0'};
+    size_t count = ends_among(line, separator) ? 1 : 0;
+    for (; separator[0] != '\0' && line.size > 0; count++) {
+        (void)take_cell(&line, separator[0]);
+    }
+    return count;
 }
 
 /* Empty for the place 0. */

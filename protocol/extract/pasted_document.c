@@ -6,7 +6,10 @@
 #include "protocol/pasted_document.h"
 
 #include "catalogue/indicators.h"
+#include "finding.h"
+#include "indicator_list.h"
 #include "protocol/indicators.h"
+#include "record/unicode_fold.h"
 #include "text_span.h"
 
 /* A mail, a web page and a log in JSON are refused as lists, but their words are what is meant here. */
@@ -31,42 +34,116 @@ static void add_unread(struct pasted_document *document, struct slice text)
     }
 }
 
-static void add(struct pasted_document *document, struct record_observable one, struct arena *arena)
+static const struct rpc_found *find_value(const struct rpc_pivot_found *found, struct slice value)
 {
-    struct codec_list *list = &document->found.found;
-    struct rpc_found *rows = list->items;
-    if (!slice_equal(one.type, slice_of("email")) &&
-        failed(pivot_normalise(one.type, one.value, arena, &one))) {
-        add_unread(document, one.value);
-        return;
-    }
-    for (size_t i = 0; i < list->count; i++) {
-        if (slice_equal(rows[i].value, one.value)) {
-            return;
+    const struct rpc_found *rows = found->found.items;
+    for (size_t i = 0; i < found->found.count; i++) {
+        if (slice_equal(rows[i].value, value)) {
+            return &rows[i];
         }
     }
-    if (list->count == PIVOT_FOUND_MAX) {
-        document->found.more = true;
+    return NULL;
+}
+
+static void add(struct rpc_pivot_found *found, struct rpc_found one)
+{
+    if (find_value(found, one.value) != NULL) {
         return;
     }
-    rows[list->count++] = (struct rpc_found){
-        .type = one.type, .value = one.value, .internal = one.internal, .stood = one.value};
+    if (found->found.count == PIVOT_FOUND_MAX) {
+        found->more = true;
+        return;
+    }
+    ((struct rpc_found *)found->found.items)[found->found.count++] = one;
+}
+
+static void add_entry(struct pasted_document *document, const struct indicator_entry *entry,
+                      struct arena *arena)
+{
+    for (size_t i = 0; i < entry->indicators.count; i++) {
+        struct record_observable one =
+            ((const struct record_observable *)entry->indicators.items)[i];
+        if (!slice_equal(one.type, slice_of("email")) &&
+            failed(pivot_normalise(one.type, one.value, arena, &one))) {
+            add_unread(document, one.value);
+        } else {
+            add(&document->found,
+                (struct rpc_found){one.type, one.value, one.internal, one.value, {0}});
+        }
+    }
+    if (entry->unread.size > 0) {
+        add_unread(document, entry->unread);
+    }
 }
 
 static void read_table(struct slice table, struct arena *arena, struct pasted_document *out)
 {
     struct indicator_list list = {.text = table};
     struct indicator_entry entry;
-    out->found.found.items = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof(struct rpc_found));
+    out->is_known = true;
     while (!out->found.more && !failed(indicator_list_next(&list, arena, &entry))) {
-        const struct record_observable *indicators = entry.indicators.items;
-        for (size_t i = 0; i < entry.indicators.count; i++) {
-            add(out, indicators[i], arena);
-        }
-        if (entry.unread.size > 0) {
-            add_unread(out, entry.unread);
+        add_entry(out, &entry, arena);
+    }
+}
+
+/* ---- CSV ---- */
+
+/* A cell may hold a user's name or a sentence, so its value is as doubtful as among the words of the text. */
+static void mark_doubts(struct rpc_pivot_found *found, struct slice text, struct arena *arena)
+{
+    struct rpc_found *rows = found->found.items;
+    struct rpc_pivot_found words;
+    pivot_find(text, arena, &words);
+    for (size_t i = 0; i < found->found.count; i++) {
+        const struct slice value = rows[i].value;
+        const struct rpc_found *word = find_value(&words, value);
+        if (word != NULL && word->doubt.size > 0) {
+            rows[i] = *word;
+        } else if (word == NULL && is_listed(rows[i].type, " url domain ")) {
+            const struct slice host = has(value, "://") ? record_url_host(value) : value;
+            const bool has_words = has(host, "xn--") || !unicode_is_ascii(value);
+            rows[i].doubt = slice_of(has_words ? PIVOT_DOUBT_WORDS : finding_of(host).doubt);
         }
     }
+}
+
+/* Takes the rows, which have as many cells as the titles above them. Other lines but comments go to `prose`. */
+static void read_rows(struct slice text, struct arena *arena, struct pasted_document *out,
+                      struct buffer *prose)
+{
+    struct indicator_list list = {.text = text};
+    struct indicator_list before_entry = list;
+    struct indicator_entry entry;
+    size_t title_count = 0;
+    for (; !out->found.more && !failed(indicator_list_next(&list, arena, &entry));
+         before_entry = list) {
+        const struct slice line = {before_entry.text.data, before_entry.text.size - list.text.size};
+        const size_t count = indicator_list_cell_count(&list, line);
+        if (list.layout != before_entry.layout) {
+            title_count = count;
+        } else if (count > 0 && count == title_count) {
+            out->is_known = true;
+            add_entry(out, &entry, arena);
+        } else if (!begins(line, "#")) {
+            buffer_append(prose, line.data, line.size);
+        }
+    }
+}
+
+static void read_csv(struct slice text, struct arena *arena, struct pasted_document *out)
+{
+    struct buffer prose = {0};
+    read_rows(text, arena, out, &prose);
+    if (out->is_known) {
+        struct rpc_pivot_found words;
+        mark_doubts(&out->found, text, arena);
+        pivot_find(arena_copy(arena, buffer_slice(&prose)), arena, &words);
+        for (size_t i = 0; i < words.found.count; i++) {
+            add(&out->found, ((const struct rpc_found *)words.found.items)[i]);
+        }
+        out->found.more |= words.more;
+    }
+    buffer_release(&prose);
 }
 
 struct status pasted_document_read(struct slice text, struct arena *arena,
@@ -74,9 +151,12 @@ struct status pasted_document_read(struct slice text, struct arena *arena,
 {
     struct buffer table = {0};
     const struct status status = indicator_format_convert(text, false, &table);
-    *out = (struct pasted_document){.is_known = !failed(status) && table.size > 0};
-    if (out->is_known) {
+    *out = (struct pasted_document){
+        .found.found.items = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof(struct rpc_found))};
+    if (!failed(status) && table.size > 0) {
         read_table(arena_copy(arena, buffer_slice(&table)), arena, out);
+    } else if (!failed(status)) {
+        read_csv(text, arena, out);
     }
     buffer_release(&table);
     return status.code == STATUS_INVALID && !is_about_indicators(status, text) ? OK : status;

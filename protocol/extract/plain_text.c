@@ -236,6 +236,22 @@ size_t plain_text_dense_end(struct slice text)
     return end;
 }
 
+struct slice plain_text_before_sentence(struct slice word)
+{
+    size_t size = 0;
+    bool has_kana = false;
+    uint32_t letter;
+    for (struct slice rest = word; unicode_next(&rest, &letter);) {
+        if (!is_dense(letter)) {
+            size = word.size - rest.size;
+            has_kana = false;
+        } else if (letter >= 0x3041 && letter <= 0x30FF) {
+            has_kana = true;
+        }
+    }
+    return has_kana ? (struct slice){word.data, size} : word;
+}
+
 /* The size of the longest top-level domain in a dense script that the text begins with, or 0. */
 static size_t top_domain_size(struct slice text)
 {

@@ -6,6 +6,7 @@
 #include "fuzz_input.h"
 #include "protocol/pasted_document.h"
 #include "protocol/pivot.h"
+#include "protocol/text_links.h"
 
 static void check_found(const struct rpc_found *found)
 {
@@ -17,12 +18,19 @@ static void check_found(const struct rpc_found *found)
     arena_release(&arena);
 }
 
+static void check_link(void *context, struct slice link)
+{
+    (void)context;
+    fuzz_must(link.size > 0, "a link is not empty");
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const struct slice text = {.data = data, .size = size};
     struct arena arena = {0};
     struct buffer out = {0};
     struct rpc_pivot_found found;
+    text_links_find(text, NULL, check_link);
     if (size == 0 || size > PIVOT_TEXT_SIZE_MAX || !slice_is_text(text)) {
         return 0; /* Nothing else comes by the RPC. */
     }

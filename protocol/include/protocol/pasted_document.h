@@ -9,7 +9,7 @@
 #include "protocol/pivot.h"
 
 struct pasted_document {
-    /* It is STIX 2 or MISP. Any other text is for pivot_find(). */
+    /* It is STIX 2, MISP, or CSV with titles. Any other text is for pivot_find(). */
     bool is_known;
     /* A mail address has the type "email", and a link does not bring its host. */
     struct rpc_pivot_found found;

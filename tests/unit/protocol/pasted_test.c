@@ -3,7 +3,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "protocol/pasted_document.h"
 #include "protocol/pivot.h"
+#include "protocol/text_links.h"
 #include "scratch.h"
 
 #define DIGEST "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
@@ -127,24 +129,29 @@ static const struct row {
     {"[.][.][.]", ""},
 };
 
+static void check_found(const struct rpc_pivot_found *found, const char *expected)
+{
+    struct buffer said = {0};
+    const struct rpc_found *one = found->found.items;
+    for (size_t i = 0; i < found->found.count; i++) {
+        CHECK(buffer_try_print(&said, "%.*s %.*s%s%s;", SLICE_ARG(one[i].type),
+                               SLICE_ARG(one[i].value), one[i].internal ? "!" : "",
+                               one[i].doubt.size > 0 ? "?" : ""));
+    }
+    CHECK_SLICE(buffer_slice(&said), slice_of(expected));
+    CHECK(!found->more);
+    buffer_release(&said);
+}
+
 static void test_rows(void **state)
 {
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct arena arena = {0};
-        struct buffer said = {0};
         struct rpc_pivot_found found;
         check_row(rows[i].text);
         pivot_find(slice_of(rows[i].text), &arena, &found);
-        const struct rpc_found *one = found.found.items;
-        for (size_t j = 0; j < found.found.count; j++) {
-            CHECK(buffer_try_print(&said, "%.*s %.*s%s%s;", SLICE_ARG(one[j].type),
-                                   SLICE_ARG(one[j].value), one[j].internal ? "!" : "",
-                                   one[j].doubt.size > 0 ? "?" : ""));
-        }
-        CHECK_SLICE(buffer_slice(&said), slice_of(rows[i].found));
-        CHECK(!found.more);
-        buffer_release(&said);
+        check_found(&found, rows[i].found);
         arena_release(&arena);
     }
 }
@@ -205,11 +212,89 @@ static void test_normalise(void **state)
     arena_release(&arena);
 }
 
+static void test_tables(void **state)
+{
+    static const struct row tables[] = {
+        {"ioc,reference\r\na.example,https://blog.example/1\r\nb.example,",
+         "domain a.example;domain b.example;"},
+        {"# "
+         "https://blog.example/"
+         "terms\n種別\t値\t備考\nファイル名\tc.com\t\nip\t192.0.2.1\tb.example",
+         "ip 192.0.2.1;"},
+        {"type,value,to_ids\ndomain,a.example,0\n", ""},
+        {"domain;owner\na.example;taro.yamada\n日本語.jp;\n",
+         "domain a.example;domain taro.yamada?;domain xn--wgv71a119e.jp?;"},
+        {"See b.example\nnote,ioc\n\"x.example,\nseen\",a.example\n\nand c.example",
+         "domain a.example;domain b.example;domain c.example;"},
+        {"Block this IP, domain, and link:\n192.0.2.1 a.example\n", NULL},
+        {"a.example,b.example\nc.example,d.example\n", NULL},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
+        struct arena arena = {0};
+        struct pasted_document document;
+        check_row(tables[i].text);
+        CHECK_OK(pasted_document_read(slice_of(tables[i].text), &arena, &document));
+        CHECK(document.is_known == (tables[i].found != NULL));
+        check_found(&document.found, document.is_known ? tables[i].found : "");
+        arena_release(&arena);
+    }
+}
+
+static void print_link(void *context, struct slice link)
+{
+    buffer_print(context, "%.*s ", SLICE_ARG(link));
+}
+
+static void check_links(struct slice text, const char *expected)
+{
+    struct buffer said = {0};
+    text_links_find(text, &said, print_link);
+    CHECK_SLICE(buffer_slice(&said), slice_of(expected));
+    buffer_release(&said);
+}
+
+static void test_links_of_a_mail(void **state)
+{
+    static const struct row mails[] = {
+        {"詳細はhttps://a.example/xとwww.b.exampleへ", "https://a.example/x http://www.b.example "},
+        {"https://a.example/x에서 请看https://b.example/y，谢谢",
+         "https://a.example/x https://b.example/y "},
+        {"ｈｔｔｐｓ：／／ａ．ｅｘａｍｐｌｅ／ｘです", "https://a.example/x "},
+        {"http://例え.テスト/ログイン/a", "http://例え.テスト/ログイン/a "},
+        {"https://a.example/ご確認ください",
+         "https://a.example/ご確認ください https://a.example/ "},
+        {"(*hxxps[:]//a[.]example/x|y,z_*).", "https://a.example/x|y,z_ "},
+        {"https://shown.example<https://a.example/（ｘ）.>", "https://a.example/（ｘ）. "},
+        {"ann@www.a.example b.example/x ftp://c.example/", ""},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof mails / sizeof mails[0]; i++) {
+        check_row(mails[i].text);
+        check_links(slice_of(mails[i].text), mails[i].found);
+    }
+}
+
+/* Pieces have 256 KiB, and overlap by 8. */
+static void test_a_link_between_pieces(void **state)
+{
+    (void)state;
+    for (int kib = 248; kib <= 256; kib += 4) {
+        struct buffer text = {0};
+        buffer_print(&text, "%0*dhttps://a.example/x。%020000d", kib * 1024 - 12, 0, 0);
+        check_links(buffer_slice(&text), "https://a.example/x ");
+        buffer_release(&text);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_rows),
         cmocka_unit_test(test_stood),
+        cmocka_unit_test(test_tables),
+        cmocka_unit_test(test_links_of_a_mail),
+        cmocka_unit_test(test_a_link_between_pieces),
         cmocka_unit_test(test_limits),
         cmocka_unit_test(test_normalise),
     };

@@ -1,0 +1,116 @@
+/*
+ * Finding the web links of a text, passage by passage. A passage ends at a blank, a quote or an angle bracket.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/text_links.h"
+
+#include "finding.h"
+#include "plain_text.h"
+#include "protocol/link.h"
+#include "protocol/pivot.h"
+#include "text_span.h"
+
+#define PASSAGE_ENDS TEXT_BLANKS "\"<>"
+/* Making a text plain takes many times its size, so a longer passage is read in overlapping pieces. */
+#define PIECE_SIZE_MAX ((size_t)32 * LINK_SIZE_MAX)
+
+struct finder {
+    struct arena arena;
+    void *context;
+    text_links_take take;
+};
+
+static bool begins_link(struct slice text)
+{
+    return begins_among(text, "hHwW") &&
+           (begins(text, "http://") || begins(text, "https://") || begins(text, "www."));
+}
+
+/* From the first link on, or empty. The "www." of an address or of a longer name begins none. */
+static struct slice skip_to_link(struct slice text)
+{
+    for (size_t at = 0; at < text.size; at++) {
+        const struct slice rest = after(text, at);
+        if (begins_link(rest) &&
+            (begins(rest, "http") ||
+             !ends_among((struct slice){text.data, at}, TEXT_LETTERS TEXT_DIGITS ".-_@/="))) {
+            return rest;
+        }
+    }
+    return (struct slice){0};
+}
+
+static void take_link(const struct finder *finder, struct slice link)
+{
+    struct buffer whole = {0};
+    buffer_print(&whole, "%s%.*s", begins(link, "http") ? "" : "http://", SLICE_ARG(link));
+    finder->take(finder->context, slice_cut(buffer_slice(&whole), LINK_SIZE_MAX - 1));
+    buffer_release(&whole);
+}
+
+/* Takes the links that begin in the first `size` bytes. `is_label`: one that ends the piece is only shown. */
+static void read_piece(struct finder *finder, struct slice piece, size_t size, bool is_label)
+{
+    const struct plain_text plain = plain_text_of(piece, &finder->arena);
+    for (struct slice rest = skip_to_link(plain.text); rest.size > 0; rest = skip_to_link(rest)) {
+        const struct slice word = before(rest, PASSAGE_ENDS);
+        const char *source = plain_text_source(&plain, word).data;
+        rest = trim(after(rest, word.size), " ", "");
+        if (source >= (const char *)piece.data + size || (is_label && rest.size == 0)) {
+            break;
+        }
+        const struct slice link = finding_trim(trim(finding_trim(word), "", "*"));
+        const struct slice shorter = plain_text_before_sentence(link);
+        take_link(finder, link);
+        if (shorter.size < link.size && ends_among(shorter, "/=#_-+") && !ends(shorter, "://")) {
+            take_link(finder, shorter);
+        }
+    }
+    arena_release(&finder->arena);
+}
+
+static void read_passage(struct finder *finder, struct slice passage, bool is_label)
+{
+    while (passage.size > PIECE_SIZE_MAX) {
+        size_t size = PIECE_SIZE_MAX - LINK_SIZE_MAX;
+        /* The next piece begins with a whole character. */
+        size += slice_cut(after(passage, size), 4).size;
+        read_piece(finder, (struct slice){passage.data, PIECE_SIZE_MAX}, size, false);
+        passage = after(passage, size);
+    }
+    read_piece(finder, passage, passage.size, is_label);
+}
+
+static bool take_enclosed(struct finder *finder, struct slice passage)
+{
+    const struct slice link = pivot_refang(slice_cut(passage, LINK_SIZE_MAX), &finder->arena);
+    const bool is_link = begins_link(link);
+    if (is_link) {
+        take_link(finder, link);
+    }
+    arena_release(&finder->arena);
+    return is_link;
+}
+
+/* Most passages have no link, and are not worth making plain. */
+static bool may_have_link(struct slice passage)
+{
+    return passage.size > strlen("www.") &&
+           (has(passage, "/") || has(passage, "／") || has(passage, "ww") || has(passage, "WW") ||
+            has(passage, "ｗｗ"));
+}
+
+void text_links_find(struct slice text, void *context, text_links_take take)
+{
+    struct finder finder = {.context = context, .take = take};
+    for (bool is_enclosed = false; text.size > 0; text = after(text, 1)) {
+        const struct slice passage = before(text, PASSAGE_ENDS);
+        text = after(text, passage.size);
+        if (may_have_link(passage) && !(is_enclosed && take_enclosed(&finder, passage))) {
+            /* Outlook writes a link as its label, and then its destination in angle brackets. */
+            read_passage(&finder, passage, begins(text, "<http"));
+        }
+        is_enclosed = begins(text, "<");
+    }
+}
