@@ -8,7 +8,7 @@ import io
 import json
 import os
 
-from testenv.cluster import PASSING, Cluster, World
+from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.rpc import RpcError
 from testenv.wait import Failure, check, wait_for
 
@@ -165,3 +165,17 @@ def test_a_case_on_three_nodes(world: World, cluster: Cluster) -> None:
     copy_in_the_cloud(cluster, number)
     disabled(cluster)
     missing_scopes(cluster, number)
+
+
+def test_a_closed_case_is_not_current(node: Node) -> None:
+    node.muster("case", "create", "Done")
+    node.muster("case", "add", "-", secret="domain,owner,reference\na.example,taro.yamada,b.example\n")
+    node.muster("case", "close")
+    check("no current case" in node.muster("case", "add", "c.example", expect=1), "nothing is filed in it")
+    closed = node.call("case.show")
+    check(not closed["current"] and not node.call("case.list")["cases"][0]["current_of"], f"{closed}")
+    node.muster("case", "add", closed["id"], "d.example")
+    node.muster("case", "reopen")
+    node.muster("case", "add", "e.example")
+    values = sorted(one["value"] for one in node.call("case.show")["observables"])
+    check(values == ["a.example", "d.example", "e.example"], f"{values}")

@@ -8,6 +8,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import type { Problem } from '../../client/web/page/src/wire/types';
+import { englishOn } from './english';
 import { atRest, stage } from './harness';
 import { note } from './mock/notes';
 import { directory } from './mock/organisation';
@@ -286,5 +287,35 @@ test('the notes on what is not stored are Japanese', async () => {
     ]) {
       await page.getByText(said).waitFor();
     }
+  });
+});
+
+test('Japanese: the audit log words what muster stored, and leaves what users wrote', async () => {
+  const rows = [
+    ['entry_see', 'mx1: not_registered', /mx1 \(未登録\)/],
+    ['member_remove', 'b (forced)', /b \(強制\)/],
+    ['registration_choose', 'relay (EUROPE)', /リレー \(ヨーロッパ\)/],
+    ['export_omit', 'omitted 3', /件名、受信者/],
+    ['retention_set', 'blocked 30d', /ブロックされた Web リクエストは 30 日/],
+    ['deletion_confirm', '12 records: records_max 5000', /上限を超過した 12 件/],
+    ['key_rotate', 'key epoch 3: c is no longer a member', /3 \(c が離脱/],
+    ['archive_expire', '9 documents of 2020-01 to 2020-03, older than 90d', /2020-01 から 2020-03 の 9 件/],
+    ['remedy_ask', 'List this URL: https://a.example/x', /a.example\/x をブロックリストに追加/],
+    ['remedy_ask', 'Delete message 8 (MID 7 of mx1) in the quarantine 保留: e@a.example', /mx1 の MID 7.*を削除/],
+    ['join_refuse', 'd', /mx1: 登録済み/, 'the appliance mx1 is registered (the menu offers DEREGISTER)'],
+    ['case_new', 'b (forced)', /「b \(forced\)」/],
+  ] as const;
+  const who = { actor: 'token ci1', origin: '192.0.2.1, API on a', at: '2020-03-15T12:00:00Z' };
+  const lines = rows.map(([command, target, , comment], sequence) => ({
+    ...{ ...who, sequence, command, target, comment },
+    outcome: command === 'case_new' ? 'paused' : 'done',
+  }));
+  await stage.visit({ at: 'audit', ...ja }, async page => {
+    await page.route('**/call/audit.list', route => route.fulfill({ json: { lines } }));
+    await page.reload();
+    for (const [, , expected] of rows) {
+      await page.locator('tr', { hasText: expected }).waitFor();
+    }
+    assert.deepEqual(await englishOn(page, new RegExp(`admin|${stage.mock.world.status.name}`, 'g')), ['b (forced)']);
   });
 });

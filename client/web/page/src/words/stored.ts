@@ -6,8 +6,12 @@
 import { rows } from './catalogue';
 import { codedText, isJapanese, rowOf } from './coded';
 
+const fixedSize = (code: string) => rowOf(code)?.en.replaceAll(/\{\w+\}/g, '').length ?? 0;
+
+/* The most specific first. */
 const forms = Object.keys(rows)
   .filter(code => code.startsWith('stored_'))
+  .sort((a, b) => fixedSize(b) - fixedSize(a))
   .map(code => {
     const source = rowOf(code)
       ?.en.replaceAll(/[.()]/g, '\\$&')
