@@ -18,7 +18,17 @@ import { exists, mayCall } from '../wire/session';
 import { type Case, type CaseBrief, type CloudCase, code, type Observable } from '../wire/types';
 import { number, t } from '../words/words';
 import { ClientDialog } from './client';
-import { askingForClient, choosingCase, current, follow, newCase, openWidget, took, tryAdd, widgetOpen } from './current';
+import {
+  askingForClient,
+  choosingCase,
+  current,
+  follow,
+  newCase,
+  openWidget,
+  took,
+  tryAdd,
+  widgetOpen,
+} from './current';
 import { FoundInText } from './found';
 import { DRAGGED, PivotButton, VerdictMark } from './observable';
 import { safeLink } from './pivot';
@@ -292,7 +302,9 @@ function ChooseCase({ observables }: { observables: Observable[] }) {
           <input type="radio" name="case" checked={chosen === NEW_CASE} onChange={() => setChosen(NEW_CASE)} />
           {title ? t('new_case_titled', { title: plain(title, 80) }) : t('new_case')}
         </label>
-        {ours.map(one => row(one.id, one.title, one.count, one.closed ? t('cases_closed') : <Moment at={one.changed} briefly />))}
+        {ours.map(one =>
+          row(one.id, one.title, one.count, one.closed ? t('cases_closed') : <Moment at={one.changed} briefly />),
+        )}
         {ours.length === 0 && <p class="none">{t('no_case_found')}</p>}
         {theirs?.map(one =>
           row(

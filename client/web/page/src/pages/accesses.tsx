@@ -13,6 +13,7 @@ import { Moment } from '../show/time';
 import type { Access, AccessGap, Params } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { storedText } from '../words/stored';
+import { outcomeText } from '../words/trouble';
 import { parts, sentenceFor, t, word } from '../words/words';
 import { Failed } from './freshness';
 import { TimeMenu } from './time_menu';
@@ -29,7 +30,7 @@ function Gap({ node, cause, at, count, detail }: AccessGap) {
         {parts(sentence, { node: <Foreign text={node} />, time: <Moment at={at ?? null} />, n: count ?? 0 })}{' '}
         {detail && (
           <span class="dim">
-            <Foreign text={detail} max={200} />
+            <Foreign text={outcomeText(detail, undefined)} max={200} />
           </span>
         )}
       </span>
@@ -39,7 +40,7 @@ function Gap({ node, cause, at, count, detail }: AccessGap) {
 
 /* A search stays as it was typed. Any other target begins with muster's word for what was read. */
 const targetOf = ({ action, target = '' }: Access) =>
-  action === 'search' ? target : target.replace(/^\S+/, first => storedText('access', first));
+  action === 'search' ? target : target.replace(/^\S+( list:\w+)?/, start => storedText('access', start));
 
 function Entry({ of }: { of: Access }) {
   const target = targetOf(of);

@@ -303,7 +303,8 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
 }
 
 export function Chip({ name, value }: { name: string; value: string }) {
-  const shown = name === 'class' ? word(name, value) : name === 'serial' ? applianceName(value) : valueName(name, value);
+  const shown =
+    name === 'class' ? word(name, value) : name === 'serial' ? applianceName(value) : valueName(name, value);
   return (
     <span class="chip">
       <span class="dim">{word('key', name)}</span>

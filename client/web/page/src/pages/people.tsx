@@ -12,6 +12,7 @@ import { Moment } from '../show/time';
 import { call } from '../wire/call';
 import { session } from '../wire/session';
 import type { Operator } from '../wire/types';
+import { storedText } from '../words/stored';
 import { t, word } from '../words/words';
 import { ApiTokens } from './api_tokens';
 import { Directory } from './directory';
@@ -125,7 +126,7 @@ function Sessions() {
                 {one.name} {one.directory && <span class="tag">{t('directory')}</span>}
               </td>
               <td class="dim">
-                <Foreign text={one.origin} />
+                <Foreign text={storedText('origin', one.origin)} />
               </td>
               <td>
                 <Moment at={one.since} />

@@ -128,7 +128,10 @@ function offerText({ change, key, value: text, count }: Offer) {
     case 'near_miss':
       return value;
     default:
-      return [<span class="dim">{nameOf(key)} </span>, <Foreign text={valueName(addressKeyOfText(key), text)} max={80} short />];
+      return [
+        <span class="dim">{nameOf(key)} </span>,
+        <Foreign text={valueName(addressKeyOfText(key), text)} max={80} short />,
+      ];
   }
 }
 
