@@ -453,10 +453,9 @@ static struct status take_present(struct cli *cli, const struct rpc_case *casebo
     for (size_t i = first; i < cli->argument_count; i++) {
         struct slice wanted = slice_of(cli->arguments[i]);
         typed.count = 0;
-        struct status status = add_found(cli, wanted, true, &typed);
-        if (failed(status)) {
-            return status;
-        }
+        struct rpc_pivot_found found;
+        pivot_find(wanted, &cli->arena, &found);
+        add_found(cli, wanted, found, true, &typed);
         if (match(casebook, wanted, out) == 0 &&
             (typed.count == 0 || match(casebook, typed.items[0].value, out) == 0)) {
             return fail(STATUS_NOT_FOUND, "the case does not have %s", cli->arguments[i]);
