@@ -28,6 +28,7 @@ import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
 import type { Credential, Finding, Registration } from '../wire/types';
 import { errorWords, findingWords, keptWords, registrationWords } from '../words/trouble';
+import { scopeNames } from '../words/values';
 import { t, word } from '../words/words';
 import { Entries } from './entries';
 import { Failed } from './freshness';
@@ -209,6 +210,7 @@ function EnableStep({
 }
 
 const wayGroups = ['cloud', 'clock'];
+const subjectOf = (finding: Finding) => word('subject', finding.subject);
 
 /* Whether this node reaches the cloud's hosts: asked when the step is open, and again when a person wants to know. */
 function WayStep({ region, open, appliance }: { region: Region | undefined; open: boolean; appliance: Registrant }) {
@@ -238,7 +240,7 @@ function WayStep({ region, open, appliance }: { region: Region | undefined; open
       {findings.length > 0 && bad.length === 0 && (
         <p class="dim">{t('way_good', { n: findings.length - skipped.length, node: reply.value?.name ?? '' })}</p>
       )}
-      {skipped.length > 0 && <p>{t('way_skipped', { what: skipped.map(one => one.subject).join(', ') })}</p>}
+      {skipped.length > 0 && <p>{t('way_skipped', { what: skipped.map(subjectOf).join(', ') })}</p>}
       {bad.map(one => (
         <p class="problem">
           <Icon name="warn" />
@@ -443,7 +445,7 @@ function Available({ client, feature }: { client: Credential; feature: string })
       <span class={`v ${shape}`}>
         <ShapeMark shape={shape} />
       </span>{' '}
-      {has.available ? t('available') : t('scopes_missing', { scopes: has.missing })}
+      {has.available ? t('available') : t('scopes_missing', { scopes: scopeNames(has.missing) })}
     </span>
   );
 }

@@ -739,6 +739,7 @@ export const sentences = {
   ],
   step_way: ['Connectivity', '接続性'],
   check_again: ['Check again', 'もう一度確認'],
+  subject_sse_host: ['SSE host', 'SSE ホスト'],
   way_checking: ['Checking the connection to the cloud …', 'クラウドへの接続を確認しています…'],
   way_good: [
     '{n} checks passed on {node}: hosts, certificates and clock.',
