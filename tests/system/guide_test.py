@@ -109,7 +109,7 @@ def test_the_guide(world: World, language: str, guide: str) -> None:
     known = {"at": f"https://{begin(world, outside.node).address}", "language": language, "password": PASSWORD,
              "guide": str(ROOT / "docs" / guide), "client": Cluster.CLIENT_ID, "client_password": Cluster.PASSWORD,
              "domains": DOMAINS}
-    environment = {**os.environ, "MUSTER_PATIENCE": str(30 * PATIENCE), "MUSTER_CLUSTER": json.dumps(known)}
+    environment = {"MUSTER_PATIENCE": str(30 * PATIENCE), **os.environ, "MUSTER_CLUSTER": json.dumps(known)}
     with subprocess.Popen(["node", program], env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                           encoding="utf-8") as browser:
         for line in browser.stdout:

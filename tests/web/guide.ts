@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import type { Locator, Page } from 'playwright-core';
+import type { Locator, Page, PageScreenshotOptions } from 'playwright-core';
 import { sentences } from '../../client/web/page/src/words/sentences';
 import { complaints, openBrowser, until, visit } from './browser';
 import { englishOn } from './english';
@@ -23,8 +23,8 @@ interface Known {
 }
 type Key = keyof typeof sentences;
 
-/* Names that the test has chosen, and the words of the simulated cloud's modules. */
-const FOREIGN = /sato|office|main|root/g;
+/* Names that the test has chosen, the words of the simulated cloud's modules, and searches in the access log. */
+const FOREIGN = /sato|office|main|root|山田\.jp|^(Talos Intelligence|Umbrella): .*|^Look it up$|^(result|parent_domain|class):.*/g;
 
 const known = JSON.parse(process.env.MUSTER_CLUSTER ?? '{}') as Known;
 const isJapanese = known.language === 'ja';
@@ -77,20 +77,22 @@ async function look(): Promise<void> {
   }
 }
 
-async function picture(name: string, of: Page | Locator): Promise<void> {
+async function picture(name: string, of: Page | Locator, clip?: PageScreenshotOptions['clip']): Promise<void> {
   const file = `guide-${name}.${known.language}.png`;
   await look();
   assert.ok(guide.includes(file), `the guide shows ${file}`);
   if (process.env.MUSTER_PICTURES) {
-    await of.screenshot({ path: `${process.env.MUSTER_PICTURES}/${file}` });
+    await page.evaluate(() => scrollTo(0, 0));
+    await of.screenshot({ ...(clip && { clip }), path: `${process.env.MUSTER_PICTURES}/${file}` });
   }
 }
 
 async function check(gateway: string): Promise<void> {
   await page.getByRole('button', { name: text('actions_for', gateway) }).click();
-  const answer = page.waitForResponse('**/appliance.check');
   await page.getByRole('menuitem', { name: label('check'), exact: true }).click();
-  await answer;
+  await dialog.getByText(text('transcript')).waitFor();
+  await look();
+  await page.keyboard.press('Escape');
 }
 
 async function signIn(): Promise<void> {
@@ -228,10 +230,10 @@ async function deregister(): Promise<void> {
   await outside('deregister', 'mx1');
   await open('page_cloud');
   await check('mx1');
-  const notice = main.locator('.note', { hasText: text('appliance_deregistered', 'mx1') });
+  const notice = main.getByText(text('appliance_deregistered', 'mx1'));
   await notice.waitFor();
   await outside('check_registered');
-  await picture('deregistered', notice);
+  await picture('deregistered', page, { x: 184, y: 48, width: 800, height: 150 });
   await open('page_overview');
   await look();
   await open('page_cloud');
