@@ -16,6 +16,7 @@ add_room(server
         https/region.c
         https/relay_url.c
         https/scopes.c
+        https/write_gate.c
         cloud/bundle.c
         cloud/case_clicks.c
         cloud/case_doubts.c
@@ -84,6 +85,9 @@ add_room(server
         appliance/term.c
         appliance/filters.c
         appliance/held_copies.c
+        appliance/held_headers.c
+        appliance/held_likeness.c
+        appliance/sweep.c
         appliance/listing.c
         appliance/origin.c
         appliance/readiness.c
