@@ -171,7 +171,7 @@ def test_a_closed_case_is_not_current(node: Node) -> None:
     node.muster("case", "create", "Done")
     node.muster("case", "add", "-", secret="domain,owner,reference\na.example,taro.yamada,b.example\n")
     node.muster("case", "close")
-    check("no current case" in node.muster("case", "add", "c.example", expect=1), "nothing is filed in it")
+    check("no current case" in node.muster("case", "add", "c.example", expect=3), "nothing is filed in it")
     closed = node.call("case.show")
     check(not closed["current"] and not node.call("case.list")["cases"][0]["current_of"], f"{closed}")
     node.muster("case", "add", closed["id"], "d.example")

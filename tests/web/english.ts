@@ -19,6 +19,6 @@ export async function englishOn(page: Page, foreign: RegExp): Promise<string[]> 
       ...['title', 'aria-label', 'placeholder'].map(name => element.getAttribute(name) ?? ''),
     ]),
   );
-  const isEnglish = (text: string) => /[a-z]{2}/.test(text.replace(values, '').replace(foreign, '').replace(names, ''));
+  const isEnglish = (text: string) => /[a-z]{2}/.test(text.replace(foreign, '').replace(values, '').replace(names, ''));
   return [...new Set(texts.filter(isEnglish))];
 }

@@ -24,7 +24,8 @@ interface Known {
 type Key = keyof typeof sentences;
 
 /* Names that the test has chosen, the words of the simulated cloud's modules, and searches in the access log. */
-const FOREIGN = /sato|office|main|root|山田\.jp|^(Talos Intelligence|Umbrella): .*|^Look it up$|^(result|parent_domain|class):.*/g;
+const FOREIGN =
+  /\b(sato|office|main|root)\b|山田\.jp|^(Talos Intelligence|Umbrella): .*|^Look it up$|^(result|parent_domain|class):.*/g;
 
 const known = JSON.parse(process.env.MUSTER_CLUSTER ?? '{}') as Known;
 const isJapanese = known.language === 'ja';
@@ -82,7 +83,10 @@ async function picture(name: string, of: Page | Locator, clip?: PageScreenshotOp
   await look();
   assert.ok(guide.includes(file), `the guide shows ${file}`);
   if (process.env.MUSTER_PICTURES) {
-    await page.evaluate(() => scrollTo(0, 0));
+    await page.evaluate(() => {
+      scrollTo(0, 0);
+      document.querySelector<HTMLElement>('.notice button:last-child')?.click();
+    });
     await of.screenshot({ ...(clip && { clip }), path: `${process.env.MUSTER_PICTURES}/${file}` });
   }
 }
@@ -116,7 +120,9 @@ async function register(): Promise<void> {
   await outside('register', 'mx1');
   await outside('register', 'mx2');
   await press('register');
-  await page.locator('.problem', { hasText: isJapanese ? 'ほかに登録済みのアプライアンス' : /registered/ }).waitFor();
+  await page
+    .locator('.problem', { hasText: isJapanese ? 'ほかに登録済みのアプライアンス' : /a registration of its own/ })
+    .waitFor();
   await look();
   await outside('deregister', 'mx2');
 
@@ -156,7 +162,10 @@ async function addClient(): Promise<void> {
 async function collect(): Promise<void> {
   const [first, second, third] = known.domains;
   const name = main.locator('.val', { hasText: first });
-  assert.ok(await name.evaluate(element => element.scrollWidth <= element.clientWidth), `${first} is shown whole`);
+  assert.ok(
+    await name.evaluate(element => element.scrollHeight <= element.clientHeight && element.clientWidth > 150),
+    `${first} is shown whole`,
+  );
   await page.getByRole('link', { name: label('tab_senders'), exact: true }).click();
   await look();
   await pivot(second);
@@ -233,7 +242,7 @@ async function deregister(): Promise<void> {
   const notice = main.getByText(text('appliance_deregistered', 'mx1'));
   await notice.waitFor();
   await outside('check_registered');
-  await picture('deregistered', page, { x: 184, y: 48, width: 800, height: 150 });
+  await picture('deregistered', page, { x: 184, y: 48, width: 800, height: 124 });
   await open('page_overview');
   await look();
   await open('page_cloud');

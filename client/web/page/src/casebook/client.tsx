@@ -152,7 +152,7 @@ export function ClientDialog({ onClose, named }: { onClose: () => void; named?: 
       <div>
         <b>{t('login_scopes')}</b>
         {scopeSets.map(([use, scopes]) => (
-          <div class="row wrap">
+          <div class="row wrap gap">
             {t(use)}
             {scopes.map(scope => (
               <span class="tag">{word('scope', scope)}</span>

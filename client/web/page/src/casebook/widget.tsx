@@ -234,7 +234,7 @@ function Widget() {
         <div class="paste">
           <textarea
             ref={field}
-            rows={1}
+            rows={text ? 3 : 1}
             placeholder={t('drop_here')}
             aria-label={t('drop_here')}
             value={text}

@@ -62,7 +62,9 @@ export function moment(at: Date | string, briefly = false): string {
     return clock(date);
   }
   const sameYear = date.getFullYear() === new Date(today.value).getFullYear();
-  const style = sameYear ? dayStyle : { ...dayStyle, year: 'numeric' as const };
+  /* 2026/12/31 fits a column that 2026年12月31日 does not. */
+  const month = briefly && language.value === 'ja' ? 'numeric' : 'short';
+  const style: Style = sameYear ? dayStyle : { ...dayStyle, month, year: 'numeric' };
   return formatted(date, briefly ? style : { ...style, ...clockStyle });
 }
 
