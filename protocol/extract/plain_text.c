@@ -12,6 +12,8 @@
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define ALPHANUMERIC TEXT_LETTERS TEXT_DIGITS
 #define FULL_WIDTH_SHIFT 0xFEE0U
+#define KANA_FIRST 0x3041U
+#define KANA_LAST 0x30FFU
 
 /* No name is longer, and the bound keeps the time linear. */
 #define LOOKAHEAD_SIZE_MAX 256
@@ -238,18 +240,17 @@ size_t plain_text_dense_end(struct slice text)
 
 struct slice plain_text_before_sentence(struct slice word)
 {
-    size_t size = 0;
-    bool has_kana = false;
+    size_t size = word.size;
+    size_t at = 0;
     uint32_t letter;
-    for (struct slice rest = word; unicode_next(&rest, &letter);) {
+    for (struct slice rest = word; unicode_next(&rest, &letter); at = word.size - rest.size) {
         if (!is_dense(letter)) {
-            size = word.size - rest.size;
-            has_kana = false;
-        } else if (letter >= 0x3041 && letter <= 0x30FF) {
-            has_kana = true;
+            size = word.size;
+        } else if (size == word.size && letter >= KANA_FIRST && letter <= KANA_LAST) {
+            size = at;
         }
     }
-    return has_kana ? (struct slice){word.data, size} : word;
+    return (struct slice){word.data, size};
 }
 
 /* The size of the longest top-level domain in a dense script that the text begins with, or 0. */
@@ -346,7 +347,11 @@ static struct joins joins_in_path(const struct run *run)
         begins_among(next, "/=&_%") ||
         (begins_among(next, "?#-") && begins_among(after(next, 1), ALPHANUMERIC)) ||
         is_label(&(struct run){run->left, run->letters, next});
-    const bool begins_part = ends_among(run->left, "/=#_-+") && !is_particle(run->letters);
+    /* A number does not end the letters that are in the part already: "/給与1月". */
+    const struct slice stem = trim(run->left, "", TEXT_DIGITS);
+    const bool begins_part =
+        (ends_among(run->left, "/=#_-+") || dense_size(last_letter(stem)) > 0) &&
+        !is_particle(run->letters);
     return (struct joins){goes_on || begins_part ? run->letters.size : 0,
                           goes_on || (begins_part && !is_particle(last_letter(run->letters)))};
 }

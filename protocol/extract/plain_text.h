@@ -34,8 +34,8 @@ struct slice plain_text_source(const struct plain_text *plain, struct slice part
 /* The size up to the end of the last letter of a dense script; 0 if there is none. */
 size_t plain_text_dense_end(struct slice text);
 
-/* Without the dense letters at its end, if there are kana among them: "https://a.example/こちらから" may be a link
- * and the rest of its sentence. */
+/* Up to the first kana among the dense letters at its end, or all: "https://a.example/給与を確認" may be a link and
+ * the rest of its sentence. */
 struct slice plain_text_before_sentence(struct slice word);
 
 #endif

@@ -63,7 +63,9 @@ static void read_piece(struct finder *finder, struct slice piece, size_t size, b
         const struct slice link = finding_trim(trim(finding_trim(word), "", "*"));
         const struct slice shorter = plain_text_before_sentence(link);
         take_link(finder, link);
-        if (shorter.size < link.size && ends_among(shorter, "/=#_-+") && !ends(shorter, "://")) {
+        const struct slice tail = after(shorter, strlen("https://"));
+        const bool has_path = before(tail, "/?#").size < tail.size;
+        if (shorter.size < link.size && has_path) {
             take_link(finder, shorter);
         }
     }
@@ -96,9 +98,12 @@ static bool take_enclosed(struct finder *finder, struct slice passage)
 /* Most passages have no link, and are not worth making plain. */
 static bool may_have_link(struct slice passage)
 {
-    return passage.size > strlen("www.") &&
-           (has(passage, "/") || has(passage, "／") || has(passage, "ww") || has(passage, "WW") ||
-            has(passage, "ｗｗ"));
+    static const char *const signs[] = {"//", "/]", "\\/", "／", "ww", "WW", "ｗｗ"};
+    bool found = false;
+    for (size_t i = 0; i < sizeof signs / sizeof signs[0] && !found; i++) {
+        found = passage.size > strlen("www.") && has(passage, signs[i]);
+    }
+    return found;
 }
 
 void text_links_find(struct slice text, void *context, text_links_take take)

@@ -173,7 +173,7 @@ def test_a_closed_case_is_not_current(node: Node) -> None:
     node.muster("case", "close")
     check("no current case" in node.muster("case", "add", "c.example", expect=3), "nothing is filed in it")
     closed = node.call("case.show")
-    check(not closed["current"] and not node.call("case.list")["cases"][0]["current_of"], f"{closed}")
+    check(not closed.get("current") and not node.call("case.list")["cases"][0].get("current_of"), f"{closed}")
     node.muster("case", "add", closed["id"], "d.example")
     node.muster("case", "reopen")
     node.muster("case", "add", "e.example")

@@ -264,6 +264,8 @@ static void test_links_of_a_mail(void **state)
         {"http://例え.テスト/ログイン/a", "http://例え.テスト/ログイン/a "},
         {"https://a.example/ご確認ください",
          "https://a.example/ご確認ください https://a.example/ "},
+        {"https://a.example/給与1月を確認",
+         "https://a.example/給与1月を確認 https://a.example/給与1月 "},
         {"(*hxxps[:]//a[.]example/x|y,z_*).", "https://a.example/x|y,z_ "},
         {"https://shown.example<https://a.example/（ｘ）.>", "https://a.example/（ｘ）. "},
         {"ann@www.a.example b.example/x ftp://c.example/", ""},
