@@ -125,6 +125,11 @@ add_library(tool STATIC
     muster/investigate/cmd_alert.c
     muster/investigate/cmd_case.c
     muster/investigate/cmd_case_contain.c
+    muster/investigate/cmd_case_progress.c
+    muster/investigate/contain_choice.c
+    muster/investigate/contain_question.c
+    muster/investigate/contain_view.c
+    muster/investigate/remedy_progress.c
     muster/investigate/cmd_case_report.c
     muster/investigate/cmd_dictionary.c
     muster/investigate/cmd_pivot.c

@@ -18,6 +18,7 @@ extern const struct cli_command api_token_commands[];
 extern const struct cli_command appliance_commands[];
 extern const struct cli_command archive_commands[];
 extern const struct cli_command audit_commands[];
+extern const struct cli_command case_progress_commands[];
 extern const struct cli_command case_report_commands[];
 extern const struct cli_command casebook_commands[];
 extern const struct cli_command certificate_commands[];
