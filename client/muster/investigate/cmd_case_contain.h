@@ -18,7 +18,17 @@
                    "Reason for the audit log; required unless --check is given"),                  \
         CLI_OPTION_YES, CLI_OPTION("--title", "TEXT", "Title of the case"),                        \
         CLI_OPTION("--held", "WHAT", "delete (default), release or keep the held copies"),         \
-        CLI_FLAG("--guessed", "Also act on held copies that only look like the wave's"),           \
+        CLI_OPTION("--case", "CASE",                                                               \
+                   "Add to this case, or make a `new` one (default: that of an earlier report)"),  \
+        CLI_FLAG("--copies", "Show each group's held copies, with their links and files"),         \
+        CLI_LIST("--group", "IDS", "Tick these groups, instead of those that the plan ticks"),     \
+        CLI_LIST("--copy", "IDS",                                                                  \
+                 "Tick these held copies, each as APPLIANCE:MID, instead of the plan's"),          \
+        CLI_LIST("--leave", "IDS", "Untick these groups or held copies"),                          \
+        CLI_FLAG("--guessed",                                                                      \
+                 "Also act on possible matches: all held copies of the campaign, or of --group"),  \
+        CLI_OPTION("--expires", "SPAN",                                                            \
+                   "Remove the blocks after SPAN, such as 90d (default: never)"),                  \
         CLI_OPTION("--block", "KINDS",                                                             \
                    "For the gateways' block list: sender, from, domain, link; or none")
 
@@ -26,7 +36,7 @@
 int cmd_contain_check_options(struct cli *cli);
 
 /*
- * Show the plan, ask once, create the case, act, and print an outcome for each item. With -o json it prints
+ * Show the plan, ask, file the case, watch the leader act, and print an outcome for each item. With -o json it prints
  * one object. The exit code: 0 only if every item was done, and no held copy may be left.
  */
 int cmd_contain(struct cli *cli, struct rpc_wave_query query);

@@ -140,42 +140,24 @@ static void warn_of_other_quarantines(struct cli *cli, enum rpc_method method, s
     }
 }
 
-/* 0, or the exit code. */
-static int read_act(struct cli *cli, struct rpc_quarantine_act *act)
+/* The message that the arguments name, as its appliance shows it now. The exit code. */
+static int find_message(struct cli *cli, struct rpc_quarantine_search *search,
+                        struct rpc_quarantine_message *out)
 {
-    if (cli_has(cli, "--case") && act->casebook.size == 0) {
-        return cli_usage(cli, "--case needs the number of a case");
-    }
-    if (act->reason.size == 0) {
-        return cli_usage(cli, "a response action needs --reason, for the audit log");
-    }
-    if (!read_id(cli->arguments[2], &act->id)) {
+    struct rpc_quarantine_messages found = {0};
+    uint64_t id = 0;
+    if (!read_id(cli->arguments[2], &id)) {
         return cli_usage(cli, "NUMBER must be one that `muster quarantine search` shows");
     }
-    return cli_number(cli, "--generation", 0, &act->generation) ? 0 : CLI_EXIT_USAGE;
-}
-
-static int act_on_message(struct cli *cli, enum rpc_method method)
-{
-    struct rpc_quarantine_act act = {
-        .search = {.quarantine = cli_argument(cli, 0), .appliance = cli_argument(cli, 1)},
-        .reason = cli_value(cli, "--reason"),
-        .casebook = cli_value(cli, "--case")};
-    struct rpc_quarantine_messages found = {0};
-    int exit_code = read_act(cli, &act);
-    if (exit_code != 0) {
-        return exit_code;
-    }
-    exit_code = search_quarantine(cli, &act.search, &found);
+    *search = (struct rpc_quarantine_search){.quarantine = cli_argument(cli, 0),
+                                             .appliance = cli_argument(cli, 1)};
+    int exit_code = search_quarantine(cli, search, &found);
     exit_code = remedy_call_explain_faults(cli, &found.faults, exit_code);
     const struct rpc_quarantine_message *messages = found.messages.items;
     for (size_t i = 0; exit_code == 0 && i < found.messages.count; i++) {
-        if (messages[i].id == act.id) {
-            act.generation = cli_has(cli, "--generation") ? act.generation : messages[i].generation;
-            warn_of_other_quarantines(cli, method, act.search.quarantine, messages[i].quarantines);
-            return confirm_message(cli, method, &messages[i], &exit_code)
-                       ? remedy_call_act(cli, method, &act, &act.request_id)
-                       : exit_code;
+        if (messages[i].id == id) {
+            *out = messages[i];
+            return 0;
         }
     }
     const char *words = found.more
@@ -184,6 +166,52 @@ static int act_on_message(struct cli *cli, enum rpc_method method)
                             : "the search finds no message with this number\nGive the options "
                               "with which `quarantine search` showed it.";
     return exit_code != 0 ? exit_code : cli_explain_status(cli, fail(STATUS_REFUSED, "%s", words));
+}
+
+static int run_quarantine_headers(struct cli *cli)
+{
+    struct rpc_quarantine_copy copy = {0};
+    struct rpc_quarantine_message message = {0};
+    struct rpc_quarantine_headers headers = {0};
+    int exit_code = find_message(cli, &copy.search, &message);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    copy.id = message.id;
+    copy.generation = message.generation;
+    exit_code = remedy_call(cli, RPC_QUARANTINE_HEADERS, &copy, &headers);
+    if (exit_code == 0 && !output_json(cli, &rpc_quarantine_headers_codec, &headers, &exit_code)) {
+        remedy_call_print_headers(cli, stdout, "", &headers);
+    }
+    return exit_code;
+}
+
+static int act_on_message(struct cli *cli, enum rpc_method method)
+{
+    struct rpc_quarantine_act act = {.reason = cli_value(cli, "--reason"),
+                                     .casebook = cli_value(cli, "--case")};
+    struct rpc_quarantine_message message = {0};
+    if (cli_has(cli, "--case") && act.casebook.size == 0) {
+        return cli_usage(cli, "--case needs the number of a case");
+    }
+    if (act.reason.size == 0) {
+        return cli_usage(cli, "a response action needs --reason, for the audit log");
+    }
+    if (!cli_number(cli, "--generation", 0, &act.generation)) {
+        return CLI_EXIT_USAGE;
+    }
+    int exit_code = find_message(cli, &act.search, &message);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    act.id = message.id;
+    if (!cli_has(cli, "--generation")) {
+        act.generation = message.generation;
+    }
+    warn_of_other_quarantines(cli, method, act.search.quarantine, message.quarantines);
+    return confirm_message(cli, method, &message, &exit_code)
+               ? remedy_call_act(cli, method, &act, &act.request_id)
+               : exit_code;
 }
 
 static int run_quarantine_release(struct cli *cli)
@@ -215,6 +243,14 @@ const struct cli_command quarantine_commands[] = {
         .example = "muster quarantine search Policy --recipient ann@example.com",
         .options = CLI_OPTIONS(SEARCHES),
         .run = run_quarantine_search,
+    },
+    {
+        .words = "quarantine headers",
+        .arguments = {"QUARANTINE APPLIANCE NUMBER", 3, 3},
+        .summary = "Print the headers of a message that `quarantine search` shows",
+        .example = "muster quarantine headers Policy esa1 4711",
+        .options = CLI_OPTIONS(SEARCHES),
+        .run = run_quarantine_headers,
     },
     {
         .words = "quarantine release",

@@ -12,12 +12,9 @@
 #include "cli/cli_output.h"
 #include "cmd_pivot.h"
 
-/* A gateway may take 25 s, and a remedy may need it twice. */
-#define PATIENCE_MS 65000U
-
 int remedy_call(struct cli *cli, enum rpc_method method, const void *params, void *result)
 {
-    cli->timeout_ms = cli->timeout_ms == 0 ? PATIENCE_MS : cli->timeout_ms;
+    cli->timeout_ms = cli->timeout_ms == 0 ? REMEDY_CALL_PATIENCE_MS : cli->timeout_ms;
     return cli_call(cli, method, params, result);
 }
 
@@ -43,4 +40,23 @@ int remedy_call_act(struct cli *cli, enum rpc_method method, const void *params,
     *request_id = arena_try_copy(&cli->arena, (struct slice){id, sizeof id});
     const int exit_code = remedy_call(cli, method, params, &answer);
     return exit_code != 0 ? exit_code : cmd_show_action(cli, &answer);
+}
+
+void remedy_call_print_headers(struct cli *cli, FILE *stream, const char *margin,
+                               const struct rpc_quarantine_headers *headers)
+{
+    const char *text = headers->headers.data;
+    const size_t size = headers->headers.size;
+    for (size_t at = 0; at < size;) {
+        const bool is_folded = text[at] == '\t';
+        at += is_folded;
+        const char *end = memchr(text + at, '\n', size - at);
+        const struct slice line = {text + at, end != NULL ? (size_t)(end - text) - at : size - at};
+        (void)fprintf(stream, "%s%s%s\n", margin, is_folded ? "    " : "",
+                      output_safe(&cli->arena, line));
+        at += line.size + 1;
+    }
+    if (headers->cut) {
+        (void)fputs("The message has more headers than muster reads.\n", stderr);
+    }
 }

@@ -1,0 +1,202 @@
+/*
+ * The plan of a containment in the terminal.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "contain_view.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/cli_output.h"
+
+/* Of the further lines of a row. */
+#define INDENT "        "
+
+static const char *safe(struct cli *cli, struct slice text)
+{
+    return output_safe(&cli->arena, text);
+}
+
+/* `texts` are the first of `count`. */
+static void print_examples(struct cli *cli, const char *label, struct codec_list texts,
+                           uint64_t count)
+{
+    const struct slice *items = texts.items;
+    for (size_t i = 0; i < texts.count; i++) {
+        (void)fprintf(stderr, INDENT "%-*s %s\n", (int)strlen(label), i == 0 ? label : "",
+                      safe(cli, items[i]));
+    }
+    if (count > texts.count) {
+        (void)fprintf(stderr, INDENT "%*s and %llu more\n", (int)strlen(label), "",
+                      (unsigned long long)(count - texts.count));
+    }
+}
+
+static void print_exit(const struct rpc_wave_group *group)
+{
+    char time[OUTPUT_TEXT_SIZE];
+    const char *fate = "leaves the quarantine";
+    if (slice_equal(group->exit_action, slice_of("release"))) {
+        fate = "is released";
+    } else if (slice_equal(group->exit_action, slice_of("delete"))) {
+        fate = "is deleted";
+    }
+    (void)fprintf(stderr, INDENT "if left, its first copy %s at %s\n", fate,
+                  output_time(group->exit_ms, time));
+}
+
+static char mark_group(const struct contain_choice *choice, size_t index)
+{
+    const struct rpc_wave_group *groups = choice->plan.groups.items;
+    const struct contain_item *items = choice->items.items;
+    size_t located = 0;
+    size_t ticked = 0;
+    for (size_t i = choice->plan.blocks.count; i < choice->items.count; i++) {
+        if (slice_equal(items[i].copy->group, groups[index].id)) {
+            located += contain_choice_is_located(items[i].copy);
+            ticked += items[i].is_ticked;
+        }
+    }
+    if (ticked == 0 && !choice->is_group_ticked[index]) {
+        return ' ';
+    }
+    return ticked == located ? 'x' : '-';
+}
+
+static void print_group(struct cli *cli, const struct contain_choice *choice, size_t index)
+{
+    const struct rpc_wave_group *group =
+        (const struct rpc_wave_group *)choice->plan.groups.items + index;
+    const struct coded *differences = group->differences.items;
+    (void)fprintf(stderr, "\n[%c] %-3zu ", mark_group(choice, index), index + 1);
+    for (size_t i = 0; i < group->differences.count; i++) {
+        (void)fprintf(stderr, "%s%s", i > 0 ? "; " : "", safe(cli, differences[i].text));
+    }
+    (void)fprintf(stderr, "\n" INDENT "%llu delivered, %llu held (ID %s)\n",
+                  (unsigned long long)group->delivered, (unsigned long long)group->held,
+                  safe(cli, group->id));
+    print_examples(cli, "subject:", group->subjects, 0);
+    print_examples(cli, "sender: ", group->senders, 0);
+    if (group->history.text.size > 0) {
+        (void)fprintf(stderr, INDENT "%s\n", safe(cli, group->history.text));
+    }
+    if (group->exit_ms != 0) {
+        print_exit(group);
+    }
+}
+
+static void print_copies(struct cli *cli, const struct contain_choice *choice, struct slice group,
+                         size_t number)
+{
+    const struct contain_item *item;
+    for (size_t i = 0; (item = contain_choice_find_copy(choice, group, i)) != NULL; i++) {
+        const struct rpc_held_copy *copy = item->copy;
+        char time[OUTPUT_TEXT_SIZE];
+        (void)fprintf(stderr, "    [%c] %zu.%zu %s to %s, in %s (ID %s:%llu)\n",
+                      item->is_ticked ? 'x' : ' ', number, i + 1, output_time(copy->at_ms, time),
+                      safe(cli, copy->recipient),
+                      copy->quarantine.size > 0 ? safe(cli, copy->quarantine) : "a quarantine",
+                      safe(cli, copy->appliance), (unsigned long long)copy->mid);
+        (void)fprintf(stderr, INDENT "    \"%s\" from <%s>\n", safe(cli, copy->subject),
+                      safe(cli, copy->sender));
+        print_examples(cli, "    link:", copy->links, copy->link_count);
+        print_examples(cli, "    file:", copy->files, copy->file_count);
+        if (item->detail.size > 0) {
+            (void)fprintf(stderr, INDENT "    %s\n", safe(cli, item->detail));
+        }
+    }
+}
+
+void contain_view_print_copies(struct cli *cli, const struct contain_choice *choice, size_t index)
+{
+    const struct rpc_wave_group *groups = choice->plan.groups.items;
+    print_group(cli, choice, index);
+    print_copies(cli, choice, groups[index].id, index + 1);
+}
+
+/* The copies before `end` that have the group and the detail of this one. */
+static size_t count_alike(const struct contain_choice *choice, const struct contain_item *item,
+                          size_t end)
+{
+    const struct contain_item *items = choice->items.items;
+    size_t count = 0;
+    for (size_t i = choice->plan.blocks.count; i < end; i++) {
+        count += slice_equal(items[i].copy->group, item->copy->group) &&
+                 slice_equal(items[i].detail, item->detail);
+    }
+    return count;
+}
+
+/* A closed group still says which copies its tick does not reach, with each reason once. */
+static void print_exceptions(struct cli *cli, const struct contain_choice *choice,
+                             struct slice group)
+{
+    const struct contain_item *items = choice->items.items;
+    for (size_t i = choice->plan.blocks.count; i < choice->items.count; i++) {
+        if (items[i].detail.size > 0 && slice_equal(items[i].copy->group, group) &&
+            count_alike(choice, &items[i], i) == 0) {
+            const size_t count = count_alike(choice, &items[i], choice->items.count);
+            (void)fprintf(stderr, INDENT "%zu %s: %s\n", count, count == 1 ? "copy" : "copies",
+                          safe(cli, items[i].detail));
+        }
+    }
+}
+
+void contain_view_print_ticks(struct cli *cli, const struct contain_choice *choice)
+{
+    const struct rpc_wave_group *groups = choice->plan.groups.items;
+    const struct contain_item *items = choice->items.items;
+    for (size_t i = 0; i < choice->plan.groups.count; i++) {
+        if (cli_has(cli, "--copies")) {
+            contain_view_print_copies(cli, choice, i);
+        } else {
+            print_group(cli, choice, i);
+            print_exceptions(cli, choice, groups[i].id);
+        }
+    }
+    /* A node before 0.5.0 forms no groups. */
+    print_copies(cli, choice, (struct slice){0}, 0);
+    for (size_t i = 0; i < choice->plan.blocks.count; i++) {
+        (void)fprintf(stderr, "%s[%c] b%-2zu block %s\n" INDENT "%s\n", i == 0 ? "\n" : "",
+                      items[i].is_planned ? 'x' : ' ', i + 1, safe(cli, items[i].target),
+                      safe(cli, items[i].detail));
+    }
+    (void)fputc('\n', stderr);
+}
+
+/* Its second line, if any, is the remedy. */
+static void print_refusal(struct cli *cli, struct slice refusal)
+{
+    const char *end = memchr(refusal.data, '\n', refusal.size);
+    const size_t size = end != NULL ? (size_t)(end - (const char *)refusal.data) : refusal.size;
+    (void)fprintf(stderr, "Nothing can be done at the gateways: %s\n",
+                  safe(cli, (struct slice){refusal.data, size}));
+    if (end != NULL) {
+        (void)fprintf(stderr, "  how to fix: %s\n",
+                      safe(cli, (struct slice){end + 1, refusal.size - size - 1}));
+    }
+}
+
+void contain_view_print_limits(struct cli *cli, const struct rpc_wave_plan *plan)
+{
+    const struct slice *types = plan->more_blocks.items;
+    if (plan->caution.text.size > 0) {
+        (void)fprintf(stderr, "%s\n", safe(cli, plan->caution.text));
+    }
+    for (size_t i = 0; i < plan->more_blocks.count; i++) {
+        (void)fprintf(stderr,
+                      "The campaign has more %ss than one step lists. Contain the rest with a "
+                      "narrower search.\n",
+                      contain_choice_kind_name(types[i]));
+    }
+    if (plan->more_copies) {
+        (void)fprintf(stderr,
+                      "More copies are held than one step takes. Run it again for the rest.\n");
+    }
+    if (plan->no_actions.size > 0) {
+        print_refusal(cli, plan->no_actions);
+    } else if (plan->gateways.count == 0) {
+        (void)fprintf(stderr, "No gateway has REST access, so there is no block list.\n");
+    }
+}

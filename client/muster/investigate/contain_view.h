@@ -1,0 +1,20 @@
+/*
+ * The plan of a containment in the terminal. All goes to stderr, as the question that follows it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef CONTAIN_VIEW_H
+#define CONTAIN_VIEW_H
+
+#include "contain_choice.h"
+
+/* The groups and the blocks, with their ticks. With --copies every group is open. */
+void contain_view_print_ticks(struct cli *cli, const struct contain_choice *choice);
+
+/* One group with its single copies. */
+void contain_view_print_copies(struct cli *cli, const struct contain_choice *choice, size_t index);
+
+/* What the plan cannot tell or do. */
+void contain_view_print_limits(struct cli *cli, const struct rpc_wave_plan *plan);
+
+#endif
