@@ -1,6 +1,6 @@
 /*
  * The browser's part of deploy/demo-phishing --page: an analyst drops a reported mail on the page, contains its wave,
- * blocks its domain in the cloud, and saves the report.
+ * blocks its domain in the cloud, closes the case, and saves the report.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -66,6 +66,8 @@ try {
   await page.getByText('Umbrella: “Block this domain” completed.').waitFor();
   await shown('from the case, the domain is blocked in the cloud, too');
 
+  await page.getByRole('main').getByRole('button', { name: /^Close/ }).click();
+  await page.getByRole('button', { name: /^Reopen/ }).waitFor();
   await page.getByRole('link', { name: 'Report', exact: true }).click();
   const download = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Download as Markdown' }).click();
