@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useState } from 'preact/hooks';
-import { isSame } from '../casebook/held_match';
+import { isSame } from '../casebook/holds';
 import { appliances } from '../live/cluster';
 import { useReply } from '../live/reply';
 import { Button, Dialog, Field, Menu, Problem } from '../show/controls';

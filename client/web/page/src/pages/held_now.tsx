@@ -164,7 +164,7 @@ export function HeldNow({ known }: { known: string[] }) {
       {shown && picked && (
         <ConfirmHeld
           act={picked.act}
-          messages={[picked.message]}
+          message={picked.message}
           isSure
           search={shown.search}
           done={() => {

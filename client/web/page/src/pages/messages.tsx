@@ -6,7 +6,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { tryAdd } from '../casebook/current';
 import { messageName } from '../casebook/held_act';
-import { hasLeftQuarantine, holdsOf } from '../casebook/held_match';
+import { hasLeftQuarantine, holdsOf } from '../casebook/holds';
 import { MessageButton } from '../casebook/message_menu';
 import { MailAddress, Obs } from '../casebook/observable';
 import { useOwnDomains } from '../casebook/own_domains';

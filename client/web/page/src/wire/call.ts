@@ -30,6 +30,8 @@ const repeatable: ReadonlySet<Method> = new Set<Method>([
   'dictionary.remove',
   'quarantine.release',
   'quarantine.delete',
+  'remedy.start',
+  'remedy.delete',
 ]);
 
 /* Answers that wait for others' products: how long they may take, beyond the usual 10 s. */
@@ -46,6 +48,7 @@ const patience: Partial<Record<Method, number>> = {
   'dictionary.add': 65_000,
   'dictionary.remove': 65_000,
   'quarantine.search': 65_000,
+  'quarantine.headers': 65_000,
   'quarantine.release': 65_000,
   'quarantine.delete': 65_000,
 };
