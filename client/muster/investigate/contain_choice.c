@@ -93,7 +93,7 @@ int contain_choice_read_options(struct cli *cli, struct contain_choice *choice)
     if (cli_has(cli, "--expires") && span_s == 0) {
         return cli_usage(cli, "--expires takes a span such as 90d");
     }
-    choice->expires_ms = span_s > 0 ? clock_wall_ms() + span_s * 1000 : 0;
+    choice->expires_ms = span_s > 0 ? clock_now_ms() + span_s * 1000 : 0;
     return 0;
 }
 

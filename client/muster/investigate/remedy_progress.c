@@ -5,7 +5,10 @@
  */
 #include "remedy_progress.h"
 
+#include <string.h>
+
 #include "base/clock.h"
+#include "catalogue/calls.h"
 #include "catalogue/remedies.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -28,7 +31,7 @@ int remedy_progress_read(struct cli *cli, const struct rpc_remedy_query *query,
     if (!failed(cli_try_patiently(cli, RPC_REMEDY_PROGRESS, query, out, &error))) {
         return 0;
     }
-    if (error.code == RPC_UNKNOWN_METHOD) {
+    if (error.code == RPC_UNKNOWN_METHOD || strcmp(error.name, CODE_LEADER_OUTDATED) == 0) {
         return cli_explain_status(cli, fail_as(STATUS_REFUSED, CODED_REMEDY_BATCH_NEEDS_UPGRADE()));
     }
     return cli_explain(cli, &error);

@@ -1,23 +1,29 @@
 /*
- * Containing a wave in one step: a case, the block list, and the held copies. The plan is asked for once, so what is
- * done is what was shown. Each item is then a response action of its own.
+ * Containing a campaign in one step: a case, the block list, and the held copies. The plan is asked for once, so what
+ * is done is what was shown. The ticked items are sent once, and the leader carries them out.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { Button, Dialog, Problem } from '../show/controls';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { Button, Dialog, Field, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
-import { failure, type Notice, tell } from '../show/notice';
+import { NoteList } from '../show/note_list';
+import { failure, type Notice } from '../show/notice';
 import { address } from '../show/route';
-import { call, randomId } from '../wire/call';
+import { CallError, call, randomId } from '../wire/call';
 import { exists } from '../wire/session';
-import type { HeldCopy, Observable, TriageGuess, TriageMember, WaveBlock, WavePlan } from '../wire/types';
-import { outcomeText } from '../words/trouble';
-import { number, t, word } from '../words/words';
-import { carryOut, type Item, persist } from './contain_items';
+import { type Case, code, type Observable, type PivotAnswer, type RemedyProgress, type TriageGuess, type TriageMember, type WaveBlock, type WavePlan } from '../wire/types';
+import { codedText } from '../words/coded';
+import { errorWords, outcomeText } from '../words/trouble';
+import { number, t } from '../words/words';
+import { type Choice, type ChoiceProps, chosenBlocks, chosenCopies, daysOf, firstChoice, type Item, itemsOf, leftCopies } from './contain_choice';
+import { Groups } from './contain_groups';
+import { isTrouble, Progress, useProgress } from './contain_progress';
 import { took } from './current';
-import { actionSummary, kindName, Outcomes, ReasonField } from './remedy';
-import { WaveFacts } from './wave_facts';
+import { kindName, ReasonField } from './remedy';
+import { examplesOf } from './wave_facts';
+
+const EXPIRY_DAYS = [7, 30, 90, 365, 0];
 
 interface ContainProps {
   /* The text of the search that finds the wave. */
@@ -31,39 +37,131 @@ interface ContainProps {
   guesses?: TriageGuess[];
 }
 
-type Held = 'delete' | 'release' | 'keep';
+/* ---- The plan ---- */
 
-interface Choices {
-  held: Held;
-  /* Copies that only look the same, and those that may be unrelated. */
-  guessed: boolean;
-  unlike: boolean;
-  blocks: WaveBlock[];
+interface Filing {
+  /* Otherwise it is added to the case of an earlier report. */
+  isNew: boolean;
+  title: string;
+  reason: string;
 }
 
-const copyName = ({ mid, appliance, quarantine = '', recipient = '' }: HeldCopy) =>
-  plain(`${recipient} (${appliance}, ${quarantine}, MID ${mid})`, 200);
-
-const guessOf = ({ state, unlike }: HeldCopy) => state === 'guessed' && (unlike ? 'unlike' : 'guessed');
-
-function isTaken(copy: HeldCopy, choices: Choices): boolean {
-  const guess = guessOf(copy);
-  return guess ? choices[guess] : copy.state === 'found';
+interface FilingProps {
+  choice: Choice;
+  filing: Filing;
+  file: (change: Partial<Filing>) => void;
 }
 
-/* Every quarantine must release a message, but one is enough to delete it. */
-const copiesFor = (act: Held, copies: HeldCopy[], choices: Choices) =>
-  copies.filter(one => isTaken(one, choices) && (act === 'release' || !one.further));
+function CaseFields({ choice, filing: { isNew, title }, file }: FilingProps) {
+  const { contained } = choice.plan;
+  return (
+    <div class="grid tighter">
+      {contained?.case && [false, true].map(one => (
+        <label class="tick">
+          <input type="radio" name="case" checked={isNew === one} onChange={() => file({ isNew: one })} />
+          <span class="foreign">{one ? t('new_case') : t('contain_add_to', { id: contained.case ?? '', title: plain(contained.title ?? '') })}</span>
+        </label>
+      ))}
+      {isNew && <Field name={t('contain_case_title')} value={title} onValue={text => file({ title: text })} maxLength={1024} required />}
+    </div>
+  );
+}
 
-/* What the step cannot do. It stays in view beside the outcomes. */
-function Remainder({ plan, choices }: { plan: WavePlan; choices: Choices }) {
-  const { copies = [], more_copies, more_blocks = [] } = plan;
-  const staying = choices.held === 'release' ? copies.filter(one => one.also_in && isTaken(one, choices)) : [];
+function Reason({ choice, filing, file }: FilingProps) {
+  const usual = choice.held === 'release' ? (['harmless'] as const) : (['phishing', 'malware', 'fraud'] as const);
+  return (
+    <div>
+      <ReasonField value={filing.reason} onValue={reason => file({ reason })} />
+      <div class="row help">
+        {usual.map(one => t(`contain_reason_${one}`)).map(reason => (
+          <Button kind="chip" aria-pressed={filing.reason === reason} onPress={() => file({ reason })}>{reason}</Button>
+        ))}
+      </div>
+    </div>
+  );
+}
+
+function Held({ choice, choose }: ChoiceProps) {
+  return (
+    <fieldset class="choice">
+      <legend>{t('contain_copies')}</legend>
+      <div class="alternatives">
+        {(['delete', 'release', 'keep'] as const).map(held => (
+          <label class="tick">
+            <input type="radio" name="held" checked={choice.held === held} onChange={() => choose({ ...choice, held })} />
+            {t(`contain_${held}`, { n: chosenCopies({ ...choice, held }).length })}
+          </label>
+        ))}
+      </div>
+    </fieldset>
+  );
+}
+
+function explainBlock({ refusal, refusal_coded, messages, earlier, reason }: WaveBlock): string {
+  if (refusal) {
+    return outcomeText(refusal, refusal_coded);
+  }
+  const counts = t('contain_block', { n: messages, earlier: earlier === null ? '?' : number(earlier) });
+  return reason?.code ? `${counts} · ${codedText(reason)}` : counts;
+}
+
+function Blocks({ choice, choose }: ChoiceProps) {
+  const { blocks = [], gateways = [] } = choice.plan;
+  const chosen = chosenBlocks(choice);
+  return (
+    <fieldset class="choice blocks">
+      <legend>{t('remedy_list')}</legend>
+      {blocks.map(one => (
+        <div class="row wrap">
+          <label class="tick">
+            <input type="checkbox" disabled={Boolean(one.refusal)} checked={chosen.includes(one)}
+              onChange={() => choose({ ...choice, blocks: new Map(choice.blocks).set(one, !chosen.includes(one)) })} />
+            <span>
+              {kindName(one.type)}: <Foreign text={one.value} max={200} />
+              <div class={chosen.includes(one) && !one.suggested ? 'done-already' : 'dim'}>{explainBlock(one)}</div>
+            </span>
+          </label>
+          {chosen.includes(one) && (
+            <select aria-label={t('contain_expiry', { value: plain(one.value) })} value={daysOf(choice, one)}
+              onChange={event => choose({ ...choice, days: new Map(choice.days).set(one, Number(event.currentTarget.value)) })}>
+              {EXPIRY_DAYS.map(n => <option value={n}>{n > 0 ? t('contain_days', { n }) : t('contain_no_expiry')}</option>)}
+            </select>
+          )}
+        </div>
+      ))}
+      <p class="dim">{t('remedy_where', { gateways: plain(gateways.join(', '), 400) })}</p>
+    </fieldset>
+  );
+}
+
+function Plan(props: ChoiceProps) {
+  const { wave, blocks = [], no_actions, no_actions_coded } = props.choice.plan;
   return (
     <>
-      {staying.map(one => (
-        <p class="danger">{t('contain_also_in', { name: copyName(one), quarantine: plain(one.also_in ?? '') })}</p>
+      {no_actions && (
+        <p class="note">
+          {t('contain_no_actions')} {outcomeText(no_actions.split('\n')[0]?.replace(/^\[\w+\] /, ''), no_actions_coded)}
+        </p>
+      )}
+      <NoteList notes={wave.gaps?.notes} />
+      {Boolean(wave.malware?.length) && <dl class="kv mid">{examplesOf(t('wave_malware'), wave.malware)}</dl>}
+      <Groups {...props} />
+      {props.choice.copies.size > 0 && <Held {...props} />}
+      {blocks.length > 0 && <Blocks {...props} />}
+    </>
+  );
+}
+
+/* What the step cannot do. It stays in view beside the outcomes. */
+function Remainder({ choice }: { choice: Choice }) {
+  const { wave, more_copies, more_blocks = [] } = choice.plan;
+  const staying = choice.held === 'release' ? chosenCopies(choice).filter(one => one.also_in) : [];
+  return (
+    <>
+      {staying.map(({ recipient, mid, also_in = '' }) => (
+        <p class="danger">{t('contain_also_in', { name: plain(`MID ${mid} (${recipient})`), quarantine: plain(also_in) })}</p>
       ))}
+      {!wave.complete && <p class="danger">{t('affected_incomplete')}</p>}
       {more_copies && <p class="danger">{t('contain_more')}</p>}
       {more_blocks.length > 0 && (
         <p class="danger">{t('contain_more_blocks', { kinds: more_blocks.map(type => kindName(type)).join(', ') })}</p>
@@ -72,199 +170,77 @@ function Remainder({ plan, choices }: { plan: WavePlan; choices: Choices }) {
   );
 }
 
-/* The block list comes first: it stops what is still arriving. */
-function itemsOf({ copies = [] }: WavePlan, choices: Choices): Item[] {
-  const { held, blocks } = choices;
-  const listings = blocks.map<Item>(({ type, value }) => ({
-    name: `${t('remedy_list')}: ${plain(value, 200)}`,
-    state: 'unsent',
-    send: (to, options) => call('dictionary.add', { ...to, observable: { type, value } }, options),
-  }));
-  if (held === 'keep') {
-    return listings;
+/* Beside the button, because the ticks may be scrolled out of sight. */
+function summaryOf(choice: Choice): string {
+  const blocks = chosenBlocks(choice).length;
+  const n = chosenCopies(choice).length;
+  const parts = [
+    blocks > 0 && t('contain_will_block', { n: blocks }),
+    n > 0 && t(choice.held === 'delete' ? 'contain_will_delete' : 'contain_will_release', { n }),
+  ];
+  return parts.filter(Boolean).join(' ') || t('contain_only_case');
+}
+
+/* ---- After the confirmation ---- */
+
+interface Batch {
+  params: { items: Item[]; case: string; reason: string };
+  first: RemedyProgress;
+  /* Of the batches before "Try again". */
+  settled: PivotAnswer[];
+}
+
+/* Only a deletion needs the password. */
+async function start(params: Batch['params'], request_id: string, settled: PivotAnswer[] = []): Promise<Batch> {
+  const method = params.items.some(one => one.what === 'delete') ? 'remedy.delete' : 'remedy.start';
+  return { params, settled, first: await call(method, params, { request_id }) };
+}
+
+/* A cluster that is not upgraded refuses here, before a case is made in vain. */
+async function checkUpgrade({ groups }: WavePlan): Promise<void> {
+  if (!groups?.length) {
+    throw new CallError(code.internal, codedText({ code: 'remedy_batch_needs_upgrade' }), '', '', 0, { name: 'remedy_batch_needs_upgrade', values: [] });
   }
-  const acts = copiesFor(held, copies, choices).map<Item>(one => ({
-    name: `${word('remedy', held)}: ${copyName(one)}`,
-    copy: one,
-    state: 'unsent',
-    send: (to, options) =>
-      call(`quarantine.${held}`, { ...to, search: one.search, id: one.id, generation: one.generation }, options),
-  }));
-  return [...listings, ...acts];
+  await call('remedy.progress', {});
 }
 
-const summaryOf = (items: Item[]) => actionSummary(items.map(({ answer, state }) => ({ ...answer, state })));
+const mayRetry = (one?: PivotAnswer) => one && isTrouble(one) && !one.outcomes?.some(at => at.error_coded?.code === 'remedy_copy_gone');
 
-function Results({ id, items, again }: { id: string; items: Item[]; again: () => Promise<void> }) {
-  const isOpen = items.some(one => one.state !== 'done') && items.every(one => one.state !== 'asked');
+function BatchProgress({ of: { params, first, settled }, next }: { of: Batch; next: (batch: Batch) => void }) {
+  const { actions, isWaiting, error } = useProgress({ batch: first.batch }, first);
+  const [request_id] = useState(randomId);
+  const items = params.items.filter((_, at) => mayRetry(actions[at]));
+  const all = [...settled, ...actions];
+  const retry = async () => next(await start({ ...params, items }, request_id, all.filter(one => !mayRetry(one))));
   return (
     <>
-      <p role="status">
-        {t('contain_made')} {items.length > 0 && summaryOf(items)}
-      </p>
-      <p class="row">
-        <a href={address('cases', id)}>{t('contain_open')}</a>
-        <a href={address('cases', id, { view: 'report' })}>{t('case_report')}</a>
-        {isOpen && <Button onPress={again}>{t('try_again')}</Button>}
-      </p>
-      <ul class="grid tighter">
-        {items.map(({ name, state, answer, note }) => (
-          <li>
-            <div class="row">
-              <span class="foreign sp">{name}</span>
-              <span class={`tag ${state === 'done' ? '' : state === 'asked' ? 'warn' : 'bad'}`}>
-                {word('action', state)}
-              </span>
-            </div>
-            {answer && <Outcomes of={answer} />}
-            {note && <span class="dim">{note}</span>}
-          </li>
-        ))}
-      </ul>
+      <Progress actions={all} />
+      {isWaiting && error && <Problem {...errorWords(error)} />}
+      {!isWaiting && items.length > 0 && <p><Button onPress={retry}>{t('try_again')}</Button></p>}
     </>
   );
 }
 
-interface ChoiceProps {
-  plan: WavePlan;
-  choices: Choices;
-  choose: (change: Partial<Choices>) => void;
-}
-
-/* How many copies have each sender, subject and author. */
-function Groups({ of }: { of: HeldCopy[] }) {
-  const groups = new Map<string, [HeldCopy, number]>();
-  for (const one of of) {
-    const key = JSON.stringify([one.sender, one.subject, one.other_header]);
-    groups.set(key, [one, (groups.get(key)?.[1] ?? 0) + 1]);
-  }
+function Filed({ of: { id, title } }: { of: Case }) {
   return (
-    <>
-      {[...groups.values()].map(([{ sender, subject, other_header }, n]) => (
-        <p>
-          {number(n)} × <Foreign text={sender || '<>'} max={320} />: <Foreign text={subject} max={320} />
-          {other_header && [' · ', <Foreign text={other_header} max={320} />]}
-        </p>
-      ))}
-    </>
+    <p class="row wrap">
+      <span class="foreign">{t('contain_filed', { id, title: plain(title) })}</span>
+      <a href={address('cases', id)}>{t('contain_open')}</a>
+      <a href={address('cases', id, { view: 'report' })}>{t('case_report')}</a>
+    </p>
   );
 }
 
-function Copies({ plan: { copies = [] }, choices, choose }: ChoiceProps) {
-  const { held } = choices;
-  const left = copies.filter(one => !isTaken(one, choices));
-  const n = copies.length - left.length;
-  const names = {
-    delete: t('contain_delete', { n: copiesFor('delete', copies, choices).length }),
-    release: t('contain_release', { n }),
-    keep: t('contain_keep'),
-  };
-  return (
-    <fieldset class="choice">
-      <legend>{t('contain_copies')}</legend>
-      <Groups of={copies.filter(one => one.state === 'found' && (held === 'release' || !one.further))} />
-      {(n > 0 ? (['delete', 'release', 'keep'] as const) : []).map(one => (
-        <label class="tick">
-          <input
-            type="radio"
-            name="held"
-            checked={held === one}
-            onChange={() => choose(one === 'release' ? { held: one, blocks: [] } : { held: one })}
-          />
-          {names[one]}
-        </label>
-      ))}
-      {(['guessed', 'unlike'] as const).map(guess => {
-        const all = copies.filter(one => guessOf(one) === guess);
-        return (
-          all.length > 0 && (
-            <>
-              <label class="tick">
-                <input type="checkbox" checked={choices[guess]} onChange={() => choose({ [guess]: !choices[guess] })} />
-                {t(`contain_${guess}`, { n: all.length })}
-              </label>
-              <Groups of={all} />
-            </>
-          )
-        );
-      })}
-      {n > 0 && held !== 'keep' && <p class="dim">{t('contain_final')}</p>}
-      {left.length > 0 && (
-        <details>
-          <summary>{t('contain_left', { n: left.length })}</summary>
-          {left.map(one => (
-            <p class="dim foreign">
-              {copyName(one)}: {guessOf(one) === 'unlike' ? t('triage_guess') : word('copy', one.state)}{' '}
-              <Foreign text={outcomeText(one.error, one.error_coded)} max={256} />
-            </p>
-          ))}
-        </details>
-      )}
-    </fieldset>
-  );
-}
+/* ---- The dialog ---- */
 
-function Blocks({ plan: { blocks = [], gateways = [] }, choices, choose }: ChoiceProps) {
-  const isOn = (one: WaveBlock) => choices.blocks.includes(one);
-  return (
-    <fieldset class="choice">
-      <legend>{t('remedy_list')}</legend>
-      {blocks.map(one => (
-        <label class="tick">
-          <input
-            type="checkbox"
-            disabled={Boolean(one.refusal)}
-            checked={isOn(one)}
-            onChange={() => choose({ blocks: blocks.filter(other => isOn(other) !== (other === one)) })}
-          />
-          <span>
-            {kindName(one.type)}: <Foreign text={one.value} max={200} />
-            <div class={(one.earlier === 0 && !one.familiar_host && !one.unlike) || one.refusal ? 'dim' : 'danger'}>
-              {one.refusal
-                ? outcomeText(one.refusal, one.refusal_coded)
-                : t('contain_block', { n: one.messages, earlier: one.earlier === null ? '?' : number(one.earlier) })}
-              {one.outgoing && !one.refusal && <div class="danger">{t('contain_outgoing')}</div>}
-              {one.type === 'email' && one.value.includes('=') && <div>{t('remedy_tagged')}</div>}
-              {one.familiar_host && <div>{t('contain_familiar')}</div>}
-              {one.unlike && <div>{t('contain_block_unlike')}</div>}
-            </div>
-          </span>
-        </label>
-      ))}
-      <p class="dim">{t('remedy_where', { gateways: plain(gateways.join(', '), 400) })}</p>
-    </fieldset>
-  );
-}
-
-function Plan(props: ChoiceProps) {
-  const { wave, copies = [], blocks = [], no_actions, no_actions_coded } = props.plan;
-  return (
-    <>
-      <p>{t('contain_case', { n: wave.message_count })}</p>
-      <WaveFacts of={wave} />
-      {no_actions && (
-        <p class="note">
-          {t('contain_no_actions')} {outcomeText(no_actions.split('\n')[0]?.replace(/^\[\w+\] /, ''), no_actions_coded)}
-        </p>
-      )}
-      {copies.length > 0 && <Copies {...props} />}
-      {blocks.length > 0 && <Blocks {...props} />}
-    </>
-  );
-}
-
-/* The node's default title, in the page's language. */
-const titleOf = ({ wave }: WavePlan) => t('contain_title', { time: (wave.first ?? '').slice(0, 16).replace('T', ' ') });
-
-function Containing(props: ContainProps & { onClose: () => void }) {
-  const { search, since, until, message, guesses, observables, onClose } = props;
-  const [plan, setPlan] = useState<WavePlan>();
+function useContainment({ search, since, until, message, guesses, observables }: ContainProps) {
+  const [choice, choose] = useState<Choice>();
   const [problem, setProblem] = useState<Notice | null>(null);
-  const [choices, setChoices] = useState<Choices>({ held: 'delete', guessed: false, unlike: false, blocks: [] });
-  const [reason, setReason] = useState('');
-  const [made, setMade] = useState<{ id: string; items: Item[] }>();
-  /* Also by a link: the outcome is then told as a notice. */
-  const isClosed = useRef(false);
+  const [filing, setFiling] = useState<Filing>({ isNew: true, title: '', reason: '' });
+  const [filed, setFiled] = useState<Case>();
+  /* Null if only the case was asked for. */
+  const [batch, setBatch] = useState<Batch | null>();
+  const file = (change: Partial<Filing>) => setFiling(before => ({ ...before, ...change }));
   /* As it was when the dialog opened. */
   const [queryUntil] = useState(() => (end: string | null | undefined) => ({
     search: { key: 'query', value: search, ...(since ? { since } : {}), ...(end ? { until: end } : {}) },
@@ -274,58 +250,73 @@ function Containing(props: ContainProps & { onClose: () => void }) {
   }));
   useEffect(() => {
     call('case.plan', queryUntil(until), { reads: true }).then(
-      given => {
-        setPlan(given);
-        setReason(
-          titleOf(given)
-            .slice(0, 128)
-            .replace(/[\ud800-\udbff]$/, ''),
-        );
-        setChoices({ ...choices, blocks: given.blocks?.filter(one => one.suggested) ?? [] });
+      plan => {
+        choose(firstChoice(plan));
+        file({ isNew: !plan.contained?.case, title: plan.title });
       },
       error => setProblem(failure(error) ?? { text: t('held_not_asked') }),
     );
-    return () => {
-      isClosed.current = true;
-    };
   }, []);
-  const items = plan ? itemsOf(plan, choices) : [];
-  /* One case, however often it is confirmed. */
-  const [request_id] = useState(randomId);
-  const act = async (id: string, all: Item[]) => {
-    const redraw = () => setMade({ id, items: [...all] });
-    await carryOut(all, { case: id, reason }, redraw);
-    redraw();
-    if (isClosed.current) {
-      tell({ text: `${t('contain_made')} ${summaryOf(all)}`, bad: all.some(one => one.state !== 'done') });
+  /* One case, and one batch for the same ticks, however often they are confirmed. */
+  const [caseRequest] = useState(randomId);
+  const batchRequest = useMemo(randomId, [choice]);
+  const items = useMemo(() => (choice ? itemsOf(choice) : []), [choice]);
+  const confirm = async (plan: WavePlan) => {
+    if (items.length > 0) {
+      await checkUpgrade(plan);
     }
+    /* Only a title that the analyst wrote may go to the cloud. */
+    const title = filing.title === plan.title ? {} : { title: filing.title };
+    const query = { ...queryUntil(plan.until), ...(filing.isNew ? title : { case: plan.contained?.case }) };
+    const made = filed ?? took(await call('case.contain', query, { request_id: caseRequest }));
+    setFiled(made);
+    setBatch(items.length > 0 ? await start({ items, case: made.id, reason: filing.reason }, batchRequest) : null);
   };
-  const contain = async () => {
-    const query = { ...queryUntil(plan?.until), ...(plan && titleOf(plan) !== plan.title && { title: titleOf(plan) }) };
-    const { id } = took(await persist(() => call('case.contain', query, { request_id })));
-    await act(id, items);
-  };
-  const left = plan?.copies?.filter(one => !isTaken(one, choices) && one.state !== 'gone') ?? [];
-  const isAsking = Boolean(plan && !made);
+  return { choice, choose, problem, filing, file, filed, items, batch, setBatch, confirm };
+}
+
+type Containment = ReturnType<typeof useContainment>;
+
+function Question({ of: { choose, filing, file, filed }, choice }: { of: Containment; choice: Choice }) {
+  const fields = { choice, filing, file };
   return (
-    <Dialog
-      title={t('contain')}
-      about={<Foreign text={plan ? titleOf(plan) : message.subject} max={200} />}
-      ok={isAsking ? t('contain_ok') : t('close')}
-      danger={isAsking && choices.held === 'delete' && items.some(one => one.copy)}
-      only={!isAsking}
-      stays={isAsking}
-      {...(isAsking ? { does: 'case.contain' } : {})}
-      onOk={() => (isAsking ? contain() : undefined)}
-      onClose={onClose}
-    >
-      {!plan && !problem && <p role="status">{t('contain_asking')}</p>}
-      {problem && <Problem {...problem} />}
-      {plan && !made && <Plan plan={plan} choices={choices} choose={change => setChoices({ ...choices, ...change })} />}
-      {plan && <Remainder plan={plan} choices={choices} />}
-      {!made && items.length > 0 && <ReasonField value={reason} onValue={setReason} />}
-      {made && left.length > 0 && <p class="danger">{t('contain_left', { n: left.length })}</p>}
-      {made && <Results {...made} again={() => act(made.id, made.items)} />}
+    <>
+      <div class="filing">
+        {filed ? <Filed of={filed} /> : <CaseFields {...fields} />}
+        {/* It keeps its place, so that a tick does not move the table. */}
+        <fieldset disabled={itemsOf(choice).length === 0}><Reason {...fields} /></fieldset>
+      </div>
+      <Plan choice={choice} choose={choose} />
+    </>
+  );
+}
+
+function Result({ of: { filed, batch, setBatch }, choice }: { of: Containment; choice: Choice }) {
+  const n = leftCopies(choice).length;
+  return (
+    <>
+      {filed && <Filed of={filed} />}
+      {batch && <BatchProgress key={batch.first.batch} of={batch} next={setBatch} />}
+      {n > 0 && <p>{t('contain_left', { n })}</p>}
+    </>
+  );
+}
+
+function Containing({ onClose, ...props }: ContainProps & { onClose: () => void }) {
+  const containment = useContainment(props);
+  const { choice, problem, items, batch, confirm } = containment;
+  const isAsking = choice && batch === undefined;
+  const buttons = isAsking
+    ? { ok: t('contain_ok'), does: 'case.contain' as const, stays: true, danger: items.some(one => one.what === 'delete'), foot: summaryOf(choice), onOk: () => confirm(choice.plan) }
+    : { ok: t('close'), only: true, onOk: () => undefined };
+  const Body = isAsking ? Question : Result;
+  return (
+    <Dialog title={t('contain')} {...buttons} onClose={onClose}>
+      <div class="containment">
+        {!choice && (problem ? <Problem {...problem} /> : <p role="status">{t('contain_asking')}</p>)}
+        {choice && <Body of={containment} choice={choice} />}
+        {choice && <Remainder choice={choice} />}
+      </div>
     </Dialog>
   );
 }

@@ -1,6 +1,6 @@
 /*
  * Releasing or deleting a held message. What is confirmed is always a message as its gateway has just shown it: one
- * that the user picked from a search, or the one that was found for a record.
+ * that the user picked from a search, or the one that the node found for a record.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -14,14 +14,17 @@ import { Moment } from '../show/time';
 import { CallError, call } from '../wire/call';
 import {
   code,
+  type HeldCopy,
   type MessageRecord,
   type PivotAnswer,
   type QuarantineMessage,
   type QuarantineSearch,
 } from '../wire/types';
+import { codedWords } from '../words/coded';
 import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
-import { compareByMid, type Hold, isSame, type Match, matchOf, searchesFor } from './held_match';
+import { isLocated } from './contain_choice';
+import { type Hold, isSame } from './holds';
 import { ReasonField, useRestEntries } from './remedy';
 
 export const acts = ['release', 'delete'] as const;
@@ -94,18 +97,23 @@ async function send(act: Act, search: QuarantineSearch, message: QuarantineMessa
   });
 }
 
-interface ConfirmProps extends Match {
-  act: Act;
-  /* The one that showed the messages. */
+interface Found {
+  message: QuarantineMessage;
+  /* The one that showed the message. */
   search: QuarantineSearch;
+  /* Otherwise it only looks like the record's message, and the user must compare. */
+  isSure: boolean;
+}
+
+interface ConfirmProps extends Found {
+  act: Act;
   about?: preact.ComponentChildren;
   done?: () => void;
   onClose: () => void;
 }
 
-export function ConfirmHeld({ act, search, messages, isSure, about, done, onClose }: ConfirmProps) {
+export function ConfirmHeld({ act, search, message, isSure, about, done, onClose }: ConfirmProps) {
   const [reason, setReason] = useState('');
-  const [chosen, choose] = useState(isSure ? messages[0] : undefined);
   return (
     <Dialog
       title={word('remedy', act)}
@@ -113,22 +121,16 @@ export function ConfirmHeld({ act, search, messages, isSure, about, done, onClos
       ok={word('held', act)}
       does={`quarantine.${act}`}
       danger={act === 'delete'}
-      onOk={() => chosen && send(act, search, chosen, reason).then(done)}
+      onOk={() => send(act, search, message, reason).then(done)}
       onClose={onClose}
     >
       {!isSure && <p class="note">{t('held_choose')}</p>}
-      {messages.map(one =>
-        isSure ? (
-          <Facts of={one} search={search} />
-        ) : (
-          <div class="choice">
-            <label class="tick">
-              <input type="radio" name="held" required onChange={() => choose(one)} />
-              {t('held_this_one', { id: String(one.id) })}
-            </label>
-            <Facts of={one} search={search} />
-          </div>
-        ),
+      <Facts of={message} search={search} />
+      {!isSure && (
+        <label class="tick">
+          <input type="checkbox" required />
+          {t('held_this_one', { id: String(message.id) })}
+        </label>
       )}
       <p>{word('held_warn', act)}</p>
       <ReasonField value={reason} onValue={setReason} />
@@ -145,50 +147,42 @@ export interface RecordAct {
   appliances: string[];
 }
 
-type Found = Match & { search: QuarantineSearch };
-
-type Absence = Notice | 'cut' | 'gone';
-
-async function lookAt({ record, hold }: RecordAct, appliance: string): Promise<Found | Absence> {
-  let isCut = false;
-  let differs = false;
-  for (const search of searchesFor(record, hold, appliance)) {
-    const { messages = [], faults = [], more = false } = await call('quarantine.search', search, { reads: true });
-    if (faults[0]) {
-      return {
-        text: t('held_unread', {
-          appliance: plain(appliance),
-          what: outcomeText(faults[0].what, faults[0].what_coded),
-        }),
-      };
-    }
-    const match = matchOf(record, messages);
-    if (match.messages.length > 0) {
-      return { ...match, search };
-    }
-    isCut ||= more;
-    differs ||= messages.some(one => compareByMid(record, one) === 'unsure');
+function explainAbsence({ appliances, hold }: RecordAct, copy?: HeldCopy): Notice {
+  if (copy && copy.state !== 'gone') {
+    return { text: outcomeText(copy.error, copy.error_coded) || word('copy', copy.state) };
   }
-  if (differs) {
-    return { text: t('held_differs', { appliance: plain(appliance) }) };
-  }
-  return isCut ? 'cut' : 'gone';
+  const names = { appliance: plain(appliances.join(', ')), quarantine: plain(hold.quarantine) };
+  return { text: t('held_gone', names), helps: t('held_gone_why') };
 }
 
-/* A notice says why there is nothing to confirm. A gateway may refuse to search a quarantine that is central. */
-async function lookUp(of: RecordAct): Promise<Found | Notice> {
-  const said: string[] = [];
-  let isGone = true;
-  for (const appliance of of.appliances) {
-    const found = await lookAt(of, appliance);
-    if (typeof found === 'object' && 'search' in found) {
-      return found;
-    }
-    const names = { appliance: plain(appliance), quarantine: plain(of.hold.quarantine) };
-    said.push(typeof found === 'object' ? found.text : t(found === 'cut' ? 'held_too_many' : 'held_gone', names));
-    isGone &&= found === 'gone';
+/* The copy as its appliance shows it. */
+async function readCopy({ search, id, generation, state }: HeldCopy): Promise<Found | Notice | undefined> {
+  const { messages = [], faults = [], more } = await call('quarantine.search', search, { reads: true });
+  const message = messages.find(one => one.id === id && one.generation === generation);
+  const appliance = plain(search.appliance ?? '');
+  if (message) {
+    return { message, search, isSure: state === 'found' };
   }
-  return { text: said.join(' '), helps: isGone ? t('held_gone_why') : '' };
+  if (faults[0]) {
+    return { text: t('held_unread', { appliance, what: outcomeText(faults[0].what, faults[0].what_coded) }) };
+  }
+  return more ? { text: t('held_too_many', { appliance, quarantine: plain(search.quarantine) }) } : undefined;
+}
+
+/* The plan for this one message names its held copies. A notice says why there is nothing to confirm. */
+async function lookUp(of: RecordAct): Promise<Found | Notice> {
+  const { mid, serial, start, last } = of.record;
+  /* A gateway may give a MID again. */
+  const period = start ? { since: start, until: last ?? start } : {};
+  const search = { key: 'mid', value: String(mid), serial, ...period };
+  const { copies = [], no_actions, no_actions_coded } = await call('case.plan', { search }, { reads: true });
+  if (no_actions) {
+    return codedWords({ ...no_actions_coded, text: no_actions });
+  }
+  const own = copies.filter(one => one.mid === mid && isSame(one.quarantine, of.hold.quarantine));
+  const copy = own.find(isLocated);
+  const open = own.find(one => !isLocated(one) && one.state !== 'gone');
+  return (copy && (await readCopy(copy))) ?? explainAbsence(of, open);
 }
 
 export function ActOnRecord({ of, onClose }: { of: RecordAct; onClose: () => void }) {

@@ -13,7 +13,7 @@ import type { MessageRecord, StoredRecord } from '../wire/types';
 import { errorWords } from '../words/trouble';
 import { t, word } from '../words/words';
 import { acts, messageName, type RecordAct } from './held_act';
-import { hasLeftQuarantine, holdersOf, holdsOf } from './held_match';
+import { hasLeftQuarantine, holdersOf, holdsOf } from './holds';
 import { Item } from './menu_item';
 import { MenuButton, pivot } from './observable';
 
