@@ -9,12 +9,13 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { until } from './browser';
+import type { Item } from '../../client/web/page/src/casebook/contain_choice';
 import { dropFile } from './dropping';
 import { atRest, hands, stage } from './harness';
 import { note } from './mock/notes';
 import { sketch } from './mock/sketch';
 import { reportedMail } from './mock/triage';
+import { changePlan } from './plans';
 
 const HELD = { who: 'analyst', at: 'cases', state: 'held mail' };
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -34,7 +35,13 @@ async function openPlan(page: Page, name = 'Contain the wave') {
   return page.locator('dialog').first();
 }
 
-const sent = (method: string) => stage.calls(method).map(one => one.id ?? (one.observable as { value: string }).value);
+const batchesOf = (method: string) => stage.calls(method).map(one => one.items as Item[]);
+const sent = (method: string) => batchesOf(method).map(items => items.map(one => one.id ?? one.value));
+
+async function confirm(page: Page): Promise<void> {
+  await page.locator('dialog .filing .chip').first().click();
+  await page.locator('dialog [type=submit]').click();
+}
 
 for (const [when, gap, code, said] of [
   ['an upgrade is indexing', { reindexing: true }, 'records_reindexing', /has not indexed all older records/],
@@ -64,18 +71,20 @@ for (const { name: by, press } of hands) {
       await dropFile(page, reportedMail(stage.mock.world));
       await press(page.getByRole('button', { name: 'Contain the wave' }));
       await dialog.getByLabel('Delete 2 held copies').waitFor();
-      assert.match(await dialog.innerText(), /From header\s+Payroll <payroll@corp.test>\s+Envelope sender\s+billing@/);
+      assert.equal(await dialog.getByLabel('Title of the case').inputValue(), '<b>Confirm</b> your details');
       assert.ok(await dialog.getByLabel('From header: payroll@corp.test').isDisabled());
       assert.deepEqual(stage.calls('case.contain'), []);
 
+      await press(dialog.getByRole('button', { name: 'Phishing' }));
       await press(dialog.getByRole('button', { name: 'Contain', exact: true }));
       await dialog.getByText('2 of 3 actions completed. 1 completed on some gateways only.').waitFor();
       assert.match(await dialog.innerText(), /billing@evil.example\s+failed\s+down\s+failed\s+it does not answer/);
       await dialog.getByText(/^\d other cop\w+ \w+ left alone/).waitFor();
-      assert.deepEqual([sent('dictionary.add'), sent('quarantine.delete')], [['billing@evil.example'], [11, 13]]);
+      assert.deepEqual(sent('remedy.delete'), [['billing@evil.example', 11, 13]]);
       assert.equal(stage.calls('case.plan').length, 1);
       const id = stage.mock.world.current.get('analyst');
-      assert.deepEqual(new Set(stage.calls('quarantine.delete').map(one => one.case)), new Set([id]));
+      assert.deepEqual(stage.calls('remedy.delete').map(one => [one.case, one.reason]), [[id, 'Phishing']]);
+      assert.ok(stage.calls('case.contain').every(one => (one.message as { mid?: number }).mid && !one.title));
 
       await press(dialog.getByRole('link', { name: 'Report' }));
       await page.getByRole('region', { name: 'Clicked, and reached the site' }).getByText('CORP\\bob').waitFor();
@@ -112,119 +121,119 @@ test('contain: it says what one step leaves, and deletes a message from one quar
     await dialog.getByText('the quarantine Outbreak has it too').waitFor();
     await dialog.getByText(/deleted.*before|before.*deleted/).waitFor();
     await dialog.getByLabel('Delete 2 held copies').check();
-    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
-    await dialog.getByText('2 of 2 actions completed.').waitFor();
+    await confirm(page);
+    await dialog.getByText('2 of 3 actions completed.').waitFor();
     await dialog.getByText('more than one step lists').waitFor();
   });
 });
 
-test('contain: a release blocks nothing, and a guess is taken only if it is ticked', async () => {
+test('contain: a release blocks nothing, and a copy that only looks the same needs its own tick', async () => {
   await stage.visit(HELD, async page => {
-    const dialog = await openPlan(page);
-    await dialog.getByLabel('Include 1 that only looks the same').check();
-    await dialog.getByLabel('Release 3 held copies').check();
-    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
-    await dialog.getByText('3 of 3 actions completed.').waitFor();
-    assert.deepEqual([sent('dictionary.add'), sent('quarantine.release')], [[], [11, 13, 22]]);
+const dialog = await openPlan(page);
+await dialog.getByLabel('like the reported mail').uncheck();
+await dialog.getByText('Only the case is saved.').waitFor();
+await dialog.getByLabel('like the reported mail').check();
+await dialog.getByLabel('Release 2 held copies').check();
+await dialog.getByLabel('MID 505').check();
+assert.ok(await dialog.getByLabel('MID 506').isDisabled());
+await confirm(page);
+await dialog.getByText('3 of 3 actions completed.').waitFor();
+assert.deepEqual([sent('remedy.start'), sent('remedy.delete')], [[[11, 13, 22]], []]);
   });
 });
 
-test('contain: the plan names sender and subject, and a copy with others is a choice of its own', async () => {
+test('contain: a group opens to copies and headers, and mail that is left takes the tick off the blocks', async () => {
   await stage.visit(HELD, async page => {
-    const dialog = await openPlan(page);
-    const text = await dialog.innerText();
-    assert.match(text, /2 × billing@evil.example: <b>Confirm<\/b> your details/);
-    assert.match(text, /sender, subject or content differs \(a guess\)\s+1 × books@partner.example: Invoice 7/);
-    assert.match(text, /Invoice 7 · From: shop.example/);
-    await dialog.getByLabel('Include 1 whose sender, subject or content differs').check();
-    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
-    await dialog.getByText(/of 4 actions completed/).waitFor();
-    await dialog.locator('li .tag.warn').waitFor({ state: 'detached' });
-    assert.deepEqual(sent('quarantine.delete'), [11, 13, 12]);
-    assert.ok(stage.calls('case.contain').every(one => (one.message as { mid?: number }).mid && !one.title));
+const dialog = await openPlan(page);
+assert.match(await dialog.innerText(), /another subject\s+Subject: Invoice 7.*its first copy is released/s);
+assert.equal(await dialog.getByText('can look the same in the logs').count(), 1);
+await dialog.getByRole('button', { name: '0 of 1 copy ticked' }).click();
+await dialog.getByText('invoice.pdf').waitFor();
+await dialog.getByRole('button', { name: 'Headers' }).click();
+await dialog.getByText('X-Number: 12').waitFor();
+await dialog.getByText('Reply-To: <b>@evil.example').waitFor();
+await assertAccessible(page);
+await dialog.getByLabel('another sender').check();
+await dialog.getByRole('button', { name: '2 of 4 copies ticked' }).click();
+await dialog.getByLabel('MID 504').uncheck();
+await dialog.getByLabel('Title of the case').fill('Payroll');
+await confirm(page);
+await dialog.getByText('2 of 2 actions completed.').waitFor();
+assert.deepEqual([sent('remedy.delete'), stage.calls('case.contain')[0]?.title], [[[11, 12]], 'Payroll']);
   });
 });
 
-test('contain: without the password no copy is deleted, and the dialog says so', async () => {
+test('contain: a second report adds to the first case, and a link is blocked for 90 days', async () => {
   await stage.visit(HELD, async page => {
-    const dialog = await openPlan(page);
-    const held = stage.mock.world.held?.length;
-    stage.mock.world.faults.confirm = true;
-    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
-    await page.getByLabel('Password for').press('Escape');
-    await dialog.getByText('not sent').nth(1).waitFor();
-    assert.equal(stage.mock.world.held?.length, held);
+const id = 'b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
+await changePlan(page, ({ blocks: [sender] = [] }) => ({ contained: { case: id, title: 'First' }, blocks: [sender, { ...sender, type: 'url', value: 'https://evil.example/pay' }] }));
+const dialog = await openPlan(page);
+assert.ok(await dialog.getByLabel(/^Add to case .*: First/).isChecked());
+await confirm(page);
+await dialog.getByText('2 of 4 actions completed.').waitFor();
+assert.equal(stage.calls('case.contain')[0]?.case, id);
+const [sender, link] = batchesOf('remedy.delete')[0] ?? [];
+const days = (Date.parse(link?.expires ?? '') - (await page.evaluate(() => Date.now()))) / 86_400_000;
+assert.deepEqual([sender?.expires, Math.round(days)], [undefined, 90]);
   });
 });
 
-/* The first requests to delete a copy get these answers, and reach no gateway. */
-async function answerDeletions(page: Page, times: number, answer: () => { status?: number; json: object }) {
-  const ids: string[] = [];
-  await page.route(
-    '**/call/quarantine.delete',
-    async route => {
-      ids.push(route.request().postDataJSON().request_id);
-      await route.fulfill(answer());
-    },
-    { times },
-  );
-  return ids;
-}
-
-const passTime = (page: Page, ms: number) => page.evaluate(by => (still.at += by), ms);
-
-test('contain: a change of leader is waited out, under the same request id', async () => {
+test('contain: without the password nothing is deleted, and a second try makes no second case', async () => {
   await stage.visit(HELD, async page => {
-    const dialog = await openPlan(page);
-    const answers = [
-      { status: 503, json: { code: 7, message: 'the leader changed' } },
-      { status: 503, json: { code: 5, message: 'too few voters are reachable' } },
-      { json: { id: '1', state: 'asked' } },
-    ];
-    const ids = await answerDeletions(page, answers.length, () => answers.shift() ?? { json: {} });
-    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
-    await dialog.getByText('2 of 3 actions completed.').waitFor();
-    assert.deepEqual(sent('quarantine.delete'), [11, 13]);
-    assert.deepEqual(ids, Array(3).fill(stage.calls('quarantine.delete')[0]?.request_id));
+const dialog = await openPlan(page);
+const held = stage.mock.world.held?.length;
+stage.mock.world.faults.confirm = true;
+await confirm(page);
+await page.getByLabel('Password for').press('Escape');
+await dialog.getByText('Nothing is confirmed at the gateways yet.').waitFor();
+assert.equal(stage.mock.world.held?.length, held);
+stage.mock.world.faults.confirm = false;
+await confirm(page);
+await dialog.getByText('2 of 3 actions completed.').waitFor();
+assert.equal(stage.calls('case.contain').length, 1);
   });
 });
 
-test('contain: after a minute without a leader it stops, and goes on when asked', async () => {
+test('contain: a lost answer is asked for under the same request id', async () => {
   await stage.visit(HELD, async page => {
-    const dialog = await openPlan(page);
-    const ids = await answerDeletions(page, 1000, () => ({ status: 503, json: { code: 6, message: 'no leader' } }));
-    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
-    await until('it has asked twice', () => ids.length > 1);
-    await passTime(page, 70_000);
-    await dialog.getByText('outcome unknown').waitFor();
-    await dialog.getByText('not sent').waitFor();
-    await page.unroute('**/call/quarantine.delete');
-    await dialog.getByRole('button', { name: 'Try again' }).click();
-    await dialog.getByText('2 of 3 actions completed.').waitFor();
-    assert.deepEqual(sent('quarantine.delete'), [11, 13]);
-    assert.deepEqual(new Set(ids), new Set([stage.calls('quarantine.delete')[0]?.request_id]));
-    assert.equal(stage.calls('case.contain').length, 1);
+const dialog = await openPlan(page);
+let lost = '';
+await page.route('**/call/remedy.delete', async route => {
+lost = route.request().postDataJSON().request_id;
+await route.fulfill({ status: 503, json: { code: 7, message: 'the leader changed' } });
+}, { times: 1 });
+await confirm(page);
+await dialog.getByText('2 of 3 actions completed.').waitFor();
+assert.deepEqual(stage.calls('remedy.delete').map(one => one.request_id), [lost]);
   });
 });
 
-test('contain: what the cluster does not know, the quarantine tells, and nothing is sent twice', async () => {
+test('contain: it goes on watching without a quorum, and the case shows the outcomes later', async () => {
   await stage.visit(HELD, async page => {
-    const dialog = await openPlan(page);
-    const { world } = stage.mock;
-    world.held = world.held?.filter(one => one.id !== 11) ?? [];
-    const lost = () => ({ json: { id: '1', state: 'unknown' } });
-    const ids = await answerDeletions(page, 2, lost);
-    await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
-    await until('it looks for the second copy', () => stage.calls('quarantine.search').length > 1);
-    await passTime(page, 11_000);
-    await dialog.getByText('the quarantine still has the message').waitFor();
-    assert.match(await dialog.innerText(), /MID 501\)\s+outcome unknown\s+.*no longer has.*\s+.*MID 504\)\s+failed/);
-    assert.deepEqual(sent('quarantine.delete'), []);
-    const repeated = await answerDeletions(page, 1, lost);
-    await dialog.getByRole('button', { name: 'Try again' }).click();
-    await dialog.getByText('1 of 3 actions completed.').waitFor();
-    assert.deepEqual(sent('quarantine.delete'), [13]);
-    assert.deepEqual(repeated, ids.slice(0, 1));
+const dialog = await openPlan(page);
+await page.route('**/call/remedy.progress', route => route.request().postDataJSON().batch ? route.fulfill({ status: 503, json: { code: 5, message: 'too few voters' } }) : route.continue());
+await confirm(page);
+await dialog.getByText('even if you close the page').waitFor();
+await dialog.locator('.problem').waitFor();
+await page.unroute('**/call/remedy.progress');
+await dialog.getByText('2 of 3 actions completed.').waitFor();
+await dialog.getByRole('link', { name: 'Open the case' }).click();
+await page.reload();
+await page.getByRole('region', { name: 'Latest containment' }).getByText('it does not answer').waitFor();
+assert.equal(sent('remedy.delete').length, 1);
+  });
+});
+
+test('contain: another try sends only what has failed', async () => {
+  await stage.visit(HELD, async page => {
+const dialog = await openPlan(page);
+await confirm(page);
+await dialog.getByText('2 of 3 actions completed.').waitFor();
+const { world } = stage.mock;
+world.entries = world.entries.filter(one => one.name !== 'down');
+await dialog.getByRole('button', { name: 'Try again' }).click();
+await dialog.getByText('3 of 3 actions completed.').waitFor();
+assert.deepEqual(sent('remedy.start'), [['billing@evil.example']]);
   });
 });
 
@@ -233,8 +242,8 @@ for (const look of [{}, { theme: 'dark', language: 'ja' }] as const) {
     await stage.visit({ ...HELD, ...look }, async page => {
       const dialog = await openPlan(page, look.language ? '封じ込め' : 'Contain the wave');
       await assertAccessible(page);
-      await dialog.locator('[type=submit]').click();
-      await dialog.locator('li .tag:not(.bad, .warn)').nth(1).waitFor();
+      await confirm(page);
+      await dialog.locator('li .tag.bad').first().waitFor();
       await assertAccessible(page);
       await dialog.locator('a[href$=report]').click();
       await page.locator('.middle table').first().waitFor();
@@ -247,17 +256,18 @@ for (const look of [{}, { theme: 'dark', language: 'ja' }] as const) {
   });
 }
 
-test('contain: a low window shows the button, and a Japanese case gets a Japanese title', async () => {
-  await stage.visit({ ...HELD, language: 'ja', width: 1366, height: 600 }, async page => {
+for (const width of [1366, 390]) {
+test(`contain: a low window shows title, reason and button, ${width} px wide`, async () => {
+  await stage.visit({ ...HELD, language: 'ja', width, height: 600 }, async page => {
     const dialog = await openPlan(page, '封じ込め');
-    const button = dialog.locator('[type=submit]');
-    const box = await button.boundingBox();
-    assert.ok(box && box.y + box.height <= 600);
-    await button.click();
-    await dialog.locator('a[href$=report]').waitFor();
-    assert.equal(stage.calls('case.contain')[0]?.title, '一連のメール、2026-05-03 08:12 UTC');
+    for (const one of [dialog.getByLabel('ケースのタイトル'), dialog.getByLabel('理由'), dialog.locator('[type=submit]')]) {
+      const box = await one.boundingBox();
+      assert.ok(box && box.y >= 0 && box.y + box.height <= 600);
+    }
+    assert.ok(await dialog.evaluate(one => one.scrollWidth <= one.clientWidth));
   });
 });
+}
 
 test('indicators: a long file in UTF-16 is sent whole, and its hits come first', async () => {
   await stage.visit({ at: 'cases', who: 'helpdesk' }, async page => {

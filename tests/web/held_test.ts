@@ -6,12 +6,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { compareByMid, holdsOf, matchOf } from '../../client/web/page/src/casebook/held_match';
-import type { MessageRecord, StoredRecord } from '../../client/web/page/src/wire/types';
+import { holdsOf } from '../../client/web/page/src/casebook/holds';
+import type { StoredRecord } from '../../client/web/page/src/wire/types';
 import { atRest, hands, stage } from './harness';
-import table from './held_cases.json';
 import { heldMessage } from './mock/held';
 import { sketch } from './mock/sketch';
+import { changePlan } from './plans';
 
 const HELD = { at: 'messages?message_id=<same@evil.example>', who: 'analyst', state: 'held mail' };
 
@@ -45,7 +45,7 @@ for (const { name: by, press, write } of hands) {
       const dialog = page.locator('dialog');
       await press(buttonOf(page, 'Wanted'));
       await atRest(page);
-      assert.deepEqual(stage.calls('quarantine.search'), []);
+      assert.deepEqual([...stage.calls('case.plan'), ...stage.calls('quarantine.search')], []);
       await press(page.getByRole('button', { name: 'Release from quarantine: Policy …' }));
       await write(dialog.getByLabel('Reason'), 'asked for by Ann');
       assert.match(await dialog.innerText(), /ann@corp.test, bob@corp.test.*esa1: Policy \(number 11, MID 501/s);
@@ -65,20 +65,6 @@ for (const { name: by, press, write } of hands) {
     });
   });
 }
-
-test('a held message is compared with its record as the node does it', () => {
-  for (const { name, logged, shown, state } of table.cases) {
-    const held = heldMessage(1, 0, { mid: 5, ...table.mail, ...shown });
-    const record = { serial: held.serial, mid: 5, ...table.mail, ...logged } as MessageRecord;
-    assert.equal(compareByMid(record, held), state, name);
-    assert.equal(compareByMid(record, { ...held, serial: '' }), state.replace('found', 'guessed'), name);
-  }
-});
-
-test('a held message with a tag and another From header is offered from the spam quarantine', () => {
-  const held = heldMessage(1, 0, { ...table.mail, mid: 0, sender: 'a@b.example', subject: '[SPAM] Invoice 1' });
-  assert.deepEqual(matchOf({ serial: held.serial, mid: 5, ...table.mail } as MessageRecord, [held]).messages, [held]);
-});
 
 test('a held message in a policy quarantine called Spam is not sought in the spam quarantine', () => {
   const results = [{ disposition: 'quarantined', quarantine: 'Spam', cause: 'filter' }];
@@ -105,20 +91,16 @@ test('a held message is deleted from its details, and released from the list of 
   });
 });
 
-test('a held message of the spam quarantine has no MID, so the user must choose it', async () => {
+test('a held message that only looks the same must be ticked', async () => {
   await stage.visit(HELD, async page => {
     const dialog = await begin(page, 'Lottery');
     await confirm(page);
     await atRest(page);
     assert.deepEqual(sent('release'), []);
-    assert.deepEqual(await dialog.locator('.choice label').allInnerTexts(), ['It is number 21', 'It is number 22']);
     await dialog.getByLabel('It is number 22').check();
     await confirm(page);
     await page.getByText('esa1: Release from quarantine – completed').waitFor();
     assert.deepEqual(sent('release'), [['esa1', 'spam', 22, 3, 'why']]);
-
-    await begin(page, 'Lottery');
-    assert.equal(await dialog.getByLabel('It is number 21').isChecked(), false);
   });
 });
 
@@ -153,13 +135,14 @@ test('nothing can be confirmed unless the gateway shows this very held message',
       await page.keyboard.press('Escape');
     };
     await refuses('Expired', /does not show this message/);
-    await refuses('On a silent gateway', /down was not read: it does not answer/);
+    for (const [state, error] of [['unread', 'it does not answer'], ['unsure', 'its subject differs']] as const) {
+      await changePlan(page, ({ copies = [] }) => ({ copies: copies.map(one => ({ ...one, state, error })) }));
+      await refuses('Wanted', new RegExp(error));
+    }
     /* The name has come to stand for another gateway. */
-    world.held = [heldMessage(11, 30, { mid: 501, serial: 'ANOTHER' })];
+    world.held = [heldMessage(11, 30, { mid: 501, generation: 4 })];
     await refuses('Wanted', /does not show this message/);
-    world.held = [heldMessage(11, 30, { mid: 501, subject: 'After a reset' })];
-    await refuses('Wanted', /It may be another mail/);
-    world.held = Array.from({ length: 101 }, (_, i) => heldMessage(i + 1, 30, { mid: 601 - i }));
+    world.held = Array.from({ length: 101 }, (_, i) => heldMessage(111 - i, 30, { mid: 601 - i }));
     await refuses('Wanted', /It may still be there/);
   });
 });
@@ -210,36 +193,20 @@ test('the menus of a sender and a recipient lead to their held messages', async 
   }
 });
 
-test('a held message is found in a central quarantine, and told from those of other gateways', async () => {
+test('a held message of a gateway without REST access is released where the node finds it', async () => {
   await stage.visit(HELD, async page => {
     const { world } = stage.mock;
-    const central = (id: number, gateway: string, serial: string, subject: string) =>
-      heldMessage(id, 30, { appliance: 'sma', mid: 501, gateway, serial, subject });
     world.entries.push(sketch({ name: 'sma', serial: 'SMA', rest: 'ok', management: true }));
-    world.held = [
-      central(31, 'mx2', '564D0A1B2C3D-0002', 'Without REST'),
-      central(32, 'mx1', '564D0A1B2C3D-0001', 'Wanted'),
-    ];
-    world.held.push(central(33, 'mx9', '', 'On a silent gateway'), central(34, 'mx9', '', 'Wanted'));
+    world.held = [heldMessage(31, 30, { appliance: 'sma', mid: 501, gateway: 'mx2' })];
     await page.reload();
-    const release = async (subject: string, says: RegExp, id?: number) => {
-      const dialog = await begin(page, subject);
-      await dialog.getByLabel('Reason').waitFor();
-      assert.match(await dialog.innerText(), says);
-      assert.equal(await dialog.getByRole('radio').count(), id ? 1 : 0);
-      if (id) {
-        await dialog.getByLabel(`It is number ${id}`).check();
-      }
-      await confirm(page);
-      await dialog.waitFor({ state: 'detached' });
-    };
-    await release('Wanted', /sma: Policy \(number 32, MID 501.*gateway\s+mx1/s);
-    await release('Without REST', /number 31.*mx2/s);
-    /* Its own gateway does not answer, and muster does not know which one mx9 is. */
-    await release('On a silent gateway', /cannot tell.*mx9/s, 33);
-    assert.deepEqual(
-      sent('release'),
-      [32, 31, 33].map(id => ['sma', 'Policy', id, 3, 'why']),
-    );
+    const search = { quarantine: 'Policy', appliance: 'sma' };
+    await changePlan(page, ({ copies = [] }) => ({ copies: [{ ...copies[1], search, id: 31 }] }));
+    const dialog = await begin(page, 'Without REST');
+    await dialog.getByLabel('Reason').waitFor();
+    assert.match(await dialog.innerText(), /sma: Policy \(number 31, MID 501.*gateway\s+mx2/s);
+    assert.match(JSON.stringify(stage.calls('case.plan')), /"value":"501","serial":"564D0A1B2C3D-0002","since"/);
+    await confirm(page);
+    await dialog.waitFor({ state: 'detached' });
+    assert.deepEqual(sent('release'), [['sma', 'Policy', 31, 3, 'why']]);
   });
 });

@@ -39,6 +39,7 @@ try {
 
   await page.getByRole('button', { name: 'Contain the wave' }).click();
   await dialog.getByLabel('Delete 4 held copies').waitFor();
+  await dialog.getByRole('button', { name: 'Phishing' }).click();
   await shown('the page shows what it would do');
 
   await dialog.getByRole('button', { name: 'Contain', exact: true }).click();

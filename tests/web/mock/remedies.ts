@@ -54,13 +54,16 @@ export function remedyMethods(world: World) {
     (action: string) =>
     ({ observable, reason }: Params<'dictionary.add'>, who: Person) =>
       record(action, 'Gateways', gateways(), { ...observable, reason }, who);
+  const checkPassword = (action: string) => {
+    if (action === 'delete' && world.faults.confirm) {
+      throw new Refusal(403, 4, '[confirm] Your password is needed for this.', 'Give it with session.confirm.');
+    }
+  };
   const act =
     (action: string) =>
     ({ search, id, reason }: Params<'quarantine.release'>, who: Person) => {
       const { appliance = '' } = search;
-      if (action === 'delete' && world.faults.confirm) {
-        throw new Refusal(403, 4, '[confirm] Your password is needed for this.', 'Give it with session.confirm.');
-      }
+      checkPassword(action);
       const message = heldBy(world, search).find(one => one.id === id);
       if (!message) {
         throw new Refusal(404, 3, 'the search no longer finds this message', 'Search again.');
@@ -68,8 +71,26 @@ export function remedyMethods(world: World) {
       world.held = world.held?.filter(one => one !== message) ?? [];
       return record(action, appliance, [appliance], { type: 'email', value: message.sender ?? '', reason }, who);
     };
+  /* The newest first. A batch is answered as waiting, and is done when its progress is read. */
+  const batches: { batch: string | undefined; case: string | undefined; actions: PivotAnswer[] }[] = [];
+  const start = (action: string) => ({ items = [], reason, ...rest }: Params<'remedy.start'>, who: Person) => {
+    checkPassword(action);
+    const actions = items.map(({ what, type = '', value = '', search, id = 0 }) =>
+      search ? { ...act(what)(sketch({ search, id, reason }), who), quarantine: search.quarantine, number: id }
+        : record('list', 'Gateways', gateways(), { type, value, reason }, who));
+    const batch = crypto.randomUUID();
+    batches.unshift({ batch, case: rest.case, actions });
+    return { batch, waiting: actions.length, actions: actions.map(one => ({ ...one, state: 'asked' as const })) };
+  };
   return {
     ...waveMethods(world),
+    'remedy.start': start('release'),
+    'remedy.delete': start('delete'),
+    'remedy.progress': (query: Params<'remedy.progress'>) => {
+      const { batch = '', actions = [] } = batches.find(one => one.batch === query.batch || one.case === query.case) ?? {};
+      return { batch, actions, waiting: 0 };
+    },
+    'quarantine.headers': ({ id }: Params<'quarantine.headers'>) => ({ headers: `Reply-To: <b>@evil.example\nX-Number: ${id}\n` }),
     'dictionary.add': change('list'),
     'dictionary.remove': change('unlist'),
     'quarantine.search': (search: QuarantineSearch) => {

@@ -3,13 +3,13 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { HeldCopy, Params, Result, Wave } from '../../../client/web/page/src/wire/types';
+import type { HeldCopy, Params, Result, Wave, WaveGroup } from '../../../client/web/page/src/wire/types';
 import { makeMethods } from './methods';
 import { type Sketch, sketch } from './sketch';
 import { ago, type Person, type World } from './world';
 
 const SENDER = 'billing@evil.example';
-const TITLE = 'Wave of mail, 2026-05-03 08:12 UTC';
+const TITLE = '<b>Confirm</b> your details';
 const ANN = 'ann@corp.test';
 /* The mock's node reads so many lines in one call. */
 const LINES_MAX = 700;
@@ -59,9 +59,27 @@ const copy = (state: HeldCopy['state'], mid: number, id: number, quarantine = 'P
     search: { quarantine, appliance: 'esa1' },
     id,
     generation: 3,
+    group: 'aaaaaaaa',
+    sure: state === 'found',
+    at: '2026-05-03T08:12:00Z',
+    links: ['https://evil.example/pay'],
+    link_count: 1,
     sender: SENDER,
     subject: '<b>Confirm</b> your details',
   });
+
+const groups = (): Sketch<WaveGroup>[] => [
+  { id: 'aaaaaaaa', ticked: true, differences: [{ code: 'group_reported' }], subjects: [TITLE], senders: [SENDER], delivered: 1, held: 4 },
+  { id: 'bbbbbbbb', differences: [{ code: 'group_other_sender' }, { code: 'group_other_subject' }], subjects: ['Invoice 7'], senders: ['books@partner.example'], delivered: 0, held: 1, exit: minutesAgo(-60), exit_action: 'release' },
+];
+
+/* What the node finds for single records of held.ts, by MID. */
+const copiesByMid: Record<string, HeldCopy[]> = {
+  501: [copy('found', 777, 501), copy('found', 501, 11)],
+  502: [copy('gone', 502, 0)],
+  504: [copy('found', 504, 13)],
+  505: [copy('guessed', 505, 22, 'spam')],
+};
 
 function lookUp({ text = '', more, document, layout = 0 }: Params<'report.indicators'>): Result<'report.indicators'> {
   if (document) {
@@ -89,7 +107,9 @@ export function waveMethods(world: World) {
         wave: wave(search.value),
         until: ago(0),
         title,
-        copies: [
+        groups: groups(),
+        caution: { code: 'group_caution' },
+        copies: copiesByMid[search.value ?? ''] ?? [
           copy('found', 501, 11),
           copy('found', 504, 13),
           copy('guessed', 505, 22, 'spam'),
@@ -99,7 +119,7 @@ export function waveMethods(world: World) {
             sender: 'books@partner.example',
             subject: 'Invoice 7',
             other_header: 'From: shop.example',
-            unlike: true,
+            unlike: true, sure: true, group: 'bbbbbbbb', files: ['invoice.pdf'],
           },
         ],
         blocks: [
@@ -116,11 +136,11 @@ export function waveMethods(world: World) {
         gateways: world.entries.filter(entry => entry.rest).map(entry => entry.name),
       }),
     'case.contain': (
-      { search, title = TITLE, observables = [], guesses = [] }: Params<'case.contain'>,
+      { search, case: id, title = TITLE, observables = [], guesses = [] }: Params<'case.contain'>,
       who: Person,
     ) => {
       const change: Result<'case.new'> = sketch(
-        makeMethods(world)['case.new']?.(sketch({ title, observables, current: true }), who) ?? {},
+(id ? makeMethods(world)['case.add']?.(sketch({ case: id, observables }), who) : makeMethods(world)['case.new']?.(sketch({ title, observables, current: true }), who)) ?? {},
       );
       kept.set(change.case.id, { ...wave(search.value), guesses });
       return change;

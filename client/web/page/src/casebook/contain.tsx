@@ -282,7 +282,7 @@ function Question({ of: { choose, filing, file, filed }, choice }: { of: Contain
   return (
     <>
       <div class="filing">
-        {filed ? <Filed of={filed} /> : <CaseFields {...fields} />}
+        {filed ? <div><Filed of={filed} /><p class="dim">{t('contain_unsent')}</p></div> : <CaseFields {...fields} />}
         {/* It keeps its place, so that a tick does not move the table. */}
         <fieldset disabled={itemsOf(choice).length === 0}><Reason {...fields} /></fieldset>
       </div>
