@@ -44,6 +44,7 @@ add_room(protocol
         rpc/protocol_own_domains.c
         rpc/protocol_setup.c
         rpc/protocol_remedy.c
+        rpc/protocol_remedy_batch.c
         rpc/protocol_wave.c
         rpc/protocol_indicators.c
         rpc/protocol_pivot.c
@@ -125,6 +126,7 @@ add_room(protocol
         own_domains.h
         setup_messages.h
         remedy.h
+        remedy_batch.h
         wave.h
         indicators.h
         password_rule.h

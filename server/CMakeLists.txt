@@ -88,6 +88,8 @@ add_room(server
         appliance/origin.c
         appliance/readiness.c
         appliance/remedies.c
+        appliance/remedy_form.c
+        appliance/copy_group.c
         appliance/visit.c
         cluster/admission.c
         cluster/registration_advice.c
@@ -287,6 +289,7 @@ add_room(server
         handlers/handle_operators.c
         handlers/handle_pivot.c
         handlers/handle_pivot_act.c
+        handlers/handle_remedy.c
         handlers/handle_probe.c
         handlers/handle_records.c
         handlers/handle_recovery.c

@@ -18,6 +18,7 @@ add_room(store
         rows/directory_row.c
         rows/web_access_row.c
         rows/block_cache.c
+        rows/block_expiry_row.c
         rows/block_table.c
         rows/case_difference.c
         rows/case_row.c
@@ -127,7 +128,7 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    alert_commands.h alerts.h
+    DOOR    alert_commands.h alerts.h block_expiry.h
             appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
             deletion_view.h directory.h domain_list.h entry.h habit.h retention_view.h
             retention_class.h seal.h selection.h setup_view.h store.h web_access.h

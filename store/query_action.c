@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "rows/action_row.h"
+#include "rows/block_expiry_row.h"
 #include "store_state.h"
 
 struct status store_action(struct store *store, struct arena *arena, uint64_t number,
@@ -43,4 +44,32 @@ struct status store_actions(struct store *store, struct arena *arena, uint64_t b
         number--;
     }
     return reader_end(&txn, store, true, "response actions");
+}
+
+struct status store_block_expiry(struct store *store, struct arena *arena, struct slice term_id,
+                                 struct block_expiry *out)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    const bool found = block_expiry_row_get(&txn, term_id, out);
+    return reader_end(&txn, store, found, "expiry of a block");
+}
+
+struct status store_block_expiry_next(struct store *store, struct arena *arena,
+                                      struct block_expiry *out)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    const bool found = block_expiry_row_next(&txn, out);
+    return reader_end(&txn, store, found, "expiry of a block");
+}
+
+struct status store_block_expiry_failed(struct store *store, struct arena *arena,
+                                        struct block_expiry *out, uint64_t *count)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    *count = block_expiry_row_counts(&txn).failed;
+    const bool found = block_expiry_row_failed(&txn, out);
+    return reader_end(&txn, store, found, "expiry of a block");
 }

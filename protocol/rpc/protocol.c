@@ -24,6 +24,7 @@
 #include "protocol/recovery.h"
 #include "protocol/relay.h"
 #include "protocol/remedy.h"
+#include "protocol/remedy_batch.h"
 #include "protocol/resume_messages.h"
 #include "protocol/retention_messages.h"
 #include "protocol/search_answers.h"

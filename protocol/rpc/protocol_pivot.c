@@ -182,6 +182,8 @@ static const struct codec_field answer_fields[] = {
     CODEC_OPTIONAL(struct rpc_pivot_answer, 15, mid, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_pivot_answer, 16, gateway, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODED_FIELD(struct rpc_pivot_answer, 17, error_coded),
+    CODEC_OPTIONAL(struct rpc_pivot_answer, 18, expires_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_pivot_answer, 19, batch, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
 const struct codec rpc_pivot_answer_codec =
     CODEC(struct rpc_pivot_answer, "pivot_answer", answer_fields);

@@ -15,6 +15,7 @@ static const struct codec_field change_fields[] = {
     CODEC_FIELD(struct rpc_dictionary_change, 2, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_dictionary_change, 3, request_id, CODEC_BYTES, PIVOT_REQUEST_SIZE),
     CASE_OPTIONAL(struct rpc_dictionary_change, 4),
+    CODEC_OPTIONAL(struct rpc_dictionary_change, 5, expires_ms, CODEC_U64, RECORD_TIME_MAX_MS),
 };
 const struct codec rpc_dictionary_change_codec =
     CODEC(struct rpc_dictionary_change, "dictionary_change", change_fields);
@@ -24,6 +25,7 @@ static const struct codec_field term_fields[] = {
     CODEC_FIELD(struct rpc_dictionary_term, 2, term, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_dictionary_term, 3, type, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_dictionary_term, 4, value, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_dictionary_term, 5, expires_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_dictionary_term_codec =
     CODEC(struct rpc_dictionary_term, "dictionary_term", term_fields);

@@ -6,6 +6,7 @@
  *      +----- inherited release --------+   +---- not applied ---+
  *
  * A listing at a clustered gateway has two visits: after the first, which only reads, it waits again.
+ * A group of copies waits again after settling, until each of them has its outcome.
  * A job of an earlier term is freed as soon as nothing of it is under way.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -17,16 +18,21 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
+#include "base/random.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/cloud_calls.h"
+#include "catalogue/remedies.h"
+#include "copy_group.h"
 #include "filters.h"
 #include "https/reason.h"
 #include "listing.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "remedy_form.h"
+#include "store/block_expiry.h"
 #include "survey.h"
 
-/* Actions that one step reads. */
+/* Actions that one step reads. It never stops within a batch, whose copies are grouped. */
 #define FOLLOW_MAX 100
 
 enum job_phase { JOB_WAITING, JOB_VISITING, JOB_DECIDED, JOB_SETTLING, JOB_OVER };
@@ -40,6 +46,11 @@ struct remedy_job {
     atomic_bool is_void;
     uint64_t number;
     enum remedy_kind kind;
+    uint64_t batch;
+    /* Owned. NULL unless it releases or deletes for a batch; `number` is then that of the first copy. */
+    struct copy_group *copies;
+    /* It unlists a block that has expired. */
+    bool is_expiry;
     /* Empty unless it is a listing at a clustered gateway. */
     char cluster[STORE_NAME_SIZE_MAX + 1];
     /* Of such a listing: its first visit is still to come, or under way. */
@@ -113,6 +124,9 @@ static struct status carry_out(struct remedy_job *job)
     if (failed(status)) {
         return status;
     }
+    if (job->copies != NULL) {
+        return copy_group_visit(job->copies, &job->visit);
+    }
     return is_listing ? change_listing(job) : act_on_message(job);
 }
 
@@ -134,25 +148,56 @@ static void run_job(struct visit *visit)
     }
     fault_step(FAULT_ACTION_SEND);
     job->outcome = carry_out(job);
-    if (!job->is_checking) {
+    /* A gateway without the dictionary blocks nothing by it, and another attempt would fail again. */
+    if (job->is_expiry && failed_as(job->outcome, CODE_LISTING_NOT_SET_UP)) {
+        job->outcome = OK;
+    }
+    if (!job->is_checking && !entry_is_manager(&visit->entry.access)) {
         warn_of_serial(job);
     }
     fault_step(FAULT_ACTION_ANSWERED);
 }
 
+static void decide(struct remedy_job *job, struct status outcome)
+{
+    job->phase = JOB_DECIDED;
+    job->outcome = outcome;
+    if (job->copies != NULL && failed(outcome)) {
+        copy_group_fail(job->copies, outcome);
+    }
+}
+
+static void wait_again(struct remedy_job *job)
+{
+    struct visit next = {.run = job->visit.run, .done = job->visit.done};
+    memcpy(next.name, job->visit.name, sizeof next.name);
+    job->visit = next;
+    job->phase = JOB_WAITING;
+}
+
+/* Each further job of the batch would wait for the silent gateway again. */
+static void fail_rest_of_batch(const struct remedy_job *job)
+{
+    for (struct remedy_job *other = job->next; other != NULL; other = other->next) {
+        if (other->batch == job->batch && other->phase == JOB_WAITING &&
+            strcmp(other->visit.name, job->visit.name) == 0) {
+            decide(other, fail_as(STATUS_UNREACHABLE, CODED_REMEDY_NOT_TRIED(&job->outcome)));
+        }
+    }
+}
+
 static void on_visited(struct visit *visit)
 {
     struct remedy_job *job = (struct remedy_job *)visit;
-    job->phase = JOB_DECIDED;
-    if (!visit->has_run) {
-        job->outcome = reason_as(STATUS_UNREACHABLE, visit->status);
+    decide(job, visit->has_run ? job->outcome : reason_as(STATUS_UNREACHABLE, visit->status));
+    if (job->batch != 0 && !job->is_void &&
+        (job->outcome.code == STATUS_UNREACHABLE ||
+         failed_as(job->outcome, CODE_REST_ANSWER_LOST))) {
+        fail_rest_of_batch(job);
     }
     if (job->is_checking && !failed(job->outcome)) {
-        struct visit next = {.run = run_job, .done = on_visited};
-        memcpy(next.name, visit->name, sizeof next.name);
-        job->visit = next;
         job->is_checking = false;
-        job->phase = JOB_WAITING;
+        wait_again(job);
     }
     remedies_step(job->daemon);
 }
@@ -171,11 +216,15 @@ static bool waits_in_cluster(const struct remedy_job *job, const struct remedy_j
 
 static bool has_turn(const struct remedies *remedies, const struct remedy_job *job)
 {
+    if (job->copies != NULL && !copy_group_is_due(job->copies)) {
+        return false;
+    }
     bool is_earlier = true;
     for (const struct remedy_job *other = remedies->jobs; other != NULL; other = other->next) {
         is_earlier = is_earlier && other != job;
         const bool is_ahead = is_earlier && strcmp(other->visit.name, job->visit.name) == 0;
-        if (other->phase <= JOB_VISITING && (is_ahead || waits_in_cluster(job, other))) {
+        const bool may_visit = other->phase <= JOB_VISITING || other->copies != NULL;
+        if (may_visit && (is_ahead || waits_in_cluster(job, other))) {
             return false;
         }
     }
@@ -189,6 +238,12 @@ static void on_settled(void *argument, struct status status, struct apply_outcom
     struct remedy_job *job = argument;
     (void)outcome; /* Refused: it is settled already, or its action is no longer kept. */
     job->phase = failed(status) ? JOB_DECIDED : JOB_OVER;
+    if (!failed(status) && job->copies != NULL) {
+        copy_group_on_stored(job->copies);
+        if (!copy_group_is_over(job->copies)) {
+            wait_again(job);
+        }
+    }
     if (!failed(status) || job->is_void) {
         remedies_step(job->daemon);
     }
@@ -197,16 +252,15 @@ static void on_settled(void *argument, struct status status, struct apply_outcom
 static void settle(struct remedy_job *job)
 {
     struct arena arena = {0};
-    const struct coded shown =
-        reason_show(&arena, failed(job->outcome) ? &job->outcome : &job->warning);
-    const enum action_state failure =
-        job->outcome.code == STATUS_UNKNOWN ? ACTION_UNKNOWN : ACTION_FAILED;
-    _Static_assert(STATUS_MESSAGE_SIZE <= STORE_OUTCOME_SIZE_MAX, "a reason fits an outcome");
-    const struct command command = {
-        .type = COMMAND_REMEDY_SETTLE,
-        .body.remedy_settle = {job->number,
-                               {slice_of(job->visit.name),
-                                failed(job->outcome) ? failure : ACTION_DONE, shown.text, shown}}};
+    const struct slice name = slice_of(job->visit.name);
+    struct command command = {.type = job->copies != NULL ? COMMAND_REMEDIES_SETTLE
+                                                          : COMMAND_REMEDY_SETTLE};
+    if (job->copies != NULL) {
+        command.body.remedies_settle.items = copy_group_changes(job->copies, name, &arena);
+    } else {
+        command.body.remedy_settle = (struct remedy_settle){
+            job->number, remedy_outcome_of(&arena, name, &job->outcome, &job->warning)};
+    }
     if (!failed(daemon_propose(job->daemon, &command, on_settled, job))) {
         job->phase = JOB_SETTLING;
     }
@@ -215,16 +269,21 @@ static void settle(struct remedy_job *job)
 
 /* ---- Making jobs ---- */
 
-static void describe_job(struct remedy_job *job, const struct action_view *action,
-                         bool is_inherited)
+static void describe_job(struct remedy_job *job, const struct action_view *action)
 {
+    const struct remedies *remedies = job->daemon->remedies;
+    const bool is_inherited = action->number <= remedies->inherited;
     struct arena arena = {0};
     job->number = action->number;
     job->kind = (enum remedy_kind)action->remedy;
     job->mid = action->mid;
+    job->batch = action->batch;
+    job->is_expiry = job->kind == REMEDY_UNLIST && action->expires_ms != 0;
     job->generation = action->generation;
     (void)slice_to_text(action->quarantine, job->quarantine, sizeof job->quarantine);
-    if (remedy_is_listing(job->kind)) {
+    if (is_inherited && action->at_ms <= remedies->restored_ms) {
+        job->outcome = fail_as(STATUS_UNKNOWN, CODED_REMEDY_RESTORED());
+    } else if (remedy_is_listing(job->kind)) {
         job->outcome = term_make(action->type, action->value, &arena, &job->term);
         if (!failed(job->outcome) && job->kind == REMEDY_UNLIST) {
             term_twin(&job->term, &job->twin);
@@ -233,11 +292,21 @@ static void describe_job(struct remedy_job *job, const struct action_view *actio
         if (job->kind == REMEDY_LIST && !visits_have_level(job->daemon, TERM_FORM_LEVEL)) {
             memcpy(job->term.text, job->term.older, sizeof job->term.text);
         }
+    } else if (action->batch != 0) {
+        job->copies = copy_group_create(action);
     } else if (is_inherited) {
         job->outcome = fail_as(STATUS_UNKNOWN, CODED_REMEDY_INHERITED());
     }
     job->phase = failed(job->outcome) ? JOB_DECIDED : JOB_WAITING;
     arena_release(&arena);
+}
+
+static bool join_group(struct remedy_job *job, const struct action_view *action)
+{
+    return job->copies != NULL && !job->is_void && job->phase == JOB_WAITING &&
+           job->batch == action->batch && action->state == ACTION_ASKED &&
+           slice_equal(slice_of(job->visit.name), action->module) &&
+           copy_group_add(job->copies, action);
 }
 
 static void add_jobs(struct daemon *daemon, const struct action_view *action,
@@ -246,6 +315,9 @@ static void add_jobs(struct daemon *daemon, const struct action_view *action,
     const struct remedy_outcome *outcomes = action->outcomes.items;
     struct remedy_job **link = &daemon->remedies->jobs;
     while (*link != NULL) {
+        if (join_group(*link, action)) {
+            return;
+        }
         link = &(*link)->next;
     }
     for (size_t i = 0; i < action->outcomes.count; i++) {
@@ -262,7 +334,7 @@ static void add_jobs(struct daemon *daemon, const struct action_view *action,
             (void)slice_to_text(entry->access.cluster, job->cluster, sizeof job->cluster);
             job->is_checking = entry->access.cluster.size > 0;
         }
-        describe_job(job, action, action->number <= daemon->remedies->inherited);
+        describe_job(job, action);
         *link = job;
         link = &job->next;
     }
@@ -283,14 +355,15 @@ static void follow_actions(struct daemon *daemon)
     struct remedies *remedies = daemon->remedies;
     struct arena arena = {0};
     struct entries_view entries;
-    struct action_view action;
+    struct action_view action = {0};
     uint64_t newest = 0;
     bool goes_on = read_newest(daemon, &newest) && newest > remedies->followed &&
                    !failed(store_entries(daemon->store, &arena, &entries));
     if (goes_on && newest - remedies->followed > STORE_ACTIONS_MAX) {
         remedies->followed = newest - STORE_ACTIONS_MAX;
     }
-    for (unsigned i = 0; goes_on && remedies->followed < newest && i < FOLLOW_MAX; i++) {
+    for (unsigned i = 0;
+         goes_on && remedies->followed < newest && (i < FOLLOW_MAX || action.batch != 0); i++) {
         goes_on = !failed(store_action(daemon->store, &arena, remedies->followed + 1, &action));
         if (goes_on) {
             add_jobs(daemon, &action, &entries);
@@ -298,6 +371,16 @@ static void follow_actions(struct daemon *daemon)
         }
     }
     arena_release(&arena);
+}
+
+static bool read_restored(struct daemon *daemon, uint64_t *at_ms)
+{
+    struct arena arena = {0};
+    struct cluster_view cluster = {0};
+    const bool is_read = !failed(store_cluster(daemon->store, &arena, &cluster));
+    *at_ms = cluster.is_paused ? UINT64_MAX : cluster.recovered_at_ms;
+    arena_release(&arena);
+    return is_read;
 }
 
 static void follow_term(struct daemon *daemon)
@@ -311,7 +394,63 @@ static void follow_term(struct daemon *daemon)
         job->is_void = true;
     }
     remedies->followed = 0;
-    remedies->term = term != 0 && read_newest(daemon, &remedies->inherited) ? term : 0;
+    const bool is_ready = term != 0 && read_newest(daemon, &remedies->inherited) &&
+                          read_restored(daemon, &remedies->restored_ms);
+    remedies->term = is_ready ? term : 0;
+}
+
+/* ---- Expiries ---- */
+
+static void on_expired(void *argument, struct status status, struct apply_outcome outcome)
+{
+    struct remedies *remedies = argument;
+    /* Unless it was applied, the block stays due. */
+    (void)status;
+    (void)outcome;
+    remedies->is_expiring = false;
+}
+
+static void propose_unlisting(struct daemon *daemon, struct arena *arena,
+                              const struct block_expiry *expiry, const struct entries_view *view)
+{
+    const struct appliance_entry *entries = view->entries.items;
+    struct slice names[STORE_ENTRIES_MAX];
+    uint8_t id[STORE_REQUEST_SIZE];
+    struct remedy_ask remedy = remedy_of_listing(arena, REMEDY_UNLIST, expiry->type, expiry->value);
+    random_bytes(id, sizeof id);
+    remedy.ask.request_id = (struct slice){id, sizeof id};
+    remedy.ask.reason = slice_of("expired");
+    remedy.term_id = expiry->term_id;
+    remedy.expires_ms = expiry->expires_ms;
+    remedy.appliances.items = names;
+    for (size_t i = 0; i < view->entries.count; i++) {
+        if (entry_has_rest(&entries[i]) && !entry_is_manager(&entries[i].access)) {
+            names[remedy.appliances.count++] = entries[i].access.name;
+        }
+    }
+    const struct command command = {
+        .type = COMMAND_REMEDY_ASK, .stamp.comment = remedy.ask.reason, .body.remedy_ask = remedy};
+    daemon->remedies->is_expiring =
+        remedy.appliances.count > 0 &&
+        !failed(daemon_propose(daemon, &command, on_expired, daemon->remedies));
+}
+
+static void expire_next(struct daemon *daemon)
+{
+    const struct remedies *remedies = daemon->remedies;
+    if (remedies->term == 0 || remedies->jobs != NULL || remedies->is_expiring ||
+        remedies->followed < remedies->inherited || daemon->disk.refuses) {
+        return;
+    }
+    struct arena arena = {0};
+    struct block_expiry expiry;
+    struct entries_view entries;
+    if (!failed(store_block_expiry_next(daemon->store, &arena, &expiry)) &&
+        expiry.due_ms <= clock_now_ms() && !store_is_paused(daemon->store) &&
+        !failed(store_entries(daemon->store, &arena, &entries))) {
+        propose_unlisting(daemon, &arena, &expiry, &entries);
+    }
+    arena_release(&arena);
 }
 
 /* ---- Stepping ---- */
@@ -324,6 +463,7 @@ static void step_jobs(struct daemon *daemon)
         const bool is_idle = job->phase == JOB_WAITING || job->phase == JOB_DECIDED;
         if (job->phase == JOB_OVER || (job->is_void && is_idle)) {
             *link = job->next;
+            copy_group_destroy(job->copies);
             free(job);
             continue;
         }
@@ -375,6 +515,7 @@ void remedies_step(struct daemon *daemon)
         follow_actions(daemon);
     }
     step_jobs(daemon);
+    expire_next(daemon);
     step_waits(daemon->remedies);
 }
 

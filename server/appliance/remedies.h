@@ -5,7 +5,11 @@
  *
  * The leader follows the actions by their numbers, and makes the jobs of each once in its term. Of
  * those that it inherits, it carries out a listing again, which reads before it writes. It never sends
- * an inherited release or deletion: the leader before may have sent it, so it becomes unknown.
+ * an inherited single release or deletion: the leader before may have sent it, so it becomes unknown.
+ * The copies of a batch share jobs, and are finished by any leader (copy_group.h). What was waiting in
+ * restored data becomes unknown: it may have been done, and even undone, since.
+ *
+ * While it has no jobs, the leader asks for the unlisting of the next block that has expired.
  *
  * Jobs at one gateway run in the order of the actions. Gateways that share their configuration change
  * it one at a time, so that a term is added once. Each first reads the dictionary, and takes its turn
@@ -45,9 +49,13 @@ struct remedies {
     /* Numbers of actions: the last of earlier terms, and the last that has its jobs. */
     uint64_t inherited;
     uint64_t followed;
+    /* When the cluster was last restored or recovered; UINT64_MAX if it was paused as the term began. */
+    uint64_t restored_ms;
     struct remedy_job *jobs;
     struct remedy_wait *waits;
     bool is_stopping;
+    /* The unlisting of an expired block is proposed. */
+    bool is_expiring;
 };
 
 /* Regularly, and when a remedy was stored. */

@@ -9,16 +9,19 @@
 #include <string.h>
 
 #include "appliance/visit.h"
+#include "base/clock.h"
 #include "base/random.h"
 #include "case_view.h"
 #include "catalogue/actions.h"
 #include "catalogue/appliance_calls.h"
+#include "catalogue/remedies.h"
 #include "catalogue/requests.h"
 #include "node/audit_reason.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
 #include "protocol/remedy.h"
+#include "store/block_expiry.h"
 
 static struct slice state_name(uint64_t state)
 {
@@ -101,7 +104,11 @@ struct rpc_pivot_answer action_show(struct arena *arena, const struct action_vie
         .error = action->error,
         .error_coded = action->outcomes.count > 0 ? sum_up(arena, action) : action->error_coded,
         .outcomes = {outcomes, action->outcomes.count},
+        .expires_ms = action->expires_ms,
     };
+    if (action->batch != 0) {
+        shown.batch = view_text(arena, "%llu", (unsigned long long)action->batch);
+    }
     if (action->remedy == REMEDY_RELEASE || action->remedy == REMEDY_DELETE) {
         show_message(arena, action, &shown);
     }
@@ -147,6 +154,10 @@ static struct status reply_known(struct call *call)
         store_action_of_request(call->daemon->store, &call->arena, id_of(call), &action);
     if (failed(status)) {
         return status;
+    }
+    const struct action_request *request = call->state;
+    if (request->reply != NULL) {
+        return request->reply(call, &action);
     }
     const struct rpc_pivot_answer view = action_show(&call->arena, &action);
     return call_reply(call, &view);
@@ -225,24 +236,44 @@ static struct status on_remedy_asked(struct call *call)
     return OK;
 }
 
-static struct status find_case(struct call *call, uint64_t *out)
+struct status action_set_expiry(const struct call *call, uint64_t expires_ms,
+                                struct remedy_ask *remedy)
 {
-    const struct action_request *request = call->state;
+    if (expires_ms == 0) {
+        return OK;
+    }
+    if (remedy->remedy != REMEDY_LIST) {
+        return fail_as(STATUS_INVALID, CODED_BLOCK_EXPIRY_MISPLACED());
+    }
+    if (!visits_have_level(call->daemon, STORE_EXPIRIES_LEVEL)) {
+        return fail_as(STATUS_REFUSED, CODED_BLOCK_EXPIRY_NEEDS_UPGRADE());
+    }
+    if (expires_ms <= clock_now_ms()) {
+        return fail_as(STATUS_INVALID, CODED_BLOCK_EXPIRY_PAST());
+    }
+    remedy->expires_ms = expires_ms;
+    return OK;
+}
+
+struct status action_find_case(struct call *call, struct slice name, uint64_t *out)
+{
     struct case_view view;
-    if (request->casebook.size == 0) {
+    if (name.size == 0) {
         return OK;
     }
     if (!visits_have_level(call->daemon, STORE_CASE_ACTIONS_LEVEL)) {
         return fail_as(STATUS_REFUSED, CODED_REMEDY_CASE_NEEDS_UPGRADE());
     }
-    const struct status status = case_parse_id(request->casebook, out);
+    const struct status status = case_parse_id(name, out);
     return failed(status) ? status : store_case(call->daemon->store, &call->arena, *out, &view);
 }
 
 struct status action_request_remedy(struct call *call, const struct remedy_ask *remedy)
 {
     struct command command = {.type = COMMAND_REMEDY_ASK, .body.remedy_ask = *remedy};
-    struct status status = find_case(call, &command.body.remedy_ask.casebook);
+    const struct action_request *request = call->state;
+    struct status status =
+        action_find_case(call, request->casebook, &command.body.remedy_ask.casebook);
     if (!failed(status)) {
         status = remedies_admit(call->daemon);
     }

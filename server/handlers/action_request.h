@@ -18,6 +18,8 @@ struct action_request {
     /* That a remedy is filed with, as the caller named it; may be empty. */
     struct slice casebook;
     struct remedy_wait wait;
+    /* Optional: answers in another way than with the request's first action. */
+    struct status (*reply)(struct call *call, const struct action_view *first);
 };
 
 /* STATUS_UNAUTHORIZED if `respond_role` keeps the caller from acting. */
@@ -32,6 +34,13 @@ void action_request_fill(struct call *call, struct action_ask *ask);
 
 /* Answer with what the state has of the request. */
 MUST_USE struct status action_request_reply(struct call *call);
+
+/* The case that remedies are filed with. `*out` is untouched if the name is empty. */
+MUST_USE struct status action_find_case(struct call *call, struct slice name, uint64_t *out);
+
+/* Unless `expires_ms` is 0: check it, and give it to the remedy. */
+MUST_USE struct status action_set_expiry(const struct call *call, uint64_t expires_ms,
+                                         struct remedy_ask *remedy);
 
 /* Store a remedy, and answer when the gateways have had it. */
 MUST_USE struct status action_request_remedy(struct call *call, const struct remedy_ask *remedy);
@@ -49,6 +58,13 @@ struct rpc_own_domains;
 /* Why the term of the value `given` must not be listed. In handle_dictionary.c. */
 MUST_USE struct status action_check_listing(const struct term *term, struct slice given,
                                             const struct rpc_own_domains *own);
+
+struct quarantine_query;
+struct rpc_quarantine_search;
+
+/* The search of a release or deletion, which names one appliance and one quarantine. In handle_held_mail.c. */
+MUST_USE struct status action_read_search(const struct rpc_quarantine_search *search,
+                                          struct quarantine_query *out);
 
 /* The answer of pivot.history. In handle_pivot_act.c. */
 MUST_USE struct status action_history(struct call *call, struct rpc_pivot_history params,

@@ -7,6 +7,7 @@
  */
 #include "action_request.h"
 #include "appliance/gateway.h"
+#include "appliance/remedy_form.h"
 #include "appliance/survey.h"
 #include "appliance/term.h"
 #include "catalogue/actions.h"
@@ -18,6 +19,7 @@
 #include "node/view_text.h"
 #include "protocol/own_domains.h"
 #include "protocol/remedy.h"
+#include "store/block_expiry.h"
 
 /* ---- dictionary.add and dictionary.remove ---- */
 
@@ -45,33 +47,18 @@ static struct status read_change(struct call *call, const struct rpc_dictionary_
     return action_gateways(call, ACTION_ON_DICTIONARIES, slice_of(""), &state->gateways);
 }
 
-static const char *noun_of(struct slice type)
-{
-    if (slice_equal(type, slice_of("email"))) {
-        return "sender";
-    }
-    if (slice_equal(type, slice_of("from"))) {
-        return "From address";
-    }
-    return slice_equal(type, slice_of("url")) ? "URL" : "sender domain";
-}
-
 static struct status ask_for_change(struct call *call, enum remedy_kind kind)
 {
     const struct change_state *state = call->state;
     const struct record_observable *observable = &state->term.observable;
-    const struct remedy_ask remedy = {
-        .ask = {.type = observable->type,
-                .value = observable->value,
-                .module = slice_of("Gateways"),
-                .action = slice_of(kind == REMEDY_LIST ? "list" : "unlist"),
-                .title =
-                    view_text(&call->arena, "%s this %s", kind == REMEDY_LIST ? "List" : "Unlist",
-                              noun_of(observable->type))},
-        .remedy = kind,
-        .appliances = state->gateways,
-    };
-    return action_request_remedy(call, &remedy);
+    const struct rpc_dictionary_change *in = call->in;
+    struct remedy_ask remedy =
+        remedy_of_listing(&call->arena, kind, observable->type, observable->value);
+    remedy.term_id = remedy_term_id(&call->arena, &state->term);
+    remedy.appliances = state->gateways;
+    const struct status status = action_set_expiry(call, in->expires_ms, &remedy);
+    return failed(status) ? call_fail_unchanged(call, status)
+                          : action_request_remedy(call, &remedy);
 }
 
 struct status action_check_listing(const struct term *term, struct slice given,
@@ -126,6 +113,7 @@ struct showing {
     struct arena arena;
     struct rpc_dictionary_terms view;
     struct rpc_dictionary_term terms[REMEDY_TERMS_MAX];
+    struct slice term_ids[REMEDY_TERMS_MAX];
     struct rpc_pivot_fault faults[TERM_DICTIONARY_COUNT];
 };
 
@@ -143,6 +131,7 @@ static void show_terms(struct showing *showing, const struct term_dictionary *di
         if (term_read(found->terms[i], &showing->arena, &term) && term.dictionary == dictionary) {
             row->type = term.observable.type;
             row->value = term.observable.value;
+            showing->term_ids[row - showing->terms] = remedy_term_id(&showing->arena, &term);
         }
     }
 }
@@ -181,15 +170,26 @@ static void run_show(struct visit *visit)
     }
 }
 
+static struct status reply_with_expiries(struct showing *showing)
+{
+    struct call *call = showing->call;
+    for (size_t i = 0; i < showing->view.terms.count; i++) {
+        struct block_expiry expiry = {0};
+        const struct status status =
+            store_block_expiry(call->daemon->store, &showing->arena, showing->term_ids[i], &expiry);
+        if (failed(status) && status.code != STATUS_NOT_FOUND) {
+            return status;
+        }
+        showing->terms[i].expires_ms = expiry.expires_ms;
+    }
+    return call_reply(call, &showing->view);
+}
+
 static void on_shown(struct visit *visit)
 {
     struct showing *showing = (struct showing *)visit;
     struct call *call = showing->call;
-    if (visit->has_run) {
-        call_reply(call, &showing->view);
-    } else {
-        call_fail(call, visit->status);
-    }
+    call_fail_if(call, visit->has_run ? reply_with_expiries(showing) : visit->status);
     arena_release(&showing->arena);
     call_release(call);
 }

@@ -16,6 +16,7 @@
 #include "action_request.h"
 #include "appliance/gateway.h"
 #include "appliance/origin.h"
+#include "appliance/remedy_form.h"
 #include "appliance/survey.h"
 #include "base/clock.h"
 #include "catalogue/appliance_calls.h"
@@ -229,36 +230,27 @@ static struct status ask_for_act(struct held_search *search, const struct quaran
 {
     struct call *call = search->call;
     const struct act_state *state = call->state;
-    const bool is_release = state->kind == REMEDY_RELEASE;
     struct slice appliance = state->params.search.appliance;
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice sender;
-    if (!record_key_normalise(RECORD_KEY_SENDER, row->sender, buffer, &sender)) {
-        sender = row->sender.size > 0 ? row->sender : slice_of("<>");
+    struct origins origins;
+    const struct status status = origins_load(call->daemon->store, &call->arena, &origins);
+    if (failed(status)) {
+        return status;
     }
-    const struct slice gateway =
-        search->visits[0].is_manager ? slice_cut(row->esa_host, STORE_NAME_SIZE_MAX) : slice_of("");
-    const struct slice mid =
-        row->esa_mid == 0
-            ? slice_of("")
-            : view_text(&call->arena, " (MID %llu%s%.*s)", (unsigned long long)row->esa_mid,
-                        gateway.size > 0 ? " of " : "", SLICE_ARG(gateway));
-    const struct remedy_ask remedy = {
-        .ask = {.type = slice_of("email"),
-                .value = sender,
-                .module = appliance,
-                .action = slice_of(is_release ? "release" : "delete"),
-                .title = view_text(&call->arena, "%s message %llu%.*s in the quarantine %.*s",
-                                   is_release ? "Release" : "Delete", (unsigned long long)row->mid,
-                                   SLICE_ARG(mid), SLICE_ARG(state->params.search.quarantine))},
+    const struct rpc_quarantine_message shown =
+        show_message((struct found_row){row, search->visits}, &origins);
+    struct remedy_ask remedy = {
         .remedy = state->kind,
         .appliances = {&appliance, 1},
         .quarantine = search->query.quarantine,
         .mid = row->mid,
         .gateway_mid = row->esa_mid,
-        .gateway_host = gateway,
+        .gateway_host = slice_cut(shown.gateway, STORE_NAME_SIZE_MAX),
+        .serial = shown.serial,
+        .recipient = row->recipient_count > 0 ? row->recipients[0] : slice_of(""),
+        .received_ms = row->received_ms,
         .generation = state->params.generation,
     };
+    remedy_describe_message(&call->arena, row->sender, state->params.search.quarantine, &remedy);
     return action_request_remedy(call, &remedy);
 }
 
@@ -289,24 +281,34 @@ static struct status pick_message(struct held_search *search)
                                                              : CODED_QUARANTINE_SEARCH_OUTDATED()));
 }
 
+struct status action_read_search(const struct rpc_quarantine_search *search,
+                                 struct quarantine_query *out)
+{
+    const struct slice quarantine = search->quarantine;
+    if (search->appliance.size == 0) {
+        return fail_as(STATUS_INVALID, CODED_HELD_NEEDS_APPLIANCE());
+    }
+    if (quarantine.size > 0 && memchr(quarantine.data, ',', quarantine.size) != NULL) {
+        /* The search may take it as a list, but the action would not. */
+        return fail_as(STATUS_INVALID, CODED_HELD_NEEDS_QUARANTINE());
+    }
+    return read_query(search, out);
+}
+
 static struct status act(struct call *call, const struct rpc_quarantine_act *in,
                          enum remedy_kind kind)
 {
     struct act_state *state = call->state = arena_alloc(&call->arena, 1, sizeof *state);
-    const struct status status = action_request_begin(call, in->reason, in->request_id);
+    struct status status = action_request_begin(call, in->reason, in->request_id);
     if (failed(status) || call->answered) {
         return status;
     }
     state->params = *in;
-    const struct slice quarantine = state->params.search.quarantine;
     state->kind = kind;
     state->request.casebook = state->params.casebook;
-    if (state->params.search.appliance.size == 0) {
-        return call_fail_unchanged(call, fail_as(STATUS_INVALID, CODED_HELD_NEEDS_APPLIANCE()));
-    }
-    if (quarantine.size > 0 && memchr(quarantine.data, ',', quarantine.size) != NULL) {
-        /* The search may take it as a list, but the action would not. */
-        return call_fail_unchanged(call, fail_as(STATUS_INVALID, CODED_HELD_NEEDS_QUARANTINE()));
+    status = action_read_search(&in->search, &(struct quarantine_query){0});
+    if (failed(status)) {
+        return call_fail_unchanged(call, status);
     }
     return begin_search(call, &state->params.search, pick_message);
 }

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "problem_list.h"
+#include "store/block_expiry.h"
 
 /* Of the problems that are not urgent. The list must keep room for those of other subjects. */
 #define NAMED_MAX 10
@@ -90,6 +91,19 @@ static void look_at_warnings(struct problem_list *list, const struct appliance_e
     }
 }
 
+static void look_at_expiries(struct store *store, struct problem_list *list)
+{
+    struct block_expiry oldest;
+    uint64_t count = 0;
+    if (!failed(store_block_expiry_failed(store, list->arena, &oldest, &count))) {
+        const struct remedy_outcome *failure = &oldest.failure;
+        topic(list, "block_not_removed");
+        add(list, CODE_PROBLEM_BLOCK_NOT_REMOVED,
+            VALUES(.count = count, .name = failure->appliance,
+                   .cause = coded_field_join(failure->error, failure->error_coded)));
+    }
+}
+
 void problems_entries(struct daemon *daemon, struct problem_list *list)
 {
     struct entries_view view;
@@ -115,6 +129,9 @@ void problems_entries(struct daemon *daemon, struct problem_list *list)
     if (unnamed_count > 0) {
         topic(list, "appliance_others");
         add(list, CODE_PROBLEM_MORE_WARNINGS, VALUES(.count = unnamed_count));
+    }
+    if (view.entries.count > 0) {
+        look_at_expiries(daemon->store, list);
     }
     if (view.key_exposed_to.size > 0) {
         topic(list, "appliance_key");

@@ -48,7 +48,8 @@ static enum refusal carry_out(struct apply *apply, const struct command *command
 void apply_command(struct txn *txn, uint64_t index, uint64_t outbox_max,
                    const struct command *command, struct apply_outcome *out)
 {
-    struct apply apply = {.txn = txn, .stamp = &command->stamp, .outbox_max = outbox_max};
+    struct apply apply = {
+        .txn = txn, .stamp = &command->stamp, .index = index, .outbox_max = outbox_max};
     bool audited =
         audit_covers(command->type) && (initialised(txn) || command->type == COMMAND_CLUSTER_INIT);
     char target[AUDIT_TARGET_SIZE];

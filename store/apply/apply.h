@@ -19,6 +19,7 @@
 struct apply {
     struct txn *txn;
     const struct stamp *stamp;
+    uint64_t index; /* Of the log entry. */
     uint64_t outbox_max;
     uint32_t value;     /* For the outcome. */
     bool is_repetition; /* The command changed nothing, and gets no line in the audit. */

@@ -6,7 +6,9 @@
 #include <stdio.h>
 
 #include "apply.h"
+#include "audit.h"
 #include "rows/action_row.h"
+#include "rows/block_expiry_row.h"
 #include "rows/case_row.h"
 #include "rows/entry_row.h"
 
@@ -20,6 +22,20 @@ static const struct codec_field action_ask_fields[] = {
     CODEC_FIELD(struct action_ask, 7, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
 };
 COMMAND_CODEC(action_ask);
+
+/* Would `count` more actions push out an item of a batch that still waits? */
+static bool displaces_waiting(struct txn *txn, size_t count)
+{
+    const uint64_t last = action_row_last(txn);
+    struct action_view row;
+    for (uint64_t number = last + 1; number <= last + count; number++) {
+        if (number > STORE_ACTIONS_MAX && action_row_get(txn, number - STORE_ACTIONS_MAX, &row) &&
+            row.batch != 0 && row.state == ACTION_ASKED) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* `row` has only what a remedy adds. */
 static void add_action(struct apply *apply, const struct action_ask *ask, struct action_view row)
@@ -50,9 +66,13 @@ enum refusal apply_action_ask(struct apply *apply, const struct action_ask *ask)
         return REFUSAL_FIELD;
     }
     /* For a request that is known, the value stays 0. */
-    if (action_row_find(apply->txn, ask->request_id) == 0) {
-        add_action(apply, ask, (struct action_view){0});
+    if (action_row_find(apply->txn, ask->request_id) != 0) {
+        return REFUSAL_NONE;
     }
+    if (displaces_waiting(apply->txn, 1)) {
+        return REFUSAL_ACTIONS_WAITING;
+    }
+    add_action(apply, ask, (struct action_view){0});
     return REFUSAL_NONE;
 }
 
@@ -79,6 +99,77 @@ enum refusal apply_action_settle(struct apply *apply, const struct action_settle
     return REFUSAL_NONE;
 }
 
+/* ---- Expiries ---- */
+
+#define RETRY_MS_MIN UINT64_C(60000)
+#define RETRY_MS_MAX (RETRY_MS_MIN * 60 * 24)
+
+static bool has_room_for_expiries(struct txn *txn, const struct remedy_ask *remedies, size_t count)
+{
+    struct block_expiry known;
+    uint64_t total = block_expiry_row_counts(txn).all;
+    for (size_t i = 0; i < count; i++) {
+        total +=
+            remedies[i].expires_ms != 0 && !block_expiry_row_get(txn, remedies[i].term_id, &known);
+    }
+    return total <= STORE_EXPIRIES_MAX;
+}
+
+/* Somebody may list a value again while the leader proposes to remove it. */
+static bool is_outdated_removal(struct apply *apply, const struct remedy_ask *remedy)
+{
+    struct block_expiry expiry;
+    return remedy->remedy == REMEDY_UNLIST && remedy->expires_ms != 0 &&
+           (!block_expiry_row_get(apply->txn, remedy->term_id, &expiry) ||
+            expiry.expires_ms != remedy->expires_ms || expiry.due_ms > apply->stamp->at_ms);
+}
+
+/* The pauses double, so that a gateway that stays silent does not fill the list of actions. */
+static uint64_t retry_pause_ms(uint64_t overdue_ms)
+{
+    if (overdue_ms < RETRY_MS_MIN) {
+        return RETRY_MS_MIN;
+    }
+    return overdue_ms < RETRY_MS_MAX ? overdue_ms : RETRY_MS_MAX;
+}
+
+/* When it is asked for, because a listing that fails at one gateway stays at the others. */
+static void schedule_expiry(struct apply *apply, const struct remedy_ask *remedy, uint64_t number)
+{
+    const uint64_t now_ms = apply->stamp->at_ms;
+    struct block_expiry expiry = {.term_id = remedy->term_id,
+                                  .type = remedy->ask.type,
+                                  .value = remedy->ask.value,
+                                  .expires_ms = remedy->expires_ms,
+                                  .listing = number,
+                                  .due_ms = remedy->expires_ms};
+    if (remedy->remedy == REMEDY_LIST && remedy->expires_ms == 0) {
+        block_expiry_row_delete(apply->txn, remedy->term_id);
+    } else if (remedy->remedy == REMEDY_LIST) {
+        block_expiry_row_put(apply->txn, &expiry);
+    } else if (remedy->expires_ms != 0 &&
+               block_expiry_row_get(apply->txn, remedy->term_id, &expiry)) {
+        expiry.due_ms = now_ms + retry_pause_ms(now_ms - expiry.expires_ms);
+        block_expiry_row_put(apply->txn, &expiry);
+    }
+}
+
+static void settle_expiry(struct txn *txn, const struct action_view *row,
+                          const struct remedy_outcome *outcome)
+{
+    struct block_expiry expiry;
+    if (row->remedy != REMEDY_UNLIST || !block_expiry_row_get(txn, row->term_id, &expiry) ||
+        expiry.listing > row->number) {
+        return;
+    }
+    if (row->state == ACTION_DONE) {
+        block_expiry_row_delete(txn, row->term_id);
+    } else if (row->expires_ms != 0 && outcome->state != ACTION_DONE) {
+        expiry.failure = *outcome;
+        block_expiry_row_put(txn, &expiry);
+    }
+}
+
 /* ---- Remedies ---- */
 
 static const struct codec_field remedy_ask_fields[] = {
@@ -91,6 +182,12 @@ static const struct codec_field remedy_ask_fields[] = {
     CODEC_OPTIONAL(struct remedy_ask, 7, casebook, CODEC_U64, UINT64_MAX),
     CODEC_SINCE(struct remedy_ask, 8, gateway_mid, CODEC_U64, UINT64_MAX, 5),
     CODEC_SINCE(struct remedy_ask, 9, gateway_host, CODEC_TEXT, STORE_NAME_SIZE_MAX, 5),
+    CODEC_SINCE(struct remedy_ask, 10, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX, 5),
+    CODEC_NESTED_OPTIONAL(struct remedy_ask, 11, search, CODEC_MESSAGE, 0, &remedy_search_codec),
+    CODEC_SINCE(struct remedy_ask, 12, term_id, CODEC_BYTES, STORE_HASH_SIZE, 5),
+    CODEC_SINCE(struct remedy_ask, 13, expires_ms, CODEC_U64, UINT64_MAX, 5),
+    CODEC_SINCE(struct remedy_ask, 14, recipient, CODEC_TEXT, STORE_TEXT_SIZE_MAX, 5),
+    CODEC_SINCE(struct remedy_ask, 15, received_ms, CODEC_U64, UINT64_MAX, 5),
 };
 COMMAND_CODEC(remedy_ask);
 
@@ -132,13 +229,47 @@ static bool is_message_taken(struct txn *txn, const struct remedy_ask *remedy)
     return false;
 }
 
-enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *remedy)
+static bool is_valid_remedy(const struct remedy_ask *remedy)
+{
+    return remedy->ask.request_id.size == STORE_REQUEST_SIZE && remedy->remedy != REMEDY_NONE &&
+           has_valid_appliances(remedy) &&
+           (remedy->expires_ms == 0 || remedy->term_id.size == STORE_HASH_SIZE);
+}
+
+static void add_remedy(struct apply *apply, const struct remedy_ask *remedy, uint64_t batch)
 {
     const struct slice *names = remedy->appliances.items;
     struct remedy_outcome outcomes[STORE_ENTRIES_MAX];
-    if (remedy->ask.request_id.size != STORE_REQUEST_SIZE || remedy->remedy == REMEDY_NONE ||
-        !has_valid_appliances(remedy)) {
+    for (size_t i = 0; i < remedy->appliances.count; i++) {
+        outcomes[i] = (struct remedy_outcome){.appliance = names[i], .state = ACTION_ASKED};
+    }
+    add_action(apply, &remedy->ask,
+               (struct action_view){.remedy = remedy->remedy,
+                                    .outcomes = {outcomes, remedy->appliances.count},
+                                    .quarantine = remedy->quarantine,
+                                    .mid = remedy->mid,
+                                    .gateway_mid = remedy->gateway_mid,
+                                    .gateway_host = remedy->gateway_host,
+                                    .generation = remedy->generation,
+                                    .casebook = remedy->casebook,
+                                    .serial = remedy->serial,
+                                    .recipient = remedy->recipient,
+                                    .received_ms = remedy->received_ms,
+                                    .search = remedy->search,
+                                    .term_id = remedy->term_id,
+                                    .expires_ms = remedy->expires_ms,
+                                    .batch = batch});
+    schedule_expiry(apply, remedy, apply->value);
+}
+
+enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *remedy)
+{
+    if (!is_valid_remedy(remedy)) {
         return REFUSAL_FIELD;
+    }
+    if (is_outdated_removal(apply, remedy)) {
+        apply->is_repetition = true;
+        return REFUSAL_NONE;
     }
     if (action_row_find(apply->txn, remedy->ask.request_id) != 0) {
         return REFUSAL_NONE;
@@ -152,18 +283,13 @@ enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *reme
     if (case_action_count(apply->txn, remedy->casebook) >= STORE_CASE_ACTIONS_MAX) {
         return REFUSAL_CASE_FULL;
     }
-    for (size_t i = 0; i < remedy->appliances.count; i++) {
-        outcomes[i] = (struct remedy_outcome){.appliance = names[i], .state = ACTION_ASKED};
+    if (displaces_waiting(apply->txn, 1)) {
+        return REFUSAL_ACTIONS_WAITING;
     }
-    add_action(apply, &remedy->ask,
-               (struct action_view){.remedy = remedy->remedy,
-                                    .outcomes = {outcomes, remedy->appliances.count},
-                                    .quarantine = remedy->quarantine,
-                                    .mid = remedy->mid,
-                                    .gateway_mid = remedy->gateway_mid,
-                                    .gateway_host = remedy->gateway_host,
-                                    .generation = remedy->generation,
-                                    .casebook = remedy->casebook});
+    if (!has_room_for_expiries(apply->txn, remedy, 1)) {
+        return REFUSAL_EXPIRIES_FULL;
+    }
+    add_remedy(apply, remedy, 0);
     return REFUSAL_NONE;
 }
 
@@ -210,9 +336,120 @@ enum refusal apply_remedy_settle(struct apply *apply, const struct remedy_settle
             slice_equal(all[i].appliance, settle->outcome.appliance)) {
             all[i] = settle->outcome;
             sum_up(&row, error);
+            settle_expiry(apply->txn, &row, &settle->outcome);
             action_row_put(apply->txn, &row);
             return REFUSAL_NONE;
         }
     }
     return REFUSAL_FIELD;
+}
+
+/* ---- Batches ---- */
+
+/* Each item has the line that it would have as a command of its own. */
+static void audit_item(struct apply *apply, struct command *item)
+{
+    char target[AUDIT_TARGET_SIZE];
+    item->stamp = *apply->stamp;
+    audit_target(apply->txn, item, target);
+    audit_write(apply->txn, apply->index, item, target, REFUSAL_NONE);
+}
+
+static const struct codec_field remedies_ask_fields[] = {
+    CODEC_NESTED(struct remedies_ask, 1, items, CODEC_LIST, STORE_BATCH_ITEMS_MAX,
+                 &remedy_ask_codec),
+};
+COMMAND_CODEC(remedies_ask);
+
+/* Failed actions give way, the oldest first, so that a large batch can be tried again in its case. Nothing is
+ * changed if that is not enough. */
+static bool make_room_in_case(struct txn *txn, uint64_t casebook, size_t count)
+{
+    struct codec_list filed;
+    case_action_list(txn, casebook, &filed);
+    const struct action_view *all = filed.items;
+    size_t total = filed.count + count;
+    size_t failed_count = 0;
+    for (size_t i = 0; i < filed.count; i++) {
+        failed_count += all[i].state == ACTION_FAILED;
+    }
+    if (total - failed_count > STORE_CASE_ACTIONS_MAX) {
+        return false;
+    }
+    for (size_t i = 0; i < filed.count && total > STORE_CASE_ACTIONS_MAX; i++) {
+        if (all[i].state == ACTION_FAILED) {
+            case_action_delete(txn, &all[i]);
+            total--;
+        }
+    }
+    return true;
+}
+
+static bool is_valid_batch(const struct remedy_ask *items, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (!is_valid_remedy(&items[i]) || items[i].casebook != items->casebook ||
+            !slice_equal(items[i].ask.request_id, items->ask.request_id)) {
+            return false;
+        }
+    }
+    return count > 0;
+}
+
+enum refusal apply_remedies_ask(struct apply *apply, const struct remedies_ask *batch)
+{
+    const struct remedy_ask *items = batch->items.items;
+    const size_t count = batch->items.count;
+    if (!is_valid_batch(items, count)) {
+        return REFUSAL_FIELD;
+    }
+    if (action_row_find(apply->txn, items->ask.request_id) != 0) {
+        return REFUSAL_NONE;
+    }
+    if (displaces_waiting(apply->txn, count)) {
+        return REFUSAL_ACTIONS_WAITING;
+    }
+    if (!has_room_for_expiries(apply->txn, items, count)) {
+        return REFUSAL_EXPIRIES_FULL;
+    }
+    if (!make_room_in_case(apply->txn, items->casebook, count)) {
+        return REFUSAL_CASE_FULL;
+    }
+    const uint64_t first = action_row_last(apply->txn) + 1;
+    for (size_t i = 0; i < count; i++) {
+        add_remedy(apply, &items[i], first);
+        audit_item(apply,
+                   &(struct command){.type = COMMAND_REMEDY_ASK, .body.remedy_ask = items[i]});
+    }
+    apply->value = (uint32_t)first;
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field remedies_settle_fields[] = {
+    CODEC_NESTED(struct remedies_settle, 1, items, CODEC_LIST, STORE_BATCH_ITEMS_MAX,
+                 &remedy_settle_codec),
+};
+COMMAND_CODEC(remedies_settle);
+
+static void mark_sent(struct txn *txn, uint64_t number)
+{
+    struct action_view row;
+    if (action_row_get(txn, number, &row) && row.state == ACTION_ASKED) {
+        row.may_be_sent = true;
+        action_row_put(txn, &row);
+    }
+}
+
+enum refusal apply_remedies_settle(struct apply *apply, const struct remedies_settle *settle)
+{
+    const struct remedy_settle *items = settle->items.items;
+    for (size_t i = 0; i < settle->items.count; i++) {
+        if (items[i].outcome.state == ACTION_ASKED) {
+            mark_sent(apply->txn, items[i].number);
+        } else if (apply_remedy_settle(apply, &items[i]) == REFUSAL_NONE) {
+            audit_item(apply, &(struct command){.type = COMMAND_REMEDY_SETTLE,
+                                                .body.remedy_settle = items[i]});
+        }
+    }
+    return REFUSAL_NONE;
 }

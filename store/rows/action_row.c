@@ -19,6 +19,14 @@ static const struct codec_field outcome_fields[] = {
 };
 const struct codec remedy_outcome_codec = CODEC(struct remedy_outcome, "outcome", outcome_fields);
 
+static const struct codec_field search_fields[] = {
+    CODEC_OPTIONAL(struct remedy_search, 1, sender, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct remedy_search, 2, recipient, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct remedy_search, 3, from_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct remedy_search, 4, to_ms, CODEC_U64, UINT64_MAX),
+};
+const struct codec remedy_search_codec = CODEC(struct remedy_search, "search", search_fields);
+
 static const struct codec_field action_fields[] = {
     CODEC_FIELD(struct action_view, 1, number, CODEC_U64, UINT32_MAX),
     CODEC_FIELD(struct action_view, 2, state, CODEC_U64, STORE_ENUM_MAX),
@@ -42,6 +50,14 @@ static const struct codec_field action_fields[] = {
     CODEC_OPTIONAL(struct action_view, 19, gateway_mid, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct action_view, 20, gateway_host, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODED_FIELD(struct action_view, 21, error_coded),
+    CODEC_OPTIONAL(struct action_view, 22, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct action_view, 23, search, CODEC_MESSAGE, 0, &remedy_search_codec),
+    CODEC_OPTIONAL(struct action_view, 24, term_id, CODEC_BYTES, STORE_HASH_SIZE),
+    CODEC_OPTIONAL(struct action_view, 25, expires_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct action_view, 26, batch, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct action_view, 27, may_be_sent, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct action_view, 28, recipient, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct action_view, 29, received_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec action_view_codec = CODEC(struct action_view, "action", action_fields);
 
@@ -72,19 +88,29 @@ bool action_row_get(struct txn *txn, uint64_t number, struct action_view *out)
     return row_get(txn, TABLE_META, number_key(number, room), &action_view_codec, out);
 }
 
+static bool is_first_of_request(const struct action_view *row)
+{
+    return row->batch == 0 || row->batch == row->number;
+}
+
 void action_row_put(struct txn *txn, const struct action_view *row)
 {
     char room[KEY_SIZE];
     uint64_t storage;
     row_put(txn, TABLE_META, number_key(row->number, room), &action_view_codec, row);
     case_action_put(txn, row);
-    txn_put(txn, TABLE_META, request_key(row->request_id, room), u64_key(row->number, &storage));
+    if (is_first_of_request(row)) {
+        txn_put(txn, TABLE_META, request_key(row->request_id, room),
+                u64_key(row->number, &storage));
+    }
 }
 
 void action_row_delete(struct txn *txn, const struct action_view *row)
 {
     char room[KEY_SIZE];
-    txn_delete(txn, TABLE_META, request_key(row->request_id, room));
+    if (is_first_of_request(row)) {
+        txn_delete(txn, TABLE_META, request_key(row->request_id, room));
+    }
     txn_delete(txn, TABLE_META, number_key(row->number, room));
 }
 

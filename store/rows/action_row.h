@@ -12,12 +12,13 @@
 
 extern const struct codec action_view_codec;
 extern const struct codec remedy_outcome_codec;
+extern const struct codec remedy_search_codec;
 
 bool action_row_get(struct txn *txn, uint64_t number, struct action_view *out);
 void action_row_put(struct txn *txn, const struct action_view *row);
 void action_row_delete(struct txn *txn, const struct action_view *row);
 
-/* The number of the request's action; 0 if there is none. */
+/* The number of the request's first action; 0 if there is none. */
 uint64_t action_row_find(struct txn *txn, struct slice request_id);
 
 /* The highest number; 0 before the first. Numbers have no gaps. */

@@ -245,6 +245,12 @@ void case_action_put(struct txn *txn, const struct action_view *action)
     }
 }
 
+void case_action_delete(struct txn *txn, const struct action_view *action)
+{
+    const struct key key = action_key(action->casebook, action->number);
+    txn_delete(txn, TABLE_META, key_slice(&key));
+}
+
 size_t case_action_count(struct txn *txn, uint64_t id)
 {
     uint64_t numbers[STORE_CASE_ACTIONS_MAX];

@@ -57,6 +57,7 @@ void case_wave_put(struct txn *txn, uint64_t id, struct slice wave);
 
 /* Nothing happens if the action names no case, or one that is gone. */
 void case_action_put(struct txn *txn, const struct action_view *action);
+void case_action_delete(struct txn *txn, const struct action_view *action);
 size_t case_action_count(struct txn *txn, uint64_t id);
 
 /* A list of struct action_view, the oldest first. */

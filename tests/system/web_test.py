@@ -367,6 +367,7 @@ def test_a_page_left_open_asks_for_the_password(world: World) -> None:
              ("appliance.identify", {"name": "esa1"}), ("appliance.remove", {"name": "esa1"}),
              ("registration.register", {}), ("case.remove", {"case": "1"}), ("export.disable", {}),
              ("export.discard", {}), ("export.select", {"only": "threats"}), ("operator.remove", {"name": "vera"}),
+             ("remedy.delete", {"items": [{"what": "delete"}], "reason": "a test"}),
              ("quarantine.delete", {"appliance": "esa1", "quarantine": "Policy", "mid": 1, "reason": "a test"})]
     for method, params in calls:
         status, answer = browser.call(method, params)

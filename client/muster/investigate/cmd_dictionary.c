@@ -6,12 +6,16 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
+#include "catalogue/remedies.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
-#include "protocol/remedy.h"
+#include "protocol/remedy_batch.h"
 #include "protocol/sender_tag.h"
 #include "remedy_call.h"
 #include "site/cmd_domain.h"
+
+#define EXPIRY_S_MAX (UINT64_C(3650) * 24 * 3600)
 
 /* A valid URL stays as it is, even with "&amp;" or "(at)" in it. */
 static struct slice read_value(struct cli *cli)
@@ -87,7 +91,28 @@ static struct value_kind kind_of(struct slice value, bool is_header)
                      : (struct value_kind){"email", "the envelope sender"};
 }
 
-static int change_dictionary(struct cli *cli, enum rpc_method method)
+/* An older node would ignore the expiry, and block for ever. It does not know remedy.progress either. */
+static int read_expiry(struct cli *cli, uint64_t *out)
+{
+    uint64_t span_s = 0;
+    struct connection_error error = {0};
+    if (!cli_span_s(cli, "--expires", 0, &span_s)) {
+        return CLI_EXIT_USAGE;
+    }
+    const char *span = cli_text(cli, "--expires");
+    if (span[strspn(span, "0123456789")] == '\0' || span_s == 0 || span_s > EXPIRY_S_MAX) {
+        return cli_usage(cli, "--expires takes a span with its unit, such as 90d, up to 3650d");
+    }
+    *out = clock_now_ms() + span_s * 1000;
+    const struct status status = cli_try(cli, RPC_REMEDY_PROGRESS, &(struct rpc_remedy_query){0},
+                                         &(struct rpc_remedy_progress){0}, &error);
+    if (error.code == RPC_UNKNOWN_METHOD || failed_as(status, CODE_REMEDY_BATCH_NEEDS_UPGRADE)) {
+        return cli_explain_status(cli, fail_as(STATUS_REFUSED, CODED_BLOCK_EXPIRY_NEEDS_UPGRADE()));
+    }
+    return failed(status) ? cli_explain(cli, &error) : 0;
+}
+
+static int change_dictionary(struct cli *cli, enum rpc_method method, uint64_t expires_ms)
 {
     const struct slice value = read_value(cli);
     const struct value_kind kind = kind_of(value, cli_has(cli, "--from-header"));
@@ -97,6 +122,7 @@ static int change_dictionary(struct cli *cli, enum rpc_method method)
     }
     struct rpc_dictionary_change change = {
         .observable = {.type = slice_of(kind.type), .value = value},
+        .expires_ms = expires_ms,
         .reason = cli_value(cli, "--reason")};
     if (change.reason.size == 0) {
         return cli_usage(cli, "a response action needs --reason, for the audit log");
@@ -119,12 +145,14 @@ static int change_dictionary(struct cli *cli, enum rpc_method method)
 
 static int run_dictionary_add(struct cli *cli)
 {
-    return change_dictionary(cli, RPC_DICTIONARY_ADD);
+    uint64_t expires_ms = 0;
+    const int exit_code = cli_has(cli, "--expires") ? read_expiry(cli, &expires_ms) : 0;
+    return exit_code != 0 ? exit_code : change_dictionary(cli, RPC_DICTIONARY_ADD, expires_ms);
 }
 
 static int run_dictionary_remove(struct cli *cli)
 {
-    return change_dictionary(cli, RPC_DICTIONARY_REMOVE);
+    return change_dictionary(cli, RPC_DICTIONARY_REMOVE, 0);
 }
 
 static int run_dictionary_show(struct cli *cli)
@@ -133,6 +161,7 @@ static int run_dictionary_show(struct cli *cli)
         {"DICTIONARY", "dictionary", COLUMN_TEXT},
         {"VALUE", "value", COLUMN_TEXT},
         {"TERM", "term", COLUMN_TEXT},
+        {"EXPIRES", "expires_ms", COLUMN_TIME},
     };
     const struct rpc_name params = {cli_argument(cli, 0)};
     struct rpc_dictionary_terms terms = {0};
@@ -159,7 +188,8 @@ const struct cli_command dictionary_commands[] = {
         .arguments = {"VALUE", 1, 1},
         .summary = "List a sender, a sender's domain or a URL on all gateways",
         .example = "muster dictionary add billing@evil.example --reason 'phishing of 3 May'",
-        .options = CLI_OPTIONS(LISTS),
+        .options = CLI_OPTIONS(
+            LISTS, CLI_OPTION("--expires", "SPAN", "Unlist it after this time, such as 90d")),
         /* "dictionary create" would seem to make a dictionary. */
         .has_exact_verb = true,
         .run = run_dictionary_add,

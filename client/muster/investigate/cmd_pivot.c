@@ -350,6 +350,7 @@ static const struct column answer_columns[] = {
     {"STATE", "state", COLUMN_TEXT},
     {"REASON", "reason", COLUMN_TEXT},
     {"ERROR", "error", COLUMN_TEXT},
+    {"EXPIRES", "expires_ms", COLUMN_TIME},
 };
 
 #define ANSWER_COLUMN_COUNT (sizeof(answer_columns) / sizeof(answer_columns[0]))
@@ -363,7 +364,7 @@ static const char *error_title(const struct cli *cli)
 static void title_answer_columns(const struct cli *cli, struct column out[ANSWER_COLUMN_COUNT])
 {
     memcpy(out, answer_columns, sizeof(answer_columns));
-    out[ANSWER_COLUMN_COUNT - 1].title = error_title(cli);
+    out[ANSWER_COLUMN_COUNT - 2].title = error_title(cli);
 }
 
 /* The action that the cloud offers under this name; NULL after saying that there is none. */

@@ -539,6 +539,16 @@
         rpc_quarantine_act, rpc_pivot_answer,                                                      \
         OPERATOR, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,                                    \
         "Delete a message that this search finds, at most once.")                                  \
+    ROW(RPC_REMEDY_START, remedy_start, "remedy.start",                                            \
+        rpc_remedy_batch, rpc_remedy_progress, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,   \
+        "Store a batch of blocks and releases. The leader carries out each at most once.")         \
+    ROW(RPC_REMEDY_DELETE, remedy_delete, "remedy.delete",                                         \
+        rpc_remedy_batch, rpc_remedy_progress,                                                     \
+        OPERATOR, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,                                    \
+        "As remedy.start, for a batch that also deletes held mail.")                               \
+    ROW(RPC_REMEDY_PROGRESS, remedy_progress, "remedy.progress",                                   \
+        rpc_remedy_query, rpc_remedy_progress, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,       \
+        "What has become of each item of a batch, or of a case's newest batch.")                   \
     ROW(RPC_ARCHIVE_ENABLE, archive_enable, "archive.enable",                                      \
         rpc_archive_enable, rpc_archive, ADMIN, LEADER, NO, NO, PARAMS, NEVER, UNLOGGED,           \
         "Try an OpenSearch cluster, install the index template, and send all records there.")      \

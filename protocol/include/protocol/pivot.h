@@ -206,6 +206,10 @@ struct rpc_pivot_answer {
     uint64_t mid;
     struct slice gateway;
     struct coded error_coded;
+    /* Of a listing that expires, and of the unlisting that its expiry causes. */
+    uint64_t expires_ms;
+    /* Of an item of a batch (remedy_batch.h). */
+    struct slice batch;
 };
 extern const struct codec rpc_pivot_answer_codec;
 

@@ -29,6 +29,8 @@ struct rpc_dictionary_change {
     struct slice request_id;
     /* `case` on the wire: that keeps a copy of the action for its report. May be empty. */
     struct slice casebook;
+    /* Of dictionary.add: when the leader unlists it. 0: never. */
+    uint64_t expires_ms;
 };
 extern const struct codec rpc_dictionary_change_codec;
 
@@ -38,6 +40,8 @@ struct rpc_dictionary_term {
     /* Both empty if muster does not write such a term. */
     struct slice type;
     struct slice value;
+    /* 0: never. */
+    uint64_t expires_ms;
 };
 extern const struct codec rpc_dictionary_term_codec;
 

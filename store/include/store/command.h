@@ -758,6 +758,14 @@ struct remedy_outcome {
     struct coded error_coded;
 };
 
+/* A search of a quarantine that finds a message: parts of addresses, and when it arrived. */
+struct remedy_search {
+    struct slice sender;
+    struct slice recipient;
+    uint64_t from_ms;
+    uint64_t to_ms;
+};
+
 /* As action_ask. For a message, refused while another action on it is not settled, and if its entry
  * was replaced. */
 struct remedy_ask {
@@ -770,12 +778,37 @@ struct remedy_ask {
     uint64_t casebook;            /* That keeps a copy of the action; 0: none. */
     uint64_t gateway_mid;         /* The gateway's MID of the message; 0 in the spam quarantine. */
     struct slice gateway_host; /* Of that gateway, if a management appliance holds the message. */
+    /* Of that gateway; empty if it is not known. */
+    struct slice serial;
+    /* Of a single message, as the quarantine shows them: its first recipient, and when it came, or 0. */
+    struct slice recipient;
+    uint64_t received_ms;
+    /* Of a message in a batch. */
+    struct remedy_search search;
+    /* Of a listing or unlisting: STORE_HASH_SIZE bytes, the same for all values that have one term. */
+    struct slice term_id;
+    /* See block_expiry.h. An unlisting that has it changes nothing unless this expiry stands and is due. */
+    uint64_t expires_ms;
 };
 
 /* What became of it at one gateway. Refused unless that was asked and not settled yet. */
 struct remedy_settle {
     uint64_t number;
     struct remedy_outcome outcome;
+};
+
+#define STORE_BATCH_ITEMS_MAX 600
+
+/* A batch: all its remedies become actions with consecutive numbers, or none does. They have the same request id
+ * and case. The outcome's value is the first number, or 0 if the request is known. A message that is taken, or
+ * whose entry was replaced, refuses no batch: the leader looks before it acts, and fails that item alone. */
+struct remedies_ask {
+    struct codec_list items; /* struct remedy_ask */
+};
+
+/* Several outcomes; those that are settled already are skipped. ACTION_ASKED sets the action's `may_be_sent`. */
+struct remedies_settle {
+    struct codec_list items; /* struct remedy_settle */
 };
 
 /* ---- Operators ---- */
@@ -1306,6 +1339,8 @@ enum refusal {
     REFUSAL_APPLIANCES_FULL = 62,
     REFUSAL_MESSAGE_TAKEN = 63,
     REFUSAL_OTHER_ORGANISATION = 64,
+    REFUSAL_ACTIONS_WAITING = 65,
+    REFUSAL_EXPIRIES_FULL = 66,
     REFUSAL_COUNT,
 };
 

@@ -158,9 +158,11 @@
     ROW(COMMAND_DELETION_CONFIRM,         131, deletion_confirm,        4, OWN,    -)              \
     ROW(COMMAND_LIMITS_SET,               132, limits_set,              4, NONE,   -)              \
     ROW(COMMAND_CLUSTER_RESUME,           133, cluster_resume,          4, ALONE,  -)              \
-    /* 140 and 141: remedies. */                                                                   \
+    /* 140, 141, 152 and 153: remedies. */                                                         \
     ROW(COMMAND_REMEDY_ASK,               140, remedy_ask,              3, OWN,    -)              \
     ROW(COMMAND_REMEDY_SETTLE,            141, remedy_settle,           3, OWN,    -)              \
+    ROW(COMMAND_REMEDIES_ASK,             152, remedies_ask,            5, NONE,   -)              \
+    ROW(COMMAND_REMEDIES_SETTLE,          153, remedies_settle,         5, NONE,   -)              \
     /* 142 to 149: backups. */                                                                     \
     ROW(COMMAND_RECOVERY_KEY_ADD,         142, recovery_key_add,        4, TEXT,   id)             \
     ROW(COMMAND_RECOVERY_KEY_REPLACE,     143, recovery_key_replace,    4, TEXT,   id)             \

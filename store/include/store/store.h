@@ -640,6 +640,16 @@ struct action_view {
     uint64_t gateway_mid;
     struct slice gateway_host;
     struct coded error_coded;
+    struct slice serial;
+    struct slice recipient;
+    uint64_t received_ms;
+    struct remedy_search search;
+    struct slice term_id;
+    uint64_t expires_ms;
+    /* The number of the first action of its batch; 0 if it was asked for alone. */
+    uint64_t batch;
+    /* A leader has seen the message in its quarantine, and was about to send the request. */
+    bool may_be_sent;
 };
 
 /* Newest first, those below `before` (0: all), at most `count_max`. */

@@ -30,6 +30,8 @@ const repeatable: ReadonlySet<Method> = new Set<Method>([
   'dictionary.remove',
   'quarantine.release',
   'quarantine.delete',
+  'remedy.start',
+  'remedy.delete',
 ]);
 
 /* Answers that wait for others' products: how long they may take, beyond the usual 10 s. */

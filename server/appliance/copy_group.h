@@ -1,0 +1,46 @@
+/*
+ * A group of copies: the releases or the deletions of one batch in one quarantine, which take one request.
+ *
+ *   looking --some are held--> sending --not all were counted--> confirming
+ *
+ * Each step is one or more visits, and what a visit found is in the state before the next begins. Looking makes sure
+ * that each number still names the message that the client meant. Those that do are marked `may_be_sent`, and then sent.
+ *
+ * A new leader begins with looking, too. A marked copy that has left was handled by the leader before, and is done.
+ * One that is still held is watched for a while, as a request may be under way, and only then sent. Should that
+ * request arrive even later, it finds no message under the number.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_COPY_GROUP_H
+#define SERVER_COPY_GROUP_H
+
+#include "store/store.h"
+#include "visit.h"
+
+struct copy_group;
+
+/* The action is copied. */
+struct copy_group *copy_group_create(const struct action_view *first);
+void copy_group_destroy(struct copy_group *group);
+
+/* Before the first visit: an action of the same batch and appliance. False if it needs another group. */
+bool copy_group_add(struct copy_group *group, const struct action_view *action);
+
+/* For the `run` of a visit. Pass a failure on to copy_group_fail(). */
+MUST_USE struct status copy_group_visit(struct copy_group *group, struct visit *visit);
+
+/* Ends all copies that have no outcome yet. */
+void copy_group_fail(struct copy_group *group, struct status why);
+
+/* What must be stored before the next visit, as the items of remedies_settle; and that it has been. */
+struct codec_list copy_group_changes(const struct copy_group *group, struct slice appliance,
+                                     struct arena *arena);
+void copy_group_on_stored(struct copy_group *group);
+
+bool copy_group_is_over(const struct copy_group *group);
+
+/* False during the pause between two looks. */
+bool copy_group_is_due(const struct copy_group *group);
+
+#endif

@@ -1,0 +1,30 @@
+/*
+ * The stored form of a remedy and of its outcome, whoever asks for it: a client, alone or in a batch, or an expiry.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_REMEDY_FORM_H
+#define SERVER_REMEDY_FORM_H
+
+#include "store/command.h"
+#include "term.h"
+
+/* As struct remedy_ask has it. It does not depend on the form in which a release writes the term. */
+struct slice remedy_term_id(struct arena *arena, const struct term *term);
+
+/* The caller adds the request, the gateways and the term's id. */
+struct remedy_ask remedy_of_listing(struct arena *arena, enum remedy_kind kind, struct slice type,
+                                    struct slice value);
+
+/* The value under which a release or deletion is kept. It borrows from either argument. */
+struct slice remedy_sender(struct slice sender, char room[RECORD_KEY_SIZE_MAX + 1]);
+
+/* Fills in `ask`, except for the request, from the other fields. `quarantine` is as the client named it. */
+void remedy_describe_message(struct arena *arena, struct slice sender, struct slice quarantine,
+                             struct remedy_ask *remedy);
+
+/* `remark` counts only if `outcome` is OK. */
+struct remedy_outcome remedy_outcome_of(struct arena *arena, struct slice appliance,
+                                        const struct status *outcome, const struct status *remark);
+
+#endif

@@ -1,0 +1,37 @@
+/*
+ * When blocklist entries expire. The last listing of an entry decides: one with `expires_ms` sets the expiry, and
+ * one without cancels it. The expiry goes when a later unlisting is done at all gateways.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_BLOCK_EXPIRY_H
+#define STORE_BLOCK_EXPIRY_H
+
+#include "store/store.h"
+
+#define STORE_EXPIRIES_LEVEL 5
+#define STORE_EXPIRIES_MAX 20000
+
+struct block_expiry {
+    /* These four are those of struct remedy_ask. */
+    struct slice term_id;
+    struct slice type;
+    struct slice value;
+    uint64_t expires_ms;
+    /* The number of the action that set it. */
+    uint64_t listing;
+    /* Of the next attempt to unlist it. */
+    uint64_t due_ms;
+    /* The last failure to unlist it; zero if there was none. */
+    struct remedy_outcome failure;
+};
+
+/* STATUS_NOT_FOUND from all three: that of a term, the one that is due first, and one whose removal has failed. */
+MUST_USE struct status store_block_expiry(struct store *store, struct arena *arena,
+                                          struct slice term_id, struct block_expiry *out);
+MUST_USE struct status store_block_expiry_next(struct store *store, struct arena *arena,
+                                               struct block_expiry *out);
+MUST_USE struct status store_block_expiry_failed(struct store *store, struct arena *arena,
+                                                 struct block_expiry *out, uint64_t *count);
+
+#endif

@@ -1,0 +1,171 @@
+"""Batches of remedies, which the leader carries out alone, and blocks that expire. The truth is what the simulated
+gateway received and holds.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import os
+import time
+
+import pytest
+
+from testenv.appliance import Appliance
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.rpc import RpcError
+from testenv.wait import wait_for
+
+DELETE = "DELETE quarantine/messages"
+SENDER = "Bad@evil.example"
+ACT = ("--reason", "phishing", "--yes")
+
+
+class Gateway(Appliance):
+    """It holds the messages 1 to `count`."""
+
+    def __init__(self, world: World, node: Node, count: int) -> None:
+        super().__init__(world, "esa", "ESA")
+        held = [{"quarantine": "Policy", "mid": mid, "esa_mid": 1000 + mid, "sender": SENDER, "subject": "Pay",
+                 "recipients": [f"user{mid}@corp.example"], "received": int(time.time()) - 600}
+                for mid in range(1, count + 1)]
+        self.state(quarantined=held, dictionaries={"machine": {"muster_senders": [], "muster_urls": []}},
+                   case_sensitive=["muster_urls"])
+        wait_for("the cluster takes batches", lambda: node.status()["level"] >= 5, 30, PASSING)
+        self.add_rest(node)
+        self.generation = node.call("quarantine.search", {"quarantine": "Policy"}, 60)["messages"][0]["generation"]
+
+    def copy(self, mid: int, what: str = "delete") -> dict:
+        return {"what": what, "id": mid, "generation": self.generation, "appliance": "esa", "mid": 1000 + mid,
+                "sender": SENDER, "search": {"quarantine": "Policy", "appliance": "esa", "sender": SENDER}}
+
+    def terms(self, name: str = "muster_senders") -> list[str]:
+        return self.state()["dictionaries"]["machine"][name]
+
+
+def block(domain: str) -> dict:
+    return {"what": "block", "type": "domain", "value": domain}
+
+
+def batch(items: list[dict]) -> dict:
+    return {"items": items, "reason": "phishing", "request_id": os.urandom(16)}
+
+
+def finished(asked: Node | Cluster, started: dict) -> list[tuple[str, str]]:
+    """The state and the code of each item."""
+    query = {"batch": started["batch"]}
+    wait_for("no item waits", lambda: asked.call("remedy.progress", query)["waiting"] == 0, 120, PASSING)
+    return [(one["state"], one.get("error_coded", {}).get("code", ""))
+            for one in asked.call("remedy.progress", query)["actions"]]
+
+
+def audited(node: Node, command: str) -> list[dict]:
+    return json.loads(node.muster("-o", "json", "audit", "list", "--method", command))["lines"]
+
+
+@pytest.mark.parametrize("place", ["before DELETE", "after DELETE"])
+def test_each_item_is_done_once_without_client_and_leader(world: World, place: str) -> None:
+    cluster = Cluster(world, 3)
+    cluster.form()
+    leader = cluster.leader()
+    gateway = Gateway(world, leader, 251)
+    params = batch([*map(gateway.copy, range(1, 251)), gateway.copy(999), block("evil.example")])
+    gateway.state(hold_at=place, held=0)
+    # The connection closes with the answer.
+    started = leader.call_once("remedy.delete", params, 60)
+    assert started["waiting"] == 252
+    wait_for("the gateway has the first request", lambda: gateway.state()["held"], 60)
+    leader.kill()
+    gateway.state(hold_at="")
+    outcomes = finished(cluster, started)
+    assert outcomes == [*[("done", "remedy_copy_seen_gone")] * 100, *[("done", "")] * 150,
+                        ("failed", "remedy_copy_gone"), ("done", "")]
+    assert cluster.call("remedy.delete", params)["done"] == 251
+    state = gateway.state()
+    assert (sorted(state["deleted"]), state["requests"].count(DELETE)) == (list(range(1, 251)), 3)
+    assert gateway.terms() == ["@evil[.]example$"]
+
+
+def test_a_request_that_never_arrived_is_sent_by_the_next_leader(world: World, node: Node) -> None:
+    gateway = Gateway(world, node, 2)
+    gateway.state(hold_at="after POST", held=0, rest_fault="ignored", rest_fault_on="POST")
+    started = node.call("remedy.start", batch([gateway.copy(1, "release")]))
+    wait_for("the gateway has dropped the request", lambda: gateway.state()["held"], 60)
+    node.kill()
+    assert gateway.state(hold_at="", rest_fault="")["released"] == []
+    node.start()
+    assert finished(node, started) == [("done", "")]
+    assert gateway.state()["released"] == [1]
+
+
+def test_outcomes_and_a_second_try(world: World, node: Node) -> None:
+    gateway = Gateway(world, node, 6)
+    items = [gateway.copy(1), gateway.copy(2, "release"), {**gateway.copy(3), "mid": 7},
+             {**gateway.copy(4), "sender": "other@evil.example"}, {**gateway.copy(5), "generation": 999}]
+    gateway.state(rest_fault="403", rest_fault_on="DELETE")
+    assert finished(node, node.call("remedy.delete", batch(items))) == [
+        ("failed", "rest_status"), ("done", ""), ("failed", "remedy_copy_differs"), ("failed", "remedy_copy_differs"),
+        ("failed", "remedy_login_changed")]
+    gateway.state(rest_fault="lost")
+    assert finished(node, node.call("remedy.delete", batch(items[:2]))) == [
+        ("done", "remedy_copy_seen_gone"), ("failed", "remedy_copy_gone")]
+    assert (gateway.state()["deleted"], gateway.state()["released"]) == ([1], [2])
+    asked = audited(node, "remedy_ask")
+    assert (len(asked), len(audited(node, "remedy_settle"))) == (7, 7)
+    assert (asked[0]["target"], asked[0]["comment"]) == (
+        "Delete message 1 (MID 1001) in the quarantine Policy: bad@evil.example", "phishing")
+
+
+def test_a_large_batch_is_tried_again_in_its_case(world: World, node: Node) -> None:
+    gateway = Gateway(world, node, 500)
+    node.muster("case", "create", "Invoices")
+    items = [gateway.copy(mid) for mid in range(1, 501)]
+    for fault, state in [("403", "failed"), ("", "done")]:
+        gateway.state(rest_fault=fault, rest_fault_on="DELETE")
+        finished(node, node.call("remedy.delete", {**batch(items), "case": "1"}, 60))
+        assert node.call("remedy.progress", {"case": "1"})[state] == 500
+    with pytest.raises(RpcError, match="case"):
+        node.call("remedy.delete", {**batch(items[:101]), "case": "1"})
+
+
+def test_a_batch_is_refused_whole(world: World, node: Node) -> None:
+    gateway = Gateway(world, node, 1)
+    node.muster("domain", "set", "corp.example")
+    first = gateway.copy(1, "release")
+    for item, words in [(gateway.copy(2), "only remedy.delete"), (first, "same copy"), ({"what": "burn"}, "must be"),
+                        (block("corp.example"), "own domain"), ({"what": "release"}, "appliance"),
+                        ({**block("evil.example"), "expires_ms": 1}, "not in the future")]:
+        with pytest.raises(RpcError, match=f"item 2: .*{words}"):
+            node.call("remedy.start", batch([first, item]))
+    assert not node.call("pivot.actions").get("actions")
+    gateway.state(hold_at="before GET")
+    many = [gateway.copy(mid) for mid in range(1, 601)]
+    node.call("remedy.delete", batch(many), 60)
+    with pytest.raises(RpcError, match="Too many actions wait"):
+        node.call("remedy.delete", batch(many[:401]), 60)
+    gateway.state(hold_at="")
+
+
+def test_a_block_expires(world: World, node: Node) -> None:
+    def problems() -> list[str]:
+        return [one.get("topic") for one in node.status().get("problems", [])]
+
+    gateway = Gateway(world, node, 1)
+    node.muster("dictionary", "add", "evil.example", "--expires", "90", *ACT, expect=2)
+    node.muster("dictionary", "add", "http://ann@evil.example/a#ann", "--expires", "90d", *ACT)
+    (shown,) = node.call("dictionary.show", {"name": "esa"})["terms"]
+    assert shown["expires_ms"] / 1000 - time.time() == pytest.approx(90 * 86400, abs=600)
+    node.muster("dictionary", "add", "http://evil.example/a", *ACT)
+    assert "expires_ms" not in node.call("dictionary.show", {"name": "esa"})["terms"][0]
+
+    node.muster("dictionary", "add", "evil.example", "--expires", "5s", *ACT)
+    wait_for("the block is removed", lambda: not gateway.terms(), 60)
+    line = audited(node, "remedy_ask")[-1]
+    assert (line["actor"], line["target"], line["comment"]) == (
+        "muster", "Unlist this sender domain: evil.example", "expired")
+
+    gateway.state(rest_fault="403", rest_fault_on="DELETE")
+    node.call("remedy.start", batch([{**block("late.example"), "expires_ms": int(time.time() + 5) * 1000}]))
+    wait_for("the failure is a problem", lambda: "block_not_removed" in problems(), 60)
+    gateway.state(rest_fault="")
+    node.muster("dictionary", "remove", "late.example", *ACT)
+    assert "block_not_removed" not in problems()
+    assert len(gateway.terms("muster_urls")) == 1
