@@ -320,31 +320,52 @@ struct status quarantine_search(struct visit *visit, const struct quarantine_que
     return failed(status) ? status : search(visit, query, arena, out);
 }
 
-struct status quarantine_act(struct visit *visit, enum quarantine_action action,
-                             struct slice quarantine, uint64_t mid)
+struct status quarantine_act_all(struct visit *visit, enum quarantine_action action,
+                                 struct slice quarantine, const uint64_t *mids, size_t count,
+                                 uint64_t *counted)
 {
     const bool is_release = action == QUARANTINE_RELEASE;
     const char *name = arena_copy(&visit->arena, without_mark(quarantine)).data;
-    if (mid > INT64_MAX || !slice_is_text(quarantine)) {
+    if (!slice_is_text(quarantine)) {
         return fail_as(STATUS_INVALID, CODED_QUARANTINE_NAME_INVALID());
     }
     struct buffer path = {0};
     struct rest_answer answer;
     append_text(&path, "/quarantine/messages");
-    json_t *body =
-        json_pack("{s:s*,s:s,s:s*,s:[I]}", "action", is_release ? "release" : NULL,
-                  "quarantineType", quarantine.size > 0 ? "pvo" : "spam", "quarantineName",
-                  quarantine.size > 0 ? name : NULL, "mids", (json_int_t)mid);
+    json_t *list = json_array();
+    for (size_t i = 0; i < count; i++) {
+        (void)json_array_append_new(list, json_integer((json_int_t)mids[i]));
+    }
+    json_t *body = json_pack("{s:s*,s:s,s:s*,s:o}", "action", is_release ? "release" : NULL,
+                             "quarantineType", quarantine.size > 0 ? "pvo" : "spam",
+                             "quarantineName", quarantine.size > 0 ? name : NULL, "mids", list);
     const struct status status =
         change(visit, is_release ? "POST" : "DELETE", &path, body, &answer);
     if (failed(status)) {
         return status;
     }
-    const uint64_t count = gateway_reply_count(answer.body);
+    const uint64_t told = gateway_reply_count(answer.body);
+    if (told > count) {
+        return not_confirmed();
+    }
+    *counted = told;
+    return OK;
+}
+
+struct status quarantine_act(struct visit *visit, enum quarantine_action action,
+                             struct slice quarantine, uint64_t mid)
+{
+    uint64_t count = 0;
+    const struct status status =
+        mid > INT64_MAX ? fail_as(STATUS_INVALID, CODED_QUARANTINE_NAME_INVALID())
+                        : quarantine_act_all(visit, action, quarantine, &mid, 1, &count);
+    if (failed(status)) {
+        return status;
+    }
     if (count == 0) {
         return fail_as(STATUS_NOT_FOUND, CODED_QUARANTINE_LACKS_MESSAGE());
     }
-    return count == 1 ? OK : not_confirmed();
+    return OK;
 }
 
 /* ---- Checking ---- */

@@ -156,6 +156,11 @@ enum quarantine_action { QUARANTINE_RELEASE, QUARANTINE_DELETE };
 MUST_USE struct status quarantine_act(struct visit *visit, enum quarantine_action action,
                                       struct slice quarantine, uint64_t mid);
 
+/* The same for several rows. `*counted` is how many of them the appliance had; it is untouched on failure. */
+MUST_USE struct status quarantine_act_all(struct visit *visit, enum quarantine_action action,
+                                          struct slice quarantine, const uint64_t *mids,
+                                          size_t count, uint64_t *counted);
+
 /* ---- Checking ---- */
 
 /* Try the login, and compare the serial number. The result is also in `visit->reply`. */
