@@ -1030,6 +1030,8 @@ export interface Tables {
     mid: number;
     gateway: string;
     error_coded: CodedField;
+    expires: Time;
+    batch: string;
   };
   action_outcome: {
     appliance: string;
@@ -1562,6 +1564,7 @@ export interface Tables {
     reason: string;
     request_id?: string;
     case?: string;
+    expires?: Time;
   };
   dictionary_terms: {
     terms: DictionaryTerm[];
@@ -1573,6 +1576,7 @@ export interface Tables {
     term: string;
     type: string;
     value: string;
+    expires: Time;
   };
   quarantine_messages: {
     messages: QuarantineMessage[];
@@ -1601,6 +1605,37 @@ export interface Tables {
     reason: string;
     request_id?: string;
     generation: number;
+    case?: string;
+  };
+  remedy_batch: {
+    items: RemedyItem[];
+    reason: string;
+    request_id?: string;
+    case?: string;
+  };
+  remedy_item: {
+    what: string;
+    type?: string;
+    value?: string;
+    expires?: Time;
+    search?: QuarantineSearch;
+    id?: number;
+    generation?: number;
+    appliance?: string;
+    mid?: number;
+    sender?: string;
+  };
+  remedy_progress: {
+    batch: string;
+    waiting: number;
+    done: number;
+    failed: number;
+    unknown: number;
+    actions: PivotAnswer[];
+    freshness: Freshness;
+  };
+  remedy_query: {
+    batch?: string;
     case?: string;
   };
   archive: {
@@ -1881,6 +1916,10 @@ export type DictionaryTerm = Narrowed<'dictionary_term'>;
 export type QuarantineMessages = Narrowed<'quarantine_messages'>;
 export type QuarantineMessage = Narrowed<'quarantine_message'>;
 export type QuarantineAct = Narrowed<'quarantine_act'>;
+export type RemedyBatch = Narrowed<'remedy_batch'>;
+export type RemedyItem = Narrowed<'remedy_item'>;
+export type RemedyProgress = Narrowed<'remedy_progress'>;
+export type RemedyQuery = Narrowed<'remedy_query'>;
 export type Archive = Narrowed<'archive'>;
 export type Directory = Narrowed<'directory'>;
 export type DirectorySettings = Narrowed<'directory_settings'>;
@@ -2002,6 +2041,9 @@ export interface Methods {
   'quarantine.search': [QuarantineSearch, QuarantineMessages];
   'quarantine.release': [QuarantineAct, PivotAnswer];
   'quarantine.delete': [QuarantineAct, PivotAnswer];
+  'remedy.start': [RemedyBatch, RemedyProgress];
+  'remedy.delete': [RemedyBatch, RemedyProgress];
+  'remedy.progress': [RemedyQuery, RemedyProgress];
   'archive.status': [Empty, Archive];
   'directory.status': [Empty, Directory];
   'access.list': [AccessQuery, Accesses];
@@ -2076,6 +2118,8 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'quarantine.search': 'operator',
   'quarantine.release': 'operator',
   'quarantine.delete': 'operator',
+  'remedy.start': 'operator',
+  'remedy.delete': 'operator',
   'directory.status': 'admin',
   'access.list': 'admin',
 };
