@@ -28,7 +28,7 @@ def containable(site: Site) -> list[Wave]:
 def contain(site: Site, chance: random.Random) -> str:
     wave = chance.choice(containable(site))
     items = list(filter(site.model.has, wave.items))
-    words = "triage", str(wave.file), "--contain", "--block", "none", "-o", "json"
+    words = "triage", str(wave.file), "--contain", "--case", "new", "--block", "none", "-o", "json"
     plan = json.loads(site.muster(*words, "--check"))["plan"]
     copies = sorted((one["mid"], one["recipient"].lower()) for one in plan.get("copies", []))
     held = sorted((item.key[1], address) for item in items for address in people_of([item], "held"))

@@ -1,0 +1,122 @@
+"""The terminal deletes the groups and copies that the analyst chose, and need not stay until that is done.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import datetime
+import json
+import os
+import pty
+import signal
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+
+from testenv.appliance import Appliance
+from testenv.cluster import PASSING, PATIENTLY, Node, World
+from testenv.feed import Feed
+from testenv.log_lines import DELIVERED, HELD, LINK, SENDER, START_S, lines
+from testenv.wait import check, check_equal, contains, wait_for
+
+EXIT_DECLINED, EXIT_USAGE, EXIT_LEFT = 1, 2, 7
+BAIT, HONEST = "Confirm your details", "Signed contract"
+SUBJECTS = {11: BAIT, 12: BAIT, 13: BAIT, 21: HONEST, 22: HONEST}
+LINKS = {BAIT: LINK, HONEST: "https://papers.example/contract"}
+
+
+class Campaign:
+    """A new sender's two kinds of held mail. A copy's number in the quarantine is its MID plus 100."""
+
+    def __init__(self, world: World, node: Node) -> None:
+        self.world, self.node = world, node
+        self.gateway = Appliance(world, "mx1", "MX1")
+        wait_for("it takes batches", lambda: node.status()["level"] >= 5, 30, PASSING)
+        self.gateway.state(
+            dictionaries={"machine": {"muster_senders": [], "muster_urls": []}}, case_sensitive=["muster_urls"],
+            quarantined=[{"quarantine": "Policy", "mid": mid + 100, "esa_mid": mid, "sender": SENDER,
+                          "subject": subject, "recipients": [f"user{mid}@corp.example"], "received": START_S}
+                         for mid, subject in SUBJECTS.items()])
+        self.gateway.add_rest(node)
+        node.muster("domain", "set", "corp.example")
+        Feed(node).mail("MX1", lines(1, "old", DELIVERED, "a@old.example", "https://old.example/"), START_S - 900_000)
+        Feed(node).mail("MX1", lines(10, "ann", "MID 10 Message-ID '<10@evil.example>'\n" + DELIVERED, subject=BAIT),
+                        START_S)
+        for mid, subject in SUBJECTS.items():
+            Feed(node).mail("MX1", lines(mid, f"user{mid}", HELD, SENDER, LINKS[subject], subject), START_S + mid)
+        self.mail = Path(world.directory, "reported.eml")
+        self.mail.write_text(f"Message-ID: <10@evil.example>\nFrom: {SENDER}\nSubject: {BAIT}\n\n{LINK}\n")
+        self.words = ("triage", str(self.mail), "--contain", "--reason", "Phishing")
+        self.argv = [world.program("muster"), "--socket", node.socket, *PATIENTLY, *self.words]
+
+    def contain(self, *options: str, expect: int = 0) -> dict:
+        code, out, err = self.world.muster(self.node, *self.words, "-o", "json", *options)
+        check_equal(f"the exit code of {options}: {err}{out}", code, expect)
+        return json.loads(out or "{}")
+
+    def answer(self, typed: str, expect: int) -> str:
+        keyboard, terminal = pty.openpty()
+        os.write(keyboard, typed.encode())
+        done = subprocess.run(self.argv, stdin=terminal, capture_output=True, text=True, check=False,
+                              env=self.world.environment())
+        os.close(keyboard)
+        os.close(terminal)
+        check_equal(done.stdout + done.stderr, done.returncode, expect)
+        return done.stderr
+
+    def deleted(self) -> list[int]:
+        return sorted(number - 100 for number in self.gateway.state()["deleted"])
+
+
+@pytest.fixture
+def campaign(world: World, node: Node) -> Campaign:
+    return Campaign(world, node)
+
+
+def test_options_choose(campaign: Campaign) -> None:
+    own, other = (one["id"] for one in campaign.contain("--check")["plan"]["groups"])
+    for options, expected in (
+            ((), [LINK, "11", "12", "13"]),
+            (("--leave", "mx1:12"), ["11", "13"]),
+            (("--group", other), ["21", "22"]),
+            (("--copy", "mx1:21"), ["21"]),
+            (("--group", own, "--copy", "mx1:22"), [LINK, "11", "12", "13", "22"]),
+            (("--guessed", "--leave", own), ["21", "22"])):
+        items = campaign.contain("--check", *options)["items"]
+        check_equal(f"planned with {options}",
+                    sorted(one["target"].split()[1] for one in items if one["state"] == "planned"), sorted(expected))
+    for wrong in (("--group", "1"), ("--group", ""), ("--leave", "mx1:99"), ("--expires", "0"), ("--case", "")):
+        campaign.contain("--yes", *wrong, expect=EXIT_USAGE)
+    check_equal("deleted", campaign.deleted(), [])
+
+
+def test_answers_choose(campaign: Campaign) -> None:
+    said = campaign.answer("show 2\nheaders 2.1\n0\n1.9\nb99\nshow\nyes 2\nno\n", EXIT_DECLINED)
+    contains(said, f"link: {LINKS[HONEST]}", "user21@corp.example", f"| Subject: {HONEST}", 'no row "1.9"')
+    check_equal("cautions", said.count("look the same in the logs"), 1)
+    check_equal("deleted", campaign.deleted(), [])
+    # The newest copy of a group comes first.
+    contains(campaign.answer("2 1.1\n2.2\nyes\n", EXIT_LEFT), "Delete 4 held copies")
+    check_equal("deleted", campaign.deleted(), [11, 12, 22])
+    contains(campaign.node.muster("quarantine", "headers", "Policy", "mx1", "121"), f"Subject: {HONEST}")
+
+
+def test_a_second_report_adds_to_the_case(campaign: Campaign) -> None:
+    first = campaign.contain("--yes", "--expires", "90d", expect=EXIT_LEFT)["case"]
+    block = json.loads(campaign.node.muster("case", "progress", first, "-o", "json"))["actions"][0]
+    days = (datetime.datetime.fromisoformat(block["expires"]).timestamp() - time.time()) / 86400
+    check_equal("the block", (block["value"], round(days)), (LINK, 90))
+    check_equal("the second case", campaign.contain("--yes", "--guessed")["case"], first)
+    check_equal("deleted", campaign.deleted(), sorted(SUBJECTS))
+    check(campaign.contain("--yes", "--case", "new")["case"] != first, "--case new makes no case")
+
+
+def test_a_hang_up_stops_nothing(campaign: Campaign) -> None:
+    campaign.gateway.state(delay_s=0.5)
+    log = Path(campaign.world.directory, "terminal.txt")
+    terminal = campaign.world.spawn([*campaign.argv, "--yes"], log)
+    wait_for("the leader has the items", lambda: "muster case progress 1" in log.read_text(), 60)
+    terminal.send_signal(signal.SIGHUP)
+    terminal.wait()
+    contains(campaign.node.muster("case", "progress", "1", "--wait"), "4 of 4 actions completed.")
+    check_equal("deleted", campaign.deleted(), [11, 12, 13])
