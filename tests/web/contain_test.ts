@@ -83,7 +83,10 @@ for (const { name: by, press } of hands) {
       assert.deepEqual(sent('remedy.delete'), [['billing@evil.example', 11, 13]]);
       assert.equal(stage.calls('case.plan').length, 1);
       const id = stage.mock.world.current.get('analyst');
-      assert.deepEqual(stage.calls('remedy.delete').map(one => [one.case, one.reason]), [[id, 'Phishing']]);
+      assert.deepEqual(
+        stage.calls('remedy.delete').map(one => [one.case, one.reason]),
+        [[id, 'Phishing']],
+      );
       assert.ok(stage.calls('case.contain').every(one => (one.message as { mid?: number }).mid && !one.title));
 
       await press(dialog.getByRole('link', { name: 'Report' }));
@@ -129,111 +132,125 @@ test('contain: it says what one step leaves, and deletes a message from one quar
 
 test('contain: a release blocks nothing, and a copy that only looks the same needs its own tick', async () => {
   await stage.visit(HELD, async page => {
-const dialog = await openPlan(page);
-await dialog.getByLabel('like the reported mail').uncheck();
-await dialog.getByText('Only the case is saved.').waitFor();
-await dialog.getByLabel('like the reported mail').check();
-await dialog.getByLabel('Release 2 held copies').check();
-await dialog.getByLabel('MID 505').check();
-assert.ok(await dialog.getByLabel('MID 506').isDisabled());
-await confirm(page);
-await dialog.getByText('3 of 3 actions completed.').waitFor();
-assert.deepEqual([sent('remedy.start'), sent('remedy.delete')], [[[11, 13, 22]], []]);
+    const dialog = await openPlan(page);
+    await dialog.getByLabel('like the reported mail').uncheck();
+    await dialog.getByText('Only the case is saved.').waitFor();
+    await dialog.getByLabel('like the reported mail').check();
+    await dialog.getByLabel('Release 2 held copies').check();
+    await dialog.getByLabel('MID 505').check();
+    assert.ok(await dialog.getByLabel('MID 506').isDisabled());
+    await confirm(page);
+    await dialog.getByText('3 of 3 actions completed.').waitFor();
+    assert.deepEqual([sent('remedy.start'), sent('remedy.delete')], [[[11, 13, 22]], []]);
   });
 });
 
 test('contain: a group opens to copies and headers, and mail that is left takes the tick off the blocks', async () => {
   await stage.visit(HELD, async page => {
-const dialog = await openPlan(page);
-assert.match(await dialog.innerText(), /another subject\s+Subject: Invoice 7.*its first copy is released/s);
-assert.equal(await dialog.getByText('can look the same in the logs').count(), 1);
-await dialog.getByRole('button', { name: '0 of 1 copy ticked' }).click();
-await dialog.getByText('invoice.pdf').waitFor();
-await dialog.getByRole('button', { name: 'Headers' }).click();
-await dialog.getByText('X-Number: 12').waitFor();
-await dialog.getByText('Reply-To: <b>@evil.example').waitFor();
-await assertAccessible(page);
-await dialog.getByLabel('another sender').check();
-await dialog.getByRole('button', { name: '2 of 4 copies ticked' }).click();
-await dialog.getByLabel('MID 504').uncheck();
-await dialog.getByLabel('Title of the case').fill('Payroll');
-await confirm(page);
-await dialog.getByText('2 of 2 actions completed.').waitFor();
-assert.deepEqual([sent('remedy.delete'), stage.calls('case.contain')[0]?.title], [[[11, 12]], 'Payroll']);
+    const dialog = await openPlan(page);
+    assert.match(await dialog.innerText(), /another subject\s+Subject: Invoice 7.*its first copy is released/s);
+    assert.equal(await dialog.getByText('can look the same in the logs').count(), 1);
+    await dialog.getByRole('button', { name: '0 of 1 copy ticked' }).click();
+    await dialog.getByText('invoice.pdf').waitFor();
+    await dialog.getByRole('button', { name: 'Headers' }).click();
+    await dialog.getByText('X-Number: 12').waitFor();
+    await dialog.getByText('Reply-To: <b>@evil.example').waitFor();
+    await assertAccessible(page);
+    await dialog.getByLabel('another sender').check();
+    await dialog.getByRole('button', { name: '2 of 4 copies ticked' }).click();
+    await dialog.getByLabel('MID 504').uncheck();
+    await dialog.getByLabel('Title of the case').fill('Payroll');
+    await confirm(page);
+    await dialog.getByText('2 of 2 actions completed.').waitFor();
+    assert.deepEqual([sent('remedy.delete'), stage.calls('case.contain')[0]?.title], [[[11, 12]], 'Payroll']);
   });
 });
 
 test('contain: a second report adds to the first case, and a link is blocked for 90 days', async () => {
   await stage.visit(HELD, async page => {
-const id = 'b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
-await changePlan(page, ({ blocks: [sender] = [] }) => ({ contained: { case: id, title: 'First' }, blocks: [sender, { ...sender, type: 'url', value: 'https://evil.example/pay' }] }));
-const dialog = await openPlan(page);
-assert.ok(await dialog.getByLabel(/^Add to case .*: First/).isChecked());
-await confirm(page);
-await dialog.getByText('2 of 4 actions completed.').waitFor();
-assert.equal(stage.calls('case.contain')[0]?.case, id);
-const [sender, link] = batchesOf('remedy.delete')[0] ?? [];
-const days = (Date.parse(link?.expires ?? '') - (await page.evaluate(() => Date.now()))) / 86_400_000;
-assert.deepEqual([sender?.expires, Math.round(days)], [undefined, 90]);
+    const id = 'b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
+    await changePlan(page, ({ blocks: [sender] = [] }) => ({
+      contained: { case: id, title: 'First' },
+      blocks: [sender, { ...sender, type: 'url', value: 'https://evil.example/pay' }],
+    }));
+    const dialog = await openPlan(page);
+    assert.ok(await dialog.getByLabel(/^Add to case .*: First/).isChecked());
+    await confirm(page);
+    await dialog.getByText('2 of 4 actions completed.').waitFor();
+    assert.equal(stage.calls('case.contain')[0]?.case, id);
+    const [sender, link] = batchesOf('remedy.delete')[0] ?? [];
+    const days = (Date.parse(link?.expires ?? '') - (await page.evaluate(() => Date.now()))) / 86_400_000;
+    assert.deepEqual([sender?.expires, Math.round(days)], [undefined, 90]);
   });
 });
 
 test('contain: without the password nothing is deleted, and a second try makes no second case', async () => {
   await stage.visit(HELD, async page => {
-const dialog = await openPlan(page);
-const held = stage.mock.world.held?.length;
-stage.mock.world.faults.confirm = true;
-await confirm(page);
-await page.getByLabel('Password for').press('Escape');
-await dialog.getByText('Nothing is confirmed at the gateways yet.').waitFor();
-assert.equal(stage.mock.world.held?.length, held);
-stage.mock.world.faults.confirm = false;
-await confirm(page);
-await dialog.getByText('2 of 3 actions completed.').waitFor();
-assert.equal(stage.calls('case.contain').length, 1);
+    const dialog = await openPlan(page);
+    const held = stage.mock.world.held?.length;
+    stage.mock.world.faults.confirm = true;
+    await confirm(page);
+    await page.getByLabel('Password for').press('Escape');
+    await dialog.getByText('Nothing is confirmed at the gateways yet.').waitFor();
+    assert.equal(stage.mock.world.held?.length, held);
+    stage.mock.world.faults.confirm = false;
+    await confirm(page);
+    await dialog.getByText('2 of 3 actions completed.').waitFor();
+    assert.equal(stage.calls('case.contain').length, 1);
   });
 });
 
 test('contain: a lost answer is asked for under the same request id', async () => {
   await stage.visit(HELD, async page => {
-const dialog = await openPlan(page);
-let lost = '';
-await page.route('**/call/remedy.delete', async route => {
-lost = route.request().postDataJSON().request_id;
-await route.fulfill({ status: 503, json: { code: 7, message: 'the leader changed' } });
-}, { times: 1 });
-await confirm(page);
-await dialog.getByText('2 of 3 actions completed.').waitFor();
-assert.deepEqual(stage.calls('remedy.delete').map(one => one.request_id), [lost]);
+    const dialog = await openPlan(page);
+    let lost = '';
+    await page.route(
+      '**/call/remedy.delete',
+      async route => {
+        lost = route.request().postDataJSON().request_id;
+        await route.fulfill({ status: 503, json: { code: 7, message: 'the leader changed' } });
+      },
+      { times: 1 },
+    );
+    await confirm(page);
+    await dialog.getByText('2 of 3 actions completed.').waitFor();
+    assert.deepEqual(
+      stage.calls('remedy.delete').map(one => one.request_id),
+      [lost],
+    );
   });
 });
 
 test('contain: it goes on watching without a quorum, and the case shows the outcomes later', async () => {
   await stage.visit(HELD, async page => {
-const dialog = await openPlan(page);
-await page.route('**/call/remedy.progress', route => route.request().postDataJSON().batch ? route.fulfill({ status: 503, json: { code: 5, message: 'too few voters' } }) : route.continue());
-await confirm(page);
-await dialog.getByText('even if you close the page').waitFor();
-await dialog.locator('.problem').waitFor();
-await page.unroute('**/call/remedy.progress');
-await dialog.getByText('2 of 3 actions completed.').waitFor();
-await dialog.getByRole('link', { name: 'Open the case' }).click();
-await page.reload();
-await page.getByRole('region', { name: 'Latest containment' }).getByText('it does not answer').waitFor();
-assert.equal(sent('remedy.delete').length, 1);
+    const dialog = await openPlan(page);
+    await page.route('**/call/remedy.progress', route =>
+      route.request().postDataJSON().batch
+        ? route.fulfill({ status: 503, json: { code: 5, message: 'too few voters' } })
+        : route.continue(),
+    );
+    await confirm(page);
+    await dialog.getByText('even if you close the page').waitFor();
+    await dialog.locator('.problem').waitFor();
+    await page.unroute('**/call/remedy.progress');
+    await dialog.getByText('2 of 3 actions completed.').waitFor();
+    await dialog.getByRole('link', { name: 'Open the case' }).click();
+    await page.reload();
+    await page.getByRole('region', { name: 'Latest containment' }).getByText('it does not answer').waitFor();
+    assert.equal(sent('remedy.delete').length, 1);
   });
 });
 
 test('contain: another try sends only what has failed', async () => {
   await stage.visit(HELD, async page => {
-const dialog = await openPlan(page);
-await confirm(page);
-await dialog.getByText('2 of 3 actions completed.').waitFor();
-const { world } = stage.mock;
-world.entries = world.entries.filter(one => one.name !== 'down');
-await dialog.getByRole('button', { name: 'Try again' }).click();
-await dialog.getByText('3 of 3 actions completed.').waitFor();
-assert.deepEqual(sent('remedy.start'), [['billing@evil.example']]);
+    const dialog = await openPlan(page);
+    await confirm(page);
+    await dialog.getByText('2 of 3 actions completed.').waitFor();
+    const { world } = stage.mock;
+    world.entries = world.entries.filter(one => one.name !== 'down');
+    await dialog.getByRole('button', { name: 'Try again' }).click();
+    await dialog.getByText('3 of 3 actions completed.').waitFor();
+    assert.deepEqual(sent('remedy.start'), [['billing@evil.example']]);
   });
 });
 
@@ -257,16 +274,20 @@ for (const look of [{}, { theme: 'dark', language: 'ja' }] as const) {
 }
 
 for (const width of [1366, 390]) {
-test(`contain: a low window shows title, reason and button, ${width} px wide`, async () => {
-  await stage.visit({ ...HELD, language: 'ja', width, height: 600 }, async page => {
-    const dialog = await openPlan(page, '封じ込め');
-    for (const one of [dialog.getByLabel('ケースのタイトル'), dialog.getByLabel('理由'), dialog.locator('[type=submit]')]) {
-      const box = await one.boundingBox();
-      assert.ok(box && box.y >= 0 && box.y + box.height <= 600);
-    }
-    assert.ok(await dialog.evaluate(one => one.scrollWidth <= one.clientWidth));
+  test(`contain: a low window shows title, reason and button, ${width} px wide`, async () => {
+    await stage.visit({ ...HELD, language: 'ja', width, height: 600 }, async page => {
+      const dialog = await openPlan(page, '封じ込め');
+      for (const one of [
+        dialog.getByLabel('ケースのタイトル'),
+        dialog.getByLabel('理由'),
+        dialog.locator('[type=submit]'),
+      ]) {
+        const box = await one.boundingBox();
+        assert.ok(box && box.y >= 0 && box.y + box.height <= 600);
+      }
+      assert.ok(await dialog.evaluate(one => one.scrollWidth <= one.clientWidth));
+    });
   });
-});
 }
 
 test('indicators: a long file in UTF-16 is sent whole, and its hits come first', async () => {

@@ -135,7 +135,10 @@ test('nothing can be confirmed unless the gateway shows this very held message',
       await page.keyboard.press('Escape');
     };
     await refuses('Expired', /does not show this message/);
-    for (const [state, error] of [['unread', 'it does not answer'], ['unsure', 'its subject differs']] as const) {
+    for (const [state, error] of [
+      ['unread', 'it does not answer'],
+      ['unsure', 'its subject differs'],
+    ] as const) {
       await changePlan(page, ({ copies = [] }) => ({ copies: copies.map(one => ({ ...one, state, error })) }));
       await refuses('Wanted', new RegExp(error));
     }

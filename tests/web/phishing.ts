@@ -67,7 +67,10 @@ try {
   await page.getByText('Umbrella: “Block this domain” completed.').waitFor();
   await shown('from the case, the domain is blocked in the cloud, too');
 
-  await page.getByRole('main').getByRole('button', { name: /^Close/ }).click();
+  await page
+    .getByRole('main')
+    .getByRole('button', { name: /^Close/ })
+    .click();
   await page.getByRole('button', { name: /^Reopen/ }).waitFor();
   await page.getByRole('link', { name: 'Report', exact: true }).click();
   const download = page.waitForEvent('download');

@@ -73,24 +73,31 @@ export function remedyMethods(world: World) {
     };
   /* The newest first. A batch is answered as waiting, and is done when its progress is read. */
   const batches: { batch: string | undefined; case: string | undefined; actions: PivotAnswer[] }[] = [];
-  const start = (action: string) => ({ items = [], reason, ...rest }: Params<'remedy.start'>, who: Person) => {
-    checkPassword(action);
-    const actions = items.map(({ what, type = '', value = '', search, id = 0 }) =>
-      search ? { ...act(what)(sketch({ search, id, reason }), who), quarantine: search.quarantine, number: id }
-        : record('list', 'Gateways', gateways(), { type, value, reason }, who));
-    const batch = crypto.randomUUID();
-    batches.unshift({ batch, case: rest.case, actions });
-    return { batch, waiting: actions.length, actions: actions.map(one => ({ ...one, state: 'asked' as const })) };
-  };
+  const start =
+    (action: string) =>
+    ({ items = [], reason, ...rest }: Params<'remedy.start'>, who: Person) => {
+      checkPassword(action);
+      const actions = items.map(({ what, type = '', value = '', search, id = 0 }) =>
+        search
+          ? { ...act(what)(sketch({ search, id, reason }), who), quarantine: search.quarantine, number: id }
+          : record('list', 'Gateways', gateways(), { type, value, reason }, who),
+      );
+      const batch = crypto.randomUUID();
+      batches.unshift({ batch, case: rest.case, actions });
+      return { batch, waiting: actions.length, actions: actions.map(one => ({ ...one, state: 'asked' as const })) };
+    };
   return {
     ...waveMethods(world),
     'remedy.start': start('release'),
     'remedy.delete': start('delete'),
     'remedy.progress': (query: Params<'remedy.progress'>) => {
-      const { batch = '', actions = [] } = batches.find(one => one.batch === query.batch || one.case === query.case) ?? {};
+      const { batch = '', actions = [] } =
+        batches.find(one => one.batch === query.batch || one.case === query.case) ?? {};
       return { batch, actions, waiting: 0 };
     },
-    'quarantine.headers': ({ id }: Params<'quarantine.headers'>) => ({ headers: `Reply-To: <b>@evil.example\nX-Number: ${id}\n` }),
+    'quarantine.headers': ({ id }: Params<'quarantine.headers'>) => ({
+      headers: `Reply-To: <b>@evil.example\nX-Number: ${id}\n`,
+    }),
     'dictionary.add': change('list'),
     'dictionary.remove': change('unlist'),
     'quarantine.search': (search: QuarantineSearch) => {

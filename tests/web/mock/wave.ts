@@ -69,8 +69,25 @@ const copy = (state: HeldCopy['state'], mid: number, id: number, quarantine = 'P
   });
 
 const groups = (): Sketch<WaveGroup>[] => [
-  { id: 'aaaaaaaa', ticked: true, differences: [{ code: 'group_reported' }], subjects: [TITLE], senders: [SENDER], delivered: 1, held: 4 },
-  { id: 'bbbbbbbb', differences: [{ code: 'group_other_sender' }, { code: 'group_other_subject' }], subjects: ['Invoice 7'], senders: ['books@partner.example'], delivered: 0, held: 1, exit: minutesAgo(-60), exit_action: 'release' },
+  {
+    id: 'aaaaaaaa',
+    ticked: true,
+    differences: [{ code: 'group_reported' }],
+    subjects: [TITLE],
+    senders: [SENDER],
+    delivered: 1,
+    held: 4,
+  },
+  {
+    id: 'bbbbbbbb',
+    differences: [{ code: 'group_other_sender' }, { code: 'group_other_subject' }],
+    subjects: ['Invoice 7'],
+    senders: ['books@partner.example'],
+    delivered: 0,
+    held: 1,
+    exit: minutesAgo(-60),
+    exit_action: 'release',
+  },
 ];
 
 /* What the node finds for single records of held.ts, by MID. */
@@ -119,7 +136,10 @@ export function waveMethods(world: World) {
             sender: 'books@partner.example',
             subject: 'Invoice 7',
             other_header: 'From: shop.example',
-            unlike: true, sure: true, group: 'bbbbbbbb', files: ['invoice.pdf'],
+            unlike: true,
+            sure: true,
+            group: 'bbbbbbbb',
+            files: ['invoice.pdf'],
           },
         ],
         blocks: [
@@ -140,7 +160,9 @@ export function waveMethods(world: World) {
       who: Person,
     ) => {
       const change: Result<'case.new'> = sketch(
-(id ? makeMethods(world)['case.add']?.(sketch({ case: id, observables }), who) : makeMethods(world)['case.new']?.(sketch({ title, observables, current: true }), who)) ?? {},
+        (id
+          ? makeMethods(world)['case.add']?.(sketch({ case: id, observables }), who)
+          : makeMethods(world)['case.new']?.(sketch({ title, observables, current: true }), who)) ?? {},
       );
       kept.set(change.case.id, { ...wave(search.value), guesses });
       return change;

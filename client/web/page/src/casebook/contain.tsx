@@ -12,11 +12,31 @@ import { failure, type Notice } from '../show/notice';
 import { address } from '../show/route';
 import { CallError, call, randomId } from '../wire/call';
 import { exists } from '../wire/session';
-import { type Case, code, type Observable, type PivotAnswer, type RemedyProgress, type TriageGuess, type TriageMember, type WaveBlock, type WavePlan } from '../wire/types';
+import {
+  type Case,
+  code,
+  type Observable,
+  type PivotAnswer,
+  type RemedyProgress,
+  type TriageGuess,
+  type TriageMember,
+  type WaveBlock,
+  type WavePlan,
+} from '../wire/types';
 import { codedText } from '../words/coded';
 import { errorWords, outcomeText } from '../words/trouble';
 import { number, t } from '../words/words';
-import { type Choice, type ChoiceProps, chosenBlocks, chosenCopies, daysOf, firstChoice, type Item, itemsOf, leftCopies } from './contain_choice';
+import {
+  type Choice,
+  type ChoiceProps,
+  chosenBlocks,
+  chosenCopies,
+  daysOf,
+  firstChoice,
+  type Item,
+  itemsOf,
+  leftCopies,
+} from './contain_choice';
 import { Groups } from './contain_groups';
 import { isTrouble, Progress, useProgress } from './contain_progress';
 import { took } from './current';
@@ -56,13 +76,26 @@ function CaseFields({ choice, filing: { isNew, title }, file }: FilingProps) {
   const { contained } = choice.plan;
   return (
     <div class="grid tighter">
-      {contained?.case && [false, true].map(one => (
-        <label class="tick">
-          <input type="radio" name="case" checked={isNew === one} onChange={() => file({ isNew: one })} />
-          <span class="foreign">{one ? t('new_case') : t('contain_add_to', { id: contained.case ?? '', title: plain(contained.title ?? '') })}</span>
-        </label>
-      ))}
-      {isNew && <Field name={t('contain_case_title')} value={title} onValue={text => file({ title: text })} maxLength={1024} required />}
+      {contained?.case &&
+        [false, true].map(one => (
+          <label class="tick">
+            <input type="radio" name="case" checked={isNew === one} onChange={() => file({ isNew: one })} />
+            <span class="foreign">
+              {one
+                ? t('new_case')
+                : t('contain_add_to', { id: contained.case ?? '', title: plain(contained.title ?? '') })}
+            </span>
+          </label>
+        ))}
+      {isNew && (
+        <Field
+          name={t('contain_case_title')}
+          value={title}
+          onValue={text => file({ title: text })}
+          maxLength={1024}
+          required
+        />
+      )}
     </div>
   );
 }
@@ -73,9 +106,13 @@ function Reason({ choice, filing, file }: FilingProps) {
     <div>
       <ReasonField value={filing.reason} onValue={reason => file({ reason })} />
       <div class="row help">
-        {usual.map(one => t(`contain_reason_${one}`)).map(reason => (
-          <Button kind="chip" aria-pressed={filing.reason === reason} onPress={() => file({ reason })}>{reason}</Button>
-        ))}
+        {usual
+          .map(one => t(`contain_reason_${one}`))
+          .map(reason => (
+            <Button kind="chip" aria-pressed={filing.reason === reason} onPress={() => file({ reason })}>
+              {reason}
+            </Button>
+          ))}
       </div>
     </div>
   );
@@ -88,7 +125,12 @@ function Held({ choice, choose }: ChoiceProps) {
       <div class="alternatives">
         {(['delete', 'release', 'keep'] as const).map(held => (
           <label class="tick">
-            <input type="radio" name="held" checked={choice.held === held} onChange={() => choose({ ...choice, held })} />
+            <input
+              type="radio"
+              name="held"
+              checked={choice.held === held}
+              onChange={() => choose({ ...choice, held })}
+            />
             {t(`contain_${held}`, { n: chosenCopies({ ...choice, held }).length })}
           </label>
         ))}
@@ -114,17 +156,28 @@ function Blocks({ choice, choose }: ChoiceProps) {
       {blocks.map(one => (
         <div class="row wrap">
           <label class="tick">
-            <input type="checkbox" disabled={Boolean(one.refusal)} checked={chosen.includes(one)}
-              onChange={() => choose({ ...choice, blocks: new Map(choice.blocks).set(one, !chosen.includes(one)) })} />
+            <input
+              type="checkbox"
+              disabled={Boolean(one.refusal)}
+              checked={chosen.includes(one)}
+              onChange={() => choose({ ...choice, blocks: new Map(choice.blocks).set(one, !chosen.includes(one)) })}
+            />
             <span>
               {kindName(one.type)}: <Foreign text={one.value} max={200} />
               <div class={chosen.includes(one) && !one.suggested ? 'done-already' : 'dim'}>{explainBlock(one)}</div>
             </span>
           </label>
           {chosen.includes(one) && (
-            <select aria-label={t('contain_expiry', { value: plain(one.value) })} value={daysOf(choice, one)}
-              onChange={event => choose({ ...choice, days: new Map(choice.days).set(one, Number(event.currentTarget.value)) })}>
-              {EXPIRY_DAYS.map(n => <option value={n}>{n > 0 ? t('contain_days', { n }) : t('contain_no_expiry')}</option>)}
+            <select
+              aria-label={t('contain_expiry', { value: plain(one.value) })}
+              value={daysOf(choice, one)}
+              onChange={event =>
+                choose({ ...choice, days: new Map(choice.days).set(one, Number(event.currentTarget.value)) })
+              }
+            >
+              {EXPIRY_DAYS.map(n => (
+                <option value={n}>{n > 0 ? t('contain_days', { n }) : t('contain_no_expiry')}</option>
+              ))}
             </select>
           )}
         </div>
@@ -159,7 +212,9 @@ function Remainder({ choice }: { choice: Choice }) {
   return (
     <>
       {staying.map(({ recipient, mid, also_in = '' }) => (
-        <p class="danger">{t('contain_also_in', { name: plain(`MID ${mid} (${recipient})`), quarantine: plain(also_in) })}</p>
+        <p class="danger">
+          {t('contain_also_in', { name: plain(`MID ${mid} (${recipient})`), quarantine: plain(also_in) })}
+        </p>
       ))}
       {!wave.complete && <p class="danger">{t('affected_incomplete')}</p>}
       {more_copies && <p class="danger">{t('contain_more')}</p>}
@@ -199,24 +254,39 @@ async function start(params: Batch['params'], request_id: string, settled: Pivot
 /* A cluster that is not upgraded refuses here, before a case is made in vain. */
 async function checkUpgrade({ groups }: WavePlan): Promise<void> {
   if (!groups?.length) {
-    throw new CallError(code.internal, codedText({ code: 'remedy_batch_needs_upgrade' }), '', '', 0, { name: 'remedy_batch_needs_upgrade', values: [] });
+    throw new CallError(code.internal, codedText({ code: 'remedy_batch_needs_upgrade' }), '', '', 0, {
+      name: 'remedy_batch_needs_upgrade',
+      values: [],
+    });
   }
   await call('remedy.progress', {});
 }
 
-const mayRetry = (one?: PivotAnswer) => one && isTrouble(one) && !one.outcomes?.some(at => at.error_coded?.code === 'remedy_copy_gone');
+const mayRetry = (one?: PivotAnswer) =>
+  one && isTrouble(one) && !one.outcomes?.some(at => at.error_coded?.code === 'remedy_copy_gone');
 
 function BatchProgress({ of: { params, first, settled }, next }: { of: Batch; next: (batch: Batch) => void }) {
   const { actions, isWaiting, error } = useProgress({ batch: first.batch }, first);
   const [request_id] = useState(randomId);
   const items = params.items.filter((_, at) => mayRetry(actions[at]));
   const all = [...settled, ...actions];
-  const retry = async () => next(await start({ ...params, items }, request_id, all.filter(one => !mayRetry(one))));
+  const retry = async () =>
+    next(
+      await start(
+        { ...params, items },
+        request_id,
+        all.filter(one => !mayRetry(one)),
+      ),
+    );
   return (
     <>
       <Progress actions={all} />
       {isWaiting && error && <Problem {...errorWords(error)} />}
-      {!isWaiting && items.length > 0 && <p><Button onPress={retry}>{t('try_again')}</Button></p>}
+      {!isWaiting && items.length > 0 && (
+        <p>
+          <Button onPress={retry}>{t('try_again')}</Button>
+        </p>
+      )}
     </>
   );
 }
@@ -282,9 +352,18 @@ function Question({ of: { choose, filing, file, filed }, choice }: { of: Contain
   return (
     <>
       <div class="filing">
-        {filed ? <div><Filed of={filed} /><p class="dim">{t('contain_unsent')}</p></div> : <CaseFields {...fields} />}
+        {filed ? (
+          <div>
+            <Filed of={filed} />
+            <p class="dim">{t('contain_unsent')}</p>
+          </div>
+        ) : (
+          <CaseFields {...fields} />
+        )}
         {/* It keeps its place, so that a tick does not move the table. */}
-        <fieldset disabled={itemsOf(choice).length === 0}><Reason {...fields} /></fieldset>
+        <fieldset disabled={itemsOf(choice).length === 0}>
+          <Reason {...fields} />
+        </fieldset>
       </div>
       <Plan choice={choice} choose={choose} />
     </>
@@ -307,7 +386,14 @@ function Containing({ onClose, ...props }: ContainProps & { onClose: () => void 
   const { choice, problem, items, batch, confirm } = containment;
   const isAsking = choice && batch === undefined;
   const buttons = isAsking
-    ? { ok: t('contain_ok'), does: 'case.contain' as const, stays: true, danger: items.some(one => one.what === 'delete'), foot: summaryOf(choice), onOk: () => confirm(choice.plan) }
+    ? {
+        ok: t('contain_ok'),
+        does: 'case.contain' as const,
+        stays: true,
+        danger: items.some(one => one.what === 'delete'),
+        foot: summaryOf(choice),
+        onOk: () => confirm(choice.plan),
+      }
     : { ok: t('close'), only: true, onOk: () => undefined };
   const Body = isAsking ? Question : Result;
   return (

@@ -82,7 +82,13 @@ export function itemsOf(choice: Choice): Item[] {
     return { what: 'block', type: block.type, value: block.value, ...expiry };
   });
   const copies = chosenCopies(choice).map(({ search, id, generation, appliance, mid, sender }) => ({
-    what: choice.held, search, id, generation, appliance, mid, sender,
+    what: choice.held,
+    search,
+    id,
+    generation,
+    appliance,
+    mid,
+    sender,
   }));
   return [...blocks, ...copies];
 }

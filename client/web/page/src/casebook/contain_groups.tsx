@@ -26,7 +26,9 @@ function Headers({ of: { search, id, generation } }: { of: HeldCopy }) {
   return (
     <div class="headers mono said">
       {value.headers?.split('\n').map(line => (
-        <div><Foreign text={line.replaceAll('\t', '    ')} max={2000} /></div>
+        <div>
+          <Foreign text={line.replaceAll('\t', '    ')} max={2000} />
+        </div>
       ))}
       {value.cut && '…'}
     </div>
@@ -34,7 +36,15 @@ function Headers({ of: { search, id, generation } }: { of: HeldCopy }) {
 }
 
 /* `texts` are the first of `count`. */
-function Examples({ name, texts = [], count = 0 }: { name: string; texts: string[] | undefined; count?: number | undefined }) {
+function Examples({
+  name,
+  texts = [],
+  count = 0,
+}: {
+  name: string;
+  texts: string[] | undefined;
+  count?: number | undefined;
+}) {
   return texts.length === 0 ? null : (
     <div>
       <span class="dim">{name}: </span>
@@ -45,7 +55,8 @@ function Examples({ name, texts = [], count = 0 }: { name: string; texts: string
 }
 
 /* Why the tick of its group does not take it. */
-const obstacleOf = (copy: HeldCopy) => copy.sure ? '' : outcomeText(copy.error, copy.error_coded) || word('copy', copy.state);
+const obstacleOf = (copy: HeldCopy) =>
+  copy.sure ? '' : outcomeText(copy.error, copy.error_coded) || word('copy', copy.state);
 
 function Copy({ of, group, choice, choose }: ChoiceProps & { of: HeldCopy; group: WaveGroup }) {
   const [isOpen, setOpen] = useState(false);
@@ -55,14 +66,23 @@ function Copy({ of, group, choice, choose }: ChoiceProps & { of: HeldCopy; group
     <li>
       <div class="row">
         <label class="tick sp">
-          <input type="checkbox" disabled={!isLocated(of)} checked={isOn} onChange={() => choose(tickCopy(choice, of, !isOn))} />
+          <input
+            type="checkbox"
+            disabled={!isLocated(of)}
+            checked={isOn}
+            onChange={() => choose(tickCopy(choice, of, !isOn))}
+          />
           <span>
             <Moment at={of.at} /> <Foreign text={of.recipient} max={200} />{' '}
-            <span class="dim foreign">{plain([of.appliance, of.quarantine, `MID ${of.mid}`].filter(Boolean).join(', '))}</span>
+            <span class="dim foreign">
+              {plain([of.appliance, of.quarantine, `MID ${of.mid}`].filter(Boolean).join(', '))}
+            </span>
           </span>
         </label>
         {isLocated(of) && (
-          <Button kind="link" does="quarantine.headers" aria-expanded={isOpen} onPress={() => setOpen(!isOpen)}>{t('contain_headers')}</Button>
+          <Button kind="link" does="quarantine.headers" aria-expanded={isOpen} onPress={() => setOpen(!isOpen)}>
+            {t('contain_headers')}
+          </Button>
         )}
       </div>
       <div class="beside-tick">
@@ -80,7 +100,9 @@ function Copy({ of, group, choice, choose }: ChoiceProps & { of: HeldCopy; group
 function Exit({ of: { exit, exit_action }, isLeft }: { of: WaveGroup; isLeft: boolean }) {
   const fate = exit_action === 'release' || exit_action === 'delete' ? exit_action : 'unknown';
   return exit ? (
-    <div class={isLeft && fate === 'release' ? 'done-already' : 'dim'}>{t(`contain_exit_${fate}`, { time: moment(exit) })}</div>
+    <div class={isLeft && fate === 'release' ? 'done-already' : 'dim'}>
+      {t(`contain_exit_${fate}`, { time: moment(exit) })}
+    </div>
   ) : null;
 }
 
@@ -91,7 +113,10 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
   const located = copies.filter(isLocated).length;
   const ticked = copies.filter(one => choice.copies.has(one)).length;
   const isOn = ticked > 0 || (choice.groups.has(of) && !copies.some(one => one.sure));
-  const obstacles = copies.filter(one => !choice.copies.has(one)).map(obstacleOf).filter(Boolean);
+  const obstacles = copies
+    .filter(one => !choice.copies.has(one))
+    .map(obstacleOf)
+    .filter(Boolean);
   const toggle = () => {
     choose(tickGroup(choice, of, !isOn));
     /* What the tick does not take comes into view. */
@@ -102,7 +127,14 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
       <tr>
         <td>
           <label class="tick">
-            <input type="checkbox" aria-describedby={id} disabled={located === 0 && !of.ticked} checked={isOn} indeterminate={isOn && ticked < located} onChange={toggle} />
+            <input
+              type="checkbox"
+              aria-describedby={id}
+              disabled={located === 0 && !of.ticked}
+              checked={isOn}
+              indeterminate={isOn && ticked < located}
+              onChange={toggle}
+            />
             <b class="foreign">{of.differences?.map(codedText).join(isJapanese() ? '、' : '; ')}</b>
           </label>
           <div id={id} class="beside-tick">
@@ -110,9 +142,12 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
             <Examples name={t('remedy_envelope')} texts={of.senders} />
             <div class="dim">{codedText(of.history ?? {})}</div>
             <Exit of={of} isLeft={ticked < located || choice.held === 'keep'} />
-            {!isOpen && [...new Set(obstacles)].map(why => (
-              <div class="done-already">{t('contain_obstacle', { n: obstacles.filter(one => one === why).length, why })}</div>
-            ))}
+            {!isOpen &&
+              [...new Set(obstacles)].map(why => (
+                <div class="done-already">
+                  {t('contain_obstacle', { n: obstacles.filter(one => one === why).length, why })}
+                </div>
+              ))}
             {copies.length > 0 && (
               <Button kind="link" aria-expanded={isOpen} onPress={() => setOpen(!isOpen)}>
                 {t('contain_ticked', { ticked, n: copies.length })}
@@ -128,7 +163,9 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
         <tr>
           <td colSpan={3}>
             <ul class="beside-tick grid tighter">
-              {copies.map(one => <Copy of={one} group={of} choice={choice} choose={choose} />)}
+              {copies.map(one => (
+                <Copy of={one} group={of} choice={choice} choose={choose} />
+              ))}
             </ul>
           </td>
         </tr>
@@ -150,7 +187,9 @@ export function Groups(props: ChoiceProps) {
               <th class="num">{t('contain_held')}</th>
             </tr>
           </thead>
-          {groups.map(one => <Group of={one} {...props} />)}
+          {groups.map(one => (
+            <Group of={one} {...props} />
+          ))}
         </table>
       </div>
       <p class="help">{codedText(caution ?? {})}</p>

@@ -23,9 +23,12 @@ export function useProgress(query: Params<'remedy.progress'>, first?: RemedyProg
     return () => clearTimeout(timer);
   }, [value, error]);
   /* When the waiting ends, the rest of the page is out of date. */
-  useEffect(() => () => {
-    changes.value += Number(isWaiting);
-  }, [isWaiting]);
+  useEffect(
+    () => () => {
+      changes.value += Number(isWaiting);
+    },
+    [isWaiting],
+  );
   return { actions: value?.actions ?? [], isWaiting, error };
 }
 
@@ -36,7 +39,9 @@ function Actions({ of }: { of: PivotAnswer[] }) {
         <li>
           <div class="row">
             <span class="foreign sp">
-              {isAboutMessage(one) ? plain(`${one.module}: ${messageTitle(one)}`, 300) : `${actionName(one)}: ${plain(one.value, 200)}`}
+              {isAboutMessage(one)
+                ? plain(`${one.module}: ${messageTitle(one)}`, 300)
+                : `${actionName(one)}: ${plain(one.value, 200)}`}
               {one.expires && <span class="dim"> {t('contain_until', { day: fullDay(one.expires) })}</span>}
             </span>
             <StateTag state={one.state} />
@@ -57,8 +62,12 @@ export function Progress({ actions }: { actions: PivotAnswer[] }) {
   const rest = actions.filter(one => !notable.includes(one));
   return (
     <div class="grid tighter">
-      <p role="status"><b>{actionSummary(actions)}</b></p>
-      {waiting > 0 && <progress aria-label={t('contain_progress')} max={actions.length} value={actions.length - waiting} />}
+      <p role="status">
+        <b>{actionSummary(actions)}</b>
+      </p>
+      {waiting > 0 && (
+        <progress aria-label={t('contain_progress')} max={actions.length} value={actions.length - waiting} />
+      )}
       {waiting > 0 && <p class="dim">{t('contain_goes_on')}</p>}
       {notable.length > 0 && <Actions of={notable} />}
       {rest.length > 0 && (
@@ -76,8 +85,12 @@ export function CaseProgress({ id }: { id: string }) {
   const { actions } = useProgress({ case: id });
   return actions.every(one => one.state === 'done') ? null : (
     <section class="panel apart" aria-label={t('contain_progress')}>
-      <header><h2>{t('contain_progress')}</h2></header>
-      <div class="body"><Progress actions={actions} /></div>
+      <header>
+        <h2>{t('contain_progress')}</h2>
+      </header>
+      <div class="body">
+        <Progress actions={actions} />
+      </div>
     </section>
   );
 }
