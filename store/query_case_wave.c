@@ -20,6 +20,41 @@ struct status store_case_wave(struct store *store, struct arena *arena, uint64_t
     return reader_end(&txn, store, true, "case");
 }
 
+struct wave_search {
+    uint64_t since_ms;
+    uint64_t id;
+    struct slice wave;
+};
+
+static bool visit_wave(struct txn *txn, struct slice key, struct slice value, void *context)
+{
+    struct wave_search *search = context;
+    struct case_brief brief;
+    if (!case_brief_get(txn, case_id_of_key(txn, key), &brief) ||
+        brief.changed_ms < search->since_ms) {
+        return true;
+    }
+    search->id = brief.id;
+    search->wave = arena_try_copy(txn->arena, value);
+    if (search->wave.data == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "read the wave of a case"));
+    }
+    return false;
+}
+
+struct status store_case_wave_next(struct store *store, struct arena *arena, uint64_t since_ms,
+                                   uint64_t *id, struct slice *out)
+{
+    struct txn txn;
+    struct head head;
+    struct wave_search search = {.since_ms = since_ms};
+    flushed_begin(&txn, store, arena, &head);
+    case_scan(&txn, 'm', *id + 1, visit_wave, &search);
+    *id = search.id;
+    *out = search.wave;
+    return flushed_end(&txn, store);
+}
+
 struct status store_case_actions(struct store *store, struct arena *arena, uint64_t id,
                                  struct codec_list *out)
 {

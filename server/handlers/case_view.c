@@ -246,7 +246,7 @@ struct status case_view(struct call *call, uint64_t id, struct rpc_case *out)
     (void)!failed(store_case_current(store, &call->arena, slice_of(call->caller.actor), &current));
     *out = (struct rpc_case){
         .id = view_text(&call->arena, "%llu", (unsigned long long)id),
-        .title = view.title,
+        .title = case_shown_title(&view),
         .description = view.description,
         .tlp = slice_of(case_view_tlp(view.tlp)),
         .revision = view.revision,

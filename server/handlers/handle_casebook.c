@@ -351,7 +351,7 @@ static struct status change_observables(struct call *call, const struct rpc_case
     }
     struct command command = {.type = type};
     if (type == COMMAND_CASE_ADD) {
-        command.body.case_add = (struct case_add){in->request_id, id, observables};
+        command.body.case_add = (struct case_add){in->request_id, id, observables, {0}};
     } else {
         command.body.case_drop = (struct case_drop){in->request_id, id, observables};
     }

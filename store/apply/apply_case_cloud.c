@@ -153,6 +153,9 @@ static void merge_head(struct merging *merging)
     const struct case_content *written = &merging->step->content;
     bool edited = cloud->title.size > 0 &&
                   merge_words(merging, &row->title, base->title, cloud->title, &written->title);
+    if (edited) {
+        row->subject = (struct slice){0};
+    }
     edited |= merge_words(merging, &row->description, base->description, cloud->description,
                           merging->step->describes ? &written->description : NULL);
     bool tightened_here = row->tlp != base->tlp && row->tlp > cloud->tlp;

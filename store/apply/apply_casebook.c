@@ -68,6 +68,8 @@ static const struct codec_field case_new_fields[] = {
     CODEC_NESTED_OPTIONAL(struct case_new, 6, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
                           &observable_codec),
     CODEC_OPTIONAL(struct case_new, 7, current, CODEC_BOOL, 1),
+    CODEC_SINCE(struct case_new, 8, subject, CODEC_TEXT, STORE_TITLE_SIZE_MAX,
+                STORE_CASE_CAMPAIGN_LEVEL),
 };
 COMMAND_CODEC(case_new);
 
@@ -90,6 +92,7 @@ enum refusal apply_case_new(struct apply *apply, const struct case_new *new)
         .id = counters.last_id + 1,
         .key = new->key,
         .title = new->title,
+        .subject = new->subject,
         .description = new->description,
         .tlp = new->tlp,
         .created_ms = apply->stamp->at_ms,
@@ -137,8 +140,22 @@ static const struct codec_field case_add_fields[] = {
     CODEC_FIELD(struct case_add, 2, casebook, CODEC_U64, UINT64_MAX),
     CODEC_NESTED(struct case_add, 3, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
                  &observable_codec),
+    CODEC_SINCE(struct case_add, 4, wave, CODEC_BYTES, STORE_WAVE_SIZE_MAX,
+                STORE_CASE_CAMPAIGN_LEVEL),
 };
 COMMAND_CODEC(case_add);
+
+static void resume_with_wave(struct apply *apply, struct case_view *row, struct slice wave)
+{
+    if (row->closed_ms != 0) {
+        row->closed_ms = 0;
+        case_tell(apply, row, CASE_REOPENED, 0, apply->stamp->actor);
+    }
+    row->changed_ms = apply->stamp->at_ms;
+    case_row_put(apply->txn, row);
+    case_wave_put(apply->txn, row->id, wave);
+    make_current(apply, row->id);
+}
 
 enum refusal apply_case_add(struct apply *apply, const struct case_add *add)
 {
@@ -160,6 +177,9 @@ enum refusal apply_case_add(struct apply *apply, const struct case_add *add)
     if (added > 0) {
         revise(apply, &row, CASE_ADDED, added);
         case_write(apply, &before, &row);
+    }
+    if (add->wave.size > 0) {
+        resume_with_wave(apply, &row, add->wave);
     }
     return done(apply, COMMAND_CASE_ADD, add->request, added);
 }
@@ -216,7 +236,10 @@ enum refusal apply_case_edit(struct apply *apply, const struct case_edit *edit)
         return REFUSAL_CASE_CHANGED;
     }
     struct case_view row = before;
-    row.title = edit->title.size > 0 ? edit->title : before.title;
+    if (edit->title.size > 0 && !slice_equal(edit->title, before.subject)) {
+        row.title = edit->title;
+        row.subject = (struct slice){0};
+    }
     row.description = edit->description;
     row.tlp = edit->tlp != 0 ? edit->tlp : before.tlp;
     if (!case_fits(apply, &row)) {

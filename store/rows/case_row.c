@@ -75,6 +75,7 @@ static const struct codec_field case_fields[] = {
     CODEC_OPTIONAL(struct case_view, 23, owner, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct case_view, 24, organisation, CODEC_TEXT, STORE_ID_SIZE_MAX),
     CODED_FIELD(struct case_view, 25, error_coded),
+    CODEC_OPTIONAL(struct case_view, 26, subject, CODEC_TEXT, STORE_TITLE_SIZE_MAX),
 };
 static const struct codec case_codec = CODEC(struct case_view, "case", case_fields);
 
@@ -306,7 +307,7 @@ void case_row_put(struct txn *txn, const struct case_view *row)
     const struct key due = key_of_id('w', row->id);
     const struct case_brief brief = {
         .id = row->id,
-        .title = row->title,
+        .title = case_shown_title(row),
         .count = row->observables.count,
         .changed_ms = row->changed_ms,
         .saved_ms = row->saved_ms,

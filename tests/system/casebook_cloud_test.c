@@ -67,9 +67,10 @@ static void open_case(struct world *world, const char *title, const char *letter
 
 static void add(struct world *world, uint64_t id, const char *letters)
 {
-    CHECK_U64(world_apply(world, (struct command){.type = COMMAND_CASE_ADD,
-                                                  .body.case_add = {{0}, id, domains(letters)}}),
-              REFUSAL_NONE);
+    CHECK_U64(
+        world_apply(world, (struct command){.type = COMMAND_CASE_ADD,
+                                            .body.case_add = {{0}, id, domains(letters), {0}}}),
+        REFUSAL_NONE);
 }
 
 static void drop(struct world *world, uint64_t id, const char *letters)

@@ -884,13 +884,19 @@ struct case_new {
     uint64_t tlp;                  /* enum tlp */
     struct codec_list observables; /* struct observable */
     bool current;                  /* It becomes the caller's current case. */
+    struct slice subject;          /* See struct case_view. */
 };
+
+/* Of case_new's `subject` and case_add's `wave`. */
+#define STORE_CASE_CAMPAIGN_LEVEL 5
 
 /* Outcome value: how many of the observables were new. */
 struct case_add {
     struct slice request;
     uint64_t casebook; /* Its id. */
     struct codec_list observables;
+    /* If given, it replaces that of case_contain, and the case becomes open and the caller's current one. */
+    struct slice wave;
 };
 
 /* Outcome value: how many of them were there. */

@@ -732,7 +732,15 @@ struct case_view {
     struct slice owner;
     struct slice organisation; /* That has its casebook; empty: the one in use. */
     struct coded error_coded;
+    /* Of its mail. It stands for the title until that is changed. The cloud gets only `title`, because
+     * subjects may be withheld from it, now or later. */
+    struct slice subject;
 };
+
+static inline struct slice case_shown_title(const struct case_view *view)
+{
+    return view->subject.size > 0 ? view->subject : view->title;
+}
 
 struct case_brief {
     uint64_t id;
@@ -764,6 +772,11 @@ MUST_USE struct status store_case(struct store *store, struct arena *arena, uint
 /* The wave of case_contain; empty for another case. */
 MUST_USE struct status store_case_wave(struct store *store, struct arena *arena, uint64_t id,
                                        struct slice *out);
+
+/* The wave of the next case after `*id` that has one and was changed since the time. `*id` becomes that
+ * case, or 0 at the end. Of what was flushed last, from any thread. */
+MUST_USE struct status store_case_wave_next(struct store *store, struct arena *arena,
+                                            uint64_t since_ms, uint64_t *id, struct slice *out);
 
 /* The remedies that were filed with a case, the oldest first. A list of struct action_view. */
 MUST_USE struct status store_case_actions(struct store *store, struct arena *arena, uint64_t id,

@@ -63,6 +63,7 @@ static const char *const plain_fields[] = {
     "case_contain.opening.key",
     "case_contain.wave",
     "case_add.request",
+    "case_add.wave",
     "case_drop.request",
     "case_edit.request",
     "case_note.request",
@@ -651,10 +652,10 @@ static void live_cases(struct life *life)
         .cloud_id = slice_of("casebook-1"), .title = slice_of("title"), .tlp = TLP_AMBER};
     struct case_content other = content;
     other.cloud_id = slice_of("casebook-2");
-    STEP(
-        life, CASE_NEW,
-        .case_new = {slice_of("r"), slice_of("key"), slice_of("title"), {0}, TLP_AMBER, {0}, true});
-    STEP(life, CASE_ADD, .case_add = {slice_of("r"), 1, one});
+    STEP(life, CASE_NEW,
+         .case_new = {
+             slice_of("r"), slice_of("key"), slice_of("title"), {0}, TLP_AMBER, {0}, true, {0}});
+    STEP(life, CASE_ADD, .case_add = {slice_of("r"), 1, one, slice_of("wave")});
     STEP(life, CASE_EDIT, .case_edit = {slice_of("r"), 1, 1, slice_of("new title"), {0}, TLP_RED});
     STEP(life, CASE_NOTE, .case_note = {slice_of("r"), 1, slice_of("note"), 0});
     STEP(life, CASE_CURRENT, .case_current = {slice_of("r"), 1});
