@@ -5,6 +5,8 @@
  */
 #include "protocol/triage.h"
 
+#include "protocol/cases.h"
+
 static const struct codec_field unread_fields[] = {
     CODEC_FIELD(struct rpc_unread_part, 1, format, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_unread_part, 2, name, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
@@ -76,6 +78,7 @@ static const struct codec_field member_fields[] = {
     CODEC_OPTIONAL(struct rpc_triage_member, 10, from, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_triage_member, 11, reply_to, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_triage_member, 12, from_domain, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_triage_member, 13, nearby, CODEC_TEXTS, TRIAGE_NEARBY_MAX),
 };
 const struct codec rpc_triage_member_codec =
     CODEC(struct rpc_triage_member, "triage_member", member_fields);
@@ -86,6 +89,17 @@ static const struct codec_field guess_fields[] = {
 };
 const struct codec rpc_triage_guess_codec =
     CODEC(struct rpc_triage_guess, "triage_guess", guess_fields);
+
+static const struct codec_field contained_fields[] = {
+    CASE_OPTIONAL(struct rpc_contained, 1),
+    CODEC_OPTIONAL(struct rpc_contained, 2, title, CODEC_TEXT, RPC_TITLE_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_contained, 3, by, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_contained, 4, at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_contained, 5, closed, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_contained, 6, summary, CODEC_LIST, TRIAGE_SUMMARY_MAX,
+                          &coded_codec),
+};
+const struct codec rpc_contained_codec = CODEC(struct rpc_contained, "contained", contained_fields);
 
 static const struct codec_field triage_fields[] = {
     CODEC_FIELD(struct rpc_triage, 1, found, CODEC_BOOL, 1),
@@ -117,5 +131,6 @@ static const struct codec_field triage_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_triage, 20, observables, CODEC_LIST, TRIAGE_OBSERVABLES_MAX,
                           &record_observable_codec),
     CODEC_OPTIONAL(struct rpc_triage, 21, malware, CODEC_TEXTS, TRIAGE_MALWARE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_triage, 22, contained, CODEC_MESSAGE, 0, &rpc_contained_codec),
 };
 const struct codec rpc_triage_codec = CODEC(struct rpc_triage, "triage", triage_fields);

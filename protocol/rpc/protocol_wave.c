@@ -104,6 +104,7 @@ static const struct codec_field query_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_query, 5, request_id, CODEC_BYTES, RPC_REQUEST_ID_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_wave_query, 6, guesses, CODEC_LIST, TRIAGE_GUESSES_MAX,
                           &rpc_triage_guess_codec),
+    CASE_OPTIONAL(struct rpc_wave_query, 7),
 };
 const struct codec rpc_wave_query_codec = CODEC(struct rpc_wave_query, "wave_query", query_fields);
 
@@ -124,8 +125,33 @@ static const struct codec_field copy_fields[] = {
     CODEC_OPTIONAL(struct rpc_held_copy, 14, also_in, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 15, other_header, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
     CODED_FIELD(struct rpc_held_copy, 16, error_coded),
+    CODEC_OPTIONAL(struct rpc_held_copy, 17, group, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 18, sure, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_held_copy, 19, at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 20, links, CODEC_TEXTS, WAVE_EXAMPLES_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 21, files, CODEC_TEXTS, WAVE_EXAMPLES_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 22, link_count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 23, file_count, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_held_copy_codec = CODEC(struct rpc_held_copy, "held_copy", copy_fields);
+
+static const struct codec_field group_fields[] = {
+    CODEC_FIELD(struct rpc_wave_group, 1, id, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_FIELD(struct rpc_wave_group, 2, messages, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_wave_group, 3, delivered, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_wave_group, 4, held, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_group, 5, ticked, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave_group, 6, reported, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave_group, 7, nearby, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_group, 8, differences, CODEC_LIST, WAVE_DIFFERENCES_MAX,
+                          &coded_codec),
+    CODEC_OPTIONAL(struct rpc_wave_group, 9, senders, CODEC_TEXTS, WAVE_EXAMPLES_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_group, 10, subjects, CODEC_TEXTS, WAVE_EXAMPLES_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_group, 11, exit_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_group, 12, exit_action, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_group, 13, history, CODEC_MESSAGE, 0, &coded_codec),
+};
+static const struct codec group_codec = CODEC(struct rpc_wave_group, "wave_group", group_fields);
 
 static const struct codec_field block_fields[] = {
     CODEC_FIELD(struct rpc_wave_block, 1, type, CODEC_TEXT, RPC_WORD_SIZE_MAX),
@@ -138,6 +164,8 @@ static const struct codec_field block_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_block, 8, unlike, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_wave_block, 9, outgoing, CODEC_BOOL, 1),
     CODED_FIELD(struct rpc_wave_block, 10, refusal_coded),
+    CODEC_OPTIONAL(struct rpc_wave_block, 11, listed_ms, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_block, 12, reason, CODEC_MESSAGE, 0, &coded_codec),
 };
 const struct codec rpc_wave_block_codec = CODEC(struct rpc_wave_block, "wave_block", block_fields);
 
@@ -156,6 +184,13 @@ static const struct codec_field plan_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_plan, 10, more_blocks, CODEC_TEXTS, WAVE_BLOCKS_MAX),
     CODEC_OPTIONAL(struct rpc_wave_plan, 11, more_telling, CODEC_BOOL, 1),
     CODED_FIELD(struct rpc_wave_plan, 12, no_actions_coded),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_plan, 13, groups, CODEC_LIST, WAVE_GROUPS_MAX,
+                          &group_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_plan, 14, nearby_copies, CODEC_LIST, WAVE_COPIES_MAX,
+                          &rpc_held_copy_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_plan, 15, contained, CODEC_MESSAGE, 0,
+                          &rpc_contained_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_wave_plan, 16, caution, CODEC_MESSAGE, 0, &coded_codec),
 };
 const struct codec rpc_wave_plan_codec = CODEC(struct rpc_wave_plan, "wave_plan", plan_fields);
 

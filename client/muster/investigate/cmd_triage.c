@@ -210,11 +210,12 @@ static void print_guesses(const struct codec_list *guesses)
     struct arena arena = {0};
     (void)fflush(stdout);
     for (size_t i = 0; i < guesses->count; i++) {
-        const struct triage_guess_words *words = triage_guess_words_find(items[i].code);
-        const bool has_remedy = words != NULL && words->remedy != NULL;
-        (void)fprintf(stderr, "guess: %s%s%s\n",
-                      words != NULL ? words->sentence : output_safe(&arena, items[i].code),
-                      has_remedy ? "; " : "", has_remedy ? words->remedy : "");
+        struct coded guess;
+        if (triage_guess_word(&arena, &items[i], &guess)) {
+            const struct coded_words words = coded_word(&arena, &guess, &(struct coded_style){0});
+            (void)fprintf(stderr, "guess: %.*s%s%.*s\n", SLICE_ARG(words.what),
+                          words.help.size > 0 ? " " : "", SLICE_ARG(words.help));
+        }
     }
     arena_release(&arena);
 }

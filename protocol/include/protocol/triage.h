@@ -8,6 +8,7 @@
 #ifndef PROTOCOL_TRIAGE_H
 #define PROTOCOL_TRIAGE_H
 
+#include "base/coded.h"
 #include "protocol/affected.h"
 
 /* ---- What a file says ---- */
@@ -75,6 +76,8 @@ extern const struct codec rpc_reported_mail_codec;
 #define TRIAGE_FEATURES_MAX 64
 #define TRIAGE_MEMBERS_MAX 100
 #define TRIAGE_GUESSES_MAX 32
+#define TRIAGE_NEARBY_MAX 16
+#define TRIAGE_SUMMARY_MAX 16
 /* Three are shown, and a fourth tells that there are others. */
 #define TRIAGE_MALWARE_MAX 4
 /* As many as case.contain takes. */
@@ -135,6 +138,8 @@ struct rpc_triage_member {
     uint64_t recipient_count;
     /* Texts: the `kind` of each used feature that it has. */
     struct codec_list because;
+    /* Only of the reported mail. Texts: searches for similar mail that is outside the wave. */
+    struct codec_list nearby;
 };
 extern const struct codec rpc_triage_member_codec;
 
@@ -145,15 +150,23 @@ struct rpc_triage_guess {
 };
 extern const struct codec rpc_triage_guess_codec;
 
-struct triage_guess_words {
-    const char *code;
-    const char *sentence;
-    /* In the terminal; NULL if there is none. */
-    const char *remedy;
-};
+/* False for a guess that has no sentence, because the plan shows its mail as a group. */
+bool triage_guess_word(struct arena *arena, const struct rpc_triage_guess *guess,
+                       struct coded *out);
 
-/* NULL for a code of a newer release. */
-const struct triage_guess_words *triage_guess_words_find(struct slice code);
+/* The case that the campaign of a reported mail has already. */
+struct rpc_contained {
+    /* Empty if it has none. */
+    struct slice casebook;
+    struct slice title;
+    /* Who opened it, and when. */
+    struct slice by;
+    uint64_t at_ms;
+    bool closed;
+    /* Of struct coded: what was done, such as "Deleted 3 held copies". */
+    struct codec_list summary;
+};
+extern const struct codec rpc_contained_codec;
 
 struct rpc_triage {
     /* If false, there are only `mails`, `reported` and `features`. */
@@ -180,6 +193,7 @@ struct rpc_triage {
     /* Of struct record_observable: with these and `search`, case.contain finds the same people.
      * None if `limited`, because familiar ones may then look new. */
     struct codec_list observables;
+    struct rpc_contained contained;
 
     /* As in struct rpc_affected; `lists` also has "replied", and nobody in "familiar". */
     struct codec_list lists;

@@ -1,10 +1,10 @@
 /*
  * Messages of the admin RPC about containing a wave: the mail that one search finds (docs/casebook.md).
  *
- *     case.plan ─► a person confirms ─► case.contain ─► dictionary.add, quarantine.delete ... for each item
+ *     case.plan ─► a person ticks groups and blocks ─► case.contain ─► remedy.start or remedy.delete
  *
- * No method acts on many items. Each is a response action of its own, so every rule for actions holds,
- * and a copy that arrives after the plan is not touched.
+ * Each item is a response action of its own, so every rule for actions holds, and a copy that arrives
+ * after the plan is not touched.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -27,6 +27,9 @@
 /* Of one plan. */
 #define WAVE_COPIES_MAX 500
 #define WAVE_BLOCKS_MAX 100
+#define WAVE_GROUPS_MAX 24
+#define WAVE_DIFFERENCES_MAX 8
+#define WAVE_EXAMPLES_MAX 3
 
 #define WAVE_ACTIONS_MAX 700
 #define CASE_REPORT_SIZE_MAX (RPC_FORWARD_SIZE_MAX - 4096U)
@@ -106,7 +109,7 @@ struct slice wave_list_title(struct slice list);
 
 struct rpc_wave_query {
     struct rpc_search search;
-    /* Of the case. The cloud and viewers get titles as they are, so the default names only a time. */
+    /* Of the case. The default is the mail's subject, which stays in the cluster. The cloud gets any other. */
     struct slice title;
     /* The reported mail as a triage names it, if there is one. The other messages are compared with it. */
     struct rpc_triage_member message;
@@ -116,6 +119,8 @@ struct rpc_wave_query {
     /* Of struct rpc_triage_guess. The case keeps them for its report. */
     struct codec_list guesses;
     struct slice request_id;
+    /* For case.contain: add to this case, instead of making one. */
+    struct slice casebook;
 };
 extern const struct codec rpc_wave_query_codec;
 
@@ -142,8 +147,18 @@ struct rpc_held_copy {
     /* As in struct rpc_wave_message. */
     struct slice sender;
     struct slice subject;
-    /* It may be unrelated to the reported mail, or without one to most of the wave. */
+    uint64_t at_ms;
+    /* Texts: the first of its links, and of the names of its files. */
+    struct codec_list links;
+    struct codec_list files;
+    uint64_t link_count;
+    uint64_t file_count;
+    /* The `id` of its group. */
+    struct slice group;
+    /* Its group is not ticked. */
     bool unlike;
+    /* It is found, or would be if it were not `unlike`. */
+    bool sure;
     /* An earlier copy is the same message in another quarantine. A release needs both, a deletion only that. */
     bool further;
     /* A quarantine that holds it too, of which the logs do not tell. A release leaves it there. */
@@ -155,6 +170,31 @@ struct rpc_held_copy {
 };
 extern const struct codec rpc_held_copy_codec;
 
+/* Mail that looks the same in the logs. */
+struct rpc_wave_group {
+    /* A digest of what its messages share, so the next plan has it too. */
+    struct slice id;
+    bool ticked;
+    /* It has the reported mail. */
+    bool reported;
+    /* It is outside the wave, but shares a sender, subject, link or file with the reported mail. */
+    bool nearby;
+    /* Of struct coded: short phrases. */
+    struct codec_list differences;
+    /* Texts: examples. */
+    struct codec_list senders;
+    struct codec_list subjects;
+    /* By the logs. A message can be delivered to one recipient, and held for another. */
+    uint64_t messages;
+    uint64_t delivered;
+    uint64_t held;
+    /* Of the copy that leaves its quarantine first; 0 if no gateway tells. */
+    uint64_t exit_ms;
+    struct slice exit_action;
+    /* Earlier mail from and to its sender. Empty if it has several. */
+    struct coded history;
+};
+
 /* What could go on the gateways' block list. */
 struct rpc_wave_block {
     /* As struct rpc_dictionary_change takes them. */
@@ -164,18 +204,21 @@ struct rpc_wave_block {
     uint64_t messages;
     /* Stored mail from before the wave that has it, too. UINT64_MAX: not counted. */
     uint64_t earlier;
-    /* It tells the wave, no earlier or unlike mail has it, and it has no familiar host. Unlike mail
-     * does not count against the reported mail's sender. */
+    /* It is ticked: see wave_blocks.h. */
     bool suggested;
     /* Of a link: mail or web requests had its host before. A sender can put any link into a mail. */
     bool familiar_host;
-    /* An unlike message (see struct rpc_held_copy) has it, or the link's host. */
+    /* A message that is not ticked has it, or the link's host. */
     bool unlike;
     /* Of a sender or its domain: it sent outgoing mail of the wave, so it is never suggested. */
     bool outgoing;
     /* Why it cannot be listed. */
     struct slice refusal;
     struct coded refusal_coded;
+    /* When muster blocked it at all gateways; 0 if it has not. */
+    uint64_t listed_ms;
+    /* What speaks against ticking it, if anything does. */
+    struct coded reason;
 };
 extern const struct codec rpc_wave_block_codec;
 
@@ -196,6 +239,12 @@ struct rpc_wave_plan {
     struct slice no_actions;
     struct rpc_freshness freshness;
     struct coded no_actions_coded;
+    struct codec_list groups; /* struct rpc_wave_group */
+    /* Those of nearby groups. They are apart, because programs take all of `copies` for the wave's. */
+    struct codec_list nearby_copies;
+    struct rpc_contained contained;
+    /* What groups cannot tell. Empty if nothing is held. */
+    struct coded caution;
 };
 extern const struct codec rpc_wave_plan_codec;
 
