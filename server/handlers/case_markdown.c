@@ -212,16 +212,18 @@ static void put_gaps(struct writer *writer, const struct rpc_wave *wave)
 static void put_guesses(struct writer *writer, const struct rpc_wave *wave)
 {
     const struct rpc_triage_guess *guesses = wave->guesses.items;
+    const char *front = "\n**What the triage could not be sure of:**\n\n- ";
+    struct arena arena = {0};
     for (size_t i = 0; i < wave->guesses.count; i++) {
-        const struct triage_guess_words *words = triage_guess_words_find(guesses[i].code);
-        put(writer, i == 0 ? "\n**What the triage could not be sure of:**\n\n- " : "- ");
-        if (words != NULL) {
-            put(writer, words->sentence);
-        } else {
-            put_text(writer, guesses[i].code);
+        struct coded guess;
+        if (triage_guess_word(&arena, &guesses[i], &guess)) {
+            put(writer, front);
+            put(writer, coded_word(&arena, &guess, &(struct coded_style){0}).what.data);
+            put(writer, "\n");
+            front = "- ";
         }
-        put(writer, "\n");
     }
+    arena_release(&arena);
 }
 
 static void put_summary(struct writer *writer, const struct rpc_case *casebook,
