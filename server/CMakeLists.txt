@@ -183,7 +183,11 @@ add_room(server
         reports/malware.c
         reports/wave_author.c
         reports/wave_blocks.c
-        reports/wave_likeness.c
+        reports/wave_case.c
+        reports/wave_groups.c
+        reports/wave_majority.c
+        reports/wave_model.c
+        reports/wave_past.c
         reports/wave_reading.c
         reports/held_mail.c
         reports/ranked_values.c
@@ -295,6 +299,7 @@ add_room(server
         handlers/handle_relay_show.c
         handlers/handle_report.c
         handlers/handle_triage.c
+        handlers/contained.c
         handlers/handle_resume.c
         handlers/handle_retention.c
         handlers/handle_saved.c

@@ -542,20 +542,15 @@ static bool show_copy(const struct lookup *lookup, size_t index, struct rpc_held
         finding.state = COPY_UNSURE;
         finding.error = CODE_COPY_TWIN_ELSEWHERE;
     }
-    if (held->is_unlike && finding.state == COPY_FOUND) {
-        finding.state = COPY_GUESSED;
-    }
-    *out = (struct rpc_held_copy){
-        .state = slice_of(names[finding.state]),
-        .appliance = held->message->appliance,
-        .mid = held->message->mid,
-        .quarantine = held->quarantine,
-        .recipient = held->recipient,
-        .sender = held->message->sender,
-        .subject = held->message->subject,
-        .unlike = held->is_unlike,
-        .other_header = held->other_header,
-    };
+    *out = held->logged;
+    out->sure = finding.state == COPY_FOUND;
+    out->state = slice_of(names[out->sure && out->unlike ? COPY_GUESSED : finding.state]);
+    out->appliance = held->message->appliance;
+    out->mid = held->message->mid;
+    out->quarantine = held->quarantine;
+    out->recipient = held->recipient;
+    out->sender = held->message->sender;
+    out->subject = held->message->subject;
     if (best != NULL && (finding.state == COPY_UNREAD || finding.state == COPY_UNSURE)) {
         out->error_coded = explain_unread(&lookup->call->arena, best, &finding);
         out->error = out->error_coded.text;

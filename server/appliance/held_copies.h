@@ -39,10 +39,8 @@ struct held_message {
     struct codec_list recipients;
     /* The gateway has passed it to a management appliance, which alone can show that it is gone. */
     bool is_central;
-    /* See wave_likeness.h. Then its copy is at best a guess. */
-    bool is_unlike;
-    /* As in struct rpc_held_copy. */
-    struct slice other_header;
+    /* What else its copy is to say. If that is `unlike`, it is at best a guess. */
+    struct rpc_held_copy logged;
 };
 
 bool held_message_is_spam(const struct held_message *held);

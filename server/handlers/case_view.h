@@ -7,6 +7,7 @@
 #define SERVER_CASE_VIEW_H
 
 #include "protocol/cases.h"
+#include "store/command.h"
 
 struct call;
 
@@ -22,12 +23,13 @@ MUST_USE struct status case_parse_id(struct slice text, uint64_t *out);
 /* For the caller, in its arena. STATUS_NOT_FOUND. */
 MUST_USE struct status case_view(struct call *call, uint64_t id, struct rpc_case *out);
 
-/* These two are in handle_casebook.c. The first gives the observables in their one form, as a list of
- * struct observable. The second answers with struct rpc_case_change; `wave` may be empty. */
+/* These three are in handle_casebook.c. The first gives the observables in their one form, as a list of
+ * struct observable. The others answer with struct rpc_case_change; `subject` and `wave` may be empty. */
 MUST_USE struct status case_check(struct call *call, const struct rpc_case_new *params,
                                   struct codec_list *out);
 MUST_USE struct status case_create(struct call *call, struct rpc_case_new params,
-                                   struct slice wave);
+                                   struct slice subject, struct slice wave);
+MUST_USE struct status case_extend(struct call *call, struct case_add add);
 
 const char *case_view_tlp(uint64_t tlp);
 bool case_view_tlp_parse(struct slice name, uint64_t *out);

@@ -273,7 +273,8 @@ static struct slice default_title(struct arena *arena)
     return view_text(arena, "Casebook %d %s", parts.tm_mday, month_on);
 }
 
-struct status case_create(struct call *call, struct rpc_case_new params, struct slice wave)
+struct status case_create(struct call *call, struct rpc_case_new params, struct slice subject,
+                          struct slice wave)
 {
     uint8_t key[STORE_REQUEST_SIZE_MAX];
     struct command command = {.type = COMMAND_CASE_NEW};
@@ -289,13 +290,14 @@ struct status case_create(struct call *call, struct rpc_case_new params, struct 
         .title = params.title.size > 0 ? params.title : default_title(&call->arena),
         .tlp = TLP_AMBER,
         .current = params.current,
+        .subject = subject,
     };
     return propose_change(call, case_check(call, &params, &new->observables), &command, 0, 0);
 }
 
 struct status handle_case_new(struct call *call, const struct rpc_case_new *in)
 {
-    return case_create(call, *in, (struct slice){0});
+    return case_create(call, *in, (struct slice){0}, (struct slice){0});
 }
 
 struct status case_check(struct call *call, const struct rpc_case_new *params,
@@ -361,6 +363,13 @@ static struct status change_observables(struct call *call, const struct rpc_case
 struct status handle_case_add(struct call *call, const struct rpc_case_observables *in)
 {
     return change_observables(call, in, COMMAND_CASE_ADD);
+}
+
+struct status case_extend(struct call *call, struct case_add add)
+{
+    const struct status status = match_stored(call, add.casebook, &add.observables);
+    struct command command = {.type = COMMAND_CASE_ADD, .body.case_add = add};
+    return propose_change(call, status, &command, add.casebook, add.observables.count);
 }
 
 struct status handle_case_drop(struct call *call, const struct rpc_case_observables *in)

@@ -1,8 +1,8 @@
 /*
  * Handlers of case.plan and case.contain (protocol/wave.h). Both read the wave on a worker thread first.
  *
- *     the wave ─┬─► own domains ─► what cannot be listed ─► the held copies at the gateways ─► the plan
- *               └─► a case that keeps it
+ *     the wave ─┬─► groups and blocks ─► what cannot or need not be listed ─► the copies at the gateways ─► the plan
+ *               └─► a case that keeps it, or the one that its campaign has
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -15,6 +15,8 @@
 #include "base/clock.h"
 #include "case_view.h"
 #include "catalogue/appliance_calls.h"
+#include "catalogue/groups.h"
+#include "contained.h"
 #include "handlers.h"
 #include "https/reason.h"
 #include "node/call.h"
@@ -27,13 +29,16 @@
 #include "reports/report_read.h"
 #include "reports/search_gaps.h"
 #include "reports/wave_blocks.h"
-#include "reports/wave_likeness.h"
+#include "reports/wave_case.h"
+#include "reports/wave_groups.h"
 #include "search/reads.h"
 #include "store/entry.h"
 
 /* Of the copies in one answer, with their searches. */
 #define COPIES_SIZE_MAX (700U << 10)
-#define COPY_SIZE 400
+#define COPY_SIZE 520
+/* Of a link or the name of a file in a copy. */
+#define EXAMPLE_SIZE_MAX 120
 
 /* In the call's arena. The thread reads it, and writes only to its job. */
 struct containing {
@@ -45,6 +50,8 @@ struct containing {
     struct codec_list observables;
     struct codec_list entries; /* struct appliance_entry */
     struct codec_list held;    /* struct held_message */
+    /* So many of `held` are in the wave. Those of nearby mail follow. */
+    size_t held_in_wave;
     struct rpc_wave_plan plan;
 };
 
@@ -58,7 +65,10 @@ struct wave_job {
     /* Of the wave's own period: the block list also reads earlier mail. */
     struct rpc_deleted deleted;
     struct rpc_freshness freshness;
+    struct codec_list groups;
     struct wave_blocks offer;
+    /* That the campaign has already, or 0. */
+    uint64_t casebook;
 };
 
 /* ---- The question ---- */
@@ -122,12 +132,53 @@ static struct status read_question(struct call *call, struct containing *contain
 
 /* ---- What both methods say of the wave ---- */
 
-static struct slice choose_title(struct call *call, const struct rpc_wave *wave)
+/* That of the reported mail, or else the one that most of the first messages have. */
+static struct slice choose_subject(const struct rpc_wave_query *query, const struct rpc_wave *wave)
+{
+    const struct rpc_wave_message *messages = wave->messages.items;
+    struct slice best = slice_cut(query->message.subject, WAVE_TEXT_SIZE_MAX);
+    size_t best_count = 0;
+    if (best.size > 0 || query->message.mid != 0) {
+        return best;
+    }
+    for (size_t i = 0; i + best_count < wave->messages.count; i++) {
+        size_t count = 0;
+        for (size_t k = i; k < wave->messages.count; k++) {
+            count += slice_equal(messages[k].subject, messages[i].subject);
+        }
+        if (count > best_count) {
+            best = messages[i].subject;
+            best_count = count;
+        }
+    }
+    return best;
+}
+
+/* A client may send the plan's title back, and more mail may have come since. */
+static bool is_subject(struct slice title, const struct rpc_wave *wave)
+{
+    const struct rpc_wave_message *messages = wave->messages.items;
+    bool found = false;
+    for (size_t i = 0; i < wave->messages.count && !found; i++) {
+        found = slice_equal(messages[i].subject, title);
+    }
+    return found;
+}
+
+/* The title for the cloud. `*subject` is what the cluster shows instead: see struct case_view. */
+static struct slice choose_title(struct call *call, const struct rpc_wave *wave,
+                                 struct slice *subject)
 {
     const struct rpc_wave_query *query = &((struct containing *)call->state)->query;
+    const struct slice offered = choose_subject(query, wave);
+    const struct slice title = query->title.size > 0 ? query->title : offered;
     char time[CLOCK_TEXT_SIZE];
-    if (query->title.size > 0) {
-        return query->title;
+    *subject = (struct slice){0};
+    if (!slice_equal(title, offered) && !is_subject(title, wave)) {
+        return title;
+    }
+    if (visits_have_level(call->daemon, STORE_CASE_CAMPAIGN_LEVEL)) {
+        *subject = title;
     }
     (void)clock_format(wave->first_ms, time);
     return view_text(&call->arena, "Wave of mail, %.10s %.5s UTC", time, time + 11);
@@ -178,6 +229,35 @@ static void name_gateway(const struct containing *containing, struct rpc_wave_me
 
 /* ---- case.contain ---- */
 
+static struct status add_to_case(struct call *call, const struct rpc_wave *wave)
+{
+    const struct containing *containing = call->state;
+    struct case_add add = {.request = containing->query.request_id,
+                           .observables = containing->observables};
+    struct rpc_wave kept = *wave;
+    struct buffer merged = {0};
+    struct status status = case_find(call, containing->query.casebook, &add.casebook);
+    if (!failed(status)) {
+        status = store_case_wave(call->daemon->store, &call->arena, add.casebook, &add.wave);
+    }
+    if (!failed(status) && add.wave.size > 0) {
+        status = codec_decode(&rpc_wave_codec, CODEC_TAGS, add.wave, &call->arena, &kept);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    if (add.wave.size > 0) {
+        wave_case_merge(&call->arena, &kept, wave);
+    }
+    status = wave_encode(&kept, STORE_WAVE_SIZE_MAX, &merged);
+    if (!failed(status)) {
+        add.wave = buffer_slice(&merged);
+        status = case_extend(call, add);
+    }
+    buffer_release(&merged);
+    return status;
+}
+
 static struct status open_case(struct call *call, struct rpc_wave *wave)
 {
     const struct containing *containing = call->state;
@@ -188,13 +268,17 @@ static struct status open_case(struct call *call, struct rpc_wave *wave)
         /* Older members decode the stored wave strictly. */
         wave->gaps.missing.reason_coded = (struct coded){0};
     }
-    opening.title = choose_title(call, wave);
     for (size_t i = 0; i < wave->messages.count; i++) {
         name_gateway(containing, (struct rpc_wave_message *)wave->messages.items + i);
     }
+    if (containing->query.casebook.size > 0) {
+        return add_to_case(call, wave);
+    }
+    struct slice subject;
+    opening.title = choose_title(call, wave, &subject);
     struct status status = wave_encode(wave, STORE_WAVE_SIZE_MAX, &stored);
     if (!failed(status)) {
-        status = case_create(call, opening, buffer_slice(&stored));
+        status = case_create(call, opening, subject, buffer_slice(&stored));
     }
     buffer_release(&stored);
     return status;
@@ -202,17 +286,57 @@ static struct status open_case(struct call *call, struct rpc_wave *wave)
 
 /* ---- case.plan ---- */
 
+static void find_first_exit(struct rpc_wave_group *group, struct codec_list copies)
+{
+    for (size_t i = 0; i < copies.count; i++) {
+        const struct rpc_held_copy *copy = (const struct rpc_held_copy *)copies.items + i;
+        if (slice_equal(copy->group, group->id) && copy->exit_ms != 0 &&
+            (group->exit_ms == 0 || copy->exit_ms < group->exit_ms)) {
+            group->exit_ms = copy->exit_ms;
+            group->exit_action = copy->exit_action;
+        }
+    }
+}
+
+static void on_nearby_copies(struct call *call, struct codec_list copies)
+{
+    struct rpc_wave_plan *plan = &((struct containing *)call->state)->plan;
+    struct rpc_wave_group *groups = plan->groups.items;
+    plan->nearby_copies = copies;
+    for (size_t i = 0; i < plan->groups.count; i++) {
+        find_first_exit(&groups[i], groups[i].nearby ? plan->nearby_copies : plan->copies);
+    }
+    if (plan->copies.count + copies.count > 0) {
+        plan->caution = coded_make(&call->arena, CODED_GROUP_CAUTION());
+    }
+    call_reply(call, plan);
+}
+
+/* Nearby mail is looked up apart. Otherwise a copy with a twin outside the wave would no longer be unsure. */
 static void on_copies(struct call *call, struct codec_list copies)
 {
     struct containing *containing = call->state;
+    struct held_message *held = containing->held.items;
+    const size_t nearby_count = containing->held.count - containing->held_in_wave;
     containing->plan.copies = copies;
-    call_reply(call, &containing->plan);
+    if (nearby_count == 0) {
+        on_nearby_copies(call, (struct codec_list){0});
+    } else {
+        held_copies_find(call, (struct codec_list){held + containing->held_in_wave, nearby_count},
+                         on_nearby_copies);
+    }
 }
 
 static struct status on_own_domains(struct call *call, const struct rpc_own_domains *own)
 {
     struct containing *containing = call->state;
     struct rpc_wave_block *blocks = containing->plan.blocks.items;
+    struct codec_list actions = {0};
+    const struct status read =
+        store_actions(call->daemon->store, &call->arena, 0, STORE_ACTIONS_MAX, &actions);
+    if (failed(read)) {
+        return read;
+    }
     for (size_t i = 0; i < containing->plan.blocks.count; i++) {
         struct term term;
         struct status status = term_make(blocks[i].type, blocks[i].value, &call->arena, &term);
@@ -223,9 +347,14 @@ static struct status on_own_domains(struct call *call, const struct rpc_own_doma
             blocks[i].suggested = false;
             blocks[i].refusal_coded = reason_show(&call->arena, &status);
             blocks[i].refusal = blocks[i].refusal_coded.text;
+            blocks[i].reason = (struct coded){0};
+        } else {
+            contained_mark_block(&call->arena, actions, containing->plan.gateways, &term.observable,
+                                 &blocks[i]);
         }
     }
-    held_copies_find(call, containing->held, on_copies);
+    held_copies_find(call, (struct codec_list){containing->held.items, containing->held_in_wave},
+                     on_copies);
     return OK;
 }
 
@@ -233,6 +362,7 @@ struct holding {
     struct containing *containing;
     struct arena *arena;
     size_t size;
+    bool is_full;
 };
 
 static struct codec_list copy_texts(struct holding *holding, struct codec_list texts)
@@ -242,6 +372,25 @@ static struct codec_list copy_texts(struct holding *holding, struct codec_list t
         copies[i] = arena_copy(holding->arena, ((const struct slice *)texts.items)[i]);
     }
     return (struct codec_list){copies, texts.count};
+}
+
+static struct codec_list copy_examples(struct holding *holding, struct codec_list texts)
+{
+    struct slice examples[WAVE_EXAMPLES_MAX] = {0};
+    size_t count = 0;
+    for (; count < texts.count && count < WAVE_EXAMPLES_MAX; count++) {
+        examples[count] = slice_cut(((const struct slice *)texts.items)[count], EXAMPLE_SIZE_MAX);
+    }
+    return copy_texts(holding, (struct codec_list){examples, count});
+}
+
+static size_t measure(struct codec_list texts)
+{
+    size_t size = 0;
+    for (size_t i = 0; i < texts.count; i++) {
+        size += ((const struct slice *)texts.items)[i].size;
+    }
+    return size;
 }
 
 /* "File Analysis" for "FILE ANALYSIS". That of a built-in quarantine is sure. */
@@ -289,9 +438,10 @@ static void add_held(struct holding *holding, struct held_message held, struct c
             held.recipients = (struct codec_list){&copies[i], per_copy};
         }
         holding->size += COPY_SIZE + 2 * held.recipient.size + 3 * held.message->sender.size +
-                         held.message->subject.size + held.other_header.size;
+                         held.message->subject.size + held.logged.other_header.size +
+                         measure(held.logged.links) + measure(held.logged.files);
         if (containing->held.count == WAVE_COPIES_MAX || holding->size > COPIES_SIZE_MAX) {
-            containing->plan.more_copies = true;
+            holding->is_full = true;
             return;
         }
         all[containing->held.count++] = held;
@@ -327,12 +477,20 @@ static void add_member(struct holding *holding, const struct wave_member *member
                                   .subject = arena_copy(holding->arena, member->message.subject)};
     message->appliance = message->serial;
     name_gateway(holding->containing, message);
+    struct rpc_held_copy logged = {.at_ms = message->at_ms,
+                                   .links = copy_examples(holding, member->targets),
+                                   .files = copy_examples(holding, member->file_names),
+                                   .link_count = member->targets.count,
+                                   .file_count = member->files.count,
+                                   .group = arena_copy(holding->arena, member->group),
+                                   .unlike = !member->is_ticked};
+    if (logged.unlike) {
+        logged.other_header = arena_copy(holding->arena, member->other_header);
+    }
     for (size_t i = 0; i < member->holds.count; i++) {
         struct held_message held = {.message = message,
                                     .last_ms = member->last_ms,
-                                    .is_unlike = member->is_unlike,
-                                    .other_header =
-                                        arena_copy(holding->arena, member->other_header),
+                                    .logged = logged,
                                     .from = arena_copy(holding->arena, member->from),
                                     .quarantine = name_quarantine(holding, &holds[i])};
         /* An external spam quarantine answers "ok: Message 7 accepted". */
@@ -343,17 +501,25 @@ static void add_member(struct holding *holding, const struct wave_member *member
 }
 
 /* The newest first: each deletion then makes room for an older one among a search's newest. */
+static void add_members(struct holding *holding, const struct wave_member *members, size_t count)
+{
+    for (size_t i = count; i > 0 && !holding->is_full; i--) {
+        if (members[i - 1].holds.count > 0) {
+            add_member(holding, &members[i - 1]);
+        }
+    }
+}
+
 static void list_held(struct call *call, const struct wave_reading *reading)
 {
     struct containing *containing = call->state;
     struct holding holding = {.containing = containing, .arena = &call->arena};
     containing->held.items =
         arena_alloc(&call->arena, WAVE_COPIES_MAX, sizeof(struct held_message));
-    for (size_t i = reading->member_count; i > 0 && !containing->plan.more_copies; i--) {
-        if (reading->members[i - 1].holds.count > 0) {
-            add_member(&holding, &reading->members[i - 1]);
-        }
-    }
+    add_members(&holding, reading->members, reading->member_count);
+    containing->plan.more_copies = holding.is_full;
+    containing->held_in_wave = containing->held.count;
+    add_members(&holding, reading->members + reading->member_count, reading->nearby_count);
 }
 
 static void list_gateways(struct call *call, struct containing *containing)
@@ -382,7 +548,10 @@ static struct status make_plan(struct call *call, struct wave_job *job)
     struct rpc_wave *wave = &job->reading.wave;
     const struct status allowed = check_actions(call);
     size_t size = 0;
-    plan->title = choose_title(call, wave);
+    struct slice subject;
+    const struct slice title = choose_title(call, wave, &subject);
+    plan->title = subject.size > 0 ? subject : title;
+    plan->groups = job->groups;
     plan->freshness = job->freshness;
     /* A gateway's clock may be ahead. */
     plan->until_ms = wave->last_ms > wave->at_ms ? wave->last_ms : wave->at_ms;
@@ -406,7 +575,10 @@ static struct status make_plan(struct call *call, struct wave_job *job)
         }
         list_held(call, &job->reading);
     }
-    const struct status status = codec_keep(&rpc_wave_plan_codec, plan, &call->arena, &size);
+    struct status status = contained_view(call, job->casebook, &plan->contained);
+    if (!failed(status)) {
+        status = codec_keep(&rpc_wave_plan_codec, plan, &call->arena, &size);
+    }
     if (failed(status)) {
         return status;
     }
@@ -420,6 +592,33 @@ static bool is_triaged(const struct containing *containing)
     const struct rpc_triage_member *message = &containing->query.message;
     return containing->query.observables.count > 0 || message->mid != 0 ||
            message->subject.size > 0 || message->sender.size > 0;
+}
+
+static bool is_partly_logged(const struct rpc_wave_query *query)
+{
+    const struct rpc_triage_guess *guesses = query->guesses.items;
+    bool found = false;
+    for (size_t i = 0; i < query->guesses.count; i++) {
+        found |= slice_equal(guesses[i].code, slice_of("unlogged")) ||
+                 slice_equal(guesses[i].code, slice_of("cut"));
+    }
+    return found;
+}
+
+static void work_out_plan(struct wave_job *job)
+{
+    const struct containing *containing = job->containing;
+    const struct rpc_triage_member *message = &containing->query.message;
+    const struct period period = containing->search.period;
+    struct wave_model model = {.observables = containing->observables,
+                               .since_ms = period.from_ms != 0 ? period.from_ms
+                                                               : job->reading.wave.first_ms,
+                               .is_partly_logged = is_partly_logged(&containing->query)};
+    job->casebook = wave_case_find(&job->report, message);
+    wave_read_nearby(&job->report, message->nearby, period, &job->reading);
+    job->groups = wave_groups_make(&job->report, &job->reading,
+                                   is_triaged(containing) ? message : NULL, &model);
+    job->offer = wave_blocks(&job->report, &job->reading, &model);
 }
 
 static struct status run_job(struct read_job *read)
@@ -438,13 +637,8 @@ static struct status run_job(struct read_job *read)
         job->report.status = search_note_gaps(&read->reach, &containing->search, NULL,
                                               job->report.store, &job->freshness);
     }
-    if (job->is_plan && !failed(job->report.status)) {
-        /* A triage without observables has a familiar sender in its search. */
-        const bool is_none_telling = is_told && containing->query.observables.count == 0;
-        wave_likeness_mark(&job->report, &job->reading, &containing->search.terms,
-                           is_told ? &containing->query.message : NULL,
-                           is_none_telling ? (struct codec_list){0} : containing->observables);
-        job->offer = wave_blocks(&job->report, &job->reading, containing->observables);
+    if (job->is_plan && job->reading.member_count > 0 && !failed(job->report.status)) {
+        work_out_plan(job);
     }
     return job->report.status;
 }

@@ -6,12 +6,14 @@
 
 #include "base/clock.h"
 #include "catalogue/requests.h"
+#include "contained.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
 #include "reports/report_read.h"
 #include "reports/triage_wave.h"
+#include "reports/wave_case.h"
 #include "search/reads.h"
 
 struct triage_job {
@@ -20,6 +22,7 @@ struct triage_job {
     const struct rpc_triage_query *asked;
     struct rpc_own_domains own;
     struct rpc_triage view;
+    uint64_t casebook;
 };
 
 static struct status run(struct read_job *read)
@@ -28,6 +31,7 @@ static struct status run(struct read_job *read)
     job->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
     job->report.status = OK;
     triage_mail(&job->report, job->asked, &job->own, &job->view);
+    job->casebook = wave_case_find(&job->report, &job->view.message);
     return job->report.status;
 }
 
@@ -40,6 +44,10 @@ static struct status on_done(struct read_job *read)
     if (read->is_reindexing || failed(store_level(read->call->daemon->store, &level)) ||
         level < RECORD_LINKS_LEVEL) {
         job->view.freshness.reindexing = true;
+    }
+    const struct status status = contained_view(read->call, job->casebook, &job->view.contained);
+    if (failed(status)) {
+        return status;
     }
     return call_reply(read->call, &job->view);
 }

@@ -21,19 +21,45 @@ static struct triage_others compare(const struct triage_features *features, stru
                                                        : (struct triage_others){0};
 }
 
-static uint64_t count_aside(const struct triage_features *features)
+static void add_nearby(const struct triage_features *features, const struct triage_feature *feature,
+                       struct codec_list *nearby)
+{
+    if (nearby->count < TRIAGE_NEARBY_MAX) {
+        struct buffer text = {0};
+        buffer_print(&text, "%.*s %s", SLICE_ARG(feature->query), triage_plan_mail_text(features));
+        ((struct slice *)nearby->items)[nearby->count++] =
+            report_keep_text(features->report, &text);
+    }
+}
+
+static uint64_t count_aside(const struct triage_features *features, struct codec_list *nearby)
 {
     uint64_t count = 0;
     for (size_t i = 0; i < features->count; i++) {
         const struct triage_feature *feature = &features->items[i];
-        count +=
-            triage_feature_is_aside(feature) &&
-            (feature->messages > 1 || feature->requests > 0 || feature->reason == REASON_SHARED);
+        if (triage_feature_is_aside(feature) &&
+            (feature->messages > 1 || feature->requests > 0 || feature->reason == REASON_SHARED)) {
+            count++;
+            add_nearby(features, feature, nearby);
+        }
     }
     return count;
 }
 
-static uint64_t count_same_sender(const struct triage_features *features)
+static void add_left_out(const struct triage_features *features, struct codec_list *nearby)
+{
+    uint64_t shared = 0;
+    for (size_t i = 0; i < features->outsider_count; i++) {
+        shared |= features->outsiders[i].features;
+    }
+    for (size_t i = 0; i < features->count; i++) {
+        if (features->items[i].is_used && (shared >> i & 1U) != 0) {
+            add_nearby(features, &features->items[i], nearby);
+        }
+    }
+}
+
+static uint64_t count_same_sender(const struct triage_features *features, struct codec_list *nearby)
 {
     uint64_t count = 0;
     for (size_t i = 0; i < features->count; i++) {
@@ -41,26 +67,37 @@ static uint64_t count_same_sender(const struct triage_features *features)
         /* A bulk mailer's address is new in each copy, so its domain and subject stand for it. */
         const bool is_sender = feature->kind == FEATURE_SENDER ||
                                (feature->kind == FEATURE_SENDER_SUBJECT && count == 0);
-        if (is_sender && !feature->is_used && !feature->is_switched) {
-            count += compare(features, plan_mail(features, feature)).unmatched_count;
+        if (!is_sender || feature->is_used || feature->is_switched) {
+            continue;
         }
+        const uint64_t found = compare(features, plan_mail(features, feature)).unmatched_count;
+        if (found > 0) {
+            add_nearby(features, feature, nearby);
+        }
+        count += found;
     }
     return count;
 }
 
-static uint64_t count_same_subject(const struct triage_features *features)
+static uint64_t count_same_subject(const struct triage_features *features,
+                                   struct codec_list *nearby)
 {
     for (size_t i = 0; i < features->count; i++) {
         const struct triage_feature *feature = &features->items[i];
         if (feature->kind == FEATURE_SUBJECT && !feature->is_used &&
             feature->earlier_messages == 0) {
-            return compare(features, plan_mail(features, feature)).unmatched_copy_count;
+            const uint64_t count =
+                compare(features, plan_mail(features, feature)).unmatched_copy_count;
+            if (count > 0) {
+                add_nearby(features, feature, nearby);
+            }
+            return count;
         }
     }
     return 0;
 }
 
-static bool has_malware_outside(const struct triage_features *features)
+static bool has_malware_outside(const struct triage_features *features, struct codec_list *nearby)
 {
     const struct search_choice infected[] = {{RECORD_KEY_VERDICT, slice_of("malware")},
                                              {RECORD_KEY_VERDICT, slice_of("virus")}};
@@ -75,6 +112,7 @@ static bool has_malware_outside(const struct triage_features *features)
                                 sizeof infected / sizeof infected[0]);
         }
         if (compare(features, plan).unmatched_count > 0) {
+            add_nearby(features, file, nearby);
             return true;
         }
     }
@@ -83,9 +121,13 @@ static bool has_malware_outside(const struct triage_features *features)
 
 struct triage_doubts triage_doubts_find(const struct triage_features *features)
 {
-    struct triage_doubts doubts = {.aside_count = count_aside(features)};
-    doubts.same_sender_count = count_same_sender(features);
-    doubts.same_subject_count = count_same_subject(features);
-    doubts.has_malware_outside = has_malware_outside(features);
+    struct triage_doubts doubts = {
+        .nearby.items =
+            arena_alloc(&features->report->arena, TRIAGE_NEARBY_MAX, sizeof(struct slice))};
+    doubts.same_sender_count = count_same_sender(features, &doubts.nearby);
+    doubts.same_subject_count = count_same_subject(features, &doubts.nearby);
+    doubts.has_malware_outside = has_malware_outside(features, &doubts.nearby);
+    add_left_out(features, &doubts.nearby);
+    doubts.aside_count = count_aside(features, &doubts.nearby);
     return doubts;
 }

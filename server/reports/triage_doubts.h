@@ -1,5 +1,5 @@
 /*
- * Reasons to doubt that a wave is complete. The answer shows each as a guess (docs/triage.md).
+ * Reasons to doubt that a wave is complete. The answer has a guess for each, and a plan shows their mail (docs/triage.md).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -19,6 +19,8 @@ struct triage_doubts {
     /* Mail outside the wave shares an unused file with the reported one, and either is infected. The file is not
      * simply used: it may be the logo beside the malware, or its verdict may have been withdrawn. */
     bool has_malware_outside;
+    /* Texts: searches that find the mail of all these, and that of known senders which was left out. */
+    struct codec_list nearby;
 };
 
 struct triage_doubts triage_doubts_find(const struct triage_features *features);

@@ -344,6 +344,7 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     const uint64_t replied = lists[AFFECTED_REPLIED].people;
     const struct triage_doubts doubts = triage_doubts_find(features);
     const struct period period = {.from_ms = features->since_ms};
+    triage->out->message.nearby = doubts.nearby;
     guess_if(triage, identity->key == TRIAGE_BY_SUBJECT, "by_subject", 0);
     guess_if(triage, identity->index > 0 && slice_equal(mail->form, slice_of(TRIAGE_FORM_INLINE)),
              "quoted", 0);

@@ -74,51 +74,86 @@ void wave_author_find(const struct message_record *record, const struct rpc_repo
         has_no_reply_to ? (struct slice){0} : choose_header(record->reply_to, file->reply_to);
 }
 
-static struct slice print_header(struct report *report, const char *name, struct slice value)
+/* What a log may have of an author. Most mail has the domains, so they come first. */
+enum part {
+    PART_FROM_DOMAIN,
+    PART_REPLY_DOMAIN,
+    PART_FROM_ADDRESS,
+    PART_FROM_NAME,
+    PART_REPLY_ADDRESS,
+    PART_COUNT
+};
+
+#define NO_REPLY_TO "<>"
+
+static void list_parts(struct slice from_header, struct slice from_domain,
+                       struct slice reply_header, struct slice out[PART_COUNT])
 {
-    struct buffer text = {0};
-    buffer_print(&text, "%s: %.*s", name, SLICE_ARG(value));
-    const struct slice kept =
-        arena_copy(&report->arena, slice_cut(buffer_slice(&text), WAVE_TEXT_SIZE_MAX));
-    buffer_release(&text);
-    return kept;
+    const struct author from = parse_header(slice_cut(from_header, WAVE_TEXT_SIZE_MAX));
+    const struct author reply_to = parse_header(slice_cut(reply_header, WAVE_TEXT_SIZE_MAX));
+    out[PART_FROM_DOMAIN] = from_domain.size > 0 ? from_domain : from.domain;
+    out[PART_REPLY_DOMAIN] = reply_to.domain.size > 0 ? reply_to.domain : slice_of(NO_REPLY_TO);
+    out[PART_FROM_ADDRESS] = parse_header(from_header).address;
+    out[PART_FROM_NAME] = from.name;
+    out[PART_REPLY_ADDRESS] = reply_to.address;
 }
 
-static bool from_differs(const struct wave_member *member, const struct rpc_triage_member *reported)
+static void mark_member(struct report *report, struct wave_member *member,
+                        const struct slice parts[PART_COUNT], enum part other)
 {
-    const struct author from = parse_header(reported->from);
-    if (member->message.from.size == 0) {
-        /* The gateway may read another domain out of an odd header than we do. */
-        return differs(member->from_domain,
-                       reported->from_domain.size > 0 ? reported->from_domain : from.domain);
+    struct buffer text = {0};
+    char buffer[WAVE_TEXT_SIZE_MAX];
+    if (other == PART_REPLY_DOMAIN || other == PART_REPLY_ADDRESS) {
+        const struct slice header = member->reply_to.size > 0 ? member->reply_to : parts[other];
+        buffer_print(&text, "Reply-To: %.*s", SLICE_ARG(header));
+    } else {
+        const struct slice header =
+            member->message.from.size > 0 ? member->message.from : parts[other];
+        buffer_print(&text, "From: %.*s", SLICE_ARG(header));
     }
-    /* A member's header is cut, but its address was taken from the whole. */
-    return differs(parse_header(member->message.from).name,
-                   parse_header(slice_cut(reported->from, WAVE_TEXT_SIZE_MAX)).name) ||
-           address_differs(parse_header(member->from), from);
+    member->other_header = slice_cut(report_keep_text(report, &text), WAVE_TEXT_SIZE_MAX);
+    for (size_t i = 0; i <= other || i <= PART_REPLY_DOMAIN; i++) {
+        const struct slice part = squeeze(parts[i], buffer);
+        buffer_print(&text, "%.*s ", SLICE_ARG(part));
+    }
+    member->other_author = report_keep_text(report, &text);
+}
+
+/* PART_COUNT if none differs. Deleting is final, so held mail also differs by a part that the model lacks. */
+static enum part find_other_part(const struct slice parts[PART_COUNT],
+                                 const struct slice model[PART_COUNT], bool is_held)
+{
+    for (size_t i = 0; i < PART_COUNT; i++) {
+        if ((is_held || model[i].size > 0) && differs(parts[i], model[i])) {
+            return (enum part)i;
+        }
+    }
+    return PART_COUNT;
 }
 
 void wave_author_mark(struct report *report, struct wave_reading *reading,
                       const struct rpc_triage_member *reported)
 {
-    const struct author reply_to = parse_header(reported->reply_to);
+    struct slice model[PART_COUNT];
+    list_parts(reported->from, reported->from_domain, reported->reply_to, model);
     /* Whether a CEF log has Reply-To beside From is a setting of the gateway. */
     bool logs_both = false;
     for (size_t i = 0; i < reading->member_count; i++) {
         logs_both |= record_address_domain(reading->members[i].reply_to).size > 0;
     }
-    for (size_t i = 0; i < reading->member_count; i++) {
+    for (size_t i = 0; i < reading->member_count + reading->nearby_count; i++) {
         struct wave_member *member = &reading->members[i];
-        const bool has_from = member->message.from.size > 0;
-        const struct slice header = has_from ? member->message.from : member->from_domain;
-        const bool has_no_reply_to =
-            member->reply_to.size == 0 && (member->has_sdr_line || (has_from && logs_both));
-        if (from_differs(member, reported)) {
-            member->other_header = print_header(report, "From", header);
-        } else if (address_differs(parse_header(member->reply_to), reply_to)) {
-            member->other_header = print_header(report, "Reply-To", member->reply_to);
-        } else if (has_no_reply_to && reported->reply_to.size > 0) {
-            member->other_header = print_header(report, "Reply-To", slice_of("<>"));
+        struct slice parts[PART_COUNT];
+        list_parts(member->message.from, member->from_domain, member->reply_to, parts);
+        /* A member's header is cut, but its address was taken from the whole. */
+        parts[PART_FROM_ADDRESS] = parse_header(member->from).address;
+        if (member->reply_to.size == 0 && !member->has_sdr_line &&
+            !(logs_both && member->message.from.size > 0)) {
+            parts[PART_REPLY_DOMAIN] = (struct slice){0};
+        }
+        const enum part other = find_other_part(parts, model, member->holds.count > 0);
+        if (other != PART_COUNT) {
+            mark_member(report, member, parts, other);
         }
     }
 }

@@ -15,7 +15,7 @@
 void wave_author_find(const struct message_record *record, const struct rpc_reported_mail *file,
                       struct rpc_triage_member *out);
 
-/* Set `other_header` of each member. A failure is the report's. */
+/* Set `other_header` and `other_author` of each member and nearby message. */
 void wave_author_mark(struct report *report, struct wave_reading *reading,
                       const struct rpc_triage_member *reported);
 

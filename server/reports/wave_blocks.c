@@ -5,15 +5,16 @@
  */
 #include "wave_blocks.h"
 
-#include "affected_links.h"
 #include "base/clock.h"
+#include "catalogue/groups.h"
+#include "protocol/record_outcome.h"
 #include "protocol/sender_tag.h"
+#include "wave_past.h"
 
 /* So that a wave with many senders leaves room for its links. */
 #define OF_KIND_MAX 25
 /* The places after so many are kept for values that tell the wave. */
 #define UNTELLING_MAX 10
-#define COUNT_READING_MS 300
 #define CARRIERS_READ_MAX 2000
 
 enum block_kind { BLOCK_SENDER, BLOCK_FROM, BLOCK_DOMAIN, BLOCK_LINK, BLOCK_KIND_COUNT };
@@ -32,35 +33,18 @@ static const struct {
 
 struct choosing {
     struct report *report;
+    const struct wave_reading *reading;
+    const struct wave_model *model;
     struct codec_list observables;
+    /* For reading the mail of all blocks. */
+    uint64_t end_at_ms;
+    /* The last host whose mail was all ticked. Many links may share it. */
+    struct slice clear_host;
     struct rpc_wave_block blocks[BLOCK_KIND_COUNT][OF_KIND_MAX];
     size_t counts[BLOCK_KIND_COUNT];
     bool has_more[BLOCK_KIND_COUNT];
     bool has_more_telling;
 };
-
-static bool is_named(struct codec_list observables, enum block_kind kind, struct slice text)
-{
-    const struct observable *all = observables.items;
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    if (!record_key_normalise(kinds[kind].form, text, buffer, &text)) {
-        return false;
-    }
-    for (size_t i = 0; i < observables.count; i++) {
-        if (slice_equal(all[i].type, slice_of(kinds[kind].type)) &&
-            (slice_equal(all[i].value, text) ||
-             (kind == BLOCK_DOMAIN && record_is_in_domain(text, all[i].value)))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool wave_link_is_named(struct codec_list observables, struct slice link)
-{
-    return is_named(observables, BLOCK_LINK, link) ||
-           is_named(observables, BLOCK_DOMAIN, record_url_host(link));
-}
 
 /* NULL if the text is not of that kind, or there are too many. */
 static struct rpc_wave_block *find_or_add(struct choosing *choosing, enum block_kind kind,
@@ -94,6 +78,7 @@ static void count_message(struct choosing *choosing, const struct wave_member *m
     if (block != NULL) {
         block->messages++;
         block->suggested |= tells;
+        block->unlike |= !member->is_ticked;
         block->outgoing |= member->is_outgoing && kind != BLOCK_LINK;
     }
 }
@@ -102,13 +87,13 @@ static void add_member(struct choosing *choosing, const struct wave_member *memb
 {
     const struct slice sender = member->message.sender;
     const struct slice domain = record_address_domain(sender);
-    const bool is_sender_named = is_named(choosing->observables, BLOCK_SENDER, sender);
-    const bool is_from_named = is_named(choosing->observables, BLOCK_SENDER, member->from);
+    const bool is_sender_named = wave_past_is_named(choosing->observables, "email", sender);
+    const bool is_from_named = wave_past_is_named(choosing->observables, "email", member->from);
     if (domain.size > 0) {
         count_message(choosing, member, BLOCK_SENDER, sender,
                       (is_sender_named || is_from_named) && !sender_is_tagged(sender));
         count_message(choosing, member, BLOCK_DOMAIN, domain,
-                      is_named(choosing->observables, BLOCK_DOMAIN, domain));
+                      wave_past_is_named(choosing->observables, "domain", domain));
     }
     /* Few gateways have the dictionary for From headers, so that is never suggested. */
     if (is_from_named && !is_sender_named) {
@@ -116,61 +101,10 @@ static void add_member(struct choosing *choosing, const struct wave_member *memb
     }
     for (size_t i = 0; i < member->links.count; i++) {
         const struct slice link = ((const struct slice *)member->links.items)[i];
-        if (wave_link_is_named(choosing->observables, link)) {
+        if (wave_past_is_link_named(choosing->observables, link)) {
             count_message(choosing, member, BLOCK_LINK, link, true);
         }
     }
-}
-
-/* A site's own mail has other paths on the same host, and comes from its domain. */
-static bool has_block(const struct wave_member *member, enum block_kind kind, struct slice value)
-{
-    const struct slice *links = member->links.items;
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice sender = {0};
-    const bool has_sender =
-        record_key_normalise(RECORD_KEY_SENDER, member->message.sender, buffer, &sender);
-    if (kind != BLOCK_LINK) {
-        return has_sender && (slice_equal(sender, value) ||
-                              record_is_in_domain(record_address_domain(sender), value));
-    }
-    const struct slice host = record_url_host(value);
-    bool found = has_sender && record_is_in_domain(host, record_address_domain(sender));
-    for (size_t i = 0; i < member->links.count && !found; i++) {
-        found = slice_equal(record_url_host(affected_link_target(links[i], buffer)), host);
-    }
-    return found;
-}
-
-/* Whoever sent the reported mail stays suggested whatever else they sent: a block can be undone. */
-static void mark_unlike(const struct wave_reading *reading, enum block_kind kind,
-                        struct rpc_wave_block *block)
-{
-    for (size_t i = 0; i < reading->member_count && (block->suggested || !block->unlike); i++) {
-        const struct wave_member *member = &reading->members[i];
-        if (member->is_unlike && !member->is_indirect && has_block(member, kind, block->value)) {
-            block->unlike = true;
-            block->suggested = block->suggested && kind == BLOCK_SENDER && member->is_of_sender;
-        }
-    }
-}
-
-static uint64_t count_earlier(struct report *report, struct search_choice choice,
-                              uint64_t before_ms)
-{
-    struct arena arena = {0};
-    struct search_plan plan = {.terms = {.items = {{.choices = &choice, .count = 1}}, .count = 1},
-                               .period.until_ms = before_ms,
-                               .counted = slice_of(RECORD_CLASS_MAIL)};
-    struct search_count count = {0};
-    if (!failed(report->status) && clock_monotonic_ms() < report->end_at_ms) {
-        search_plan_branch(&plan, &arena);
-        if (!failed(report->status)) {
-            count = affected_count_earlier(report, &plan, COUNT_READING_MS);
-        }
-    }
-    arena_release(&arena);
-    return count.is_exact ? count.count : UINT64_MAX;
 }
 
 static struct status stop_at_direct(void *context, const struct message_story *story)
@@ -208,21 +142,145 @@ static uint64_t find_start(struct report *report, uint64_t first_ms,
                : direct_ms;
 }
 
-static void judge(struct report *report, enum block_kind kind, uint64_t first_ms,
-                  struct rpc_wave_block *block)
+/* ---- What is suggested ---- */
+
+struct checking {
+    const struct wave_reading *reading;
+    struct message_finder finder;
+};
+
+static struct status stop_at_unticked(void *context, const struct message_story *story)
 {
-    enum familiarity host = FAMILIARITY_NEW;
-    block->earlier =
-        count_earlier(report, (struct search_choice){kinds[kind].key, block->value}, first_ms);
+    struct checking *checking = context;
+    const struct message_record *record = &story->whole;
+    if (record_form_of(record)->kind != RECORD_MESSAGE || record->mid == 0 ||
+        wave_match_is_indirect(&checking->finder.plan->terms, record)) {
+        return OK;
+    }
+    /* Its copies stand for a message that was split or rewritten. */
+    const struct wave_member *member = wave_member_find(checking->reading, record);
+    checking->finder.is_full |= member != NULL ? !member->is_ticked : !record_is_replaced(record);
+    return OK;
+}
+
+/* FAMILIARITY_KNOWN if a stored message has it, and is not ticked. */
+static enum familiarity find_unticked(struct choosing *choosing, enum block_kind kind,
+                                      struct slice value)
+{
+    struct report *report = choosing->report;
+    struct search_choice choice = {kinds[kind].key, value};
+    struct search_choice mail = {RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)};
+    if (kind == BLOCK_LINK) {
+        choice = affected_host_choice(record_url_host(value));
+    } else if (kind == BLOCK_DOMAIN) {
+        /* This includes its subdomains. */
+        struct buffer text = {0};
+        buffer_print(&text, "@%.*s", SLICE_ARG(value));
+        choice = (struct search_choice){RECORD_KEY_SENDER, report_keep_text(report, &text)};
+    }
+    if (slice_equal(choice.text, choosing->clear_host)) {
+        return FAMILIARITY_NEW;
+    }
+    struct search_plan plan = {
+        .terms = {.items = {{.choices = &choice, .count = 1}, {.choices = &mail, .count = 1}},
+                  .count = 2}};
+    struct checking checking = {.reading = choosing->reading,
+                                .finder = {.end_at_ms = choosing->end_at_ms,
+                                           .context = &checking,
+                                           .visit = stop_at_unticked}};
+    search_plan_branch(&plan, &report->arena);
+    const bool is_complete = affected_walk(report, &plan, &checking.finder);
+    if (checking.finder.is_full || !is_complete) {
+        return checking.finder.is_full ? FAMILIARITY_KNOWN : FAMILIARITY_UNKNOWN;
+    }
+    choosing->clear_host = choice.text;
+    return FAMILIARITY_NEW;
+}
+
+/* Of a block that only ticked messages have. */
+static bool is_in_all_ticked(const struct wave_reading *reading, enum block_kind kind,
+                             const struct rpc_wave_block *block)
+{
+    size_t ticked_count = 0;
+    size_t link_count = 0;
+    for (size_t i = 0; i < reading->member_count; i++) {
+        const struct wave_member *member = &reading->members[i];
+        ticked_count += member->is_ticked;
+        link_count += member->is_ticked && wave_set_has(member->targets, block->value);
+    }
+    return ticked_count > 0 && ticked_count == (kind == BLOCK_LINK ? link_count : block->messages);
+}
+
+/* Also sets `earlier` and `familiar_host`. A sender to whom the site has written is not new, nor is its domain. */
+static enum familiarity find_past(const struct choosing *choosing, enum block_kind kind,
+                                  uint64_t first_ms, struct rpc_wave_block *block)
+{
+    struct report *report = choosing->report;
+    const struct search_count earlier =
+        wave_past_count(report, (struct search_choice){kinds[kind].key, block->value}, first_ms);
+    enum familiarity other = FAMILIARITY_NEW;
+    block->earlier = earlier.is_exact ? earlier.count : UINT64_MAX;
     if (kind == BLOCK_LINK) {
         struct search_choice choice = affected_host_choice(record_url_host(block->value));
         const uint64_t lead_ms = first_ms > AFFECTED_LEAD_MS ? first_ms - AFFECTED_LEAD_MS : 0;
-        host = affected_probe_choices(report, &choice, 1, affected_memory_before(lead_ms));
+        other = affected_probe_choices(report, &choice, 1, affected_memory_before(lead_ms));
+        block->familiar_host = other == FAMILIARITY_KNOWN;
+    } else if (block->suggested) {
+        const enum record_key_kind key =
+            kind == BLOCK_DOMAIN ? RECORD_KEY_PARENT_DOMAIN : RECORD_KEY_RECIPIENT;
+        other = wave_past_probe(report, (struct search_choice){key, block->value}, first_ms);
     }
-    block->familiar_host = host == FAMILIARITY_KNOWN;
-    block->suggested =
-        block->suggested && !block->outgoing && block->earlier == 0 && host == FAMILIARITY_NEW;
+    if (earlier.count > 0 || other == FAMILIARITY_KNOWN) {
+        return FAMILIARITY_KNOWN;
+    }
+    return earlier.is_exact ? other : FAMILIARITY_UNKNOWN;
 }
+
+/* Empty if nothing speaks against the block. */
+static struct coded find_objection(const struct choosing *choosing, enum block_kind kind,
+                                   enum familiarity past, const struct rpc_wave_block *block)
+{
+    const struct wave_model *model = choosing->model;
+    const struct {
+        bool applies;
+        const struct coded_draft *reason;
+    } rows[] = {
+        {block->outgoing, CODED_UNTICKED_OUTGOING()},
+        {kind == BLOCK_SENDER && sender_is_tagged(block->value), CODED_UNTICKED_TAGGED()},
+        {past == FAMILIARITY_KNOWN, CODED_UNTICKED_SEEN()},
+        {block->unlike, CODED_UNTICKED_OTHER_MAIL()},
+        {past == FAMILIARITY_UNKNOWN, CODED_GROUP_PAST_UNKNOWN()},
+        {model->is_reported && kind == BLOCK_LINK &&
+             (model->new_count > 1 || model->is_partly_logged),
+         CODED_UNTICKED_ONE_OF_SEVERAL()},
+        {model->is_reported && block->suggested &&
+             !is_in_all_ticked(choosing->reading, kind, block),
+         CODED_UNTICKED_NOT_IN_ALL()},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (rows[i].applies) {
+            return coded_make(&choosing->report->arena, rows[i].reason);
+        }
+    }
+    return (struct coded){0};
+}
+
+static void judge(struct choosing *choosing, enum block_kind kind, uint64_t first_ms,
+                  struct rpc_wave_block *block)
+{
+    enum familiarity past = find_past(choosing, kind, first_ms, block);
+    if (block->suggested && !block->unlike && past == FAMILIARITY_NEW) {
+        const enum familiarity unticked = find_unticked(choosing, kind, block->value);
+        block->unlike = unticked == FAMILIARITY_KNOWN;
+        if (unticked == FAMILIARITY_UNKNOWN) {
+            past = FAMILIARITY_UNKNOWN;
+        }
+    }
+    block->reason = find_objection(choosing, kind, past, block);
+    block->suggested = block->suggested && block->reason.code.size == 0;
+}
+
+/* ---- The offer ---- */
 
 static void add_named_links(struct choosing *choosing, bool has_direct)
 {
@@ -250,9 +308,13 @@ static const struct wave_member *find_first_direct(const struct wave_reading *re
 }
 
 struct wave_blocks wave_blocks(struct report *report, const struct wave_reading *reading,
-                               struct codec_list observables)
+                               const struct wave_model *model)
 {
-    struct choosing choosing = {.report = report, .observables = observables};
+    struct choosing choosing = {.report = report,
+                                .reading = reading,
+                                .model = model,
+                                .observables = model->observables,
+                                .end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX};
     struct rpc_wave_block *blocks = arena_alloc(&report->arena, WAVE_BLOCKS_MAX, sizeof *blocks);
     struct slice *more = arena_alloc(&report->arena, BLOCK_KIND_COUNT, sizeof *more);
     const struct wave_member *direct = find_first_direct(reading);
@@ -261,10 +323,10 @@ struct wave_blocks wave_blocks(struct report *report, const struct wave_reading 
     _Static_assert(BLOCK_KIND_COUNT * OF_KIND_MAX <= WAVE_BLOCKS_MAX, "a plan has all");
     /* A gateway need not log links, so these come whether a message has them or not. */
     add_named_links(&choosing, direct != NULL);
-    /* Unlike messages come last, so that they do not take the room of the others. */
+    /* Unticked messages come last, so that they do not take the room of the others. */
     for (size_t i = 0; i < 2 * reading->member_count; i++) {
         const struct wave_member *member = &reading->members[i % reading->member_count];
-        if (!member->is_indirect && member->is_unlike == (i >= reading->member_count)) {
+        if (!member->is_indirect && member->is_ticked == (i < reading->member_count)) {
             add_member(&choosing, member);
         }
     }
@@ -274,11 +336,12 @@ struct wave_blocks wave_blocks(struct report *report, const struct wave_reading 
         }
         for (size_t i = 0; i < choosing.counts[kind]; i++) {
             blocks[count] = choosing.blocks[kind][i];
-            mark_unlike(reading, (enum block_kind)kind, &blocks[count]);
             const uint64_t start_ms = find_start(report, reading->wave.first_ms, direct,
                                                  (enum block_kind)kind, blocks[count].value);
-            judge(report, (enum block_kind)kind, start_ms, &blocks[count++]);
+            judge(&choosing, (enum block_kind)kind, start_ms, &blocks[count++]);
         }
     }
-    return (struct wave_blocks){{blocks, count}, {more, more_count}, choosing.has_more_telling};
+    /* After a triage, what is suggested comes from the first ticked message, which had room. */
+    return (struct wave_blocks){
+        {blocks, count}, {more, more_count}, choosing.has_more_telling && !model->is_reported};
 }

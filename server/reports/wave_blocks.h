@@ -6,9 +6,9 @@
  *   domain   the domain of each envelope sender
  *   url      an observable, and each logged link on a host that is one
  *
- * Listing a familiar sender stops good mail. So one is suggested only if an observable names it, and no
- * stored mail from before the wave has it. A link's host must be new, too. Nothing is suggested that an
- * unlike message (wave_likeness.h) has, nor a tagged sender, whose next mail has another address.
+ * Blocking what honest mail has stops that mail. So a block is suggested only if an observable names it, it is
+ * new, and all stored mail with it is ticked (wave_groups.h). For a link, that holds of its host. After a triage,
+ * every ticked message must have it, and a link must be the only new link or file: any other may be the malicious one.
  *
  * An indirect member (wave_reading.h) adds no candidate, and speaks against none.
  *
@@ -17,7 +17,7 @@
 #ifndef SERVER_WAVE_BLOCKS_H
 #define SERVER_WAVE_BLOCKS_H
 
-#include "wave_reading.h"
+#include "wave_model.h"
 
 /* In the report's arena. The last two are as in struct rpc_wave_plan. */
 struct wave_blocks {
@@ -27,11 +27,8 @@ struct wave_blocks {
     bool more_telling;
 };
 
-/* `observables` is a list of struct observable in their one form. */
+/* After wave_groups_make(). */
 struct wave_blocks wave_blocks(struct report *report, const struct wave_reading *reading,
-                               struct codec_list observables);
-
-/* Whether such a list has the link, or a domain of its host. */
-bool wave_link_is_named(struct codec_list observables, struct slice link);
+                               const struct wave_model *model);
 
 #endif

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "catalogue/requests.h"
 #include "malware.h"
+#include "merge/message_inherit.h"
 #include "protocol/header_address.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
@@ -20,6 +21,9 @@
 
 /* Rows that each list keeps, however long its texts are. */
 #define ROWS_MIN 20
+
+/* For all nearby mail. */
+#define NEARBY_MS 2000
 
 struct walk {
     struct report *report;
@@ -32,6 +36,9 @@ struct walk {
     bool is_indirect;
     /* Of struct wave_member. One may be there several times. */
     struct buffer members;
+    size_t member_max;
+    /* While nearby mail is read: the wave, whose messages are skipped. */
+    const struct wave_reading *wave;
     struct codec_list malware;
     bool is_complete;
 };
@@ -50,6 +57,33 @@ static struct codec_list keep_addresses(struct walk *walk, struct codec_list tex
         copies[i] = keep(walk, ((const struct slice *)texts.items)[i], WAVE_TEXT_SIZE_MAX);
     }
     return (struct codec_list){copies, count};
+}
+
+static int compare_texts(const void *left, const void *right)
+{
+    return slice_compare(*(const struct slice *)left, *(const struct slice *)right);
+}
+
+void wave_set_sort(struct codec_list *texts)
+{
+    struct slice *items = texts->items;
+    size_t count = 1;
+    if (texts->count == 0) {
+        return;
+    }
+    qsort(items, texts->count, sizeof *items, compare_texts);
+    for (size_t i = 1; i < texts->count; i++) {
+        if (!slice_equal(items[count - 1], items[i])) {
+            items[count++] = items[i];
+        }
+    }
+    texts->count = count;
+}
+
+bool wave_set_has(struct codec_list set, struct slice text)
+{
+    return set.count > 0 &&
+           bsearch(&text, set.items, set.count, sizeof text, compare_texts) != NULL;
 }
 
 /* ---- What tells ---- */
@@ -96,7 +130,7 @@ static void ignore_other_hosts(struct walk *walk, const struct message_record *r
 
 /* ---- Messages ---- */
 
-bool wave_is_link_kind(enum record_key_kind kind)
+static bool is_link_kind(enum record_key_kind kind)
 {
     return kind == RECORD_KEY_URL || kind == RECORD_KEY_DOMAIN ||
            kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_IP;
@@ -104,7 +138,7 @@ bool wave_is_link_kind(enum record_key_kind kind)
 
 static bool answers_directly(const struct message_record *record, struct search_choice choice)
 {
-    if (!wave_is_link_kind(choice.kind)) {
+    if (!is_link_kind(choice.kind)) {
         return record_answers(record, choice.kind, choice.text);
     }
     /* A web request has no keys for carried links: see record_link_targets(). */
@@ -121,7 +155,7 @@ bool wave_match_is_indirect(const struct search_terms *terms, const struct messa
 {
     for (size_t i = 0; i < terms->count; i++) {
         const struct search_term *term = &terms->items[i];
-        bool is_met = term->excludes || !search_term_asks_for(term, wave_is_link_kind);
+        bool is_met = term->excludes || !search_term_asks_for(term, is_link_kind);
         for (size_t k = 0; k < term->count && !is_met; k++) {
             is_met = answers_directly(record, term->choices[k]);
         }
@@ -147,6 +181,45 @@ static struct codec_list values_of(struct walk *walk, const struct message_recor
     return (struct codec_list){values, count};
 }
 
+static struct codec_list targets_of(struct walk *walk, struct codec_list links)
+{
+    struct slice *targets = arena_alloc(&walk->report->arena, links.count, sizeof *targets);
+    for (size_t i = 0; i < links.count; i++) {
+        char buffer[RECORD_KEY_SIZE_MAX + 1];
+        const struct slice link = ((const struct slice *)links.items)[i];
+        const struct slice target = affected_link_target(link, buffer);
+        targets[i] = slice_equal(target, link) ? link : keep(walk, target, RECORD_KEY_SIZE_MAX);
+    }
+    struct codec_list set = {targets, links.count};
+    wave_set_sort(&set);
+    return set;
+}
+
+static void read_files(struct walk *walk, const struct message_record *record,
+                       struct wave_member *out)
+{
+    const struct message_attachment *attachments = record->attachments.items;
+    const struct codec_list digests = values_of(walk, record, "sha256");
+    struct slice *files =
+        arena_alloc(&walk->report->arena, digests.count + record->attachments.count, sizeof *files);
+    struct slice *names = arena_alloc(&walk->report->arena, WAVE_EXAMPLES_MAX, sizeof *names);
+    out->files.items = files;
+    out->file_names.items = names;
+    for (size_t i = 0; i < digests.count; i++) {
+        files[out->files.count++] = ((const struct slice *)digests.items)[i];
+    }
+    for (size_t i = 0; i < record->attachments.count; i++) {
+        const struct message_attachment *one = &attachments[i];
+        files[out->files.count++] =
+            keep(walk, one->sha256.size > 0 ? one->sha256 : one->name, WAVE_TEXT_SIZE_MAX);
+        if (i < WAVE_EXAMPLES_MAX) {
+            names[out->file_names.count++] =
+                keep(walk, one->name.size > 0 ? one->name : one->sha256, WAVE_TEXT_SIZE_MAX);
+        }
+    }
+    wave_set_sort(&out->files);
+}
+
 /* A result that has a cause leaves the response out. */
 static struct slice logged_response(const struct message_record *record,
                                     const struct record_result *result)
@@ -161,7 +234,8 @@ static struct slice logged_response(const struct message_record *record,
     return record->response;
 }
 
-static struct codec_list holds_of(struct walk *walk, const struct message_record *record)
+static struct codec_list holds_of(struct walk *walk, const struct message_record *record,
+                                  bool *is_delivered)
 {
     struct arena arena = {0};
     struct codec_list results = {0};
@@ -171,6 +245,7 @@ static struct codec_list holds_of(struct walk *walk, const struct message_record
         &walk->report->arena, results.count + record->quarantine_events.count, sizeof *holds);
     size_t count = 0;
     for (size_t i = 0; i < results.count; i++) {
+        *is_delivered |= slice_equal(all[i].disposition, slice_of("delivered"));
         if (slice_equal(all[i].disposition, slice_of("quarantined"))) {
             holds[count++] = (struct record_result){
                 .quarantine = keep(walk, all[i].quarantine, RPC_NAME_SIZE_MAX),
@@ -214,8 +289,9 @@ static void add_member(struct walk *walk, const struct message_story *story)
     const struct message_record *record = &story->whole;
     const struct slice serial = keep(walk, record->serial, RECORD_SERIAL_SIZE_MAX);
     const struct slice subject = keep(walk, record->subject, MESSAGE_SUBJECT_SIZE_MAX);
-    const struct codec_list holds = holds_of(walk, record);
-    const struct wave_member member = {
+    bool is_delivered = false;
+    const struct codec_list holds = holds_of(walk, record, &is_delivered);
+    struct wave_member member = {
         .message = {.appliance = serial,
                     .serial = serial,
                     .mid = record->mid,
@@ -228,18 +304,21 @@ static void add_member(struct walk *walk, const struct message_story *story)
                     .disposition = keep(walk, record->disposition, RECORD_WORD_SIZE_MAX),
                     .quarantine_count = count_quarantines(holds)},
         .last_ms = record->last_ms,
+        .original_mid = message_original(record),
         .whole_subject = subject,
         .from = keep(walk, header_address(record->from), WAVE_TEXT_SIZE_MAX),
         .from_domain = keep(walk, record_logged_from_domain(record), WAVE_TEXT_SIZE_MAX),
         .has_sdr_line = record->from_domain.size > 0,
         .reply_to = keep(walk, record->reply_to, WAVE_TEXT_SIZE_MAX),
         .links = values_of(walk, record, "url"),
-        .files = values_of(walk, record, "sha256"),
         .is_crowded = record->cut || record->observables.count > TRIAGE_CONTENT_MIN,
         .holds = holds,
         .is_indirect = walk->is_indirect,
         .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
+        .is_delivered = is_delivered,
     };
+    member.targets = targets_of(walk, member.links);
+    read_files(walk, record, &member);
     buffer_append(&walk->members, &member, sizeof member);
 }
 
@@ -281,7 +360,8 @@ static struct status add_with_copies(struct walk *walk, const struct message_sto
     if (walk->is_told) {
         ignore_other_hosts(walk, &story->whole);
     }
-    if (!has_copy || !record_is_replaced(&story->whole)) {
+    const bool is_read = walk->wave != NULL && wave_member_find(walk->wave, &story->whole) != NULL;
+    if (!is_read && (!has_copy || !record_is_replaced(&story->whole))) {
         add_member(walk, story);
     }
     return status;
@@ -295,7 +375,7 @@ static struct status visit_message(void *context, const struct message_story *st
     if (record_form_of(&story->whole)->kind != RECORD_MESSAGE || story->whole.mid == 0) {
         return OK;
     }
-    if (walk->members.size >= WAVE_MEMBERS_MAX * sizeof(struct wave_member)) {
+    if (walk->members.size >= walk->member_max * sizeof(struct wave_member)) {
         walk->finder.is_full = true;
         return OK;
     }
@@ -307,17 +387,31 @@ static struct status visit_message(void *context, const struct message_story *st
     return status;
 }
 
+int wave_message_compare(const void *left, const void *right)
+{
+    const struct rpc_wave_message *one = left;
+    const struct rpc_wave_message *other = right;
+    if (one->at_ms != other->at_ms) {
+        return one->at_ms < other->at_ms ? -1 : 1;
+    }
+    if (one->mid != other->mid) {
+        return one->mid < other->mid ? -1 : 1;
+    }
+    return slice_compare(one->serial, other->serial);
+}
+
 static int compare_members(const void *left, const void *right)
 {
-    const struct wave_member *one = left;
-    const struct wave_member *other = right;
-    if (one->message.at_ms != other->message.at_ms) {
-        return one->message.at_ms < other->message.at_ms ? -1 : 1;
-    }
-    if (one->message.mid != other->message.mid) {
-        return one->message.mid < other->message.mid ? -1 : 1;
-    }
-    return slice_compare(one->message.serial, other->message.serial);
+    return wave_message_compare(&((const struct wave_member *)left)->message,
+                                &((const struct wave_member *)right)->message);
+}
+
+const struct wave_member *wave_member_find(const struct wave_reading *reading,
+                                           const struct message_record *record)
+{
+    const struct wave_member key = {
+        .message = {.serial = record->serial, .mid = record->mid, .at_ms = record->start_ms}};
+    return bsearch(&key, reading->members, reading->member_count, sizeof key, compare_members);
 }
 
 static void list_members(struct walk *walk, struct wave_reading *out)
@@ -437,8 +531,11 @@ static void list_people(struct walk *walk, struct rpc_wave *wave)
 void wave_read(struct report *report, const struct search_plan *plan,
                const struct codec_list *telling, struct wave_reading *out)
 {
-    struct walk walk = {
-        .report = report, .plan = plan, .is_told = telling != NULL, .is_complete = true};
+    struct walk walk = {.report = report,
+                        .plan = plan,
+                        .member_max = WAVE_MEMBERS_MAX,
+                        .is_told = telling != NULL,
+                        .is_complete = true};
     for (size_t i = 0; telling != NULL && i < telling->count; i++) {
         add_telling(&walk, (const struct observable *)telling->items + i);
     }
@@ -456,6 +553,50 @@ void wave_read(struct report *report, const struct search_plan *plan,
     }
     out->wave.malware = walk.malware;
     out->wave.complete = walk.is_complete;
+}
+
+/* ---- Nearby mail ---- */
+
+static void walk_nearby(struct walk *walk, struct slice text, struct period period,
+                        uint64_t end_at_ms)
+{
+    struct report *report = walk->report;
+    struct search_plan *plan = arena_alloc(&report->arena, 1, sizeof *plan);
+    const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY),
+                                      .value = text,
+                                      .since_ms = period.from_ms,
+                                      .until_ms = period_last_ms(period)};
+    report->status = search_plan_of(&search, &report->arena, plan);
+    walk->plan = plan;
+    walk->member_max = walk->members.size / sizeof(struct wave_member) + WAVE_NEARBY_MAX;
+    walk->finder =
+        (struct message_finder){.end_at_ms = end_at_ms, .context = walk, .visit = visit_message};
+    if (!affected_walk(report, plan, &walk->finder)) {
+        walk->is_complete = false;
+    }
+}
+
+void wave_read_nearby(struct report *report, struct codec_list searches, struct period period,
+                      struct wave_reading *reading)
+{
+    struct walk walk = {.report = report, .wave = reading, .is_complete = true};
+    struct wave_reading nearby = {0};
+    const uint64_t end_at_ms = clock_monotonic_ms() + NEARBY_MS;
+    for (size_t i = 0; i < searches.count && report_goes_on(report); i++) {
+        walk_nearby(&walk, ((const struct slice *)searches.items)[i], period, end_at_ms);
+    }
+    list_members(&walk, &nearby);
+    buffer_release(&walk.members);
+    if (nearby.member_count == 0) {
+        return;
+    }
+    struct wave_member *all =
+        arena_alloc(&report->arena, reading->member_count + nearby.member_count, sizeof *all);
+    memcpy(all, reading->members, reading->member_count * sizeof *all);
+    memcpy(all + reading->member_count, nearby.members, nearby.member_count * sizeof *all);
+    reading->members = all;
+    reading->nearby_count = nearby.member_count;
+    reading->has_more_nearby = !walk.is_complete;
 }
 
 /* ---- Keeping it ---- */

@@ -12,11 +12,15 @@
 
 /* Messages that are read. A larger wave is not complete. */
 #define WAVE_MEMBERS_MAX 20000
+/* Messages outside the wave that are read for each search of nearby mail. */
+#define WAVE_NEARBY_MAX 500
 
 struct wave_member {
     /* Its `appliance` is the serial number. */
     struct rpc_wave_message message;
     uint64_t last_ms;
+    /* The MID that it was split or rewritten from, or 0. */
+    uint64_t original_mid;
     struct slice whole_subject;
     /* The address of its From header. */
     struct slice from;
@@ -28,21 +32,27 @@ struct wave_member {
     struct slice reply_to;
     /* Texts. */
     struct codec_list links;
-    /* Texts: the SHA-256 of its files. */
+    /* Sets (wave_set_sort()): its links without wrappers, and the SHA-256 or else the name of each file. */
+    struct codec_list targets;
     struct codec_list files;
+    /* Texts: the first WAVE_EXAMPLES_MAX. */
+    struct codec_list file_names;
     /* Of struct record_result: those that are quarantined, with the response as it was logged. */
     struct codec_list holds;
     bool is_outgoing;
+    /* To at least one recipient. */
+    bool is_delivered;
     /* The search finds it only through a carried link, as in a bulletin that warns of that link. */
     bool is_indirect;
     /* It may have more links and files than its record or a triage holds. */
     bool is_crowded;
-    /* As in struct rpc_held_copy. Set by wave_author_mark(). */
+    /* Set by wave_author_mark() if its headers name another author: as in struct rpc_held_copy, and a text
+     * that is the same for all mail of that author. */
     struct slice other_header;
-    /* Set by wave_likeness_mark(). */
-    bool is_unlike;
-    /* It has the reported mail's new envelope sender, and no other author. */
-    bool is_of_sender;
+    struct slice other_author;
+    /* Set by wave_groups_make(). */
+    struct slice group;
+    bool is_ticked;
 };
 
 struct wave_reading {
@@ -51,6 +61,9 @@ struct wave_reading {
     /* The oldest first. */
     struct wave_member *members;
     size_t member_count;
+    /* So many messages outside the wave follow them in `members`; and there are older ones. */
+    size_t nearby_count;
+    bool has_more_nearby;
 };
 
 /* All lies in the report's arena. It takes up to REPORT_MS_MAX for the messages, and as long for each list,
@@ -60,12 +73,24 @@ struct wave_reading {
 void wave_read(struct report *report, const struct search_plan *plan,
                const struct codec_list *telling, struct wave_reading *out);
 
+/* Add the mail that `searches`, which are texts, find in the period and outside the wave. */
+void wave_read_nearby(struct report *report, struct codec_list searches, struct period period,
+                      struct wave_reading *reading);
+
+/* NULL if the message is not in the wave. */
+const struct wave_member *wave_member_find(const struct wave_reading *reading,
+                                           const struct message_record *record);
+
+/* The order of a wave's messages, for qsort() of struct rpc_wave_message. */
+int wave_message_compare(const void *left, const void *right);
+
+/* A set is a sorted list of texts, each once. */
+void wave_set_sort(struct codec_list *texts);
+bool wave_set_has(struct codec_list set, struct slice text);
+
 /* Whether a record that the search has found matches only through a carried link (protocol/link.h).
  * The target of a wrapper counts as the record's own link. */
 bool wave_match_is_indirect(const struct search_terms *terms, const struct message_record *record);
-
-/* Whether a search by this key can find a link. */
-bool wave_is_link_kind(enum record_key_kind kind);
 
 /* Encode it for a case. Rows are left out at the end of its lists until it has at most `size_max` bytes. */
 MUST_USE struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer *out);

@@ -1,0 +1,22 @@
+/*
+ * What was done about a campaign already, for the answers of report.triage and case.plan.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_CONTAINED_H
+#define SERVER_CONTAINED_H
+
+#include "protocol/wave.h"
+
+struct call;
+
+/* `*out` stays empty if `id` is 0, or the case is gone. It lies in the call's arena. */
+MUST_USE struct status contained_view(struct call *call, uint64_t id, struct rpc_contained *out);
+
+/* Untick the block if the newest of `actions` about its value has listed it at all `gateways`. The actions are
+ * those of store_actions(), so a block that is older than those is offered again, which does no harm. */
+void contained_mark_block(struct arena *arena, struct codec_list actions,
+                          struct codec_list gateways, const struct record_observable *term,
+                          struct rpc_wave_block *block);
+
+#endif

@@ -1,0 +1,203 @@
+/*
+ * Matching a mail with the searches of cases, and joining two waves.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "wave_case.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "affected_links.h"
+#include "base/clock.h"
+#include "protocol/search_results.h"
+
+/* A triage may have used up the report's time, so the cases have their own. */
+#define FINDING_MS 2000
+
+/* ---- Finding ---- */
+
+struct finding {
+    struct store *store;
+    uint64_t id;
+};
+
+static bool has_mail(struct slice stored, const struct message_record *record, struct arena *arena)
+{
+    struct rpc_wave wave;
+    struct search_plan plan;
+    if (failed(codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, arena, &wave)) ||
+        record->start_ms < wave.since_ms || record->start_ms > wave.last_ms + WAVE_CASE_AGE_MS) {
+        return false;
+    }
+    const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY), .value = wave.search};
+    return !failed(search_plan_of(&search, arena, &plan)) &&
+           search_terms_match(&plan.terms, record);
+}
+
+static struct status visit_reported(void *context, const struct message_story *story)
+{
+    struct finding *finding = context;
+    const uint64_t at_ms = story->whole.start_ms;
+    const uint64_t since_ms = at_ms > WAVE_CASE_AGE_MS ? at_ms - WAVE_CASE_AGE_MS : 0;
+    struct status status;
+    uint64_t id = 0;
+    do {
+        struct arena arena = {0};
+        struct slice stored;
+        status = store_case_wave_next(finding->store, &arena, since_ms, &id, &stored);
+        if (!failed(status) && id != 0 && has_mail(stored, &story->whole, &arena)) {
+            finding->id = id;
+        }
+        arena_release(&arena);
+    } while (!failed(status) && id != 0);
+    return status;
+}
+
+uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *reported)
+{
+    char number[sizeof "18446744073709551615"];
+    if (reported->mid == 0 || reported->serial.size == 0 || reported->at_ms == 0) {
+        return 0;
+    }
+    (void)snprintf(number, sizeof number, "%llu", (unsigned long long)reported->mid);
+    /* JSON may have rounded the time to seconds. */
+    const struct rpc_search search = {.key = slice_of("mid"),
+                                      .value = slice_of(number),
+                                      .serial = reported->serial,
+                                      .since_ms = reported->at_ms,
+                                      .until_ms = reported->at_ms + 1000};
+    struct search_plan plan;
+    struct finding finding = {.store = report->store};
+    struct message_finder finder = {.end_at_ms = clock_monotonic_ms() + FINDING_MS,
+                                    .context = &finding,
+                                    .visit = visit_reported};
+    if (!failed(search_plan_of(&search, &report->arena, &plan))) {
+        (void)affected_walk(report, &plan, &finder);
+    }
+    return finding.id;
+}
+
+/* ---- Merging ---- */
+
+struct list_kind {
+    size_t item_size;
+    size_t count_max;
+    int (*compare)(const void *left, const void *right);
+};
+
+/* Append the items of `more` that `list` lacks, as far as there is room. Returns how many it lacked. */
+static size_t unite(struct arena *arena, struct codec_list *list, struct codec_list more,
+                    struct list_kind kind)
+{
+    const size_t size = kind.item_size;
+    const size_t old_count = list->count;
+    char *all = arena_alloc(arena, kind.count_max, size);
+    char *sorted = arena_alloc(arena, kind.count_max, size);
+    size_t lacking_count = 0;
+    if (old_count > 0) {
+        memcpy(all, list->items, old_count * size);
+        memcpy(sorted, all, old_count * size);
+        qsort(sorted, old_count, size, kind.compare);
+    }
+    list->items = all;
+    for (size_t i = 0; i < more.count; i++) {
+        const char *item = (const char *)more.items + i * size;
+        const bool is_lacking = bsearch(item, sorted, old_count, size, kind.compare) == NULL;
+        lacking_count += is_lacking;
+        if (is_lacking && list->count < kind.count_max) {
+            memcpy(all + list->count++ * size, item, size);
+        }
+    }
+    return lacking_count;
+}
+
+static uint64_t greater(uint64_t one, uint64_t other)
+{
+    return one > other ? one : other;
+}
+
+/* For texts, and for structs that begin with their name. */
+static int compare_names(const void *left, const void *right)
+{
+    return slice_compare(*(const struct slice *)left, *(const struct slice *)right);
+}
+_Static_assert(offsetof(struct rpc_wave_person, person) + offsetof(struct rpc_wave_list, list) +
+                       offsetof(struct rpc_triage_guess, code) ==
+                   0,
+               "each begins with its name");
+
+static uint64_t count_people(struct arena *arena, struct codec_list rows)
+{
+    struct slice *names = arena_alloc(arena, rows.count, sizeof *names);
+    struct codec_list set = {names, rows.count};
+    for (size_t i = 0; i < rows.count; i++) {
+        names[i] = ((const struct rpc_wave_person *)rows.items)[i].person;
+    }
+    wave_set_sort(&set);
+    return set.count;
+}
+
+/* The later rows come first, since they have the later counts. */
+static void merge_people(struct arena *arena, struct rpc_wave_list *kept,
+                         const struct rpc_wave_list *later)
+{
+    struct codec_list rows = later->rows;
+    const size_t lacking_count =
+        unite(arena, &rows, kept->rows,
+              (struct list_kind){sizeof(struct rpc_wave_person), WAVE_PEOPLE_MAX, compare_names});
+    kept->rows = rows;
+    kept->cut |= later->cut || rows.count < later->rows.count + lacking_count;
+    kept->people = greater(greater(kept->people, later->people), count_people(arena, rows));
+}
+
+static void merge_lists(struct arena *arena, struct codec_list *kept, struct codec_list later)
+{
+    for (size_t i = 0; i < kept->count; i++) {
+        struct rpc_wave_list *list = (struct rpc_wave_list *)kept->items + i;
+        for (size_t k = 0; k < later.count; k++) {
+            const struct rpc_wave_list *other = (const struct rpc_wave_list *)later.items + k;
+            if (slice_equal(list->list, other->list)) {
+                merge_people(arena, list, other);
+            }
+        }
+    }
+    (void)unite(arena, kept, later,
+                (struct list_kind){sizeof(struct rpc_wave_list), WAVE_LISTS_MAX, compare_names});
+}
+
+/* Where a wave keeps only some of its messages, the counts are the least that is certain. */
+static void merge_messages(struct arena *arena, struct rpc_wave *kept, const struct rpc_wave *later)
+{
+    const size_t old_count = kept->messages.count;
+    const size_t lacking_count = unite(arena, &kept->messages, later->messages,
+                                       (struct list_kind){sizeof(struct rpc_wave_message),
+                                                          WAVE_MESSAGES_MAX, wave_message_compare});
+    struct rpc_wave_message *messages = kept->messages.items;
+    uint64_t held_count = 0;
+    qsort(messages, kept->messages.count, sizeof *messages, wave_message_compare);
+    for (size_t i = 0; i < kept->messages.count; i++) {
+        held_count += messages[i].quarantine_count > 0;
+    }
+    kept->message_count =
+        greater(greater(kept->message_count, later->message_count), old_count + lacking_count);
+    kept->held_count = greater(greater(kept->held_count, later->held_count), held_count);
+}
+
+void wave_case_merge(struct arena *arena, struct rpc_wave *kept, const struct rpc_wave *later)
+{
+    merge_messages(arena, kept, later);
+    merge_lists(arena, &kept->lists, later->lists);
+    (void)unite(arena, &kept->malware, later->malware,
+                (struct list_kind){sizeof(struct slice), TRIAGE_MALWARE_MAX, compare_names});
+    (void)unite(
+        arena, &kept->guesses, later->guesses,
+        (struct list_kind){sizeof(struct rpc_triage_guess), TRIAGE_GUESSES_MAX, compare_names});
+    if (later->first_ms < kept->first_ms) {
+        kept->first_ms = later->first_ms;
+    }
+    kept->last_ms = greater(kept->last_ms, later->last_ms);
+    kept->until_ms = later->until_ms;
+    kept->has_web |= later->has_web;
+    kept->complete = kept->complete && later->complete;
+}

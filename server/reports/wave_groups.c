@@ -1,0 +1,446 @@
+/*
+ * Sorting messages into groups, and describing each.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "wave_groups.h"
+
+#include <openssl/sha.h>
+#include <stdlib.h>
+
+#include "base/hex.h"
+#include "catalogue/groups.h"
+#include "protocol/sender_tag.h"
+#include "public_suffix.h"
+#include "wave_author.h"
+#include "wave_majority.h"
+#include "wave_past.h"
+
+/* Bytes of a digest in a group's id: too many for a sender to make two ids equal. */
+#define ID_SIZE 6
+/* Senders whose past is looked up. Further ones keep groups of their own. */
+#define SENDERS_PROBED_MAX 500
+
+/* In the order of the table. */
+enum section { SECTION_TICKED, SECTION_UNTICKED, SECTION_NEARBY, SECTION_COUNT };
+
+/* A message, and what it is grouped by. */
+struct entry {
+    struct wave_member *member;
+    enum section section;
+    unsigned differences;
+    struct search_choice sender;
+    bool is_new_sender;
+    /* Its group has no room in the table, and joins the others of its section that have none. */
+    bool is_rest;
+    uint8_t digest[SHA256_DIGEST_LENGTH];
+};
+
+struct group {
+    /* The oldest first. */
+    struct entry *entries;
+    size_t count;
+    size_t held_count;
+    bool has_model;
+};
+
+struct table {
+    struct report *report;
+    const struct wave_reading *reading;
+    const struct wave_model *model;
+    bool is_of_search;
+    struct entry *entries;
+    size_t entry_count;
+    struct group *groups;
+    size_t group_count;
+};
+
+/* ---- Sorting ---- */
+
+static int compare_senders(const void *left, const void *right)
+{
+    return slice_compare(((const struct entry *)left)->sender.text,
+                         ((const struct entry *)right)->sender.text);
+}
+
+static void find_new_senders(struct table *table)
+{
+    const struct entry *previous = NULL;
+    size_t probed_count = 0;
+    qsort(table->entries, table->entry_count, sizeof *table->entries, compare_senders);
+    for (size_t i = 0; i < table->entry_count; i++) {
+        struct entry *entry = &table->entries[i];
+        if ((entry->differences & WAVE_OTHER_SENDER) == 0) {
+            continue;
+        }
+        if (previous != NULL && compare_senders(previous, entry) == 0) {
+            entry->is_new_sender = previous->is_new_sender;
+        } else if (probed_count++ < SENDERS_PROBED_MAX) {
+            entry->is_new_sender = wave_past_probe(table->report, entry->sender,
+                                                   table->model->since_ms) == FAMILIARITY_NEW;
+        }
+        previous = entry;
+    }
+}
+
+static void print_sites(const struct wave_member *member, size_t count_max, struct buffer *out)
+{
+    const struct slice *links = member->targets.items;
+    struct slice sites[RECORD_OBSERVABLES_MAX];
+    struct codec_list set = {.items = sites};
+    for (; set.count < member->targets.count && set.count < RECORD_OBSERVABLES_MAX; set.count++) {
+        const struct slice host = record_url_host(links[set.count]);
+        sites[set.count] = host.size > 0 ? public_suffix_site(host) : links[set.count];
+    }
+    wave_set_sort(&set);
+    for (size_t i = 0; i < set.count && i < count_max; i++) {
+        buffer_print(out, "%s%.*s", i > 0 ? ", " : "", SLICE_ARG(sites[i]));
+    }
+    if (set.count > count_max) {
+        buffer_print(out, ", ...");
+    }
+}
+
+static void print_look(const struct entry *entry, struct buffer *key)
+{
+    const struct wave_member *member = entry->member;
+    unsigned differences = entry->differences;
+    if (entry->is_new_sender) {
+        differences &= ~(unsigned)(WAVE_OTHER_SENDER | WAVE_OTHER_HEADER);
+    }
+    buffer_print(key, "%u %d %d %zu\n", differences, entry->is_new_sender, member->is_indirect,
+                 member->files.count);
+    if ((differences & WAVE_OTHER_SENDER) != 0) {
+        buffer_append(key, entry->sender.text.data, entry->sender.text.size);
+    }
+    if ((differences & WAVE_OTHER_HEADER) != 0) {
+        buffer_print(key, "\n%.*s", SLICE_ARG(member->other_author));
+    }
+    buffer_print(key, "\n");
+    print_sites(member, RECORD_OBSERVABLES_MAX, key);
+}
+
+/* Differences are those from the model, so an id must not fit a plan that has another one. */
+static void make_digest(const struct table *table, struct entry *entry)
+{
+    struct buffer key = {0};
+    const struct slice subject = table->model->member->whole_subject;
+    buffer_append(&key, table->model->sender.data, table->model->sender.size);
+    buffer_append(&key, subject.data, subject.size);
+    buffer_print(&key, "\n%d\n", (int)entry->section);
+    if (!entry->is_rest) {
+        print_look(entry, &key);
+    }
+    if (SHA256((const uint8_t *)key.data, key.size, entry->digest) == NULL) {
+        table->report->status = fail(STATUS_NO_MEMORY, "group the messages");
+    }
+    buffer_release(&key);
+}
+
+static int compare_entries(const void *left, const void *right)
+{
+    const struct entry *one = left;
+    const struct entry *other = right;
+    const int order = memcmp(one->digest, other->digest, sizeof one->digest);
+    return order != 0 ? order
+                      : wave_message_compare(&one->member->message, &other->member->message);
+}
+
+static int compare_groups(const void *left, const void *right)
+{
+    const struct group *one = left;
+    const struct group *other = right;
+    const size_t ranks[][2] = {
+        {other->has_model, one->has_model},
+        {one->entries->section, other->entries->section},
+        {one->entries->is_rest, other->entries->is_rest},
+        {other->held_count, one->held_count},
+        {other->count, one->count},
+    };
+    for (size_t i = 0; i < sizeof ranks / sizeof ranks[0]; i++) {
+        if (ranks[i][0] != ranks[i][1]) {
+            return ranks[i][0] < ranks[i][1] ? -1 : 1;
+        }
+    }
+    return compare_entries(one->entries, other->entries);
+}
+
+static void form_groups(struct table *table)
+{
+    struct group *group = NULL;
+    table->group_count = 0;
+    for (size_t i = 0; i < table->entry_count; i++) {
+        make_digest(table, &table->entries[i]);
+    }
+    qsort(table->entries, table->entry_count, sizeof *table->entries, compare_entries);
+    for (size_t i = 0; i < table->entry_count; i++) {
+        struct entry *entry = &table->entries[i];
+        if (group == NULL ||
+            memcmp(group->entries->digest, entry->digest, sizeof entry->digest) != 0) {
+            group = &table->groups[table->group_count++];
+            *group = (struct group){.entries = entry};
+        }
+        group->count++;
+        group->held_count += entry->member->holds.count > 0;
+        group->has_model |= entry->member == table->model->member;
+    }
+    qsort(table->groups, table->group_count, sizeof *table->groups, compare_groups);
+}
+
+static void join_last_groups(struct table *table)
+{
+    for (size_t i = WAVE_GROUPS_MAX - SECTION_COUNT; i < table->group_count; i++) {
+        for (size_t k = 0; k < table->groups[i].count; k++) {
+            table->groups[i].entries[k].is_rest = true;
+        }
+    }
+    form_groups(table);
+}
+
+/* ---- A row ---- */
+
+static void say(const struct table *table, struct rpc_wave_group *row,
+                const struct coded_draft *phrase)
+{
+    if (row->differences.count < WAVE_DIFFERENCES_MAX) {
+        ((struct coded *)row->differences.items)[row->differences.count++] =
+            coded_make(&table->report->arena, phrase);
+    }
+}
+
+static void say_of_model(const struct table *table, struct rpc_wave_group *row)
+{
+    if (!table->model->is_reported) {
+        say(table, row, table->is_of_search ? CODED_GROUP_FIRST() : CODED_GROUP_REPORTED_MISSING());
+        return;
+    }
+    say(table, row, CODED_GROUP_REPORTED());
+    if (table->model->familiarity == FAMILIARITY_KNOWN) {
+        say(table, row, CODED_GROUP_NOTHING_NEW());
+    } else if (table->model->familiarity == FAMILIARITY_UNKNOWN) {
+        say(table, row, CODED_GROUP_PAST_UNKNOWN());
+    }
+}
+
+static void say_of_author(const struct table *table, const struct entry *entry,
+                          struct rpc_wave_group *row)
+{
+    if ((entry->differences & WAVE_OTHER_DIRECTION) != 0) {
+        say(table, row,
+            entry->member->is_outgoing ? CODED_GROUP_OUTGOING() : CODED_GROUP_INCOMING());
+    }
+    if ((entry->differences & WAVE_OTHER_SENDER) != 0) {
+        say(table, row,
+            entry->is_new_sender ? CODED_GROUP_NEW_SENDERS() : CODED_GROUP_OTHER_SENDER());
+    }
+    if ((entry->differences & WAVE_OTHER_HEADER) != 0 && !entry->is_new_sender) {
+        say(table, row, CODED_GROUP_OTHER_HEADER(entry->member->other_header));
+    }
+}
+
+static void say_of_content(const struct table *table, const struct entry *entry,
+                           struct rpc_wave_group *row)
+{
+    const size_t file_count = entry->member->files.count;
+    const size_t own_count = table->model->member->files.count;
+    if ((entry->differences & WAVE_OTHER_SUBJECT) != 0) {
+        say(table, row, CODED_GROUP_OTHER_SUBJECT());
+    }
+    if ((entry->differences & WAVE_OTHER_LINKS) != 0) {
+        struct buffer sites = {0};
+        print_sites(entry->member, WAVE_EXAMPLES_MAX, &sites);
+        say(table, row,
+            sites.size > 0 ? CODED_GROUP_OTHER_LINKS(buffer_slice(&sites))
+                           : CODED_GROUP_NO_LINKS());
+        buffer_release(&sites);
+    }
+    if ((entry->differences & WAVE_OTHER_FILES) != 0) {
+        say(table, row,
+            file_count == own_count ? CODED_GROUP_OTHER_FILES()
+                                    : CODED_GROUP_FILE_COUNT(file_count, own_count));
+    }
+}
+
+static void say_differences(const struct table *table, const struct group *group,
+                            struct rpc_wave_group *row)
+{
+    const struct entry *entry = group->entries;
+    if (row->nearby) {
+        say(table, row,
+            table->reading->has_more_nearby ? CODED_GROUP_NEARBY_CUT() : CODED_GROUP_NEARBY());
+    }
+    if (entry->is_rest) {
+        say(table, row, CODED_GROUP_REST());
+        return;
+    }
+    if (group->has_model) {
+        say_of_model(table, row);
+    }
+    if (entry->member->is_indirect) {
+        say(table, row, CODED_GROUP_INDIRECT());
+    } else if (table->is_of_search && !row->ticked && entry->differences == 0) {
+        say(table, row, CODED_GROUP_NO_MAJORITY());
+    }
+    say_of_author(table, entry, row);
+    say_of_content(table, entry, row);
+    if (row->differences.count == 0) {
+        say_of_model(table, row);
+    }
+}
+
+static void add_example(struct codec_list *examples, struct slice text)
+{
+    struct slice *items = examples->items;
+    for (size_t i = 0; i < examples->count; i++) {
+        if (slice_equal(items[i], text)) {
+            return;
+        }
+    }
+    if (examples->count < WAVE_EXAMPLES_MAX) {
+        items[examples->count++] = text;
+    }
+}
+
+static struct coded tell_history(const struct table *table, struct slice address, uint64_t first_ms)
+{
+    struct report *report = table->report;
+    const uint64_t wave_ms = table->reading->wave.first_ms;
+    const uint64_t before_ms = first_ms < wave_ms ? first_ms : wave_ms;
+    const struct search_choice sender = {RECORD_KEY_SENDER, address};
+    if (address.size == 0 || sender_is_tagged(address) || !search_choice_is_key(&sender)) {
+        return (struct coded){0};
+    }
+    const struct search_count from = wave_past_count(report, sender, before_ms);
+    const struct search_count to =
+        wave_past_count(report, (struct search_choice){RECORD_KEY_RECIPIENT, address}, first_ms);
+    const bool is_exact = from.is_exact && to.is_exact;
+    if (from.count + to.count == 0) {
+        return coded_make(&report->arena,
+                          is_exact ? CODED_GROUP_NO_HISTORY() : CODED_GROUP_PAST_UNKNOWN());
+    }
+    return coded_make(&report->arena, is_exact ? CODED_GROUP_HISTORY(from.count, to.count)
+                                               : CODED_GROUP_HISTORY_LEAST(from.count, to.count));
+}
+
+static struct rpc_wave_group make_row(const struct table *table, const struct group *group)
+{
+    struct arena *arena = &table->report->arena;
+    const struct entry *first = group->entries;
+    char id[2 * ID_SIZE + 1] = "";
+    hex_encode((struct slice){first->digest, ID_SIZE}, id);
+    struct rpc_wave_group row = {
+        .id = arena_copy(arena, slice_of(id)),
+        .ticked = first->section == SECTION_TICKED,
+        .nearby = first->section == SECTION_NEARBY,
+        .reported = group->has_model && table->model->is_reported,
+        .differences.items = arena_alloc(arena, WAVE_DIFFERENCES_MAX, sizeof(struct coded)),
+        .senders.items = arena_alloc(arena, WAVE_EXAMPLES_MAX, sizeof(struct slice)),
+        .subjects.items = arena_alloc(arena, WAVE_EXAMPLES_MAX, sizeof(struct slice)),
+        .messages = group->count,
+        .held = group->held_count,
+    };
+    for (size_t i = 0; i < group->count; i++) {
+        struct wave_member *member = group->entries[i].member;
+        member->group = row.id;
+        row.delivered += member->is_delivered;
+        add_example(&row.senders, sender_strip_batv(member->message.sender));
+        add_example(&row.subjects, member->message.subject);
+    }
+    say_differences(table, group, &row);
+    if (row.senders.count == 1) {
+        row.history = tell_history(table, *(const struct slice *)row.senders.items,
+                                   first->member->message.at_ms);
+    }
+    return row;
+}
+
+/* ---- The table ---- */
+
+/* A rewritten mail is in the wave only as its copy. A program may name the mail by sender and subject. */
+static const struct wave_member *find_reported(const struct wave_reading *reading,
+                                               const struct rpc_triage_member *reported)
+{
+    const struct wave_member *found = NULL;
+    for (size_t i = 0; i < reading->member_count; i++) {
+        const struct wave_member *member = &reading->members[i];
+        const struct rpc_wave_message *message = &member->message;
+        const bool is_at_gateway = slice_equal(message->serial, reported->serial);
+        if (slice_compare_caseless(message->sender,
+                                   slice_cut(reported->sender, WAVE_TEXT_SIZE_MAX)) != 0 ||
+            !slice_equal(member->whole_subject, reported->subject)) {
+            continue;
+        }
+        if (is_at_gateway && message->mid == reported->mid) {
+            return member;
+        }
+        if (found == NULL && member->other_header.size == 0 &&
+            (reported->mid == 0 || (is_at_gateway && member->original_mid == reported->mid))) {
+            found = member;
+        }
+    }
+    return found;
+}
+
+static void choose_model(struct report *report, struct wave_reading *reading,
+                         const struct rpc_triage_member *reported, struct wave_model *model)
+{
+    if (reported != NULL) {
+        wave_author_mark(report, reading, reported);
+        const struct wave_member *found = find_reported(reading, reported);
+        model->is_reported = found != NULL;
+        model->member = found != NULL ? found : reading->members;
+        return;
+    }
+    const struct wave_member *found = wave_majority_tick(report, reading, model->observables);
+    model->member = found != NULL ? found : reading->members;
+    wave_author_mark(report, reading,
+                     &(struct rpc_triage_member){.from = model->member->message.from,
+                                                 .from_domain = model->member->from_domain,
+                                                 .reply_to = model->member->reply_to});
+}
+
+static struct entry make_entry(const struct table *table, struct wave_member *member,
+                               bool is_nearby)
+{
+    const struct wave_model *model = table->model;
+    struct entry entry = {.member = member, .section = SECTION_NEARBY};
+    entry.differences = wave_model_compare(table->report, model, member, &entry.sender);
+    if (is_nearby) {
+        return entry;
+    }
+    if (model->is_reported) {
+        member->is_ticked = entry.differences == 0 && model->familiarity == FAMILIARITY_NEW &&
+                            !member->is_indirect && !model->member->is_indirect;
+    }
+    entry.section = member->is_ticked ? SECTION_TICKED : SECTION_UNTICKED;
+    return entry;
+}
+
+struct codec_list wave_groups_make(struct report *report, struct wave_reading *reading,
+                                   const struct rpc_triage_member *reported,
+                                   struct wave_model *model)
+{
+    const size_t count = reading->member_count + reading->nearby_count;
+    struct table table = {.report = report,
+                          .reading = reading,
+                          .model = model,
+                          .is_of_search = reported == NULL,
+                          .entries = arena_alloc(&report->arena, count, sizeof *table.entries),
+                          .entry_count = count,
+                          .groups = arena_alloc(&report->arena, count, sizeof *table.groups)};
+    choose_model(report, reading, reported, model);
+    wave_model_study(report, reading, model);
+    for (size_t i = 0; i < count; i++) {
+        table.entries[i] = make_entry(&table, &reading->members[i], i >= reading->member_count);
+    }
+    find_new_senders(&table);
+    form_groups(&table);
+    if (table.group_count > WAVE_GROUPS_MAX) {
+        join_last_groups(&table);
+    }
+    struct rpc_wave_group *rows = arena_alloc(&report->arena, table.group_count, sizeof *rows);
+    for (size_t i = 0; i < table.group_count; i++) {
+        rows[i] = make_row(&table, &table.groups[i]);
+    }
+    return (struct codec_list){rows, table.group_count};
+}

@@ -1,0 +1,216 @@
+/*
+ * Studying the model of a wave, and comparing messages with it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "wave_model.h"
+
+#include "protocol/sender_tag.h"
+#include "public_suffix.h"
+#include "triage_links.h"
+#include "wave_past.h"
+
+struct slice wave_model_sender(struct report *report, struct slice sender, bool ignores_tags)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice key;
+    if (!record_key_normalise(RECORD_KEY_SENDER, sender, buffer, &key)) {
+        return sender;
+    }
+    key = arena_copy(&report->arena, key);
+    return ignores_tags ? sender_strip_tag(key) : key;
+}
+
+/* ---- What is new ---- */
+
+struct study {
+    struct report *report;
+    const struct wave_reading *reading;
+    struct wave_model *model;
+};
+
+/* Mail of the period that has a telling value belongs to the wave. Any earlier mail makes another value familiar. */
+static enum familiarity probe(struct study *study, struct search_choice choice, bool tells)
+{
+    struct wave_model *model = study->model;
+    const enum familiarity found = wave_past_probe(
+        study->report, choice, tells ? model->since_ms : study->reading->wave.first_ms);
+    if (found != FAMILIARITY_KNOWN && model->familiarity != FAMILIARITY_NEW) {
+        model->familiarity = found;
+    }
+    return found;
+}
+
+static void study_content(struct study *study, struct search_choice choice, bool tells)
+{
+    const enum familiarity found = probe(study, choice, tells);
+    study->model->new_count += found != FAMILIARITY_KNOWN;
+    study->model->has_telling_content |= tells && found == FAMILIARITY_NEW;
+}
+
+/* An address with a tag is new each time, so its domain stands for it. */
+static void study_sender(struct study *study)
+{
+    const struct slice sender = sender_strip_batv(study->model->member->message.sender);
+    struct search_choice choice = {RECORD_KEY_SENDER, sender};
+    if (sender_is_tagged(sender)) {
+        choice = (struct search_choice){RECORD_KEY_SENDER_DOMAIN, record_address_domain(sender)};
+    }
+    (void)probe(study, choice, false);
+}
+
+static struct slice first_recipient(const struct wave_member *member)
+{
+    const struct codec_list recipients = member->message.recipients;
+    return recipients.count > 0 ? *(const struct slice *)recipients.items : (struct slice){0};
+}
+
+static bool is_in_other_copy(const struct study *study, struct slice link)
+{
+    const struct wave_member *own = study->model->member;
+    for (size_t i = 0; i < study->reading->member_count; i++) {
+        const struct wave_member *other = &study->reading->members[i];
+        if (wave_set_has(other->targets, link) &&
+            slice_equal(other->whole_subject, own->whole_subject) &&
+            !slice_equal(first_recipient(other), first_recipient(own))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_varying(const struct study *study, struct slice link)
+{
+    const struct wave_model *model = study->model;
+    const struct search_choice host = affected_host_choice(record_url_host(link));
+    return wave_past_is_named(model->observables, host.kind == RECORD_KEY_IP ? "ip" : "domain",
+                              host.text) &&
+           !triage_links_is_carrier(link) && !is_in_other_copy(study, link) &&
+           wave_past_probe(study->report, host, model->since_ms) == FAMILIARITY_NEW;
+}
+
+static void study_links(struct study *study)
+{
+    struct wave_model *model = study->model;
+    const struct codec_list links = model->member->targets;
+    struct slice *fixed = arena_alloc(&study->report->arena, links.count, sizeof *fixed);
+    struct slice *hosts = arena_alloc(&study->report->arena, links.count, sizeof *hosts);
+    model->fixed_links.items = fixed;
+    model->varying_hosts.items = hosts;
+    for (size_t i = 0; i < links.count; i++) {
+        const struct slice link = ((const struct slice *)links.items)[i];
+        if (!affected_is_banner(link)) {
+            study_content(study, (struct search_choice){RECORD_KEY_URL, link},
+                          wave_past_is_link_named(model->observables, link));
+        }
+        if (is_varying(study, link)) {
+            hosts[model->varying_hosts.count++] = record_url_host(link);
+        } else {
+            fixed[model->fixed_links.count++] = link;
+        }
+    }
+    wave_set_sort(&model->varying_hosts);
+}
+
+void wave_model_study(struct report *report, const struct wave_reading *reading,
+                      struct wave_model *model)
+{
+    struct study study = {report, reading, model};
+    const struct wave_member *member = model->member;
+    model->familiarity = FAMILIARITY_KNOWN;
+    model->is_partly_logged |= member->is_crowded;
+    model->sender = wave_model_sender(report, member->message.sender, true);
+    study_sender(&study);
+    study_links(&study);
+    for (size_t i = 0; i < member->files.count; i++) {
+        char buffer[RECORD_KEY_SIZE_MAX + 1];
+        struct slice digest;
+        if (record_key_normalise(RECORD_KEY_SHA256, ((const struct slice *)member->files.items)[i],
+                                 buffer, &digest)) {
+            study_content(&study, (struct search_choice){RECORD_KEY_SHA256, digest},
+                          wave_past_is_named(model->observables, "sha256", digest));
+        }
+    }
+}
+
+/* ---- Comparing ---- */
+
+static bool are_sets_equal(struct codec_list one, struct codec_list other)
+{
+    bool is_equal = one.count == other.count;
+    for (size_t i = 0; i < one.count && is_equal; i++) {
+        is_equal = slice_equal(((const struct slice *)one.items)[i],
+                               ((const struct slice *)other.items)[i]);
+    }
+    return is_equal;
+}
+
+static bool has_same_links(const struct wave_model *model, struct codec_list links)
+{
+    struct slice hosts[RECORD_OBSERVABLES_MAX];
+    struct codec_list varying = {.items = hosts};
+    if (links.count != model->member->targets.count || links.count > RECORD_OBSERVABLES_MAX) {
+        return false;
+    }
+    for (size_t i = 0; i < links.count; i++) {
+        const struct slice link = ((const struct slice *)links.items)[i];
+        if (!wave_set_has(model->fixed_links, link)) {
+            hosts[varying.count++] = record_url_host(link);
+        }
+    }
+    const bool has_all_fixed = links.count - varying.count == model->fixed_links.count;
+    wave_set_sort(&varying);
+    return has_all_fixed && are_sets_equal(varying, model->varying_hosts);
+}
+
+static bool is_outside_from(const struct wave_member *member, struct slice domain)
+{
+    const struct slice from =
+        member->from_domain.size > 0 ? member->from_domain : record_address_domain(member->from);
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice key;
+    return domain.size > 0 && record_key_normalise(RECORD_KEY_DOMAIN, from, buffer, &key) &&
+           !slice_equal(public_suffix_site(key), public_suffix_site(domain));
+}
+
+static bool has_same_sender(struct report *report, const struct wave_model *model,
+                            const struct wave_member *member, struct search_choice *out)
+{
+    const struct slice logged = wave_model_sender(report, member->message.sender, false);
+    const struct slice domain = record_address_domain(logged);
+    *out = (struct search_choice){RECORD_KEY_SENDER, sender_strip_batv(logged)};
+    if (is_outside_from(member, domain)) {
+        *out = (struct search_choice){RECORD_KEY_SENDER_DOMAIN, domain};
+        if (model->has_telling_content && !model->is_partly_logged &&
+            slice_equal(domain, record_address_domain(model->sender))) {
+            return true;
+        }
+    }
+    /* Mail without a tag may forge a sender whose real mail has one. */
+    const bool ignores_tags = sender_is_tagged(model->member->message.sender);
+    return slice_equal(ignores_tags ? sender_strip_tag(logged) : logged, model->sender);
+}
+
+unsigned wave_model_compare(struct report *report, const struct wave_model *model,
+                            const struct wave_member *member, struct search_choice *sender)
+{
+    const struct wave_member *own = model->member;
+    const struct {
+        enum wave_difference difference;
+        bool is_same;
+    } rows[] = {
+        {WAVE_OTHER_DIRECTION, member->is_outgoing == own->is_outgoing},
+        {WAVE_OTHER_SENDER, has_same_sender(report, model, member, sender)},
+        {WAVE_OTHER_HEADER, member->other_header.size == 0},
+        {WAVE_OTHER_SUBJECT, slice_equal(member->whole_subject, own->whole_subject)},
+        {WAVE_OTHER_LINKS, has_same_links(model, member->targets)},
+        {WAVE_OTHER_FILES, are_sets_equal(member->files, own->files)},
+    };
+    unsigned differences = 0;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (!rows[i].is_same && member != own) {
+            differences |= rows[i].difference;
+        }
+    }
+    return differences;
+}

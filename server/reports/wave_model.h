@@ -1,0 +1,63 @@
+/*
+ * The message that the others of a wave are compared with, usually the reported one: what is new in it, and how
+ * another message differs from it. On a worker thread.
+ *
+ * Every logged difference counts, except what a mailing changes from copy to copy:
+ *
+ *   - A link that no other copy has counts by its host, if that is new to the site.
+ *   - Beside a new link or file, an envelope sender outside the From domain counts by its domain.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_WAVE_MODEL_H
+#define SERVER_WAVE_MODEL_H
+
+#include "affected_links.h"
+#include "wave_reading.h"
+
+enum wave_difference {
+    WAVE_OTHER_DIRECTION = 1U << 0U,
+    WAVE_OTHER_SENDER = 1U << 1U,
+    WAVE_OTHER_HEADER = 1U << 2U,
+    WAVE_OTHER_SUBJECT = 1U << 3U,
+    WAVE_OTHER_LINKS = 1U << 4U,
+    WAVE_OTHER_FILES = 1U << 5U,
+};
+
+struct wave_model {
+    /* The caller sets these, and zeroes the rest. */
+    const struct wave_member *member;
+    bool is_reported;
+    /* Of struct observable: what tells the wave. It is new if no mail had it before `since_ms`. */
+    struct codec_list observables;
+    uint64_t since_ms;
+    /* The mail may have links or files that its log lacks. */
+    bool is_partly_logged;
+
+    /* FAMILIARITY_NEW if its sender or any link or file is. */
+    enum familiarity familiarity;
+    /* Of its links and files, those that are or may be new. */
+    size_t new_count;
+
+    /* Without a tag. */
+    struct slice sender;
+
+    /* Private. */
+    bool has_telling_content;
+    struct codec_list fixed_links;
+    struct codec_list varying_hosts;
+};
+
+/* Fill in the rest. A failure is the report's. */
+void wave_model_study(struct report *report, const struct wave_reading *reading,
+                      struct wave_model *model);
+
+/* Bits of enum wave_difference, after wave_author_mark(). `*sender` gets the address or domain that the message
+ * is grouped by. */
+unsigned wave_model_compare(struct report *report, const struct wave_model *model,
+                            const struct wave_member *member, struct search_choice *sender);
+
+/* The form in which envelope senders are compared. */
+struct slice wave_model_sender(struct report *report, struct slice sender, bool ignores_tags);
+
+#endif

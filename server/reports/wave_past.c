@@ -1,0 +1,70 @@
+/*
+ * Questions about the mail before a wave.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "wave_past.h"
+
+#include "base/clock.h"
+#include "protocol/observable_table.h"
+
+#define COUNT_READING_MS 300
+
+bool wave_past_is_named(struct codec_list observables, const char *type, struct slice value)
+{
+    const struct observable *all = observables.items;
+    const struct observable_row *row = observable_row_find(slice_of(type));
+    const bool is_domain = strcmp(type, "domain") == 0;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    if (row == NULL || !record_key_normalise(row->form, value, buffer, &value)) {
+        return false;
+    }
+    for (size_t i = 0; i < observables.count; i++) {
+        if (slice_equal(all[i].type, slice_of(type)) &&
+            (slice_equal(all[i].value, value) ||
+             (is_domain && record_is_in_domain(value, all[i].value)))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool wave_past_is_link_named(struct codec_list observables, struct slice link)
+{
+    return wave_past_is_named(observables, "url", link) ||
+           wave_past_is_named(observables, "domain", record_url_host(link));
+}
+
+enum familiarity wave_past_probe(struct report *report, struct search_choice choice,
+                                 uint64_t before_ms)
+{
+    struct arena arena = {0};
+    struct search_choice mail = {RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)};
+    struct search_plan plan = {
+        .terms = {.items = {{.choices = &choice, .count = 1}, {.choices = &mail, .count = 1}},
+                  .count = 2},
+        .period = affected_memory_before(before_ms)};
+    if (choice.text.size == 0 || !search_choice_is_key(&choice)) {
+        return FAMILIARITY_KNOWN;
+    }
+    search_plan_branch(&plan, &arena);
+    const enum familiarity found = affected_probe(report, &plan);
+    arena_release(&arena);
+    return found;
+}
+
+struct search_count wave_past_count(struct report *report, struct search_choice choice,
+                                    uint64_t before_ms)
+{
+    struct arena arena = {0};
+    struct search_plan plan = {.terms = {.items = {{.choices = &choice, .count = 1}}, .count = 1},
+                               .period.until_ms = before_ms,
+                               .counted = slice_of(RECORD_CLASS_MAIL)};
+    struct search_count count = {0};
+    if (!failed(report->status) && clock_monotonic_ms() < report->end_at_ms) {
+        search_plan_branch(&plan, &arena);
+        count = affected_count_earlier(report, &plan, COUNT_READING_MS);
+    }
+    arena_release(&arena);
+    return count;
+}

@@ -1,0 +1,26 @@
+/*
+ * What a plan knows of a sender, link or file: whether the wave is told by it, and whether mail had it before.
+ * On a worker thread.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_WAVE_PAST_H
+#define SERVER_WAVE_PAST_H
+
+#include "affected_links.h"
+
+/* Whether a list of struct observable has the value with this type. A domain includes those below it. */
+bool wave_past_is_named(struct codec_list observables, const char *type, struct slice value);
+
+/* Whether such a list has the link, or a domain of its host. */
+bool wave_past_is_link_named(struct codec_list observables, struct slice link);
+
+/* Whether mail had it in the remembered time before `before_ms`. What is no key, as an empty sender, is known. */
+enum familiarity wave_past_probe(struct report *report, struct search_choice choice,
+                                 uint64_t before_ms);
+
+/* All stored mail with it before that time. */
+struct search_count wave_past_count(struct report *report, struct search_choice choice,
+                                    uint64_t before_ms);
+
+#endif
