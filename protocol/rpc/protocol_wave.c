@@ -132,6 +132,8 @@ static const struct codec_field copy_fields[] = {
     CODEC_OPTIONAL(struct rpc_held_copy, 21, files, CODEC_TEXTS, WAVE_EXAMPLES_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 22, link_count, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 23, file_count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 30, exit_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 31, exit_action, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
 const struct codec rpc_held_copy_codec = CODEC(struct rpc_held_copy, "held_copy", copy_fields);
 

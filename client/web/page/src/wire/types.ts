@@ -589,6 +589,7 @@ export interface Tables {
     freshness: Freshness;
     observables: Observable[];
     malware: string[];
+    contained: Contained;
   };
   triage_member: {
     serial?: string;
@@ -603,6 +604,7 @@ export interface Tables {
     from?: string;
     reply_to?: string;
     from_domain?: string;
+    nearby?: string[];
   };
   triage_feature: {
     kind: string;
@@ -621,6 +623,19 @@ export interface Tables {
   triage_guess: {
     code: string;
     count?: number;
+  };
+  contained: {
+    case: string;
+    title: string;
+    by: string;
+    at: Time;
+    closed: boolean;
+    summary: Coded[];
+  };
+  coded: {
+    code: string;
+    values: CodedValue[];
+    text: string;
   };
   held: {
     places: HeldPlace[];
@@ -1224,6 +1239,7 @@ export interface Tables {
     observables?: Observable[];
     request_id?: string;
     guesses?: TriageGuess[];
+    case?: string;
   };
   wave_plan: {
     wave: Wave;
@@ -1238,6 +1254,10 @@ export interface Tables {
     more_blocks: string[];
     more_telling: boolean;
     no_actions_coded: CodedField;
+    groups: WaveGroup[];
+    nearby_copies: HeldCopy[];
+    contained: Contained;
+    caution: Coded;
   };
   wave: {
     search: string;
@@ -1300,6 +1320,13 @@ export interface Tables {
     also_in: string;
     other_header: string;
     error_coded: CodedField;
+    group: string;
+    sure: boolean;
+    at: Time;
+    links: string[];
+    files: string[];
+    link_count: number;
+    file_count: number;
   };
   quarantine_search: {
     quarantine: string;
@@ -1320,6 +1347,23 @@ export interface Tables {
     unlike: boolean;
     outgoing: boolean;
     refusal_coded: CodedField;
+    listed: Time;
+    reason: Coded;
+  };
+  wave_group: {
+    id: string;
+    messages: number;
+    delivered: number;
+    held: number;
+    ticked: boolean;
+    reported: boolean;
+    nearby: boolean;
+    differences: Coded[];
+    senders: string[];
+    subjects: string[];
+    exit: Time;
+    exit_action: string;
+    history: Coded;
   };
   case_wave: {
     wave: Wave;
@@ -1640,11 +1684,6 @@ export interface Tables {
     recheck_s: number;
     helpdesk: string;
   };
-  coded: {
-    code: string;
-    values: CodedValue[];
-    text: string;
-  };
   access_query: {
     before?: number;
     limit?: number;
@@ -1750,6 +1789,8 @@ export type Triage = Narrowed<'triage'>;
 export type TriageMember = Narrowed<'triage_member'>;
 export type TriageFeature = Narrowed<'triage_feature'>;
 export type TriageGuess = Narrowed<'triage_guess'>;
+export type Contained = Narrowed<'contained'>;
+export type Coded = Narrowed<'coded'>;
 export type Held = Narrowed<'held'>;
 export type HeldPlace = Narrowed<'held_place'>;
 export type HeldReason = Narrowed<'held_reason'>;
@@ -1841,6 +1882,7 @@ export type WavePerson = Narrowed<'wave_person'>;
 export type HeldCopy = Narrowed<'held_copy'>;
 export type QuarantineSearch = Narrowed<'quarantine_search'>;
 export type WaveBlock = Narrowed<'wave_block'>;
+export type WaveGroup = Narrowed<'wave_group'>;
 export type CaseWave = Narrowed<'case_wave'>;
 export type CaseReport = Narrowed<'case_report'>;
 export type CaseObservables = Narrowed<'case_observables'>;
@@ -1884,7 +1926,6 @@ export type QuarantineAct = Narrowed<'quarantine_act'>;
 export type Archive = Narrowed<'archive'>;
 export type Directory = Narrowed<'directory'>;
 export type DirectorySettings = Narrowed<'directory_settings'>;
-export type Coded = Narrowed<'coded'>;
 export type AccessQuery = Narrowed<'access_query'>;
 export type Accesses = Narrowed<'accesses'>;
 export type Access = Narrowed<'access'>;
