@@ -6,7 +6,11 @@
 #ifndef CLI_NOTES_H
 #define CLI_NOTES_H
 
+#include "base/coded.h"
 #include "cli.h"
+
+/* With times in the terminal's zone. */
+extern const struct coded_style cli_notes_style;
 
 /* Say the new notes of an answer. It then has all of the command's, so that the last of several pages speaks for all. */
 void cli_notes_take(struct cli *cli, struct rpc_freshness *freshness);
