@@ -127,7 +127,7 @@ _Static_assert(offsetof(struct rpc_wave_person, person) + offsetof(struct rpc_wa
                    0,
                "each begins with its name");
 
-static uint64_t count_people(struct arena *arena, struct codec_list rows)
+static struct codec_list name_people(struct arena *arena, struct codec_list rows)
 {
     struct slice *names = arena_alloc(arena, rows.count, sizeof *names);
     struct codec_list set = {names, rows.count};
@@ -135,7 +135,23 @@ static uint64_t count_people(struct arena *arena, struct codec_list rows)
         names[i] = ((const struct rpc_wave_person *)rows.items)[i].person;
     }
     wave_set_sort(&set);
-    return set.count;
+    return set;
+}
+
+static void omit_people(struct arena *arena, struct rpc_wave_list *list, struct codec_list names)
+{
+    const struct rpc_wave_person *all = list->rows.items;
+    struct rpc_wave_person *rows = arena_alloc(arena, list->rows.count, sizeof *rows);
+    const size_t named_count = name_people(arena, list->rows).count;
+    size_t count = 0;
+    for (size_t i = 0; i < list->rows.count; i++) {
+        if (!wave_set_has(names, all[i].person)) {
+            rows[count++] = all[i];
+        }
+    }
+    list->rows = (struct codec_list){rows, count};
+    list->people =
+        greater(list->people, named_count) - named_count + name_people(arena, list->rows).count;
 }
 
 /* The later rows come first, since they have the later counts. */
@@ -148,7 +164,30 @@ static void merge_people(struct arena *arena, struct rpc_wave_list *kept,
               (struct list_kind){sizeof(struct rpc_wave_person), WAVE_PEOPLE_MAX, compare_names});
     kept->rows = rows;
     kept->cut |= later->cut || rows.count < later->rows.count + lacking_count;
-    kept->people = greater(greater(kept->people, later->people), count_people(arena, rows));
+    kept->people = greater(greater(kept->people, later->people), name_people(arena, rows).count);
+}
+
+/* The later lists, without "not delivered" for those whom the case has as held: it has deleted their copies. */
+static struct codec_list omit_deleted(struct arena *arena, struct codec_list kept,
+                                      struct codec_list later)
+{
+    struct rpc_wave_list *lists = arena_alloc(arena, later.count, sizeof *lists);
+    struct codec_list held = {0};
+    size_t count = 0;
+    for (size_t i = 0; i < kept.count; i++) {
+        const struct rpc_wave_list *list = (const struct rpc_wave_list *)kept.items + i;
+        if (slice_equal(list->list, slice_of("held"))) {
+            held = name_people(arena, list->rows);
+        }
+    }
+    for (size_t i = 0; i < later.count; i++) {
+        lists[count] = ((const struct rpc_wave_list *)later.items)[i];
+        if (slice_equal(lists[count].list, slice_of("stopped"))) {
+            omit_people(arena, &lists[count], held);
+        }
+        count += lists[count].people > 0;
+    }
+    return (struct codec_list){lists, count};
 }
 
 static void merge_lists(struct arena *arena, struct codec_list *kept, struct codec_list later)
@@ -187,7 +226,7 @@ static void merge_messages(struct arena *arena, struct rpc_wave *kept, const str
 void wave_case_merge(struct arena *arena, struct rpc_wave *kept, const struct rpc_wave *later)
 {
     merge_messages(arena, kept, later);
-    merge_lists(arena, &kept->lists, later->lists);
+    merge_lists(arena, &kept->lists, omit_deleted(arena, kept->lists, later->lists));
     (void)unite(arena, &kept->malware, later->malware,
                 (struct list_kind){sizeof(struct slice), TRIAGE_MALWARE_MAX, compare_names});
     (void)unite(

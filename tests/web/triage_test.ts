@@ -51,7 +51,7 @@ test('triage: a mail dropped on any page shows its wave and people, and stays ou
     assert.deepEqual(stage.mock.mails, [mail()]);
     assert.match(page.url(), /#\/triage$/);
     await page.getByText(/^Found by its Message-ID: Message \d+ on mx\d$/).waitFor();
-    await page.getByText('Guess The logs begin only 5 days earlier').waitFor();
+    await page.getByText('Guess The logs begin less than a week earlier').waitFor();
     await page.getByText('familiar: 290 messages before').waitFor();
     await page.getByText('1 recipient, 1 other visitor').waitFor();
     const clicked = await page.getByRole('region', { name: 'Clicked, and reached the site' }).innerText();
@@ -160,11 +160,26 @@ test('triage: it begins neither with a forward, nor with another message of the 
   });
 });
 
+test('triage: a second report opens with its case, and what was done', async () => {
+  await stage.visit({ who: 'analyst' }, async page => {
+    const summary = [{ text: 'Deleted 3 held copies' }];
+    const contained = { case: '7', title: '<b>Payslip', by: 'ann', at: '2026-05-03T08:30:00Z', summary };
+    await page.route('**/triage', async route => {
+      const response = await route.fetch();
+      await route.fulfill({ response, json: { ...(await response.json()), contained } });
+    });
+    await dropFile(page, mail());
+    const known = page.getByRole('region', { name: /^This campaign is in case 7, opened .* by ann/ });
+    await known.getByText('Deleted 3 held copies').waitFor();
+    assert.match((await known.getByRole('link', { name: '<b>Payslip' }).getAttribute('href')) ?? '', /cases\/7/);
+  });
+});
+
 test('triage: a guess, a mail that is not found and a refusal never show the wave before them', async () => {
   await stage.visit({ who: 'analyst' }, async page => {
     await dropFile(page, mail().replace(/Message-ID.*\n/, ''));
     await page.getByText('Guess The mail was identified without its Message-ID').waitFor();
-    await page.getByText('2 other messages with this subject may belong to the wave.').waitFor();
+    assert.equal(await page.getByText(/may belong|subject.outside/).count(), 0);
     await dropFile(page, 'From: a@b.example\nSubject: <img src=x>\u202e\nMessage-ID: <unknown@b.example>\n');
     await page.getByRole('alert').getByText('Ask for the original as an attachment').waitFor();
     await page.getByText('<img src=x>202E').waitFor();

@@ -8,6 +8,8 @@
 
 #include "appliance_label.h"
 #include "base/clock.h"
+#include "catalogue/groups.h"
+#include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "client/mail_reader.h"
@@ -81,6 +83,25 @@ static bool split(const char *text, struct slice words[TRIAGE_FEATURES_MAX], str
 }
 
 /* ---- The answer ---- */
+
+static void print_contained(struct cli *cli, const struct rpc_contained *known)
+{
+    const struct coded *summary = known->summary.items;
+    if (known->casebook.size == 0) {
+        return;
+    }
+    const struct coded heading = coded_make(
+        &cli->arena, known->closed
+                         ? CODED_CONTAINED_IN_CLOSED(known->casebook, known->at_ms, known->by)
+                         : CODED_CONTAINED_IN(known->casebook, known->at_ms, known->by));
+    print_title(cli, coded_word(&cli->arena, &heading, &cli_notes_style).what);
+    (void)printf("  title    %s\n", output_safe(&cli->arena, known->title));
+    for (size_t i = 0; i < known->summary.count; i++) {
+        (void)printf("  %-8s %s\n", i == 0 ? "actions" : "",
+                     output_safe(&cli->arena, summary[i].text));
+    }
+    (void)putchar('\n');
+}
 
 static void print_mail(struct cli *cli, const struct rpc_triage *triage)
 {
@@ -212,7 +233,7 @@ static void print_guesses(const struct codec_list *guesses)
     for (size_t i = 0; i < guesses->count; i++) {
         struct coded guess;
         if (triage_guess_word(&arena, &items[i], &guess)) {
-            const struct coded_words words = coded_word(&arena, &guess, &(struct coded_style){0});
+            const struct coded_words words = coded_word(&arena, &guess, &cli_notes_style);
             (void)fprintf(stderr, "guess: %.*s%s%.*s\n", SLICE_ARG(words.what),
                           words.help.size > 0 ? " " : "", SLICE_ARG(words.help));
         }
@@ -249,6 +270,7 @@ static int print_triage(struct cli *cli, struct rpc_triage_query *query,
     const struct rpc_affected people = people_of(triage);
     int exit_code = 0;
     if (!cli->csv) {
+        print_contained(cli, &triage->contained);
         (triage->found ? print_mail : print_missing)(cli, triage);
         exit_code = print_features(cli, &triage->features);
     } else if (!triage->found) {

@@ -20,6 +20,7 @@ import { Moment } from '../show/time';
 import { CallError, sendMail, triageLists } from '../wire/call';
 import { saveFile } from '../wire/files';
 import { code, type ReportedMail, type Search, type Triage, type TriageMember, type TriageQuery } from '../wire/types';
+import { codedText } from '../words/coded';
 import { number, t, word } from '../words/words';
 import { AffectedLists } from './affected';
 import { Failed } from './freshness';
@@ -76,6 +77,33 @@ function questionOf(first: Triage, { switched, days }: Choices): TriageQuery {
 }
 
 const messageAddress = ({ mid, serial }: TriageMember) => address('messages', '', { mid: String(mid), serial });
+
+function EarlierCase({ of }: { of: Triage['contained'] }) {
+  if (!of?.case) {
+    return null;
+  }
+  const heading = codedText({
+    code: of.closed ? 'contained_in_closed' : 'contained_in',
+    values: [
+      { name: 'casebook', text: of.case },
+      { name: 'at', at: of.at ?? null },
+      { name: 'by', text: of.by ?? '' },
+    ],
+  });
+  return (
+    <section class="note calm" aria-label={heading}>
+      <div>
+        <b>{heading}</b>{' '}
+        <a href={address('cases', of.case)}>
+          <Foreign text={of.title} max={200} />
+        </a>
+        {of.summary?.map(line => (
+          <p>{codedText(line)}</p>
+        ))}
+      </div>
+    </section>
+  );
+}
 
 function Mail({ of }: { of: Triage }) {
   const mail: ReportedMail = of.mails?.[of.reported ?? 0] ?? {};
@@ -229,6 +257,7 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
         )}
       </div>
       <Failed reply={reply} />
+      <EarlierCase of={triage?.contained} />
       {triage && !triage.found && (
         <div class="note" role="alert">
           <Icon name="warn" />
