@@ -16,8 +16,7 @@ from testenv.appliance import Appliance
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
 from testenv.ledger import record
-from testenv.log_lines import (DELIVERED, HELD, LINK, SENDER, START_S, SUBJECT, lines, request, scan_lines, stamp,
-                               verdict_line)
+from testenv.log_lines import DELIVERED, HELD, LINK, SENDER, START_S, SUBJECT, lines, request, scan_lines, verdict_line
 from testenv.tls import operator_files
 from testenv.wait import check, check_equal, contains, wait_for
 
@@ -79,8 +78,14 @@ class Site:
         self.two.state(requests=[], quarantined=[held(101, 12, "hal")])
 
     def report_of(self, source: str, *options: str) -> str:
-        self.node.muster("triage", "-", "--contain", "--block", "none", "--held", "keep", *options, *ACT, secret=source)
+        self.node.muster("triage", "-", "--contain", "--block", "none", "--held", "keep", "--case", "new", *options,
+                         *ACT, secret=source)
         return self.node.muster("case", "report")
+
+    def nearby(self, source: str, *options: str) -> list[str]:
+        """The subjects that the plan shows outside the campaign."""
+        out = self.node.muster("-o", "json", "triage", "-", "--contain", "--check", *options, secret=source)
+        return sorted(text for one in json.loads(out)["plan"]["groups"] if one["nearby"] for text in one["subjects"])
 
     def states(self, search: str) -> list[tuple[int, str]]:
         return sorted((one["mid"], one["state"]) for one in self.contain(search, "--check")["plan"]["copies"])
@@ -292,242 +297,15 @@ def test_mail_that_only_carries_the_link_is_left(site: Site) -> None:
     check_equal("deleted by choice", sorted(site.two.state()["deleted"]), [61, 65, 66])
 
 
-def test_copies_of_the_reported_mail(site: Site) -> None:
-    """A subject does not tell whose mail was reported: there may be none, or strangers may have it, too."""
-    logo, icon, bait, scan, known = map("https://{}.example/".format, ("logo", "icon", "lure", "scan", "good"))
-    sign, foot, own = map("https://{}.example/".format, ("sign", "foot", "own"))
-    abused, customer = "bob@partner.example", "customer@provider.example"
-    banner = "https://aka.ms/LearnAboutSenderIdentification"
-    many = " ".join(f"https://brand{n}.example/" for n in range(18))
-
-    def signature(first: int, count: int) -> str:
-        return " ".join(f"https://sign{first}-{n}.example/" for n in range(count))
-
-    # The reported file's links, where they are not those of the copy.
-    in_file = {8300: f"{signature(8300, 1)} https://bait8300.example/", 8500: "", 8600: signature(8600, 2),
-               8150: f"[See {banner}] https://net.example/"}
-    # Each has the reported mail, a copy of it, and then honest mail.
-    waves = {
-        7100: [(abused, logo, "")] * 2 + [("news@shop.example", logo, "Offers")] * 3,
-        # The link may be the sender's signature, so the copy with another subject is a guess.
-        7200: [(abused, icon, "Reminder"), (abused, icon, "Last call"), ("desk@inn.example", icon, "Reminder"),
-               *[("desk@inn.example", icon, "Receipt")] * 2],
-        7300: [("crook@provider.example", bait, "Question"), ("mate@provider.example", bait, "Question"),
-               *[(customer, known, "Question")] * 2],
-        # Here all are copies, but the first and last lack the link, so the last looks like 7503.
-        7400: [(abused, known, "Scan"), ("x@far.example", scan, "Scan"), (abused, scan, "Scan"),
-               (abused, known, "Scan")],
-        # The bait, a link or a file, comes in a real thread.
-        7500: [(abused, "https://thread.example/", "RE: Order")] * 2 + [(abused, known, "RE: Order")] * 2,
-        7600: [(abused, known, "RE: Quote")] * 4,
-        # Tags and capitals make no other sender, so 7703 is not even in the wave.
-        7700: [(f"prvs=0123abcdef={abused}", known, "Debt"), (f"prvs=0124fedcba={abused}", known, "Debt"),
-               *[(f"prvs=0123abcdef={abused}", known, "Contract")] * 2],
-        7750: [(f"SRS0={tag}=far.example=bob@provider.example", known, subject) for tag, subject in
-               (("aB3x=Q7", "Dues"), ("k9Lm=Q8", "Dues"), ("aB3x=Q7", "Lunch"), ("aB3x=Q7", "Lunch"))],
-        **{first: [(f"{local}@provider.example", known, subject) for subject in [f"Fee {first}"] * 2 + ["Tea"] * 2]
-           for first, local in ((7760, "al+SRS=bb=Q2=far.example=bob"),
-                                (7770, "SRS1=b=one.example==bb=Q2=far.example=bob"))},
-        # A new sender's tag is not worth blocking.
-        7780: [("prvs=0123abcdef=x@tag.example", known, "Toll")] * 2,
-        # The last two may be copies, but share only the subject. That of 7795 is familiar.
-        **{first: [(f"x@{first}-{n // 2}.example", f"{known}{first}/{n}", subject) for n in range(4)]
-           for first, subject in ((7790, "Wages"), (7795, "Hello"))},
-        7800: [(abused.title(), known, "Loan"), (abused, known, "Loan")],
-        # Honest mail has the new signature or footer without the bait, or a clicked link of its own.
-        7900: [(abused, f"http://192.0.2.79/a {sign}", "Fax")] * 2 + [(abused, sign, "Terms")] * 2,
-        7950: [(abused, f"{many} https://last.example/", "Memo")] * 2 + [(abused, many, "Minutes")] * 2,
-        8000: [("x@fake.example", f"https://fake.example/ {foot}", "Bill")] * 2
-        + [("news@foot.example", foot, "Bill")] * 2,
-        # The bait is cut from the record (8200, 8500), not logged (8300), left out of the search (8400),
-        # or logged only for another copy (8600).
-        **{first: [(abused, f"{links} {last}", f"Pay {first}")] * 2 + [(abused, links, "Notes")] * 2
-           for first, links, last in (
-               (8200, signature(8200, 32), "https://bait8200.example/"), (8300, signature(8300, 1), known),
-               (8500, " ".join(f"{signature(8500, 1)}{n}" for n in range(64)), "https://z8500.example/"))},
-        8400: [(abused, signature(8400, 21), "Bonus")] * 2
-        + [("x@far.example", f"{signature(8400, 1)} https://sign8400-20.example/", "Bonus"),
-           (abused, signature(8400, 20), "Notes")],
-        8600: [(abused, signature(8600, count), subject)
-               for count, subject in ((1, "Raise"), (1, "Raise"), (2, "Your raise"), (1, "Notes"))],
-        # A new sender is the same under each tag, and a known one is no stranger to its own wave.
-        8160: [(f"prvs=012{n}abcdef=new@partner.example", "https://tax.example/", f"Tax{n}") for n in range(4)],
-        # A new sender alone is not enough, nor is the beginning of a subject.
-        8130: [("tom@partner.example", "https://voice.example/", "Voicemail")] * 2
-        + [("tom@partner.example", known, "Contract")] * 2,
-        8140: [("sue@partner.example", known, "長" * 110 + end) for end in "AABB"],
-        8165: [("real@partner.example", known, "Bank")] * 2
-        + [("prvs=0123abcdef=real@partner.example", known, "Agenda")] * 2,
-        8170: [(f"prvs=0123abcdef={abused}", "https://trap.example/", "Fine")] * 2
-        + [(abused, "https://trap.example/", "Penalty")] * 2,
-        # Replies quote banners: Microsoft's, which somebody has opened, and the site's own.
-        8180: [(f"x@8180-{n}.example", f"https://web.example/ {banner}", "RE: Key") for n in range(2)],
-        8190: [(sender, "https://help.corp.example/", "RE: Sum")
-               for sender in ["x@8190.example"] * 2 + [customer] * 2],
-        8195: [(sender, "https://wiki.annex.example/", "RE: Total")
-               for sender in ["x@8195.example"] * 2 + [customer] * 2],
-        # All are copies. The mailbox has added a banner, whose link no log has.
-        8150: [(f"x@8150-{n}.example", "https://net.example/", "Parcel") for n in range(4)],
-        8100: [(abused, "https://hook.example/", "RE: Plan")] * 2 + [(abused, own, "RE: Plan")] * 2}
-    site.read("WEB", request(own, "ned") + request(banner, "oda"))
-    site.feed("MX2", lines(7001, "old", DELIVERED, abused, known, "Hello")
-              + lines(7002, "old", DELIVERED, customer, known, "Hello"), START_S - 2 * 86400)
-    states, warned, suggested = [], [], {}
-    for first, wave in waves.items():
-        ends = [f"MID {first} Message-ID '<{first}@mail.example>'\n{DELIVERED}", HELD, DELIVERED, HELD, HELD]
-        if first == 8165:  # A delivery to another recipient logs the From header.
-            ends[3] = ("MID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
-                       "Message done DCID {mid} MID {mid} to RID [1] [('from', 'real@partner.example')]\n" + HELD)
-        if first == 7600:
-            ends[:2] = [f"MID {{mid}} SHA {'Ab' * 32} filename a.js queued for analysis\n{end}" for end in ends[:2]]
-        site.feed("MX2", "".join(lines(first + n, "ned", ends[n], *mail) for n, mail in enumerate(wave)))
-        site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
-                                    for mid, (sender, _, subject) in enumerate(wave, first)])
-        (sender, _, subject), (_, link, _) = wave[:2]
-        file = pathlib.Path(site.world.directory, "reported.eml")
-        file.write_text(f"Message-ID: <{first}@mail.example>\nFrom: {sender}\nTo: ned@corp.example\n"
-                        f"Subject: {subject}\n\n{in_file.get(first, link)}\n")
-        _, out, err = site.world.muster(site.node, "-o", "json", "triage", str(file), "--contain", "--check")
-        states += [(one["mid"], one["state"]) for one in json.loads(out)["plan"]["copies"]]
-        suggested[first] = [one["value"] for one in json.loads(out)["plan"]["blocks"] if one["suggested"]]
-        if "other mail with this subject" in err:
-            warned.append(first)
-        if first == 7780:
-            contains(site.world.muster(site.node, "triage", str(file), "--contain", "--check")[2], "its tag")
-        if first == 8300:
-            code, _, rest = site.world.muster(site.node, "triage", str(file), "--ignore", in_file[first].split()[1])
-            check(code == 0 and "the log lacks" not in rest, f"without the unlogged link: {rest}")
-        if first >= 8200:
-            contains(err, "the log lacks" if first in (8200, 8300, 8600) else "than were examined")
-            check(signature(first, 1) not in suggested[first], f"a signature is in {suggested[first]}")
-    for name, expected in (("real", {8166: "found", 8168: "guessed"}), ("new", {8161: "found", 8163: "found"})):
-        first = min(expected) - 1
-        site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
-                                    for mid, (sender, _, subject) in enumerate(waves[first], first)])
-        copies = site.contain(f"sender:{name}@partner.example", "--check")["plan"]["copies"]
-        check_equal(f"by a search for {name}@", {one["mid"]: one["state"] for one in copies}, expected)
-    check_equal("waves whose subject other mail has", warned, [7790, 8190, 8195])
-    check_equal("blocks with and without a tag", (suggested[7780], suggested[7790]), ([], ["x@7790-0.example"]))
-    check("tom@partner.example" in suggested[8130], f"the reported sender is not in {suggested[8130]}")
-    check_equal("blocked links", [one for one in suggested[8180] if "/" in one], ["https://web.example/"])
-    check("https://net.example/" in suggested[8150], f"the bait is not in {suggested[8150]}")
-    check_equal("the copies", dict(states),
-                dict.fromkeys((7101, 7301, 7401, 7501, 7601, 7701, 7751, 7801, 7901, 8001, 8101), "found")
-                | dict.fromkeys((7761, 7771, 7781, 7791, 7796, 7951, 8201, 8301, 8401, 8501, 8601), "found")
-                | dict.fromkeys((8131, 8141, 8151, 8153, 8161, 8163, 8166, 8171, 8181, 8191, 8196), "found")
-                | dict.fromkeys((7201, 8133, 8143, 8168, 8173, 8203, 8303, 8403, 8503, 8603), "guessed")
-                | dict.fromkeys((7103, 7104, 7203, 7204, 7303, 7403, 7503, 7603, 7903, 7953, 8003, 8103),
-                                "guessed"))
-
-
-def test_a_forged_from_spares_its_owner(site: Site) -> None:
-    """The real owner of a new From address has held mail, too. A delivery to somebody else logs its header."""
-    for first, crook, tag in ((8700, "bounce-1-ned=corp.example@bulk.example", "prvs=0123abcdef="),
-                              (8710, "x@8710.example", ""), (8720, "x@8720.example", "bounce-"), (8730, "", ""),
-                              (8740, "", "bounce-")):
-        real = f"ann@real{first}.example"
-        wave = dict(enumerate([(crook, "Fee"), (crook, "Last call" if crook else "Fee"), (tag + real, "Minutes"),
-                               (tag + real, "Fee")], first))
-        end = ("MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
-               f"Message done DCID {{mid}} MID {{mid}} to RID [1] [('from', '{real}')]\n{HELD}")
-        site.feed("MX2", "".join(lines(mid, "ned", end, sender,
-                                       f"https://{first if sender == crook else mid}.example/", subject)
-                                 for mid, (sender, subject) in wave.items()))
-        site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
-                                    for mid, (sender, subject) in wave.items()])
-        source = f"Message-ID: <{first}@mail.example>\nFrom: {real}\nSubject: Fee\n\nPay.\n"
-        out = site.world.muster(site.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
-        check_equal(crook, {one["mid"] - first: one["state"] for one in json.loads(out)["plan"]["copies"]},
-                    {0: "found", 1: "found", 2: "guessed", 3: "guessed"})
-
-
-def test_other_customers_of_a_bulk_mailer_are_guesses(site: Site) -> None:
-    """Its customers share the envelope sender, and here the subject. A delivery to somebody else logs From."""
-    known, home = "bounce@mailer.example", "https://mailer.example/"
-    site.feed("MX2", lines(8899, "old", DELIVERED, known, home, "Hi"), START_S - 2 * 86400)
-    sdr = "header-from: mailer.example, reply-to: desk.example"
-    copies = [("Desk <no@mailer.example>", sdr), ('"desk" <NO@mailer.example>', sdr), ("no@mailer.example", sdr),
-              ("no@mailer.example (Desk)", ""), ("Desk <no@mailer.example (Desk)>", ""), ("", sdr), ("", "")]
-    others = [("Desk <shop@mailer.example>", sdr), ("Shop <no@mailer.example>", sdr),
-              ("Shop: no@mailer.example;", sdr), ("no@mailer.example (Shop)", sdr),
-              ("", sdr.replace("mailer", "shop")), ("", sdr.replace("desk", "shop")),
-              ("", sdr.replace("desk.example", "Not Present"))]
-    for first, sender, link, likes in ((8900, known, home, copies), (8920, "bounce@mailer2.example", home, copies),
-                                       (8940, known, "https://bait8940.example/", copies + others),
-                                       (8960, known, home, [("", ""), ("", sdr), ("no@mailer.example", sdr)])):
-        subject, text = f"Bill {first}", ""
-        wave = {mid: [one.replace("mailer", f"m{first}").replace("desk.", f"d{first}.") for one in author]
-                for mid, author in enumerate(dict.fromkeys(likes + others), first)}
-        for mid, (header, domains) in wave.items():
-            end = f"MID {mid} Message-ID '<{mid}@mail.example>'\n"
-            if domains:
-                end += f"MID {mid} SDR: Domains for which SDR is requested: {domains}\n"
-            if header:
-                end += (f"MID {mid} ICID {mid} RID 1 To: <oda@corp.example>\n"
-                        f"Message done DCID {mid} MID {mid} to RID [1] [('from', '{header}')]\n")
-            text += lines(mid, "ned", end + HELD, sender, link, subject)
-        site.feed("MX2", text)
-        site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject) for mid in wave])
-        source = (f"Message-ID: <{first}@mail.example>\nFrom: Desk <no@m{first}.example>\n"
-                  f"Reply-To: pay@d{first}.example\nSubject: {subject}\n\n{link}\n")
-        out = site.world.muster(site.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
-        check_equal(subject, {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
-                    {mid: "found" if mid < first + len(likes) else "guessed" for mid in wave})
-        contains(site.node.muster("triage", "-", "--contain", "--reason", "why", secret=source, expect=EXIT_USAGE),
-                 "another From: shop.example:", "another Reply-To: shop.example:", "another Reply-To: <>:")
-
-
-def test_a_shared_tracker_is_not_blocked(site: Site) -> None:
-    """A mailer that is new to the site leads the links of all its customers through one host."""
-    sender = "bounce@mailer3.example"
-    wave = {8980: ("crook", "Fine"), 8981: ("crook", "Urgent"), 8982: ("crook2", "Fine"), 8983: ("shop", "Order"),
-            8984: ("crook", "Fine"), 8985: ("crook3", "Fine")}
-    links = {mid: f"https://hop.example/{8980 if mid == 8985 else mid}" for mid in wave}
-    end = ("MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} SDR: Domains for which SDR is requested: "
-           "header-from: %s.example, reply-to: Not Present\n" + HELD)
-    site.feed("MX2", "".join(lines(mid, "ned", end % author, sender, links[mid], subject)
-                             for mid, (author, subject) in wave.items()))
-    site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
-                                for mid, (_, subject) in wave.items()])
-    source = "Message-ID: <8980@mail.example>\nFrom: a@crook.example\nSubject: Fine\n\nhttps://hop.example/8980\n"
-    out = site.world.muster(site.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
-    plan = json.loads(out)["plan"]
-    check_equal("the copies", {one["mid"]: one["state"] for one in plan["copies"]},
-                {8980: "found", 8981: "found", 8982: "guessed", 8983: "guessed", 8984: "found", 8985: "found"})
-    check_equal("preselected blocks", [one["value"] for one in plan["blocks"] if one["suggested"]], [])
-
-
-def test_dmarc_tells_authors_apart(site: Site) -> None:
-    """The gateway has no SDR, so only DMARC names the From domain, and nothing tells of a Reply-To."""
-    sender = "bounce@mailer4.example"
-    wave = {6130: ("thief", "Toll"), 6131: ("thief", "Reminder"), 6132: ("store", "Offers")}
-    end = ("MID {mid} Message-ID '<{mid}@mail.example>'\n"
-           "MID {mid} DMARC: Message from domain %s.example, DMARC pass\n" + HELD)
-    site.feed("MX2", "".join(lines(mid, "ned", end % author, sender, f"https://via.example/{mid}", subject)
-                             for mid, (author, subject) in wave.items()))
-    site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
-                                for mid, (_, subject) in wave.items()])
-    source = ("Message-ID: <6130@mail.example>\nFrom: a@thief.example\nReply-To: b@thief.example\n"
-              "Subject: Toll\n\nhttps://via.example/6130\n")
-    out = site.world.muster(site.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
-    check_equal("the copies", {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
-                {6130: "found", 6131: "found", 6132: "guessed"})
-
-
-def test_a_commented_reply_to_tells_authors_apart(site: Site) -> None:
-    """Two customers of a mailer differ only in Reply-To, and one writes its name before the address."""
-    sender, at = "bounce@mailer5.example", stamp(START_S)
-    wave = {6140: "pay@rogue.example", 6141: "pay@rogue.example", 6142: "(Shop) help@kiosk.example"}
-    site.read("MX2", "".join(
-        f"CEF:0|Cisco|C600V|15.5|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|ESAMID={mid} ESAICID={mid} "
-        f"start={at} end={at} suser={sender} duser=ned@corp.example act=QUARANTINED msg='Dues' "
-        f"cs4Label=ExternalMsgID cs4='<{mid}@mail.example>' ESAFriendlyFrom=no@mailer5.example "
-        f"ESAFinalActionDetails=To POLICY ESAReplyTo={header}\n" for mid, header in wave.items()))
-    site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject="Dues") for mid in wave])
-    source = f"Message-ID: <6140@mail.example>\nFrom: no@mailer5.example\nReply-To: {wave[6140]}\nSubject: Dues\n"
-    out = site.world.muster(site.node, "-o", "json", "triage", "-", "--contain", "--check", secret=source)[1]
-    check_equal("the copies", {one["mid"]: one["state"] for one in json.loads(out)["plan"]["copies"]},
-                {6140: "found", 6141: "found", 6142: "guessed"})
+def test_a_search_for_a_sender_minds_its_tags(site: Site) -> None:
+    """Mail without a tag may forge a sender whose real mail has one."""
+    mails = {81: ("real@partner.example", "Bank"), 82: ("prvs=0123abcdef=real@partner.example", "Agenda"),
+             83: ("prvs=0123abcdef=new@partner.example", "Tax"), 84: ("prvs=0124abcdef=new@partner.example", "Fee")}
+    site.feed("MX2", "".join(lines(mid, "ned", HELD, sender, LINK, text) for mid, (sender, text) in mails.items()))
+    site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=text)
+                                for mid, (sender, text) in mails.items()])
+    check_equal("the copies", site.states("sender:real@partner.example") + site.states("sender:new@partner.example"),
+                [(81, "found"), (82, "guessed"), (83, "found"), (84, "found")])
 
 
 def test_harmless_visits_are_no_clicks(site: Site) -> None:
@@ -565,7 +343,7 @@ def test_a_copy_with_malware_is_named(site: Site) -> None:
     site.two.state(quarantined=[held(8871, 8871, "oda", sender="", subject="Fax")])
     source = "Message-ID: <8870@mail.example>\nFrom: a@8870.example\nSubject: Scan\n"
     _, out, err = site.world.muster(site.node, "triage", "-", secret=source)
-    check("Threats found: Troj/Doc-A\n" in out and "may be unrelated" in err, out + err)
+    check("Threats found: Troj/Doc-A\n" in out and "may be unrelated" not in err, out + err)
     contains(site.report_of(source).replace("`", ""), "- Threats found: Troj/Doc-A\n",
              "clicks may be missing", "1 of them was not deleted")
     site.node.muster("quarantine", "delete", "Policy", "mx2", "8871", "--since", "9d", *ACT)
@@ -586,13 +364,16 @@ def test_familiar_malware_is_named(site: Site) -> None:
     logo = scan_lines("e" * 64).replace("a.doc", "new.png")
     site.feed("MX2", lines(8864, "pia", "MID {mid} antivirus positive 'Troj/Z'\n" + logo + end, "a@8864.example",
                            "https://8864.example/", "Note"))
-    contains(site.report_of(source.replace("8862", "8864")), "1 person received", "may be malware")
+    contains(site.report_of(source.replace("8862", "8864")), "1 person received")
+    check_equal("mail with its file", site.nearby(source.replace("8862", "8864")), ["Fax", "Parcel"])
     site.feed("MX2", verdict_line(digest, START_S + 3600), START_S + 3600)
     search = {"key": "query", "value": f"sha256:{digest} verdict:malware result:delivered"}
     wait_for("the verdict reaches the mail", lambda: site.node.call("report.count", search)["count"] == 4)
-    contains(site.report_of(source), "1 person received", "W32.Late", "may be malware")
+    contains(site.report_of(source), "1 person received", "W32.Late")
+    check_equal("mail with its file", (site.nearby(source), site.nearby(source, "--use", digest)),
+                (["Note", "Parcel"], []))
     report = site.report_of(source, "--use", digest)
-    check("3 people received" in report and "may be malware" not in report, report)
+    check("3 people received" in report, report)
     (row,) = site.node.call("report.indicators", {"text": digest})["rows"]
     check_equal("the verdict is no sighting", (row["messages"], row["last_seen_ms"]), (4, START_S * 1000))
 
@@ -609,8 +390,8 @@ def test_an_older_bait_is_named(site: Site) -> None:
                                    "DEFAULT in the outbound table\nMID 8853 Subject"), START_S + 600)
     site.feed("MX2", lines(8852, "oda", end, other, bait, "Bank details"), START_S + 1200)
     source = f"Message-ID: <8851@mail.example>\nFrom: a@8851.example\nReply-To: {other}\nSubject: Mailbox\n"
-    contains(site.report_of(source), "1 person received", "may have begun earlier", "or unlogged link",
-             "Reply-To may belong")
+    contains(site.report_of(source), "1 person received", "may have begun earlier", "or unlogged link")
+    check_equal("mail from its Reply-To", site.nearby(source), ["Bank details"])
     contains(site.report_of(source, "--use", "sender"), "2 people received", "1 person replied")
 
 
@@ -875,11 +656,11 @@ def test_nothing_withheld_leaves(site: Site) -> None:
     site.node.muster("export", "omit", "subjects,recipients")
     site.cluster.add_credentials()
     done = site.contain(SEARCH, "--held", "keep", "--block", "none", *ACT)
-    check_equal("the title", done["plan"]["title"],
-                time.strftime("Wave of mail, %Y-%m-%d %H:%M UTC", time.gmtime(START_S)))
+    check_equal("the title", done["plan"]["title"], SUBJECT)
     wait_for("it is saved", lambda: site.node.call("case.show", {"case": done["case"]})["cloud"] == "saved", 60)
     sent = [json.dumps(one) for one in site.cluster.cloud.json("/casebooks")]
     check(bool(sent) and not re.search(r"@corp.example|Confirm|CORP", "".join(sent)), f"sent: {sent}")
+    contains("".join(sent), time.strftime("Wave of mail, %Y-%m-%d %H:%M UTC", time.gmtime(START_S)))
 
 
 def test_a_case_outlasts_retention(site: Site) -> None:

@@ -599,7 +599,7 @@ def test_containing_makes_a_case(analyst: Analyst) -> None:
                 (people(answer), sorted(one["value"] for one in answer["observables"])),
                 ({"received": {"domain", "lea"}}, ["a@visited.test", "bait9.test"]))
     analyst.run(REPORTED, "--ignore", "host", "--contain", "--held", "keep", "--block", "none", "--reason", "Phishing",
-                "--yes")
+                "--case", "new", "--yes")
     check("Clicked, and reached the site: 1" in analyst.node.muster("case", "report"), "a host that is switched off")
     for name in ("footer", "ticket", "pixel", "days", "bulk"):
         analyst.run(staged(name), "--contain", "--held", "keep", "--block", "none", "--reason", "Phishing", "--yes")
