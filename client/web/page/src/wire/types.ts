@@ -589,6 +589,7 @@ export interface Tables {
     freshness: Freshness;
     observables: Observable[];
     malware: string[];
+    contained: Contained;
   };
   triage_member: {
     serial?: string;
@@ -603,6 +604,7 @@ export interface Tables {
     from?: string;
     reply_to?: string;
     from_domain?: string;
+    nearby?: string[];
   };
   triage_feature: {
     kind: string;
@@ -621,6 +623,19 @@ export interface Tables {
   triage_guess: {
     code: string;
     count?: number;
+  };
+  contained: {
+    case: string;
+    title: string;
+    by: string;
+    at: Time;
+    closed: boolean;
+    summary: Coded[];
+  };
+  coded: {
+    code: string;
+    values: CodedValue[];
+    text: string;
   };
   held: {
     places: HeldPlace[];
@@ -1226,6 +1241,7 @@ export interface Tables {
     observables?: Observable[];
     request_id?: string;
     guesses?: TriageGuess[];
+    case?: string;
   };
   wave_plan: {
     wave: Wave;
@@ -1240,6 +1256,10 @@ export interface Tables {
     more_blocks: string[];
     more_telling: boolean;
     no_actions_coded: CodedField;
+    groups: WaveGroup[];
+    nearby_copies: HeldCopy[];
+    contained: Contained;
+    caution: Coded;
   };
   wave: {
     search: string;
@@ -1302,8 +1322,13 @@ export interface Tables {
     also_in: string;
     other_header: string;
     error_coded: CodedField;
-    exit: Time;
-    exit_action: string;
+    group: string;
+    sure: boolean;
+    at: Time;
+    links: string[];
+    files: string[];
+    link_count: number;
+    file_count: number;
   };
   quarantine_search: {
     quarantine: string;
@@ -1324,6 +1349,23 @@ export interface Tables {
     unlike: boolean;
     outgoing: boolean;
     refusal_coded: CodedField;
+    listed: Time;
+    reason: Coded;
+  };
+  wave_group: {
+    id: string;
+    messages: number;
+    delivered: number;
+    held: number;
+    ticked: boolean;
+    reported: boolean;
+    nearby: boolean;
+    differences: Coded[];
+    senders: string[];
+    subjects: string[];
+    exit: Time;
+    exit_action: string;
+    history: Coded;
   };
   case_wave: {
     wave: Wave;
@@ -1600,16 +1642,6 @@ export interface Tables {
     serial: string;
     gateway: string;
     from_header: boolean;
-    exit: Time;
-  };
-  quarantine_copy: {
-    search: QuarantineSearch;
-    id: number;
-    generation: number;
-  };
-  quarantine_headers: {
-    headers: string;
-    cut: boolean;
   };
   quarantine_act: {
     search: QuarantineSearch;
@@ -1686,11 +1718,6 @@ export interface Tables {
     viewers: string;
     recheck_s: number;
     helpdesk: string;
-  };
-  coded: {
-    code: string;
-    values: CodedValue[];
-    text: string;
   };
   access_query: {
     before?: number;
@@ -1797,6 +1824,8 @@ export type Triage = Narrowed<'triage'>;
 export type TriageMember = Narrowed<'triage_member'>;
 export type TriageFeature = Narrowed<'triage_feature'>;
 export type TriageGuess = Narrowed<'triage_guess'>;
+export type Contained = Narrowed<'contained'>;
+export type Coded = Narrowed<'coded'>;
 export type Held = Narrowed<'held'>;
 export type HeldPlace = Narrowed<'held_place'>;
 export type HeldReason = Narrowed<'held_reason'>;
@@ -1888,6 +1917,7 @@ export type WavePerson = Narrowed<'wave_person'>;
 export type HeldCopy = Narrowed<'held_copy'>;
 export type QuarantineSearch = Narrowed<'quarantine_search'>;
 export type WaveBlock = Narrowed<'wave_block'>;
+export type WaveGroup = Narrowed<'wave_group'>;
 export type CaseWave = Narrowed<'case_wave'>;
 export type CaseReport = Narrowed<'case_report'>;
 export type CaseObservables = Narrowed<'case_observables'>;
@@ -1927,8 +1957,6 @@ export type DictionaryTerms = Narrowed<'dictionary_terms'>;
 export type DictionaryTerm = Narrowed<'dictionary_term'>;
 export type QuarantineMessages = Narrowed<'quarantine_messages'>;
 export type QuarantineMessage = Narrowed<'quarantine_message'>;
-export type QuarantineCopy = Narrowed<'quarantine_copy'>;
-export type QuarantineHeaders = Narrowed<'quarantine_headers'>;
 export type QuarantineAct = Narrowed<'quarantine_act'>;
 export type RemedyBatch = Narrowed<'remedy_batch'>;
 export type RemedyItem = Narrowed<'remedy_item'>;
@@ -1937,7 +1965,6 @@ export type RemedyQuery = Narrowed<'remedy_query'>;
 export type Archive = Narrowed<'archive'>;
 export type Directory = Narrowed<'directory'>;
 export type DirectorySettings = Narrowed<'directory_settings'>;
-export type Coded = Narrowed<'coded'>;
 export type AccessQuery = Narrowed<'access_query'>;
 export type Accesses = Narrowed<'accesses'>;
 export type Access = Narrowed<'access'>;
@@ -2053,7 +2080,6 @@ export interface Methods {
   'dictionary.remove': [DictionaryChange, PivotAnswer];
   'dictionary.show': [Name, DictionaryTerms];
   'quarantine.search': [QuarantineSearch, QuarantineMessages];
-  'quarantine.headers': [QuarantineCopy, QuarantineHeaders];
   'quarantine.release': [QuarantineAct, PivotAnswer];
   'quarantine.delete': [QuarantineAct, PivotAnswer];
   'remedy.start': [RemedyBatch, RemedyProgress];
@@ -2131,7 +2157,6 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'dictionary.remove': 'operator',
   'dictionary.show': 'operator',
   'quarantine.search': 'operator',
-  'quarantine.headers': 'operator',
   'quarantine.release': 'operator',
   'quarantine.delete': 'operator',
   'remedy.start': 'operator',
