@@ -160,6 +160,12 @@ static uint64_t bits_of_choice(const struct message_record *message,
     if (is_split(choice)) {
         return DISPOSITION_BIT(MESSAGE_SPLIT);
     }
+    if (is_choice(choice, RECORD_KEY_DISPOSITION, "deleted")) {
+        return DISPOSITION_BIT(MESSAGE_DROPPED);
+    }
+    if (is_choice(choice, RECORD_KEY_DISPOSITION, "released")) {
+        return DISPOSITION_BIT(MESSAGE_FINISHED);
+    }
     if (choice->kind == RECORD_KEY_DISPOSITION &&
         message_disposition_parse(choice->text, &disposition) && disposition != MESSAGE_PARTIAL) {
         return DISPOSITION_BIT(disposition);

@@ -7,6 +7,7 @@
 
 #include "network.h"
 #include "protocol/header_address.h"
+#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/sender_tag.h"
 #include "record_derived.h"
@@ -131,6 +132,16 @@ static bool is_whole_address(enum record_key_kind kind, struct slice text)
     return record_key_normalise(kind, text, room, &value);
 }
 
+/* Some results that lists show share their key with others. */
+static bool answers_result(const struct message_record *record, struct slice text)
+{
+    if (slice_equal(text, slice_of(MESSAGE_DELETED)) ||
+        slice_equal(text, slice_of(MESSAGE_RELEASED))) {
+        return message_has_left_by(record, text);
+    }
+    return !slice_equal(text, slice_of("rewritten")) || message_was_rewritten(record);
+}
+
 bool record_answers(const struct message_record *record, enum record_key_kind kind,
                     struct slice text)
 {
@@ -142,7 +153,7 @@ bool record_answers(const struct message_record *record, enum record_key_kind ki
                has_words(record->request.url, text) || has_words(header_name(record->from), text);
     }
     if (kind == RECORD_KEY_DISPOSITION) {
-        return !slice_equal(text, slice_of("rewritten")) || message_was_rewritten(record);
+        return answers_result(record, text);
     }
     if (kind == RECORD_KEY_EXTENSION) {
         return answers_extension(record, text);

@@ -834,9 +834,10 @@ static void collect_outcome_asked(struct collector *to, struct slice text)
         enum message_disposition stored;
         bool is_web;
     } rows[] = {
-        {"allowed", MESSAGE_DELIVERED, true}, {"blocked", MESSAGE_DROPPED, true},
-        {"denied", MESSAGE_REJECTED, true},   {"partly delivered", MESSAGE_PARTIAL, false},
-        {"rewritten", MESSAGE_SPLIT, false},
+        {"allowed", MESSAGE_DELIVERED, true},  {"blocked", MESSAGE_DROPPED, true},
+        {"denied", MESSAGE_REJECTED, true},    {"partly delivered", MESSAGE_PARTIAL, false},
+        {"rewritten", MESSAGE_SPLIT, false},   {"deleted", MESSAGE_DROPPED, false},
+        {"released", MESSAGE_FINISHED, false},
     };
     enum message_disposition disposition;
     if (message_disposition_parse(text, &disposition)) {
