@@ -23,6 +23,14 @@ static const struct codec_field id_fields[] = {
 };
 const struct codec rpc_case_id_codec = CODEC(struct rpc_case_id, "case_id", id_fields);
 
+static const struct codec_field report_query_fields[] = {
+    CASE_OPTIONAL(struct rpc_case_report_query, 1),
+    REQUEST_ID(struct rpc_case_report_query, 2),
+    CODEC_OPTIONAL(struct rpc_case_report_query, 3, language, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+};
+const struct codec rpc_case_report_query_codec =
+    CODEC(struct rpc_case_report_query, "case_report_query", report_query_fields);
+
 /* ---- Changes ---- */
 
 static const struct codec_field new_fields[] = {

@@ -193,6 +193,12 @@ static void describe_case(struct note *note, const void *params)
     add(note, slice_of("case"), id->casebook.size > 0 ? id->casebook : slice_of("current"));
 }
 
+static void describe_case_report(struct note *note, const void *params)
+{
+    const struct rpc_case_report_query *query = params;
+    describe_case(note, &(struct rpc_case_id){.casebook = query->casebook});
+}
+
 static void describe_alerts(struct note *note, const void *params)
 {
     const struct rpc_alert_query *query = params;
@@ -256,7 +262,7 @@ struct access_row {
 #define ACCESS_ALERT "report", describe_alert
 #define ACCESS_WAVE "report", describe_wave
 #define ACCESS_CASE "report", describe_case
-#define ACCESS_CASE_FILE "download", describe_case
+#define ACCESS_CASE_FILE "download", describe_case_report
 #define ACCESS_INDICATORS "search", describe_indicators
 #define ACCESS_RELAY "relay", describe_relay
 #define ACCESS_REVIEW "review", describe_review

@@ -18,6 +18,7 @@
 #define RPC_CASE_NOTES_MAX 200
 #define RPC_CASE_ACTIVITY_MAX 50
 #define RPC_CASE_RELATED_MAX 20
+#define CASE_SUMMARY_MAX 16 /* Lines that sum up its actions. */
 #define RPC_CASE_DAYS 7
 #define RPC_CASE_HOLDERS_MAX 128
 #define RPC_TITLE_SIZE_MAX 3072     /* 1,024 UTF-16 units, as the cloud counts. */
@@ -48,6 +49,15 @@ struct rpc_case_id {
     struct slice request_id;
 };
 extern const struct codec rpc_case_id_codec;
+
+struct rpc_case_report_query {
+    /* Both as in struct rpc_case_id. */
+    struct slice casebook;
+    struct slice request_id;
+    /* "en" or "ja"; empty is English. */
+    struct slice language;
+};
+extern const struct codec rpc_case_report_query_codec;
 
 /* ---- Changes ---- */
 

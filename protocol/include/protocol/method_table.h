@@ -427,7 +427,7 @@
         rpc_case_id, rpc_case_wave, VIEWER, READ, WEB, NO, NONE, STALE, CASE,                      \
         "The messages and people that a case keeps, and its response actions.")                    \
     ROW(RPC_CASE_REPORT, case_report, "case.report",                                               \
-        rpc_case_id, rpc_case_report, VIEWER, READ, WEB, NO, NONE, STALE, CASE_FILE,               \
+        rpc_case_report_query, rpc_case_report, VIEWER, READ, WEB, NO, NONE, STALE, CASE_FILE,     \
         "A report of a case in Markdown: what happened, to whom, and what was done.")              \
     ROW(RPC_CASE_ADD, case_add, "case.add",                                                        \
         rpc_case_observables, rpc_case_change, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,   \

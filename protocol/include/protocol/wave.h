@@ -209,6 +209,8 @@ struct rpc_case_wave {
     bool more_actions;
     /* At least so many of the wave's held messages have no completed deletion or release among them. */
     uint64_t left_count;
+    /* Of struct coded: a line for each kind of `actions`. */
+    struct codec_list summary;
     struct rpc_freshness freshness;
 };
 extern const struct codec rpc_case_wave_codec;
