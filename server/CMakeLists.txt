@@ -278,6 +278,7 @@ add_room(server
         handlers/handle_dictionary.c
         handlers/handle_held_mail.c
         handlers/case_markdown.c
+        handlers/case_summary.c
         handlers/handle_case_report.c
         handlers/handle_contain.c
         handlers/handle_indicators.c

@@ -10,8 +10,12 @@
 
 #include "base/clock.h"
 #include "case_view.h"
+#include "catalogue/case_report.h"
+#include "catalogue/message_actions.h"
+#include "node/view_text.h"
 #include "protocol/answer_gaps.h"
 #include "protocol/markdown.h"
+#include "store/store.h"
 
 /* No row begins after so many bytes of a section. The rest of its share is for its last row. */
 #define SECTION_COUNT 6
@@ -26,6 +30,8 @@
 
 struct writer {
     struct buffer *out;
+    struct coded_style style;
+    struct arena arena;
     size_t section_start;
     bool is_section_cut;
 };
@@ -51,25 +57,58 @@ static void put_number(struct writer *writer, const char *before, uint64_t numbe
     buffer_print(writer->out, "%s%llu", before, (unsigned long long)number);
 }
 
-static void put_count(struct writer *writer, uint64_t count, const char *one, const char *many)
+static void append_time(const void *context, uint64_t at_ms, struct buffer *out)
 {
-    put_number(writer, "", count);
-    put(writer, " ");
-    put(writer, count == 1 ? one : many);
+    char text[CLOCK_TEXT_SIZE];
+    (void)context;
+    (void)clock_format(at_ms, text);
+    buffer_print(out, "%.10s %.5s", text, text + 11);
 }
 
 static void put_time(struct writer *writer, const char *before, uint64_t at_ms)
 {
-    char text[CLOCK_TEXT_SIZE];
-    (void)clock_format(at_ms, text);
-    buffer_print(writer->out, "%s%.10s %.5s", before, text, text + 11);
+    put(writer, before);
+    append_time(NULL, at_ms, writer->out);
 }
 
-static void begin_section(struct writer *writer, const char *title)
+static struct slice word(struct writer *writer, const struct coded_draft *draft)
 {
-    put(writer, "\n## ");
-    put(writer, title);
+    const struct coded coded = coded_make(&writer->arena, draft);
+    return coded_word(&writer->arena, &coded, &writer->style).what;
+}
+
+/* The draft's texts must be muster's own, or come from escape(). */
+static void say(struct writer *writer, const char *before, const struct coded_draft *draft,
+                const char *after)
+{
+    put(writer, before);
+    put(writer, word(writer, draft).data);
+    put(writer, after);
+}
+
+/* A name for a hole. It is cut first, because the hole would cut off the end of its code span. */
+static struct slice escape(struct writer *writer, struct slice name)
+{
+    struct buffer text = {0};
+    markdown_append_cell(&text, slice_cut(name, CODED_VALUE_SIZE_MAX / 4));
+    const struct slice escaped = arena_copy(&writer->arena, buffer_slice(&text));
+    buffer_release(&text);
+    return escaped;
+}
+
+static void begin_table(struct writer *writer, const struct coded_draft *columns)
+{
+    const char *titles = word(writer, columns).data;
+    buffer_print(writer->out, "\n| %s |\n|", titles);
+    for (const char *bar = titles; bar != NULL; bar = strchr(bar + 1, '|')) {
+        put(writer, "---|");
+    }
     put(writer, "\n");
+}
+
+static void begin_section(struct writer *writer, const struct coded_draft *title)
+{
+    say(writer, "\n## ", title, "\n");
     writer->section_start = writer->out->size;
     writer->is_section_cut = false;
 }
@@ -77,7 +116,7 @@ static void begin_section(struct writer *writer, const char *title)
 static bool has_room(struct writer *writer)
 {
     if (!writer->is_section_cut && writer->out->size - writer->section_start > SECTION_SIZE_MAX) {
-        put(writer, "\nThe rest of this section does not fit. The web page has it.\n");
+        say(writer, "\n", CODED_CASE_MD_SECTION_CUT(), "\n");
         writer->is_section_cut = true;
     }
     return !writer->is_section_cut;
@@ -102,59 +141,68 @@ static void put_quotation(struct writer *writer, struct slice text)
     }
 }
 
-static bool is(struct slice text, const char *word)
+static bool is(struct slice text, const char *name)
 {
-    return slice_equal(text, slice_of(word));
+    return slice_equal(text, slice_of(name));
 }
 
-static struct slice actor_words(struct slice actor)
+/* Escaped. */
+static struct slice actor_words(struct writer *writer, struct slice actor)
 {
-    return is(actor, "uid 0") ? slice_of("root") : actor;
+    const size_t size = strlen("uid ");
+    if (is(actor, "uid 0")) {
+        return slice_of("root");
+    }
+    if (is(slice_cut(actor, size), "uid ")) {
+        const struct slice uid = {(const char *)actor.data + size, actor.size - size};
+        return word(writer, CODED_CASE_MD_LOCAL_USER(escape(writer, uid)));
+    }
+    return is(actor, STORE_CLOUD_ACTOR) ? word(writer, CODED_CASE_MD_CLOUD())
+                                        : escape(writer, actor);
 }
 
 static void put_head(struct writer *writer, const struct rpc_case *casebook, uint64_t now_ms)
 {
-    put(writer, "# Case ");
-    put_text(writer, casebook->id);
-    put(writer, ": ");
+    say(writer, "# ", CODED_CASE_MD_CASE(casebook->id), ": ");
     put_text(writer, casebook->title);
     put(writer, "\n\n- TLP:");
     for (size_t i = 0; i < casebook->tlp.size; i++) {
         put(writer, (char[]){(char)toupper(((const unsigned char *)casebook->tlp.data)[i]), '\0'});
     }
-    put_time(writer, "\n- Created ", casebook->created_ms);
-    put(writer, " by ");
-    put_text(writer, actor_words(casebook->created_by));
+    say(writer, "\n- ",
+        CODED_CASE_MD_CREATED(casebook->created_ms, actor_words(writer, casebook->created_by)),
+        "\n");
     if (casebook->owner.size > 0) {
-        put(writer, "\n- Owner: ");
-        put_text(writer, actor_words(casebook->owner));
+        say(writer, "- ", CODED_CASE_MD_OWNER(actor_words(writer, casebook->owner)), "\n");
     }
-    if (casebook->closed_ms != 0) {
-        put_time(writer, "\n- Closed ", casebook->closed_ms);
-    } else {
-        put(writer, "\n- Still open");
-    }
-    put_time(writer, "\n- This report was written ", now_ms);
-    put(writer, ". All times are in UTC.\n");
+    say(writer, "- ",
+        casebook->closed_ms != 0 ? CODED_CASE_MD_CLOSED(casebook->closed_ms) : CODED_CASE_MD_OPEN(),
+        "\n");
+    say(writer, "- ", CODED_CASE_MD_WRITTEN(now_ms), "\n");
 }
 
 /* ---- What happened ---- */
 
-static void put_first(struct writer *writer, const char *name, const struct slice *texts,
-                      size_t count)
+static void put_first(struct writer *writer, const struct coded_draft *name,
+                      const struct slice *texts, size_t count)
 {
+    if (count == 0) {
+        return;
+    }
+    say(writer, "- ", name, "");
     for (size_t i = 0; i < count && i < EXAMPLES_MAX; i++) {
-        put(writer, i == 0 ? name : "; ");
+        put(writer, i == 0 ? ": " : "; ");
         put_text(writer, texts[i]);
     }
-    if (count > 0) {
-        put(writer, count > EXAMPLES_MAX ? "; and others\n" : "\n");
+    if (count > EXAMPLES_MAX) {
+        say(writer, "; ", CODED_CASE_MD_OTHERS(), "");
     }
+    put(writer, "\n");
 }
 
 /* `offset` is that of a text in struct rpc_wave_message. */
-static void put_examples(struct writer *writer, const struct rpc_wave *wave, const char *name,
-                         size_t offset)
+static void put_examples(struct writer *writer, const struct rpc_wave *wave,
+                         const struct coded_draft *name, size_t offset)
 {
     const struct rpc_wave_message *messages = wave->messages.items;
     struct slice seen[EXAMPLES_MAX + 1];
@@ -172,91 +220,73 @@ static void put_examples(struct writer *writer, const struct rpc_wave *wave, con
 
 static void put_people(struct writer *writer, const struct rpc_wave *wave)
 {
-    put_count(writer, wave_people(wave, "received"), "person", "people");
-    put(writer, " received the mail, and it was held in a quarantine for ");
-    put_number(writer, "", wave_people(wave, "held"));
-    put(writer, ". ");
+    say(writer, "", CODED_CASE_MD_PEOPLE(wave_people(wave, "received"), wave_people(wave, "held")),
+        "");
     if (wave->has_web) {
-        put_count(writer, wave_people(wave, "clicked"), "user", "users");
-        put_number(writer, " clicked a link and reached the site, and ",
-                   wave_people(wave, "blocked"));
-        put(writer, " clicked and did not get through.");
-        put(writer, " Links that are familiar here or were not logged may have had more visitors.");
+        say(writer, "",
+            CODED_CASE_MD_CLICKS(wave_people(wave, "clicked"), wave_people(wave, "blocked")), "");
     } else {
-        put(writer, "No proxy log of that time is stored, so clicks are unknown.");
+        say(writer, "", CODED_CASE_MD_NO_WEB(), "");
     }
     if (wave_people(wave, "same_host") > 0) {
-        put(writer, " Encrypted connections to a link's host, which may be clicks, came from ");
-        put_count(writer, wave_people(wave, "same_host"), "user", "users");
-        put(writer, ".");
+        say(writer, "", CODED_CASE_MD_SAME_HOST(wave_people(wave, "same_host")), "");
     }
     if (wave_people(wave, "replied") > 0) {
-        put(writer, " ");
-        put_count(writer, wave_people(wave, "replied"), "person", "people");
-        put(writer, " replied.");
+        say(writer, "", CODED_CASE_MD_REPLIED(wave_people(wave, "replied")), "");
     }
+    put(writer, "\n\n");
 }
 
 static void put_gaps(struct writer *writer, const struct rpc_wave *wave)
 {
-    struct arena arena = {0};
-    const struct codec_list notes = answer_gaps_notes(&wave->gaps, &arena);
+    const struct codec_list notes = answer_gaps_notes(&wave->gaps, &writer->arena);
+    const struct coded_style style = {.language = writer->style.language};
+    if (!wave->complete) {
+        say(writer, "", CODED_CASE_MD_TOO_LOW(), "\n\n");
+    }
     for (size_t i = 0; i < notes.count; i++) {
-        put(writer, "**Messages or people may be missing:** ");
-        put(writer, note_line((const struct rpc_note *)notes.items + i, &arena, NULL).data);
+        say(writer, "**", CODED_CASE_MD_GAP(), ":** ");
+        put(writer,
+            note_line((const struct rpc_note *)notes.items + i, &writer->arena, &style).data);
         put(writer, "\n\n");
     }
-    arena_release(&arena);
 }
 
 static void put_guesses(struct writer *writer, const struct rpc_wave *wave)
 {
     const struct rpc_triage_guess *guesses = wave->guesses.items;
+    if (wave->guesses.count > 0) {
+        say(writer, "\n**", CODED_CASE_MD_GUESSES(), ":**\n\n");
+    }
     for (size_t i = 0; i < wave->guesses.count; i++) {
-        const struct triage_guess_words *words = triage_guess_words_find(guesses[i].code);
-        put(writer, i == 0 ? "\n**What the triage could not be sure of:**\n\n- " : "- ");
-        if (words != NULL) {
-            put(writer, words->sentence);
-        } else {
-            put_text(writer, guesses[i].code);
-        }
-        put(writer, "\n");
+        say(writer, "- ", CODED_CASE_MD_GUESS(escape(writer, guesses[i].code)), "\n");
     }
 }
 
 static void put_summary(struct writer *writer, const struct rpc_case *casebook,
                         const struct rpc_wave *wave)
 {
-    begin_section(writer, "What happened");
+    begin_section(writer, CODED_CASE_MD_HAPPENED());
     put_quotation(writer, casebook->description);
     if (wave->at_ms == 0) {
-        put(writer, "\nThe case keeps no messages and no people. `muster case affected` lists "
-                    "those that the logs have now.\n");
+        say(writer, "\n", CODED_CASE_MD_NO_MESSAGES(), "\n");
         return;
     }
-    put(writer, "\n");
-    put_count(writer, wave->message_count, "message", "messages");
-    const bool is_one_minute = wave->first_ms / MINUTE_MS == wave->last_ms / MINUTE_MS;
-    put_time(writer, is_one_minute ? " arrived at " : " arrived between ", wave->first_ms);
-    if (!is_one_minute) {
-        put_time(writer, " and ", wave->last_ms);
+    if (wave->first_ms / MINUTE_MS == wave->last_ms / MINUTE_MS) {
+        say(writer, "\n", CODED_CASE_MD_ARRIVED_AT(wave->message_count, wave->first_ms), "");
+    } else {
+        say(writer, "\n", CODED_CASE_MD_ARRIVED(wave->message_count, wave->first_ms, wave->last_ms),
+            "");
     }
-    put(writer, ". ");
     put_people(writer, wave);
-    put(writer, wave->complete ? "\n\n"
-                               : "\n\n**These numbers are too low:** not all messages, recipients "
-                                 "or web requests could be read.\n\n");
     put_gaps(writer, wave);
-    put_examples(writer, wave, "- Subject: ", offsetof(struct rpc_wave_message, subject));
-    put_examples(writer, wave, "- From header: ", offsetof(struct rpc_wave_message, from));
-    put_examples(writer, wave, "- Envelope sender: ", offsetof(struct rpc_wave_message, sender));
-    put_first(writer, "- Threats found: ", wave->malware.items, wave->malware.count);
-    put(writer, "- Found by the search: ");
+    put_examples(writer, wave, CODED_CASE_MD_SUBJECT(), offsetof(struct rpc_wave_message, subject));
+    put_examples(writer, wave, CODED_CASE_MD_FROM(), offsetof(struct rpc_wave_message, from));
+    put_examples(writer, wave, CODED_CASE_MD_SENDER(), offsetof(struct rpc_wave_message, sender));
+    put_first(writer, CODED_CASE_MD_THREATS(), wave->malware.items, wave->malware.count);
+    say(writer, "- ", CODED_CASE_MD_SEARCH(), ": ");
     put_text(writer, slice_cut(wave->search, RPC_OBSERVABLE_SIZE_MAX));
-    put_time(writer, "\n\nThis is what the logs said at ", wave->at_ms);
-    put(writer,
-        ", before the case's actions. Later clicks and verdicts are not in it. "
-        "The numbers count all that the search found, including any mail that may be unrelated.\n");
+    say(writer, "\n\n", CODED_CASE_MD_AS_OF(wave->at_ms), "\n");
     put_guesses(writer, wave);
 }
 
@@ -266,33 +296,30 @@ static void put_list(struct writer *writer, const struct rpc_wave_list *list)
 {
     const struct rpc_wave_person *rows = list->rows.items;
     const bool is_web = list->rows.count > 0 && rows[0].detail.size > 0;
-    put(writer, "\n### ");
-    put_text(writer, wave_list_title(list->list));
-    put_number(writer, ": ", list->people);
-    put(writer, is_web ? "\n\n| User | Requests | Last | URL | Has a recipient's name |\n"
-                         "|---|---|---|---|---|\n"
-                       : "\n\n| Person | Messages | Last |\n|---|---|---|\n");
+    say(writer, "\n### ", CODED_CASE_MD_LIST(escape(writer, list->list), list->people), "\n");
+    begin_table(writer, is_web ? CODED_CASE_MD_USER_COLUMNS() : CODED_CASE_MD_PERSON_COLUMNS());
     for (size_t i = 0; i < list->rows.count && has_room(writer); i++) {
         put_cell(writer, "| ", rows[i].person);
         put_number(writer, " | ", rows[i].count);
         put_time(writer, " | ", rows[i].last_ms);
         if (is_web) {
             put_cell(writer, " | ", rows[i].detail);
-            put(writer, rows[i].wrapped ? " (only its wrapper, which may have warned)" : "");
-            put(writer, rows[i].recipient ? " | yes" : " | no");
+            if (rows[i].wrapped) {
+                say(writer, " ", CODED_CASE_MD_WRAPPED(), "");
+            }
+            say(writer, " | ", rows[i].recipient ? CODED_CASE_MD_YES() : CODED_CASE_MD_NO(), "");
         }
         put(writer, " |\n");
     }
     if (list->cut) {
-        put_number(writer, "\nThe case keeps only the first ", list->rows.count);
-        put(writer, " rows.\n");
+        say(writer, "\n", CODED_CASE_MD_ROWS_CUT(list->rows.count), "\n");
     }
 }
 
 static void put_lists(struct writer *writer, const struct rpc_wave *wave)
 {
     if (wave->lists.count > 0) {
-        begin_section(writer, "Who is affected");
+        begin_section(writer, CODED_CASE_MD_AFFECTED());
     }
     /* Who clicked or replied comes first, so that long lists of recipients do not displace them. */
     for (size_t i = 0; i < 2 * wave->lists.count && has_room(writer); i++) {
@@ -307,125 +334,97 @@ static void put_lists(struct writer *writer, const struct rpc_wave *wave)
 
 /* ---- What was done ---- */
 
-static const struct deed {
-    const char *action;
-    const char *words;
-    const char *one;
-    const char *many;
-} deeds[] = {
-    {"delete", "Delete from quarantine", "held copy was deleted", "held copies were deleted"},
-    {"release", "Release from quarantine", "held copy was released", "held copies were released"},
-    {"list", "Add to the gateways' block list", "entry was added to the gateways' block list",
-     "entries were added to the gateways' block list"},
-    {"unlist", "Remove from the gateways' block list",
-     "entry was removed from the gateways' block list",
-     "entries were removed from the gateways' block list"},
-    {NULL, NULL, "action was carried out by Cisco XDR", "actions were carried out by Cisco XDR"},
-};
-#define DEED_COUNT (sizeof deeds / sizeof deeds[0])
-
-static size_t deed_of(const struct rpc_pivot_answer *action)
-{
-    size_t i = 0;
-    while (deeds[i].action != NULL &&
-           (action->outcomes.count == 0 || !is(action->action, deeds[i].action))) {
-        i++;
-    }
-    return i;
-}
-
-/* A containment that is run again lists the same entries. */
-static bool is_repeated_entry(const struct rpc_pivot_answer *actions, size_t index)
-{
-    const struct rpc_pivot_answer *one = &actions[index];
-    bool found = false;
-    for (size_t i = 0; i < index && is(one->action, "list") && !found; i++) {
-        found = is(actions[i].action, "list") && is(actions[i].state, "done") &&
-                slice_equal(actions[i].title, one->title) &&
-                slice_equal(actions[i].value, one->value);
-    }
-    return found;
-}
-
 static void put_totals(struct writer *writer, const struct rpc_case_wave *kept)
 {
-    const struct rpc_pivot_answer *actions = kept->actions.items;
-    uint64_t counts[DEED_COUNT] = {0};
-    uint64_t open_count = 0;
-    for (size_t i = 0; i < kept->actions.count; i++) {
-        counts[deed_of(&actions[i])] +=
-            is(actions[i].state, "done") && !is_repeated_entry(actions, i);
-        open_count += !is(actions[i].state, "done");
+    const struct coded *lines = kept->summary.items;
+    begin_section(writer, CODED_CASE_MD_DONE());
+    put(writer, "\n");
+    if (kept->summary.count == 0) {
+        say(writer, "", CODED_CASE_MD_NO_ACTION(), "\n");
     }
-    put(writer, kept->actions.count == 0 ? "\nNo response action was requested.\n" : "\n");
-    for (size_t i = 0; i < DEED_COUNT; i++) {
-        if (counts[i] > 0) {
-            put(writer, "- ");
-            put_count(writer, counts[i], deeds[i].one, deeds[i].many);
-            put(writer, ".\n");
-        }
-    }
-    if (open_count > 0) {
-        put(writer, "- **");
-        put_count(writer, open_count, "action has failed or is", "actions have failed or are");
-        put(writer, " not confirmed.**\n");
+    for (size_t i = 0; i < kept->summary.count; i++) {
+        const char *emphasis = coded_is(&lines[i], CODE_SUMMARY_FAILED) ? "**" : "";
+        const char *line = coded_word(&writer->arena, &lines[i], &writer->style).what.data;
+        buffer_print(writer->out, "- %s%s%s\n", emphasis, line, emphasis);
     }
     if (kept->wave.held_count > 0) {
-        put(writer, "\nAt first the logs showed ");
-        put_count(writer, kept->wave.held_count, "message", "messages");
-        put(writer, " as held.\n");
+        say(writer, "\n", CODED_CASE_MD_HELD(kept->wave.held_count), "\n");
     }
     if (kept->left_count > 0) {
-        put(writer, "**At least ");
-        put_count(writer, kept->left_count, "of them was", "of them were");
-        put(writer, " not deleted or released in this case.**\n");
+        say(writer, "**", CODED_CASE_MD_LEFT(kept->left_count), "**\n");
     }
     if (wave_people(&kept->wave, "received") > 0) {
-        put(writer, "\nmuster does not remove delivered mail from mailboxes.\n");
+        say(writer, "\n", CODED_CASE_MD_MAILBOXES(), "\n");
     }
 }
 
-static struct slice state_words(struct slice state)
+static struct slice copy_words(struct writer *writer, const struct rpc_pivot_answer *action)
 {
-    if (is(state, "done")) {
-        return slice_of("completed");
+    const unsigned long long number = action->number;
+    if (action->mid == 0) {
+        return view_text(&writer->arena, "%llu", number);
     }
-    return is(state, "asked") ? slice_of("requested") : state;
+    if (action->gateway.size == 0) {
+        return view_text(&writer->arena, "%llu (MID %llu)", number,
+                         (unsigned long long)action->mid);
+    }
+    return word(writer, CODED_CASE_MD_COPY(number, action->mid, escape(writer, action->gateway)));
+}
+
+/* The title of an action in the cloud is its module's own. */
+static void put_deed(struct writer *writer, const struct rpc_pivot_answer *action)
+{
+    if (action->outcomes.count == 0) {
+        put_cell(writer, " | ", action->module);
+        put_cell(writer, ": ", action->title);
+    } else if (action->quarantine.size == 0) {
+        say(writer, " | ",
+            is(action->action, "list") ? CODED_CASE_MD_BLOCK() : CODED_CASE_MD_UNBLOCK(), "");
+    } else {
+        const struct slice copy = copy_words(writer, action);
+        const struct slice quarantine = escape(writer, action->quarantine);
+        put_cell(writer, " | ", action->module);
+        say(writer, ": ",
+            is(action->action, "release") ? CODED_CASE_MD_RELEASE(copy, quarantine)
+                                          : CODED_CASE_MD_DELETE(copy, quarantine),
+            "");
+    }
+}
+
+static void put_error(struct writer *writer, struct slice english, const struct coded *coded)
+{
+    const bool is_worded =
+        writer->style.language != LANGUAGE_ENGLISH && catalogue_find(coded->code) != NULL;
+    put_cell(writer, ": ",
+             is_worded ? coded_word(&writer->arena, coded, &writer->style).what : english);
 }
 
 static void put_action(struct writer *writer, const struct rpc_pivot_answer *action)
 {
-    const struct deed *deed = &deeds[deed_of(action)];
     const struct rpc_action_outcome *outcomes = action->outcomes.items;
-    const bool is_message = is(action->action, "delete") || is(action->action, "release");
     put_time(writer, "| ", action->at_ms);
-    if (deed->words == NULL || is_message) {
-        put_cell(writer, " | ", action->module);
-        put_cell(writer, ": ", action->title);
-    } else {
-        put(writer, " | ");
-        put(writer, deed->words);
-    }
+    put_deed(writer, action);
     put_cell(writer, " | ", action->value);
-    put_cell(writer, " | ", state_words(action->state));
+    say(writer, " | ", CODED_CASE_MD_STATE(action->state), "");
     for (size_t i = 0, count = 0; i < action->outcomes.count && count < OUTCOMES_MAX; i++) {
         if (is(outcomes[i].state, "done") && !is(action->state, "done")) {
             count++;
             put_cell(writer, "; ", outcomes[i].appliance);
-            put(writer, ": completed");
+            say(writer, ": ", CODED_CASE_MD_STATE(outcomes[i].state), "");
         }
     }
     for (size_t i = 0, count = 0; i < action->outcomes.count && count < OUTCOMES_MAX; i++) {
         if (outcomes[i].error.size > 0) {
             count++;
             put_cell(writer, "; ", outcomes[i].appliance);
-            put_cell(writer, ": ", outcomes[i].error);
+            put_error(writer, outcomes[i].error, &outcomes[i].error_coded);
         }
     }
     if (action->outcomes.count == 0 && action->error.size > 0) {
-        put_cell(writer, ": ", action->error);
+        put_error(writer, action->error, &action->error_coded);
     }
-    put_cell(writer, " | ", actor_words(case_view_name(action->by)));
+    put(writer, " | ");
+    put(writer, actor_words(writer, case_view_name(action->by)).data);
     put_cell(writer, " | ", action->reason);
     put(writer, " |\n");
 }
@@ -433,18 +432,15 @@ static void put_action(struct writer *writer, const struct rpc_pivot_answer *act
 static void put_actions(struct writer *writer, const struct rpc_case_wave *kept)
 {
     const struct rpc_pivot_answer *actions = kept->actions.items;
-    begin_section(writer, "What was done");
-    put_totals(writer, kept);
     if (kept->actions.count > 0) {
-        put(writer, "\n| Time | Action | Sender or value | Outcome | By | Reason |\n"
-                    "|---|---|---|---|---|---|\n");
+        begin_section(writer, CODED_CASE_MD_ACTIONS());
+        begin_table(writer, CODED_CASE_MD_ACTION_COLUMNS());
     }
     for (size_t i = kept->actions.count; i > 0 && has_room(writer); i--) {
         put_action(writer, &actions[i - 1]);
     }
     if (kept->more_actions) {
-        put(writer,
-            "\nOlder actions are missing here and in the numbers. The audit log has them.\n");
+        say(writer, "\n", CODED_CASE_MD_OLDER(), "\n");
     }
 }
 
@@ -454,13 +450,11 @@ static void put_notes(struct writer *writer, const struct rpc_case *casebook)
 {
     const struct rpc_case_remark *notes = casebook->notes.items;
     if (casebook->notes.count > 0) {
-        begin_section(writer, "Notes");
+        begin_section(writer, CODED_CASE_MD_NOTES());
     }
     for (size_t i = 0; i < casebook->notes.count && has_room(writer); i++) {
-        put_time(writer, "\nAt ", notes[i].at_ms);
-        put(writer, ", by ");
-        put_text(writer, actor_words(notes[i].by));
-        put(writer, ":\n");
+        say(writer, "\n", CODED_CASE_MD_NOTE(notes[i].at_ms, actor_words(writer, notes[i].by)),
+            ":\n");
         put_quotation(writer, notes[i].text);
     }
 }
@@ -469,11 +463,11 @@ static void put_observables(struct writer *writer, const struct rpc_case *casebo
 {
     const struct rpc_case_observable *all = casebook->observables.items;
     if (casebook->observables.count > 0) {
-        begin_section(writer, "Observables");
-        put(writer, "\n| Type | Value |\n|---|---|\n");
+        begin_section(writer, CODED_CASE_MD_OBSERVABLES());
+        begin_table(writer, CODED_CASE_MD_OBSERVABLE_COLUMNS());
     }
     for (size_t i = 0; i < casebook->observables.count && has_room(writer); i++) {
-        put_cell(writer, "| ", all[i].type);
+        say(writer, "| ", CODED_CASE_MD_TYPE(escape(writer, all[i].type)), "");
         put_cell(writer, " | ", all[i].value);
         put(writer, " |\n");
     }
@@ -491,39 +485,39 @@ static void put_message(struct writer *writer, const struct rpc_wave_message *me
         put_cell(writer, i > 0 ? ", " : "", recipients[i]);
     }
     if (message->recipient_count > message->recipients.count) {
-        put_number(writer, " and ", message->recipient_count - message->recipients.count);
-        put(writer, " more");
+        say(writer, " ", CODED_CASE_MD_MORE(message->recipient_count - message->recipients.count),
+            "");
     }
     put_cell(writer, " | ", message->subject);
-    put_cell(writer, " | ", message->disposition);
-    put(writer, " |\n");
+    say(writer, " | ", CODED_CASE_MD_OUTCOME(escape(writer, message->disposition)), " |\n");
 }
 
 static void put_messages(struct writer *writer, const struct rpc_wave *wave)
 {
     if (wave->messages.count > 0) {
-        begin_section(writer, "Messages");
-        put(writer, "\n| Time | Gateway | MID | Envelope sender | To | Subject | Outcome |\n"
-                    "|---|---|---|---|---|---|---|\n");
+        begin_section(writer, CODED_CASE_MD_MESSAGES());
+        begin_table(writer, CODED_CASE_MD_MESSAGE_COLUMNS());
     }
     for (size_t i = 0; i < wave->messages.count && has_room(writer); i++) {
         put_message(writer, (const struct rpc_wave_message *)wave->messages.items + i);
     }
     if (wave->message_count > wave->messages.count) {
-        put_number(writer, "\nThe case keeps only the first ", wave->messages.count);
-        put(writer, " messages.\n");
+        say(writer, "\n", CODED_CASE_MD_MESSAGES_CUT(wave->messages.count), "\n");
     }
 }
 
 void case_markdown(const struct rpc_case *casebook, const struct rpc_case_wave *kept,
-                   uint64_t now_ms, struct buffer *out)
+                   uint64_t now_ms, enum language language, struct buffer *out)
 {
-    struct writer writer = {.out = out};
+    struct writer writer = {.out = out,
+                            .style = {.language = language, .append_time = append_time}};
     put_head(&writer, casebook, now_ms);
     put_summary(&writer, casebook, &kept->wave);
     put_lists(&writer, &kept->wave);
-    put_actions(&writer, kept);
+    put_totals(&writer, kept);
     put_notes(&writer, casebook);
     put_observables(&writer, casebook);
+    put_actions(&writer, kept);
     put_messages(&writer, &kept->wave);
+    arena_release(&writer.arena);
 }

@@ -11,6 +11,6 @@
 
 /* At most CASE_REPORT_SIZE_MAX bytes: a section that is too long says so, and ends. */
 void case_markdown(const struct rpc_case *casebook, const struct rpc_case_wave *kept,
-                   uint64_t now_ms, struct buffer *out);
+                   uint64_t now_ms, enum language language, struct buffer *out);
 
 #endif

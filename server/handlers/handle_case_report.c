@@ -9,7 +9,9 @@
 #include "action_request.h"
 #include "base/clock.h"
 #include "case_markdown.h"
+#include "case_summary.h"
 #include "case_view.h"
+#include "catalogue/case_report.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -35,6 +37,7 @@ static struct status sift_actions(struct arena *arena, struct rpc_case_wave *vie
     struct status status = OK;
     size_t total = 0;
     qsort(rows, count, sizeof *rows, compare_newest_first);
+    view->summary = case_summary(view->actions, arena);
     action_list_shorten(arena, view->actions);
     view->actions.count = 0;
     for (size_t i = 0; i < count && !failed(status); i++) {
@@ -212,8 +215,12 @@ struct status handle_case_wave(struct call *call, const struct rpc_case_id *in)
     return call_reply(call, &view);
 }
 
-struct status handle_case_report(struct call *call, const struct rpc_case_id *in)
+struct status handle_case_report(struct call *call, const struct rpc_case_report_query *in)
 {
+    const bool is_japanese = slice_equal(in->language, slice_of("ja"));
+    if (!is_japanese && in->language.size > 0 && !slice_equal(in->language, slice_of("en"))) {
+        return fail_as(STATUS_INVALID, CODED_CASE_LANGUAGE_UNKNOWN());
+    }
     struct rpc_case_wave kept;
     struct rpc_case casebook;
     struct buffer text = {0};
@@ -225,7 +232,8 @@ struct status handle_case_report(struct call *call, const struct rpc_case_id *in
     if (failed(status)) {
         return status;
     }
-    case_markdown(&casebook, &kept, clock_now_ms(), &text);
+    case_markdown(&casebook, &kept, clock_now_ms(),
+                  is_japanese ? LANGUAGE_JAPANESE : LANGUAGE_ENGLISH, &text);
     status = call_reply(call, &(struct rpc_case_report){buffer_slice(&text), kept.freshness});
     buffer_release(&text);
     return status;

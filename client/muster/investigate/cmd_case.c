@@ -256,7 +256,14 @@ static void show_actions(struct cli *cli, struct slice id)
                               &history, &error))) {
         return;
     }
-    if (history.actions.count > 0) {
+    const struct coded *lines = kept.summary.items;
+    for (size_t i = 0; i < kept.summary.count && !cli->csv; i++) {
+        (void)printf("%s  %s\n", i == 0 ? "\nWhat was done\n" : "",
+                     output_safe(&cli->arena, lines[i].text));
+    }
+    if (kept.summary.count > 0 && cli->terminal && !cli->wide && !cli->csv) {
+        (void)printf("  `-o wide` lists each action.\n");
+    } else if (history.actions.count > 0) {
         (void)printf("\n%s\n", history.more ? "The newest response actions" : "Response actions");
         (void)output_list(cli, &rpc_pivot_answer_codec, &history.actions, columns,
                           sizeof columns / sizeof *columns, "");

@@ -11,7 +11,8 @@
 
 static int run_case_report(struct cli *cli)
 {
-    const struct rpc_case_id params = {.casebook = cli_argument(cli, 0)};
+    const struct rpc_case_report_query params = {.casebook = cli_argument(cli, 0),
+                                                 .language = cli_value(cli, "--language")};
     struct rpc_case_report report = {0};
     int exit_code = cli_call(cli, RPC_CASE_REPORT, &params, &report);
     if (exit_code != 0 || output_json(cli, &rpc_case_report_codec, &report, &exit_code)) {
@@ -29,6 +30,7 @@ const struct cli_command case_report_commands[] = {
         .summary =
             "Print a report of a case in Markdown: what happened, to whom, and what was done",
         .example = "muster case report 7",
+        .options = CLI_OPTIONS(CLI_OPTION("--language", "LANGUAGE", "en (default) or ja")),
         .run = run_case_report,
     },
     {0},

@@ -1,0 +1,106 @@
+/*
+ * Counting the actions of a case by their kind.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "case_summary.h"
+
+#include "action_request.h"
+#include "catalogue/message_actions.h"
+
+/* In the order in which they are shown. */
+enum line {
+    LINE_DELETED,
+    LINE_RELEASED,
+    LINE_BLOCKED,
+    LINE_UNBLOCKED,
+    LINE_CLOUD,
+    LINE_WAITING,
+    LINE_FAILED,
+    LINE_COUNT,
+};
+_Static_assert(LINE_COUNT <= CASE_SUMMARY_MAX, "an answer has all lines");
+
+static enum line line_of(const struct rpc_pivot_answer *action)
+{
+    static const char *const remedies[LINE_CLOUD] = {[LINE_DELETED] = "delete",
+                                                     [LINE_RELEASED] = "release",
+                                                     [LINE_BLOCKED] = "list",
+                                                     [LINE_UNBLOCKED] = "unlist"};
+    if (!slice_equal(action->state, slice_of("done"))) {
+        return slice_equal(action->state, slice_of("asked")) ? LINE_WAITING : LINE_FAILED;
+    }
+    for (enum line line = 0; action->outcomes.count > 0 && line < LINE_CLOUD; line++) {
+        if (slice_equal(action->action, slice_of(remedies[line]))) {
+            return line;
+        }
+    }
+    return LINE_CLOUD;
+}
+
+static bool is_same_request(const struct rpc_pivot_answer *one,
+                            const struct rpc_pivot_answer *other)
+{
+    return one->number == other->number && slice_equal(one->value, other->value) &&
+           slice_equal(one->type, other->type) && slice_equal(one->action, other->action) &&
+           slice_equal(one->module, other->module) &&
+           slice_equal(one->quarantine, other->quarantine);
+}
+
+static bool is_superseded(const struct rpc_pivot_answer *actions, size_t index)
+{
+    const enum line line = line_of(&actions[index]);
+    if (line != LINE_FAILED && line != LINE_BLOCKED && line != LINE_UNBLOCKED) {
+        return false;
+    }
+    for (size_t newer = 0; newer < index; newer++) {
+        if (is_same_request(&actions[newer], &actions[index]) &&
+            (line == LINE_FAILED || line_of(&actions[newer]) == line)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct codec_list case_summary(struct codec_list actions, struct arena *arena)
+{
+    const struct rpc_pivot_answer *all = actions.items;
+    uint64_t counts[LINE_COUNT] = {0};
+    for (size_t i = 0; i < actions.count; i++) {
+        counts[line_of(&all[i])] += !is_superseded(all, i);
+    }
+    const struct coded_draft *const drafts[LINE_COUNT] = {
+        [LINE_DELETED] = CODED_SUMMARY_DELETED(counts[LINE_DELETED]),
+        [LINE_RELEASED] = CODED_SUMMARY_RELEASED(counts[LINE_RELEASED]),
+        [LINE_BLOCKED] = CODED_SUMMARY_BLOCKED(counts[LINE_BLOCKED]),
+        [LINE_UNBLOCKED] = CODED_SUMMARY_UNBLOCKED(counts[LINE_UNBLOCKED]),
+        [LINE_CLOUD] = CODED_SUMMARY_CLOUD(counts[LINE_CLOUD]),
+        [LINE_WAITING] = CODED_SUMMARY_WAITING(counts[LINE_WAITING]),
+        [LINE_FAILED] = CODED_SUMMARY_FAILED(counts[LINE_FAILED]),
+    };
+    struct coded *lines = arena_alloc(arena, LINE_COUNT, sizeof *lines);
+    size_t count = 0;
+    for (enum line line = 0; line < LINE_COUNT; line++) {
+        if (counts[line] > 0) {
+            lines[count++] = coded_make(arena, drafts[line]);
+        }
+    }
+    return (struct codec_list){lines, count};
+}
+
+struct status case_summary_read(struct store *store, struct arena *arena, uint64_t id,
+                                struct codec_list *out)
+{
+    struct codec_list filed = {0};
+    const struct status status = store_case_actions(store, arena, id, &filed);
+    if (failed(status)) {
+        return status;
+    }
+    const struct action_view *oldest_first = filed.items;
+    struct rpc_pivot_answer *actions = arena_alloc(arena, filed.count, sizeof *actions);
+    for (size_t i = 0; i < filed.count; i++) {
+        actions[filed.count - 1 - i] = action_show(arena, &oldest_first[i]);
+    }
+    *out = case_summary((struct codec_list){actions, filed.count}, arena);
+    return OK;
+}

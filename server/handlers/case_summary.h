@@ -1,0 +1,22 @@
+/*
+ * The actions of a case, summed up in a line for each kind: "Deleted 3 held copies".
+ *
+ * Both lists have at most CASE_SUMMARY_MAX of struct coded. A failure does not count once the same action has been
+ * asked for again, nor does a block that only repeats another.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_CASE_SUMMARY_H
+#define SERVER_CASE_SUMMARY_H
+
+#include "protocol/cases.h"
+#include "store/store.h"
+
+/* Of a list of struct rpc_pivot_answer, newest first. */
+struct codec_list case_summary(struct codec_list actions, struct arena *arena);
+
+/* Of the actions that are filed with a case. */
+MUST_USE struct status case_summary_read(struct store *store, struct arena *arena, uint64_t id,
+                                         struct codec_list *out);
+
+#endif
