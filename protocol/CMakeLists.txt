@@ -15,6 +15,7 @@ add_room(protocol
         record/record_names.c
         record/record_outcome.c
         record/record_reason.c
+        record/record_action.c
         record/record_result.c
         record/record_tls.c
         record/record_verdict.c

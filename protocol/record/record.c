@@ -63,6 +63,23 @@ static const struct codec_field quarantine_event_fields[] = {
 static const struct codec quarantine_event_codec =
     CODEC(struct quarantine_event, "quarantine_event", quarantine_event_fields);
 
+static const struct codec_field action_fields[] = {
+    CODEC_OPTIONAL(struct message_action, 1, at_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_OPTIONAL(struct message_action, 2, action, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct message_action, 3, quarantine, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct message_action, 4, by, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    {.tag = 5,
+     .name = "case",
+     .kind = CODEC_TEXT,
+     .optional = true,
+     .offset = offsetof(struct message_action, casebook),
+     .limit = RECORD_WORD_SIZE_MAX},
+    CODEC_OPTIONAL(struct message_action, 6, recipients, CODEC_TEXTS, MESSAGE_RECIPIENTS_MAX),
+    CODEC_OPTIONAL(struct message_action, 7, logged_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+};
+const struct codec message_action_codec =
+    CODEC(struct message_action, "message_action", action_fields);
+
 static const struct codec_field request_fields[] = {
     CODEC_OPTIONAL(struct proxy_request, 1, user, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct proxy_request, 2, method, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
@@ -137,6 +154,7 @@ static const struct codec_field message_fields[] = {
     RECORD_OPTIONAL(45, roster, CODEC_TEXT, ROSTER_SIZE_MAX),
     RECORD_OPTIONAL(47, any_zone, CODEC_BOOL, 1),
     RECORD_OPTIONAL(48, tls_absence, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    RECORD_LIST(49, actions, MESSAGE_ACTIONS_MAX, &message_action_codec),
     CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
@@ -189,6 +207,7 @@ void message_record_reduce(struct message_record *record, uint64_t level)
 {
     if (level < RECORD_ANSWERS_LEVEL) {
         record->tls_absence = (struct slice){0};
+        record->actions = (struct codec_list){0};
     }
     if (level < MESSAGE_ROUTE_LEVEL) {
         record->reply_to = (struct slice){0};

@@ -181,6 +181,10 @@ static void read_actions(struct names *names, const struct message_record *recor
             (void)read_quarantine(names, verdicts[i]);
         }
     }
+    for (size_t i = 0; i < record->actions.count; i++) {
+        add(names, RECORD_NAME_QUARANTINE,
+            ((const struct message_action *)record->actions.items)[i].quarantine);
+    }
     read_outcome(names, record->disposition, record->response);
     read_outcome(names, record->overall.disposition, record->overall.response);
     for (size_t i = 0; i < record->outcomes.count; i++) {

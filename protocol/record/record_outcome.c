@@ -14,6 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protocol/record_action.h"
+
 /* By enum message_disposition. `weight` decides between two final outcomes of one recipient, or two
  * of the same second; `attention` between recipients. */
 static const struct {
@@ -33,6 +35,12 @@ static enum message_disposition disposition_of(const struct message_outcome *out
     enum message_disposition disposition = MESSAGE_PENDING;
     return message_disposition_parse(outcome->disposition, &disposition) ? disposition
                                                                          : MESSAGE_PENDING;
+}
+
+/* A presumed outcome is not final, and weighs less than the hold that it was made of. */
+static enum message_disposition claim_of(const struct message_outcome *outcome)
+{
+    return message_outcome_is_presumed(outcome) ? MESSAGE_FINISHED : disposition_of(outcome);
 }
 
 static int compare_numbers(uint64_t left, uint64_t right)
@@ -56,8 +64,8 @@ bool message_outcome_is_schedule(const struct message_outcome *outcome,
 
 static int compare_claims(const struct message_outcome *left, const struct message_outcome *right)
 {
-    enum message_disposition l = disposition_of(left);
-    enum message_disposition r = disposition_of(right);
+    enum message_disposition l = claim_of(left);
+    enum message_disposition r = claim_of(right);
     int by_weight = compare_numbers(ranks[l].weight, ranks[r].weight);
     int by_time = compare_numbers(left->at_ms, right->at_ms);
     if (ranks[l].is_final != ranks[r].is_final) {
@@ -142,6 +150,13 @@ static const struct message_relation *find_relation(const struct message_record 
     return NULL;
 }
 
+bool message_may_be_held(const struct message_record *record)
+{
+    return record->actions.count > 0 ||
+           message_disposition_is(record->disposition, MESSAGE_QUARANTINED) ||
+           message_disposition_is(record->disposition, MESSAGE_PARTIAL);
+}
+
 /* Between the lines of a message and those of one that is made from it. */
 #define MAKING_DELAY_MAX_MS UINT64_C(600000)
 
@@ -152,8 +167,7 @@ static bool may_have_generated(const struct message_record *source,
     return made->last_ms + MAKING_DELAY_MAX_MS >= source->start_ms &&
            (made->start_ms <= source->last_ms + MAKING_DELAY_MAX_MS ||
             message_disposition_is(source->disposition, MESSAGE_PENDING) ||
-            message_disposition_is(source->disposition, MESSAGE_QUARANTINED) ||
-            message_disposition_is(source->disposition, MESSAGE_PARTIAL));
+            message_may_be_held(source));
 }
 
 bool message_is_made_from(const struct message_record *made, const struct message_record *source)
@@ -200,7 +214,7 @@ bool message_rewrite_redirects(struct slice reason)
 static void share(const struct message_record *record, struct message_outcome *outcome)
 {
     const struct message_outcome *overall = &record->overall;
-    bool is_open = !ranks[disposition_of(outcome)].is_final;
+    bool is_open = !ranks[claim_of(outcome)].is_final;
     if (overall->disposition.size > 0 && is_open && message_outcome_yields(outcome, overall)) {
         outcome->disposition = overall->disposition;
         outcome->response = overall->response;
@@ -212,9 +226,27 @@ static void share(const struct message_record *record, struct message_outcome *o
     }
 }
 
-static enum message_disposition without_recipients(const struct message_record *record)
+/* `remaining` is the message's last hold that has not ended, or NULL. */
+static void apply_actions(const struct message_record *record,
+                          const struct quarantine_event *remaining, struct message_outcome *outcome)
 {
-    enum message_disposition overall = disposition_of(&record->overall);
+    if (record->actions.count == 0 || disposition_of(outcome) != MESSAGE_QUARANTINED) {
+        return;
+    }
+    const struct message_action *action = message_action_ending(record, outcome);
+    if (action == NULL) {
+        return;
+    }
+    if (remaining != NULL && message_quarantine_name(remaining->text).size > 0) {
+        outcome->response = remaining->text;
+    } else {
+        message_outcome_presume(action, outcome);
+    }
+}
+
+static enum message_disposition without_recipients(const struct message_record *record,
+                                                   enum message_disposition overall)
+{
     if (overall != MESSAGE_PENDING || !record->finished) {
         return overall;
     }
@@ -224,8 +256,12 @@ static enum message_disposition without_recipients(const struct message_record *
 void message_record_settle(struct message_record *record)
 {
     struct message_outcome *outcomes = record->outcomes.items;
-    const struct message_outcome *worst = &record->overall;
-    enum message_disposition disposition = without_recipients(record);
+    const struct quarantine_event *remaining =
+        record->actions.count > 0 ? message_last_hold(record) : NULL;
+    struct message_outcome overall = record->overall;
+    apply_actions(record, remaining, &overall);
+    const struct message_outcome *worst = &overall;
+    enum message_disposition disposition = without_recipients(record, disposition_of(&overall));
     bool is_delivered = false;
     bool went_on = false;
     if (record->outcomes.count > 1) {
@@ -233,6 +269,7 @@ void message_record_settle(struct message_record *record)
     }
     for (size_t i = 0; i < record->outcomes.count; i++) {
         share(record, &outcomes[i]);
+        apply_actions(record, remaining, &outcomes[i]);
         enum message_disposition own = disposition_of(&outcomes[i]);
         is_delivered = is_delivered || own == MESSAGE_DELIVERED;
         went_on = went_on || own == MESSAGE_SPLIT;
@@ -271,7 +308,9 @@ bool message_event_holds(const struct message_record *record, size_t index)
         holds = !slice_equal(message_quarantine_name(events[later].text),
                              message_quarantine_name(events[index].text));
     }
-    return holds;
+    const struct message_outcome hold = {.response = events[index].text,
+                                         .at_ms = events[index].at_ms};
+    return holds && message_action_ending(record, &hold) == NULL;
 }
 
 const struct quarantine_event *message_last_hold(const struct message_record *record)
@@ -441,7 +480,7 @@ static bool is_outdated(const struct message_outcome *outcome, const struct mess
                         const struct message_record *whole)
 {
     const struct message_outcome *first = whole->outcomes.items;
-    enum message_disposition disposition = disposition_of(outcome);
+    enum message_disposition disposition = claim_of(outcome);
     if (!ranks[disposition].is_final && is_alias_in(whole, outcome->recipient)) {
         return true;
     }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "protocol/record_action.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
 
@@ -25,6 +26,9 @@ static const struct codec_field result_fields[] = {
     CODEC_OPTIONAL(struct record_result, 7, response, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
     CODEC_OPTIONAL(struct record_result, 8, category, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
     CODEC_OPTIONAL(struct record_result, 9, unlisted, CODEC_U64, RECORD_NUMBER_MAX),
+    CODEC_NESTED_OPTIONAL(struct record_result, 10, action, CODEC_MESSAGE, 0,
+                          &message_action_codec),
+    CODEC_OPTIONAL(struct record_result, 11, central, CODEC_BOOL, 1),
 };
 const struct codec record_result_codec = CODEC(struct record_result, "result", result_fields);
 
@@ -126,6 +130,9 @@ static void explain_stop(const struct message_record *record, struct record_resu
     const struct message_record alone = {.disposition = result->disposition,
                                          .response = result->response};
     const bool is_held = is(result->disposition, "quarantined");
+    /* An external spam quarantine answers "ok: Message 7 accepted". */
+    result->central = is_held && (begins(result->response, "enqueued for transfer to central") ||
+                                  begins(result->response, "ok"));
     result->quarantine = first_name(&alone, RECORD_NAME_QUARANTINE);
     result->name = first_name(&alone, RECORD_NAME_FILTER);
     result->cause = find_cause(result->response, responses, COUNT(responses));
@@ -287,7 +294,17 @@ static struct record_result result_of(const struct message_record *record,
     struct record_result result = {.disposition = outcome->disposition,
                                    .at_ms = outcome->at_ms,
                                    .response = outcome->response};
-    if (is(result.disposition, "delivered")) {
+    const struct message_action *action = message_action_behind(record, outcome);
+    if (action != NULL) {
+        result.action = *action;
+        result.action.recipients = (struct codec_list){0};
+    }
+    if (action != NULL && message_outcome_repeats_action(record, outcome)) {
+        result.at_ms = action->at_ms;
+        result.cause = action->action;
+        result.quarantine = action->quarantine;
+        result.response = (struct slice){0};
+    } else if (is(result.disposition, "delivered")) {
         explain_delivery(record, outcome->recipient, &result);
     } else if (is(result.disposition, "split") && has_only_released_copies(record)) {
         result.cause = slice_of("released");
@@ -306,7 +323,7 @@ static bool is_same(const struct record_result *one, const struct record_result 
     return slice_equal(one->disposition, other->disposition) &&
            slice_equal(one->quarantine, other->quarantine) &&
            slice_equal(one->cause, other->cause) && slice_equal(one->name, other->name) &&
-           slice_equal(one->response, other->response);
+           slice_equal(one->response, other->response) && one->action.at_ms == other->action.at_ms;
 }
 
 static void add_outcome(const struct message_record *record, const struct message_outcome *outcome,

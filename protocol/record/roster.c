@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "record_derived.h"
 
@@ -37,8 +38,12 @@ struct entries {
     size_t count;
 };
 
-static size_t state_of(struct slice disposition)
+/* The roster keeps what the logs say, so a presumed outcome is a hold. */
+static size_t state_of(const struct message_outcome *outcome)
 {
+    const struct slice disposition = message_outcome_is_presumed(outcome)
+                                         ? slice_of(message_disposition_name(MESSAGE_QUARANTINED))
+                                         : outcome->disposition;
     size_t state = STATE_COUNT - 1;
     while (state > 0 && !message_disposition_is(disposition, states[state].disposition)) {
         state--;
@@ -247,7 +252,7 @@ static void add_outcomes(const struct codec_list *list, struct entries *out)
         if (!message_disposition_is(outcomes[i].disposition, MESSAGE_REJECTED)) {
             out->items[out->count++] = (struct entry){.rid = outcomes[i].rid,
                                                       .address = fits ? address : (struct slice){0},
-                                                      .state = state_of(outcomes[i].disposition)};
+                                                      .state = state_of(&outcomes[i])};
         }
     }
 }
@@ -320,7 +325,7 @@ static bool update_outcome(const struct message_record *record, const struct ent
     struct entry *entry = find_entry(all, outcome);
     const bool is_rejected = message_disposition_is(outcome->disposition, MESSAGE_REJECTED);
     if (entry == NULL) {
-        return !may_lack_number(outcome->rid, state_of(outcome->disposition));
+        return !may_lack_number(outcome->rid, state_of(outcome));
     }
     if (is_rejected && !slice_equal(entry->address, outcome->recipient)) {
         return true;
@@ -332,8 +337,7 @@ static bool update_outcome(const struct message_record *record, const struct ent
     if (outcome->recipient.size == 0) {
         outcome->recipient = entry->address;
     }
-    if (!is_rejected && entry->state >= STATE_FIRST_FINAL &&
-        entry->state > state_of(outcome->disposition)) {
+    if (!is_rejected && entry->state >= STATE_FIRST_FINAL && entry->state > state_of(outcome)) {
         entry->address = outcome->recipient;
         *outcome = outcome_of(record, entry);
     }

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "protocol/cases.h"
 #include "protocol/deliveries.h"
 #include "protocol/note_list.h"
 #include "protocol/record_result.h"
@@ -17,6 +18,16 @@ static const struct codec_field search_fields[] = {
 const struct codec rpc_delivery_search_codec =
     CODEC(struct rpc_delivery_search, "delivery_search", search_fields);
 
+static const struct codec_field action_fields[] = {
+    CODEC_OPTIONAL(struct message_action, 1, at_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_OPTIONAL(struct message_action, 2, action, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct message_action, 3, quarantine, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct message_action, 4, by, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CASE_OPTIONAL(struct message_action, 5),
+};
+static const struct codec action_codec =
+    CODEC(struct message_action, "delivery_action", action_fields);
+
 static const struct codec_field result_fields[] = {
     CODEC_FIELD(struct rpc_delivery_result, 1, disposition, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_delivery_result, 2, recipients, CODEC_TEXTS, MESSAGE_RECIPIENTS_MAX),
@@ -26,6 +37,8 @@ static const struct codec_field result_fields[] = {
     CODEC_OPTIONAL(struct rpc_delivery_result, 6, name, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_delivery_result, 7, code, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_delivery_result, 8, unlisted, CODEC_U64, RECORD_NUMBER_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_delivery_result, 9, action, CODEC_MESSAGE, 0, &action_codec),
+    CODEC_OPTIONAL(struct rpc_delivery_result, 10, central, CODEC_BOOL, 1),
 };
 static const struct codec result_codec =
     CODEC(struct rpc_delivery_result, "delivery_result", result_fields);

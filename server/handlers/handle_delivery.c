@@ -67,6 +67,8 @@ static struct rpc_delivery_result result_of(const struct record_result *result)
         .name = is_named ? result->name : (struct slice){0},
         .code = code_of(result->response),
         .unlisted = result->unlisted,
+        .action = result->action,
+        .central = result->central,
     };
 }
 
@@ -75,7 +77,7 @@ static bool is_same(const struct rpc_delivery_result *one, const struct rpc_deli
     return slice_equal(one->disposition, other->disposition) &&
            slice_equal(one->quarantine, other->quarantine) &&
            slice_equal(one->cause, other->cause) && slice_equal(one->name, other->name) &&
-           slice_equal(one->code, other->code);
+           slice_equal(one->code, other->code) && one->action.at_ms == other->action.at_ms;
 }
 
 static void join_result(struct rpc_delivery_result *into, const struct rpc_delivery_result *more,

@@ -131,6 +131,10 @@ struct status handle_records_submit(struct call *call, const struct rpc_submit *
     if (call->answered) {
         return OK;
     }
+    /* No log tells who has acted in muster. Records from an archive do. */
+    for (size_t i = 0; call->caller.role == RPC_ROLE_FEED && i < in->records.count; i++) {
+        ((struct message_record *)in->records.items)[i].actions = (struct codec_list){0};
+    }
     struct status status =
         in->inexact_times ? second_copy_align(call->daemon->store, call->daemon->ingests->in_flight,
                                               &call->arena, in->records)

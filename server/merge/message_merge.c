@@ -32,17 +32,11 @@ enum message_disposition disposition_of_name(struct slice name)
     return message_disposition_parse(name, &disposition) ? disposition : MESSAGE_PENDING;
 }
 
-/* Whether a quarantine may still hold the message. It is scanned again when it is released. */
-static bool may_be_held(enum message_disposition disposition)
-{
-    return disposition == MESSAGE_QUARANTINED || disposition == MESSAGE_PARTIAL;
-}
-
 bool message_may_change(const struct message_record *record)
 {
     enum message_disposition disposition = disposition_of_name(record->disposition);
     return !record->complete || record->relations.count > 0 ||
-           record->quarantine_events.count > 0 || may_be_held(disposition) ||
+           record->quarantine_events.count > 0 || message_may_be_held(record) ||
            disposition == MESSAGE_PENDING;
 }
 
@@ -61,8 +55,7 @@ static bool is_stamped_twice(const struct message_record *earlier,
         return earlier->supplement || have_same_origin(earlier, later);
     }
     const bool have_ids = earlier->message_id.size > 0 && later->message_id.size > 0;
-    return have_same_origin(earlier, later) &&
-           may_be_held(disposition_of_name(earlier->disposition)) &&
+    return have_same_origin(earlier, later) && message_may_be_held(earlier) &&
            (have_ids ? slice_equal(earlier->message_id, later->message_id)
                      : slice_equal(earlier->subject, later->subject)) &&
            later->start_ms - earlier->last_ms <= MESSAGE_SILENCE_MAX_MS;
@@ -94,7 +87,7 @@ bool message_part_is_of_next(const struct message_record *part,
 static bool has_release(const struct message_record *record)
 {
     const struct message_relation *relations = record->relations.items;
-    bool found = record->quarantine_events.count > 0;
+    bool found = record->quarantine_events.count > 0 || record->actions.count > 0;
     for (size_t i = 0; !found && i < record->relations.count; i++) {
         found = message_relation_is_to_copy(&relations[i]) &&
                 slice_equal(slice_cut(relations[i].reason, strlen(MESSAGE_RELEASE)),
@@ -133,7 +126,7 @@ static uint64_t silence_max_ms(const struct message_record *message,
     if (has_release(part) && message_left_unheld_before(message, part->start_ms)) {
         return 0;
     }
-    if (may_be_held(disposition_of_name(message->disposition))) {
+    if (message_may_be_held(message)) {
         return MESSAGE_SILENCE_MAX_MS;
     }
     if (was_finished(message) && (part->supplement || ends)) {
@@ -391,6 +384,29 @@ static bool event_includes(const void *item, const void *less)
             slice_equal(l->text, slice_of("deleted from all quarantines")));
 }
 
+static int compare_actions(const void *left, const void *right)
+{
+    const struct message_action *l = left;
+    const struct message_action *r = right;
+    if (l->at_ms != r->at_ms) {
+        return l->at_ms < r->at_ms ? -1 : 1;
+    }
+    /* Actions that were asked for together differ in their quarantine, or in all their recipients. */
+    const int by_quarantine = slice_compare(l->quarantine, r->quarantine);
+    if (by_quarantine != 0) {
+        return by_quarantine;
+    }
+    if (l->recipients.count == 0 || r->recipients.count == 0) {
+        return (l->recipients.count > 0) - (r->recipients.count > 0);
+    }
+    return compare_texts(l->recipients.items, r->recipients.items);
+}
+
+static bool action_includes(const void *item, const void *less)
+{
+    return compare_actions(item, less) == 0;
+}
+
 static bool event_matters(const struct message_record *record, size_t at)
 {
     return at + 1 == record->quarantine_events.count;
@@ -427,6 +443,8 @@ static bool observable_matters(const struct message_record *record, size_t at)
 static const struct item_rules event_rules = {sizeof(struct quarantine_event),
                                               MESSAGE_QUARANTINE_EVENTS_MAX, compare_events,
                                               event_includes, event_matters};
+static const struct item_rules action_rules = {sizeof(struct message_action), MESSAGE_ACTIONS_MAX,
+                                               compare_actions, action_includes, NULL};
 static const struct item_rules recipient_rules = {sizeof(struct slice), MESSAGE_RECIPIENTS_MAX,
                                                   compare_texts, text_includes, NULL};
 static const struct item_rules name_rules = {sizeof(struct slice), MESSAGE_ATTACHMENTS_MAX,
@@ -562,8 +580,8 @@ static void events_of(const struct message_record *part, const struct message_re
 {
     const struct message_outcome *held = &part->overall;
     *out = part->quarantine_events;
-    if (out->count > 0 || other->quarantine_events.count == 0 || held->response.size == 0 ||
-        disposition_of_name(held->disposition) != MESSAGE_QUARANTINED) {
+    if (out->count > 0 || other->quarantine_events.count + other->actions.count == 0 ||
+        held->response.size == 0 || disposition_of_name(held->disposition) != MESSAGE_QUARANTINED) {
         return;
     }
     struct quarantine_event *event = arena_alloc(arena, 1, sizeof *event);
@@ -651,6 +669,7 @@ void message_merge(const struct message_record *one, const struct message_record
         {&name_rules, &one->passed_on, &other->passed_on, &out->passed_on},
         {&protocol_rules, &one->tls_out, &other->tls_out, &out->tls_out},
         {&event_rules, &events[0], &events[1], &out->quarantine_events},
+        {&action_rules, &one->actions, &other->actions, &out->actions},
         {&attachment_rules, &one->attachments, &other->attachments, &out->attachments},
         {&delivery_rules, &one->deliveries, &other->deliveries, &out->deliveries},
         {&relation_rules, &one->relations, &other->relations, &out->relations},

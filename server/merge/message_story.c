@@ -6,6 +6,7 @@
 #include "message_story.h"
 
 #include "message_merge.h"
+#include "protocol/record_action.h"
 #include "protocol/roster.h"
 
 static bool still_holds(const struct message_record *record, const struct message_outcome *outcome)
@@ -20,7 +21,8 @@ static bool still_holds(const struct message_record *record, const struct messag
     return false;
 }
 
-/* Add the outcomes that the next revision replaced to the history, except a bare "pending". */
+/* Add the outcomes that the next revision replaced to the history, except a bare "pending" and what
+ * was only presumed. */
 static void add_history(const struct message_record *earlier, struct arena *arena,
                         struct message_story *story)
 {
@@ -29,8 +31,8 @@ static void add_history(const struct message_record *earlier, struct arena *aren
     for (size_t i = 0; i < earlier->outcomes.count; i++) {
         bool happened = outcomes[i].response.size > 0 ||
                         disposition_of_name(outcomes[i].disposition) != MESSAGE_PENDING;
-        if (!happened || still_holds(&story->whole, &outcomes[i]) ||
-            history->count == MESSAGE_OUTCOMES_MAX) {
+        if (!happened || message_outcome_is_presumed(&outcomes[i]) ||
+            still_holds(&story->whole, &outcomes[i]) || history->count == MESSAGE_OUTCOMES_MAX) {
             continue;
         }
         if (history->items == NULL) {

@@ -55,6 +55,7 @@ static bool differ_in_substance(const struct message_record *before,
                                 const struct message_record *after)
 {
     return before->started != after->started || before->finished != after->finished ||
+           before->actions.count != after->actions.count ||
            (before->sender_ip.size == 0) != (after->sender_ip.size == 0) ||
            (before->sender.size == 0) != (after->sender.size == 0) ||
            (before->subject.size == 0) != (after->subject.size == 0) ||

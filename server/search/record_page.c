@@ -10,6 +10,7 @@
 #include "base/skim.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
+#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "protocol/record_tls.h"
@@ -128,10 +129,22 @@ static bool has_room(struct record_page *page)
     return true;
 }
 
+static void confirm_actions(struct message_record *record, struct arena *arena)
+{
+    const struct message_action *stored = record->actions.items;
+    struct message_action *shown = arena_alloc(arena, record->actions.count, sizeof *shown);
+    for (size_t i = 0; i < record->actions.count; i++) {
+        shown[i] = stored[i];
+        shown[i].logged_ms = message_action_logged_ms(record, &stored[i]);
+    }
+    record->actions.items = shown;
+}
+
 /* Complete the row, and write it to `page->scratch`. */
 static struct status encode_row(struct record_page *page, struct rpc_record *row)
 {
     struct arena arena = {0};
+    confirm_actions(&row->record, &arena);
     if (row->record.roster.size > 0) {
         shorten(page->terms, row, &arena);
     } else {

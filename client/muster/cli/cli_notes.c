@@ -17,12 +17,13 @@ static void append_time(const void *context, uint64_t at_ms, struct buffer *out)
     buffer_print(out, "%s", output_time(at_ms, text));
 }
 
+const struct coded_style cli_notes_style = {.groups_digits = true, .append_time = append_time};
+
 static void say(struct cli *cli, const struct rpc_note *note)
 {
-    const struct coded_style style = {.groups_digits = true, .append_time = append_time};
     (void)fflush(stdout);
     (void)fprintf(stderr, "%s: %s\n", note->incomplete ? "incomplete" : "note",
-                  output_safe(&cli->arena, note_line(note, &cli->arena, &style)));
+                  output_safe(&cli->arena, note_line(note, &cli->arena, &cli_notes_style)));
 }
 
 void cli_notes_take(struct cli *cli, struct rpc_freshness *freshness)

@@ -8,6 +8,9 @@
 
 #include "cli.h"
 
+/* English, with times as tables show them. */
+extern const struct coded_style cli_notes_style;
+
 /* Say the new notes of an answer. It then has all of the command's, so that the last of several pages speaks for all. */
 void cli_notes_take(struct cli *cli, struct rpc_freshness *freshness);
 

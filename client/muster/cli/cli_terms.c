@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 
 static const struct {
@@ -93,7 +94,8 @@ struct slice terms_outcome(const struct cli *cli, const struct message_record *r
 
 struct slice terms_result(const struct cli *cli, const struct message_record *record)
 {
-    return terms_outcome(cli, record, record->disposition);
+    return terms_outcome(cli, record,
+                         cli->csv ? record->disposition : message_shown_result(record));
 }
 
 const char *terms_csv_title(const char *title, const char *field)

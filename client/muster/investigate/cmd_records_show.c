@@ -14,6 +14,7 @@
 #include "cli/cli_terms.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
+#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_tls.h"
 #include "result_text.h"
@@ -144,6 +145,9 @@ static void add_outcomes(struct steps *steps, const struct message_record *recor
 {
     const struct message_outcome *outcomes = list->items;
     for (size_t i = 0; i < list->count; i++) {
+        if (message_outcome_repeats_action(record, &outcomes[i])) {
+            continue;
+        }
         uint64_t at_ms = outcomes[i].at_ms != 0 ? outcomes[i].at_ms : record->last_ms;
         struct step step = {.who = outcomes[i].recipient,
                             .what = terms_outcome(steps->cli, record, outcomes[i].disposition),
@@ -213,12 +217,42 @@ static bool tells_event(const struct codec_list *list, const struct quarantine_e
     return false;
 }
 
+static bool confirms_action(const struct message_record *record,
+                            const struct quarantine_event *event)
+{
+    const struct message_action *actions = record->actions.items;
+    for (size_t i = 0; i < record->actions.count; i++) {
+        if (actions[i].logged_ms == event->at_ms && slice_equal(actions[i].action, event->action)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Once it is logged, an action stands at the gateway's time, so that it comes before the delivery. */
+static void add_actions(struct steps *steps, const struct message_record *record)
+{
+    for (size_t i = 0; i < record->actions.count; i++) {
+        const struct message_action *action =
+            (const struct message_action *)record->actions.items + i;
+        struct slice why = record_text(steps->cli, "from the quarantine %.*s, with muster",
+                                       SLICE_ARG(action->quarantine));
+        if (action->casebook.size > 0) {
+            why = record_text(steps->cli, "%.*s (case %.*s)", SLICE_ARG(why),
+                              SLICE_ARG(action->casebook));
+        }
+        add_step(steps, record, action->logged_ms != 0 ? action->logged_ms : action->at_ms,
+                 (struct step){
+                     .who = terms_on_screen("by", action->by), .what = action->action, .why = why});
+    }
+}
+
 static void add_quarantine_events(struct steps *steps, const struct rpc_record *row)
 {
     const struct message_record *record = &row->record;
     const struct quarantine_event *events = record->quarantine_events.items;
     for (size_t i = 0; i < record->quarantine_events.count; i++) {
-        if (!tells_event(&row->history, &events[i]) &&
+        if (!confirms_action(record, &events[i]) && !tells_event(&row->history, &events[i]) &&
             !tells_event(&record->outcomes, &events[i])) {
             add_step(steps, record, events[i].at_ms,
                      (struct step){.what = events[i].action, .why = events[i].text});
@@ -245,6 +279,7 @@ static void add_steps(struct steps *steps, const struct rpc_record *row)
                            .what = slice_of(record->started || record->complete ? "began" : "seen"),
                            .why = with_tls_in(steps->cli, row, origin_of(steps->cli, record))});
     add_quarantine_events(steps, row);
+    add_actions(steps, record);
     for (size_t i = 0; i < record->relations.count; i++) {
         /* If only some recipients released it, the copy alone tells when. */
         if (message_relation_is_to_copy(&relations[i]) &&
@@ -288,7 +323,7 @@ static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t cou
         const struct message_record *record = &rows[i].record;
         most += 3 + record->recipients.count + record->relations.count +
                 2 * record->outcomes.count + record->quarantine_events.count +
-                rows[i].history.count;
+                record->actions.count + rows[i].history.count;
     }
     steps.items = arena_try_alloc(&cli->arena, most, sizeof(*steps.items));
     if (steps.items == NULL) {

@@ -5,6 +5,9 @@
  */
 #include "result_text.h"
 
+#include "catalogue/message_actions.h"
+#include "cli/cli_notes.h"
+#include "cli/cli_terms.h"
 #include "cmd_records_search.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -66,6 +69,12 @@ static struct slice recipients_text(struct cli *cli, const char *word,
                : record_text(cli, "%.*s and %llu more", SLICE_ARG(text), (unsigned long long)more);
 }
 
+/* The sentence about muster's own action then gives the cause. */
+static bool is_told_by_action(const struct record_result *result)
+{
+    return result->action.at_ms != 0 && slice_equal(result->cause, result->action.action);
+}
+
 static struct slice what_text(struct cli *cli, const struct message_record *record,
                               const struct record_result *result)
 {
@@ -91,6 +100,13 @@ static struct slice what_text(struct cli *cli, const struct message_record *reco
         return slice_of(rows[disposition].web);
     }
     const struct slice whom = recipients_text(cli, rows[disposition].before_recipients, result);
+    if (is_told_by_action(result) && disposition == MESSAGE_DROPPED) {
+        return record_text(cli, "Deleted%.*s", SLICE_ARG(whom));
+    }
+    if (is_told_by_action(result) && disposition == MESSAGE_FINISHED) {
+        const struct slice to = recipients_text(cli, " to", result);
+        return record_text(cli, "Released%.*s", SLICE_ARG(to));
+    }
     if (slice_equal(result->cause, slice_of("removed"))) {
         return record_text(cli, "Delivered%.*s, then removed from the mailbox", SLICE_ARG(whom));
     }
@@ -105,14 +121,14 @@ static struct slice what_text(struct cli *cli, const struct message_record *reco
                        SLICE_ARG(is_in ? result->quarantine : slice_of("")));
 }
 
-struct slice result_text(struct cli *cli, const struct message_record *record,
-                         const struct record_result *result)
+static struct slice outcome_text(struct cli *cli, const struct message_record *record,
+                                 const struct record_result *result)
 {
     const bool is_web = record_form_of(record)->kind == RECORD_WEB;
     const bool has_left = slice_equal(result->cause, slice_of("released")) ||
                           slice_equal(result->cause, slice_of("deleted"));
     const struct slice what = what_text(cli, record, result);
-    if (slice_equal(result->cause, slice_of("removed")) ||
+    if (is_told_by_action(result) || slice_equal(result->cause, slice_of("removed")) ||
         slice_equal(result->cause, slice_of("expired"))) {
         return record_text(cli, "%.*s.", SLICE_ARG(what));
     }
@@ -123,4 +139,29 @@ struct slice result_text(struct cli *cli, const struct message_record *record,
     }
     return why.size == 0 ? record_text(cli, "%.*s.", SLICE_ARG(what))
                          : record_text(cli, "%.*s: %.*s.", SLICE_ARG(what), SLICE_ARG(why));
+}
+
+static struct slice add_sentence(struct cli *cli, struct slice text,
+                                 const struct coded_draft *draft)
+{
+    const struct coded coded = coded_make(&cli->arena, draft);
+    const struct slice more = coded_word(&cli->arena, &coded, &cli_notes_style).what;
+    return record_text(cli, "%.*s %.*s", SLICE_ARG(text), SLICE_ARG(more));
+}
+
+struct slice result_text(struct cli *cli, const struct message_record *record,
+                         const struct record_result *result)
+{
+    const struct message_action *action = &result->action;
+    const struct slice by = terms_on_screen("by", action->by);
+    struct slice text = outcome_text(cli, record, result);
+    if (action->casebook.size > 0) {
+        text = add_sentence(cli, text,
+                            CODED_MESSAGE_ACTED_IN_CASE(action->action, action->quarantine, by,
+                                                        action->at_ms, action->casebook));
+    } else if (action->at_ms != 0) {
+        text = add_sentence(
+            cli, text, CODED_MESSAGE_ACTED(action->action, action->quarantine, by, action->at_ms));
+    }
+    return result->central ? add_sentence(cli, text, CODED_MESSAGE_HELD_CENTRALLY()) : text;
 }

@@ -36,6 +36,9 @@ struct rpc_delivery_result {
     struct slice name; /* Of a filter or a sender group. */
     struct slice code; /* That the logged answer begins with: "550", "5.1.1" or "550 5.1.1". */
     uint64_t unlisted; /* Of a large mailing: further recipients who share it. */
+    /* Only its time, action, quarantine, user and case are sent. */
+    struct message_action action;
+    bool central;
 };
 
 struct rpc_delivery {

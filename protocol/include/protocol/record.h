@@ -239,6 +239,25 @@ struct quarantine_event {
 };
 #define MESSAGE_QUARANTINE_EVENTS_MAX 16
 
+/* A release or deletion by muster itself: see record_action.h. */
+struct message_action {
+    /* When it was asked for. */
+    uint64_t at_ms;
+    /* "released" or "deleted". */
+    struct slice action;
+    struct slice quarantine;
+    /* As in the audit log. */
+    struct slice by;
+    /* `case` on the wire: the id of the case with which it is filed, or empty. */
+    struct slice casebook;
+    /* Texts. Empty unless the quarantine's copy was for only some of the message's recipients. */
+    struct codec_list recipients;
+    /* Only in answers: the time of the quarantine event that confirms it, or 0. */
+    uint64_t logged_ms;
+};
+extern const struct codec message_action_codec;
+#define MESSAGE_ACTIONS_MAX MESSAGE_RECIPIENTS_MAX
+
 /* What only a web request has. Texts are as logged. */
 struct proxy_request {
     struct slice user;
@@ -315,6 +334,8 @@ struct message_record {
     struct codec_list tls_out;
     /* Since level 5. Rarely set, and only by record_tls_set_plain(). */
     struct slice tls_absence;
+    /* Since level 5. Of struct message_action, oldest first. */
+    struct codec_list actions;
     /* Since level 4. All recipients, if `outcomes` cannot list them: see roster.h. */
     struct slice roster;
     /* Since level 4, the leader sets it in each supplement: see message_scan_reach_ms(). Older ones were not merged

@@ -62,7 +62,10 @@ const char *message_outcome_reason(const struct message_record *record,
 /* Whether a rewrite for this reason, such as "by alt-rcpt-to-filter filter 'f'", replaces the recipients. */
 bool message_rewrite_redirects(struct slice reason);
 
-/* Work out disposition and response of a record from its outcomes, which are put in order. */
+/* Whether a log may still tell of its leaving a quarantine. */
+bool message_may_be_held(const struct message_record *record);
+
+/* Work out disposition and response of a record from its actions and its outcomes, which are put in order. */
 void message_record_settle(struct message_record *record);
 
 /* What stands in quotes in a line about a quarantine; empty if it names none. */

@@ -31,6 +31,10 @@ struct record_result {
     struct slice category;
     /* Of a large mailing in an answer: the recipients who share it, but are not listed. */
     uint64_t unlisted;
+    /* muster's own release or deletion that has led to it, without its recipients; or zero. */
+    struct message_action action;
+    /* It is held on another appliance, so the gateway's log does not tell if it is deleted or expires. */
+    bool central;
 };
 extern const struct codec record_result_codec;
 
