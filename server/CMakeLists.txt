@@ -169,6 +169,8 @@ add_room(server
         retention/deletion_rules.c
         retention/intake.c
         upkeep/compressor.c
+        upkeep/action_recorder.c
+        upkeep/action_target.c
         upkeep/rekeyer.c
         upkeep/upkeep.c
         search/message_copies.c

@@ -492,12 +492,18 @@ static void succeed(struct life *life, struct life_next *next)
     next->restart = next->restart && !is_stop_pending();
 }
 
+static bool is_recording(struct daemon *daemon, uint64_t action)
+{
+    return action_recorder_is_due(&life_of(daemon)->action_recorder, action);
+}
+
 static const struct daemon_ops daemon_ops = {
     .stop = life_stop,
     .suspend = life_suspend,
     .fail = life_fail,
     .retry = life_retry,
     .rpc_counts = rpc_server_counts,
+    .is_recording = is_recording,
     .dispatch = dispatch,
 };
 
@@ -509,6 +515,7 @@ static void init_chores(struct life *life)
     upkeep_init(&life->upkeep, runner);
     deleter_init(&life->deleter, &life->upkeep.chores[UPKEEP_COMPRESS], runner);
     archiver_init(&life->archiver, runner);
+    action_recorder_init(&life->action_recorder, runner);
     alerter_init(&life->alerter, runner);
     reporter_init(&life->reporter, runner);
     scrubber_init(&life->scrubber, runner);

@@ -32,6 +32,7 @@
 #include "reports/summary_maker.h"
 #include "retention/deleter.h"
 #include "search/reads.h"
+#include "upkeep/action_recorder.h"
 #include "upkeep/upkeep.h"
 
 struct ask;
@@ -42,6 +43,7 @@ struct life {
 
     struct chore_runner chores;
     struct upkeep upkeep;
+    struct action_recorder action_recorder;
     struct alerter alerter;
     struct audit_journal audit_journal;
     struct renewal renewal;

@@ -1,0 +1,211 @@
+/*
+ * The turns of the recorder of actions.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "action_recorder.h"
+
+#include <string.h>
+
+#include "action_target.h"
+#include "base/clock.h"
+#include "node/daemon.h"
+
+/* For the archive's answers in one turn. */
+#define ARCHIVE_MS 3000U
+
+/* A missing message is looked for again after this share of the action's age, within these bounds. */
+#define RETRY_AGE_DIVISOR 20U
+#define RETRY_MIN_MS 500U
+#define RETRY_MAX_MS 600000U
+
+_Static_assert(RECORDER_TURN_MAX <= STORE_RECORDS_MAX, "a turn is one submission");
+
+static bool needs_recording(const struct action_view *action)
+{
+    return action->state == ACTION_DONE &&
+           (action->remedy == REMEDY_RELEASE || action->remedy == REMEDY_DELETE);
+}
+
+static bool can_record(const struct daemon *daemon)
+{
+    uint64_t level = 0;
+    return daemon_leads(daemon) && !failed(store_level(daemon->store, &level)) &&
+           level >= RECORD_ANSWERS_LEVEL;
+}
+
+static void end_turn(struct action_recorder *recorder, bool is_stored)
+{
+    const uint64_t now_ms = clock_now_ms();
+    for (size_t i = 0; i < recorder->action_count; i++) {
+        const struct action_view *action = &recorder->actions[i];
+        const uint64_t share_ms =
+            now_ms > action->at_ms ? (now_ms - action->at_ms) / RETRY_AGE_DIVISOR : 0;
+        const uint64_t rest_ms = RETRY_MIN_MS + (share_ms < RETRY_MAX_MS ? share_ms : RETRY_MAX_MS);
+        recorder->marks[action->number % STORE_ACTIONS_MAX] = (struct action_mark){
+            action->number,
+            is_stored && recorder->is_found[i] ? UINT64_MAX : clock_monotonic_ms() + rest_ms};
+    }
+    recorder->action_count = 0;
+    arena_release(&recorder->arena);
+}
+
+/* ---- Choosing and finding ---- */
+
+/* The newest first, because somebody waits for those. */
+static struct status choose_actions(struct action_recorder *recorder, uint64_t now_ms)
+{
+    struct store *store = recorder->chore.daemon->store;
+    struct codec_list newest = {0};
+    struct status status = store_actions(store, &recorder->arena, 0, 1, &newest);
+    const uint64_t last = newest.count > 0 ? ((const struct action_view *)newest.items)->number : 0;
+    for (uint64_t number = last;
+         !failed(status) && number > 0 && last - number < STORE_ACTIONS_MAX &&
+         recorder->action_count < RECORDER_TURN_MAX;
+         number--) {
+        struct action_mark *mark = &recorder->marks[number % STORE_ACTIONS_MAX];
+        struct action_view *action = &recorder->actions[recorder->action_count];
+        if (mark->number == number && now_ms < mark->again_at_ms) {
+            continue;
+        }
+        status = store_action(store, &recorder->arena, number, action);
+        if (!failed(status) && needs_recording(action)) {
+            recorder->action_count++;
+        } else if (!failed(status) && action->state != ACTION_ASKED) {
+            *mark = (struct action_mark){number, UINT64_MAX};
+        }
+    }
+    return status;
+}
+
+static struct status begin(struct chore *chore, uint64_t now_ms)
+{
+    struct action_recorder *recorder = chore->owner;
+    if (!can_record(chore->daemon)) {
+        return OK;
+    }
+    if (recorder->term != chore->daemon->event.term) {
+        recorder->term = chore->daemon->event.term;
+        memset(recorder->marks, 0, sizeof recorder->marks);
+    }
+    const struct status status = choose_actions(recorder, now_ms);
+    if (failed(status) || recorder->action_count == 0) {
+        end_turn(recorder, false);
+        return status;
+    }
+    archive_reach_begin(&recorder->reach, chore->daemon, now_ms + ARCHIVE_MS);
+    recorder->reach.may_wait = true;
+    return chore_work(chore);
+}
+
+static struct status find_messages(struct chore *chore)
+{
+    struct action_recorder *recorder = chore->owner;
+    struct message_record *parts =
+        arena_alloc(&recorder->arena, recorder->action_count, sizeof *parts);
+    recorder->parts = (struct codec_list){.items = parts};
+    for (size_t i = 0; i < recorder->action_count; i++) {
+        struct message_record *part = &parts[recorder->parts.count];
+        const struct status status = action_target_part(
+            chore->daemon->store, &recorder->reach, &recorder->actions[i], &recorder->arena, part);
+        if (status.code == STATUS_CORRUPT) {
+            return status;
+        }
+        recorder->is_found[i] = !failed(status);
+        recorder->parts.count += !failed(status) && part->mid != 0;
+    }
+    return OK;
+}
+
+/* ---- Submitting ---- */
+
+static void on_proposed(void *context, struct status status, struct apply_outcome outcome)
+{
+    struct action_recorder *recorder = context;
+    if (!failed(status) && outcome.refusal != REFUSAL_NONE) {
+        status = fail(STATUS_REFUSED, "%s", refusal_reason((enum refusal)outcome.refusal));
+    }
+    if (failed(status)) {
+        ingest_on_failed(&recorder->ingest, status);
+    } else {
+        ingest_on_applied(&recorder->ingest, outcome.value);
+    }
+}
+
+static struct status propose(void *context, struct command *command)
+{
+    struct action_recorder *recorder = context;
+    return daemon_propose(recorder->chore.daemon, command, on_proposed, recorder);
+}
+
+/* The turn ends instead. A later one submits the parts that are still missing. */
+static struct status yield(void *context)
+{
+    (void)context;
+    return fail(STATUS_BUSY, "too many parts are left to compare");
+}
+
+static void on_submitted(void *context, struct status status, size_t accepted)
+{
+    struct action_recorder *recorder = context;
+    (void)accepted;
+    end_turn(recorder, !failed(status));
+    chore_on_answer(&recorder->chore, status);
+}
+
+static struct status submit(struct chore *chore, struct status status)
+{
+    static const struct ingest_ops ops = {.propose = propose, .yield = yield, .done = on_submitted};
+    struct action_recorder *recorder = chore->owner;
+    if (failed(status) || recorder->parts.count == 0) {
+        end_turn(recorder, !failed(status));
+        return status;
+    }
+    const struct ingest_request request = {.store = chore->daemon->store,
+                                           .list = chore->daemon->ingests,
+                                           .feed = slice_of("response actions"),
+                                           .records = recorder->parts,
+                                           .ops = &ops,
+                                           .context = recorder};
+    status = ingest_start(&recorder->ingest, &request);
+    if (!failed(status)) {
+        chore_wait(chore);
+    }
+    return status;
+}
+
+static void release(struct chore *chore)
+{
+    struct action_recorder *recorder = chore->owner;
+    archive_reach_end(&recorder->reach);
+    if (chore_is_idle(chore)) {
+        end_turn(recorder, false);
+    }
+}
+
+void action_recorder_init(struct action_recorder *recorder, struct chore_runner *runner)
+{
+    static const struct chore_row row = {.name = "record actions",
+                                         .needs_leader = true,
+                                         .needs_flush = true,
+                                         .retry_ms = RETRY_MIN_MS,
+                                         .begin = begin,
+                                         .work = find_messages,
+                                         .on_worked = submit,
+                                         .release = release};
+    chore_init(&recorder->chore, &row, recorder, runner);
+}
+
+bool action_recorder_is_due(const struct action_recorder *recorder, uint64_t number)
+{
+    const struct daemon *daemon = recorder->chore.daemon;
+    if (recorder->marks[number % STORE_ACTIONS_MAX].number == number || !can_record(daemon)) {
+        return false;
+    }
+    struct arena arena = {0};
+    struct action_view action;
+    const bool is_due =
+        !failed(store_action(daemon->store, &arena, number, &action)) && needs_recording(&action);
+    arena_release(&arena);
+    return is_due;
+}

@@ -1,0 +1,268 @@
+/*
+ * Comparing a release or deletion with logged messages.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "action_target.h"
+
+#include <string.h>
+
+#include "merge/message_merge.h"
+#include "merge/message_story.h"
+#include "merge/record_revision.h"
+#include "node/view_text.h"
+#include "protocol/header_address.h"
+#include "protocol/record_action.h"
+
+/* A log may be read in a wrong zone. */
+#define ZONE_MS UINT64_C(86400000)
+/* A quarantine shows the minute at which a message came. */
+#define ARRIVAL_MS UINT64_C(120000)
+#define CANDIDATES_MAX 500U
+
+enum fit { FIT_NONE, FIT_ALIKE, FIT_NUMBER, FIT_NUMBER_AND_RECIPIENT };
+
+struct search {
+    struct store *store;
+    const struct action_view *action;
+    struct arena arena;
+    struct slice recipient;
+    /* When the message came, by the quarantine's clock. */
+    struct period arrival;
+    /* How an external spam quarantine has answered the gateway. */
+    struct slice acceptance;
+
+    const struct message_story *best;
+    enum fit fit;
+    bool is_tied;
+};
+
+/* ---- One message ---- */
+
+static bool is_spam(const struct action_view *action)
+{
+    return action->quarantine.size == 0;
+}
+
+static bool has_words(struct slice text, struct slice words)
+{
+    return text.size >= words.size && memmem(text.data, text.size, words.data, words.size) != NULL;
+}
+
+/* Texts: the recipients whose response, now or earlier, has these words. */
+static struct codec_list answered_with(struct search *search, const struct message_story *story,
+                                       struct slice words)
+{
+    const struct codec_list lists[] = {story->whole.outcomes, story->history};
+    struct slice *found = arena_alloc(&search->arena, MESSAGE_RECIPIENTS_MAX, sizeof *found);
+    size_t count = 0;
+    for (size_t list = 0; count == 0 && list < 2; list++) {
+        const struct message_outcome *outcomes = lists[list].items;
+        for (size_t i = 0; i < lists[list].count && count < MESSAGE_RECIPIENTS_MAX; i++) {
+            if (outcomes[i].recipient.size > 0 && has_words(outcomes[i].response, words)) {
+                found[count++] = outcomes[i].recipient;
+            }
+        }
+    }
+    return (struct codec_list){found, count};
+}
+
+static bool has_sender(const struct message_record *message, struct slice sender)
+{
+    return message->sender.size == 0 ? slice_equal(sender, slice_of("<>"))
+                                     : slice_compare_caseless(message->sender, sender) == 0 ||
+                                           record_answers(message, RECORD_KEY_SENDER, sender);
+}
+
+static bool came_within(const struct search *search, const struct message_record *message,
+                        uint64_t margin_ms)
+{
+    return message->start_ms <= search->arrival.until_ms + margin_ms &&
+           message->last_ms + margin_ms >= search->arrival.from_ms;
+}
+
+static enum fit judge_spam(struct search *search, const struct message_story *story)
+{
+    const struct message_record *message = &story->whole;
+    const struct slice sender = search->action->value;
+    if (!record_answers(message, RECORD_KEY_QUARANTINE, slice_of(MESSAGE_SPAM_QUARANTINE))) {
+        return FIT_NONE;
+    }
+    if ((search->action->serial.size > 0 && message->mid == search->action->mid) ||
+        answered_with(search, story, search->acceptance).count > 0) {
+        return FIT_NUMBER;
+    }
+    const bool is_alike = came_within(search, message, ARRIVAL_MS) &&
+                          (has_sender(message, sender) ||
+                           slice_compare_caseless(header_address(message->from), sender) == 0);
+    return is_alike && answered_with(search, story, slice_of(" accepted")).count == 0 ? FIT_ALIKE
+                                                                                      : FIT_NONE;
+}
+
+static enum fit judge(struct search *search, const struct message_story *story)
+{
+    const struct action_view *action = search->action;
+    const struct message_record *message = &story->whole;
+    if (message->supplement || !came_within(search, message, ZONE_MS) ||
+        message_left_unheld_before(message, action->at_ms)) {
+        return FIT_NONE;
+    }
+    const bool has_recipient = record_answers(message, RECORD_KEY_RECIPIENT, search->recipient);
+    if (message->mid == action->gateway_mid &&
+        (has_sender(message, action->value) || (is_spam(action) && has_recipient))) {
+        return has_recipient ? FIT_NUMBER_AND_RECIPIENT : FIT_NUMBER;
+    }
+    return is_spam(action) && has_recipient ? judge_spam(search, story) : FIT_NONE;
+}
+
+/* ---- Candidates ---- */
+
+/* With a reach, the archive is asked too. */
+static struct status consider(struct search *search, struct archive_reach *reach,
+                              struct slice serial, struct slice id)
+{
+    const struct story_query query = {.kind = RECORD_MESSAGE, .serial = serial, .id = id};
+    struct codec_list list = {0};
+    const struct status status =
+        reach != NULL ? archive_reach_stories(reach, search->store, &search->arena, &query, &list)
+                      : message_stories(search->store, &search->arena, &query, &list);
+    for (size_t i = 0; !failed(status) && i < list.count; i++) {
+        const struct message_story *story = (const struct message_story *)list.items + i;
+        const enum fit fit = judge(search, story);
+        if (fit > search->fit) {
+            search->best = story;
+            search->fit = fit;
+            search->is_tied = false;
+        } else if (fit != FIT_NONE && fit == search->fit) {
+            search->is_tied |= story->newest.sequence != search->best->newest.sequence;
+        }
+    }
+    return status;
+}
+
+static struct status consider_all(struct search *search, enum record_key_kind kind,
+                                  struct slice text)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    const struct period arrival = search->arrival;
+    struct record_query query = {
+        .keys = {{.kind = kind}, {RECORD_KEY_QUARANTINE, slice_of("spam")}},
+        .key_count = is_spam(search->action) ? 2 : 1,
+        .kind = RECORD_MESSAGE,
+        .serial = search->action->serial,
+        .since_ms = arrival.from_ms > ZONE_MS ? arrival.from_ms - ZONE_MS : 0,
+        .until_ms = arrival.until_ms + ZONE_MS,
+        .newest_only = true};
+    if (!record_key_normalise(kind, text, room, &query.keys[0].value)) {
+        return OK;
+    }
+    size_t seen = 0;
+    struct status status;
+    do {
+        struct codec_list found = {0};
+        status = store_find(search->store, &search->arena, &query, CANDIDATES_MAX - seen, &found,
+                            &query.before_sequence);
+        const struct record_view *views = found.items;
+        for (size_t i = 0; !failed(status) && i < found.count; i++) {
+            status = consider(search, NULL, views[i].serial, views[i].id);
+        }
+        seen += found.count;
+    } while (!failed(status) && query.before_sequence != 0 && seen < CANDIDATES_MAX);
+    return status;
+}
+
+/* `*is_archived`: only the archive has the message. */
+static struct status find(struct search *search, struct archive_reach *reach, bool *is_archived)
+{
+    const struct action_view *action = search->action;
+    const struct slice mid =
+        view_text(&search->arena, "%llu", (unsigned long long)action->gateway_mid);
+    const bool is_named = action->gateway_mid != 0 && action->serial.size > 0;
+    struct status status = OK;
+    if (action->gateway_mid != 0) {
+        status = is_named ? consider(search, NULL, action->serial, mid)
+                          : consider_all(search, RECORD_KEY_MID, mid);
+    }
+    if (!failed(status) && search->best == NULL && is_spam(action)) {
+        status = consider_all(search, RECORD_KEY_RECIPIENT, action->recipient);
+    }
+    *is_archived = !failed(status) && search->best == NULL && is_named;
+    return *is_archived ? consider(search, reach, action->serial, mid) : status;
+}
+
+/* ---- The part ---- */
+
+static struct message_action describe(struct search *search)
+{
+    const struct action_view *action = search->action;
+    struct message_action out = {
+        .at_ms = action->at_ms,
+        .action = slice_of(action->remedy == REMEDY_DELETE ? MESSAGE_DELETED : MESSAGE_RELEASED),
+        .quarantine = is_spam(action) ? slice_of(MESSAGE_SPAM_QUARANTINE) : action->quarantine,
+        .by = action->actor};
+    if (action->casebook != 0) {
+        out.casebook = view_text(&search->arena, "%llu", (unsigned long long)action->casebook);
+    }
+    /* A roster keeps no responses. */
+    if (is_spam(action) && search->best->whole.roster.size == 0) {
+        out.recipients = answered_with(search, search->best, search->acceptance);
+    }
+    return out;
+}
+
+/* The part has the message's own times, so the message stays where it is in lists, reports and retention. */
+static struct status make_part(struct search *search, bool is_archived, struct arena *arena,
+                               struct message_record *out)
+{
+    const struct message_record *message = &search->best->whole;
+    struct message_action action = describe(search);
+    const struct message_record part = {.serial = message->serial,
+                                        .mid = message->mid,
+                                        .revision = message->revision + REVISION_STEP,
+                                        .start_ms = message->start_ms,
+                                        .last_ms = message->last_ms,
+                                        .disposition =
+                                            slice_of(message_disposition_name(MESSAGE_PENDING)),
+                                        .actions = {&action, 1}};
+    struct message_record whole;
+    size_t size = 0;
+    message_merge(message, &part, &search->arena, &whole);
+    if (whole.actions.count == message->actions.count || part.revision > RECORD_NUMBER_MAX) {
+        return OK;
+    }
+    /* An archived message comes back whole, if one record can hold it. The archiver joins it with its document. */
+    if (is_archived && !failed(message_record_check(&whole)) &&
+        !failed(codec_keep(&message_record_codec, &whole, arena, &size)) &&
+        size <= RECORD_BODY_SIZE_MAX) {
+        *out = whole;
+        return OK;
+    }
+    *out = part;
+    return codec_keep(&message_record_codec, out, arena, &size);
+}
+
+struct status action_target_part(struct store *store, struct archive_reach *reach,
+                                 const struct action_view *action, struct arena *arena,
+                                 struct message_record *out)
+{
+    struct search search = {.store = store,
+                            .action = action,
+                            .recipient = action->recipient.size > 0 ? action->recipient
+                                                                    : action->search.recipient,
+                            .arrival = {action->search.from_ms, action->at_ms}};
+    if (action->received_ms != 0) {
+        search.arrival = (struct period){action->received_ms, action->received_ms};
+    }
+    search.acceptance =
+        view_text(&search.arena, "Message %llu accepted", (unsigned long long)action->mid);
+    bool is_archived = false;
+    *out = (struct message_record){0};
+    struct status status = find(&search, reach, &is_archived);
+    if (!failed(status)) {
+        status = search.best == NULL || search.is_tied
+                     ? fail(STATUS_NOT_FOUND, "no logged message fits the action")
+                     : make_part(&search, is_archived, arena, out);
+    }
+    arena_release(&search.arena);
+    return status;
+}
