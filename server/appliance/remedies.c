@@ -492,7 +492,9 @@ static void step_waits(struct remedies *remedies)
     struct remedy_wait **link = &remedies->waits;
     while (*link != NULL) {
         struct remedy_wait *wait = *link;
-        if (remedies->term != 0 && is_open(remedies, wait->number) &&
+        struct daemon *daemon = wait->call->daemon;
+        if (remedies->term != 0 &&
+            (is_open(remedies, wait->number) || daemon->ops->is_recording(daemon, wait->number)) &&
             now_ms < survey_deadline_ms(wait->call)) {
             link = &wait->next;
             continue;

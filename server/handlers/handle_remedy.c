@@ -46,12 +46,16 @@ static void fit_answer(struct arena *arena, struct codec_list actions)
 /* `stored` has struct action_view, the oldest first, also of other batches. */
 static struct status reply_progress(struct call *call, uint64_t batch, struct codec_list stored)
 {
-    const struct action_view *all = stored.items;
+    struct action_view *all = stored.items;
     struct rpc_pivot_answer *shown = arena_alloc(&call->arena, stored.count, sizeof *shown);
     struct rpc_remedy_progress view = {
         .actions.items = shown, .freshness = daemon_freshness(call->daemon, call->options.stale)};
     for (size_t i = 0; i < stored.count; i++) {
         if (batch != 0 && all[i].batch == batch) {
+            /* Whoever sees it done must not find the message held. */
+            if (call->daemon->ops->is_recording(call->daemon, all[i].number)) {
+                all[i].state = ACTION_ASKED;
+            }
             shown[view.actions.count++] = action_show(&call->arena, &all[i]);
             view.batch = shown->batch;
             view.waiting += all[i].state == ACTION_ASKED;
