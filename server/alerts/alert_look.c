@@ -13,6 +13,7 @@
 #include "merge/message_inherit.h"
 #include "merge/message_story.h"
 #include "protocol/alert_messages.h"
+#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "reports/malware.h"
 #include "watch_set.h"
@@ -421,16 +422,19 @@ static struct status read_held(struct store *store, struct change *change, uint6
                                       .id = slice_of(message_record_id(&original, id)),
                                       .below = UINT64_MAX};
     struct codec_list revisions = {0};
-    struct message_record *held = arena_alloc(change->scratch, 1, sizeof *held);
     struct status status =
         store_story(store, change->scratch, &query, STORY_REVISIONS_MAX, &revisions);
     const struct record_view *all = revisions.items;
-    for (size_t i = 0; !failed(status) && change->before == NULL && i < revisions.count; i++) {
+    for (size_t i = 0; !failed(status) && i < revisions.count; i++) {
+        struct message_record *held = arena_alloc(change->scratch, 1, sizeof *held);
         status =
             codec_decode(&message_record_codec, CODEC_SHORT, all[i].body, change->scratch, held);
         *mid = failed(status) || *mid != 0 ? *mid : message_original(held);
-        if (!failed(status) && all[i].sequence < view->sequence &&
-            message_disposition_is(held->disposition, MESSAGE_QUARANTINED) &&
+        /* A release by muster was news already, before the gateway made the copy. */
+        const bool is_before = change->before == NULL
+                                   ? message_disposition_is(held->disposition, MESSAGE_QUARANTINED)
+                                   : message_has_left_by(held, slice_of(MESSAGE_RELEASED));
+        if (!failed(status) && all[i].sequence < view->sequence && is_before &&
             slice_equal(held->sender, change->after->sender)) {
             change->before = counted(held);
             change->before_sequence = all[i].sequence;
