@@ -6,6 +6,7 @@
 #include "protocol/answer_notes.h"
 
 #include "base/clock.h"
+#include "catalogue/message_actions.h"
 #include "catalogue/notes.h"
 #include "protocol/affected.h"
 #include "protocol/cases.h"
@@ -157,7 +158,11 @@ static void note_triage(struct answer *answer)
 
 static void note_held(struct answer *answer)
 {
-    note_limit(answer, !((const struct rpc_held *)answer->result)->complete);
+    const struct rpc_held *held = answer->result;
+    note_limit(answer, !held->complete);
+    if (held->central > 0) {
+        note_list_add(&answer->gaps.notes, answer->arena, CODED_HELD_CENTRALLY(held->central));
+    }
     if (asks_for_kept(answer, answer->params)) {
         need_from(answer, clock_now_ms(), HELD_MS_MAX);
     }

@@ -116,5 +116,6 @@ static const struct codec_field held_fields[] = {
                           &rpc_held_place_codec),
     CODEC_FIELD(struct rpc_held, 2, complete, CODEC_BOOL, 1),
     CODEC_NESTED(struct rpc_held, 3, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_OPTIONAL(struct rpc_held, 4, central, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_held_codec = CODEC(struct rpc_held, "held", held_fields);

@@ -137,6 +137,7 @@ static struct status visit(void *context, const struct message_story *story)
     struct holding *holding = context;
     struct arena arena = {0};
     struct codec_list list = {0};
+    bool is_central = false;
     record_results(&story->whole, &arena, &list);
     for (size_t i = 0; i < list.count; i++) {
         const struct record_result *result = (const struct record_result *)list.items + i;
@@ -144,6 +145,7 @@ static struct status visit(void *context, const struct message_story *story)
         if (!slice_equal(result->disposition, holding->disposition)) {
             continue;
         }
+        is_central |= result->central;
         if (result->recipients.count == 0) {
             add_recipient(holding, story, result, (struct slice){0});
         }
@@ -151,6 +153,7 @@ static struct status visit(void *context, const struct message_story *story)
             add_recipient(holding, story, result, recipients[k]);
         }
     }
+    holding->out->central += is_central;
     arena_release(&arena);
     return OK;
 }

@@ -158,6 +158,8 @@ struct rpc_held {
     /* If false, a limit was reached, and there is more. */
     bool complete;
     struct rpc_freshness freshness;
+    /* Messages that a management appliance holds: see struct record_result. */
+    uint64_t central;
 };
 extern const struct codec rpc_held_codec;
 
