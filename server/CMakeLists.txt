@@ -172,6 +172,8 @@ add_room(server
         retention/deletion_rules.c
         retention/intake.c
         upkeep/compressor.c
+        upkeep/action_recorder.c
+        upkeep/action_target.c
         upkeep/rekeyer.c
         upkeep/upkeep.c
         search/message_copies.c
@@ -287,6 +289,7 @@ add_room(server
         handlers/handle_dictionary.c
         handlers/handle_held_mail.c
         handlers/case_markdown.c
+        handlers/case_summary.c
         handlers/handle_case_report.c
         handlers/handle_contain.c
         handlers/handle_indicators.c
