@@ -200,17 +200,18 @@ test('triage: a mail that is dropped after the session has ended waits for the p
   });
 });
 
-test('triage: from the drop to deleted copies and the open report are three clicks', async () => {
+test('triage: from the drop to deleted copies and the open report are four clicks', async () => {
   await stage.visit({ who: 'analyst', state: 'held mail' }, async page => {
     stage.mock.world.mail.push(...makeMail(100, ['S']));
     await dropFile(page, mail());
     await page.getByRole('button', { name: 'Contain the wave' }).click();
+    await page.locator('dialog').getByRole('button', { name: 'Phishing' }).click();
     await page.getByRole('button', { name: 'Contain', exact: true }).click();
     await page.getByText('of 3 actions completed').waitFor();
     await atRest(page);
     await page.getByRole('link', { name: 'Report', exact: true }).click();
     await page.getByRole('heading', { name: 'What was done' }).waitFor();
-    assert.equal(stage.calls('quarantine.delete').length, 2);
+    assert.equal(stage.mock.world.actions.filter(one => one.action === 'delete').length, 2);
     const { search, observables } = stage.calls('case.contain')[0] as { search: Search; observables: unknown };
     assert.equal(search.value, `sender:billing@${wave.domain} or domain:${wave.domain}`);
     assert.deepEqual(observables, [

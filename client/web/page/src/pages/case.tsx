@@ -5,6 +5,7 @@
  */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { CaseProgress } from '../casebook/contain_progress';
 import { choosingCase, current, drop, took } from '../casebook/current';
 import { FoundInText } from '../casebook/found';
 import { drag, Obs, VerdictMark } from '../casebook/observable';
@@ -637,6 +638,7 @@ export function CasePage({ id }: { id: string }) {
       <Saved of={one} put={reply.put} />
       <div class="split gap">
         <div class="grid">
+          <CaseProgress key={one.id} id={one.id} />
           {kept.value?.wave.at && <KeptWave of={kept.value.wave} />}
           <Observables of={one} actions={actions} put={reply.put} />
           {showsPeople() && one.observables.length > 0 && <People of={one} />}
