@@ -84,7 +84,7 @@ export function Progress({ actions }: { actions: PivotAnswer[] }) {
 export function CaseProgress({ id }: { id: string }) {
   const { actions } = useProgress({ case: id });
   return actions.every(one => one.state === 'done') ? null : (
-    <section class="panel apart" aria-label={t('contain_progress')}>
+    <section class="panel" aria-label={t('contain_progress')}>
       <header>
         <h2>{t('contain_progress')}</h2>
       </header>
