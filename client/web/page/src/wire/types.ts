@@ -412,6 +412,7 @@ export interface Tables {
     roster: string;
     any_zone: boolean;
     tls_absence: string;
+    actions: MessageAction[];
     request: WebRequest;
   };
   attachment: {
@@ -446,6 +447,15 @@ export interface Tables {
     action: string;
     text: string;
   };
+  message_action: {
+    at: Time;
+    action: string;
+    quarantine: string;
+    by: string;
+    case: string;
+    recipients: string[];
+    logged: Time;
+  };
   web_request: {
     user: string;
     method: string;
@@ -468,6 +478,8 @@ export interface Tables {
     response: string;
     category: string;
     unlisted: number;
+    action: MessageAction;
+    central: boolean;
   };
   explanation: {
     terms: Term[];
@@ -641,6 +653,7 @@ export interface Tables {
     places: HeldPlace[];
     complete: boolean;
     freshness: Freshness;
+    central: number;
   };
   held_place: {
     disposition: string;
@@ -916,6 +929,15 @@ export interface Tables {
     name: string;
     code: string;
     unlisted: number;
+    action: DeliveryAction;
+    central: boolean;
+  };
+  delivery_action: {
+    at: Time;
+    action: string;
+    quarantine: string;
+    by: string;
+    case: string;
   };
   password: {
     password: string;
@@ -1329,6 +1351,8 @@ export interface Tables {
     files: string[];
     link_count: number;
     file_count: number;
+    exit: Time;
+    exit_action: string;
   };
   quarantine_search: {
     quarantine: string;
@@ -1373,6 +1397,12 @@ export interface Tables {
     more_actions: boolean;
     freshness: Freshness;
     left_count: number;
+    summary: Coded[];
+  };
+  case_report_query: {
+    case?: string;
+    request_id?: string;
+    language?: string;
   };
   case_report: {
     markdown: string;
@@ -1642,6 +1672,16 @@ export interface Tables {
     serial: string;
     gateway: string;
     from_header: boolean;
+    exit: Time;
+  };
+  quarantine_copy: {
+    search: QuarantineSearch;
+    id: number;
+    generation: number;
+  };
+  quarantine_headers: {
+    headers: string;
+    cut: boolean;
   };
   quarantine_act: {
     search: QuarantineSearch;
@@ -1805,6 +1845,7 @@ export type Relation = Narrowed<'relation'>;
 export type Observable = Narrowed<'observable'>;
 export type Outcome = Narrowed<'outcome'>;
 export type QuarantineEvent = Narrowed<'quarantine_event'>;
+export type MessageAction = Narrowed<'message_action'>;
 export type WebRequest = Narrowed<'web_request'>;
 export type RecordResult = Narrowed<'result'>;
 export type Explanation = Narrowed<'explanation'>;
@@ -1865,6 +1906,7 @@ export type DeliverySearch = Narrowed<'delivery_search'>;
 export type Deliveries = Narrowed<'deliveries'>;
 export type MailDelivery = Narrowed<'mail_delivery'>;
 export type DeliveryResult = Narrowed<'delivery_result'>;
+export type DeliveryAction = Narrowed<'delivery_action'>;
 export type Password = Narrowed<'password'>;
 export type Sessions = Narrowed<'sessions'>;
 export type Session = Narrowed<'session'>;
@@ -1919,6 +1961,7 @@ export type QuarantineSearch = Narrowed<'quarantine_search'>;
 export type WaveBlock = Narrowed<'wave_block'>;
 export type WaveGroup = Narrowed<'wave_group'>;
 export type CaseWave = Narrowed<'case_wave'>;
+export type CaseReportQuery = Narrowed<'case_report_query'>;
 export type CaseReport = Narrowed<'case_report'>;
 export type CaseObservables = Narrowed<'case_observables'>;
 export type CaseEdit = Narrowed<'case_edit'>;
@@ -1957,6 +2000,8 @@ export type DictionaryTerms = Narrowed<'dictionary_terms'>;
 export type DictionaryTerm = Narrowed<'dictionary_term'>;
 export type QuarantineMessages = Narrowed<'quarantine_messages'>;
 export type QuarantineMessage = Narrowed<'quarantine_message'>;
+export type QuarantineCopy = Narrowed<'quarantine_copy'>;
+export type QuarantineHeaders = Narrowed<'quarantine_headers'>;
 export type QuarantineAct = Narrowed<'quarantine_act'>;
 export type RemedyBatch = Narrowed<'remedy_batch'>;
 export type RemedyItem = Narrowed<'remedy_item'>;
@@ -2048,7 +2093,7 @@ export interface Methods {
   'case.plan': [WaveQuery, WavePlan];
   'case.contain': [WaveQuery, CaseChange];
   'case.wave': [CaseId, CaseWave];
-  'case.report': [CaseId, CaseReport];
+  'case.report': [CaseReportQuery, CaseReport];
   'case.add': [CaseObservables, CaseChange];
   'case.drop': [CaseObservables, CaseChange];
   'case.edit': [CaseEdit, CaseChange];
@@ -2080,6 +2125,7 @@ export interface Methods {
   'dictionary.remove': [DictionaryChange, PivotAnswer];
   'dictionary.show': [Name, DictionaryTerms];
   'quarantine.search': [QuarantineSearch, QuarantineMessages];
+  'quarantine.headers': [QuarantineCopy, QuarantineHeaders];
   'quarantine.release': [QuarantineAct, PivotAnswer];
   'quarantine.delete': [QuarantineAct, PivotAnswer];
   'remedy.start': [RemedyBatch, RemedyProgress];
@@ -2157,6 +2203,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'dictionary.remove': 'operator',
   'dictionary.show': 'operator',
   'quarantine.search': 'operator',
+  'quarantine.headers': 'operator',
   'quarantine.release': 'operator',
   'quarantine.delete': 'operator',
   'remedy.start': 'operator',
