@@ -10,6 +10,7 @@ import time
 import pytest
 
 from testenv.appliance import Appliance
+from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.rpc import RpcError
 from testenv.wait import wait_for
@@ -55,6 +56,10 @@ def finished(asked: Node | Cluster, started: dict) -> list[tuple[str, str]]:
     wait_for("no item waits", lambda: asked.call("remedy.progress", query)["waiting"] == 0, 120, PASSING)
     return [(one["state"], one.get("error_coded", {}).get("code", ""))
             for one in asked.call("remedy.progress", query)["actions"]]
+
+
+def topics(node: Node) -> list[str]:
+    return [one.get("topic") for one in node.status().get("problems", [])]
 
 
 def audited(node: Node, command: str) -> list[dict]:
@@ -144,10 +149,28 @@ def test_a_batch_is_refused_whole(world: World, node: Node) -> None:
     gateway.state(hold_at="")
 
 
-def test_a_block_expires(world: World, node: Node) -> None:
-    def problems() -> list[str]:
-        return [one.get("topic") for one in node.status().get("problems", [])]
+def test_a_restored_cluster_takes_up_nothing(world: World, cloud: Cloud, node: Node) -> None:
+    gateway = Gateway(world, node, 1)
+    path, key = (os.path.join(world.directory, name) for name in ("snapshot", "key"))
+    node.muster("cluster", "recovery-key", key)
+    gateway.state(hold_at="before GET", requests=[])
+    started = node.call("remedy.delete", batch([gateway.copy(1), block("evil.example")]))
+    node.muster("snapshot", "save", path)
+    node.kill()
+    gateway.state(hold_at="")
+    heir = Node(world, "heir", cloud)
+    heir.start()
+    wait_for("it runs", lambda: heir.call("pivot.actions"), 60, PASSING)
+    heir.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")
+    wait_for("it is paused", lambda: "restored" in topics(heir), 60, PASSING)
+    with pytest.raises(RpcError, match="paused"):
+        heir.call("remedy.delete", batch([gateway.copy(1)]))
+    heir.muster("cluster", "resume", "--yes")
+    assert finished(heir, started) == [("unknown", "remedy_restored")] * 2
+    assert all(one.startswith("GET") for one in gateway.state()["requests"])
 
+
+def test_a_block_expires(world: World, node: Node) -> None:
     gateway = Gateway(world, node, 1)
     node.muster("dictionary", "add", "evil.example", "--expires", "90", *ACT, expect=2)
     node.muster("dictionary", "add", "http://ann@evil.example/a#ann", "--expires", "90d", *ACT)
@@ -164,8 +187,8 @@ def test_a_block_expires(world: World, node: Node) -> None:
 
     gateway.state(rest_fault="403", rest_fault_on="DELETE")
     node.call("remedy.start", batch([{**block("late.example"), "expires_ms": int(time.time() + 5) * 1000}]))
-    wait_for("the failure is a problem", lambda: "block_not_removed" in problems(), 60)
+    wait_for("the failure is a problem", lambda: "block_not_removed" in topics(node), 60)
     gateway.state(rest_fault="")
     node.muster("dictionary", "remove", "late.example", *ACT)
-    assert "block_not_removed" not in problems()
+    assert "block_not_removed" not in topics(node)
     assert len(gateway.terms("muster_urls")) == 1

@@ -4,10 +4,13 @@ SPDX-License-Identifier: Apache-2.0
 """
 import time
 
+import pytest
+
 from testenv.appliance import Appliance
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.releases import release_build
+from testenv.rpc import RpcError
 from testenv.wait import check_equal, contains, wait_for
 
 DICTIONARIES: dict[str, dict[str, list[str]]] = {"machine": {"muster_senders": [], "muster_urls": []}}
@@ -89,7 +92,12 @@ def test_no_code_is_stored_below_level_5(world: World, appliance: Appliance) -> 
     appliance.state(whole_words=["muster_senders"])
     check_equal("the code at level 4", block(node).get("error_coded"), None)
     check_equal("the MID at level 4", release(node, appliance, 41)["mid"], 41)
+    with pytest.raises(RpcError, match="once all members are upgraded"):
+        node.call("remedy.start", {"reason": "why", "items": [{"what": "block", "type": "domain", "value": "a.test"}]})
+    expiring = ("dictionary", "add", "evil.example", "--expires", "1d", "--reason", "why", "--yes")
+    contains(node.muster(*expiring, expect=3), "can expire once")
     restart(old, 1)
+    contains(node.muster(*expiring, expect=3), "can expire once")
     contains(node.call("pivot.actions")["actions"][1]["error"], "Match whole words")
 
     restart(new, 0)

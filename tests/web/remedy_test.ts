@@ -103,6 +103,29 @@ test('a sender is listed from the report of senders', async () => {
   });
 });
 
+test('a link is blocked for 90 days, and a sender for good', async () => {
+  for (const [at, days] of [
+    ['reports/urls?by=url', 90],
+    ['reports/senders?by=sender', undefined],
+  ] as const) {
+    await stage.visit({ at, who: 'analyst', state: 'gateways' }, async page => {
+      await page
+        .locator('main tbody')
+        .getByRole('button', { name: /^Pivot menu for/ })
+        .first()
+        .click();
+      await page.getByRole('button', { name: `${LIST} …`, exact: true }).click();
+      await page.getByLabel('Reason').fill('phishing');
+      await page.screenshot({ path: `/tmp/s/leader${days}.png` });
+      await page.keyboard.press('Enter');
+      await page.getByText('Not known to be listed on all gateways').waitFor();
+      const expires = stage.calls('dictionary.add')[0]?.expires;
+      assert.equal(expires && Math.round((Date.parse(`${expires}`) - Date.now()) / 86_400_000), days);
+      assert.equal(/Until /.test(await page.locator('dialog').innerText()), Boolean(days));
+    });
+  }
+});
+
 test('listing warns of a sender whose tag changes', async () => {
   await stage.visit({ at: 'quarantines', who: 'analyst', state: 'gateways' }, async page => {
     const { world } = stage.mock;

@@ -52,8 +52,8 @@ export function remedyMethods(world: World) {
   };
   const change =
     (action: string) =>
-    ({ observable, reason }: Params<'dictionary.add'>, who: Person) =>
-      record(action, 'Gateways', gateways(), { ...observable, reason }, who);
+    ({ observable, reason, expires }: Params<'dictionary.add'>, who: Person) =>
+      record(action, 'Gateways', gateways(), { ...observable, reason, ...(expires ? { expires } : {}) }, who);
   const act =
     (action: string) =>
     ({ search, id, reason }: Params<'quarantine.release'>, who: Person) => {

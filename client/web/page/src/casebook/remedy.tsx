@@ -5,9 +5,10 @@
  */
 import { useRef, useState } from 'preact/hooks';
 import { useReply, useSideReply } from '../live/reply';
-import { Dialog, Field } from '../show/controls';
+import { Dialog, Field, Select } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { tell } from '../show/notice';
+import { fullDay } from '../show/time';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
 import type { Entry, Observable, PivotAnswer } from '../wire/types';
@@ -75,11 +76,14 @@ export function StateTag({ state, error, error_coded }: Pick<PivotAnswer, 'state
   );
 }
 
-/* Without `all`, only the gateways at which it is not done, or that warn of something. */
+/* The expiry, and the outcomes. Without `all`, only the gateways at which it is not done, or that warn of something. */
 export function Outcomes({ of, all }: { of: PivotAnswer; all?: boolean }) {
   const outcomes = of.outcomes?.filter(one => all || one.state !== 'done' || one.error) ?? [];
   return (
     <>
+      {of.expires && (
+        <div class="dim">{t(of.action === 'list' ? 'block_until' : 'block_expired', { day: fullDay(of.expires) })}</div>
+      )}
       {outcomes.map(one => (
         <div class="row wrap">
           <b>{plain(one.appliance)}</b>
@@ -182,6 +186,23 @@ function WhichAddress({ value, others, chosen, choose }: AddressProps) {
   );
 }
 
+const EXPIRY_LEVEL = 5;
+
+/* Links are short-lived, and each costs the gateways time on every message. */
+function useExpiry(type: string, listing: Listing) {
+  const [days, setDays] = useState(type === 'url' ? '90' : '');
+  const level = useReply('cluster.status', {}).value?.level || EXPIRY_LEVEL;
+  const isOffered = listing === 'list' && level >= EXPIRY_LEVEL;
+  const spans = [30, 90, 365].map((n): [string, string] => [`${n}`, t('block_after', { n })]);
+  return {
+    field: isOffered && (
+      <Select name={t('block_expiry')} value={days} onValue={setDays} choices={[...spans, ['', t('block_never')]]} />
+    ),
+    params: () =>
+      isOffered && days ? { expires: new Date(Date.now() + Number(days) * 86_400_000).toISOString() } : {},
+  };
+}
+
 interface ListProps {
   observable: Observable;
   listing: Listing;
@@ -196,6 +217,7 @@ export function ListOnGateways({ observable, listing, onClose }: ListProps) {
   const [reason, setReason] = useState(current.value?.title ?? '');
   const [answer, setAnswer] = useState<PivotAnswer | null>(null);
   const gateways = useGateways();
+  const expiry = useExpiry(type, listing);
   const site = observable.type === 'email' ? { type: 'domain', value: value.replace(/.*@/, '') } : { type, value };
   const domains = useOwnDomains();
   const own = domains.find(site);
@@ -203,7 +225,7 @@ export function ListOnGateways({ observable, listing, onClose }: ListProps) {
   const method = listing === 'list' ? 'dictionary.add' : 'dictionary.remove';
   const isClosed = useRef(false);
   const send = async () => {
-    const given = await call(method, { observable: { type, value }, reason });
+    const given = await call(method, { observable: { type, value }, reason, ...expiry.params() });
     setAnswer(given);
     if (isClosed.current) {
       const text = `${actionName(given)} – ${word('action', given.state)}`;
@@ -251,6 +273,7 @@ export function ListOnGateways({ observable, listing, onClose }: ListProps) {
           <p>{word('remedy_matches', type)}</p>
           <p class="dim">{t('remedy_where', { gateways: plain(gateways.join(', '), 400) })}</p>
           <RecentMail by={searchKeys[type] ?? type} value={value} />
+          {expiry.field}
           <ReasonField value={reason} onValue={setReason} />
         </>
       )}

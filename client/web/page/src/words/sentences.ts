@@ -1425,6 +1425,11 @@ export const sentences = {
     'This concerns mail that contains this URL, in text or HTML, but not with another path or query.',
     'テキストまたは HTML にこの URL を含むメールが対象です。パスやクエリが異なるものは対象外です。',
   ],
+  block_expiry: ['Expires', '有効期限'],
+  block_after: ['After {n} days', '{n} 日後'],
+  block_never: ['Never', 'なし'],
+  block_until: ['Until {day}', '有効期限: {day}'],
+  block_expired: ['Expired on {day}', '{day}に期限切れ'],
   remedy_where: [
     'muster changes its dictionary on {gateways}. Your filters decide what happens to the mail.',
     '{gateways} の muster 用ディクショナリを変更します。メールの処理はフィルタの設定によって決まります。',
