@@ -6,15 +6,14 @@
 #include "copy_group.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/remedies.h"
-#include "gateway.h"
 #include "https/reason.h"
 #include "remedy_form.h"
+#include "sweep.h"
 
 #define COPIES_MAX 100
 
@@ -32,7 +31,7 @@ struct copy {
     uint64_t id;
     uint64_t mid;
     struct slice sender;
-    struct remedy_search search;
+    struct quarantine_query query;
     /* A request whose answer nobody has may have named it. */
     bool is_in_doubt;
     struct status outcome;
@@ -45,8 +44,6 @@ struct copy_group {
     uint64_t generation;
     struct slice quarantine;
     enum group_step step;
-    /* The search for all copies was cut. */
-    bool is_crowded;
     /* Monotonic. */
     uint64_t patient_until_ms;
     uint64_t due_ms;
@@ -70,10 +67,12 @@ bool copy_group_add(struct copy_group *group, const struct action_view *action)
                           .id = action->mid,
                           .mid = action->gateway_mid,
                           .sender = arena_copy(arena, action->value),
-                          .search = action->search,
+                          .query = {.quarantine = group->quarantine,
+                                    .from_ms = action->search.from_ms,
+                                    .to_ms = action->search.to_ms,
+                                    .sender = arena_copy(arena, action->search.sender),
+                                    .recipient = arena_copy(arena, action->search.recipient)},
                           .is_in_doubt = action->may_be_sent};
-    copy->search.sender = arena_copy(arena, action->search.sender);
-    copy->search.recipient = arena_copy(arena, action->search.recipient);
     return true;
 }
 
@@ -139,32 +138,7 @@ void copy_group_fail(struct copy_group *group, struct status why)
 
 /* ---- Looking ---- */
 
-/* The narrowest search that finds what each of the unseen copies from `first` to before `end` would. */
-static struct quarantine_query query_for(const struct copy_group *group, size_t first, size_t end)
-{
-    struct remedy_search all = group->copies[first]->search;
-    for (size_t i = first; i < end; i++) {
-        const struct remedy_search *one = &group->copies[i]->search;
-        if (group->copies[i]->stage != COPY_UNSEEN) {
-            continue;
-        }
-        if (!slice_equal(one->sender, all.sender)) {
-            all.sender = slice_of("");
-        }
-        if (!slice_equal(one->recipient, all.recipient)) {
-            all.recipient = slice_of("");
-        }
-        all.from_ms = MIN(all.from_ms, one->from_ms);
-        all.to_ms = MAX(all.to_ms, one->to_ms);
-    }
-    return (struct quarantine_query){.quarantine = group->quarantine,
-                                     .from_ms = all.from_ms,
-                                     .to_ms = all.to_ms,
-                                     .sender = all.sender,
-                                     .recipient = all.recipient};
-}
-
-/* The spam quarantine tells no envelope sender, and numbers its messages in its own way. */
+/* The spam quarantine tells no envelope sender, and has the MID only in the headers. */
 static bool is_meant(const struct copy_group *group, const struct copy *copy,
                      const struct quarantine_row *row)
 {
@@ -174,51 +148,35 @@ static bool is_meant(const struct copy_group *group, const struct copy *copy,
             slice_equal(remedy_sender(row->sender, room), copy->sender));
 }
 
-static void find_copy(const struct copy_group *group, struct copy *copy,
-                      const struct quarantine_rows *found)
-{
-    for (size_t i = 0; i < found->count && copy->stage == COPY_UNSEEN; i++) {
-        if (found->rows[i].mid == copy->id && is_meant(group, copy, &found->rows[i])) {
-            copy->stage = COPY_HELD;
-        } else if (found->rows[i].mid == copy->id) {
-            decide(copy, reason_of(CODED_REMEDY_COPY_DIFFERS()));
-        }
-    }
-}
-
-/* Only a search that is whole shows that a copy has left. */
-static struct status search_for(struct copy_group *group, struct visit *visit, size_t first,
-                                size_t end)
-{
-    const struct quarantine_query query = query_for(group, first, end);
-    struct arena arena = {0};
-    struct quarantine_rows found;
-    const struct status status = quarantine_search(visit, &query, &arena, &found);
-    for (size_t i = first; i < group->count && !failed(status); i++) {
-        struct copy *copy = group->copies[i];
-        find_copy(group, copy, &found);
-        if (copy->stage == COPY_UNSEEN && i < end && !found.is_cut) {
-            copy->stage = COPY_GONE;
-        }
-    }
-    arena_release(&arena);
-    return status;
-}
-
-/* One search serves all, unless it finds too much other mail. Then each visit makes the next copy's own. */
+/* What one visit has no time for stays unseen, for the next. It fails only if it learns nothing. */
 static struct status look(struct copy_group *group, struct visit *visit)
 {
-    size_t first = 0;
-    while (group->copies[first]->stage != COPY_UNSEEN) {
-        first++;
+    struct sweep sweep = {.visit = visit};
+    struct sweep_want wants[COPIES_MAX] = {0};
+    struct copy *wanted[COPIES_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < group->count; i++) {
+        struct copy *copy = group->copies[i];
+        if (copy->stage == COPY_UNSEEN) {
+            wanted[count] = copy;
+            wants[count++] = (struct sweep_want){
+                .query = copy->query, .is_message = sweep_has_number, .context = &copy->id};
+        }
     }
-    const struct status status =
-        search_for(group, visit, first, group->is_crowded ? first + 1 : group->count);
-    if (!failed(status) && group->is_crowded && group->copies[first]->stage == COPY_UNSEEN) {
-        abandon(group, group->copies[first], reason_of(CODED_QUARANTINE_SEARCH_CUT()));
+    sweep_find(&sweep, wants, count);
+    for (size_t i = 0; i < count; i++) {
+        if (wants[i].found != NULL && is_meant(group, wanted[i], &wants[i].found->row)) {
+            wanted[i]->stage = COPY_HELD;
+        } else if (wants[i].found != NULL) {
+            decide(wanted[i], reason_of(CODED_REMEDY_COPY_DIFFERS()));
+        } else if (wants[i].is_covered) {
+            wanted[i]->stage = COPY_GONE;
+        } else if (!failed(sweep.status)) {
+            abandon(group, wanted[i], reason_of(CODED_QUARANTINE_SEARCH_CUT()));
+        }
     }
-    group->is_crowded = count_at(group, COPY_UNSEEN) > 0;
-    return status;
+    arena_release(&sweep.arena);
+    return count_at(group, COPY_UNSEEN) == count ? sweep.status : OK;
 }
 
 static bool awaits_request(const struct copy_group *group)

@@ -21,6 +21,7 @@
 #include "base/random.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/cloud_calls.h"
+#include "catalogue/cluster.h"
 #include "catalogue/remedies.h"
 #include "copy_group.h"
 #include "filters.h"
@@ -189,6 +190,12 @@ static void fail_rest_of_batch(const struct remedy_job *job)
 static void on_visited(struct visit *visit)
 {
     struct remedy_job *job = (struct remedy_job *)visit;
+    /* Nothing was sent for want of a majority. This leader tries again, or the next one does. */
+    if (visit->has_run && failed_as(job->outcome, CODE_LEADER_STEPPED_DOWN)) {
+        wait_again(job);
+        remedies_step(job->daemon);
+        return;
+    }
     decide(job, visit->has_run ? job->outcome : reason_as(STATUS_UNREACHABLE, visit->status));
     if (job->batch != 0 && !job->is_void &&
         (job->outcome.code == STATUS_UNREACHABLE ||

@@ -35,7 +35,7 @@ static void fit_answer(struct arena *arena, struct codec_list actions)
     size_t outcome_count = 0;
     for (size_t i = 0; i < actions.count; i++) {
         outcome_count += all[i].outcomes.count;
-        if (outcome_count > REMEDY_ITEMS_MAX * 2 && all[i].outcomes.count > 1) {
+        if (outcome_count > (size_t)REMEDY_ITEMS_MAX * 2 && all[i].outcomes.count > 1) {
             all[i].outcomes.count = 0;
         }
         all[i].reason = slice_of("");
