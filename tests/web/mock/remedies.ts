@@ -52,8 +52,8 @@ export function remedyMethods(world: World) {
   };
   const change =
     (action: string) =>
-    ({ observable, reason }: Params<'dictionary.add'>, who: Person) =>
-      record(action, 'Gateways', gateways(), { ...observable, reason }, who);
+    ({ observable, reason, expires }: Params<'dictionary.add'>, who: Person) =>
+      record(action, 'Gateways', gateways(), { ...observable, reason, ...(expires ? { expires } : {}) }, who);
   const checkPassword = (action: string) => {
     if (action === 'delete' && world.faults.confirm) {
       throw new Refusal(403, 4, '[confirm] Your password is needed for this.', 'Give it with session.confirm.');
