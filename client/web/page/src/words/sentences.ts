@@ -1366,6 +1366,15 @@ export const sentences = {
   remedy_release: ['Release from quarantine', '隔離から解放'],
   remedy_delete: ['Delete from quarantine', '隔離から削除'],
   contain: ['Contain the wave', '一連のメールを封じ込め'],
+  remedy_message_release: [
+    'Release message {message} in the quarantine {quarantine}',
+    '隔離 {quarantine} のメッセージ {message} を解放',
+  ],
+  remedy_message_delete: [
+    'Delete message {message} in the quarantine {quarantine}',
+    '隔離 {quarantine} のメッセージ {message} を削除',
+  ],
+  remedy_mid_of: ['MID {mid} of {gateway}', '{gateway} の MID {mid}'],
   contain_ok: ['Contain', '封じ込める'],
   contain_asking: ['Reading the logs, and asking the gateways …', 'ログを読み取り、ゲートウェイに問い合わせています…'],
   contain_case_title: ['Title of the case', 'ケースのタイトル'],
