@@ -43,7 +43,7 @@ import { took } from './current';
 import { kindName, ReasonField } from './remedy';
 import { examplesOf } from './wave_facts';
 
-const EXPIRY_DAYS = [7, 30, 90, 365, 0];
+const EXPIRY_DAYS = [30, 90, 365, 0];
 
 interface ContainProps {
   /* The text of the search that finds the wave. */

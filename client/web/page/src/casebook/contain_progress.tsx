@@ -6,7 +6,6 @@
 import { useEffect } from 'preact/hooks';
 import { useSideReply } from '../live/reply';
 import { plain } from '../show/foreign';
-import { fullDay } from '../show/time';
 import { changes } from '../wire/call';
 import type { Params, PivotAnswer, RemedyProgress } from '../wire/types';
 import { t } from '../words/words';
@@ -42,7 +41,6 @@ function Actions({ of }: { of: PivotAnswer[] }) {
               {isAboutMessage(one)
                 ? plain(`${one.module}: ${messageTitle(one)}`, 300)
                 : `${actionName(one)}: ${plain(one.value, 200)}`}
-              {one.expires && <span class="dim"> {t('contain_until', { day: fullDay(one.expires) })}</span>}
             </span>
             <StateTag state={one.state} />
           </div>

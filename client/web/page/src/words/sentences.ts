@@ -1400,7 +1400,6 @@ export const sentences = {
   contain_expiry: ['How long to block {value}', '{value} をブロックする期間'],
   contain_days: ['For {n} days', '{n} 日間'],
   contain_no_expiry: ['No expiry', '無期限'],
-  contain_until: ['until {day}', '{day}まで'],
   contain_will_block: ['Adds {n} blocklist {n:entry|entries}.', 'ブロックリストに {n} 件を追加します。'],
   contain_will_delete: ['Deletes {n} held {n:copy|copies} for good.', '隔離中の {n} 件を完全に削除します。'],
   contain_will_release: [
