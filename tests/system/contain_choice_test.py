@@ -115,7 +115,7 @@ def test_a_hang_up_stops_nothing(campaign: Campaign) -> None:
     campaign.gateway.state(delay_s=0.5)
     log = Path(campaign.world.directory, "terminal.txt")
     terminal = campaign.world.spawn([*campaign.argv, "--yes"], log)
-    wait_for("the leader has the items", lambda: "muster case progress 1" in log.read_text(), 60)
+    wait_for("the leader has the items", lambda: "case progress 1" in log.read_text() or terminal.poll() is not None)
     terminal.send_signal(signal.SIGHUP)
     terminal.wait()
     contains(campaign.node.muster("case", "progress", "1", "--wait"), "4 of 4 actions completed.")

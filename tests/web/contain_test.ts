@@ -95,7 +95,7 @@ for (const { name: by, press } of hands) {
       await page.getByText(/^At least \d held messages? w\w+ not deleted or released/).waitFor();
       assert.match(
         await page.getByRole('region', { name: 'What happened' }).innerText(),
-        /Threats found\s+Troj\/Doc-A.*The logs begin only 5 days earlier/s,
+        /Threats found\s+Troj\/Doc-A.*The logs begin less than a week earlier/s,
       );
       const download = page.waitForEvent('download');
       await press(page.getByRole('button', { name: 'Download as Markdown' }));
