@@ -226,9 +226,13 @@ static enum familiarity find_past(const struct choosing *choosing, enum block_ki
         other = affected_probe_choices(report, &choice, 1, affected_memory_before(lead_ms));
         block->familiar_host = other == FAMILIARITY_KNOWN;
     } else if (block->suggested) {
-        const enum record_key_kind key =
-            kind == BLOCK_DOMAIN ? RECORD_KEY_PARENT_DOMAIN : RECORD_KEY_RECIPIENT;
-        other = wave_past_probe(report, (struct search_choice){key, block->value}, first_ms);
+        const struct slice own = choosing->model->sender;
+        const struct slice address =
+            slice_equal(record_address_domain(own), block->value) ? own : block->value;
+        if (record_address_domain(address).size > 0) {
+            other = wave_past_probe(report, (struct search_choice){RECORD_KEY_RECIPIENT, address},
+                                    first_ms);
+        }
     }
     if (earlier.count > 0 || other == FAMILIARITY_KNOWN) {
         return FAMILIARITY_KNOWN;
@@ -247,8 +251,11 @@ static struct coded find_objection(const struct choosing *choosing, enum block_k
     } rows[] = {
         {block->outgoing, CODED_UNTICKED_OUTGOING()},
         {kind == BLOCK_SENDER && sender_is_tagged(block->value), CODED_UNTICKED_TAGGED()},
+        {block->familiar_host, CODED_UNTICKED_HOST_SEEN()},
+        {past == FAMILIARITY_KNOWN && block->earlier == 0, CODED_UNTICKED_WRITTEN_TO()},
         {past == FAMILIARITY_KNOWN, CODED_UNTICKED_SEEN()},
         {block->unlike, CODED_UNTICKED_OTHER_MAIL()},
+        {kind == BLOCK_FROM, CODED_UNTICKED_FROM()},
         {past == FAMILIARITY_UNKNOWN, CODED_GROUP_PAST_UNKNOWN()},
         {model->is_reported && kind == BLOCK_LINK &&
              (model->new_count > 1 || model->is_partly_logged),

@@ -49,6 +49,8 @@ struct table {
     const struct wave_reading *reading;
     const struct wave_model *model;
     bool is_of_search;
+    /* Of its oldest message. */
+    uint64_t first_ms;
     struct entry *entries;
     size_t entry_count;
     struct group *groups;
@@ -304,13 +306,11 @@ static void add_example(struct codec_list *examples, struct slice text)
 static struct coded tell_history(const struct table *table, struct slice address, uint64_t first_ms)
 {
     struct report *report = table->report;
-    const uint64_t wave_ms = table->reading->wave.first_ms;
-    const uint64_t before_ms = first_ms < wave_ms ? first_ms : wave_ms;
     const struct search_choice sender = {RECORD_KEY_SENDER, address};
     if (address.size == 0 || sender_is_tagged(address) || !search_choice_is_key(&sender)) {
         return (struct coded){0};
     }
-    const struct search_count from = wave_past_count(report, sender, before_ms);
+    const struct search_count from = wave_past_count(report, sender, table->first_ms);
     const struct search_count to =
         wave_past_count(report, (struct search_choice){RECORD_KEY_RECIPIENT, address}, first_ms);
     const bool is_exact = from.is_exact && to.is_exact;
@@ -427,11 +427,15 @@ struct codec_list wave_groups_make(struct report *report, struct wave_reading *r
                           .is_of_search = reported == NULL,
                           .entries = arena_alloc(&report->arena, count, sizeof *table.entries),
                           .entry_count = count,
+                          .first_ms = UINT64_MAX,
                           .groups = arena_alloc(&report->arena, count, sizeof *table.groups)};
     choose_model(report, reading, reported, model);
     wave_model_study(report, reading, model);
     for (size_t i = 0; i < count; i++) {
         table.entries[i] = make_entry(&table, &reading->members[i], i >= reading->member_count);
+        if (reading->members[i].message.at_ms < table.first_ms) {
+            table.first_ms = reading->members[i].message.at_ms;
+        }
     }
     find_new_senders(&table);
     form_groups(&table);

@@ -65,27 +65,49 @@ static struct slice first_recipient(const struct wave_member *member)
     return recipients.count > 0 ? *(const struct slice *)recipients.items : (struct slice){0};
 }
 
-static bool is_in_other_copy(const struct study *study, struct slice link)
+/* The size of the front that two links share, in whole parts of path and query. */
+static size_t measure_shared(struct slice link, struct slice other)
 {
-    const struct wave_member *own = study->model->member;
-    for (size_t i = 0; i < study->reading->member_count; i++) {
-        const struct wave_member *other = &study->reading->members[i];
-        if (wave_set_has(other->targets, link) &&
-            slice_equal(other->whole_subject, own->whole_subject) &&
-            !slice_equal(first_recipient(other), first_recipient(own))) {
-            return true;
+    const char *bytes = link.data;
+    size_t shared = 0;
+    for (size_t i = 0; i < link.size && i < other.size && bytes[i] == ((const char *)other.data)[i];
+         i++) {
+        if (strchr("/?#=&", bytes[i]) != NULL) {
+            shared = i + 1;
         }
     }
-    return false;
+    return slice_equal(link, other) ? link.size : shared;
 }
 
-static bool is_varying(const struct study *study, struct slice link)
+/* As much of the link as a copy for somebody else has. The whole link if none has its host. */
+static struct slice find_stem(const struct study *study, struct slice link)
+{
+    const struct wave_member *own = study->model->member;
+    const struct slice host = record_url_host(link);
+    size_t size = 0;
+    for (size_t i = 0;
+         i < study->reading->member_count && size < link.size && report_goes_on(study->report);
+         i++) {
+        const struct wave_member *other = &study->reading->members[i];
+        const bool is_copy = slice_equal(other->whole_subject, own->whole_subject) &&
+                             !slice_equal(first_recipient(other), first_recipient(own));
+        for (size_t k = 0; is_copy && k < other->targets.count; k++) {
+            const size_t shared =
+                measure_shared(link, ((const struct slice *)other->targets.items)[k]);
+            size = shared > size ? shared : size;
+        }
+    }
+    const struct slice stem = {link.data, size};
+    return size > 0 && slice_equal(record_url_host(stem), host) ? stem : link;
+}
+
+static bool is_on_new_host(const struct study *study, struct slice link)
 {
     const struct wave_model *model = study->model;
     const struct search_choice host = affected_host_choice(record_url_host(link));
     return wave_past_is_named(model->observables, host.kind == RECORD_KEY_IP ? "ip" : "domain",
                               host.text) &&
-           !triage_links_is_carrier(link) && !is_in_other_copy(study, link) &&
+           !triage_links_is_carrier(link) &&
            wave_past_probe(study->report, host, model->since_ms) == FAMILIARITY_NEW;
 }
 
@@ -94,22 +116,23 @@ static void study_links(struct study *study)
     struct wave_model *model = study->model;
     const struct codec_list links = model->member->targets;
     struct slice *fixed = arena_alloc(&study->report->arena, links.count, sizeof *fixed);
-    struct slice *hosts = arena_alloc(&study->report->arena, links.count, sizeof *hosts);
+    struct slice *stems = arena_alloc(&study->report->arena, links.count, sizeof *stems);
     model->fixed_links.items = fixed;
-    model->varying_hosts.items = hosts;
+    model->stems.items = stems;
     for (size_t i = 0; i < links.count; i++) {
         const struct slice link = ((const struct slice *)links.items)[i];
         if (!affected_is_banner(link)) {
             study_content(study, (struct search_choice){RECORD_KEY_URL, link},
                           wave_past_is_link_named(model->observables, link));
         }
-        if (is_varying(study, link)) {
-            hosts[model->varying_hosts.count++] = record_url_host(link);
+        const struct slice stem = is_on_new_host(study, link) ? find_stem(study, link) : link;
+        if (stem.size < link.size) {
+            stems[model->stems.count++] = stem;
         } else {
             fixed[model->fixed_links.count++] = link;
         }
     }
-    wave_set_sort(&model->varying_hosts);
+    wave_set_sort(&model->stems);
 }
 
 void wave_model_study(struct report *report, const struct wave_reading *reading,
@@ -145,22 +168,36 @@ static bool are_sets_equal(struct codec_list one, struct codec_list other)
     return is_equal;
 }
 
+/* The longest of the stems that the link begins with; empty if there is none. */
+static struct slice match_stem(struct codec_list stems, struct slice link)
+{
+    struct slice found = slice_of("");
+    for (size_t i = 0; i < stems.count; i++) {
+        const struct slice stem = ((const struct slice *)stems.items)[i];
+        if (stem.size > found.size && stem.size < link.size &&
+            memcmp(stem.data, link.data, stem.size) == 0) {
+            found = stem;
+        }
+    }
+    return found;
+}
+
 static bool has_same_links(const struct wave_model *model, struct codec_list links)
 {
-    struct slice hosts[RECORD_OBSERVABLES_MAX];
-    struct codec_list varying = {.items = hosts};
+    struct slice stems[RECORD_OBSERVABLES_MAX];
+    struct codec_list varying = {.items = stems};
     if (links.count != model->member->targets.count || links.count > RECORD_OBSERVABLES_MAX) {
         return false;
     }
     for (size_t i = 0; i < links.count; i++) {
         const struct slice link = ((const struct slice *)links.items)[i];
         if (!wave_set_has(model->fixed_links, link)) {
-            hosts[varying.count++] = record_url_host(link);
+            stems[varying.count++] = match_stem(model->stems, link);
         }
     }
     const bool has_all_fixed = links.count - varying.count == model->fixed_links.count;
     wave_set_sort(&varying);
-    return has_all_fixed && are_sets_equal(varying, model->varying_hosts);
+    return has_all_fixed && are_sets_equal(varying, model->stems);
 }
 
 static bool is_outside_from(const struct wave_member *member, struct slice domain)

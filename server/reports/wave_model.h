@@ -4,7 +4,7 @@
  *
  * Every logged difference counts, except what a mailing changes from copy to copy:
  *
- *   - A link that no other copy has counts by its host, if that is new to the site.
+ *   - A link on a new host counts only as far as a copy for somebody else has it, as up to "?user=".
  *   - Beside a new link or file, an envelope sender outside the From domain counts by its domain.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -45,7 +45,8 @@ struct wave_model {
     /* Private. */
     bool has_telling_content;
     struct codec_list fixed_links;
-    struct codec_list varying_hosts;
+    /* The fronts of its other links. Both are sets. */
+    struct codec_list stems;
 };
 
 /* Fill in the rest. A failure is the report's. */
