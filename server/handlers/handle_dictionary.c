@@ -197,7 +197,8 @@ static void on_shown(struct visit *visit)
 {
     struct showing *showing = (struct showing *)visit;
     struct call *call = showing->call;
-    call_fail_if(call, visit->has_run ? reply_with_expiries(showing) : visit->status);
+    const bool can_reply = visit->has_run && (!failed(visit->status) || daemon_leads(call->daemon));
+    call_fail_if(call, can_reply ? reply_with_expiries(showing) : visit->status);
     arena_release(&showing->arena);
     call_release(call);
 }

@@ -116,11 +116,11 @@ test('a link is blocked for 90 days, and a sender for good', async () => {
         .click();
       await page.getByRole('button', { name: `${LIST} …`, exact: true }).click();
       await page.getByLabel('Reason').fill('phishing');
-      await page.screenshot({ path: `/tmp/s/leader${days}.png` });
       await page.keyboard.press('Enter');
       await page.getByText('Not known to be listed on all gateways').waitFor();
       const expires = stage.calls('dictionary.add')[0]?.expires;
-      assert.equal(expires && Math.round((Date.parse(`${expires}`) - Date.now()) / 86_400_000), days);
+      const now = await page.evaluate(() => Date.now());
+      assert.equal(expires && Math.round((Date.parse(`${expires}`) - now) / 86_400_000), days);
       assert.equal(/Until /.test(await page.locator('dialog').innerText()), Boolean(days));
     });
   }

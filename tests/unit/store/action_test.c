@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "store/block_expiry.h"
 #include "store_fixture.h"
 
 static struct command ask_command(const char *request_id)
@@ -227,6 +228,72 @@ static void test_a_code_is_left_out_below_its_level(void **state)
     buffer_release(&plain);
 }
 
+static struct command expiry_command(const char *request_id, enum remedy_kind kind,
+                                     uint64_t expires_ms, uint64_t at_ms)
+{
+    static struct slice gateway = {"a", 1};
+    struct command command = remedy_command(request_id, kind, &gateway, 1);
+    command.stamp.at_ms = at_ms;
+    command.body.remedy_ask.term_id = slice_of("the thirty-two bytes of its term");
+    command.body.remedy_ask.expires_ms = expires_ms;
+    return command;
+}
+
+static void test_the_last_listing_decides_the_expiry(void **state)
+{
+    const struct {
+        struct command command;
+        uint64_t due_ms;
+        uint64_t failed_count;
+    } steps[] = {
+        {expiry_command("listed         1", REMEDY_LIST, 100, 5), 100, 0},
+        {expiry_command("too early       ", REMEDY_UNLIST, 100, 99), 100, 0},
+        {expiry_command("prolonged      2", REMEDY_LIST, 200, 99), 200, 0},
+        {expiry_command("outdated        ", REMEDY_UNLIST, 100, 300), 200, 0},
+        {expiry_command("due            3", REMEDY_UNLIST, 200, 300), 60300, 0},
+        {outcome_command(3, "a", ACTION_FAILED), 60300, 1},
+        {expiry_command("again          4", REMEDY_UNLIST, 200, 100200), 200200, 1},
+        {expiry_command("meanwhile      5", REMEDY_LIST, 900000, 100300), 900000, 0},
+        {outcome_command(4, "a", ACTION_DONE), 900000, 0},
+        {expiry_command("by hand        6", REMEDY_UNLIST, 0, 100400), 900000, 0},
+        {outcome_command(6, "a", ACTION_DONE), 0, 0},
+    };
+    struct fixture fixture;
+    struct arena arena = {0};
+    (void)state;
+    begin(&fixture);
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+        struct block_expiry expiry = {0};
+        uint64_t count = 0;
+        CHECK_U64(fixture_apply(&fixture, steps[i].command), REFUSAL_NONE);
+        const struct status next = store_block_expiry_next(fixture.store, &arena, &expiry);
+        CHECK_U64(failed(next) ? 0 : expiry.due_ms, steps[i].due_ms);
+        const struct status found =
+            store_block_expiry_failed(fixture.store, &arena, &expiry, &count);
+        CHECK_U64(count, steps[i].failed_count);
+        CHECK(failed(found) == (count == 0));
+    }
+    arena_release(&arena);
+    fixture_close(&fixture);
+}
+
+static void test_expiries_have_a_limit(void **state)
+{
+    struct fixture fixture;
+    char id[STORE_HASH_SIZE + 1];
+    (void)state;
+    begin(&fixture);
+    for (unsigned i = 0; i <= STORE_EXPIRIES_MAX; i++) {
+        (void)snprintf(id, sizeof id, "%032u", i);
+        struct command command =
+            expiry_command(id + STORE_HASH_SIZE - STORE_REQUEST_SIZE, REMEDY_LIST, 100, 5);
+        command.body.remedy_ask.term_id = slice_of(id);
+        CHECK_U64(fixture_apply(&fixture, command),
+                  i < STORE_EXPIRIES_MAX ? REFUSAL_NONE : REFUSAL_EXPIRIES_FULL);
+    }
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -236,6 +303,8 @@ int main(void)
         cmocka_unit_test(test_a_listing_is_settled_by_its_gateways),
         cmocka_unit_test(test_a_message_is_of_one_entry),
         cmocka_unit_test(test_a_message_has_one_action_at_a_time),
+        cmocka_unit_test(test_the_last_listing_decides_the_expiry),
+        cmocka_unit_test(test_expiries_have_a_limit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
