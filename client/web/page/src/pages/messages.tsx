@@ -25,7 +25,7 @@ import { messagesIn } from '../words/counts';
 import { number, t, word } from '../words/words';
 import { Affected } from './affected';
 import { Failed, Freshness, feedCommand } from './freshness';
-import { Findings, Results } from './result_text';
+import { actedWord, actionText, Findings, Results } from './result_text';
 import { Reach } from './retention';
 import { Offers, SearchForm, TermChip } from './search_box';
 import { addressKey, criteriaOf, groupKeys, type Key, searchKeys as keys, periodWithin, searchOf } from './search_key';
@@ -120,7 +120,8 @@ function Outcome({ of }: { of: StoredRecord }) {
   if (reached.length > 0 && reached.every(one => one.cause === 'removed')) {
     return <span>{t('outcome_removed')}</span>;
   }
-  const name = outcomeOf(of.record, of.record.disposition);
+  const acted = of.results?.filter(one => one.disposition === of.record.disposition).map(actedWord)[0];
+  const name = outcomeOf(of.record, acted ?? of.record.disposition);
   return of.class === 'threat' && of.record.disposition === 'delivered' ? (
     <span class="tag bad" title={t('delivered_threat')}>
       {name}
@@ -132,6 +133,16 @@ function Outcome({ of }: { of: StoredRecord }) {
 
 const to = (record: MessageRecord) =>
   Math.max(record.recipients?.length ?? 0, record.recipient_count ?? 0) + rejectedOf(record).length - 1;
+
+/* muster's own action takes the place of the log's line about it. */
+function quarantineSteps({ quarantine_events = [], actions = [] }: MessageRecord): [string | null, string][] {
+  const logged = quarantine_events.filter(({ at, action }) => !actions.some(own => own.logged === at && own.action === action));
+  const steps = [
+    ...logged.map(({ at, text }): [string | null, string] => [at, plain(text, 300)]),
+    ...actions.map((own): [string | null, string] => [own.logged ?? own.at, actionText(own)]),
+  ];
+  return steps.sort(([one], [other]) => Date.parse(one ?? '') - Date.parse(other ?? ''));
+}
 
 function Happened({ of }: { of: StoredRecord }) {
   const record = of.record;
@@ -145,15 +156,17 @@ function Happened({ of }: { of: StoredRecord }) {
   /* A copy may be made days after the connection, as at a release. */
   const connected = related(record, 'rewritten_from') ? null : record.start;
   const end = [outcomeOf(record, record.disposition), record.response];
+  const acted = of.results?.filter(actedWord).flatMap(one => one.recipients) ?? [];
+  const outcomes = record.outcomes?.filter(one => !acted.includes(one.recipient)) ?? [];
   const lines: [string | null, preact.ComponentChildren][] = [
     [connected, t('connection_from', { from: plain([from || '?', ...rest.filter(Boolean)].join(', '), 400) })],
     ...(record.verdicts ?? []).map(verdict => [null, <Foreign text={verdict} />] as [null, preact.ComponentChildren]),
-    ...(record.quarantine_events ?? []).map(({ at, text }) => [at, plain(text, 300)] as [string, string]),
+    ...quarantineSteps(record),
     ...(record.deliveries ?? []).map(
       delivery =>
         [null, plain([delivery.address, delivery.response].filter(Boolean).join(': '), 300)] as [null, string],
     ),
-    ...(record.outcomes ?? []).map(
+    ...outcomes.map(
       ({ at, recipient, disposition = '', response }) =>
         [at, plain([recipient, stepOf(record, disposition, response), response].filter(Boolean).join(': '), 600)] as [
           string,
