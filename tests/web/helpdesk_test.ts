@@ -23,6 +23,7 @@ test('help desk: the page is one box, and explains a bounce', async () => {
     const text = await page.locator('.desk-message').innerText();
     assert.match(text, /Continued as another message for ann@example.com/);
     assert.match(text, /The log names no outcome for ann@example.com/);
+    assert.match(text, /Deleted for ann@example.com. carla deleted it from the quarantine Policy \(.+, case 7\)/);
     assert.doesNotMatch(text, /Dropped/);
     assert.match(text, /ESA1 · MID 7/);
     assert.equal(await page.getByRole('navigation').count(), 0);

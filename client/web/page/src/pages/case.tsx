@@ -640,7 +640,7 @@ export function CasePage({ id }: { id: string }) {
           {kept.value?.wave.at && <KeptWave of={kept.value.wave} />}
           <Observables of={one} actions={actions} put={reply.put} />
           {showsPeople() && one.observables.length > 0 && <People of={one} />}
-          <ActionLog actions={actions} />
+          <ActionLog actions={actions} summary={kept.value?.summary} />
           {mayCall('case.add') && <AddFromText to={one} again={reply.again} />}
         </div>
         <div class="grid">

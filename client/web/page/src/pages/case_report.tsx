@@ -6,17 +6,19 @@
  */
 import type { ComponentChildren } from 'preact';
 import { Guesses } from '../casebook/guesses';
-import { actionName, actionSummary, isAboutMessage, Outcomes, StateTag } from '../casebook/remedy';
+import { actionName, Outcomes, StateTag } from '../casebook/remedy';
 import { WaveFacts } from '../casebook/wave_facts';
 import { read } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { address } from '../show/route';
+import { language } from '../show/settings';
 import { clock, fullDay, period, whole } from '../show/time';
 import { saveFile } from '../wire/files';
 import type { Case, PivotAnswer, Result, Wave, WaveList } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { number, t, word } from '../words/words';
+import { Summary } from './cases';
 
 const TEXT_MAX = 5000;
 
@@ -88,28 +90,23 @@ function People({ of: { list, people, rows = [] } }: { of: WaveList }) {
   );
 }
 
-type DoneProps = { actions: PivotAnswer[]; more: boolean | undefined; left: number; wave: Wave };
-
-function Done({ actions, more, left, wave }: DoneProps) {
-  const totals = new Map<string, PivotAnswer[]>();
-  for (const one of actions) {
-    const name = isAboutMessage(one) ? word('remedy', one.action) : actionName(one);
-    totals.set(name, [...(totals.get(name) ?? []), one]);
-  }
+function Done({ of: { actions = [], summary = [], more_actions: more, left_count: left = 0, wave } }: { of: Result<'case.wave'> }) {
   return (
     <Section title={t('case_report_done')}>
       <div class="body">
         {actions.length === 0 && <p>{t('case_report_no_action')}</p>}
-        {[...totals].map(([name, all]) => (
-          <p>
-            {name}: {actionSummary(all)}
-          </p>
-        ))}
+        <Summary lines={summary} />
         {left > 0 && <p class="danger">{t('case_report_left', { n: left })}</p>}
         {wave.lists?.some(one => one.list === 'received') && <p class="dim">{t('case_report_mailboxes')}</p>}
         {more && <p class="danger">{t('case_report_older')}</p>}
       </div>
-      {actions.length > 0 && (
+    </Section>
+  );
+}
+
+function Actions({ actions }: { actions: PivotAnswer[] }) {
+  return (
+    <Section title={t('each_action')} count={actions.length}>
         <Table
           titles={[t('time'), t('action_log'), t('why'), t('outcome')]}
           rows={actions.map(one => [
@@ -123,7 +120,6 @@ function Done({ actions, more, left, wave }: DoneProps) {
             <StateTag state={one.state} />,
           ])}
         />
-      )}
     </Section>
   );
 }
@@ -151,17 +147,18 @@ function Messages({ of: { messages = [], message_count } }: { of: Wave }) {
 }
 
 async function save(id: string): Promise<void> {
-  const { markdown } = await read('case.report', { case: id });
+  const { markdown } = await read('case.report', { case: id, language: language.value });
   saveFile(`case-${id}.md`, new Blob([markdown], { type: 'text/markdown' }));
 }
 
 export function CaseReport({
   of,
-  kept: { wave, actions = [], more_actions, left_count = 0 },
+  kept,
 }: {
   of: Case;
   kept: Result<'case.wave'>;
 }) {
+  const { wave, actions = [] } = kept;
   const facts = [
     `TLP:${of.tlp.toUpperCase()}`,
     of.closed ? `${t('cases_closed')} ${dated(of.closed)}` : t('cases_open'),
@@ -201,7 +198,7 @@ export function CaseReport({
       {wave.lists?.map(one => (
         <People of={one} />
       ))}
-      <Done actions={[...actions].reverse()} more={more_actions} left={left_count} wave={wave} />
+      <Done of={kept} />
       {of.notes.length > 0 && (
         <Section title={t('notes')}>
           <div class="body grid tighter">
@@ -229,6 +226,7 @@ export function CaseReport({
           </div>
         </Section>
       )}
+      {actions.length > 0 && <Actions actions={[...actions].reverse()} />}
       {wave.at && <Messages of={wave} />}
     </div>
   );

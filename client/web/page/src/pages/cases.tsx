@@ -16,17 +16,25 @@ import { Moment } from '../show/time';
 import { exists, session } from '../wire/session';
 import type { PivotAnswer } from '../wire/types';
 import { actorName } from '../words/audit_text';
+import { codedText, type Said } from '../words/coded';
 import { number, t } from '../words/words';
 import { Failed, Freshness } from './freshness';
 
 const CASES_MAX = 1000;
 
-export function ActionLog({ actions = [] }: { actions: PivotAnswer[] | undefined }) {
-  return actions.length > 0 ? (
-    <div class="panel">
-      <header>
-        <h2>{t('action_log')}</h2>
-      </header>
+/* The node's line for each kind of action in a case. */
+export function Summary({ lines }: { lines: Said[] }) {
+  return (
+    <>
+      {lines.map(line => (
+        <p class={line.code === 'summary_failed' ? 'danger' : ''}>{codedText(line)}</p>
+      ))}
+    </>
+  );
+}
+
+function ActionTable({ actions }: { actions: PivotAnswer[] }) {
+  return (
       <table class="slim">
         <tbody>
           {actions.map(one => (
@@ -53,6 +61,27 @@ export function ActionLog({ actions = [] }: { actions: PivotAnswer[] | undefined
           ))}
         </tbody>
       </table>
+  );
+}
+
+/* With a summary, the single actions are shown on demand. */
+export function ActionLog({ actions = [], summary = [] }: { actions: PivotAnswer[] | undefined; summary?: Said[] | undefined }) {
+  return actions.length > 0 ? (
+    <div class="panel">
+      <header>
+        <h2>{t('action_log')}</h2>
+      </header>
+      {summary.length > 0 ? (
+        <div class="body grid tighter">
+          <Summary lines={summary} />
+          <details>
+            <summary>{t('each_action')}</summary>
+            <ActionTable actions={actions} />
+          </details>
+        </div>
+      ) : (
+        <ActionTable actions={actions} />
+      )}
     </div>
   ) : null;
 }
@@ -128,6 +157,7 @@ export function CasesPage() {
                 {cases.map(one => (
                   <tr key={one.id}>
                     <td>
+                      <span class="dim">#{one.id}</span>{' '}
                       <a href={address('cases', one.id)}>
                         <Foreign text={one.title} />
                       </a>{' '}

@@ -5,7 +5,9 @@
  */
 import { Foreign, plain } from '../show/foreign';
 import { address } from '../show/route';
-import type { MessageRecord, RecordResult, StoredRecord } from '../wire/types';
+import type { DeliveryAction, MessageRecord, RecordResult, StoredRecord } from '../wire/types';
+import { actorName } from '../words/audit_text';
+import { codedText } from '../words/coded';
 import { parts, sentenceFor, t, word } from '../words/words';
 
 const RECIPIENTS_SHOWN = 3;
@@ -24,7 +26,27 @@ export function whyOf({ cause = '', name = '', quarantine = '', response = '' }:
 }
 
 /* The help desk's results have these fields, too. */
-type Told = Pick<RecordResult, 'disposition' | 'recipients' | 'unlisted' | 'cause' | 'quarantine'>;
+type Told = Pick<RecordResult, 'disposition' | 'recipients' | 'unlisted' | 'cause' | 'quarantine'> & {
+  action?: DeliveryAction | null;
+  central?: boolean;
+};
+
+/* Who has released or deleted the message with muster, and when. */
+export function actionText({ action, quarantine, by, at, case: id }: DeliveryAction): string {
+  const texts = Object.entries({ action, quarantine, by: actorName(by), case: id });
+  return codedText({
+    code: id ? 'message_acted_in_case' : 'message_acted',
+    values: [...texts.map(([name, text]) => ({ name, text })), { name: 'at', at }],
+  });
+}
+
+const isCausedByAction = ({ action, cause }: Told) => Boolean(cause) && cause === action?.action;
+
+/* The word for muster's own action, if that is the last thing known of these recipients. */
+export function actedWord(result: Told): 'deleted' | 'released' | undefined {
+  const words = { dropped: 'deleted', finished: 'released' } as const;
+  return isCausedByAction(result) ? words[result.disposition as keyof typeof words] : undefined;
+}
 
 function Who({ result: { recipients = [], unlisted = 0 }, max }: { result: Told; max: number }) {
   const more = Math.max(recipients.length - max, 0) + unlisted;
@@ -49,7 +71,7 @@ const told = [
 ] as const;
 
 /* It names up to `max` recipients. What happened later belongs into the sentence itself, in place of `why`. */
-export function sentenceOf(result: Told, why: string, max: number, kind: 'web' | 'outcome' = 'outcome') {
+function outcomeSentence(result: Told, why: string, max: number, kind: 'web' | 'outcome') {
   const { disposition, cause, recipients = [] } = result;
   const quarantine = plain(result.quarantine ?? '', 80);
   const who = recipients.length > 0 && <Who result={result} max={max} />;
@@ -59,12 +81,22 @@ export function sentenceOf(result: Told, why: string, max: number, kind: 'web' |
   if (who && cause === 'expired' && quarantine) {
     return parts('result_alone', { what: parts('result_expired', { who, quarantine }) });
   }
-  const known = who && told.find(one => one === disposition);
+  const known = who && (actedWord(result) ?? told.find(one => one === disposition));
   let what: preact.ComponentChildren = known ? parts(`result_${known}`, { who }) : word(kind, disposition);
   if (known === 'quarantined' && quarantine) {
     what = parts('result_held_in', { who, quarantine });
   }
   return why ? parts('result_why', { what, why }) : parts('result_alone', { what });
+}
+
+export function sentenceOf(result: Told, why: string, max: number, kind: 'web' | 'outcome' = 'outcome') {
+  return (
+    <>
+      {outcomeSentence(result, isCausedByAction(result) ? '' : why, max, kind)}
+      {result.action?.at && ` ${actionText(result.action)}`}
+      {result.central && <span class="dim"> {codedText({ code: 'message_held_centrally' })}</span>}
+    </>
+  );
 }
 
 function Copies({ record }: { record: MessageRecord }) {

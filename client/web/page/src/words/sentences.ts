@@ -1085,6 +1085,8 @@ export const sentences = {
   outcome_aborted: ['aborted', '中断'],
   outcome_split: ['split', '分割'],
   outcome_rewritten: ['rewritten', '書き換え'],
+  outcome_released: ['released', '解放済み'],
+  outcome_deleted: ['deleted', '削除済み'],
   outcome_finished: ['finished', '完了'],
   delivered_threat: ['Delivered despite containing a threat', '脅威を含むのに配信されました'],
   n_delivered: ['{n} delivered', '{n} 件が配信済み'],
@@ -1134,6 +1136,8 @@ export const sentences = {
   outcome_removed: ['removed later', '配信後に削除'],
   result_pending: ['Not yet delivered to {who}', '{who} にはまだ配信されていません'],
   result_dropped: ['Dropped for {who}', '{who} 宛てのメッセージは破棄されました'],
+  result_released: ['Released to {who}', '{who} 宛てのメッセージは解放されました'],
+  result_deleted: ['Deleted for {who}', '{who} 宛てのメッセージは削除されました'],
   result_bounced: ['Bounced for {who}', '{who} 宛てのメッセージはバウンスされました'],
   result_rejected: ['Rejected for {who}', '{who} 宛てのメッセージは拒否されました'],
   result_aborted: ['Aborted for {who}', '{who} 宛てのメッセージは中断されました'],
@@ -1387,8 +1391,8 @@ export const sentences = {
   held_newest: ['Newest', '最新のメッセージ'],
   held_all: ['All held and waiting mail', '隔離中と配信待ちのすべてのメール'],
   held_help: [
-    'A message counts as held until a log says otherwise. Release or delete it on the appliance, or here if muster has REST access.',
-    'ログに解放や削除が記録されるまでは隔離中として数えます。解放と削除はアプライアンスで行います。REST アクセスがあれば、このページでも行えます。',
+    'A message counts as held until muster releases or deletes it, or a log says that it has left. Release or delete it on the appliance, or here if muster has REST access.',
+    'muster で解放や削除を行うか、それがログに記録されるまでは隔離中として数えます。解放と削除はアプライアンスで行います。REST アクセスがあれば、このページでも行えます。',
   ],
 
   /* Actions at the gateways */
@@ -1527,7 +1531,7 @@ export const sentences = {
   action_unsent: ['not sent', '未送信'],
   case_report: ['Report', '報告書'],
   case_report_print: ['Print', '印刷'],
-  case_report_file: ['Download as Markdown', 'Markdown でダウンロード（英語）'],
+  case_report_file: ['Download as Markdown', 'Markdown でダウンロード'],
   case_report_made: ['Report of {time}', '{time} 時点の報告書'],
   case_report_happened: ['What happened', '概要'],
   case_report_done: ['What was done', '実施した対応'],
@@ -1606,8 +1610,8 @@ export const sentences = {
   show_same_id: ['Show messages with this Message-ID', 'この Message-ID のメッセージを表示'],
   held_never: ['The logs show no quarantine that holds it.', 'ログ上、このメッセージは隔離されていません。'],
   held_no_longer: [
-    'It is no longer held: the logs say that it was released or deleted.',
-    'すでに隔離されていません。ログに解放または削除が記録されています。',
+    'It is no longer held: it was released or deleted.',
+    'すでに隔離されていません。解放または削除されています。',
   ],
   held_needs_role: ['Releasing or deleting it needs the role Operator.', '解放と削除にはオペレータの権限が必要です。'],
   held_no_rest: [
@@ -1779,6 +1783,7 @@ export const sentences = {
   case_too_large: ['too large to open here', '大きすぎるため、ここでは開けません'],
   no_case_found: ['No matching cases.', '該当するケースはありません。'],
   action_log: ['Response actions', '対応操作'],
+  each_action: ['Each action', '対応操作の明細'],
   action_asked: ['requested', '依頼済み'],
   action_done: ['completed', '完了'],
   action_failed: ['failed', '失敗'],
