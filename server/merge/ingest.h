@@ -46,6 +46,7 @@
  * What else adds parts?
  *   A verdict on a file that comes after delivery: see file_verdicts.h.
  *   A supplement of a message that has copies: see copy_scans.h.
+ *   A release or deletion by muster itself: see upkeep/action_recorder.h.
  *
  * Which record is current?
  *   Counts see one record of each message: the highest revision, unless lower ones with
