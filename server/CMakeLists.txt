@@ -16,6 +16,7 @@ add_room(server
         https/region.c
         https/relay_url.c
         https/scopes.c
+        https/write_gate.c
         cloud/bundle.c
         cloud/case_clicks.c
         cloud/case_doubts.c
@@ -84,6 +85,9 @@ add_room(server
         appliance/term.c
         appliance/filters.c
         appliance/held_copies.c
+        appliance/held_headers.c
+        appliance/held_likeness.c
+        appliance/sweep.c
         appliance/listing.c
         appliance/origin.c
         appliance/readiness.c
@@ -187,7 +191,11 @@ add_room(server
         reports/malware.c
         reports/wave_author.c
         reports/wave_blocks.c
-        reports/wave_likeness.c
+        reports/wave_case.c
+        reports/wave_groups.c
+        reports/wave_majority.c
+        reports/wave_model.c
+        reports/wave_past.c
         reports/wave_reading.c
         reports/held_mail.c
         reports/ranked_values.c
@@ -301,6 +309,7 @@ add_room(server
         handlers/handle_relay_show.c
         handlers/handle_report.c
         handlers/handle_triage.c
+        handlers/contained.c
         handlers/handle_resume.c
         handlers/handle_retention.c
         handlers/handle_saved.c

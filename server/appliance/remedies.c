@@ -21,6 +21,7 @@
 #include "base/random.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/cloud_calls.h"
+#include "catalogue/cluster.h"
 #include "catalogue/remedies.h"
 #include "copy_group.h"
 #include "filters.h"
@@ -189,6 +190,12 @@ static void fail_rest_of_batch(const struct remedy_job *job)
 static void on_visited(struct visit *visit)
 {
     struct remedy_job *job = (struct remedy_job *)visit;
+    /* Nothing was sent for want of a majority. This leader tries again, or the next one does. */
+    if (visit->has_run && failed_as(job->outcome, CODE_LEADER_STEPPED_DOWN)) {
+        wait_again(job);
+        remedies_step(job->daemon);
+        return;
+    }
     decide(job, visit->has_run ? job->outcome : reason_as(STATUS_UNREACHABLE, visit->status));
     if (job->batch != 0 && !job->is_void &&
         (job->outcome.code == STATUS_UNREACHABLE ||
@@ -211,7 +218,7 @@ static bool waits_in_cluster(const struct remedy_job *job, const struct remedy_j
     return (other->phase == JOB_VISITING && !other->is_checking) ||
            (other->number < job->number && other->kind != job->kind &&
             (strcmp(other->term.older, job->term.older) == 0 ||
-             strcmp(other->term.text, job->term.text) == 0));
+             strcmp(other->term.previous, job->term.previous) == 0));
 }
 
 static bool has_turn(const struct remedies *remedies, const struct remedy_job *job)
@@ -289,6 +296,9 @@ static void describe_job(struct remedy_job *job, const struct action_view *actio
             term_twin(&job->term, &job->twin);
         }
         job->term.observable = (struct record_observable){0};
+        if (job->kind == REMEDY_LIST && !visits_have_level(job->daemon, TERM_LITERAL_LEVEL)) {
+            memcpy(job->term.text, job->term.previous, sizeof job->term.text);
+        }
         if (job->kind == REMEDY_LIST && !visits_have_level(job->daemon, TERM_FORM_LEVEL)) {
             memcpy(job->term.text, job->term.older, sizeof job->term.text);
         }

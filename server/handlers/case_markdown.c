@@ -255,11 +255,18 @@ static void put_gaps(struct writer *writer, const struct rpc_wave *wave)
 static void put_guesses(struct writer *writer, const struct rpc_wave *wave)
 {
     const struct rpc_triage_guess *guesses = wave->guesses.items;
-    if (wave->guesses.count > 0) {
-        say(writer, "\n**", CODED_CASE_MD_GUESSES(), ":**\n\n");
-    }
+    size_t count = 0;
     for (size_t i = 0; i < wave->guesses.count; i++) {
-        say(writer, "- ", CODED_CASE_MD_GUESS(escape(writer, guesses[i].code)), "\n");
+        struct coded guess;
+        if (!triage_guess_word(&writer->arena, &guesses[i], &guess)) {
+            continue;
+        }
+        if (count++ == 0) {
+            say(writer, "\n**", CODED_CASE_MD_GUESSES(), ":**\n\n");
+        }
+        put(writer, "- ");
+        put(writer, coded_word(&writer->arena, &guess, &writer->style).what.data);
+        put(writer, "\n");
     }
 }
 

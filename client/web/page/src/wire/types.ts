@@ -412,6 +412,7 @@ export interface Tables {
     roster: string;
     any_zone: boolean;
     tls_absence: string;
+    actions: MessageAction[];
     request: WebRequest;
   };
   attachment: {
@@ -446,6 +447,15 @@ export interface Tables {
     action: string;
     text: string;
   };
+  message_action: {
+    at: Time;
+    action: string;
+    quarantine: string;
+    by: string;
+    case: string;
+    recipients: string[];
+    logged: Time;
+  };
   web_request: {
     user: string;
     method: string;
@@ -468,6 +478,8 @@ export interface Tables {
     response: string;
     category: string;
     unlisted: number;
+    action: MessageAction;
+    central: boolean;
   };
   explanation: {
     terms: Term[];
@@ -589,6 +601,7 @@ export interface Tables {
     freshness: Freshness;
     observables: Observable[];
     malware: string[];
+    contained: Contained;
   };
   triage_member: {
     serial?: string;
@@ -603,6 +616,7 @@ export interface Tables {
     from?: string;
     reply_to?: string;
     from_domain?: string;
+    nearby?: string[];
   };
   triage_feature: {
     kind: string;
@@ -622,10 +636,24 @@ export interface Tables {
     code: string;
     count?: number;
   };
+  contained: {
+    case: string;
+    title: string;
+    by: string;
+    at: Time;
+    closed: boolean;
+    summary: Coded[];
+  };
+  coded: {
+    code: string;
+    values: CodedValue[];
+    text: string;
+  };
   held: {
     places: HeldPlace[];
     complete: boolean;
     freshness: Freshness;
+    central: number;
   };
   held_place: {
     disposition: string;
@@ -901,6 +929,15 @@ export interface Tables {
     name: string;
     code: string;
     unlisted: number;
+    action: DeliveryAction;
+    central: boolean;
+  };
+  delivery_action: {
+    at: Time;
+    action: string;
+    quarantine: string;
+    by: string;
+    case: string;
   };
   password: {
     password: string;
@@ -1030,6 +1067,8 @@ export interface Tables {
     mid: number;
     gateway: string;
     error_coded: CodedField;
+    expires: Time;
+    batch: string;
   };
   action_outcome: {
     appliance: string;
@@ -1224,6 +1263,7 @@ export interface Tables {
     observables?: Observable[];
     request_id?: string;
     guesses?: TriageGuess[];
+    case?: string;
   };
   wave_plan: {
     wave: Wave;
@@ -1238,6 +1278,10 @@ export interface Tables {
     more_blocks: string[];
     more_telling: boolean;
     no_actions_coded: CodedField;
+    groups: WaveGroup[];
+    nearby_copies: HeldCopy[];
+    contained: Contained;
+    caution: Coded;
   };
   wave: {
     search: string;
@@ -1300,6 +1344,15 @@ export interface Tables {
     also_in: string;
     other_header: string;
     error_coded: CodedField;
+    group: string;
+    sure: boolean;
+    at: Time;
+    links: string[];
+    files: string[];
+    link_count: number;
+    file_count: number;
+    exit: Time;
+    exit_action: string;
   };
   quarantine_search: {
     quarantine: string;
@@ -1320,6 +1373,23 @@ export interface Tables {
     unlike: boolean;
     outgoing: boolean;
     refusal_coded: CodedField;
+    listed: Time;
+    reason: Coded;
+  };
+  wave_group: {
+    id: string;
+    messages: number;
+    delivered: number;
+    held: number;
+    ticked: boolean;
+    reported: boolean;
+    nearby: boolean;
+    differences: Coded[];
+    senders: string[];
+    subjects: string[];
+    exit: Time;
+    exit_action: string;
+    history: Coded;
   };
   case_wave: {
     wave: Wave;
@@ -1327,6 +1397,12 @@ export interface Tables {
     more_actions: boolean;
     freshness: Freshness;
     left_count: number;
+    summary: Coded[];
+  };
+  case_report_query: {
+    case?: string;
+    request_id?: string;
+    language?: string;
   };
   case_report: {
     markdown: string;
@@ -1562,6 +1638,7 @@ export interface Tables {
     reason: string;
     request_id?: string;
     case?: string;
+    expires?: Time;
   };
   dictionary_terms: {
     terms: DictionaryTerm[];
@@ -1573,6 +1650,7 @@ export interface Tables {
     term: string;
     type: string;
     value: string;
+    expires: Time;
   };
   quarantine_messages: {
     messages: QuarantineMessage[];
@@ -1594,6 +1672,16 @@ export interface Tables {
     serial: string;
     gateway: string;
     from_header: boolean;
+    exit: Time;
+  };
+  quarantine_copy: {
+    search: QuarantineSearch;
+    id: number;
+    generation: number;
+  };
+  quarantine_headers: {
+    headers: string;
+    cut: boolean;
   };
   quarantine_act: {
     search: QuarantineSearch;
@@ -1601,6 +1689,37 @@ export interface Tables {
     reason: string;
     request_id?: string;
     generation: number;
+    case?: string;
+  };
+  remedy_batch: {
+    items: RemedyItem[];
+    reason: string;
+    request_id?: string;
+    case?: string;
+  };
+  remedy_item: {
+    what: string;
+    type?: string;
+    value?: string;
+    expires?: Time;
+    search?: QuarantineSearch;
+    id?: number;
+    generation?: number;
+    appliance?: string;
+    mid?: number;
+    sender?: string;
+  };
+  remedy_progress: {
+    batch: string;
+    waiting: number;
+    done: number;
+    failed: number;
+    unknown: number;
+    actions: PivotAnswer[];
+    freshness: Freshness;
+  };
+  remedy_query: {
+    batch?: string;
     case?: string;
   };
   archive: {
@@ -1639,11 +1758,6 @@ export interface Tables {
     viewers: string;
     recheck_s: number;
     helpdesk: string;
-  };
-  coded: {
-    code: string;
-    values: CodedValue[];
-    text: string;
   };
   access_query: {
     before?: number;
@@ -1731,6 +1845,7 @@ export type Relation = Narrowed<'relation'>;
 export type Observable = Narrowed<'observable'>;
 export type Outcome = Narrowed<'outcome'>;
 export type QuarantineEvent = Narrowed<'quarantine_event'>;
+export type MessageAction = Narrowed<'message_action'>;
 export type WebRequest = Narrowed<'web_request'>;
 export type RecordResult = Narrowed<'result'>;
 export type Explanation = Narrowed<'explanation'>;
@@ -1750,6 +1865,8 @@ export type Triage = Narrowed<'triage'>;
 export type TriageMember = Narrowed<'triage_member'>;
 export type TriageFeature = Narrowed<'triage_feature'>;
 export type TriageGuess = Narrowed<'triage_guess'>;
+export type Contained = Narrowed<'contained'>;
+export type Coded = Narrowed<'coded'>;
 export type Held = Narrowed<'held'>;
 export type HeldPlace = Narrowed<'held_place'>;
 export type HeldReason = Narrowed<'held_reason'>;
@@ -1789,6 +1906,7 @@ export type DeliverySearch = Narrowed<'delivery_search'>;
 export type Deliveries = Narrowed<'deliveries'>;
 export type MailDelivery = Narrowed<'mail_delivery'>;
 export type DeliveryResult = Narrowed<'delivery_result'>;
+export type DeliveryAction = Narrowed<'delivery_action'>;
 export type Password = Narrowed<'password'>;
 export type Sessions = Narrowed<'sessions'>;
 export type Session = Narrowed<'session'>;
@@ -1841,7 +1959,9 @@ export type WavePerson = Narrowed<'wave_person'>;
 export type HeldCopy = Narrowed<'held_copy'>;
 export type QuarantineSearch = Narrowed<'quarantine_search'>;
 export type WaveBlock = Narrowed<'wave_block'>;
+export type WaveGroup = Narrowed<'wave_group'>;
 export type CaseWave = Narrowed<'case_wave'>;
+export type CaseReportQuery = Narrowed<'case_report_query'>;
 export type CaseReport = Narrowed<'case_report'>;
 export type CaseObservables = Narrowed<'case_observables'>;
 export type CaseEdit = Narrowed<'case_edit'>;
@@ -1880,11 +2000,16 @@ export type DictionaryTerms = Narrowed<'dictionary_terms'>;
 export type DictionaryTerm = Narrowed<'dictionary_term'>;
 export type QuarantineMessages = Narrowed<'quarantine_messages'>;
 export type QuarantineMessage = Narrowed<'quarantine_message'>;
+export type QuarantineCopy = Narrowed<'quarantine_copy'>;
+export type QuarantineHeaders = Narrowed<'quarantine_headers'>;
 export type QuarantineAct = Narrowed<'quarantine_act'>;
+export type RemedyBatch = Narrowed<'remedy_batch'>;
+export type RemedyItem = Narrowed<'remedy_item'>;
+export type RemedyProgress = Narrowed<'remedy_progress'>;
+export type RemedyQuery = Narrowed<'remedy_query'>;
 export type Archive = Narrowed<'archive'>;
 export type Directory = Narrowed<'directory'>;
 export type DirectorySettings = Narrowed<'directory_settings'>;
-export type Coded = Narrowed<'coded'>;
 export type AccessQuery = Narrowed<'access_query'>;
 export type Accesses = Narrowed<'accesses'>;
 export type Access = Narrowed<'access'>;
@@ -1968,7 +2093,7 @@ export interface Methods {
   'case.plan': [WaveQuery, WavePlan];
   'case.contain': [WaveQuery, CaseChange];
   'case.wave': [CaseId, CaseWave];
-  'case.report': [CaseId, CaseReport];
+  'case.report': [CaseReportQuery, CaseReport];
   'case.add': [CaseObservables, CaseChange];
   'case.drop': [CaseObservables, CaseChange];
   'case.edit': [CaseEdit, CaseChange];
@@ -2000,8 +2125,12 @@ export interface Methods {
   'dictionary.remove': [DictionaryChange, PivotAnswer];
   'dictionary.show': [Name, DictionaryTerms];
   'quarantine.search': [QuarantineSearch, QuarantineMessages];
+  'quarantine.headers': [QuarantineCopy, QuarantineHeaders];
   'quarantine.release': [QuarantineAct, PivotAnswer];
   'quarantine.delete': [QuarantineAct, PivotAnswer];
+  'remedy.start': [RemedyBatch, RemedyProgress];
+  'remedy.delete': [RemedyBatch, RemedyProgress];
+  'remedy.progress': [RemedyQuery, RemedyProgress];
   'archive.status': [Empty, Archive];
   'directory.status': [Empty, Directory];
   'access.list': [AccessQuery, Accesses];
@@ -2074,8 +2203,11 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'dictionary.remove': 'operator',
   'dictionary.show': 'operator',
   'quarantine.search': 'operator',
+  'quarantine.headers': 'operator',
   'quarantine.release': 'operator',
   'quarantine.delete': 'operator',
+  'remedy.start': 'operator',
+  'remedy.delete': 'operator',
   'directory.status': 'admin',
   'access.list': 'admin',
 };
