@@ -90,7 +90,11 @@ function People({ of: { list, people, rows = [] } }: { of: WaveList }) {
   );
 }
 
-function Done({ of: { actions = [], summary = [], more_actions: more, left_count: left = 0, wave } }: { of: Result<'case.wave'> }) {
+function Done({
+  of: { actions = [], summary = [], more_actions: more, left_count: left = 0, wave },
+}: {
+  of: Result<'case.wave'>;
+}) {
   return (
     <Section title={t('case_report_done')}>
       <div class="body">
@@ -107,19 +111,19 @@ function Done({ of: { actions = [], summary = [], more_actions: more, left_count
 function Actions({ actions }: { actions: PivotAnswer[] }) {
   return (
     <Section title={t('each_action')} count={actions.length}>
-        <Table
-          titles={[t('time'), t('action_log'), t('why'), t('outcome')]}
-          rows={actions.map(one => [
-            dated(one.at),
-            <>
-              {actionName(one)}: <Foreign text={one.value} max={2048} />
-              {Boolean(one.mid) && <div class="dim">MID {one.mid}</div>}
-              <Outcomes of={one} />
-            </>,
-            `${actorName(one.by)} – ${one.reason}`,
-            <StateTag state={one.state} />,
-          ])}
-        />
+      <Table
+        titles={[t('time'), t('action_log'), t('why'), t('outcome')]}
+        rows={actions.map(one => [
+          dated(one.at),
+          <>
+            {actionName(one)}: <Foreign text={one.value} max={2048} />
+            {Boolean(one.mid) && <div class="dim">MID {one.mid}</div>}
+            <Outcomes of={one} />
+          </>,
+          `${actorName(one.by)} – ${one.reason}`,
+          <StateTag state={one.state} />,
+        ])}
+      />
     </Section>
   );
 }
@@ -151,13 +155,7 @@ async function save(id: string): Promise<void> {
   saveFile(`case-${id}.md`, new Blob([markdown], { type: 'text/markdown' }));
 }
 
-export function CaseReport({
-  of,
-  kept,
-}: {
-  of: Case;
-  kept: Result<'case.wave'>;
-}) {
+export function CaseReport({ of, kept }: { of: Case; kept: Result<'case.wave'> }) {
   const { wave, actions = [] } = kept;
   const facts = [
     `TLP:${of.tlp.toUpperCase()}`,

@@ -35,37 +35,43 @@ export function Summary({ lines }: { lines: Said[] }) {
 
 function ActionTable({ actions }: { actions: PivotAnswer[] }) {
   return (
-      <table class="slim">
-        <tbody>
-          {actions.map(one => (
-            <tr key={one.id}>
-              <td class="dim nowrap">
-                <Moment at={one.at} />
-              </td>
-              <td>
-                {actionName(one)} <Foreign text={one.value} short />
-                {isAboutMessage(one) && (
-                  <div class="dim">
-                    <Foreign text={messageTitle(one)} />
-                  </div>
-                )}
-                <Outcomes of={one} />
-              </td>
-              <td class="dim">
-                {actorName(one.by)} – <Foreign text={one.reason} />
-              </td>
-              <td class="num">
-                <StateTag {...one} />
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+    <table class="slim">
+      <tbody>
+        {actions.map(one => (
+          <tr key={one.id}>
+            <td class="dim nowrap">
+              <Moment at={one.at} />
+            </td>
+            <td>
+              {actionName(one)} <Foreign text={one.value} short />
+              {isAboutMessage(one) && (
+                <div class="dim">
+                  <Foreign text={messageTitle(one)} />
+                </div>
+              )}
+              <Outcomes of={one} />
+            </td>
+            <td class="dim">
+              {actorName(one.by)} – <Foreign text={one.reason} />
+            </td>
+            <td class="num">
+              <StateTag {...one} />
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
   );
 }
 
 /* With a summary, the single actions are shown on demand. */
-export function ActionLog({ actions = [], summary = [] }: { actions: PivotAnswer[] | undefined; summary?: Said[] | undefined }) {
+export function ActionLog({
+  actions = [],
+  summary = [],
+}: {
+  actions: PivotAnswer[] | undefined;
+  summary?: Said[] | undefined;
+}) {
   return actions.length > 0 ? (
     <div class="panel">
       <header>

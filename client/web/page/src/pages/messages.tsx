@@ -136,7 +136,9 @@ const to = (record: MessageRecord) =>
 
 /* muster's own action takes the place of the log's line about it. */
 function quarantineSteps({ quarantine_events = [], actions = [] }: MessageRecord): [string | null, string][] {
-  const logged = quarantine_events.filter(({ at, action }) => !actions.some(own => own.logged === at && own.action === action));
+  const logged = quarantine_events.filter(
+    ({ at, action }) => !actions.some(own => own.logged === at && own.action === action),
+  );
   const steps = [
     ...logged.map(({ at, text }): [string | null, string] => [at, plain(text, 300)]),
     ...actions.map((own): [string | null, string] => [own.logged ?? own.at, actionText(own)]),
