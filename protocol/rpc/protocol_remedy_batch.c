@@ -24,8 +24,8 @@ const struct codec rpc_remedy_item_codec =
     CODEC(struct rpc_remedy_item, "remedy_item", item_fields);
 
 static const struct codec_field batch_fields[] = {
-    CODEC_NESTED(struct rpc_remedy_batch, 1, items, CODEC_LIST, REMEDY_ITEMS_MAX,
-                 &rpc_remedy_item_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_remedy_batch, 1, items, CODEC_LIST, REMEDY_ITEMS_MAX,
+                          &rpc_remedy_item_codec),
     CODEC_FIELD(struct rpc_remedy_batch, 2, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_remedy_batch, 3, request_id, CODEC_BYTES, PIVOT_REQUEST_SIZE),
     CASE_OPTIONAL(struct rpc_remedy_batch, 4),
@@ -46,8 +46,8 @@ static const struct codec_field progress_fields[] = {
     CODEC_FIELD(struct rpc_remedy_progress, 3, done, CODEC_U64, REMEDY_ITEMS_MAX),
     CODEC_FIELD(struct rpc_remedy_progress, 4, failed, CODEC_U64, REMEDY_ITEMS_MAX),
     CODEC_FIELD(struct rpc_remedy_progress, 5, unknown, CODEC_U64, REMEDY_ITEMS_MAX),
-    CODEC_NESTED(struct rpc_remedy_progress, 6, actions, CODEC_LIST, REMEDY_ITEMS_MAX,
-                 &rpc_pivot_answer_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_remedy_progress, 6, actions, CODEC_LIST, REMEDY_ITEMS_MAX,
+                          &rpc_pivot_answer_codec),
     CODEC_NESTED(struct rpc_remedy_progress, 7, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
 };
 const struct codec rpc_remedy_progress_codec =

@@ -426,8 +426,8 @@ enum refusal apply_remedies_ask(struct apply *apply, const struct remedies_ask *
 }
 
 static const struct codec_field remedies_settle_fields[] = {
-    CODEC_NESTED(struct remedies_settle, 1, items, CODEC_LIST, STORE_BATCH_ITEMS_MAX,
-                 &remedy_settle_codec),
+    CODEC_NESTED_OPTIONAL(struct remedies_settle, 1, items, CODEC_LIST, STORE_BATCH_ITEMS_MAX,
+                          &remedy_settle_codec),
 };
 COMMAND_CODEC(remedies_settle);
 
