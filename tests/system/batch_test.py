@@ -119,6 +119,22 @@ def test_outcomes_and_a_second_try(world: World, node: Node) -> None:
         "Delete message 1 (MID 1001) in the quarantine Policy: bad@evil.example", "phishing")
 
 
+def test_a_copy_that_left_by_itself_is_not_called_deleted(world: World, node: Node) -> None:
+    gateway = Gateway(world, node, 2)
+    held = gateway.state(hold_at="before DELETE", held=0)["quarantined"]
+    started = node.call("remedy.delete", batch([gateway.copy(1), gateway.copy(2)]))
+    wait_for("the gateway has the request", lambda: gateway.state()["held"], 60)
+    gateway.state(quarantined=held[1:], hold_at="")
+    assert finished(node, started) == [("unknown", "remedy_copy_unclaimed")] * 2
+
+
+def test_a_gateway_without_answers_is_asked_for_one_item(world: World, node: Node) -> None:
+    gateway = Gateway(world, node, 1)
+    gateway.state(rest_fault="lost")
+    started = node.call("remedy.delete", batch([block("a.example"), block("b.example"), gateway.copy(1)]))
+    assert finished(node, started) == [("failed", "rest_answer_lost"), *[("failed", "remedy_not_tried")] * 2]
+
+
 def test_a_large_batch_is_tried_again_in_its_case(world: World, node: Node) -> None:
     gateway = Gateway(world, node, 500)
     node.muster("case", "create", "Invoices")
@@ -141,6 +157,7 @@ def test_a_batch_is_refused_whole(world: World, node: Node) -> None:
         with pytest.raises(RpcError, match=f"item 2: .*{words}"):
             node.call("remedy.start", batch([first, item]))
     assert not node.call("pivot.actions").get("actions")
+    assert node.call("remedy.progress")["waiting"] == 0
     gateway.state(hold_at="before GET")
     many = [gateway.copy(mid) for mid in range(1, 601)]
     node.call("remedy.delete", batch(many), 60)

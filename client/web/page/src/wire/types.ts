@@ -1620,7 +1620,7 @@ export interface Tables {
     case?: string;
   };
   remedy_batch: {
-    items: RemedyItem[];
+    items?: RemedyItem[];
     reason: string;
     request_id?: string;
     case?: string;
