@@ -148,7 +148,7 @@ test('contain: a release blocks nothing, and a copy that only looks the same nee
 test('contain: a group opens to copies and headers, and mail that is left takes the tick off the blocks', async () => {
   await stage.visit(HELD, async page => {
     const dialog = await openPlan(page);
-    assert.match(await dialog.innerText(), /another subject\s+Subject: Invoice 7.*its first copy is released/s);
+    assert.match(await dialog.innerText(), /another subject\s+0\s+1\s+Subject: Invoice 7.*its first copy is released/s);
     assert.equal(await dialog.getByText('can look the same in the logs').count(), 1);
     await dialog.getByRole('button', { name: '0 of 1 copy ticked' }).click();
     await dialog.getByText('invoice.pdf').waitFor();
@@ -285,7 +285,7 @@ for (const width of [1366, 390]) {
         const box = await one.boundingBox();
         assert.ok(box && box.y >= 0 && box.y + box.height <= 600);
       }
-      assert.ok(await dialog.evaluate(one => one.scrollWidth <= one.clientWidth));
+      assert.ok(await dialog.locator('.panel').evaluate(one => one.scrollWidth <= one.clientWidth));
     });
   });
 }

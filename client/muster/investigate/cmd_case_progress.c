@@ -13,6 +13,7 @@ static int print_actions(struct cli *cli, struct rpc_remedy_progress *progress)
 {
     static const struct column columns[] = {
         {"STATE", "state", COLUMN_TEXT},
+        {"WHERE", "module", COLUMN_TEXT},
         {"ACTION", "title", COLUMN_TEXT},
         {"SENDER OR LINK", "value", COLUMN_TEXT},
         {"DETAIL", "error", COLUMN_TEXT},

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { has } from '../live/cluster';
 import { Button, Dialog, Field, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { NoteList } from '../show/note_list';
@@ -55,6 +56,8 @@ interface ContainProps {
   /* What tells the wave from other mail: of the types email, domain, url, sha256 and ip. */
   observables: Observable[];
   guesses?: TriageGuess[];
+  /* The dialog was closed after a confirmation, so the triage behind it is out of date. */
+  onContained: () => void;
 }
 
 /* ---- The plan ---- */
@@ -92,6 +95,7 @@ function CaseFields({ choice, filing: { isNew, title }, file }: FilingProps) {
           name={t('contain_case_title')}
           value={title}
           onValue={text => file({ title: text })}
+          help={title !== choice.plan.title && has('casebook') && t('contain_title_leaves')}
           maxLength={1024}
           required
         />
@@ -395,9 +399,15 @@ function Containing({ onClose, ...props }: ContainProps & { onClose: () => void 
         onOk: () => confirm(choice.plan),
       }
     : { ok: t('close'), only: true, onOk: () => undefined };
+  const close = () => {
+    onClose();
+    if (containment.filed) {
+      props.onContained();
+    }
+  };
   const Body = isAsking ? Question : Result;
   return (
-    <Dialog title={t('contain')} {...buttons} onClose={onClose}>
+    <Dialog title={t('contain')} {...buttons} onClose={close}>
       <div class="containment">
         {!choice && (problem ? <Problem {...problem} /> : <p role="status">{t('contain_asking')}</p>)}
         {choice && <Body of={containment} choice={choice} />}

@@ -137,10 +137,18 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
             />
             <b class="foreign">{of.differences?.map(codedText).join(isJapanese() ? '、' : '; ')}</b>
           </label>
+        </td>
+        <td class="num">{number(of.delivered ?? 0)}</td>
+        <td class="num">{number(of.held ?? 0)}</td>
+      </tr>
+      <tr>
+        <td colSpan={3}>
           <div id={id} class="beside-tick">
             <Examples name={t('subject')} texts={of.subjects} />
-            <Examples name={t('remedy_envelope')} texts={of.senders} />
-            <div class="dim">{codedText(of.history ?? {})}</div>
+            <div class="sender">
+              <Examples name={t('remedy_envelope')} texts={of.senders} />
+              <span class="dim">{codedText(of.history ?? {})}</span>
+            </div>
             <Exit of={of} isLeft={ticked < located || choice.held === 'keep'} />
             {!isOpen &&
               [...new Set(obstacles)].map(why => (
@@ -156,8 +164,6 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
             )}
           </div>
         </td>
-        <td class="num">{number(of.delivered ?? 0)}</td>
-        <td class="num">{number(of.held ?? 0)}</td>
       </tr>
       {isOpen && (
         <tr>

@@ -156,12 +156,12 @@ function explainAbsence({ appliances, hold }: RecordAct, copy?: HeldCopy): Notic
 }
 
 /* The copy as its appliance shows it. */
-async function readCopy({ search, id, generation, state }: HeldCopy): Promise<Found | Notice | undefined> {
+async function readCopy({ search, id, generation, state, sure }: HeldCopy): Promise<Found | Notice | undefined> {
   const { messages = [], faults = [], more } = await call('quarantine.search', search, { reads: true });
   const message = messages.find(one => one.id === id && one.generation === generation);
   const appliance = plain(search.appliance ?? '');
   if (message) {
-    return { message, search, isSure: state === 'found' };
+    return { message, search, isSure: sure || state === 'found' };
   }
   if (faults[0]) {
     return { text: t('held_unread', { appliance, what: outcomeText(faults[0].what, faults[0].what_coded) }) };

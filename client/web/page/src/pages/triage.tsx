@@ -253,6 +253,7 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
             message={triage.message}
             guesses={triage.guesses ?? []}
             observables={triage.observables ?? []}
+            onContained={reply.again}
           />
         )}
       </div>

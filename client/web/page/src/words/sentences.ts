@@ -1382,6 +1382,10 @@ export const sentences = {
   contain_ok: ['Contain', '封じ込める'],
   contain_asking: ['Reading the logs, and asking the gateways …', 'ログを読み取り、ゲートウェイに問い合わせています…'],
   contain_case_title: ['Title of the case', 'ケースのタイトル'],
+  contain_title_leaves: [
+    'A title that you write is also sent to Cisco XDR.',
+    '編集したタイトルは Cisco XDR にも送信されます。',
+  ],
   contain_add_to: ['Add to case {id}: {title}', 'ケース {id}「{title}」に追加'],
   contain_filed: ['Saved in case {id}: {title}', 'ケース {id}「{title}」に保存しました。'],
   contain_reason_phishing: ['Phishing', 'フィッシング'],
@@ -1422,7 +1426,7 @@ export const sentences = {
   contain_delete: ['Delete {n} held {n:copy|copies}', '隔離中のコピー {n} 件を削除'],
   contain_release: ['Release {n} held {n:copy|copies}', '隔離中のコピー {n} 件を解放'],
   contain_keep: ['Leave them in quarantine', '隔離したままにする'],
-  contain_left: ['{n} other {n:copy is|copies are} left alone', 'ほかの {n} 件は操作しません'],
+  contain_left: ['{n} other {n:copy is|copies are} left alone.', 'ほかの {n} 件は操作しません。'],
   contain_more: [
     'More copies are held than one step takes.',
     '隔離中のコピーが多いため、一度にすべては操作できません。',
