@@ -139,7 +139,7 @@ def one_step(site: Site) -> str:
     site.node.muster("case", "note", "# Called *Ann*\n1. [see](http://evil.example)\n\n===\n<script>")
     report = site.node.muster("case", "report")
     contains(report, "7 messages arrived", "2 people received the mail", "quarantine for 5", "1 user clicked",
-             "3 held copies were deleted", "2 entries were added", r"`CORP\ann@AD`", "`gus@corp.example`",
+             "Deleted 3 held copies", "Added 2 entries", r"`CORP\ann@AD`", "`gus@corp.example`",
              "At least 2 of them were not deleted or released", "| mx2 | 12 |", "mail that may be unrelated",
              r"`` Confirm \| <b>your</b> `pay` ``", "> &nbsp;===")
     check_equal("uid 0 is called root", ("uid 0" in report, "by root" in report),
@@ -168,7 +168,7 @@ def test_later_deletions_join_the_case(site: Site) -> None:
         report = site.node.muster("case", "report", case)
         check_equal(report, (f"Delete message {mid}" in report, "1 of them was not deleted" in report),
                     (is_shown, mid != 8990))
-    contains(report, "1 entry was added", "2 held copies were deleted")
+    contains(report, "Added 1 entry", "Deleted 2 held copies")
 
 
 def test_a_case_has_only_what_was_confirmed(site: Site) -> None:
@@ -348,7 +348,7 @@ def test_a_copy_with_malware_is_named(site: Site) -> None:
              "clicks may be missing", "1 of them was not deleted")
     site.node.muster("quarantine", "delete", "Policy", "mx2", "8871", "--since", "9d", *ACT)
     report = site.node.muster("case", "report")
-    check("1 held copy was deleted" in report and "not deleted" not in report, report)
+    check("Deleted 1 held copy" in report and "not deleted" not in report, report)
 
 
 def test_familiar_malware_is_named(site: Site) -> None:
@@ -634,7 +634,7 @@ def test_more_copies_than_a_gateway_shows(site: Site) -> None:
                                             for mid in mids])
     done = site.contain("sender:bulk@many.example", "--block", "none", *ACT)
     check_equal("deleted", sorted(site.two.state()["deleted"]), [mid + 5000 for mid in mids])
-    contains(site.node.muster("case", "report", done["case"]), "120 held copies were deleted", "user1119@")
+    contains(site.node.muster("case", "report", done["case"]), "Deleted 120 held copies", "user1119@")
 
 
 def test_a_large_wave_is_counted_whole(site: Site) -> None:
@@ -692,7 +692,7 @@ def test_a_case_outlasts_a_restore(site: Site) -> None:
     site.cluster.wait_standalone(site.node)
     site.node.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")
     wait_for("it leads", lambda: site.node.status()["quorum"], 60, PASSING)
-    contains(site.node.muster("case", "report", "1"), "7 messages arrived", "held copies were deleted")
+    contains(site.node.muster("case", "report", "1"), "7 messages arrived", "- Deleted ")
     site.two.state(requests=[])
     done = site.contain("sender:new@other.example", *ACT, expect=EXIT_REFUSED)
     check("paused" in done["plan"]["no_actions"] and done["case"], f"while paused: {done}")

@@ -34,6 +34,6 @@ def test_the_demo_contains_its_campaign(world: World) -> None:
     check_equal("the deleted copies", sorted(gateway.state()["deleted"]), [900109, 900110, 900111, 900112])
     report = (demo / "wave-1" / "report.md").read_text()
     for words in ("12 messages arrived", "8 people received", "quarantine for 4", "2 users clicked",
-                  "4 held copies were deleted", "3 entries were added", "1 action was carried out by Cisco XDR",
+                  "Deleted 4 held copies", "Added 3 entries", "Cisco XDR carried out 1 action",
                   "passwords are reset"):
         check(words in report, f"{words} is not in: {report}")
