@@ -17,6 +17,7 @@ static const struct codec_field message_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_message, 9, recipient_count, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_wave_message, 10, disposition, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_wave_message, 11, quarantine_count, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_message, 12, action, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
 };
 static const struct codec message_codec =
     CODEC(struct rpc_wave_message, "wave_message", message_fields);

@@ -496,7 +496,11 @@ static void put_message(struct writer *writer, const struct rpc_wave_message *me
             "");
     }
     put_cell(writer, " | ", message->subject);
-    say(writer, " | ", CODED_CASE_MD_OUTCOME(escape(writer, message->disposition)), " |\n");
+    say(writer, " | ", CODED_CASE_MD_OUTCOME(escape(writer, message->disposition)), "");
+    if (message->action.size > 0) {
+        say(writer, " → ", CODED_CASE_MD_OUTCOME(message->action), "");
+    }
+    put(writer, " |\n");
 }
 
 static void put_messages(struct writer *writer, const struct rpc_wave *wave)

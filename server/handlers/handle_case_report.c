@@ -15,6 +15,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/record_action.h"
 
 _Static_assert(STORE_CASE_ACTIONS_MAX + PIVOT_ROWS_MAX <= WAVE_ACTIONS_MAX, "an answer has all");
 
@@ -95,10 +96,11 @@ static size_t find_message(const struct rpc_wave *wave, const struct rpc_pivot_a
     return may_be_member ? MESSAGE_UNKNOWN : MESSAGE_OTHER;
 }
 
-/* A lower bound, as an action counts if it may be about a held message. */
-static uint64_t count_left(const struct rpc_case_wave *view)
+/* Mark the messages that are held no longer, and return how many are left. That is a lower bound, as an action counts
+ * if it may be about a held message. */
+static uint64_t mark_gone(struct rpc_case_wave *view)
 {
-    const struct rpc_wave_message *messages = view->wave.messages.items;
+    struct rpc_wave_message *messages = view->wave.messages.items;
     const struct rpc_pivot_answer *actions = view->actions.items;
     /* The quarantines that each message has left. A deletion takes it out of all. */
     uint64_t exits[WAVE_MESSAGES_MAX] = {0};
@@ -108,13 +110,17 @@ static uint64_t count_left(const struct rpc_case_wave *view)
             is_about_message(&actions[i]) && slice_equal(actions[i].state, slice_of("done"));
         const size_t at = is_done ? find_message(&view->wave, &actions[i]) : MESSAGE_OTHER;
         gone += at == MESSAGE_UNKNOWN;
-        if (at < MESSAGE_OTHER) {
-            const bool is_deletion = slice_equal(actions[i].action, slice_of("delete"));
-            exits[at] += is_deletion ? messages[at].quarantine_count : 1;
+        if (at >= MESSAGE_OTHER) {
+            continue;
+        }
+        if (slice_equal(actions[i].action, slice_of("delete"))) {
+            messages[at].action = slice_of(MESSAGE_DELETED);
+        } else if (++exits[at] >= messages[at].quarantine_count && messages[at].action.size == 0) {
+            messages[at].action = slice_of(MESSAGE_RELEASED);
         }
     }
     for (size_t i = 0; i < view->wave.messages.count; i++) {
-        gone += messages[i].quarantine_count > 0 && exits[i] >= messages[i].quarantine_count;
+        gone += messages[i].quarantine_count > 0 && messages[i].action.size > 0;
     }
     return view->more_actions || gone > view->wave.held_count ? 0 : view->wave.held_count - gone;
 }
@@ -199,7 +205,7 @@ static struct status read_case(struct call *call, struct slice name, uint64_t *i
     }
     if (!failed(status)) {
         status = sift_actions(&call->arena, out);
-        out->left_count = count_left(out);
+        out->left_count = mark_gone(out);
     }
     return status;
 }

@@ -14,6 +14,7 @@ from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
 from testenv.log_lines import DELIVERED, HELD, SENDER, START_S, lines, stamp
+from testenv.stored import alerts
 from testenv.wait import contains, wait_for
 
 ACT = ("--reason", "依頼", "--yes")
@@ -156,6 +157,22 @@ def test_at_a_management_appliance(world: World, node: Node, feed: Feed) -> None
     assert "management appliance" not in world.muster(node, "report", "held")[2]
 
 
+def test_a_release_and_its_copy_are_one_alert(world: World) -> None:
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node = cluster.leader()
+    at_s = int(time.time()) - 600
+    add_gateway(world, node).state(quarantined=[{**row(1, 0, "ann", ""), "received": at_s}])
+    node.muster("watch", "add", "sender", f"sender:{SENDER}")
+    Feed(node).mail("MX", mail(1, "ann", "ISQ: Quarantined MID 1"), at_s)
+    assert [(one["count"], one.get("reached", False)) for one in alerts(cluster)] == [(1, False)]
+    node.muster("quarantine", "release", "spam", "mx", "1", *ACT)
+    assert [(one["count"], one.get("reached", False)) for one in alerts(cluster)] == [(1, True)]
+    Feed(node).mail("MX", "ISQ: Reinjected MID 1 as MID 2\nMID 2 ICID 0 RID 0 To: <ann@corp.example>\n"
+                    + (DELIVERED + FINISH).format(mid=2), time.time())
+    assert [(one["count"], one.get("reached", False)) for one in alerts(cluster)] == [(1, True)]
+
+
 def test_a_late_log_under_a_new_leader(world: World) -> None:
     cluster = Cluster(world, 3)
     cluster.form()
@@ -204,7 +221,7 @@ def test_a_case_sums_up_in_both_languages(node: Node, feed: Feed, gateway: Appli
     for command in ("show", "report"):
         contains(node.muster("case", command), " Deleted 200 held copies\n")
     report = node.muster("case", "report", "--language", "ja")
-    contains(report, "# ケース 1", "隔離中のメール 200 通を削除しました", "| 配信済み |", "| 失敗; mx: ")
+    contains(report, "# ケース 1", "隔離中のメール 200 通を削除しました", "| 配信済み |", "| 隔離 → 削除済み |", "| 失敗; mx: ")
     assert set(re.findall(r"[A-Za-z]{2,}", re.sub(r"`.*?`", "", report))) <= {
         "TLP", "AMBER", "UTC", "MID", "URL", "Policy", "mx", "muster", "root"}
     node.muster("case", "report", "--language", "fr", expect=2)

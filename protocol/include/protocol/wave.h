@@ -52,6 +52,8 @@ struct rpc_wave_message {
     struct slice disposition;
     /* That held it. */
     uint64_t quarantine_count;
+    /* Only from case.wave: "deleted" or "released" if the case's actions have taken it out of them all since. */
+    struct slice action;
 };
 
 /* As struct rpc_affected_row. Only a user of the proxy has a `detail`. */

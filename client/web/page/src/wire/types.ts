@@ -1312,6 +1312,7 @@ export interface Tables {
     recipient_count: number;
     disposition: string;
     quarantine_count: number;
+    action: string;
   };
   wave_list: {
     list: string;
@@ -1692,7 +1693,7 @@ export interface Tables {
     case?: string;
   };
   remedy_batch: {
-    items: RemedyItem[];
+    items?: RemedyItem[];
     reason: string;
     request_id?: string;
     case?: string;
