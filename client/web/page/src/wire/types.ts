@@ -1312,6 +1312,7 @@ export interface Tables {
     recipient_count: number;
     disposition: string;
     quarantine_count: number;
+    action: string;
   };
   wave_list: {
     list: string;
