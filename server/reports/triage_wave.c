@@ -11,6 +11,7 @@
 #include "malware.h"
 #include "protocol/note_list.h"
 #include "protocol/observable_table.h"
+#include "protocol/record_action.h"
 #include "protocol/sender_tag.h"
 #include "search_gaps.h"
 #include "triage_collect.h"
@@ -163,7 +164,7 @@ static void view_member(struct triage *triage, const struct message_record *reco
                                       .at_ms = record->start_ms,
                                       .sender = record->sender,
                                       .subject = record->subject,
-                                      .disposition = record->disposition,
+                                      .disposition = message_shown_result(record),
                                       .recipient = record->recipients.count > 0 ? recipients[0]
                                                                                 : (struct slice){0},
                                       .recipient_count = record->recipient_count};

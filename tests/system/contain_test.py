@@ -248,9 +248,9 @@ def test_mail_of_strangers_is_left(site: Site) -> None:
                     guessed(by_words, sender=crook, subject="Pay", observables=observables), [70, 72])
     check_equal("the same, with the link in the search",
                 guessed(f"{by_words} url:{bait}", sender=crook, subject="Pay now"), [72])
-    contains(site.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE),
-             'from <news@bank.example> with the subject "Your statement":\n  leave   MID 73 ',
-             'from <a@bait.example> with the subject "Pay now":\n  delete  MID 70 ')
+    question = site.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE)
+    check_equal("the rows", sorted(re.findall(r"^\[(.)\] \d.*\n.*\n +subject: (.*)", question, re.M)),
+                [(" ", "Your statement"), ("x", "Pay now"), ("x", "Pay now"), ("x", "Pay today")])
     done = site.contain(search, *ACT, expect=EXIT_LEFT)
     check_equal("deleted", sorted(site.two.state()["deleted"]), [170, 171, 172])
     check_equal("suggested", [one["value"] for one in done["plan"]["blocks"] if one["suggested"]],
@@ -429,8 +429,9 @@ def test_guesses_and_faults_are_told(site: Site) -> None:
     check_equal("a release blocks nothing", [one["what"] for one in done["items"] if one["state"] == "done"],
                 ["release"])
     check_equal("released", site.one.state()["released"], [103])
+    site.feed("MX2", lines(18, "hal", HELD))
     for fault, code in (("403", EXIT_FAILED), ("lost", EXIT_UNKNOWN)):
-        site.two.state(quarantined=[held(107, 12, "hal")], requests=[], rest_fault=fault, rest_fault_on="DELETE")
+        site.two.state(quarantined=[held(107, 18, "hal")], requests=[], rest_fault=fault, rest_fault_on="DELETE")
         done = site.contain(SEARCH, "--block", "none", *ACT, expect=code)
         check_equal(f"sent with {fault}", site.two.state()["requests"].count("DELETE quarantine/messages"), 1)
         contains(site.node.muster("case", "report", done["case"]), "failed or")

@@ -256,6 +256,7 @@ def test_a_second_report_adds_to_the_case(site: Site) -> None:
     mails = site.send("twice", [late], [late])
     said = site.node.muster("triage", "-", secret=source_of(mails))
     contains(said[:said.index("Found by")], f"in case {case},", "closed", "Renew twice", "Deleted 3 held copies")
+    check_equal("its messages", sum(one["disposition"] == "deleted" for one in site.triage(first)["members"]), 3)
     done = site.triage(source_of(mails), "--contain", *ACT)
     check_equal("the second step", (done["case"], [one["what"] for one in done["items"] if one["state"] != "left"],
                                     [one["mid"] for one in done["plan"]["copies"]]), (case, ["delete"], [max(mails)]))
