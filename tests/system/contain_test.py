@@ -20,7 +20,7 @@ from testenv.log_lines import DELIVERED, HELD, LINK, SENDER, START_S, SUBJECT, l
 from testenv.tls import operator_files
 from testenv.wait import check, check_equal, contains, wait_for
 
-EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_NOT_AUTHORISED, EXIT_UNKNOWN, EXIT_LEFT = 1, 2, 3, 5, 6, 7
+EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_NOT_AUTHORISED, EXIT_LEFT = 1, 2, 3, 5, 7
 ACT = ("--reason", "payroll phishing", "--yes")
 SEARCH = f"url:{LINK} or sender:{SENDER}"
 
@@ -430,14 +430,15 @@ def test_guesses_and_faults_are_told(site: Site) -> None:
                 ["release"])
     check_equal("released", site.one.state()["released"], [103])
     site.feed("MX2", lines(18, "hal", HELD))
-    for fault, code in (("403", EXIT_FAILED), ("lost", EXIT_UNKNOWN)):
+    for fault, code in (("403", EXIT_FAILED), ("lost", 0)):
         site.two.state(quarantined=[held(107, 18, "hal")], requests=[], rest_fault=fault, rest_fault_on="DELETE")
         done = site.contain(SEARCH, "--block", "none", *ACT, expect=code)
         check_equal(f"sent with {fault}", site.two.state()["requests"].count("DELETE quarantine/messages"), 1)
-        contains(site.node.muster("case", "report", done["case"]), "failed or")
+        check_equal("a failure in the report", "| failed" in site.node.muster("case", "report", done["case"]), code > 0)
     check_equal("after a lost answer the quarantine tells",
-                [(one["state"], "no longer has it" in one["detail"]) for one in done["items"]
-                 if " of mx2 " in one["target"]], [("unknown", True)])
+                [(one["state"], "the answer was lost" in one["detail"]) for one in done["items"]
+                 if " of mx2 " in one["target"]], [("done", True)])
+    site.feed("MX2", lines(19, "hal", HELD))
     site.two.state(rest_fault="html", rest_fault_on="GET")
     copies = site.contain(SEARCH, "--check")["plan"]["copies"]
     check_equal("a gateway that fails", [one["state"] for one in copies if one["appliance"] == "mx2"], ["unread"])
@@ -483,17 +484,17 @@ def test_held_copies_are_identified(site: Site) -> None:
     """Each row of the table has its own MID: at its gateway, and then centrally, from an unknown one."""
     table = json.loads(pathlib.Path(__file__).with_name("held_cases.json").read_text())
     long = {"logged": {"subject": "長" * 200}, "shown": {"subject": "[SPAM] " + "長" * 200}, "state": "found"}
-    cases, link, text = dict(enumerate([*table["cases"], long], 200)), "https://twin.example/", ""
-    for mid, case in cases.items():
-        mail = {**table["mail"], **case["logged"]}
-        more = "".join(f"MID {mid} ICID {mid} RID 1 To: <{one}>\n" for one in mail["recipients"][1:])
-        text += lines(mid, "ann", more + HELD, mail["sender"], link, mail["subject"])
-    site.feed("MX2", text)
-    rows = [held(mid, mid, "ann", **{**table["mail"], **case["shown"]}) for mid, case in cases.items()]
     manager = Appliance(site.world, "sma", "SMA")
     manager.state(product="sma")
     manager.add_rest(site.node, "--rest-url", manager.endpoint("rest") + "/sma")
-    for holder, best in ((site.two, "found"), (manager, "guessed")):
+    for first, holder, best in ((200, site.two, "found"), (400, manager, "guessed")):
+        cases, link, text = dict(enumerate([*table["cases"], long], first)), f"https://twin.example/{first}", ""
+        for mid, case in cases.items():
+            mail = {**table["mail"], **case["logged"]}
+            more = "".join(f"MID {mid} ICID {mid} RID 1 To: <{one}>\n" for one in mail["recipients"][1:])
+            text += lines(mid, "ann", more + HELD, mail["sender"], link, mail["subject"])
+        site.feed("MX2", text)
+        rows = [held(mid, mid, "ann", **{**table["mail"], **case["shown"]}) for mid, case in cases.items()]
         holder.state(deleted=[], quarantined=[{**row, "esa_host": "elsewhere.example"} for row in rows])
         done = site.contain(f"url:{link}", "--guessed", "--block", "none", *ACT, expect=EXIT_LEFT)
         check_equal("the copies", {one["mid"]: one["state"] for one in done["plan"]["copies"]},
@@ -598,16 +599,19 @@ def test_a_copy_that_is_not_stored_is_not_held(site: Site) -> None:
 
 
 def test_a_copy_in_several_quarantines(site: Site) -> None:
-    sender = "a@both.example"
-    site.feed("MX2", lines(260, "ann", f"{HELD}\n{HELD.replace('Policy', 'Virus')}", sender, "https://b.example/"))
-    rows = [held(7, 260, "ann", sender=sender, quarantine=name) for name in ("Policy", "Virus", "Unlogged")]
-    for act, count, code, left in (("release", 2, 0, 0), ("delete", 2, 0, 1), ("release", 3, EXIT_LEFT, 1)):
-        site.two.state(quarantined=rows[:count])
-        done = site.contain(f"sender:{sender}", "--held", act, "--block", "none", *ACT, expect=code)
+    def hold(mid: int, count: int) -> str:
+        sender, link = "a@both.example", f"https://b.example/{mid}"
+        site.feed("MX2", lines(mid, "ann", f"{HELD}\n{HELD.replace('Policy', 'Virus')}", sender, link))
+        site.two.state(quarantined=[held(7, mid, "ann", sender=sender, quarantine=name)
+                                    for name in ("Policy", "Virus", "Unlogged")[:count]])
+        return f"url:{link}"
+
+    steps = ("release", 2, 0, 0), ("delete", 2, 0, 1), ("release", 3, EXIT_LEFT, 1)
+    for mid, (act, count, code, left) in enumerate(steps, 260):
+        done = site.contain(hold(mid, count), "--held", act, "--block", "none", *ACT, expect=code)
         check_equal(f"{act} from {count}", len(site.two.state()["quarantined"]), left)
     contains(str(done["items"]), "the quarantine Unlogged has it too")
-    site.two.state(quarantined=rows[:2])
-    case = site.contain("url:https://b.example/", "--held", "keep", "--block", "none", *ACT)["case"]
+    case = site.contain(hold(263, 2), "--held", "keep", "--block", "none", *ACT)["case"]
     contains(site.world.muster(site.node, "quarantine", "release", "Policy", "mx2", "7", *ACT)[2],
              "until the quarantine Virus releases it")
     contains(site.node.muster("case", "report", case), "Release message 7", "1 of them was not deleted")
@@ -722,11 +726,7 @@ def test_a_step_outlasts_its_leader(world: World) -> None:
             else:
                 leader.muster("cluster", "transfer")
             items = [one for one in json.loads(step.result()[1])["items"] if one["what"] == "delete"]
-        check(len(items) == 30 and sum(one["state"] != "done" for one in items) <= 1, f"the outcomes: {items}")
+        check_equal(f"the outcomes: {items}", [one["state"] for one in items], ["done"] * 30)
         state = gateway.state()
-        told = {int(one["target"].split()[1]): (one["state"], "no longer has it" in one.get("detail", ""))
-                for one in items}
-        for mid in mids:
-            right = [("done", False), ("unknown", True)] if mid in state["deleted"] else [("failed", False)]
-            check(told[mid] in right, f"the outcome of MID {mid}: {items}")
-        check(29 <= len(state["deleted"]) == state["requests"].count("DELETE quarantine/messages"), str(state))
+        check_equal("deleted, in one request",
+                    (sorted(state["deleted"]), state["requests"].count("DELETE quarantine/messages")), (list(mids), 1))
