@@ -43,6 +43,13 @@ static enum familiarity probe(struct study *study, struct search_choice choice, 
 
 static void study_content(struct study *study, struct search_choice choice, bool tells)
 {
+    /* Web requests make it familiar, too, but not those of the period, which may be clicks. */
+    if (search_choice_is_key(&choice) &&
+        affected_probe_choices(study->report, &choice, 1,
+                               affected_memory_before(study->model->since_ms)) ==
+            FAMILIARITY_KNOWN) {
+        return;
+    }
     const enum familiarity found = probe(study, choice, tells);
     study->model->new_count += found != FAMILIARITY_KNOWN;
     study->model->has_telling_content |= tells && found == FAMILIARITY_NEW;

@@ -15,7 +15,7 @@ import pytest
 from testenv.appliance import Appliance
 from testenv.cluster import PASSING, Cluster, World
 from testenv.feed import Feed
-from testenv.log_lines import DELIVERED, HELD, START_S, lines, scan_lines, stamp, stamped
+from testenv.log_lines import DELIVERED, HELD, START_S, lines, request, scan_lines, stamp, stamped
 from testenv.wait import check, check_equal, contains, wait_for
 
 Json = dict[str, Any]
@@ -223,6 +223,20 @@ def test_a_row_has_counts_examples_history_and_exit(site: Site) -> None:
     check_equal("--guessed stays within the campaign", site.gateway.state()["deleted"], [mids[5]])
     site.node.muster("triage", "-", "--contain", "--group", nearby["id"], *ACT, secret=source)
     check_equal("deleted by choice", sorted(site.gateway.state()["deleted"]), mids[5:])
+
+
+def test_a_visited_footer_and_rewritten_copies_hinder_nothing(site: Site) -> None:
+    bait, footer = "https://lure.test/a", "https://visited.example/"
+    Feed(site.node).read("WEB", request(footer, "zoe", START_S - 9 * DAY_S))
+    Feed(site.node).mail("MX3", "".join(
+        lines(mid, f"user{mid}", f"MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} rewritten to MID {mid + 1} "
+              "by url-threat-protection filter 'Threat Protection'", "a@rewritten.test", f"{bait} {footer}", "Fee")
+        + f"{end.format(mid=mid + 1)}\nMessage finished MID {mid + 1} done\n"
+        for mid, end in ((20, DELIVERED), (22, HELD))))
+    source = "Message-ID: <20@mail.example>\nFrom: a@rewritten.test\nSubject: Fee\n"
+    plan = site.triage(source, "--contain", "--check")["plan"]
+    check_equal("the rows", [(one["ticked"], one["delivered"], one["held"]) for one in plan["groups"]], [(True, 1, 1)])
+    check_equal("the blocks", [one["value"] for one in plan["blocks"] if one["suggested"]], ["a@rewritten.test", bait])
 
 
 def test_the_table_stays_short(site: Site) -> None:

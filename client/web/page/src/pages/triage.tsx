@@ -78,7 +78,7 @@ function questionOf(first: Triage, { switched, days }: Choices): TriageQuery {
 
 const messageAddress = ({ mid, serial }: TriageMember) => address('messages', '', { mid: String(mid), serial });
 
-function EarlierCase({ of }: { of: Triage['contained'] }) {
+function EarlierCase({ of }: { of: Triage['contained'] | undefined }) {
   if (!of?.case) {
     return null;
   }
