@@ -15,6 +15,7 @@ add_room(protocol
         record/record_names.c
         record/record_outcome.c
         record/record_reason.c
+        record/record_action.c
         record/record_result.c
         record/record_tls.c
         record/record_verdict.c
@@ -44,6 +45,7 @@ add_room(protocol
         rpc/protocol_own_domains.c
         rpc/protocol_setup.c
         rpc/protocol_remedy.c
+        rpc/protocol_remedy_batch.c
         rpc/protocol_wave.c
         rpc/protocol_indicators.c
         rpc/protocol_pivot.c
@@ -127,6 +129,7 @@ add_room(protocol
         own_domains.h
         setup_messages.h
         remedy.h
+        remedy_batch.h
         wave.h
         indicators.h
         password_rule.h

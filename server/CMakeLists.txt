@@ -92,6 +92,8 @@ add_room(server
         appliance/origin.c
         appliance/readiness.c
         appliance/remedies.c
+        appliance/remedy_form.c
+        appliance/copy_group.c
         appliance/visit.c
         cluster/admission.c
         cluster/registration_advice.c
@@ -171,6 +173,8 @@ add_room(server
         retention/deletion_rules.c
         retention/intake.c
         upkeep/compressor.c
+        upkeep/action_recorder.c
+        upkeep/action_target.c
         upkeep/rekeyer.c
         upkeep/upkeep.c
         search/message_copies.c
@@ -189,7 +193,11 @@ add_room(server
         reports/message_sample.c
         reports/wave_author.c
         reports/wave_blocks.c
-        reports/wave_likeness.c
+        reports/wave_case.c
+        reports/wave_groups.c
+        reports/wave_majority.c
+        reports/wave_model.c
+        reports/wave_past.c
         reports/wave_reading.c
         reports/held_mail.c
         reports/ranked_values.c
@@ -287,6 +295,7 @@ add_room(server
         handlers/handle_dictionary.c
         handlers/handle_held_mail.c
         handlers/case_markdown.c
+        handlers/case_summary.c
         handlers/handle_case_report.c
         handlers/handle_contain.c
         handlers/handle_indicators.c
@@ -296,6 +305,7 @@ add_room(server
         handlers/handle_operators.c
         handlers/handle_pivot.c
         handlers/handle_pivot_act.c
+        handlers/handle_remedy.c
         handlers/handle_probe.c
         handlers/handle_records.c
         handlers/handle_recovery.c
@@ -304,6 +314,7 @@ add_room(server
         handlers/handle_relay_show.c
         handlers/handle_report.c
         handlers/handle_triage.c
+        handlers/contained.c
         handlers/handle_resume.c
         handlers/handle_retention.c
         handlers/handle_saved.c

@@ -11,6 +11,7 @@
 #include "malware.h"
 #include "protocol/note_list.h"
 #include "protocol/observable_table.h"
+#include "protocol/record_action.h"
 #include "protocol/sender_tag.h"
 #include "search_notes.h"
 #include "triage_collect.h"
@@ -163,7 +164,7 @@ static void view_member(struct triage *triage, const struct message_record *reco
                                       .at_ms = record->start_ms,
                                       .sender = record->sender,
                                       .subject = record->subject,
-                                      .disposition = record->disposition,
+                                      .disposition = message_shown_result(record),
                                       .recipient = record->recipients.count > 0 ? recipients[0]
                                                                                 : (struct slice){0},
                                       .recipient_count = record->recipient_count};
@@ -342,6 +343,7 @@ static void guess_about_wave(struct triage *triage, const struct triage_identity
     const uint64_t replied = lists[AFFECTED_REPLIED].people;
     const struct triage_doubts doubts = triage_doubts_find(features);
     const struct period period = {.from_ms = features->since_ms};
+    triage->out->message.nearby = doubts.nearby;
     guess_if(triage, identity->key == TRIAGE_BY_SUBJECT, "by_subject", 0);
     guess_if(triage, identity->index > 0 && slice_equal(mail->form, slice_of(TRIAGE_FORM_INLINE)),
              "quoted", 0);

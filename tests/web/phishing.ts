@@ -1,6 +1,6 @@
 /*
  * The browser's part of deploy/demo-phishing --page: an analyst drops a reported mail on the page, contains its wave,
- * blocks its domain in the cloud, and saves the report.
+ * blocks its domain in the cloud, closes the case, and saves the report.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -39,6 +39,7 @@ try {
 
   await page.getByRole('button', { name: 'Contain the wave' }).click();
   await dialog.getByLabel('Delete 4 held copies').waitFor();
+  await dialog.getByRole('button', { name: 'Phishing' }).click();
   await shown('the page shows what it would do');
 
   await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
@@ -66,6 +67,11 @@ try {
   await page.getByText('Umbrella: “Block this domain” completed.').waitFor();
   await shown('from the case, the domain is blocked in the cloud, too');
 
+  await page
+    .getByRole('main')
+    .getByRole('button', { name: /^Close/ })
+    .click();
+  await page.getByRole('button', { name: /^Reopen/ }).waitFor();
   await page.getByRole('link', { name: 'Report', exact: true }).click();
   const download = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Download as Markdown' }).click();

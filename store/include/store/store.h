@@ -634,6 +634,16 @@ struct action_view {
     uint64_t gateway_mid;
     struct slice gateway_host;
     struct coded error_coded;
+    struct slice serial;
+    struct slice recipient;
+    uint64_t received_ms;
+    struct remedy_search search;
+    struct slice term_id;
+    uint64_t expires_ms;
+    /* The number of the first action of its batch; 0 if it was asked for alone. */
+    uint64_t batch;
+    /* A leader has seen the message in its quarantine, and was about to send the request. */
+    bool may_be_sent;
 };
 
 /* Newest first, those below `before` (0: all), at most `count_max`. */
@@ -726,7 +736,15 @@ struct case_view {
     struct slice owner;
     struct slice organisation; /* That has its casebook; empty: the one in use. */
     struct coded error_coded;
+    /* Of its mail. It stands for the title until that is changed. The cloud gets only `title`, because
+     * subjects may be withheld from it, now or later. */
+    struct slice subject;
 };
+
+static inline struct slice case_shown_title(const struct case_view *view)
+{
+    return view->subject.size > 0 ? view->subject : view->title;
+}
 
 struct case_brief {
     uint64_t id;
@@ -758,6 +776,11 @@ MUST_USE struct status store_case(struct store *store, struct arena *arena, uint
 /* The wave of case_contain; empty for another case. */
 MUST_USE struct status store_case_wave(struct store *store, struct arena *arena, uint64_t id,
                                        struct slice *out);
+
+/* The wave of the next case after `*id` that has one and was changed since the time. `*id` becomes that
+ * case, or 0 at the end. Of what was flushed last, from any thread. */
+MUST_USE struct status store_case_wave_next(struct store *store, struct arena *arena,
+                                            uint64_t since_ms, uint64_t *id, struct slice *out);
 
 /* The remedies that were filed with a case, the oldest first. A list of struct action_view. */
 MUST_USE struct status store_case_actions(struct store *store, struct arena *arena, uint64_t id,

@@ -50,7 +50,10 @@ static const char *const plain_fields[] = {
     "api_token_create.hash",
     "proxy_enable.hash",
     "action_ask.request_id",
+    "remedy_ask.term_id",
     "remedy_ask.ask.request_id",
+    "remedies_ask.items.ask.request_id",
+    "remedies_ask.items.term_id",
     "records_put.records.body",
     "records_put.records.keys.value",
     "records_put.records.packed_keys",
@@ -63,6 +66,7 @@ static const char *const plain_fields[] = {
     "case_contain.opening.key",
     "case_contain.wave",
     "case_add.request",
+    "case_add.wave",
     "case_drop.request",
     "case_edit.request",
     "case_note.request",
@@ -530,6 +534,14 @@ static void live_actions(struct life *life)
                         0,
                         .casebook = 0});
     STEP(life, REMEDY_SETTLE, .remedy_settle = {2, {slice_of("esa1"), ACTION_DONE, .error = {0}}});
+    struct remedy_ask block = {.ask = {.request_id = slice_of("a batch of one .")},
+                               .remedy = REMEDY_LIST,
+                               .appliances = {(struct slice[]){slice_of("esa1")}, 1},
+                               .term_id = slice_of("the thirty-two bytes of its term"),
+                               .expires_ms = 9};
+    struct remedy_settle listed = {3, {slice_of("esa1"), .state = ACTION_DONE}};
+    STEP(life, REMEDIES_ASK, .remedies_ask = {{&block, 1}});
+    STEP(life, REMEDIES_SETTLE, .remedies_settle = {{&listed, 1}});
     STEP(life, APPLIANCES_NOTE,
          .appliances_note = {
              {(struct appliance_arrival[]){{slice_of("A"), slice_of("esa1"), 2, 3, 40, 1, true},
@@ -652,10 +664,10 @@ static void live_cases(struct life *life)
         .cloud_id = slice_of("casebook-1"), .title = slice_of("title"), .tlp = TLP_AMBER};
     struct case_content other = content;
     other.cloud_id = slice_of("casebook-2");
-    STEP(
-        life, CASE_NEW,
-        .case_new = {slice_of("r"), slice_of("key"), slice_of("title"), {0}, TLP_AMBER, {0}, true});
-    STEP(life, CASE_ADD, .case_add = {slice_of("r"), 1, one});
+    STEP(life, CASE_NEW,
+         .case_new = {
+             slice_of("r"), slice_of("key"), slice_of("title"), {0}, TLP_AMBER, {0}, true, {0}});
+    STEP(life, CASE_ADD, .case_add = {slice_of("r"), 1, one, slice_of("wave")});
     STEP(life, CASE_EDIT, .case_edit = {slice_of("r"), 1, 1, slice_of("new title"), {0}, TLP_RED});
     STEP(life, CASE_NOTE, .case_note = {slice_of("r"), 1, slice_of("note"), 0});
     STEP(life, CASE_CURRENT, .case_current = {slice_of("r"), 1});

@@ -422,6 +422,7 @@ export interface Tables {
     roster: string;
     any_zone: boolean;
     tls_absence: string;
+    actions: MessageAction[];
     request: WebRequest;
   };
   attachment: {
@@ -456,6 +457,15 @@ export interface Tables {
     action: string;
     text: string;
   };
+  message_action: {
+    at: Time;
+    action: string;
+    quarantine: string;
+    by: string;
+    case: string;
+    recipients: string[];
+    logged: Time;
+  };
   web_request: {
     user: string;
     method: string;
@@ -478,6 +488,8 @@ export interface Tables {
     response: string;
     category: string;
     unlisted: number;
+    action: MessageAction;
+    central: boolean;
   };
   explanation: {
     terms: Term[];
@@ -599,6 +611,7 @@ export interface Tables {
     freshness: Freshness;
     observables: Observable[];
     malware: string[];
+    contained: Contained;
   };
   triage_member: {
     serial?: string;
@@ -613,6 +626,7 @@ export interface Tables {
     from?: string;
     reply_to?: string;
     from_domain?: string;
+    nearby?: string[];
   };
   triage_feature: {
     kind: string;
@@ -632,10 +646,24 @@ export interface Tables {
     code: string;
     count?: number;
   };
+  contained: {
+    case: string;
+    title: string;
+    by: string;
+    at: Time;
+    closed: boolean;
+    summary: Coded[];
+  };
+  coded: {
+    code: string;
+    values: CodedValue[];
+    text: string;
+  };
   held: {
     places: HeldPlace[];
     complete: boolean;
     freshness: Freshness;
+    central: number;
   };
   held_place: {
     disposition: string;
@@ -911,6 +939,15 @@ export interface Tables {
     name: string;
     code: string;
     unlisted: number;
+    action: DeliveryAction;
+    central: boolean;
+  };
+  delivery_action: {
+    at: Time;
+    action: string;
+    quarantine: string;
+    by: string;
+    case: string;
   };
   password: {
     password: string;
@@ -1040,6 +1077,8 @@ export interface Tables {
     mid: number;
     gateway: string;
     error_coded: CodedField;
+    expires: Time;
+    batch: string;
   };
   action_outcome: {
     appliance: string;
@@ -1234,6 +1273,7 @@ export interface Tables {
     observables?: Observable[];
     request_id?: string;
     guesses?: TriageGuess[];
+    case?: string;
   };
   wave_plan: {
     wave: Wave;
@@ -1248,6 +1288,10 @@ export interface Tables {
     more_blocks: string[];
     more_telling: boolean;
     no_actions_coded: CodedField;
+    groups: WaveGroup[];
+    nearby_copies: HeldCopy[];
+    contained: Contained;
+    caution: Coded;
   };
   wave: {
     search: string;
@@ -1278,6 +1322,7 @@ export interface Tables {
     recipient_count: number;
     disposition: string;
     quarantine_count: number;
+    action: string;
   };
   wave_list: {
     list: string;
@@ -1310,6 +1355,13 @@ export interface Tables {
     also_in: string;
     other_header: string;
     error_coded: CodedField;
+    group: string;
+    sure: boolean;
+    at: Time;
+    links: string[];
+    files: string[];
+    link_count: number;
+    file_count: number;
     exit: Time;
     exit_action: string;
   };
@@ -1332,6 +1384,23 @@ export interface Tables {
     unlike: boolean;
     outgoing: boolean;
     refusal_coded: CodedField;
+    listed: Time;
+    reason: Coded;
+  };
+  wave_group: {
+    id: string;
+    messages: number;
+    delivered: number;
+    held: number;
+    ticked: boolean;
+    reported: boolean;
+    nearby: boolean;
+    differences: Coded[];
+    senders: string[];
+    subjects: string[];
+    exit: Time;
+    exit_action: string;
+    history: Coded;
   };
   case_wave: {
     wave: Wave;
@@ -1339,6 +1408,12 @@ export interface Tables {
     more_actions: boolean;
     freshness: Freshness;
     left_count: number;
+    summary: Coded[];
+  };
+  case_report_query: {
+    case?: string;
+    request_id?: string;
+    language?: string;
   };
   case_report: {
     markdown: string;
@@ -1574,6 +1649,7 @@ export interface Tables {
     reason: string;
     request_id?: string;
     case?: string;
+    expires?: Time;
   };
   dictionary_terms: {
     terms: DictionaryTerm[];
@@ -1585,6 +1661,7 @@ export interface Tables {
     term: string;
     type: string;
     value: string;
+    expires: Time;
   };
   quarantine_messages: {
     messages: QuarantineMessage[];
@@ -1625,6 +1702,37 @@ export interface Tables {
     generation: number;
     case?: string;
   };
+  remedy_batch: {
+    items?: RemedyItem[];
+    reason: string;
+    request_id?: string;
+    case?: string;
+  };
+  remedy_item: {
+    what: string;
+    type?: string;
+    value?: string;
+    expires?: Time;
+    search?: QuarantineSearch;
+    id?: number;
+    generation?: number;
+    appliance?: string;
+    mid?: number;
+    sender?: string;
+  };
+  remedy_progress: {
+    batch: string;
+    waiting: number;
+    done: number;
+    failed: number;
+    unknown: number;
+    actions: PivotAnswer[];
+    freshness: Freshness;
+  };
+  remedy_query: {
+    batch?: string;
+    case?: string;
+  };
   archive: {
     enabled: boolean;
     url: string;
@@ -1661,11 +1769,6 @@ export interface Tables {
     viewers: string;
     recheck_s: number;
     helpdesk: string;
-  };
-  coded: {
-    code: string;
-    values: CodedValue[];
-    text: string;
   };
   access_query: {
     before?: number;
@@ -1754,6 +1857,7 @@ export type Relation = Narrowed<'relation'>;
 export type Observable = Narrowed<'observable'>;
 export type Outcome = Narrowed<'outcome'>;
 export type QuarantineEvent = Narrowed<'quarantine_event'>;
+export type MessageAction = Narrowed<'message_action'>;
 export type WebRequest = Narrowed<'web_request'>;
 export type RecordResult = Narrowed<'result'>;
 export type Explanation = Narrowed<'explanation'>;
@@ -1773,6 +1877,8 @@ export type Triage = Narrowed<'triage'>;
 export type TriageMember = Narrowed<'triage_member'>;
 export type TriageFeature = Narrowed<'triage_feature'>;
 export type TriageGuess = Narrowed<'triage_guess'>;
+export type Contained = Narrowed<'contained'>;
+export type Coded = Narrowed<'coded'>;
 export type Held = Narrowed<'held'>;
 export type HeldPlace = Narrowed<'held_place'>;
 export type HeldReason = Narrowed<'held_reason'>;
@@ -1812,6 +1918,7 @@ export type DeliverySearch = Narrowed<'delivery_search'>;
 export type Deliveries = Narrowed<'deliveries'>;
 export type MailDelivery = Narrowed<'mail_delivery'>;
 export type DeliveryResult = Narrowed<'delivery_result'>;
+export type DeliveryAction = Narrowed<'delivery_action'>;
 export type Password = Narrowed<'password'>;
 export type Sessions = Narrowed<'sessions'>;
 export type Session = Narrowed<'session'>;
@@ -1864,7 +1971,9 @@ export type WavePerson = Narrowed<'wave_person'>;
 export type HeldCopy = Narrowed<'held_copy'>;
 export type QuarantineSearch = Narrowed<'quarantine_search'>;
 export type WaveBlock = Narrowed<'wave_block'>;
+export type WaveGroup = Narrowed<'wave_group'>;
 export type CaseWave = Narrowed<'case_wave'>;
+export type CaseReportQuery = Narrowed<'case_report_query'>;
 export type CaseReport = Narrowed<'case_report'>;
 export type CaseObservables = Narrowed<'case_observables'>;
 export type CaseEdit = Narrowed<'case_edit'>;
@@ -1906,10 +2015,13 @@ export type QuarantineMessage = Narrowed<'quarantine_message'>;
 export type QuarantineCopy = Narrowed<'quarantine_copy'>;
 export type QuarantineHeaders = Narrowed<'quarantine_headers'>;
 export type QuarantineAct = Narrowed<'quarantine_act'>;
+export type RemedyBatch = Narrowed<'remedy_batch'>;
+export type RemedyItem = Narrowed<'remedy_item'>;
+export type RemedyProgress = Narrowed<'remedy_progress'>;
+export type RemedyQuery = Narrowed<'remedy_query'>;
 export type Archive = Narrowed<'archive'>;
 export type Directory = Narrowed<'directory'>;
 export type DirectorySettings = Narrowed<'directory_settings'>;
-export type Coded = Narrowed<'coded'>;
 export type AccessQuery = Narrowed<'access_query'>;
 export type Accesses = Narrowed<'accesses'>;
 export type Access = Narrowed<'access'>;
@@ -1993,7 +2105,7 @@ export interface Methods {
   'case.plan': [WaveQuery, WavePlan];
   'case.contain': [WaveQuery, CaseChange];
   'case.wave': [CaseId, CaseWave];
-  'case.report': [CaseId, CaseReport];
+  'case.report': [CaseReportQuery, CaseReport];
   'case.add': [CaseObservables, CaseChange];
   'case.drop': [CaseObservables, CaseChange];
   'case.edit': [CaseEdit, CaseChange];
@@ -2028,6 +2140,9 @@ export interface Methods {
   'quarantine.headers': [QuarantineCopy, QuarantineHeaders];
   'quarantine.release': [QuarantineAct, PivotAnswer];
   'quarantine.delete': [QuarantineAct, PivotAnswer];
+  'remedy.start': [RemedyBatch, RemedyProgress];
+  'remedy.delete': [RemedyBatch, RemedyProgress];
+  'remedy.progress': [RemedyQuery, RemedyProgress];
   'archive.status': [Empty, Archive];
   'directory.status': [Empty, Directory];
   'access.list': [AccessQuery, Accesses];
@@ -2103,6 +2218,8 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'quarantine.headers': 'operator',
   'quarantine.release': 'operator',
   'quarantine.delete': 'operator',
+  'remedy.start': 'operator',
+  'remedy.delete': 'operator',
   'directory.status': 'admin',
   'access.list': 'admin',
 };

@@ -1136,6 +1136,8 @@ export const sentences = {
   outcome_aborted: ['aborted', '中断'],
   outcome_split: ['split', '分割'],
   outcome_rewritten: ['rewritten', '書き換え'],
+  outcome_released: ['released', '解放済み'],
+  outcome_deleted: ['deleted', '削除済み'],
   outcome_finished: ['finished', '完了'],
   outcome_allowed: ['allowed', '許可'],
   outcome_blocked: ['blocked', 'ブロック'],
@@ -1188,6 +1190,8 @@ export const sentences = {
   outcome_removed: ['removed later', '配信後に削除'],
   result_pending: ['Not yet delivered to {who}', '{who} にはまだ配信されていません'],
   result_dropped: ['Dropped for {who}', '{who} 宛てのメッセージは破棄されました'],
+  result_released: ['Released to {who}', '{who} 宛てのメッセージは解放されました'],
+  result_deleted: ['Deleted for {who}', '{who} 宛てのメッセージは削除されました'],
   result_bounced: ['Bounced for {who}', '{who} 宛てのメッセージはバウンスされました'],
   result_rejected: ['Rejected for {who}', '{who} 宛てのメッセージは拒否されました'],
   result_aborted: ['Aborted for {who}', '{who} 宛てのメッセージは中断されました'],
@@ -1341,91 +1345,6 @@ export const sentences = {
   triage_familiar: ['familiar: {count} before', '既知: 以前に{count}'],
   triage_guess: ['Guess', '推定'],
   triage_gap: ['Unknown', '不明'],
-  guess_by_subject: [
-    'The mail was identified without its Message-ID or MID.',
-    'Message-ID や MID を使わずにメールを特定しました。',
-  ],
-  guess_several: [
-    '{n} messages fit equally well. The nearest in time was taken.',
-    '該当するメッセージが {n} 件あり、時刻が最も近いものを選びました。',
-  ],
-  guess_holds_another: [
-    'The mail quotes or holds another, which was not examined.',
-    'このメールに引用または添付された別のメールは調べていません。',
-  ],
-  guess_quoted: [
-    'The quoted mail was examined.\nFor the one around it, paste its headers.',
-    '引用されたメールを調べました。\n外側のメールを調べるには、そのヘッダーを貼り付けてください。',
-  ],
-  guess_unlogged: [
-    'The log lacks this mail’s link or file, so copies from other senders may be missing.\nIgnore the link if it is your own banner’s.',
-    'このメールのリンクやファイルがログにないため、ほかの送信者からのメールが漏れている可能性があります。\n自社のバナーのリンクは除外してください。',
-  ],
-  guess_own_sender: [
-    'The sender is one of yours. If this is a report or a victim’s answer, the mail in it was not examined.\nDrop that mail’s .eml file, or paste its headers.',
-    '送信者は組織内のアドレスです。これが報告メールや被害者の返信の場合、元のメールは調べていません。\n元のメールの .eml ファイルをドロップするか、ヘッダーを貼り付けてください。',
-  ],
-  guess_short_history: [
-    'The logs begin only {n} {n:day|days} earlier, so common things may seem new.',
-    'ログが {n} 日前からしかないため、よくあるものも新規に見える場合があります。',
-  ],
-  guess_same_subject: [
-    'The wave rests on the subject of a familiar sender.',
-    '既知の送信者の件名だけを根拠にまとめています。',
-  ],
-  guess_same_sender: [
-    '{n} other {n:message|messages} of its sender, domain or Reply-To may belong to the wave.\nTick the sender, or its subject, to include {n:it|them}.',
-    '同じ送信者、ドメイン、Reply-To のほかの {n} 通も同じ攻撃のメールである可能性があります。\n対象にするには送信者か、その件名を選択してください。',
-  ],
-  guess_subject_outside: [
-    '{n} other {n:message|messages} with this subject may belong to the wave.\nTick the subject to include {n:it|them}.',
-    '同じ件名のほかの {n} 通も同じ攻撃のメールである可能性があります。\n対象にするには件名を選択してください。',
-  ],
-  guess_malware_outside: [
-    'Other mail has the same file, which may be malware.\nTick the file to include it.',
-    '別のメールにも同じファイルがあり、マルウェアの可能性があります。\n対象にするにはファイルを選択してください。',
-  ],
-  guess_set_aside: [
-    'New links or files that seem harmless are not used: {n}.',
-    '無害と思われる新規のリンクやファイル {n} 件は使用していません。',
-  ],
-  guess_left_out: [
-    'Known senders whose other mail has the same link or file are left out: {n}.',
-    '同じリンクやファイルを含む別のメールを送った既知の送信者 {n} 件は除外しています。',
-  ],
-  guess_content_only: [
-    'Messages that share only a link or file with this mail may be unrelated: {n}.',
-    'リンクやファイルだけが共通するメール {n} 通は、無関係の可能性があります。',
-  ],
-  guess_began_earlier: [
-    'The wave may have begun earlier, so mail and clicks may be missing.',
-    'もっと前から始まっていて、メールやクリックが漏れている可能性があります。',
-  ],
-  guess_no_links: [
-    'The bait may be a familiar or unlogged link, so clicks may be missing.',
-    '既知のリンクやログにないリンクへのクリックが漏れている可能性があります。',
-  ],
-  guess_no_web: [
-    'No web request of this period is stored, so clicks are unknown.',
-    'この期間の Web リクエストがないため、クリックの有無は不明です。',
-  ],
-  guess_wrapped: [
-    'For {n} {n:click|clicks} the proxy saw only the wrapper, which may have shown a warning.',
-    'クリック {n} 件は書き換え URL へのアクセスしか確認できず、警告が表示された可能性があります。',
-  ],
-  guess_reply_to: [
-    'Messages without a logged Reply-To are assumed to have this mail’s.',
-    'ログにない Reply-To は、このメールと同じと仮定しています。',
-  ],
-  guess_automatic: ['A reply may be automatic, or not delivered.', '返信は自動応答や未配信の可能性があります。'],
-  guess_carried: [
-    'A link carries another, and the logs do not show which is malicious, so messages and clicks may be missing.\nSwitch the malicious host on.',
-    'リンクの中に別のリンクがあり、どちらが不正かをログから判断できないため、メッセージやクリックが漏れている可能性があります。\n不正なほうのホストをオンにしてください。',
-  ],
-  guess_cut: [
-    'The mail has more links, files or parts than were examined.',
-    'リンク、ファイル、パートの一部は調べていません。',
-  ],
 
   /* Quarantines */
   held_in: ['Held in a quarantine', '隔離中のメール'],
@@ -1441,8 +1360,8 @@ export const sentences = {
   held_newest: ['Newest', '最新のメッセージ'],
   held_all: ['All held and waiting mail', '隔離中と配信待ちのすべてのメール'],
   held_help: [
-    'A message counts as held until a log says otherwise. Release or delete it on the appliance, or here if muster has REST access.',
-    'ログに解放や削除が記録されるまでは隔離中として数えます。解放と削除はアプライアンスで行います。REST アクセスがあれば、このページでも行えます。',
+    'A message counts as held until muster releases or deletes it, or a log says that it has left. Release or delete it on the appliance, or here if muster has REST access.',
+    'muster で解放や削除を行うか、それがログに記録されるまでは隔離中として数えます。解放と削除はアプライアンスで行います。REST アクセスがあれば、このページでも行えます。',
   ],
 
   /* Actions at the gateways */
@@ -1479,6 +1398,11 @@ export const sentences = {
     'This concerns mail that contains this URL, in text or HTML, but not with another path or query.',
     'テキストまたは HTML にこの URL を含むメールが対象です。パスやクエリが異なるものは対象外です。',
   ],
+  block_expiry: ['Expires', '有効期限'],
+  block_after: ['After {n} days', '{n} 日後'],
+  block_never: ['Never', 'なし'],
+  block_until: ['Until {day}', '有効期限: {day}'],
+  block_expired: ['Expired on {day}', '{day}に期限切れ'],
   remedy_where: [
     'muster changes its dictionary on {gateways}. Your filters decide what happens to the mail.',
     '{gateways} の muster 用ディクショナリを変更します。メールの処理はフィルタの設定によって決まります。',
@@ -1500,7 +1424,6 @@ export const sentences = {
   remedy_release: ['Release from quarantine', '隔離から解放'],
   remedy_delete: ['Delete from quarantine', '隔離から削除'],
   contain: ['Contain the wave', '一連のメールを封じ込め'],
-  contain_title: ['Wave of mail, {time} UTC', '一連のメール、{time} UTC'],
   remedy_message_release: [
     'Release message {message} in the quarantine {quarantine}',
     '隔離 {quarantine} のメッセージ {message} を解放',
@@ -1512,50 +1435,60 @@ export const sentences = {
   remedy_mid_of: ['MID {mid} of {gateway}', '{gateway} の MID {mid}'],
   contain_ok: ['Contain', '封じ込める'],
   contain_asking: ['Reading the logs, and asking the gateways …', 'ログを読み取り、ゲートウェイに問い合わせています…'],
-  contain_case: [
-    'A new case keeps {n} {n:message|messages} and their people.',
-    '新しいケースにメッセージ {n} 件と関係者を保存します。',
+  contain_case_title: ['Title of the case', 'ケースのタイトル'],
+  contain_title_leaves: [
+    'A title that you write is also sent to Cisco XDR.',
+    '編集したタイトルは Cisco XDR にも送信されます。',
   ],
-  contain_made: ['The case was created.', 'ケースを作成しました。'],
-  contain_copies: ['Held copies', '隔離中のコピー'],
+  contain_add_to: ['Add to case {id}: {title}', 'ケース {id}「{title}」に追加'],
+  contain_filed: ['Saved in case {id}: {title}', 'ケース {id}「{title}」に保存しました。'],
+  contain_reason_phishing: ['Phishing', 'フィッシング'],
+  contain_reason_malware: ['Malware', 'マルウェア'],
+  contain_reason_fraud: ['Fraud', '詐欺'],
+  contain_reason_harmless: ['Checked and harmless', '無害と確認済み'],
+  contain_group: ['Mail that looks the same in the logs', 'ログ上で同じに見えるメール'],
+  contain_held: ['Held', '隔離中'],
+  contain_ticked: ['{ticked} of {n} {n:copy|copies} ticked', '{n} 件中 {ticked} 件を選択'],
+  contain_obstacle: ['{n} {n:copy|copies}: {why}', '{n} 件: {why}'],
+  contain_headers: ['Headers', 'ヘッダー'],
+  contain_links: ['Links', 'リンク'],
+  contain_files: ['Attachments', '添付ファイル'],
+  contain_exit_release: ['If left, its first copy is released: {time}', '放置すると {time} から自動的に解放されます'],
+  contain_exit_delete: ['If left, its first copy is deleted: {time}', '放置すると {time} から自動的に削除されます'],
+  contain_exit_unknown: [
+    'If left, its first copy leaves the quarantine: {time}',
+    '放置すると {time} から隔離の期限が切れます',
+  ],
+  contain_expiry: ['How long to block {value}', '{value} をブロックする期間'],
+  contain_days: ['For {n} days', '{n} 日間'],
+  contain_no_expiry: ['No expiry', '無期限'],
+  contain_will_block: ['Adds {n} blocklist {n:entry|entries}.', 'ブロックリストに {n} 件を追加します。'],
+  contain_will_delete: ['Deletes {n} held {n:copy|copies} for good.', '隔離中の {n} 件を完全に削除します。'],
+  contain_will_release: [
+    'Releases {n} held {n:copy|copies}, which cannot be undone.',
+    '隔離中の {n} 件を解放します。取り消しはできません。',
+  ],
+  contain_unsent: ['Nothing is confirmed at the gateways yet.', 'ゲートウェイでの操作はまだ確定していません。'],
+  contain_only_case: ['Only the case is saved.', 'ケースの保存のみを行います。'],
+  contain_progress: ['Latest containment', '直近の封じ込め'],
+  contain_goes_on: [
+    'The cluster carries this out, even if you close the page. The case shows its progress.',
+    'ページを閉じてもクラスタが処理を続けます。進行状況はケースで確認できます。',
+  ],
+  contain_actions: ['Show {n} {n:action|actions}', '{n} 件の操作を表示'],
+  contain_copies: ['Ticked copies', '選択したコピー'],
   contain_delete: ['Delete {n} held {n:copy|copies}', '隔離中のコピー {n} 件を削除'],
   contain_release: ['Release {n} held {n:copy|copies}', '隔離中のコピー {n} 件を解放'],
   contain_keep: ['Leave them in quarantine', '隔離したままにする'],
-  contain_final: ['muster cannot undo this.', 'muster からは取り消せません。'],
-  contain_guessed: [
-    'Include {n} that only {n:looks|look} the same (a guess)',
-    '内容が一致するだけの {n} 件も含める（推測）',
-  ],
-  contain_unlike: [
-    'Include {n} whose sender, subject or content differs (a guess)',
-    '送信者、件名、内容のいずれかが異なる {n} 件も含める（推測）',
-  ],
-  contain_outgoing: [
-    'It sent outgoing mail, so it may be your own.',
-    '送信メールの送信元のため、自組織のものである可能性があります。',
-  ],
-  contain_block_unlike: [
-    'Mail that may be unrelated has it or its host.',
-    'これかそのホストが、無関係の可能性があるメールに含まれています。',
-  ],
-  contain_left: ['{n} other {n:copy is|copies are} left alone', 'ほかの {n} 件は操作しません'],
+  contain_left: ['{n} other {n:copy is|copies are} left alone.', 'ほかの {n} 件は操作しません。'],
   contain_more: [
     'More copies are held than one step takes.',
     '隔離中のコピーが多いため、一度にすべては操作できません。',
   ],
-  contain_block: ['{n} of this wave, {earlier} before it', '該当 {n} 件、それ以前 {earlier} 件'],
-  contain_familiar: ['Its host was known before.', 'このホストは以前から使われています。'],
+  contain_block: ['{n} of this campaign, {earlier} before it', '該当 {n} 件、それ以前 {earlier} 件'],
   contain_no_actions: ['Nothing can be done at the gateways:', 'ゲートウェイは操作できません:'],
   contain_summary: ['{done} of {n} {n:action|actions} completed.', '{n} 件中 {done} 件の操作が完了しました。'],
   contain_partly: ['{n} completed on some gateways only.', '{n} 件は一部のゲートウェイでのみ完了しました。'],
-  contain_gone: [
-    'The gateway’s answer was lost, but the quarantine no longer has the message.',
-    'ゲートウェイの応答は失われましたが、メッセージは隔離からなくなっています。',
-  ],
-  contain_still_held: [
-    'The gateway’s answer was lost, and the quarantine still has the message.',
-    'ゲートウェイの応答が失われ、メッセージは隔離に残っています。',
-  ],
   contain_open: ['Open the case', 'ケースを開く'],
   copy_guessed: ['only looks the same', '内容が一致するのみ'],
   copy_unsure: ['not identified', '特定できません'],
@@ -1567,10 +1500,6 @@ export const sentences = {
     'The wave has more than one step lists ({kinds}). Contain the rest with a narrower search.',
     '件数が多いため、一度にすべては登録できません（{kinds}）。残りは検索を絞り込んで対処してください。',
   ],
-  held_differs: [
-    '{appliance} holds a message with this MID, but its sender, recipient or subject differs. It may be another mail.',
-    '{appliance} に同じ MID のメッセージがありますが、送信者、受信者、件名のいずれかが異なります。別のメールの可能性があります。',
-  ],
   triage_only_outgoing: [
     'This is outgoing mail, such as a forwarded report. Begin with the mail that came in.',
     'これは転送された報告などの送信メールです。受信した元のメールから始めてください。',
@@ -1578,10 +1507,9 @@ export const sentences = {
   copy_gone: ['no longer in the quarantine', '隔離に見つかりません'],
   copy_unread: ['not read', '読み取れません'],
   copy_no_access: ['no REST access, or no quarantine named', 'REST アクセスまたは隔離名がありません'],
-  action_unsent: ['not sent', '未送信'],
   case_report: ['Report', '報告書'],
   case_report_print: ['Print', '印刷'],
-  case_report_file: ['Download as Markdown', 'Markdown でダウンロード（英語）'],
+  case_report_file: ['Download as Markdown', 'Markdown でダウンロード'],
   case_report_made: ['Report of {time}', '{time} 時点の報告書'],
   case_report_happened: ['What happened', '概要'],
   case_report_done: ['What was done', '実施した対応'],
@@ -1660,8 +1588,8 @@ export const sentences = {
   show_same_id: ['Show messages with this Message-ID', 'この Message-ID のメッセージを表示'],
   held_never: ['The logs show no quarantine that holds it.', 'ログ上、このメッセージは隔離されていません。'],
   held_no_longer: [
-    'It is no longer held: the logs say that it was released or deleted.',
-    'すでに隔離されていません。ログに解放または削除が記録されています。',
+    'It is no longer held: it was released or deleted.',
+    'すでに隔離されていません。解放または削除されています。',
   ],
   held_needs_role: ['Releasing or deleting it needs the role Operator.', '解放と削除にはオペレータの権限が必要です。'],
   held_no_rest: [
@@ -1685,7 +1613,7 @@ export const sentences = {
     '{appliance} の隔離 {quarantine} には類似のメッセージが多すぎて特定できません。まだ隔離されている可能性があります。',
   ],
   held_choose: [
-    'muster cannot tell by the MID which message this is. Compare, and choose one only if it is the right one.',
+    'muster cannot tell by the MID which message this is. Compare, and tick it only if it is the right one.',
     'MID ではメッセージを特定できません。内容を照合し、一致する場合のみ選択してください。',
   ],
   held_gateway: ['Came from the gateway', '隔離元のゲートウェイ'],
@@ -1834,6 +1762,7 @@ export const sentences = {
   case_too_large: ['too large to open here', '大きすぎるため、ここでは開けません'],
   no_case_found: ['No matching cases.', '該当するケースはありません。'],
   action_log: ['Response actions', '対応操作'],
+  each_action: ['Each action', '対応操作の明細'],
   action_asked: ['requested', '依頼済み'],
   action_done: ['completed', '完了'],
   action_failed: ['failed', '失敗'],

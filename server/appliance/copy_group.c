@@ -1,0 +1,303 @@
+/*
+ * The steps of a group of copies.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "copy_group.h"
+
+#include <stdlib.h>
+
+#include "base/alloc.h"
+#include "base/clock.h"
+#include "catalogue/appliance_calls.h"
+#include "catalogue/remedies.h"
+#include "https/reason.h"
+#include "remedy_form.h"
+#include "sweep.h"
+
+#define COPIES_MAX 100
+
+/* How long an appliance may still work on a request whose answer was lost, and how often it is asked meanwhile. */
+#define PATIENCE_MS 10000U
+#define PAUSE_MS 1000U
+
+enum group_step { GROUP_LOOKING, GROUP_SENDING, GROUP_CONFIRMING };
+enum copy_stage { COPY_UNSEEN, COPY_HELD, COPY_GONE, COPY_DECIDED, COPY_STORED };
+
+struct copy {
+    enum copy_stage stage;
+    /* Of the action, of the quarantine, and of the gateway's log. */
+    uint64_t number;
+    uint64_t id;
+    uint64_t mid;
+    struct slice sender;
+    struct quarantine_query query;
+    /* A request whose answer nobody has may have named it. */
+    bool is_in_doubt;
+    struct status outcome;
+    struct status remark;
+};
+
+struct copy_group {
+    struct arena arena;
+    uint64_t remedy;
+    uint64_t generation;
+    struct slice quarantine;
+    enum group_step step;
+    /* Monotonic. */
+    uint64_t patient_until_ms;
+    uint64_t due_ms;
+    /* While confirming: what was wrong with the answer, and how many messages it counted. */
+    struct status answer;
+    uint64_t counted;
+    struct copy *copies[COPIES_MAX];
+    size_t count;
+};
+
+bool copy_group_add(struct copy_group *group, const struct action_view *action)
+{
+    if (group->count == COPIES_MAX || action->remedy != group->remedy ||
+        action->generation != group->generation ||
+        !slice_equal(action->quarantine, group->quarantine)) {
+        return false;
+    }
+    struct arena *arena = &group->arena;
+    struct copy *copy = group->copies[group->count++] = arena_alloc(arena, 1, sizeof *copy);
+    *copy = (struct copy){.number = action->number,
+                          .id = action->mid,
+                          .mid = action->gateway_mid,
+                          .sender = arena_copy(arena, action->value),
+                          .query = {.quarantine = group->quarantine,
+                                    .from_ms = action->search.from_ms,
+                                    .to_ms = action->search.to_ms,
+                                    .sender = arena_copy(arena, action->search.sender),
+                                    .recipient = arena_copy(arena, action->search.recipient)},
+                          .is_in_doubt = action->may_be_sent};
+    return true;
+}
+
+struct copy_group *copy_group_create(const struct action_view *first)
+{
+    struct copy_group *group = alloc_zeroed(1, sizeof *group);
+    group->remedy = first->remedy;
+    group->generation = first->generation;
+    group->quarantine = arena_copy(&group->arena, first->quarantine);
+    group->patient_until_ms = clock_monotonic_ms() + PATIENCE_MS;
+    (void)copy_group_add(group, first);
+    return group;
+}
+
+void copy_group_destroy(struct copy_group *group)
+{
+    if (group != NULL) {
+        arena_release(&group->arena);
+        free(group);
+    }
+}
+
+static size_t count_at(const struct copy_group *group, enum copy_stage stage)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < group->count; i++) {
+        count += group->copies[i]->stage == stage;
+    }
+    return count;
+}
+
+static void move_all(struct copy_group *group, enum copy_stage from, enum copy_stage to)
+{
+    for (size_t i = 0; i < group->count; i++) {
+        if (group->copies[i]->stage == from) {
+            group->copies[i]->stage = to;
+        }
+    }
+}
+
+static void decide(struct copy *copy, struct status outcome)
+{
+    copy->stage = COPY_DECIDED;
+    copy->outcome = outcome;
+}
+
+static void abandon(const struct copy_group *group, struct copy *copy, struct status why)
+{
+    const bool may_be_done = copy->is_in_doubt || group->counted > 0;
+    decide(copy, may_be_done && why.code != STATUS_UNKNOWN
+                     ? fail_as(STATUS_UNKNOWN, CODED_REMEDY_COPY_UNSEEN(&why))
+                     : why);
+}
+
+void copy_group_fail(struct copy_group *group, struct status why)
+{
+    for (size_t i = 0; i < group->count; i++) {
+        if (group->copies[i]->stage < COPY_DECIDED) {
+            abandon(group, group->copies[i], why);
+        }
+    }
+}
+
+/* ---- Looking ---- */
+
+/* The spam quarantine tells no envelope sender, and has the MID only in the headers. */
+static bool is_meant(const struct copy_group *group, const struct copy *copy,
+                     const struct quarantine_row *row)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    return group->quarantine.size == 0 ||
+           (row->esa_mid == copy->mid &&
+            slice_equal(remedy_sender(row->sender, room), copy->sender));
+}
+
+/* What one visit has no time for stays unseen, for the next. It fails only if it learns nothing. */
+static struct status look(struct copy_group *group, struct visit *visit)
+{
+    struct sweep sweep = {.visit = visit};
+    struct sweep_want wants[COPIES_MAX] = {0};
+    struct copy *wanted[COPIES_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < group->count; i++) {
+        struct copy *copy = group->copies[i];
+        if (copy->stage == COPY_UNSEEN) {
+            wanted[count] = copy;
+            wants[count++] = (struct sweep_want){
+                .query = copy->query, .is_message = sweep_has_number, .context = &copy->id};
+        }
+    }
+    sweep_find(&sweep, wants, count);
+    for (size_t i = 0; i < count; i++) {
+        if (wants[i].found != NULL && is_meant(group, wanted[i], &wants[i].found->row)) {
+            wanted[i]->stage = COPY_HELD;
+        } else if (wants[i].found != NULL) {
+            decide(wanted[i], reason_of(CODED_REMEDY_COPY_DIFFERS()));
+        } else if (wants[i].is_covered) {
+            wanted[i]->stage = COPY_GONE;
+        } else if (!failed(sweep.status)) {
+            abandon(group, wanted[i], reason_of(CODED_QUARANTINE_SEARCH_CUT()));
+        }
+    }
+    arena_release(&sweep.arena);
+    return count_at(group, COPY_UNSEEN) == count ? sweep.status : OK;
+}
+
+static bool awaits_request(const struct copy_group *group)
+{
+    for (size_t i = 0; i < group->count; i++) {
+        if (group->copies[i]->stage == COPY_HELD && group->copies[i]->is_in_doubt) {
+            return clock_monotonic_ms() < group->patient_until_ms;
+        }
+    }
+    return false;
+}
+
+static void decide_gone(const struct copy_group *group, struct copy *copy, size_t gone_count)
+{
+    if (gone_count == group->counted) {
+        decide(copy, OK);
+    } else if (copy->is_in_doubt) {
+        copy->remark = reason_of(CODED_REMEDY_COPY_SEEN_GONE());
+        decide(copy, OK);
+    } else if (group->counted == 0) {
+        decide(copy, reason_of(CODED_REMEDY_COPY_GONE()));
+    } else {
+        decide(copy, fail_as(STATUS_UNKNOWN, CODED_REMEDY_COPY_UNCLAIMED(&group->answer)));
+    }
+}
+
+/* Every copy has been looked for. */
+static void conclude(struct copy_group *group)
+{
+    if (awaits_request(group)) {
+        move_all(group, COPY_HELD, COPY_UNSEEN);
+        group->due_ms = clock_monotonic_ms() + PAUSE_MS;
+        return;
+    }
+    const size_t gone_count = count_at(group, COPY_GONE);
+    for (size_t i = 0; i < group->count; i++) {
+        struct copy *copy = group->copies[i];
+        if (copy->stage == COPY_GONE) {
+            decide_gone(group, copy, gone_count);
+        } else if (copy->stage == COPY_HELD && group->step == GROUP_CONFIRMING) {
+            decide(copy, reason_of(CODED_REMEDY_COPY_STAYS(&group->answer)));
+        }
+    }
+    group->step = GROUP_SENDING;
+}
+
+/* ---- Sending ---- */
+
+static struct status send_request(struct copy_group *group, struct visit *visit)
+{
+    uint64_t ids[COPIES_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < group->count; i++) {
+        if (group->copies[i]->stage == COPY_HELD) {
+            ids[count++] = group->copies[i]->id;
+        }
+    }
+    const struct status status = quarantine_act_all(
+        visit, group->remedy == REMEDY_RELEASE ? QUARANTINE_RELEASE : QUARANTINE_DELETE,
+        group->quarantine, ids, count, &group->counted);
+    if (failed(status) && status.code != STATUS_UNKNOWN) {
+        return status;
+    }
+    if (!failed(status) && group->counted == count) {
+        move_all(group, COPY_HELD, COPY_DECIDED);
+        return OK;
+    }
+    for (size_t i = 0; i < group->count; i++) {
+        group->copies[i]->is_in_doubt |= failed(status);
+    }
+    move_all(group, COPY_HELD, COPY_UNSEEN);
+    group->answer =
+        failed(status) ? status : reason_of(CODED_REMEDY_COPIES_COUNTED(group->counted, count));
+    group->patient_until_ms = clock_monotonic_ms() + PATIENCE_MS;
+    group->step = GROUP_CONFIRMING;
+    return OK;
+}
+
+struct status copy_group_visit(struct copy_group *group, struct visit *visit)
+{
+    if (group->step == GROUP_SENDING) {
+        return send_request(group, visit);
+    }
+    const struct status status = look(group, visit);
+    if (!failed(status) && count_at(group, COPY_UNSEEN) == 0) {
+        conclude(group);
+    }
+    return status;
+}
+
+/* ---- In the state ---- */
+
+struct codec_list copy_group_changes(const struct copy_group *group, struct slice appliance,
+                                     struct arena *arena)
+{
+    struct remedy_settle *items = arena_alloc(arena, group->count, sizeof *items);
+    size_t count = 0;
+    for (size_t i = 0; i < group->count; i++) {
+        const struct copy *copy = group->copies[i];
+        if (copy->stage == COPY_DECIDED) {
+            items[count++] = (struct remedy_settle){
+                copy->number, remedy_outcome_of(arena, appliance, &copy->outcome, &copy->remark)};
+        } else if (copy->stage == COPY_HELD && group->step == GROUP_SENDING) {
+            items[count++] = (struct remedy_settle){
+                copy->number, {.appliance = appliance, .state = ACTION_ASKED}};
+        }
+    }
+    return (struct codec_list){items, count};
+}
+
+void copy_group_on_stored(struct copy_group *group)
+{
+    move_all(group, COPY_DECIDED, COPY_STORED);
+}
+
+bool copy_group_is_over(const struct copy_group *group)
+{
+    return count_at(group, COPY_STORED) == group->count;
+}
+
+bool copy_group_is_due(const struct copy_group *group)
+{
+    return clock_monotonic_ms() >= group->due_ms;
+}
