@@ -276,11 +276,27 @@ static void settle(struct remedy_job *job)
 
 /* ---- Making jobs ---- */
 
+static void describe_listing(struct remedy_job *job, const struct action_view *action)
+{
+    struct arena arena = {0};
+    job->outcome = term_make(action->type, action->value, &arena, &job->term);
+    if (!failed(job->outcome) && job->kind == REMEDY_UNLIST) {
+        term_twin(&job->term, &job->twin);
+    }
+    job->term.observable = (struct record_observable){0};
+    if (job->kind == REMEDY_LIST && !visits_have_level(job->daemon, TERM_LITERAL_LEVEL)) {
+        memcpy(job->term.text, job->term.previous, sizeof job->term.text);
+    }
+    if (job->kind == REMEDY_LIST && !visits_have_level(job->daemon, TERM_FORM_LEVEL)) {
+        memcpy(job->term.text, job->term.older, sizeof job->term.text);
+    }
+    arena_release(&arena);
+}
+
 static void describe_job(struct remedy_job *job, const struct action_view *action)
 {
     const struct remedies *remedies = job->daemon->remedies;
     const bool is_inherited = action->number <= remedies->inherited;
-    struct arena arena = {0};
     job->number = action->number;
     job->kind = (enum remedy_kind)action->remedy;
     job->mid = action->mid;
@@ -291,24 +307,13 @@ static void describe_job(struct remedy_job *job, const struct action_view *actio
     if (is_inherited && action->at_ms <= remedies->restored_ms) {
         job->outcome = fail_as(STATUS_UNKNOWN, CODED_REMEDY_RESTORED());
     } else if (remedy_is_listing(job->kind)) {
-        job->outcome = term_make(action->type, action->value, &arena, &job->term);
-        if (!failed(job->outcome) && job->kind == REMEDY_UNLIST) {
-            term_twin(&job->term, &job->twin);
-        }
-        job->term.observable = (struct record_observable){0};
-        if (job->kind == REMEDY_LIST && !visits_have_level(job->daemon, TERM_LITERAL_LEVEL)) {
-            memcpy(job->term.text, job->term.previous, sizeof job->term.text);
-        }
-        if (job->kind == REMEDY_LIST && !visits_have_level(job->daemon, TERM_FORM_LEVEL)) {
-            memcpy(job->term.text, job->term.older, sizeof job->term.text);
-        }
+        describe_listing(job, action);
     } else if (action->batch != 0) {
         job->copies = copy_group_create(action);
     } else if (is_inherited) {
         job->outcome = fail_as(STATUS_UNKNOWN, CODED_REMEDY_INHERITED());
     }
     job->phase = failed(job->outcome) ? JOB_DECIDED : JOB_WAITING;
-    arena_release(&arena);
 }
 
 static bool join_group(struct remedy_job *job, const struct action_view *action)
