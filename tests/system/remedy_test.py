@@ -252,10 +252,8 @@ class Site:
         self.alone.state(quarantined=[first, *newer])
         contains(self.node.muster("quarantine", "delete", "spam", "alone", str(mid), *ACT, expect=EXIT_REFUSED),
                  "may still be there")
-        try:
-            raise Failure(self.node.call("quarantine.delete", {**self.picked(mid, "spam"), "reason": "why"}))
-        except RpcError as problem:
-            contains(problem.message, "may still be there")
+        self.node.call("quarantine.delete", {**self.picked(mid, "spam"), "reason": "why"})
+        check_equal("a deletion from the second page", self.held()[1], [mid])
         self.one.state(rest_fault="500")
         contains(self.node.muster("quarantine", "search", "Spam", expect=EXIT_UNREACHABLE), "one was not read", "ann@")
         self.one.state(rest_fault="")
