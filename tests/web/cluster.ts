@@ -91,22 +91,21 @@ test('a report names who sent it, and its number opens the message', async () =>
   await answered();
 });
 
-test('a held message is released from its pivot menu, once', async () => {
+test('a held message is released from its pivot menu, and leaves the list', async () => {
   await page.keyboard.press('/');
   await page.keyboard.press('ControlOrMeta+a');
   await page.keyboard.insertText('result:quarantined');
   await page.keyboard.press('Enter');
-  const release = async () => {
-    await page.getByRole('button', { name: 'Pivot menu for Message 7 ' }).click();
-    await page.getByRole('button', { name: 'Release from quarantine: Policy' }).click();
-  };
-  await release();
+  await page.getByRole('button', { name: 'Pivot menu for Message 7 ' }).click();
+  await page.getByRole('button', { name: 'Release from quarantine: Policy' }).click();
   await page.getByLabel('Reason').fill('asked for by Bob');
   await page.keyboard.press('Enter');
-  await page.getByText('esa1: Release from quarantine – completed').waitFor();
-  await release();
-  await page.getByText('esa1 does not show this message').waitFor();
-  await page.keyboard.press('Escape');
+  await page
+    .getByText(/^Released to /)
+    .first()
+    .waitFor();
+  await page.getByRole('button', { name: 'Pivot menu for Message 7 ' }).waitFor({ state: 'detached' });
+  await page.getByRole('button', { name: 'Pivot menu for Message 8 ' }).waitFor();
   await open('Cases');
   await page.getByText('Release message 8 (MID 7) in the quarantine Policy').waitFor();
   await answered();

@@ -50,7 +50,10 @@ for (const { name: by, press, write } of hands) {
       await write(dialog.getByLabel('Reason'), 'asked for by Ann');
       assert.match(await dialog.innerText(), /ann@corp.test, bob@corp.test.*esa1: Policy \(number 11, MID 501/s);
       await press(dialog.getByRole('button', { name: 'Release' }));
-      await page.getByText('esa1: Release from quarantine – completed').waitFor();
+      await page
+        .getByText(/^Released to /)
+        .first()
+        .waitFor();
       await dialog.waitFor({ state: 'detached' });
       assert.deepEqual(sent('release'), [['esa1', 'Policy', 11, 3, 'asked for by Ann']]);
       assert.ok(await buttonOf(page, 'Wanted').evaluate(button => button === document.activeElement));
@@ -78,7 +81,10 @@ test('a held message is deleted from its details, and released from the list of 
     await page.getByRole('region').getByRole('button', { name: 'Pivot menu for Message 504' }).click();
     await page.getByRole('button', { name: 'Delete from quarantine: Policy' }).click();
     await confirm(page, 'Delete');
-    await page.getByText('esa1: Delete from quarantine – completed').waitFor();
+    await page
+      .getByText(/^Deleted for /)
+      .first()
+      .waitFor();
     assert.deepEqual(sent('delete'), [['esa1', 'Policy', 13, 3, 'why']]);
 
     await page.getByRole('link', { name: 'Quarantines' }).click();
@@ -86,7 +92,10 @@ test('a held message is deleted from its details, and released from the list of 
     await rowOf(page, 'Wanted').getByRole('link').press('Shift+F10');
     await page.getByRole('button', { name: 'Release from quarantine: Policy' }).click();
     await confirm(page);
-    await page.getByText('esa1: Release from quarantine – completed').waitFor();
+    await page
+      .getByText(/^Released to /)
+      .first()
+      .waitFor();
     assert.deepEqual(sent('release'), [['esa1', 'Policy', 11, 3, 'why']]);
   });
 });
@@ -99,7 +108,10 @@ test('a held message that only looks the same must be ticked', async () => {
     assert.deepEqual(sent('release'), []);
     await dialog.getByLabel('It is number 22').check();
     await confirm(page);
-    await page.getByText('esa1: Release from quarantine – completed').waitFor();
+    await page
+      .getByText(/^Released to /)
+      .first()
+      .waitFor();
     assert.deepEqual(sent('release'), [['esa1', 'spam', 22, 3, 'why']]);
   });
 });

@@ -22,7 +22,10 @@ for (const { name: by, press, write } of hands) {
       await press(now.getByRole('row', { name: /<b>Invoice<\/b> 8/ }).getByRole('button', { name: 'Release' }));
       await write(dialog.getByLabel('Reason'), 'asked for by Ann');
       await press(dialog.getByRole('button', { name: 'Release' }));
-      await page.getByText('esa1: Release from quarantine – completed').waitFor();
+      await page
+        .getByText(/^Released to /)
+        .first()
+        .waitFor();
       await now.getByText('<b>Invoice</b> 7').waitFor();
       assert.equal(await now.getByText('<b>Invoice</b> 8').count(), 0);
       assert.equal(await page.locator(':focus').innerText(), 'On the gateways now');

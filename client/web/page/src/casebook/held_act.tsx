@@ -6,6 +6,7 @@
  */
 import { useEffect, useState } from 'preact/hooks';
 import { applianceName } from '../live/cluster';
+import { refreshReplies } from '../live/reply';
 import { Dialog, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { failure, type Notice, tell } from '../show/notice';
@@ -89,12 +90,21 @@ async function send(act: Act, search: QuarantineSearch, message: QuarantineMessa
     }
     throw lost;
   });
-  const text = `${plain(appliance)}: ${word('remedy', act)} – ${word('action', state)}`;
+  const who = plain(message.recipients?.join(', ') ?? '', 200);
+  /* Another quarantine may still hold a released message. */
+  const hasLeft = state === 'done' && (act === 'delete' || !message.quarantines?.includes(','));
+  const text =
+    hasLeft && who
+      ? t(`result_${act}d`, { who })
+      : `${plain(appliance)}: ${word('remedy', act)} – ${word('action', state)}`;
   tell({
     text: error ? `${text}: ${outcomeText(error, error_coded)}` : text,
     helps: state === 'unknown' || state === 'asked' ? t('held_not_repeated') : '',
     bad: state !== 'done',
   });
+  if (state === 'done') {
+    refreshReplies();
+  }
 }
 
 interface Found {

@@ -4,6 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { CallError, call, changes } from '../wire/call';
 import { Cancelled } from '../wire/password';
@@ -37,6 +38,14 @@ function keep(key: string, value: unknown): void {
 
 export function forgetReplies(): void {
   kept.clear();
+}
+
+const refreshes = signal(0);
+
+/* After a change of mail, which has no topic: ask every question on the page again. */
+export function refreshReplies(): void {
+  kept.clear();
+  refreshes.value++;
 }
 
 export async function readAnywhere<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
@@ -121,7 +130,7 @@ export function useAnswer<T>(
     }
   };
 
-  const made = topics.length > 0 ? changes.value : 0;
+  const made = refreshes.value + (topics.length > 0 ? changes.value : 0);
   const moved = topics.map(topic => counters.value[topic] ?? 0).join();
   useEffect(() => {
     const gap = made === held.changes ? gapMs : 0;
