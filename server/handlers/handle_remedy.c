@@ -51,11 +51,11 @@ static struct status reply_progress(struct call *call, uint64_t batch, struct co
     struct rpc_remedy_progress view = {
         .actions.items = shown, .freshness = daemon_freshness(call->daemon, call->options.stale)};
     for (size_t i = 0; i < stored.count; i++) {
+        /* Whoever sees it done must not find the message held. */
+        if (call->daemon->ops->is_recording(call->daemon, all[i].number)) {
+            all[i].state = ACTION_ASKED;
+        }
         if (batch != 0 && all[i].batch == batch) {
-            /* Whoever sees it done must not find the message held. */
-            if (call->daemon->ops->is_recording(call->daemon, all[i].number)) {
-                all[i].state = ACTION_ASKED;
-            }
             shown[view.actions.count++] = action_show(&call->arena, &all[i]);
             view.batch = shown->batch;
             view.waiting += all[i].state == ACTION_ASKED;
