@@ -125,14 +125,18 @@ static struct slice hold_reason(struct slice response)
     return open == NULL ? (struct slice){0} : (struct slice){open + 3, (size_t)(end - open - 3)};
 }
 
+/* An external spam quarantine answers "ok: Message 7 accepted". */
+static bool is_central(struct slice response)
+{
+    return begins(response, "enqueued for transfer to central") || begins(response, "ok");
+}
+
 static void explain_stop(const struct message_record *record, struct record_result *result)
 {
     const struct message_record alone = {.disposition = result->disposition,
                                          .response = result->response};
     const bool is_held = is(result->disposition, "quarantined");
-    /* An external spam quarantine answers "ok: Message 7 accepted". */
-    result->central = is_held && (begins(result->response, "enqueued for transfer to central") ||
-                                  begins(result->response, "ok"));
+    result->central = is_held && is_central(result->response);
     result->quarantine = first_name(&alone, RECORD_NAME_QUARANTINE);
     result->name = first_name(&alone, RECORD_NAME_FILTER);
     result->cause = find_cause(result->response, responses, COUNT(responses));

@@ -299,6 +299,15 @@ static void put_summary(struct writer *writer, const struct rpc_case *casebook,
 
 /* ---- Who ---- */
 
+static void put_click(struct writer *writer, const struct rpc_wave_person *row)
+{
+    put_cell(writer, " | ", row->detail);
+    if (row->wrapped) {
+        say(writer, " ", CODED_CASE_MD_WRAPPED(), "");
+    }
+    say(writer, " | ", row->recipient ? CODED_CASE_MD_YES() : CODED_CASE_MD_NO(), "");
+}
+
 static void put_list(struct writer *writer, const struct rpc_wave_list *list)
 {
     const struct rpc_wave_person *rows = list->rows.items;
@@ -310,11 +319,7 @@ static void put_list(struct writer *writer, const struct rpc_wave_list *list)
         put_number(writer, " | ", rows[i].count);
         put_time(writer, " | ", rows[i].last_ms);
         if (is_web) {
-            put_cell(writer, " | ", rows[i].detail);
-            if (rows[i].wrapped) {
-                say(writer, " ", CODED_CASE_MD_WRAPPED(), "");
-            }
-            say(writer, " | ", rows[i].recipient ? CODED_CASE_MD_YES() : CODED_CASE_MD_NO(), "");
+            put_click(writer, &rows[i]);
         }
         put(writer, " |\n");
     }

@@ -49,22 +49,26 @@ static bool has_words(struct slice text, struct slice words)
     return text.size >= words.size && memmem(text.data, text.size, words.data, words.size) != NULL;
 }
 
+static struct codec_list recipients_with(struct codec_list list, struct slice words,
+                                         struct arena *arena)
+{
+    const struct message_outcome *outcomes = list.items;
+    struct slice *found = arena_alloc(arena, list.count, sizeof *found);
+    size_t count = 0;
+    for (size_t i = 0; i < list.count && count < MESSAGE_RECIPIENTS_MAX; i++) {
+        if (outcomes[i].recipient.size > 0 && has_words(outcomes[i].response, words)) {
+            found[count++] = outcomes[i].recipient;
+        }
+    }
+    return (struct codec_list){found, count};
+}
+
 /* Texts: the recipients whose response, now or earlier, has these words. */
 static struct codec_list answered_with(struct search *search, const struct message_story *story,
                                        struct slice words)
 {
-    const struct codec_list lists[] = {story->whole.outcomes, story->history};
-    struct slice *found = arena_alloc(&search->arena, MESSAGE_RECIPIENTS_MAX, sizeof *found);
-    size_t count = 0;
-    for (size_t list = 0; count == 0 && list < 2; list++) {
-        const struct message_outcome *outcomes = lists[list].items;
-        for (size_t i = 0; i < lists[list].count && count < MESSAGE_RECIPIENTS_MAX; i++) {
-            if (outcomes[i].recipient.size > 0 && has_words(outcomes[i].response, words)) {
-                found[count++] = outcomes[i].recipient;
-            }
-        }
-    }
-    return (struct codec_list){found, count};
+    const struct codec_list now = recipients_with(story->whole.outcomes, words, &search->arena);
+    return now.count > 0 ? now : recipients_with(story->history, words, &search->arena);
 }
 
 static bool has_sender(const struct message_record *message, struct slice sender)

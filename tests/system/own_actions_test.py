@@ -135,6 +135,16 @@ def test_cef_spam_and_a_large_mailing(node: Node, feed: Feed, gateway: Appliance
     assert (found(node, "to:ben result:delivered"), steps(node, 2).count("released")) == ([5], 1)
 
 
+def test_a_record_with_one_outcome_for_all(node: Node, gateway: Appliance) -> None:
+    node.call("records.submit", {"records": [{
+        "serial": "MX", "mid": 1, "revision": 1, "start_ms": START_S * 1000, "last_ms": START_S * 1000,
+        "sender": SENDER, "recipients": ["ann@corp.example"], "recipient_count": 1, "disposition": "quarantined",
+        "response": 'quarantined to "Policy" (content filter:Hold)'}]})
+    gateway.state(quarantined=[row(8, 1, "ann")])
+    node.muster("quarantine", "release", "Policy", "mx", "8", *ACT)
+    assert (found(node, "result:quarantined"), told(node, "ann")) == ([], [("finished", "released", ACTOR)])
+
+
 def test_at_a_management_appliance(world: World, node: Node, feed: Feed) -> None:
     """It names no gateway that muster knows, and has a copy of the spam for each recipient."""
     central = HELD.replace("quarantined to", "enqueued for transfer to centralized quarantine")
