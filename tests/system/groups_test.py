@@ -15,7 +15,7 @@ import pytest
 from testenv.appliance import Appliance
 from testenv.cluster import PASSING, Cluster, World
 from testenv.feed import Feed
-from testenv.log_lines import DELIVERED, HELD, START_S, lines, scan_lines, stamp, stamped
+from testenv.log_lines import DELIVERED, HELD, START_S, lines, request, scan_lines, stamp, stamped
 from testenv.wait import check, check_equal, contains, wait_for
 
 Json = dict[str, Any]
@@ -81,7 +81,9 @@ SITUATIONS = {
     "nosubject": Situation(Mail(subject=""), [({"subject": "Hi"}, "other_subject")]),
     "nosender": Situation(Mail(sender=""), [({"sender": CROOK}, "new_senders")]),
     "longsubject": Situation(Mail(subject="長" * 110 + "A"), [({"subject": "長" * 110 + "B"}, "other_subject")]),
-    "personal": Situation(Mail(links=BAIT + "?u=#"), [({"links": f"{BAIT}?u=# {BAIT}/more"}, "other_links")]),
+    "personal": Situation(Mail(links=BAIT + "?u=#"), [({"links": f"{BAIT}?u=# {BAIT}/more"}, "other_links"),
+                                                      ({"links": f"{BAIT}/menu?u=#"}, "other_links")]),
+    "pathtoken": Situation(Mail(links="https://bait-~.test/#/login"), blocks=CROOK),
     "onetime": Situation(Mail(links=BAIT + "?u=#"), blocks=CROOK),
     "sharing": Situation(Mail(), [({"links": "https://bait-~.test/minutes"}, "other_links")]),
     "footer": Situation(Mail(links=f"{BAIT} https://bank-~.example/terms"), blocks=CROOK),
@@ -223,6 +225,20 @@ def test_a_row_has_counts_examples_history_and_exit(site: Site) -> None:
     check_equal("deleted by choice", sorted(site.gateway.state()["deleted"]), mids[5:])
 
 
+def test_a_visited_footer_and_rewritten_copies_hinder_nothing(site: Site) -> None:
+    bait, footer = "https://lure.test/a", "https://visited.example/"
+    Feed(site.node).read("WEB", request(footer, "zoe", START_S - 9 * DAY_S))
+    Feed(site.node).mail("MX3", "".join(
+        lines(mid, f"user{mid}", f"MID {mid} Message-ID '<{mid}@mail.example>'\nMID {mid} rewritten to MID {mid + 1} "
+              "by url-threat-protection filter 'Threat Protection'", "a@rewritten.test", f"{bait} {footer}", "Fee")
+        + f"{end.format(mid=mid + 1)}\nMessage finished MID {mid + 1} done\n"
+        for mid, end in ((20, DELIVERED), (22, HELD))))
+    source = "Message-ID: <20@mail.example>\nFrom: a@rewritten.test\nSubject: Fee\n"
+    plan = site.triage(source, "--contain", "--check")["plan"]
+    check_equal("the rows", [(one["ticked"], one["delivered"], one["held"]) for one in plan["groups"]], [(True, 1, 1)])
+    check_equal("the blocks", [one["value"] for one in plan["blocks"] if one["suggested"]], ["a@rewritten.test", bait])
+
+
 def test_the_table_stays_short(site: Site) -> None:
     mails = site.send("short", [Mail()], [Mail(links=f"{BAIT} https://site#.test/")] * 40
                       + [Mail("x@from#.test", "Pay #")] * 30)
@@ -254,6 +270,7 @@ def test_a_second_report_adds_to_the_case(site: Site) -> None:
     mails = site.send("twice", [late], [late])
     said = site.node.muster("triage", "-", secret=source_of(mails))
     contains(said[:said.index("Found by")], f"in case {case},", "closed", "Renew twice", "Deleted 3 held copies")
+    check_equal("its messages", sum(one["disposition"] == "deleted" for one in site.triage(first)["members"]), 3)
     done = site.triage(source_of(mails), "--contain", *ACT)
     check_equal("the second step", (done["case"], [one["what"] for one in done["items"] if one["state"] != "left"],
                                     [one["mid"] for one in done["plan"]["copies"]]), (case, ["delete"], [max(mails)]))
