@@ -12,10 +12,8 @@
 static int print_actions(struct cli *cli, struct rpc_remedy_progress *progress)
 {
     static const struct column columns[] = {
-        {"STATE", "state", COLUMN_TEXT},
-        {"WHERE", "module", COLUMN_TEXT},
-        {"ACTION", "title", COLUMN_TEXT},
-        {"SENDER OR LINK", "value", COLUMN_TEXT},
+        {"STATE", "state", COLUMN_TEXT},  {"WHERE", "module", COLUMN_TEXT},
+        {"ACTION", "title", COLUMN_TEXT}, {"SENDER OR LINK", "value", COLUMN_TEXT},
         {"DETAIL", "error", COLUMN_TEXT},
     };
     struct rpc_pivot_answer *actions = progress->actions.items;
@@ -25,7 +23,7 @@ static int print_actions(struct cli *cli, struct rpc_remedy_progress *progress)
     const int exit_code = output_list(
         cli, &rpc_pivot_answer_codec, &progress->actions, columns,
         sizeof columns / sizeof columns[0],
-        "No containment is under way in this case. `muster case report` tells what was done.");
+        "No containment is in progress in this case. `muster case report` tells what was done.");
     if (!cli->csv && progress->actions.count > 0) {
         (void)puts(remedy_progress_summary(cli, progress));
     }

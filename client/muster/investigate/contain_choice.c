@@ -229,10 +229,10 @@ void contain_choice_update(struct cli *cli, struct contain_choice *choice)
     const bool are_valid = are_suggestions_valid(choice);
     for (size_t i = 0; i < choice->items.count; i++) {
         struct contain_item *item = (struct contain_item *)choice->items.items + i;
+        if (item->block != NULL && !item->is_explicit) {
+            item->is_ticked = item->block->suggested && are_valid;
+        }
         if (item->block != NULL) {
-            if (!item->is_explicit) {
-                item->is_ticked = item->block->suggested && are_valid;
-            }
             item->is_planned = item->is_ticked && item->block->refusal.size == 0;
             item->detail = explain_block(cli, item);
         } else {
