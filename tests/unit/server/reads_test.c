@@ -10,7 +10,7 @@
 
 #include "node/call.h"
 #include "node/daemon.h"
-#include "reports/wave_likeness.h"
+#include "reports/wave_groups.h"
 #include "store_fixture.h"
 
 #define JOBS 8
@@ -191,28 +191,20 @@ static void test_endings(void **state)
     }
 }
 
-/* Without the failure, a plan would offer to delete mail that was never compared. */
-static void test_likeness_fails_when_time_is_up(void **state)
+/* Otherwise a plan would offer to delete mail whose past was never looked up. */
+static void test_nothing_is_ticked_when_time_is_up(void **state)
 {
     (void)state;
-    const struct slice sender = slice_of("bob@partner.example");
-    struct slice bait = slice_of("https://bait.example/");
-    struct search_choice choice = {RECORD_KEY_DOMAIN, slice_of("bait.example")};
-    const struct search_terms search = {.items = {{.choices = &choice, .count = 1}}, .count = 1};
-    struct wave_member members[] = {{.message.sender = sender, .links = {&bait, 1}},
-                                    {.message.sender = sender}};
-    struct wave_reading wave = {.members = members, .member_count = 2};
-    struct report report = {.end_at_ms = UINT64_MAX};
+    const struct rpc_triage_member reported = {.sender = slice_of("bob@partner.example")};
+    struct wave_member member = {.message.sender = reported.sender};
+    struct wave_reading wave = {.members = &member, .member_count = 1};
+    struct report report = {.store = fixture.store, .end_at_ms = 0};
 
-    wave_likeness_mark(&report, &wave, &search, &(struct rpc_triage_member){.sender = sender},
-                       (struct codec_list){0});
-    CHECK_OK(report.status);
-    CHECK(!members[0].is_unlike && members[1].is_unlike);
-
-    report.end_at_ms = 0;
-    wave_likeness_mark(&report, &wave, &search, &(struct rpc_triage_member){.sender = sender},
-                       (struct codec_list){0});
-    CHECK_CODE(report.status, STATUS_BUSY);
+    const struct codec_list groups =
+        wave_groups_make(&report, &wave, &reported, &(struct wave_model){.since_ms = 1});
+    const struct rpc_wave_group *own = groups.items;
+    CHECK_U64(groups.count, 1);
+    CHECK(own->reported && !own->ticked && !member.is_ticked);
     arena_release(&report.arena);
 }
 
@@ -235,6 +227,6 @@ static int tear_down(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_order), cmocka_unit_test(test_endings),
-                                       cmocka_unit_test(test_likeness_fails_when_time_is_up)};
+                                       cmocka_unit_test(test_nothing_is_ticked_when_time_is_up)};
     return cmocka_run_group_tests(tests, set_up, tear_down);
 }
