@@ -375,8 +375,9 @@ static void call_node(struct archive_link *link, const char *url,
         .ca_pem = link->ca_pem,
         .context = link,
     };
-    const bool changes_documents = request->is_bulk || strcmp(request->method, "DELETE") == 0;
-    link->status = changes_documents ? write_gate_wait(link->shared->write_gate) : OK;
+    const bool writes = request->is_bulk || strcmp(request->method, "PUT") == 0 ||
+                        strcmp(request->method, "DELETE") == 0;
+    link->status = writes ? write_gate_wait(link->shared->write_gate) : OK;
     if (!failed(link->status)) {
         link->status = open_loop(link);
     }

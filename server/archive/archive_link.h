@@ -21,7 +21,7 @@ struct write_gate;
 
 /* What the links of one daemon share, across threads. All but the gate begins as zero. */
 struct archive_shared {
-    /* For the requests that write or delete documents. */
+    /* For the requests that change something. */
     struct write_gate *write_gate;
     /* Ends every call within a tenth of a second. */
     atomic_bool is_stopping;

@@ -266,6 +266,7 @@ static struct status send_batch(void *context, unsigned batch, struct slice body
         .path = "/iroh/iroh-enrich/deliberate/observables",
         .body = body,
         .timeout_ms = ENRICH_TIMEOUT_MS,
+        .changes_nothing = true,
     };
     cloud->pivot.batches[batch].context = cloud;
     return cloud_start_call(cloud, &cloud->pivot.batches[batch],
@@ -408,7 +409,11 @@ static struct status post(struct cloud_ask *ask)
     struct status status = write_question(ask, &body);
     if (!failed(status)) {
         const struct visibility_request request = {
-            .path = row->path, .body = buffer_slice(&body), .timeout_ms = row->timeout_ms};
+            .path = row->path,
+            .body = buffer_slice(&body),
+            .timeout_ms = row->timeout_ms,
+            .changes_nothing = true,
+        };
         ask->call.context = ask;
         status = cloud_start_call(ask->cloud, &ask->call, row->scope, &request, on_answer);
     }

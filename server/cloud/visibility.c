@@ -180,6 +180,7 @@ struct status visibility_start(struct visibility_call *call, const struct author
         .body = buffer_slice(&call->body),
         .timeout_ms = request->timeout_ms,
         .once = request->once,
+        .changes_nothing = request->changes_nothing,
         .response_size_max = RESPONSE_SIZE_MAX,
     };
 

@@ -60,7 +60,8 @@ struct visibility_request {
     struct slice body; /* Copied. JSON, or empty. */
     unsigned timeout_ms;
     bool once;
-    const char *method; /* A literal; NULL: "POST". */
+    bool changes_nothing; /* As in struct http_call. */
+    const char *method;   /* A literal; NULL: "POST". */
 };
 
 /* A failure to start is a status; `done` then never comes. */

@@ -209,7 +209,9 @@ static struct status try_archive(struct read_job *job)
     if (!failed(status) && (!is_same_place(trial) || is_claimed_by_other(trial))) {
         status = archive_origin_find(trial->link, job->store, trial->claim, &trial->origin);
     }
-    return failed(status) ? status : archive_template_install(trial->link);
+    /* During the pause after a restore, the template is left to the archiver. */
+    return failed(status) || store_is_paused(job->store) ? status
+                                                         : archive_template_install(trial->link);
 }
 
 static struct status on_enabled(struct call *call)

@@ -78,6 +78,7 @@ static struct status send_request(struct authorised_call *call)
          * on it could double its records. */
         .patient = true,
         .once = request->once,
+        .changes_nothing = request->changes_nothing,
         .response_size_max = request->response_size_max,
         .ca_pem = endpoints != NULL ? endpoints->ca_pem : (struct slice){0},
         .context = call,

@@ -35,6 +35,7 @@ struct authorised_request {
     struct slice body;
     unsigned timeout_ms;
     bool once;
+    bool changes_nothing;
     size_t response_size_max;
 };
 

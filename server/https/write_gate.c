@@ -37,11 +37,8 @@ static struct status not_leader(void)
     return fail_as(STATUS_UNREACHABLE, CODED_LEADER_STEPPED_DOWN());
 }
 
-static struct status decide(const struct write_gate *gate, struct status confirmation)
+static struct status check_pause(const struct write_gate *gate)
 {
-    if (failed(confirmation)) {
-        return not_leader();
-    }
     return store_is_paused(gate->store) ? fail_as(STATUS_UNREACHABLE, CODED_REFUSAL_PAUSED()) : OK;
 }
 
@@ -107,9 +104,13 @@ static void on_confirmed(struct read_barrier *barrier, struct status status)
 {
     struct write_gate *gate = barrier->context;
     gate->is_confirming = false;
-    if (gate->is_open) {
-        (void)uv_async_send(&gate->asked); /* For those who came during this round. */
-        answer_through(gate, gate->round, decide(gate, status));
+    if (!gate->is_open) {
+        return;
+    }
+    /* The next round is for those who came during this one, and for all if the majority was slow. */
+    (void)uv_async_send(&gate->asked);
+    if (!failed(status)) {
+        answer_through(gate, gate->round, check_pause(gate));
     }
 }
 
@@ -123,10 +124,10 @@ static void on_asked(uv_async_t *asked)
     gate->is_confirming = gate->queue != NULL;
     gate->round++;
     (void)pthread_mutex_unlock(&gate->lock);
-    const struct status status =
-        gate->is_confirming ? consensus_read(gate->consensus, &gate->barrier, on_confirmed) : OK;
-    if (failed(status)) {
-        on_confirmed(&gate->barrier, status);
+    if (gate->is_confirming &&
+        failed(consensus_read(gate->consensus, &gate->barrier, on_confirmed))) {
+        gate->is_confirming = false;
+        answer_through(gate, gate->round, not_leader());
     }
 }
 

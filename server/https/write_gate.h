@@ -4,8 +4,10 @@
  *
  * A leader that is cut off believes for up to an election timeout that it still leads, while another may have been
  * elected. So each request asks anew, just before it is sent: the cloud's in http_client.c, a gateway's in
- * appliance/rest.c, and the archive's documents in archive/archive_link.c. The requests that wait share one round of
+ * appliance/rest.c, and the archive's in archive/archive_link.c. The requests that wait share one round of
  * heartbeats. A request that has passed can still arrive late; each worker's protocol allows for that.
+ *
+ * A connector program is driven by the member beside it, which follows the committed state (cloud/cloud_connector.c).
  *
  * A refusal is STATUS_UNREACHABLE, which for all three means that nothing was sent.
  *
@@ -49,7 +51,7 @@ MUST_USE struct status write_gate_ask(struct write_gate *gate, struct write_requ
 /* On the loop, for a request that waits. */
 void write_gate_cancel(struct write_gate *gate, struct write_request *request);
 
-/* Asks, and blocks until the answer: two election timeouts at most. Not on the loop. */
+/* Asks, and blocks until this node is confirmed or steps down. Not on the loop. */
 MUST_USE struct status write_gate_wait(struct write_gate *gate);
 
 #endif

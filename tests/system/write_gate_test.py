@@ -82,6 +82,8 @@ def test_a_drill_does_not_speak_as_the_device(world: World) -> None:
     spare, since = restore_on_spare(world, cluster)
     check_equal("the way in", inbound(spare), "inbound-untried")
     check_equal("writes of the paused copy", writes(cluster.cloud, since), [])
+    spare.muster("pivot", "observe", "evil.example")
+    check(cluster.cloud.requests("/iroh/iroh-enrich/observe", since), "a question is no write, although it is a POST")
     spare.muster("cluster", "resume", "--yes")
     wait_for("a heartbeat", lambda: any(one.endswith(":heartbeat") for one in writes(cluster.cloud, since)), 60)
 

@@ -107,6 +107,9 @@ static void test_a_round_confirms_only_earlier_requests(void **state)
     expect_answer(&early, STATUS_OK);
     assert_int_equal(late.answers, 0);
     end_round(fail(STATUS_UNKNOWN, "no majority answered"));
+    assert_int_equal(late.answers, 0);
+    scene.is_follower = true;
+    end_round(fail(STATUS_UNKNOWN, "it has stepped down"));
     expect_answer(&late, STATUS_UNREACHABLE);
     assert_int_equal(cancelled.answers, 0);
     assert_null(scene.round);
