@@ -86,7 +86,7 @@ def test_the_page_in_a_browser(world: World) -> None:
     opened = wait_for("the access log has the opened message",
                       lambda: cluster.call("access.list", {"action": "open"}).get("entries"))
     check("from:eve@example.com to:ann@example.org" in opened[0]["target"], f"{opened}")
-    wait_for("only today's three messages are left",
-             lambda: cluster.call("retention.status")["kinds"][0]["records"] == 3)
+    wait_for("only today's three messages are left, and the revision of the released one",
+             lambda: cluster.call("retention.status")["kinds"][0]["records"] == 4)
     export = cluster.call("export.status")
     check(export["enabled"] == "no", f"nobody has allowed the export: {export}")
