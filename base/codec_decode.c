@@ -378,7 +378,7 @@ static bool decode_pair(struct decoder *decoder, const struct codec *codec,
 static bool decode_message(struct decoder *decoder, const struct codec *codec, struct value value,
                            void *out)
 {
-    assert(codec->field_count <= 64); /* One bit each, in a uint64_t. */
+    assert(codec->field_count <= CODEC_FIELDS_MAX);
     if (value.kind != VALUE_MAP) {
         return refuse(decoder, fail(STATUS_INVALID, "%s is not a map", codec->name));
     }

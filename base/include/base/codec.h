@@ -69,7 +69,7 @@ struct codec_field {
     const char *name;       /* The wire's name in CODEC_NAMES. */
 };
 
-#define CODEC_FIELDS_MAX 48 /* Per message. */
+#define CODEC_FIELDS_MAX 64 /* Per message: the decoder has a bit for each. */
 
 struct codec {
     const char *name;
