@@ -368,6 +368,18 @@ static void print_word(struct buffer *out, const struct word *word)
     }
 }
 
+/* A pasted address or Message-ID may have a star of its own, as in <a*b@example.com>. */
+static bool has_wildcard(const struct word *word)
+{
+    const char *first = word->value.data;
+    const char *at = memchr(first, '@', word->value.size);
+    if (word->form == WORD_PLAIN || at == NULL || at == first) {
+        return has(word->value, '*');
+    }
+    const struct slice domain = {at, word->value.size - (size_t)(at - first)};
+    return *first == '*' || at[-1] == '*' || has(domain, '*');
+}
+
 /* A wildcard means what it does in any search for an address. */
 static struct status print_value(struct buffer *out, struct word word)
 {
@@ -375,7 +387,7 @@ static struct status print_value(struct buffer *out, struct word word)
         return refuse_text();
     }
     struct arena arena = {0};
-    if (word.form == WORD_PLAIN && has(word.value, '*')) {
+    if (has_wildcard(&word)) {
         const bool is_address = word.key == NULL || strcmp(word.key, "message_id") != 0;
         word.value =
             is_address ? search_pattern_rewrite("to", word.value, &arena) : (struct slice){0};
