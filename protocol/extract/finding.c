@@ -152,3 +152,26 @@ struct slice finding_trim(struct slice word)
     }
     return word;
 }
+
+static bool ends_link(struct slice rest)
+{
+    const struct slice next = after(rest, 1);
+    return begins_among(rest, TEXT_BLANKS "\"<>") || begins(rest, "](http") ||
+           (begins_among(rest, ",;") && (begins(next, "http://") || begins(next, "https://")));
+}
+
+struct slice finding_link_at(struct slice text, size_t from)
+{
+    const char *bytes = text.data;
+    const bool is_enclosed = ends_among((struct slice){bytes, from}, "([");
+    const char *pair = is_enclosed && bytes[from - 1] == '(' ? "()" : "[]";
+    size_t depth = 1;
+    size_t end = from;
+    for (; end < text.size && !ends_link(after(text, end)); end++) {
+        depth += bytes[end] == pair[0];
+        if (is_enclosed && bytes[end] == pair[1] && --depth == 0) {
+            break;
+        }
+    }
+    return (struct slice){bytes + from, end - from};
+}

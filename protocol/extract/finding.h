@@ -38,4 +38,8 @@ struct finding finding_of(struct slice word);
 /* The word without the quotes, brackets and punctuation that a sentence puts around it. */
 struct slice finding_trim(struct slice word);
 
+/* The link that begins at `from`. It ends at a blank, a quote or an angle bracket, at the bracket that closes one just
+ * before it, at Markdown's "](", and at a comma or a semicolon before another link. */
+struct slice finding_link_at(struct slice text, size_t from);
+
 #endif

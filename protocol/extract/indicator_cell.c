@@ -102,6 +102,9 @@ static size_t word_size(struct slice text)
     size_t size = 0;
     for (; size < text.size && !is_among(bytes[size], TEXT_BLANKS "\"<>"); size++) {
         is_link = is_link || begins(after(text, size), "://");
+        if (begins(after(text, size), "](http")) {
+            return size + 1;
+        }
         if (is_among(bytes[size], ",;|") && (!is_link || begins(after(text, size + 1), "http"))) {
             break;
         }

@@ -237,7 +237,8 @@ static size_t find_cell_end(struct finder *finder, size_t from, bool *is_sure)
         word->plain[-1] == '"') {
         return word->size;
     }
-    for (size_t at = from; at < word->size; at++) {
+    const size_t end = from + finding_link_at((struct slice){word->plain, word->size}, from).size;
+    for (size_t at = from; at < end; at++) {
         const char delimiter = word->plain[at];
         if (!is_among(delimiter, ",;")) {
             continue;
@@ -251,7 +252,7 @@ static size_t find_cell_end(struct finder *finder, size_t from, bool *is_sure)
             return at;
         }
     }
-    return word->size;
+    return end;
 }
 
 /* ---- URLs ---- */

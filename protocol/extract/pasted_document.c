@@ -8,6 +8,7 @@
 #include "catalogue/indicators.h"
 #include "finding.h"
 #include "indicator_list.h"
+#include "indicator_type.h"
 #include "protocol/indicators.h"
 #include "record/unicode_fold.h"
 #include "text_span.h"
@@ -107,6 +108,25 @@ static void mark_doubts(struct rpc_pivot_found *found, struct slice text, struct
     }
 }
 
+/* Whether a blank follows each comma and semicolon. */
+static bool is_spaced(struct slice line)
+{
+    bool found = !has(line, "\t") && !has(line, "|");
+    for (; found && line.size > 0; line = after(line, 1)) {
+        found = !begins_among(line, ",;") || begins_among(after(line, 1), TEXT_BLANKS);
+    }
+    return found;
+}
+
+/* A sentence may have as many commas as a row. It is spaced, and begins with no value or type. */
+static bool is_sentence(struct slice line, struct arena *arena)
+{
+    const struct slice first = trim(before(line, ",;"), " ", " ");
+    return is_spaced(line) && !begins_among(first, "\"" TEXT_DIGITS) &&
+           finding_of(pivot_refang(first, arena)).kind == FINDING_NONE &&
+           indicator_type_kinds(first) == INDICATOR_KINDS_ANY;
+}
+
 /* Takes the rows, which have as many cells as the titles above them. Other lines but comments go to `prose`. */
 static void read_rows(struct slice text, struct arena *arena, struct pasted_document *out,
                       struct buffer *prose)
@@ -115,13 +135,17 @@ static void read_rows(struct slice text, struct arena *arena, struct pasted_docu
     struct indicator_list before_entry = list;
     struct indicator_entry entry;
     size_t title_count = 0;
+    bool follows_unspaced_row = false;
     for (; !out->found.more && !failed(indicator_list_next(&list, arena, &entry));
          before_entry = list) {
         const struct slice line = {before_entry.text.data, before_entry.text.size - list.text.size};
         const size_t count = indicator_list_cell_count(&list, line);
         if (list.layout != before_entry.layout) {
             title_count = count;
-        } else if (count > 0 && count == title_count) {
+            follows_unspaced_row = false;
+        } else if (count > 0 && count == title_count &&
+                   !(follows_unspaced_row && is_sentence(line, arena))) {
+            follows_unspaced_row = !is_spaced(line);
             out->is_known = true;
             add_entry(out, &entry, arena);
         } else if (!begins(line, "#")) {

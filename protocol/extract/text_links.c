@@ -54,9 +54,9 @@ static void read_piece(struct finder *finder, struct slice piece, size_t size, b
 {
     const struct plain_text plain = plain_text_of(piece, &finder->arena);
     for (struct slice rest = skip_to_link(plain.text); rest.size > 0; rest = skip_to_link(rest)) {
-        const struct slice word = before(rest, PASSAGE_ENDS);
+        const struct slice word = finding_link_at(plain.text, plain.text.size - rest.size);
         const char *source = plain_text_source(&plain, word).data;
-        rest = trim(after(rest, word.size), " ", "");
+        rest = trim(after(rest, word.size), " )]", "");
         if (source >= (const char *)piece.data + size || (is_label && rest.size == 0)) {
             break;
         }
