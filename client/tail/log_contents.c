@@ -76,7 +76,7 @@ static bool is_stopped(const struct walk *walk)
 
 /* ---------------------------------------------------------------------------------------- exports */
 
-static void note_hostless(struct walk *walk, enum mail_event_kind event)
+static void note_hostless(struct walk *walk, enum mail_event_kind event, uint64_t mid)
 {
     const uint64_t path_hash = walk->row->path_hash;
     if (path_hash != 0 && walk->row->host.size == 0 && event == MAIL_START) {
@@ -86,7 +86,7 @@ static void note_hostless(struct walk *walk, enum mail_event_kind event)
     if (!walk->is_row_counted && (event == MAIL_START || event == MAIL_FROM)) {
         walk->is_row_counted = true;
         siem_hosts_add(walk->row->host.size == 0 ? &walk->hosts : &walk->rivals, walk->row,
-                       event == MAIL_START);
+                       event == MAIL_START, mid);
     }
 }
 
@@ -110,7 +110,7 @@ static struct status on_line(void *context, const struct siem_line *line)
     }
     if (walk->row != NULL && !walk->row->is_host_sure &&
         (line->host.size == 0 || line->host.data == walk->row->host.data)) {
-        note_hostless(walk, line->what.event.kind);
+        note_hostless(walk, line->what.event.kind, line->what.event.mid);
     }
     return walk->visitor->on_line(walk->visitor->context, line);
 }

@@ -5,8 +5,13 @@
  */
 #include "siem_hosts.h"
 
+#include <ctype.h>
+
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
+
+/* Copies, and mail that the export leaves out, take MIDs too. */
+#define MID_STEP_MAX 100U
 
 /* Elasticsearch begins a new index each day. A value with colons is a time. */
 static bool may_be_host(const struct siem_word *word, struct slice line)
@@ -29,7 +34,8 @@ static bool is_bookkeeping(const struct siem_word *word)
     return found && !word->is_named;
 }
 
-static void add_value(struct siem_hosts_column *column, const struct siem_word *word, bool is_start)
+static void add_value(struct siem_hosts_column *column, const struct siem_word *word, bool is_start,
+                      bool runs_on)
 {
     const uint64_t hash = scan_hash(slice_of(word->value));
     size_t at = 0;
@@ -45,13 +51,28 @@ static void add_value(struct siem_hosts_column *column, const struct siem_word *
     column->hashes[at] = hash;
     column->value_count += at == column->value_count;
     column->row_count++;
+    if (is_start && at != column->last_start_index) {
+        column->last_start_index = at;
+        column->run_count += runs_on;
+        column->jump_count += !runs_on;
+    }
     column->has_start[at > 0] |= is_start;
 }
 
-void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row, bool is_start)
+/* An export may have the newest row first. */
+static bool is_step(uint64_t mid, uint64_t next)
+{
+    return mid != next && (mid > next ? mid - next : next - mid) <= MID_STEP_MAX;
+}
+
+void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row, bool is_start,
+                    uint64_t mid)
 {
     const struct siem_word *words = row->words.data;
     const uint64_t host_hash = scan_hash(row->host);
+    const bool runs_on = is_step(hosts->last_mid, mid);
+    hosts->last_mid = is_start ? mid : hosts->last_mid;
+    hosts->has_host = row->host.size > 0;
     hosts->has_several_hosts |= hosts->row_count > 0 && hosts->host_hash != host_hash;
     hosts->host_hash = host_hash;
     for (size_t i = 0; i < row->words.size / sizeof(*words); i++) {
@@ -68,10 +89,22 @@ void siem_hosts_add(struct siem_hosts *hosts, const struct siem_row *row, bool i
             k++;
         }
         if (k < hosts->column_count) {
-            add_value(&hosts->columns[k], &words[i], is_start);
+            add_value(&hosts->columns[k], &words[i], is_start, runs_on);
         }
     }
     hosts->row_count++;
+}
+
+/* "mx2" and "mx.example.com", but neither "notice" nor an IP address. */
+static bool is_machine_name(const char *value)
+{
+    return isalpha((unsigned char)value[0]) != 0 && strpbrk(value, "0123456789.") != NULL;
+}
+
+static bool is_of_one_gateway(const struct siem_hosts_column *column)
+{
+    return column->run_count > column->jump_count && !column->first.is_named &&
+           !is_machine_name(column->first.value) && !is_machine_name(column->second);
 }
 
 const struct siem_hosts_column *siem_hosts_find(const struct siem_hosts *hosts)
@@ -80,7 +113,8 @@ const struct siem_hosts_column *siem_hosts_find(const struct siem_hosts *hosts)
         const struct siem_hosts_column *column = &hosts->columns[i];
         /* A message has two such rows, so a value that comes only once is the number of a row. */
         if (column->row_count == hosts->row_count && column->has_start[0] && column->has_start[1] &&
-            2 * column->value_count <= column->row_count) {
+            2 * column->value_count <= column->row_count &&
+            !(hosts->has_host && is_of_one_gateway(column))) {
             return column;
         }
     }

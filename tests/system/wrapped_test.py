@@ -384,6 +384,16 @@ def test_the_column_of_gateways(world: World, columns: dict[str, str], serials: 
     check_equal(printed.said, "warning" in printed.said, bool(named))
 
 
+@pytest.mark.parametrize("values, mids, warns", [
+    (("low", "high"), (7, 9), False), (("192.0.2.1", "192.0.2.2"), (8, 7), False),
+    (("tokyo", "osaka"), (7, 52000), True), (("192.0.2.1", "192.0.2.2"), (52000, 7), True)])
+def test_mids_tell_gateways_apart(world: World, values: tuple[str, str], mids: tuple[int, int], warns: bool) -> None:
+    rows = (["relay", value, full(1, text)] for value, n in zip(values, mids, strict=True) for text in (
+        f"Start MID {n} ICID {n}", f"MID {n} ICID {n} From: <ann@example.org>", f"Message finished MID {n} done"))
+    said = Printed(world, table(["host", "extra", "text"], rows)).said
+    check_equal(said, '"extra" has values' in said, warns)
+
+
 def test_unknown_hosts(world: World) -> None:
     other = [(at, text.replace("MID 5", "MID 6").replace("ICID 7", "ICID 8")) for at, text in TEXTS]
     for box, warns in ("mx2", True), ("mx1", False):
