@@ -12,6 +12,7 @@
 #include "protocol/indicators.h"
 #include "protocol/observable_table.h"
 #include "protocol/search_results.h"
+#include "reports/public_suffix.h"
 
 /* Of a list's lines, with comments; and of its indicators, with repeated ones. */
 #define LINES_MAX ((size_t)2 * STORE_INDICATORS_MAX)
@@ -42,14 +43,29 @@ static struct slice reply_domain_of(struct search_choice choice)
                                                                                 : (struct slice){0};
 }
 
-static bool has_only_reply_domain(const struct message_record *message, struct slice domain)
+static bool is_at_site(struct slice domain, struct slice site)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    return domain.size > 0 && record_key_normalise(RECORD_KEY_DOMAIN, domain, buffer, &domain) &&
+           slice_equal(public_suffix_site(domain), site);
+}
+
+static bool is_from_site(const struct message_record *message, struct slice site)
+{
+    return is_at_site(record_address_domain(message->sender), site) ||
+           is_at_site(record_address_domain(header_address(message->from)), site) ||
+           is_at_site(message->from_domain, site);
+}
+
+/* A watched address must not raise an alert for all mail from its domain, so replies have to go elsewhere. */
+static bool diverts_replies(const struct message_record *message, struct slice domain)
 {
     char buffers[2][RECORD_KEY_SIZE_MAX + 1];
     struct slice logged;
     return domain.size > 0 && record_address_domain(message->reply_to).size == 0 &&
            record_key_normalise(RECORD_KEY_DOMAIN, message->reply_to, buffers[0], &logged) &&
            record_key_normalise(RECORD_KEY_DOMAIN, domain, buffers[1], &domain) &&
-           slice_equal(logged, domain);
+           slice_equal(logged, domain) && !is_from_site(message, public_suffix_site(domain));
 }
 
 /* Whether the message would match if it had one of the Reply-To addresses of the search. */
@@ -61,18 +77,11 @@ static bool may_match(const struct search_terms *terms, const struct message_rec
         for (size_t k = 0; !found && k < terms->items[i].count; k++) {
             const struct search_choice choice = terms->items[i].choices[k];
             completed.reply_to = choice.text;
-            found = has_only_reply_domain(message, reply_domain_of(choice)) &&
+            found = diverts_replies(message, reply_domain_of(choice)) &&
                     search_terms_match(terms, &completed);
         }
     }
     return found;
-}
-
-/* An address in a list must not raise an alert for all mail from its domain, so replies have to go elsewhere. */
-static bool diverts_replies(const struct message_record *message, struct slice domain)
-{
-    return has_only_reply_domain(message, domain) &&
-           !record_answers(message, RECORD_KEY_SENDER_DOMAIN, domain);
 }
 
 static bool print_reply_domain(void *context, struct slice value, struct buffer *out)

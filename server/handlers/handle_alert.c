@@ -58,15 +58,18 @@ static void note_guesses(struct call *call, const struct alert_view *const *aler
                          struct codec_list *notes)
 {
     struct buffer named = {0};
+    size_t named_count = 0;
     for (size_t i = 0; i < count; i++) {
         if (alerts[i]->done_ms == 0 && alerts[i]->finding.kind == ALERT_MAIL &&
             alerts[i]->finding.is_guess) {
+            named_count++;
             buffer_print(&named, "%s%llu", named.size > 0 ? ", " : "",
                          (unsigned long long)alerts[i]->number);
         }
     }
     if (named.size > 0) {
-        note_list_add(notes, &call->arena, CODED_ALERT_REPLY_DOMAIN_ONLY(buffer_slice(&named)));
+        note_list_add(notes, &call->arena,
+                      CODED_ALERT_REPLY_DOMAIN_ONLY(buffer_slice(&named), named_count));
     }
     buffer_release(&named);
 }

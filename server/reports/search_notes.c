@@ -170,6 +170,19 @@ static bool is_connection_from(const struct message_record *message, struct slic
            record_is_in_domain(message->sender_host, domain);
 }
 
+static bool has_accepted_mail(struct report *report, struct slice domain, struct period period)
+{
+    struct search_choice sender = {RECORD_KEY_SENDER_DOMAIN, domain};
+    struct search_choice failures[] = {{RECORD_KEY_DISPOSITION, slice_of("rejected")},
+                                       {RECORD_KEY_DISPOSITION, slice_of("aborted")}};
+    struct search_plan plan = search_plan_all(period, "");
+    search_plan_add(&plan, (struct search_term){.choices = &sender, .count = 1});
+    search_plan_add(&plan, (struct search_term){.excludes = true,
+                                                .choices = failures,
+                                                .count = sizeof failures / sizeof failures[0]});
+    return message_sample_take(report, plan, (struct message_test){0}).is_found;
+}
+
 static void note_connection(struct report *report, const struct search_answer *answer,
                             struct search_choice asked)
 {
@@ -191,7 +204,9 @@ static void note_connection(struct report *report, const struct search_answer *a
                                                 .count = sizeof reasons / sizeof reasons[0]});
     const struct message_sample sample =
         message_sample_take(report, plan, (struct message_test){is_connection_from, domain.text});
-    if (sample.is_found) {
+    const struct period later = {.from_ms = sample.start_ms};
+    if (sample.is_found &&
+        !has_accepted_mail(report, domain.text, period_both(plan.period, later))) {
         note_list_add(&answer->freshness->notes, answer->arena,
                       CODED_CONNECTIONS_REJECTED(domain.text, sample.start_ms));
     }

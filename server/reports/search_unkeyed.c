@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "catalogue/search_notes.h"
-#include "message_sample.h"
 #include "protocol/header_address.h"
 #include "protocol/note_list.h"
 #include "search/search_archive.h"
@@ -49,6 +48,19 @@ static struct slice without_direction(struct search_choice choice)
                                                      choice.text.size - size - 1};
 }
 
+/* Any `tls_in`: the gateway's own mail has none, and no direction either. Nor has a scan without its message. */
+static struct search_term any_arrival(struct arena *arena)
+{
+    static const char *const terms[] = {"none", "ssl", "1.0",   "1.1",
+                                        "1.2",  "1.3", "other", "not_logged"};
+    struct search_term term = {.count = sizeof terms / sizeof terms[0]};
+    term.choices = arena_alloc(arena, term.count, sizeof *term.choices);
+    for (size_t i = 0; i < term.count; i++) {
+        term.choices[i] = (struct search_choice){RECORD_KEY_TLS_IN, slice_of(terms[i])};
+    }
+    return term;
+}
+
 static void note_direction(struct report *report, const struct search_answer *answer, size_t index)
 {
     const struct search_term *term = &answer->plan->terms.items[index];
@@ -60,16 +72,17 @@ static void note_direction(struct report *report, const struct search_answer *an
             classes.choices[classes.count++] = (struct search_choice){RECORD_KEY_CLASS, class};
         }
     }
-    if (classes.count == 0 || answer->plan->terms.count + 2 > SEARCH_TERMS_MAX) {
+    if (classes.count == 0 || answer->plan->terms.count + 3 > SEARCH_TERMS_MAX) {
         return;
     }
-    /* A scan without its message has a note of its own. */
+    /* An aborted reception ends before the gateway chooses a direction. */
     struct search_choice known[] = {{RECORD_KEY_CLASS, slice_of("incoming")},
                                     {RECORD_KEY_CLASS, slice_of("outgoing")},
-                                    {RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_MESSAGE)}};
+                                    {RECORD_KEY_DISPOSITION, slice_of("aborted")}};
     struct search_plan missed = *answer->plan;
     missed.terms.items[index].excludes = true;
     search_plan_add(&missed, classes);
+    search_plan_add(&missed, any_arrival(&report->arena));
     search_plan_add(&missed, (struct search_term){.excludes = true,
                                                   .choices = known,
                                                   .count = sizeof known / sizeof known[0]});
@@ -92,19 +105,40 @@ static bool is_file(enum record_key_kind kind)
     return kind == RECORD_KEY_FILE || kind == RECORD_KEY_EXTENSION || kind == RECORD_KEY_SHA256;
 }
 
-static void note_cut(struct report *report, const struct search_answer *answer, size_t index,
-                     const char *fact, const struct coded_draft *note)
+/* At least so many messages lack `fact`, and fit all terms but the one at `index`. */
+static uint64_t count_cut(struct report *report, const struct search_answer *answer, size_t index,
+                          const char *fact)
 {
     struct search_choice cut = {RECORD_KEY_NOT_STORED, slice_of(fact)};
     struct search_plan missed = *answer->plan;
-    struct search_term unmatched = missed.terms.items[index];
-    unmatched.excludes = true;
     missed.terms.items[index] = (struct search_term){.choices = &cut, .count = 1};
-    search_plan_add(&missed, unmatched);
-    if (store_key_level(report->store) >= RECORD_ANSWERS_LEVEL && !has_note(answer, note->code) &&
-        (message_sample_take(report, missed, (struct message_test){0}).is_found ||
-         search_archive_may_have(answer->reach, &missed))) {
-        add_note(answer, note);
+    search_plan_branch(&missed, &report->arena);
+    const struct search_count found = search_count(report, &missed, READING_MS_MAX);
+    if (found.count > 0) {
+        return found.count;
+    }
+    return search_archive_may_have(answer->reach, &missed) ? 1 : 0;
+}
+
+/* Mail with too many links or pictures arrives every day, so only "not seen" is put in doubt. */
+static void note_cut(struct report *report, const struct search_answer *answer, size_t index)
+{
+    const struct search_term *term = &answer->plan->terms.items[index];
+    if (!answer->is_empty || term->excludes ||
+        store_key_level(report->store) < RECORD_ANSWERS_LEVEL) {
+        return;
+    }
+    if (search_term_asks_for(term, is_link) && !has_note(answer, CODE_LINKS_CUT)) {
+        const uint64_t count = count_cut(report, answer, index, NOT_STORED_LINKS);
+        if (count > 0) {
+            add_note(answer, CODED_LINKS_CUT(count));
+        }
+    }
+    if (search_term_asks_for(term, is_file) && !has_note(answer, CODE_FILES_CUT)) {
+        const uint64_t count = count_cut(report, answer, index, NOT_STORED_FILES);
+        if (count > 0) {
+            add_note(answer, CODED_FILES_CUT(count));
+        }
     }
 }
 
@@ -159,14 +193,7 @@ void search_unkeyed_note(struct report *report, const struct search_answer *answ
         return;
     }
     for (size_t i = 0; i < plan->terms.count; i++) {
-        const struct search_term *term = &plan->terms.items[i];
-        /* Newsletters with too many links arrive every day, so only "not seen" is put in doubt. */
-        if (answer->is_empty && !term->excludes && search_term_asks_for(term, is_link)) {
-            note_cut(report, answer, i, NOT_STORED_LINKS, CODED_LINKS_CUT());
-        }
-        if (search_term_asks_for(term, is_file)) {
-            note_cut(report, answer, i, NOT_STORED_FILES, CODED_FILES_CUT());
-        }
+        note_cut(report, answer, i);
         note_direction(report, answer, i);
     }
     for (size_t i = 0; i < plan->terms.count; i++) {

@@ -56,14 +56,18 @@ def test_watched_reply_to(one: Gateway) -> None:
     one.feed(at(time.time() - JUNE - 60,
                 *mail(1, headers("supplier.test", "supplier.test"), sender="mia@supplier.test", to=BOB),
                 *mail(2, headers("partner.test", "other.test"), to=BOB),
+                *mail(4, headers("supplier.test", "supplier.test"), sender="bounce@bulk.test", to=BOB),
+                *mail(5, headers("www.swindle.test", "swindle.test"), sender="", to=BOB),
+                *mail(6, headers("partner.test", "swindle.test"), sender="gran@news.swindle.test", to=BOB),
                 *mail(3, headers("partner.test", "swindle.test"))))
     wait_for("each watch has a possible match", lambda: sorted(
         (alert["watch"], alert["people"], alert.get("guess")) for alert in node.call("alert.list").get("alerts", []))
         == [("listed", [ANN], True), ("searched", [ANN], True)])
     answer = node.call("alert.list")
     one.same("the note", list(notes(answer)), ["alert_reply_domain_only"])
+    check("are possible matches" in notes(answer)["alert_reply_domain_only"], "the plural")
     for alert in answer["alerts"]:
-        one.finds(alert["search"], 3)
+        one.finds(alert["search"], 3, 5, 6)
 
 
 @pytest.mark.parametrize("name, good, bad", (
@@ -98,6 +102,15 @@ def test_no_direction(one: Gateway) -> None:
         check_notes(one, text)
 
 
+def test_mail_that_has_no_direction(one: Gateway) -> None:
+    one.feed(at(0, *mail(1, INBOUND), *arrives(2, "Order", BOB)[:4], "Message aborted MID 2 Receiving aborted",
+                "Message finished MID 2 aborted", "Start MID 3 ICID 0", "MID 3 ICID 0 From: <report@mx.test>",
+                f"MID 3 ICID 0 RID 0 To: <{BOB}>", *leaves(3)))
+    one.finds("class:mail not class:incoming, outgoing", 2, 3)
+    for text in ("class:incoming", "class:outgoing to:bob"):
+        check_notes(one, text)
+
+
 def test_misspelt_name(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Order", ANN), f"MID 1 {INBOUND}",
                 'MID 1 quarantined to "Policy" (content filter:Block_Macros)'))
@@ -124,12 +137,13 @@ def test_header_domains(one: Gateway) -> None:
 def test_cut_lists(one: Gateway) -> None:
     links = [f"URL https://many.test/{n} has reputation 1.0 matched Condition: URL Reputation Rule" for n in range(70)]
     one.feed(at(0, *mail(1, *links), *mail(2, *(f"attachment 'part{n}.txt'" for n in range(40))),
-                *mail(3, *links[:40], to=BOB)))
-    one.finds("not_stored:links", 1)
+                *mail(3, *links[:40], "attachment 'bill.pdf'", to=BOB), *mail(4, *links)))
+    one.finds("not_stored:links", 1, 4)
     one.finds("not_stored:files", 2)
-    check_notes(one, "url:https://many.test/69", "links_cut")
-    check_notes(one, "file:part39.txt", "files_cut")
-    for text in ("url:https://many.test/0", "url:https://many.test/69 to:bob", "file:part0.txt", "file:a.txt to:bob"):
+    check("2 messages have" in check_notes(one, "url:https://many.test/69", "links_cut"), "the count of links_cut")
+    check("1 message has" in check_notes(one, "file:part39.txt", "files_cut"), "the count of files_cut")
+    for text in ("url:https://many.test/0", "url:https://many.test/69 to:bob", "file:part0.txt", "file:a.txt to:bob",
+                 "file:bill.pdf", "not extension:exe"):
         check_notes(one, text)
     one.same("a list", list(notes(one.site.node.call("report.indicators", {"text": "https://many.test/69"}))),
              ["links_cut"])
@@ -146,7 +160,7 @@ def test_rejected_connection(one: Gateway) -> None:
         one.same(text, told(text), ["connections_rejected"])
     one.same("others", told("to:blocked.test") + told("joe@open.test"), [])
     one.feed(at(120, *mail(2, sender="joe@blocked.test")))
-    one.same("mail arrives again", told("joe@blocked.test"), [])
+    one.same("mail arrives again", told("joe@blocked.test") + told("eva@blocked.test to:bob"), [])
 
 
 def test_links_in_files(one: Gateway) -> None:
