@@ -93,6 +93,13 @@ static char narrow(struct slice text)
     return (char)(letter < 0x80 ? letter : 0);
 }
 
+/* A full-width colon between half-width text and a word belongs to the sentence: "https://a.example/b：Yamada". */
+static bool is_at_wide_colon(const struct pass *pass, struct slice next)
+{
+    return begins(pass->rest, "：") && pass->text.size > 0 &&
+           ((const unsigned char *)pass->rest.data)[-1] < 0x80 && begins_among(next, TEXT_LETTERS);
+}
+
 static void fold(struct pass *pass)
 {
     while (pass->rest.size > 0) {
@@ -104,7 +111,8 @@ static void fold(struct pass *pass)
         if (letter == 0xAD || letter == 0x200B || letter == 0x2060) {
             /* These invisible characters only say where a line may break. */
             replace(pass, bytes.size, "");
-        } else if (is_separator(letter) || (letter < ' ' && !is_among(ascii[0], TEXT_BLANKS))) {
+        } else if (is_separator(letter) || is_at_wide_colon(pass, next) ||
+                   (letter < ' ' && !is_among(ascii[0], TEXT_BLANKS))) {
             replace(pass, bytes.size, " ");
         } else if (ascii[0] != '\0') {
             replace(pass, bytes.size, ascii);

@@ -121,6 +121,7 @@ static const struct row {
     {"先はhttp://日本語.jp/aです", "url http://xn--wgv71a119e.jp/a;domain xn--wgv71a119e.jp;"},
     {"https://a.example/2026年1月.pdfを開く",
      "url https://a.example/2026年1月.pdf?;domain a.example;"},
+    {"https://a.example/b：Yamadaさん", "url https://a.example/b;domain a.example;"},
     {"東京abc.jp", "domain xn--abc-dm9di64i.jp?;domain abc.jp?;"},
     {"taro.yamada a[.]zip eve@b.zip c.zip http://c.zip/",
      "domain taro.yamada?;domain a.zip;domain b.zip;domain c.zip;url http://c.zip/;"},
