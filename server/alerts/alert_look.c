@@ -60,12 +60,15 @@ static bool is_web(const struct message_record *message)
     return slice_equal(message->direction, slice_of(RECORD_DIRECTION_WEB));
 }
 
-/* A message that ended with an unknown result may have arrived. */
-static bool may_have_arrived(struct slice disposition)
+/* A message that ended with an unknown result may have arrived. One that muster has released is scanned again first,
+ * and its log will tell. */
+static bool may_have_arrived(const struct message_record *message,
+                             const struct message_outcome *outcome)
 {
-    return message_disposition_is(disposition, MESSAGE_DELIVERED) ||
-           message_disposition_is(disposition, MESSAGE_PARTIAL) ||
-           message_disposition_is(disposition, MESSAGE_FINISHED);
+    return message_disposition_is(outcome->disposition, MESSAGE_DELIVERED) ||
+           message_disposition_is(outcome->disposition, MESSAGE_PARTIAL) ||
+           (message_disposition_is(outcome->disposition, MESSAGE_FINISHED) &&
+            !message_outcome_repeats_action(message, outcome));
 }
 
 /* To how many recipients it went; 1 if it went to all, or if a web request got through. */
@@ -77,11 +80,14 @@ static size_t count_reached(const struct message_record *message)
     const struct message_outcome *outcomes = message->outcomes.items;
     size_t count = 0;
     for (size_t i = 0; i < message->outcomes.count; i++) {
-        count += may_have_arrived(outcomes[i].disposition);
+        count += may_have_arrived(message, &outcomes[i]);
     }
+    const struct message_outcome whole = {.disposition = message->disposition,
+                                          .response = message->response,
+                                          .at_ms = message->last_ms};
     /* A scanner's log does not know what became of the message. */
-    const bool reached_all = message->outcomes.count == 0 && !message->supplement &&
-                             may_have_arrived(message->disposition);
+    const bool reached_all =
+        message->outcomes.count == 0 && !message->supplement && may_have_arrived(message, &whole);
     return reached_all ? 1 : count;
 }
 
@@ -112,7 +118,7 @@ static void add_people(struct alert_finding *finding, const struct message_recor
         return;
     }
     for (size_t i = 0; i < message->outcomes.count; i++) {
-        if (may_have_arrived(outcomes[i].disposition)) {
+        if (may_have_arrived(message, &outcomes[i])) {
             add_person(finding, outcomes[i].recipient);
         }
     }
@@ -427,16 +433,13 @@ static struct status read_held(struct store *store, struct change *change, uint6
     struct status status =
         store_story(store, change->scratch, &query, STORY_REVISIONS_MAX, &revisions);
     const struct record_view *all = revisions.items;
-    for (size_t i = 0; !failed(status) && i < revisions.count; i++) {
+    for (size_t i = 0; !failed(status) && change->before == NULL && i < revisions.count; i++) {
         struct message_record *held = arena_alloc(change->scratch, 1, sizeof *held);
         status =
             codec_decode(&message_record_codec, CODEC_SHORT, all[i].body, change->scratch, held);
         *mid = failed(status) || *mid != 0 ? *mid : message_original(held);
-        /* A release by muster was news already, before the gateway made the copy. */
-        const bool is_before = change->before == NULL
-                                   ? message_disposition_is(held->disposition, MESSAGE_QUARANTINED)
-                                   : message_has_left_by(held, slice_of(MESSAGE_RELEASED));
-        if (!failed(status) && all[i].sequence < view->sequence && is_before &&
+        if (!failed(status) && all[i].sequence < view->sequence &&
+            message_disposition_is(held->disposition, MESSAGE_QUARANTINED) &&
             slice_equal(held->sender, change->after->sender)) {
             change->before = counted(held);
             change->before_sequence = all[i].sequence;

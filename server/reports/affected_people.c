@@ -16,6 +16,7 @@
 #include "protocol/header_address.h"
 #include "protocol/link.h"
 #include "protocol/note_list.h"
+#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "protocol/sender_tag.h"
@@ -426,11 +427,15 @@ static enum affected_list list_of(enum message_disposition disposition)
 }
 
 static void add_recipient(struct gathering *gathering, struct meeting meeting,
-                          enum message_disposition disposition)
+                          const struct message_record *record,
+                          const struct message_outcome *outcome)
 {
+    const enum message_disposition disposition = disposition_of(outcome->disposition);
+    const bool is_released =
+        disposition == MESSAGE_FINISHED && message_outcome_repeats_action(record, outcome);
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal;
-    meeting.list = list_of(disposition);
+    meeting.list = is_released ? AFFECTED_WAITING : list_of(disposition);
     if (record_key_normalise(RECORD_KEY_RECIPIENT, meeting.person, buffer, &normal)) {
         meeting.person = normal;
     }
@@ -447,6 +452,8 @@ static void add_message(struct gathering *gathering, const struct message_story 
     const struct message_outcome *outcomes = record->outcomes.items;
     const struct slice *recipients = record->recipients.items;
     /* A record of release 0.1.0 has one outcome for all. */
+    const struct message_outcome whole = {
+        .disposition = record->disposition, .response = record->response, .at_ms = record->last_ms};
     const size_t count = outcomes != NULL ? record->outcomes.count : record->recipients.count;
     struct meeting meeting = {.sequence = counted->newest.sequence,
                               .at_ms = counted->whole.start_ms,
@@ -456,14 +463,12 @@ static void add_message(struct gathering *gathering, const struct message_story 
     for (size_t i = 0; i < count; i++) {
         meeting.person = outcomes != NULL ? outcomes[i].recipient : recipients[i];
         unnamed += meeting.person.size == 0;
-        add_recipient(
-            gathering, meeting,
-            disposition_of(outcomes != NULL ? outcomes[i].disposition : record->disposition));
+        add_recipient(gathering, meeting, record, outcomes != NULL ? &outcomes[i] : &whole);
     }
     if (unnamed > 0) {
         meeting.person = (struct slice){0};
         meeting.unnamed = unnamed;
-        add_recipient(gathering, meeting, disposition_of(record->disposition));
+        add_recipient(gathering, meeting, record, &whole);
     }
     add_links(gathering, record);
 }
