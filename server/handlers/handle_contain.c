@@ -154,13 +154,18 @@ static struct slice choose_subject(const struct rpc_wave_query *query, const str
     return best;
 }
 
+static bool quotes(struct slice title, struct slice subject)
+{
+    return subject.size > 0 && memmem(title.data, title.size, subject.data, subject.size) != NULL;
+}
+
 /* A client may send the plan's title back, and more mail may have come since. */
-static bool is_subject(struct slice title, const struct rpc_wave *wave)
+static bool quotes_wave(struct slice title, const struct rpc_wave *wave)
 {
     const struct rpc_wave_message *messages = wave->messages.items;
     bool found = false;
     for (size_t i = 0; i < wave->messages.count && !found; i++) {
-        found = slice_equal(messages[i].subject, title);
+        found = quotes(title, messages[i].subject);
     }
     return found;
 }
@@ -174,7 +179,7 @@ static struct slice choose_title(struct call *call, const struct rpc_wave *wave,
     const struct slice title = query->title.size > 0 ? query->title : offered;
     char time[CLOCK_TEXT_SIZE];
     *subject = (struct slice){0};
-    if (!slice_equal(title, offered) && !is_subject(title, wave)) {
+    if (title.size > 0 && !quotes(title, offered) && !quotes_wave(title, wave)) {
         return title;
     }
     if (visits_have_level(call->daemon, STORE_CASE_CAMPAIGN_LEVEL)) {

@@ -236,9 +236,10 @@ enum refusal apply_case_edit(struct apply *apply, const struct case_edit *edit)
         return REFUSAL_CASE_CHANGED;
     }
     struct case_view row = before;
-    if (edit->title.size > 0 && !slice_equal(edit->title, before.subject)) {
+    if (edit->title.size > 0 && before.subject.size > 0) {
+        row.subject = edit->title;
+    } else if (edit->title.size > 0) {
         row.title = edit->title;
-        row.subject = (struct slice){0};
     }
     row.description = edit->description;
     row.tlp = edit->tlp != 0 ? edit->tlp : before.tlp;

@@ -289,13 +289,16 @@ def test_a_second_report_adds_to_the_case(site: Site) -> None:
 
 
 def test_the_subject_stays_in_the_cluster(site: Site) -> None:
-    """Also when a client sends it back as the title."""
+    """Also when a client sends it back within the title, and after any edit."""
     source = source_of(site.send("secret", [Mail(subject="Merger")], []))
-    case = site.triage(source, "--contain", "--title", "Merger", *ACT)["case"]
+    case = site.triage(source, "--contain", "--title", "Fraud: Merger", *ACT)["case"]
     site.cluster.add_credentials()
-    for title, is_sent in ("Merger", False), ("Typed by hand", True):
+    for title in "Fraud: Merger", "Merger (INC-7)", "Merge":
         revision = site.node.call("case.show", {"case": case})["revision"]
         site.node.call("case.edit", {"case": case, "revision": revision, "title": title, "description": "Seen"})
         wait_for("it is saved", lambda: site.node.call("case.show", {"case": case})["cloud"] == "saved", 60)
         check_equal("the list", [one["id"] for one in site.node.call("case.list", {"text": title})["cases"]], [case])
-        check_equal(f"{title} in the cloud", title in json.dumps(site.cluster.cloud.json("/casebooks")), is_sent)
+        check("Merge" not in json.dumps(site.cluster.cloud.json("/casebooks")), f"{title} is not in the cloud")
+    own = site.triage(source, "--contain", "--title", "Typed by hand", *ACT)["case"]
+    wait_for("it is saved", lambda: site.node.call("case.show", {"case": own})["cloud"] == "saved", 60)
+    check("Typed by hand" in json.dumps(site.cluster.cloud.json("/casebooks")), "another title is sent")

@@ -228,11 +228,10 @@ static void tell_withheld(const struct rpc_case *casebook)
         count += items[i].withheld.size > 0;
     }
     if (count > 0) {
-        (void)fprintf(
-            stderr,
-            "`muster export omit` withholds %zu of the observables from the cloud. Title, "
-            "description and notes are sent as written.\n",
-            count);
+        (void)fprintf(stderr,
+                      "`muster export omit` withholds %zu of the observables from the cloud. "
+                      "Description and notes are sent as written.\n",
+                      count);
     }
 }
 

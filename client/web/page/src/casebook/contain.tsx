@@ -95,7 +95,7 @@ function CaseFields({ choice, filing: { isNew, title }, file }: FilingProps) {
           name={t('contain_case_title')}
           value={title}
           onValue={text => file({ title: text })}
-          help={title !== choice.plan.title && has('casebook') && t('contain_title_leaves')}
+          help={!title.includes(choice.plan.title) && has('casebook') && t('contain_title_leaves')}
           maxLength={1024}
           required
         />
