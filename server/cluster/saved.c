@@ -278,7 +278,7 @@ static struct status send_records(struct saved *saved, const struct codec_list *
             .params = buffer_slice(&params),
             .actor = slice_of(actor),
             .origin = slice_of("local"),
-            .role = RPC_ROLE_OPERATOR,
+            .role = RPC_ROLE_ADMIN, /* So that the records keep their `actions`. */
             .node_id = daemon->identity.node_id,
             .deadline_ms = RPC_DEADLINE_DEFAULT_MS,
         };

@@ -131,8 +131,8 @@ struct status handle_records_submit(struct call *call, const struct rpc_submit *
     if (call->answered) {
         return OK;
     }
-    /* No log tells who has acted in muster. Records from an archive do. */
-    for (size_t i = 0; call->caller.role == RPC_ROLE_FEED && i < in->records.count; i++) {
+    /* No log tells who has acted in muster. Records from an archive do, and only an admin can fetch those. */
+    for (size_t i = 0; call->caller.role != RPC_ROLE_ADMIN && i < in->records.count; i++) {
         ((struct message_record *)in->records.items)[i].actions = (struct codec_list){0};
     }
     struct status status =
