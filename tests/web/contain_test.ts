@@ -330,3 +330,22 @@ test('at 1366 px no cell of a case runs into the next', async () => {
     assert.deepEqual(await cells.evaluateAll(all => all.filter(one => one.scrollWidth > one.clientWidth).length), 0);
   });
 });
+
+test('a contained case begins with what was done, and its copy does not take the subject to the cloud', async () => {
+  await stage.visit({ ...HELD, width: 1280 }, async page => {
+    const { world } = stage.mock;
+    const dialog = await openPlan(page);
+    await confirm(page);
+    await dialog.getByText('2 of 3 actions completed.').waitFor();
+    const made = world.cases.find(one => one.id === world.current.get('analyst'));
+    assert.ok(made);
+    made.cloud = 'deleted';
+    made.observables.push(sketch({ type: 'email', value: 'billing@evil.example', by: 'analyst' }));
+    await dialog.getByRole('link', { name: 'Open the case' }).click();
+    await page.getByRole('heading', { name: 'What happened' }).waitFor();
+    assert.match((await page.locator('main h2').allInnerTexts()).join(), /Response actions,What happened/);
+    const copied = page.waitForResponse('**/call/case.new');
+    await page.getByRole('button', { name: 'Copy to a new case' }).click();
+    assert.equal((await copied).request().postDataJSON().title, undefined);
+  });
+});

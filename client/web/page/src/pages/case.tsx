@@ -99,7 +99,7 @@ function whyWaiting(): string {
 }
 
 /* Where the case stands with the cloud. */
-function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
+function Saved({ of, mayHaveWave, put }: { of: Case; mayHaveWave: boolean; put: (value: Case) => void }) {
   const texts: Record<Case['cloud'], string> = {
     '': t('kept_here'),
     waiting: whyWaiting(),
@@ -110,7 +110,8 @@ function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
   };
   const again = async () => {
     const change = await call('case.new', {
-      title: of.title,
+      /* The title of a wave may be its subject, and that of the copy goes to the cloud. */
+      ...(mayHaveWave ? {} : { title: of.title }),
       observables: of.observables.slice(0, 100),
       current: of.current,
     });
@@ -558,40 +559,42 @@ function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
           </Button>
         )}
         <span class="sp" />
-        {mayCall('case.edit') && (
+        <div class="row wrap">
+          {mayCall('case.edit') && (
+            <Menu
+              label={t('tlp')}
+              choices={['white', 'green', 'amber', 'red'].map(tlp => ({
+                name: `TLP:${tlp.toUpperCase()}`,
+                chosen: of.tlp === tlp,
+                act: () => attempt(() => edit({ tlp })),
+              }))}
+            >
+              TLP:{of.tlp.toUpperCase()}
+            </Menu>
+          )}
           <Menu
-            label={t('tlp')}
-            choices={['white', 'green', 'amber', 'red'].map(tlp => ({
-              name: `TLP:${tlp.toUpperCase()}`,
-              chosen: of.tlp === tlp,
-              act: () => attempt(() => edit({ tlp })),
-            }))}
+            label={t('more_of_case')}
+            choices={[
+              { name: t('export_json'), act: () => download(caseFile(of.id, 'json')) },
+              { name: t('export_csv'), act: () => download(caseFile(of.id, 'csv')) },
+              {
+                name: t('copy_link'),
+                act: () => navigator.clipboard.writeText(location.href).then(() => tell({ text: t('copied') })),
+              },
+              ...(mayCall('case.remove')
+                ? [{ name: <span class="danger">{t('delete_menu')}</span>, act: () => setRemoving(true) }]
+                : []),
+            ]}
           >
-            TLP:{of.tlp.toUpperCase()}
+            {t('more')}
           </Menu>
-        )}
-        <Menu
-          label={t('more_of_case')}
-          choices={[
-            { name: t('export_json'), act: () => download(caseFile(of.id, 'json')) },
-            { name: t('export_csv'), act: () => download(caseFile(of.id, 'csv')) },
-            {
-              name: t('copy_link'),
-              act: () => navigator.clipboard.writeText(location.href).then(() => tell({ text: t('copied') })),
-            },
-            ...(mayCall('case.remove')
-              ? [{ name: <span class="danger">{t('delete_menu')}</span>, act: () => setRemoving(true) }]
-              : []),
-          ]}
-        >
-          {t('more')}
-        </Menu>
-        {exists('case.wave') && (
-          <a class="btn" href={address('cases', of.id, { view: 'report' })}>
-            {t('case_report')}
-          </a>
-        )}
-        <Investigate of={of} />
+          {exists('case.wave') && (
+            <a class="btn" href={address('cases', of.id, { view: 'report' })}>
+              {t('case_report')}
+            </a>
+          )}
+          <Investigate of={of} />
+        </div>
       </div>
       <p class="row">
         <Editable
@@ -634,14 +637,14 @@ export function CasePage({ id }: { id: string }) {
   return (
     <>
       <Head of={one} put={reply.put} />
-      <Saved of={one} put={reply.put} />
+      <Saved of={one} mayHaveWave={kept.value ? Boolean(kept.value.wave.at) : exists('case.wave')} put={reply.put} />
       <div class="split gap">
         <div class="grid">
           <CaseProgress key={one.id} id={one.id} />
+          <ActionLog actions={actions} summary={kept.value?.summary} />
           {kept.value?.wave.at && <KeptWave of={kept.value.wave} />}
           <Observables of={one} actions={actions} put={reply.put} />
           {showsPeople() && one.observables.length > 0 && <People of={one} />}
-          <ActionLog actions={actions} summary={kept.value?.summary} />
           {mayCall('case.add') && <AddFromText to={one} again={reply.again} />}
         </div>
         <div class="grid">
