@@ -3,7 +3,9 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import csv
+import itertools
 import os
+import pwd
 import re
 import time
 
@@ -14,6 +16,8 @@ from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
 from testenv.log_lines import DELIVERED, HELD, SENDER, START_S, lines, stamp
+from testenv.releases import release_build
+from testenv.rpc import RpcClient
 from testenv.stored import alerts
 from testenv.wait import contains, wait_for
 
@@ -177,10 +181,96 @@ def test_a_release_and_its_copy_are_one_alert(world: World) -> None:
     Feed(node).mail("MX", mail(1, "ann", "ISQ: Quarantined MID 1"), at_s)
     assert [(one["count"], one.get("reached", False)) for one in alerts(cluster)] == [(1, False)]
     node.muster("quarantine", "release", "spam", "mx", "1", *ACT)
-    assert [(one["count"], one.get("reached", False)) for one in alerts(cluster)] == [(1, True)]
+    assert [(one["count"], one.get("reached", False)) for one in alerts(cluster)] == [(1, False)]
     Feed(node).mail("MX", "ISQ: Reinjected MID 1 as MID 2\nMID 2 ICID 0 RID 0 To: <ann@corp.example>\n"
                     + (DELIVERED + FINISH).format(mid=2), time.time())
     assert [(one["count"], one.get("reached", False)) for one in alerts(cluster)] == [(1, True)]
+
+
+@pytest.mark.parametrize("people", [1, 300])
+def test_released_malware_alerts_once_it_is_delivered(world: World, people: int) -> None:
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node = cluster.leader()
+    at_s = int(time.time()) - 600
+    others = "".join(f"MID 1 ICID 1 RID {rid} To: <u{rid}@corp.example>\n" for rid in range(1, people))
+    viral = "MID {mid} antivirus positive 'Troj/Pay-A'\n" + HELD
+    add_gateway(world, node).state(
+        quarantined=[{**one, "received": at_s} for one in (row(1, 1, "ann"), row(2, 2, "ben"))])
+    Feed(node).mail("MX", mail(1, "ann", others + viral) + mail(2, "ben", viral), at_s)
+
+    def affected() -> dict[str, int]:
+        lists = node.call("report.affected", {"search": {"key": "sender", "value": SENDER}})["lists"]
+        return {one["list"]: one["people"] for one in lists if one.get("people")}
+
+    for number in "12":
+        node.muster("quarantine", "release", "Policy", "mx", number, *ACT)
+    assert (alerts(cluster), affected()) == ([], {"waiting": people + 1})
+    Feed(node).mail("MX", RELEASE.format(mid=1), time.time())
+    assert (alerts(cluster), affected()) == ([], {"waiting": people + 1})
+    Feed(node).mail("MX", ("Message aborted MID 1 Dropped by antivirus" + FINISH).format(mid=1), time.time())
+    assert alerts(cluster) == []
+    Feed(node).mail("MX", (RELEASE + DELIVERED + FINISH).format(mid=2), time.time())
+    assert [(one["count"], one["people"]) for one in alerts(cluster)] == [(1, ["ben@corp.example"])]
+    assert affected() == {"stopped": people, "received": 1}
+
+
+def test_before_and_during_an_upgrade(world: World) -> None:
+    current, world.build = world.build, release_build("0.4.0")
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node = cluster.leader()
+    wait_for("the cluster has its level", lambda: node.status()["level"] == 4, 30, PASSING)
+    gateway = Appliance(world, "mx", "MX")
+    gateway.add_rest(node)
+    mails = mail(1, "ann") + mail(2, "ben", "ISQ: Quarantined MID 2") + mail(3, "cat") + mail(4, "dan")
+    Feed(node).mail("MX", mail(4, "old"), START_S - 20 * 86400)
+    for serial in "MX", "OTHER":
+        Feed(node).mail(serial, mails)
+    gateway.state(quarantined=[row(101, 1, "ann"), row(2, 0, "ben", ""), row(103, 3, "cat"), row(104, 4, "dan")])
+    for quarantine, number in ("Policy", "101"), ("spam", "2"), ("Policy", "104"):
+        node.muster("quarantine", "delete", quarantine, "mx", number, *ACT)
+
+    def restart(hold_level: int) -> None:
+        node.stop()
+        node.binary = world.program("musterd")
+        node.settings["hold_level"] = hold_level
+        node.start()
+        cluster.leader()
+
+    world.build = current
+    contain = ("case", "contain", f"sender:{SENDER}", *ACT)
+    contains(node.muster(*contain, expect=3), "once all members are upgraded")
+    restart(1)
+    contains(node.muster(*contain, expect=3), "upgrade")
+    assert (node.call("case.list").get("cases", []), len(gateway.state()["deleted"])) == ([], 3)
+    node.muster("quarantine", "release", "Policy", "mx", "103", *ACT)
+    restart(0)
+    wait_for("the messages know", lambda: ("dropped", "deleted", ACTOR) in told(node, "ann"), 60, PASSING)
+    assert (found(node, "appliance:MX result:deleted"), found(node, "result:released")) == ([1, 2], [3])
+    assert held(node) == {"Policy": 5, "Spam": 1}, "the other gateway's mail stays, and both messages with MID 4"
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can connect as the feed's user")
+def test_a_feed_tells_of_no_action(world: World) -> None:
+    """Neither at the leader nor through another member. An admin does, to bring records back from an archive."""
+    cluster = Cluster(world, 2, feed_user="nobody")
+    cluster.form()
+    os.chmod(world.directory, 0o711)
+    for mid, (node, user) in enumerate(itertools.product(cluster.nodes, ("nobody", "root")), 1):
+        os.chmod(node.directory, 0o711)
+        os.seteuid(pwd.getpwnam(user).pw_uid)
+        try:
+            client = RpcClient(node.socket)
+        finally:
+            os.seteuid(0)
+        with client:
+            client.call("records.submit", {"records": [{
+                "serial": "MX", "mid": mid, "revision": 1, "start_ms": START_S * 1000, "last_ms": START_S * 1000,
+                "sender": SENDER, "disposition": "quarantined",
+                "actions": [{"at_ms": START_S * 1000, "action": "deleted", "quarantine": "Policy", "by": "carla"}]}]})
+    records = [one["record"] for one in cluster.call("records.search", {"key": "sender", "value": SENDER})["records"]]
+    assert {one["mid"]: len(one.get("actions", [])) for one in records} == {1: 0, 2: 1, 3: 0, 4: 1}
 
 
 def test_a_late_log_under_a_new_leader(world: World) -> None:
