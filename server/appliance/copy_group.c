@@ -34,6 +34,12 @@ struct copy {
     struct quarantine_query query;
     /* A request whose answer nobody has may have named it. */
     bool is_in_doubt;
+    /* An answer gave reason to think that the request did not remove it. */
+    bool is_disputed;
+    /* When it leaves by itself; 0 if the quarantine does not tell. */
+    uint64_t exit_ms;
+    /* The spam quarantine may show it, and count it, once for each recipient. */
+    size_t row_count;
     struct status outcome;
     struct status remark;
 };
@@ -47,7 +53,7 @@ struct copy_group {
     /* Monotonic. */
     uint64_t patient_until_ms;
     uint64_t due_ms;
-    /* While confirming: what was wrong with the answer, and how many messages it counted. */
+    /* What was wrong with the answer, and how many messages it counted. */
     struct status answer;
     uint64_t counted;
     struct copy *copies[COPIES_MAX];
@@ -62,6 +68,8 @@ bool copy_group_add(struct copy_group *group, const struct action_view *action)
         return false;
     }
     struct arena *arena = &group->arena;
+    const struct remedy_outcome *stored = action->outcomes.items;
+    const struct coded *mark = &stored->error_coded;
     struct copy *copy = group->copies[group->count++] = arena_alloc(arena, 1, sizeof *copy);
     *copy = (struct copy){.number = action->number,
                           .id = action->mid,
@@ -72,7 +80,10 @@ bool copy_group_add(struct copy_group *group, const struct action_view *action)
                                     .to_ms = action->search.to_ms,
                                     .sender = arena_copy(arena, action->search.sender),
                                     .recipient = arena_copy(arena, action->search.recipient)},
-                          .is_in_doubt = action->may_be_sent};
+                          .is_in_doubt = action->may_be_sent,
+                          .is_disputed = coded_is(mark, CODE_REMEDY_COPY_UNCONFIRMED),
+                          .exit_ms = coded_value_get(mark, "exit").at_ms,
+                          .row_count = 1};
     return true;
 }
 
@@ -83,6 +94,7 @@ struct copy_group *copy_group_create(const struct action_view *first)
     group->generation = first->generation;
     group->quarantine = arena_copy(&group->arena, first->quarantine);
     group->patient_until_ms = clock_monotonic_ms() + PATIENCE_MS;
+    group->answer = reason_of(CODED_REMEDY_COPY_UNCONFIRMED());
     (void)copy_group_add(group, first);
     return group;
 }
@@ -100,6 +112,15 @@ static size_t count_at(const struct copy_group *group, enum copy_stage stage)
     size_t count = 0;
     for (size_t i = 0; i < group->count; i++) {
         count += group->copies[i]->stage == stage;
+    }
+    return count;
+}
+
+static size_t count_rows_at(const struct copy_group *group, enum copy_stage stage)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < group->count; i++) {
+        count += group->copies[i]->stage == stage ? group->copies[i]->row_count : 0;
     }
     return count;
 }
@@ -148,6 +169,17 @@ static bool is_meant(const struct copy_group *group, const struct copy *copy,
             slice_equal(remedy_sender(row->sender, room), copy->sender));
 }
 
+static void note_held(struct copy *copy, const struct sweep *sweep,
+                      const struct quarantine_row *row)
+{
+    copy->stage = COPY_HELD;
+    copy->exit_ms = row->exit_ms;
+    copy->row_count = 0;
+    for (size_t i = 0; i < sweep->count; i++) {
+        copy->row_count += sweep->rows[i]->row.mid == copy->id;
+    }
+}
+
 /* What one visit has no time for stays unseen, for the next. It fails only if it learns nothing. */
 static struct status look(struct copy_group *group, struct visit *visit)
 {
@@ -166,7 +198,7 @@ static struct status look(struct copy_group *group, struct visit *visit)
     sweep_find(&sweep, wants, count);
     for (size_t i = 0; i < count; i++) {
         if (wants[i].found != NULL && is_meant(group, wanted[i], &wants[i].found->row)) {
-            wanted[i]->stage = COPY_HELD;
+            note_held(wanted[i], &sweep, &wants[i].found->row);
         } else if (wants[i].found != NULL) {
             decide(wanted[i], reason_of(CODED_REMEDY_COPY_DIFFERS()));
         } else if (wants[i].is_covered) {
@@ -189,17 +221,31 @@ static bool awaits_request(const struct copy_group *group)
     return false;
 }
 
-static void decide_gone(const struct copy_group *group, struct copy *copy, size_t gone_count)
+static void decide_gone(const struct copy_group *group, struct copy *copy, bool are_all_counted)
 {
-    if (gone_count == group->counted) {
+    if (are_all_counted) {
         decide(copy, OK);
-    } else if (copy->is_in_doubt) {
+    } else if (!copy->is_in_doubt && group->counted == 0) {
+        decide(copy, reason_of(CODED_REMEDY_COPY_GONE()));
+    } else if (copy->is_disputed) {
+        decide(copy, fail_as(STATUS_UNKNOWN, CODED_REMEDY_COPY_UNCLAIMED(&group->answer)));
+    } else if (copy->exit_ms != 0 && copy->exit_ms <= clock_now_ms()) {
+        decide(copy, fail_as(STATUS_UNKNOWN,
+                             CODED_REMEDY_COPY_UNCLAIMED(CODED_REMEDY_COPY_EXIT(copy->exit_ms))));
+    } else {
         copy->remark = reason_of(CODED_REMEDY_COPY_SEEN_GONE());
         decide(copy, OK);
-    } else if (group->counted == 0) {
-        decide(copy, reason_of(CODED_REMEDY_COPY_GONE()));
-    } else {
-        decide(copy, fail_as(STATUS_UNKNOWN, CODED_REMEDY_COPY_UNCLAIMED(&group->answer)));
+    }
+}
+
+/* One that stays undecided is sent. */
+static void decide_held(const struct copy_group *group, struct copy *copy)
+{
+    const bool is_sent = group->step == GROUP_CONFIRMING;
+    if (copy->is_in_doubt && (is_sent || group->remedy == REMEDY_RELEASE)) {
+        decide(copy, fail_as(STATUS_UNKNOWN, CODED_REMEDY_COPY_PENDING(&group->answer)));
+    } else if (is_sent) {
+        decide(copy, reason_of(CODED_REMEDY_COPY_STAYS(&group->answer)));
     }
 }
 
@@ -211,13 +257,14 @@ static void conclude(struct copy_group *group)
         group->due_ms = clock_monotonic_ms() + PAUSE_MS;
         return;
     }
-    const size_t gone_count = count_at(group, COPY_GONE);
+    const bool are_all_counted = group->counted == count_at(group, COPY_GONE) ||
+                                 group->counted >= count_rows_at(group, COPY_GONE);
     for (size_t i = 0; i < group->count; i++) {
         struct copy *copy = group->copies[i];
         if (copy->stage == COPY_GONE) {
-            decide_gone(group, copy, gone_count);
-        } else if (copy->stage == COPY_HELD && group->step == GROUP_CONFIRMING) {
-            decide(copy, reason_of(CODED_REMEDY_COPY_STAYS(&group->answer)));
+            decide_gone(group, copy, are_all_counted);
+        } else if (copy->stage == COPY_HELD) {
+            decide_held(group, copy);
         }
     }
     group->step = GROUP_SENDING;
@@ -240,12 +287,16 @@ static struct status send_request(struct copy_group *group, struct visit *visit)
     if (failed(status) && status.code != STATUS_UNKNOWN) {
         return status;
     }
-    if (!failed(status) && group->counted == count) {
+    if (!failed(status) && group->counted == count_rows_at(group, COPY_HELD)) {
         move_all(group, COPY_HELD, COPY_DECIDED);
         return OK;
     }
     for (size_t i = 0; i < group->count; i++) {
-        group->copies[i]->is_in_doubt |= failed(status);
+        struct copy *copy = group->copies[i];
+        /* A short count says nothing against the request of an earlier leader. */
+        copy->is_disputed |=
+            failed(status) ? !failed_as(status, CODE_REST_ANSWER_LOST) : !copy->is_in_doubt;
+        copy->is_in_doubt |= failed(status);
     }
     move_all(group, COPY_HELD, COPY_UNSEEN);
     group->answer =
@@ -269,6 +320,16 @@ struct status copy_group_visit(struct copy_group *group, struct visit *visit)
 
 /* ---- In the state ---- */
 
+/* What the next leader must know if it finds the copy gone. */
+static struct coded mark_of(const struct copy *copy, struct arena *arena)
+{
+    if (copy->is_disputed) {
+        return coded_make(arena, CODED_REMEDY_COPY_UNCONFIRMED());
+    }
+    return copy->exit_ms != 0 ? coded_make(arena, CODED_REMEDY_COPY_EXIT(copy->exit_ms))
+                              : (struct coded){0};
+}
+
 struct codec_list copy_group_changes(const struct copy_group *group, struct slice appliance,
                                      struct arena *arena)
 {
@@ -279,9 +340,11 @@ struct codec_list copy_group_changes(const struct copy_group *group, struct slic
         if (copy->stage == COPY_DECIDED) {
             items[count++] = (struct remedy_settle){
                 copy->number, remedy_outcome_of(arena, appliance, &copy->outcome, &copy->remark)};
-        } else if (copy->stage == COPY_HELD && group->step == GROUP_SENDING) {
-            items[count++] = (struct remedy_settle){
-                copy->number, {.appliance = appliance, .state = ACTION_ASKED}};
+        } else if (copy->stage < COPY_DECIDED &&
+                   (group->step == GROUP_SENDING || copy->is_disputed)) {
+            const struct coded mark = mark_of(copy, arena);
+            items[count++] =
+                (struct remedy_settle){copy->number, {appliance, ACTION_ASKED, mark.text, mark}};
         }
     }
     return (struct codec_list){items, count};

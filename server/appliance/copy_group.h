@@ -6,9 +6,9 @@
  * Each step is one or more visits, and what a visit found is in the state before the next begins. Looking makes sure
  * that each number still names the message that the client meant. Those that do are marked `may_be_sent`, and then sent.
  *
- * A new leader begins with looking, too. A marked copy that has left was handled by the leader before, and is done.
- * One that is still held is watched for a while, as a request may be under way, and only then sent. Should that
- * request arrive even later, it finds no message under the number.
+ * A new leader begins with looking, too. A marked copy that has left is done, with a remark; but it is unknown if its
+ * mark tells of an error answer, or of a scheduled exit that has passed. One that is still held is watched for a while,
+ * as a request may be under way. Then a deletion is sent again, and a release is unknown: twice might deliver twice.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -379,7 +379,7 @@ struct status quarantine_act(struct visit *visit, enum quarantine_action action,
 {
     uint64_t count = 0;
     const struct status status = quarantine_act_all(visit, action, quarantine, &mid, 1, &count);
-    if (failed(status) || count == 1) {
+    if (failed(status) || count == 1 || (count > 1 && quarantine.size == 0)) {
         return status;
     }
     return count == 0 ? fail_as(STATUS_NOT_FOUND, CODED_QUARANTINE_LACKS_MESSAGE())

@@ -161,7 +161,7 @@ MUST_USE struct status quarantine_search(struct visit *visit, const struct quara
 enum quarantine_action { QUARANTINE_RELEASE, QUARANTINE_DELETE };
 
 /* `quarantine` is that of the query, `mid` that of a row. OK only if the appliance counts exactly one
- * message; STATUS_NOT_FOUND if it counts none. */
+ * message, or spam once for each recipient; STATUS_NOT_FOUND if it counts none. */
 MUST_USE struct status quarantine_act(struct visit *visit, enum quarantine_action action,
                                       struct slice quarantine, uint64_t mid);
 

@@ -23,6 +23,7 @@ struct change {
     bool is_wanted;
     /* Of the last read. */
     bool is_machine_unknown;
+    bool has_term;
 };
 
 static struct dictionary_place place_of(const struct change *change)
@@ -83,6 +84,7 @@ static struct status look(struct change *change, const char **pending)
     }
     if (!failed(status)) {
         *pending = find_pending(change, &found);
+        change->has_term = find_pending(&(struct change){.term = change->term}, &found) != NULL;
     }
     arena_release(&arena);
     return status;
@@ -133,7 +135,8 @@ static struct status check_machine(struct change change, struct status *doubt)
 
 static struct change change_of(struct visit *visit, const struct term *term, bool is_wanted)
 {
-    return (struct change){visit, term->dictionary, DICTIONARY_OF_CLUSTER, term, is_wanted, false};
+    return (struct change){visit, term->dictionary, DICTIONARY_OF_CLUSTER, term, is_wanted, false,
+                           false};
 }
 
 static struct status advise(struct status status)
@@ -158,11 +161,14 @@ bool listing_has(struct visit *visit, const struct term *term)
 }
 
 struct status listing_change(struct visit *visit, const struct term *term, bool is_wanted,
-                             struct status *doubt)
+                             enum listing_before *before, struct status *doubt)
 {
     struct change change = change_of(visit, term, is_wanted);
     const char *pending = NULL;
     struct status status = advise(look(&change, &pending));
+    if (!failed(status)) {
+        *before = change.has_term ? LISTING_PRESENT : LISTING_ABSENT;
+    }
     for (int left = is_wanted ? 1 : DELETES_MAX; !failed(status) && pending != NULL && left > 0;
          left--) {
         status = change_once(&change, &pending);

@@ -14,11 +14,14 @@
 #include "term.h"
 #include "visit.h"
 
+/* Whether the dictionary had the term, in any of its forms, before the change. */
+enum listing_before { LISTING_UNREAD, LISTING_ABSENT, LISTING_PRESENT };
+
 /* For the `run` of a visit. OK: a read has shown the result. STATUS_UNKNOWN: a change was sent, and
  * no read followed. Otherwise the gateway is not as it should be, and the message says why.
  * `*doubt` is set only if it is done, but a dictionary of the machine could not be looked for. */
 MUST_USE struct status listing_change(struct visit *visit, const struct term *term, bool is_wanted,
-                                      struct status *doubt);
+                                      enum listing_before *before, struct status *doubt);
 
 /* False also if the dictionary cannot be read. */
 bool listing_has(struct visit *visit, const struct term *term);

@@ -36,6 +36,13 @@
 /* Actions that one step reads. It never stops within a batch, whose copies are grouped. */
 #define FOLLOW_MAX 100
 
+/* How often a job of a batch repeats a read that went wrong, and after how long. */
+#define REREADS_MAX 2
+#define REREAD_PAUSE_MS 1000U
+
+#define EXPIRY_PAUSE_MS UINT64_C(60000)
+#define EXPIRY_DOUBLINGS_MAX 6
+
 enum job_phase { JOB_WAITING, JOB_VISITING, JOB_DECIDED, JOB_SETTLING, JOB_OVER };
 
 struct remedy_job {
@@ -52,6 +59,13 @@ struct remedy_job {
     struct copy_group *copies;
     /* It unlists a block that has expired. */
     bool is_expiry;
+    /* It lists a block that is to expire. */
+    bool has_expiry;
+    enum listing_before before;
+    /* The same action has added the term at a gateway that shares the configuration. */
+    bool is_added_by_peer;
+    unsigned rereads;
+    uint64_t due_ms; /* Monotonic. */
     /* Empty unless it is a listing at a clustered gateway. */
     char cluster[STORE_NAME_SIZE_MAX + 1];
     /* Of such a listing: its first visit is still to come, or under way. */
@@ -101,7 +115,8 @@ static struct status change_listing(struct remedy_job *job)
     if (job->is_checking) {
         return listing_check(&job->visit, &job->term, is_wanted);
     }
-    const struct status status = listing_change(&job->visit, &job->term, is_wanted, &job->warning);
+    const struct status status =
+        listing_change(&job->visit, &job->term, is_wanted, &job->before, &job->warning);
     if (!failed(status) && job->twin.dictionary != NULL && listing_has(&job->visit, &job->twin)) {
         const char *name = job->twin.dictionary->name;
         job->warning =
@@ -187,9 +202,40 @@ static void fail_rest_of_batch(const struct remedy_job *job)
     }
 }
 
+/* STATUS_IO tells a read from a change, which would be STATUS_UNKNOWN. */
+static bool should_reread(const struct remedy_job *job)
+{
+    return job->batch != 0 && job->rereads < REREADS_MAX && job->outcome.code == STATUS_IO &&
+           (failed_as(job->outcome, CODE_REST_ANSWER_LOST) ||
+            failed_as(job->outcome, CODE_REST_STATUS));
+}
+
+static void note_for_expiries(const struct remedy_job *job)
+{
+    struct remedies *remedies = job->daemon->remedies;
+    if (job->is_expiry && failed(job->outcome)) {
+        remedies->expiries_resume_ms =
+            clock_monotonic_ms() + (EXPIRY_PAUSE_MS << remedies->expiry_failures);
+    }
+    if (job->before != LISTING_ABSENT || job->cluster[0] == '\0') {
+        return;
+    }
+    for (struct remedy_job *other = remedies->jobs; other != NULL; other = other->next) {
+        other->is_added_by_peer |=
+            other->number == job->number && strcmp(other->cluster, job->cluster) == 0;
+    }
+}
+
 static void on_visited(struct visit *visit)
 {
     struct remedy_job *job = (struct remedy_job *)visit;
+    if (visit->has_run && should_reread(job)) {
+        job->rereads++;
+        job->due_ms = clock_monotonic_ms() + REREAD_PAUSE_MS;
+        wait_again(job);
+        return;
+    }
+    job->rereads = 0;
     /* Nothing was sent for want of a majority. This leader tries again, or the next one does. */
     if (visit->has_run && failed_as(job->outcome, CODE_LEADER_STEPPED_DOWN)) {
         wait_again(job);
@@ -197,6 +243,7 @@ static void on_visited(struct visit *visit)
         return;
     }
     decide(job, visit->has_run ? job->outcome : reason_as(STATUS_UNREACHABLE, visit->status));
+    note_for_expiries(job);
     if (job->batch != 0 && !job->is_void &&
         (job->outcome.code == STATUS_UNREACHABLE ||
          failed_as(job->outcome, CODE_REST_ANSWER_LOST))) {
@@ -223,7 +270,8 @@ static bool waits_in_cluster(const struct remedy_job *job, const struct remedy_j
 
 static bool has_turn(const struct remedies *remedies, const struct remedy_job *job)
 {
-    if (job->copies != NULL && !copy_group_is_due(job->copies)) {
+    if (clock_monotonic_ms() < job->due_ms ||
+        (job->copies != NULL && !copy_group_is_due(job->copies))) {
         return false;
     }
     bool is_earlier = true;
@@ -256,15 +304,46 @@ static void on_settled(void *argument, struct status status, struct apply_outcom
     }
 }
 
+/* A containment gives no expiry to a term that was listed without one. */
+static bool stays_permanent(const struct remedy_job *job, struct arena *arena)
+{
+    struct store *store = job->daemon->store;
+    struct action_view action;
+    struct block_expiry expiry;
+    return job->batch != 0 && job->before == LISTING_PRESENT && !job->is_added_by_peer &&
+           (failed(store_action(store, arena, job->number, &action)) ||
+            failed(store_block_expiry(store, arena, action.term_id, &expiry)));
+}
+
+/* The outcome of a listing with an expiry, after the mark that store/block_expiry.h describes. */
+static struct codec_list listing_changes(const struct remedy_job *job, struct arena *arena)
+{
+    const struct slice name = slice_of(job->visit.name);
+    const struct status remark =
+        stays_permanent(job, arena) ? reason_of(CODED_BLOCK_PERMANENT()) : OK;
+    struct remedy_settle *items = arena_alloc(arena, 2, sizeof *items);
+    size_t count = 0;
+    if (failed(remark) || job->before == LISTING_ABSENT) {
+        const struct coded mark = reason_show(arena, &remark);
+        items[count++] = (struct remedy_settle){job->number, {name, ACTION_ASKED, mark.text, mark}};
+    }
+    items[count++] = (struct remedy_settle){
+        job->number, remedy_outcome_of(arena, name, &job->outcome,
+                                       failed(job->warning) ? &job->warning : &remark)};
+    return (struct codec_list){items, count};
+}
+
 static void settle(struct remedy_job *job)
 {
     struct arena arena = {0};
     const struct slice name = slice_of(job->visit.name);
-    struct command command = {.type = job->copies != NULL ? COMMAND_REMEDIES_SETTLE
-                                                          : COMMAND_REMEDY_SETTLE};
+    struct command command = {.type = COMMAND_REMEDIES_SETTLE};
     if (job->copies != NULL) {
         command.body.remedies_settle.items = copy_group_changes(job->copies, name, &arena);
+    } else if (job->has_expiry) {
+        command.body.remedies_settle.items = listing_changes(job, &arena);
     } else {
+        command.type = COMMAND_REMEDY_SETTLE;
         command.body.remedy_settle = (struct remedy_settle){
             job->number, remedy_outcome_of(&arena, name, &job->outcome, &job->warning)};
     }
@@ -302,6 +381,8 @@ static void describe_job(struct remedy_job *job, const struct action_view *actio
     job->mid = action->mid;
     job->batch = action->batch;
     job->is_expiry = job->kind == REMEDY_UNLIST && action->expires_ms != 0;
+    job->has_expiry = job->kind == REMEDY_LIST && action->expires_ms != 0;
+    job->is_added_by_peer = action->may_be_sent && job->cluster[0] != '\0';
     job->generation = action->generation;
     (void)slice_to_text(action->quarantine, job->quarantine, sizeof job->quarantine);
     if (is_inherited && action->at_ms <= remedies->restored_ms) {
@@ -452,9 +533,10 @@ static void propose_unlisting(struct daemon *daemon, struct arena *arena,
 
 static void expire_next(struct daemon *daemon)
 {
-    const struct remedies *remedies = daemon->remedies;
+    struct remedies *remedies = daemon->remedies;
     if (remedies->term == 0 || remedies->jobs != NULL || remedies->is_expiring ||
-        remedies->followed < remedies->inherited || daemon->disk.refuses) {
+        remedies->followed < remedies->inherited || daemon->disk.refuses ||
+        clock_monotonic_ms() < remedies->expiries_resume_ms) {
         return;
     }
     struct arena arena = {0};
@@ -463,6 +545,12 @@ static void expire_next(struct daemon *daemon)
     if (!failed(store_block_expiry_next(daemon->store, &arena, &expiry)) &&
         expiry.due_ms <= clock_now_ms() && !store_is_paused(daemon->store) &&
         !failed(store_entries(daemon->store, &arena, &entries))) {
+        if (remedies->expiries_resume_ms == 0) {
+            remedies->expiry_failures = 0;
+        } else if (remedies->expiry_failures < EXPIRY_DOUBLINGS_MAX) {
+            remedies->expiry_failures++;
+        }
+        remedies->expiries_resume_ms = 0;
         propose_unlisting(daemon, &arena, &expiry, &entries);
     }
     arena_release(&arena);

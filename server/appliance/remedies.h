@@ -9,7 +9,8 @@
  * The copies of a batch share jobs, and are finished by any leader (copy_group.h). What was waiting in
  * restored data becomes unknown: it may have been done, and even undone, since.
  *
- * While it has no jobs, the leader asks for the unlisting of the next block that has expired.
+ * While it has no jobs, the leader asks for the unlisting of the next block that has expired. After a
+ * failure all expiries pause, so that they do not fill the list of actions.
  *
  * Jobs at one gateway run in the order of the actions. Gateways that share their configuration change
  * it one at a time, so that a term is added once. Each first reads the dictionary, and takes its turn
@@ -56,6 +57,9 @@ struct remedies {
     bool is_stopping;
     /* The unlisting of an expired block is proposed. */
     bool is_expiring;
+    /* If the last such unlisting failed: when the next may begin (monotonic), else 0. And how many failed before it. */
+    uint64_t expiries_resume_ms;
+    unsigned expiry_failures;
 };
 
 /* Regularly, and when a remedy was stored. */

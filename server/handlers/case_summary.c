@@ -7,11 +7,13 @@
 
 #include "action_request.h"
 #include "catalogue/message_actions.h"
+#include "catalogue/remedies.h"
 
 /* In the order in which they are shown. */
 enum line {
     LINE_DELETED,
     LINE_RELEASED,
+    LINE_INFERRED, /* Counted in one of the two above, too. */
     LINE_BLOCKED,
     LINE_UNBLOCKED,
     LINE_CLOUD,
@@ -31,7 +33,7 @@ static enum line line_of(const struct rpc_pivot_answer *action)
         return slice_equal(action->state, slice_of("asked")) ? LINE_WAITING : LINE_FAILED;
     }
     for (enum line line = 0; action->outcomes.count > 0 && line < LINE_CLOUD; line++) {
-        if (slice_equal(action->action, slice_of(remedies[line]))) {
+        if (remedies[line] != NULL && slice_equal(action->action, slice_of(remedies[line]))) {
             return line;
         }
     }
@@ -68,10 +70,12 @@ struct codec_list case_summary(struct codec_list actions, struct arena *arena)
     uint64_t counts[LINE_COUNT] = {0};
     for (size_t i = 0; i < actions.count; i++) {
         counts[line_of(&all[i])] += !is_superseded(all, i);
+        counts[LINE_INFERRED] += coded_is(&all[i].error_coded, CODE_REMEDY_COPY_SEEN_GONE);
     }
     const struct coded_draft *const drafts[LINE_COUNT] = {
         [LINE_DELETED] = CODED_SUMMARY_DELETED(counts[LINE_DELETED]),
         [LINE_RELEASED] = CODED_SUMMARY_RELEASED(counts[LINE_RELEASED]),
+        [LINE_INFERRED] = CODED_SUMMARY_INFERRED(counts[LINE_INFERRED]),
         [LINE_BLOCKED] = CODED_SUMMARY_BLOCKED(counts[LINE_BLOCKED]),
         [LINE_UNBLOCKED] = CODED_SUMMARY_UNBLOCKED(counts[LINE_UNBLOCKED]),
         [LINE_CLOUD] = CODED_SUMMARY_CLOUD(counts[LINE_CLOUD]),

@@ -7,6 +7,7 @@
 
 #include "apply.h"
 #include "audit.h"
+#include "catalogue/remedies.h"
 #include "rows/action_row.h"
 #include "rows/block_expiry_row.h"
 #include "rows/case_row.h"
@@ -133,24 +134,49 @@ static uint64_t retry_pause_ms(uint64_t overdue_ms)
     return overdue_ms < RETRY_MS_MAX ? overdue_ms : RETRY_MS_MAX;
 }
 
-/* When it is asked for, because a listing that fails at one gateway stays at the others. */
-static void schedule_expiry(struct apply *apply, const struct remedy_ask *remedy, uint64_t number)
+/* A listing prolongs a block as soon as it is asked for, so that no removal gets in behind it. */
+static void postpone_expiry(struct apply *apply, const struct remedy_ask *remedy, uint64_t number)
 {
     const uint64_t now_ms = apply->stamp->at_ms;
-    struct block_expiry expiry = {.term_id = remedy->term_id,
-                                  .type = remedy->ask.type,
-                                  .value = remedy->ask.value,
-                                  .expires_ms = remedy->expires_ms,
-                                  .listing = number,
-                                  .due_ms = remedy->expires_ms};
+    struct block_expiry expiry;
+    if (!block_expiry_row_get(apply->txn, remedy->term_id, &expiry)) {
+        return;
+    }
     if (remedy->remedy == REMEDY_LIST && remedy->expires_ms == 0) {
         block_expiry_row_delete(apply->txn, remedy->term_id);
-    } else if (remedy->remedy == REMEDY_LIST) {
+    } else if (remedy->remedy == REMEDY_LIST && remedy->expires_ms > expiry.expires_ms) {
+        expiry.expires_ms = expiry.due_ms = remedy->expires_ms;
+        expiry.listing = number;
+        expiry.failure = (struct remedy_outcome){0};
         block_expiry_row_put(apply->txn, &expiry);
-    } else if (remedy->expires_ms != 0 &&
-               block_expiry_row_get(apply->txn, remedy->term_id, &expiry)) {
+    } else if (remedy->remedy == REMEDY_UNLIST && remedy->expires_ms != 0) {
         expiry.due_ms = now_ms + retry_pause_ms(now_ms - expiry.expires_ms);
         block_expiry_row_put(apply->txn, &expiry);
+    }
+}
+
+/* A listing that fails at one gateway stays at the others, and expires there. */
+static void schedule_expiry(struct txn *txn, const struct action_view *row)
+{
+    const struct remedy_outcome *all = row->outcomes.items;
+    struct block_expiry known;
+    if (row->remedy != REMEDY_LIST || row->state == ACTION_ASKED ||
+        (block_expiry_row_get(txn, row->term_id, &known) && known.listing > row->number)) {
+        return;
+    }
+    bool is_listed = row->may_be_sent;
+    for (size_t i = 0; i < row->outcomes.count; i++) {
+        is_listed |= all[i].state == ACTION_DONE;
+    }
+    if (row->expires_ms == 0) {
+        block_expiry_row_delete(txn, row->term_id);
+    } else if (is_listed) {
+        block_expiry_row_put(txn, &(struct block_expiry){.term_id = row->term_id,
+                                                         .type = row->type,
+                                                         .value = row->value,
+                                                         .expires_ms = row->expires_ms,
+                                                         .listing = row->number,
+                                                         .due_ms = row->expires_ms});
     }
 }
 
@@ -259,7 +285,7 @@ static void add_remedy(struct apply *apply, const struct remedy_ask *remedy, uin
                                     .term_id = remedy->term_id,
                                     .expires_ms = remedy->expires_ms,
                                     .batch = batch});
-    schedule_expiry(apply, remedy, apply->value);
+    postpone_expiry(apply, remedy, apply->value);
 }
 
 enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *remedy)
@@ -336,6 +362,7 @@ enum refusal apply_remedy_settle(struct apply *apply, const struct remedy_settle
             slice_equal(all[i].appliance, settle->outcome.appliance)) {
             all[i] = settle->outcome;
             sum_up(&row, error);
+            schedule_expiry(apply->txn, &row);
             settle_expiry(apply->txn, &row, &settle->outcome);
             action_row_put(apply->txn, &row);
             return REFUSAL_NONE;
@@ -431,13 +458,26 @@ static const struct codec_field remedies_settle_fields[] = {
 };
 COMMAND_CODEC(remedies_settle);
 
-static void mark_sent(struct txn *txn, uint64_t number)
+/* The words of a mark stand in for the outcome until there is one. */
+static void mark_sent(struct txn *txn, const struct remedy_settle *mark)
 {
     struct action_view row;
-    if (action_row_get(txn, number, &row) && row.state == ACTION_ASKED) {
-        row.may_be_sent = true;
-        action_row_put(txn, &row);
+    if (!action_row_get(txn, mark->number, &row) || row.state != ACTION_ASKED) {
+        return;
     }
+    struct remedy_outcome *all = row.outcomes.items;
+    for (size_t i = 0; i < row.outcomes.count; i++) {
+        if (all[i].state == ACTION_ASKED &&
+            slice_equal(all[i].appliance, mark->outcome.appliance)) {
+            all[i] = mark->outcome;
+        }
+    }
+    if (coded_is(&mark->outcome.error_coded, CODE_BLOCK_PERMANENT)) {
+        row.expires_ms = 0;
+    } else {
+        row.may_be_sent = true;
+    }
+    action_row_put(txn, &row);
 }
 
 enum refusal apply_remedies_settle(struct apply *apply, const struct remedies_settle *settle)
@@ -445,7 +485,7 @@ enum refusal apply_remedies_settle(struct apply *apply, const struct remedies_se
     const struct remedy_settle *items = settle->items.items;
     for (size_t i = 0; i < settle->items.count; i++) {
         if (items[i].outcome.state == ACTION_ASKED) {
-            mark_sent(apply->txn, items[i].number);
+            mark_sent(apply->txn, &items[i]);
         } else if (apply_remedy_settle(apply, &items[i]) == REFUSAL_NONE) {
             audit_item(apply, &(struct command){.type = COMMAND_REMEDY_SETTLE,
                                                 .body.remedy_settle = items[i]});

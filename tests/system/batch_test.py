@@ -89,16 +89,71 @@ def test_each_item_is_done_once_without_client_and_leader(world: World, place: s
     assert gateway.terms() == ["@evil[.]example$"]
 
 
-def test_a_request_that_never_arrived_is_sent_by_the_next_leader(world: World, node: Node) -> None:
+@pytest.mark.parametrize(("what", "method", "outcome", "deleted"), [
+    ("delete", "DELETE", ("done", ""), [1]), ("release", "POST", ("unknown", "remedy_copy_pending"), [])])
+def test_the_next_leader_repeats_only_a_deletion(world: World, node: Node, what: str, method: str,
+                                                 outcome: tuple[str, str], deleted: list[int]) -> None:
     gateway = Gateway(world, node, 2)
-    gateway.state(hold_at="after POST", held=0, rest_fault="ignored", rest_fault_on="POST")
-    started = node.call("remedy.start", batch([gateway.copy(1, "release")]))
+    gateway.state(hold_at=f"after {method}", held=0, rest_fault="ignored", rest_fault_on=method)
+    started = node.call("remedy.delete", batch([gateway.copy(1, what)]))
     wait_for("the gateway has dropped the request", lambda: gateway.state()["held"], 60)
     node.kill()
-    assert gateway.state(hold_at="", rest_fault="")["released"] == []
+    assert gateway.state(hold_at="", rest_fault="")["deleted"] == []
     node.start()
+    assert finished(node, started) == [outcome]
+    assert (gateway.state()["deleted"], gateway.state()["released"]) == (deleted, [])
+
+
+def test_a_deletion_is_inferred_only_before_the_scheduled_exit(world: World, node: Node) -> None:
+    gateway = Gateway(world, node, 2)
+    node.muster("case", "create", "Invoices")
+    due, other = gateway.state()["quarantined"]
+    gateway.state(quarantined=[{**due, "exit": int(time.time())}, other], hold_at="after DELETE", held=0)
+    started = node.call("remedy.delete", {**batch([gateway.copy(1), gateway.copy(2)]), "case": "1"})
+    wait_for("the gateway has the request", lambda: gateway.state()["held"], 60)
+    node.kill()
+    gateway.state(hold_at="")
+    node.start()
+    assert finished(node, started) == [("unknown", "remedy_copy_unclaimed"), ("done", "remedy_copy_seen_gone")]
+    assert "did not confirm 1 of these" in node.muster("case", "show", "1")
+
+
+@pytest.mark.parametrize("restarts", [False, True])
+def test_nothing_is_inferred_after_an_error_answer(world: World, node: Node, restarts: bool) -> None:
+    gateway = Gateway(world, node, 2)
+    held = gateway.state(rest_fault="503", rest_fault_on="DELETE", hold_at="before DELETE", held=0)["quarantined"]
+    started = node.call("remedy.delete", batch([gateway.copy(1), gateway.copy(2)]))
+    wait_for("the gateway has the request", lambda: gateway.state()["held"], 60)
+    gateway.state(quarantined=held[1:], hold_at="before GET", requests=[])
+    wait_for("the leader looks again", lambda: gateway.state()["requests"], 60)
+    if restarts:
+        node.kill()
+        node.start()
+    gateway.state(hold_at="")
+    assert finished(node, started) == [("unknown", "remedy_copy_unclaimed"), ("unknown", "remedy_copy_pending")]
+
+
+@pytest.mark.parametrize(("fault", "read"), [("lost", "GET quarantine"), ("503", "GET config")])
+def test_a_failed_read_is_repeated(world: World, node: Node, fault: str, read: str) -> None:
+    gateway = Gateway(world, node, 1)
+    gateway.state(hold_at="before GET", held=0, rest_fault=fault, rest_fault_on=read)
+    item = gateway.copy(1) if "quarantine" in read else block("evil.example")
+    started = node.call("remedy.delete", batch([item]))
+    wait_for("the gateway has the read", lambda: gateway.state()["held"], 60)
+    gateway.state(hold_at="", rest_fault="")
     assert finished(node, started) == [("done", "")]
-    assert gateway.state()["released"] == [1]
+
+
+def test_spam_may_be_counted_for_each_recipient(world: World, node: Node) -> None:
+    gateway = Gateway(world, node, 4)
+    gateway.state(locked=[3], quarantined=[
+        {**one, "quarantine": "", "recipients": [f"{name}@corp.example"]}
+        for one in gateway.state()["quarantined"] for name in ("ann", "bob")])
+    items = [{**gateway.copy(mid), "search": {"quarantine": "spam", "appliance": "esa"}} for mid in (1, 2, 3)]
+    assert finished(node, node.call("remedy.delete", batch(items[:1]))) == [("done", "")]
+    assert finished(node, node.call("remedy.delete", batch(items[1:]))) == [
+        ("done", ""), ("failed", "remedy_copy_stays")]
+    node.muster("quarantine", "delete", "spam", "esa", "4", *ACT)
 
 
 def test_outcomes_and_a_second_try(world: World, node: Node) -> None:
@@ -143,7 +198,7 @@ def test_a_large_batch_is_tried_again_in_its_case(world: World, node: Node) -> N
         gateway.state(rest_fault=fault, rest_fault_on="DELETE")
         finished(node, node.call("remedy.delete", {**batch(items), "case": "1"}, 60))
         assert node.call("remedy.progress", {"case": "1"})[state] == 500
-    with pytest.raises(RpcError, match="case"):
+    with pytest.raises(RpcError, match="case .* response actions"):
         node.call("remedy.delete", {**batch(items[:101]), "case": "1"})
 
 
@@ -185,6 +240,36 @@ def test_a_restored_cluster_takes_up_nothing(world: World, cloud: Cloud, node: N
     heir.muster("cluster", "resume", "--yes")
     assert finished(heir, started) == [("unknown", "remedy_restored")] * 2
     assert all(one.startswith("GET") for one in gateway.state()["requests"])
+
+
+def expiries(node: Node) -> dict[str, int | None]:
+    return {one["value"]: one.get("expires_ms") for one in node.call("dictionary.show", {"name": "esa"})["terms"]}
+
+
+def test_a_permanent_block_stays_permanent(world: World, node: Node) -> None:
+    gateway = Gateway(world, node, 1)
+    node.muster("dictionary", "add", "old.example", *ACT)
+    node.muster("dictionary", "add", "brief.example", "--expires", "1h", *ACT)
+    until = int(time.time() + 86400) * 1000
+    items = [{**block(f"{name}.example"), "expires_ms": until} for name in ("old", "brief", "new")]
+    gateway.state(rest_fault="403")
+    assert finished(node, node.call("remedy.start", batch(items))) == [("failed", "rest_status")] * 3
+    gateway.state(rest_fault="")
+    assert finished(node, node.call("remedy.start", batch(items))) == [
+        ("done", "block_permanent"), ("done", ""), ("done", "")]
+    assert expiries(node) == {"old.example": None, "brief.example": until, "new.example": until}
+    node.muster("dictionary", "add", "old.example", "--expires", "1h", *ACT)
+    assert expiries(node)["old.example"]
+
+
+def test_expiries_share_their_pause(world: World, node: Node) -> None:
+    gateway = Gateway(world, node, 1)
+    gateway.state(rest_fault="403", rest_fault_on="DELETE")
+    until = int(time.time() + 5) * 1000
+    node.call("remedy.start", batch([{**block(f"{name}.example"), "expires_ms": until} for name in "abc"]))
+    wait_for("the failure is a problem", lambda: "block_not_removed" in topics(node), 60)
+    node.muster("dictionary", "add", "later.example", *ACT)
+    assert [one["action"] for one in node.call("pivot.actions")["actions"]].count("unlist") == 1
 
 
 def test_a_block_expires(world: World, node: Node) -> None:

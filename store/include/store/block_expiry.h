@@ -2,6 +2,9 @@
  * When blocklist entries expire. The last listing of an entry decides: one with `expires_ms` sets the expiry, and
  * one without cancels it. The expiry goes when a later unlisting is done at all gateways.
  *
+ * A listing sets it when its last gateway is settled, if it is done at one, or was marked `may_be_sent` because one
+ * lacked the term. A mark with the code block_permanent takes `expires_ms` from the listing instead.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_BLOCK_EXPIRY_H

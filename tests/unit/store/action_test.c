@@ -246,7 +246,8 @@ static void test_the_last_listing_decides_the_expiry(void **state)
         uint64_t due_ms;
         uint64_t failed_count;
     } steps[] = {
-        {expiry_command("listed         1", REMEDY_LIST, 100, 5), 100, 0},
+        {expiry_command("listed         1", REMEDY_LIST, 100, 5), 0, 0},
+        {outcome_command(1, "a", ACTION_DONE), 100, 0},
         {expiry_command("too early       ", REMEDY_UNLIST, 100, 99), 100, 0},
         {expiry_command("prolonged      2", REMEDY_LIST, 200, 99), 200, 0},
         {expiry_command("outdated        ", REMEDY_UNLIST, 100, 300), 200, 0},
@@ -257,6 +258,12 @@ static void test_the_last_listing_decides_the_expiry(void **state)
         {outcome_command(4, "a", ACTION_DONE), 900000, 0},
         {expiry_command("by hand        6", REMEDY_UNLIST, 0, 100400), 900000, 0},
         {outcome_command(6, "a", ACTION_DONE), 0, 0},
+        {expiry_command("in vain        7", REMEDY_LIST, 900000, 100500), 0, 0},
+        {outcome_command(7, "a", ACTION_FAILED), 0, 0},
+        {expiry_command("for a while    8", REMEDY_LIST, 900000, 100600), 0, 0},
+        {expiry_command("for ever       9", REMEDY_LIST, 0, 100700), 0, 0},
+        {outcome_command(8, "a", ACTION_DONE), 900000, 0},
+        {outcome_command(9, "a", ACTION_DONE), 0, 0},
     };
     struct fixture fixture;
     struct arena arena = {0};
@@ -290,6 +297,8 @@ static void test_expiries_have_a_limit(void **state)
         command.body.remedy_ask.term_id = slice_of(id);
         CHECK_U64(fixture_apply(&fixture, command),
                   i < STORE_EXPIRIES_MAX ? REFUSAL_NONE : REFUSAL_EXPIRIES_FULL);
+        CHECK_U64(fixture_apply(&fixture, outcome_command(i + 1, "a", ACTION_DONE)),
+                  i < STORE_EXPIRIES_MAX ? REFUSAL_NONE : REFUSAL_FIELD);
     }
     fixture_close(&fixture);
 }
