@@ -48,13 +48,15 @@ static enum agreement compare_recipients(const struct quarantine_row *row, struc
     return is_whole && logged.count > 0 ? AGREEMENT_NO : AGREEMENT_UNKNOWN;
 }
 
-/* Folding changes the blanks of a header. */
+/* Folding changes the blanks of a header, and the log's reader makes a no-break space an ordinary one. */
 static void remove_blanks(struct slice text, char out[WAVE_TEXT_SIZE_MAX + 1])
 {
     const char *bytes = text.data;
     size_t size = 0;
     for (size_t i = 0; i < text.size && size < WAVE_TEXT_SIZE_MAX; i++) {
-        if ((unsigned char)bytes[i] > ' ') {
+        if (i + 1 < text.size && memcmp(bytes + i, "\xC2\xA0", 2) == 0) {
+            i++;
+        } else if ((unsigned char)bytes[i] > ' ') {
             out[size++] = bytes[i];
         }
     }

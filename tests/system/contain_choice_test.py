@@ -90,6 +90,13 @@ def test_options_choose(campaign: Campaign) -> None:
     check_equal("deleted", campaign.deleted(), [])
 
 
+def test_a_no_break_space_makes_no_other_subject(campaign: Campaign) -> None:
+    held = campaign.gateway.state()["quarantined"]
+    campaign.gateway.state(quarantined=[{**one, "subject": one["subject"].replace(" ", "\u00a0")} for one in held])
+    campaign.contain("--yes", expect=EXIT_LEFT)
+    check_equal("deleted", campaign.deleted(), [11, 12, 13])
+
+
 def test_answers_choose(campaign: Campaign) -> None:
     said = campaign.answer("show 2\nheaders 2.1\n0\n1.9\nb99\nshow\nyes 2\nno\n", EXIT_DECLINED)
     contains(said, f"link: {LINKS[HONEST]}", "user21@corp.example", f"| Subject: {HONEST}", 'no row "1.9"')
