@@ -159,7 +159,7 @@ static void postpone_expiry(struct apply *apply, const struct remedy_ask *remedy
 static void schedule_expiry(struct txn *txn, const struct action_view *row)
 {
     const struct remedy_outcome *all = row->outcomes.items;
-    struct block_expiry known;
+    struct block_expiry known = {0};
     if (row->remedy != REMEDY_LIST || row->state == ACTION_ASKED ||
         (block_expiry_row_get(txn, row->term_id, &known) && known.listing > row->number)) {
         return;
@@ -168,6 +168,7 @@ static void schedule_expiry(struct txn *txn, const struct action_view *row)
     for (size_t i = 0; i < row->outcomes.count; i++) {
         is_listed |= all[i].state == ACTION_DONE;
     }
+    const uint64_t casebook = row->casebook != 0 ? row->casebook : known.casebook;
     if (row->expires_ms == 0) {
         block_expiry_row_delete(txn, row->term_id);
     } else if (is_listed) {
@@ -176,6 +177,7 @@ static void schedule_expiry(struct txn *txn, const struct action_view *row)
                                                          .value = row->value,
                                                          .expires_ms = row->expires_ms,
                                                          .listing = row->number,
+                                                         .casebook = casebook,
                                                          .due_ms = row->expires_ms});
     }
 }
@@ -262,6 +264,18 @@ static bool is_valid_remedy(const struct remedy_ask *remedy)
            (remedy->expires_ms == 0 || remedy->term_id.size == STORE_HASH_SIZE);
 }
 
+/* The removal of an expired block belongs to the case that listed it. A full case does not hold it up. */
+static uint64_t case_of(struct txn *txn, const struct remedy_ask *remedy)
+{
+    struct block_expiry expiry;
+    if (remedy->remedy == REMEDY_UNLIST && remedy->expires_ms != 0 &&
+        block_expiry_row_get(txn, remedy->term_id, &expiry) &&
+        case_action_count(txn, expiry.casebook) < STORE_CASE_ACTIONS_MAX) {
+        return expiry.casebook;
+    }
+    return remedy->casebook;
+}
+
 static void add_remedy(struct apply *apply, const struct remedy_ask *remedy, uint64_t batch)
 {
     const struct slice *names = remedy->appliances.items;
@@ -277,7 +291,7 @@ static void add_remedy(struct apply *apply, const struct remedy_ask *remedy, uin
                                     .gateway_mid = remedy->gateway_mid,
                                     .gateway_host = remedy->gateway_host,
                                     .generation = remedy->generation,
-                                    .casebook = remedy->casebook,
+                                    .casebook = case_of(apply->txn, remedy),
                                     .serial = remedy->serial,
                                     .recipient = remedy->recipient,
                                     .received_ms = remedy->received_ms,

@@ -18,6 +18,7 @@ static const struct codec_field expiry_fields[] = {
     CODEC_FIELD(struct block_expiry, 5, listing, CODEC_U64, UINT32_MAX),
     CODEC_FIELD(struct block_expiry, 6, due_ms, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct block_expiry, 7, failure, CODEC_MESSAGE, 0, &remedy_outcome_codec),
+    CODEC_OPTIONAL(struct block_expiry, 8, casebook, CODEC_U64, UINT64_MAX),
 };
 static const struct codec expiry_codec = CODEC(struct block_expiry, "block_expiry", expiry_fields);
 

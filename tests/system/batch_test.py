@@ -6,6 +6,7 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import os
 import time
+from pathlib import Path
 
 import pytest
 
@@ -260,6 +261,22 @@ def test_a_permanent_block_stays_permanent(world: World, node: Node) -> None:
     assert expiries(node) == {"old.example": None, "brief.example": until, "new.example": until}
     node.muster("dictionary", "add", "old.example", "--expires", "1h", *ACT)
     assert expiries(node)["old.example"]
+
+
+def test_a_block_of_clustered_gateways_expires_in_its_case(world: World, node: Node) -> None:
+    shared = Path(world.directory, "shared.json")
+    shared.write_text(json.dumps({"muster_senders": [], "muster_urls": []}))
+    wait_for("the cluster takes batches", lambda: node.status()["level"] >= 5, 30, PASSING)
+    for name in ("one", "two"):
+        gateway = Appliance(world, name, name.upper())
+        gateway.state(mode="Cluster", host=name, cluster_file=str(shared))
+        gateway.add_rest(node, "--cluster", "pair", "--machine", name)
+    node.muster("case", "create", "Invoices")
+    item = {**block("evil.example"), "expires_ms": int(time.time() + 5) * 1000}
+    node.call("remedy.start", {**batch([item]), "case": "1"})
+    wait_for("the case has the removal", lambda: "Removed 1 entry" in node.muster("case", "show", "1"), 60)
+    assert json.loads(shared.read_text())["muster_senders"] == []
+    assert node.call("remedy.progress", {"case": "1"})["actions"][0]["action"] == "list"
 
 
 def test_expiries_share_their_pause(world: World, node: Node) -> None:

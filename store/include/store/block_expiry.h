@@ -23,6 +23,8 @@ struct block_expiry {
     uint64_t expires_ms;
     /* The number of the action that set it. */
     uint64_t listing;
+    /* The last case that listed it, or 0. Its removal is filed there. */
+    uint64_t casebook;
     /* Of the next attempt to unlist it. */
     uint64_t due_ms;
     /* The last failure to unlist it; zero if there was none. */
