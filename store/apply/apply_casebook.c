@@ -138,8 +138,8 @@ enum refusal apply_case_contain(struct apply *apply, const struct case_contain *
 static const struct codec_field case_add_fields[] = {
     CODEC_OPTIONAL(struct case_add, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
     CODEC_FIELD(struct case_add, 2, casebook, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED(struct case_add, 3, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
-                 &observable_codec),
+    CODEC_NESTED_OPTIONAL(struct case_add, 3, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
+                          &observable_codec),
     CODEC_SINCE(struct case_add, 4, wave, CODEC_BYTES, STORE_WAVE_SIZE_MAX,
                 STORE_CASE_CAMPAIGN_LEVEL),
 };
