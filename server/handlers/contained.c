@@ -44,8 +44,8 @@ static bool is_done_at(const struct action_view *action, struct slice gateway)
     return false;
 }
 
-static const struct action_view *find_newest(struct codec_list actions,
-                                             const struct record_observable *term)
+static const struct action_view *find_first(struct codec_list actions,
+                                            const struct record_observable *term)
 {
     const struct action_view *all = actions.items;
     for (size_t i = 0; i < actions.count; i++) {
@@ -61,7 +61,7 @@ void contained_mark_block(struct arena *arena, struct codec_list actions,
                           struct codec_list gateways, const struct record_observable *term,
                           struct rpc_wave_block *block)
 {
-    const struct action_view *action = find_newest(actions, term);
+    const struct action_view *action = find_first(actions, term);
     if (action == NULL || action->remedy != REMEDY_LIST) {
         return;
     }
@@ -73,4 +73,14 @@ void contained_mark_block(struct arena *arena, struct codec_list actions,
     block->suggested = false;
     block->listed_ms = action->at_ms;
     block->reason = coded_make(arena, CODED_UNTICKED_LISTED(action->at_ms));
+}
+
+void contained_mark_left(struct arena *arena, uint64_t id, struct codec_list filed,
+                         const struct record_observable *term, struct rpc_wave_block *block)
+{
+    if (block->suggested && filed.count > 0 && find_first(filed, term) == NULL) {
+        block->suggested = false;
+        block->reason =
+            coded_make(arena, CODED_LEFT_IN_CASE(view_text(arena, "%llu", (unsigned long long)id)));
+    }
 }

@@ -52,6 +52,8 @@ struct containing {
     struct codec_list held;    /* struct held_message */
     /* So many of `held` are in the wave. Those of nearby mail follow. */
     size_t held_in_wave;
+    /* The case that had ticked mail, and so was offered its blocks; or 0. */
+    uint64_t seen_in;
     struct rpc_wave_plan plan;
 };
 
@@ -304,7 +306,8 @@ static void on_nearby_copies(struct call *call, struct codec_list copies)
     struct rpc_wave_group *groups = plan->groups.items;
     plan->nearby_copies = copies;
     for (size_t i = 0; i < plan->groups.count; i++) {
-        find_first_exit(&groups[i], groups[i].nearby ? plan->nearby_copies : plan->copies);
+        find_first_exit(&groups[i], plan->copies);
+        find_first_exit(&groups[i], plan->nearby_copies);
     }
     if (plan->copies.count + copies.count > 0) {
         plan->caution = coded_make(&call->arena, CODED_GROUP_CAUTION());
@@ -332,8 +335,12 @@ static struct status on_own_domains(struct call *call, const struct rpc_own_doma
     struct containing *containing = call->state;
     struct rpc_wave_block *blocks = containing->plan.blocks.items;
     struct codec_list actions = {0};
-    const struct status read =
+    struct codec_list filed = {0};
+    struct status read =
         store_actions(call->daemon->store, &call->arena, 0, STORE_ACTIONS_MAX, &actions);
+    if (!failed(read) && containing->seen_in != 0) {
+        read = store_case_actions(call->daemon->store, &call->arena, containing->seen_in, &filed);
+    }
     if (failed(read)) {
         return read;
     }
@@ -349,6 +356,8 @@ static struct status on_own_domains(struct call *call, const struct rpc_own_doma
             blocks[i].refusal = blocks[i].refusal_coded.text;
             blocks[i].reason = (struct coded){0};
         } else {
+            contained_mark_left(&call->arena, containing->seen_in, filed, &term.observable,
+                                &blocks[i]);
             contained_mark_block(&call->arena, actions, containing->plan.gateways, &term.observable,
                                  &blocks[i]);
         }
@@ -542,6 +551,16 @@ static struct status check_actions(const struct call *call)
     return failed(status) ? status : restore_pause_check(call->daemon->store, RPC_DICTIONARY_ADD);
 }
 
+static uint64_t find_case_of_ticked(const struct wave_reading *reading)
+{
+    for (size_t i = 0; i < reading->member_count; i++) {
+        if (reading->members[i].is_ticked && reading->members[i].seen_in != 0) {
+            return reading->members[i].seen_in;
+        }
+    }
+    return 0;
+}
+
 static struct status make_plan(struct call *call, struct wave_job *job)
 {
     struct containing *containing = call->state;
@@ -564,6 +583,7 @@ static struct status make_plan(struct call *call, struct wave_job *job)
     for (size_t i = 0; i < wave->lists.count; i++) {
         ((struct rpc_wave_list *)plan->wave.lists.items)[i].rows.count = 0;
     }
+    containing->seen_in = find_case_of_ticked(&job->reading);
     list_gateways(call, containing);
     if (failed(allowed)) {
         plan->no_actions = view_text(&call->arena, "%s", allowed.message);
@@ -616,6 +636,9 @@ static void work_out_plan(struct wave_job *job)
                                                                : job->reading.wave.first_ms,
                                .is_partly_logged = is_partly_logged(&containing->query)};
     job->casebook = wave_case_find(&job->report, message);
+    if (job->casebook != 0) {
+        wave_case_mark(&job->report, message, &job->reading);
+    }
     wave_read_nearby(&job->report, message->nearby, period, &job->reading);
     job->groups = wave_groups_make(&job->report, &job->reading,
                                    is_triaged(containing) ? message : NULL, &model);

@@ -84,15 +84,14 @@ enum part {
     PART_COUNT
 };
 
-#define NO_REPLY_TO "<>"
-
 static void list_parts(struct slice from_header, struct slice from_domain,
                        struct slice reply_header, struct slice out[PART_COUNT])
 {
     const struct author from = parse_header(slice_cut(from_header, WAVE_TEXT_SIZE_MAX));
     const struct author reply_to = parse_header(slice_cut(reply_header, WAVE_TEXT_SIZE_MAX));
     out[PART_FROM_DOMAIN] = from_domain.size > 0 ? from_domain : from.domain;
-    out[PART_REPLY_DOMAIN] = reply_to.domain.size > 0 ? reply_to.domain : slice_of(NO_REPLY_TO);
+    out[PART_REPLY_DOMAIN] =
+        reply_to.domain.size > 0 ? reply_to.domain : slice_of(WAVE_NO_REPLY_TO);
     out[PART_FROM_ADDRESS] = parse_header(from_header).address;
     out[PART_FROM_NAME] = from.name;
     out[PART_REPLY_ADDRESS] = reply_to.address;

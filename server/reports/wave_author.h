@@ -11,6 +11,9 @@
 
 #include "wave_reading.h"
 
+/* Stands for the address in `other_header`. */
+#define WAVE_NO_REPLY_TO "<>"
+
 /* Give `out` the headers of the reported mail: as logged, or else as its file has them. It borrows. */
 void wave_author_find(const struct message_record *record, const struct rpc_reported_mail *file,
                       struct rpc_triage_member *out);

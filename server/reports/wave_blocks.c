@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "catalogue/groups.h"
+#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/sender_tag.h"
 #include "wave_past.h"
@@ -40,6 +41,8 @@ struct choosing {
     uint64_t end_at_ms;
     /* The last host whose mail was all ticked. Many links may share it. */
     struct slice clear_host;
+    /* A set: the reported mail's links whose host only held or dropped mail had before. */
+    struct codec_list stopped_links;
     struct rpc_wave_block blocks[BLOCK_KIND_COUNT][OF_KIND_MAX];
     size_t counts[BLOCK_KIND_COUNT];
     bool has_more[BLOCK_KIND_COUNT];
@@ -101,8 +104,9 @@ static void add_member(struct choosing *choosing, const struct wave_member *memb
     }
     for (size_t i = 0; i < member->links.count; i++) {
         const struct slice link = ((const struct slice *)member->links.items)[i];
-        if (wave_past_is_link_named(choosing->observables, link)) {
-            count_message(choosing, member, BLOCK_LINK, link, true);
+        const bool tells = wave_past_is_link_named(choosing->observables, link);
+        if (tells || wave_set_has(choosing->stopped_links, link)) {
+            count_message(choosing, member, BLOCK_LINK, link, tells);
         }
     }
 }
@@ -147,6 +151,7 @@ static uint64_t find_start(struct report *report, uint64_t first_ms,
 struct checking {
     const struct wave_reading *reading;
     struct message_finder finder;
+    bool has_released;
 };
 
 static struct status stop_at_unticked(void *context, const struct message_story *story)
@@ -157,15 +162,20 @@ static struct status stop_at_unticked(void *context, const struct message_story 
         wave_match_is_indirect(&checking->finder.plan->terms, record)) {
         return OK;
     }
+    const struct message_action *actions = record->actions.items;
+    for (size_t i = 0; i < record->actions.count; i++) {
+        checking->has_released |= slice_equal(actions[i].action, slice_of(MESSAGE_RELEASED));
+    }
+    checking->finder.is_full |= checking->has_released;
     /* Its copies stand for a message that was split or rewritten. */
     const struct wave_member *member = wave_member_find(checking->reading, record);
     checking->finder.is_full |= member != NULL ? !member->is_ticked : !record_is_replaced(record);
     return OK;
 }
 
-/* FAMILIARITY_KNOWN if a stored message has it, and is not ticked. */
+/* FAMILIARITY_KNOWN if a stored message has it, and is not ticked or was released. */
 static enum familiarity find_unticked(struct choosing *choosing, enum block_kind kind,
-                                      struct slice value)
+                                      struct slice value, bool *has_released)
 {
     struct report *report = choosing->report;
     struct search_choice choice = {kinds[kind].key, value};
@@ -190,6 +200,7 @@ static enum familiarity find_unticked(struct choosing *choosing, enum block_kind
                                            .visit = stop_at_unticked}};
     search_plan_branch(&plan, &report->arena);
     const bool is_complete = affected_walk(report, &plan, &checking.finder);
+    *has_released = checking.has_released;
     if (checking.finder.is_full || !is_complete) {
         return checking.finder.is_full ? FAMILIARITY_KNOWN : FAMILIARITY_UNKNOWN;
     }
@@ -242,7 +253,8 @@ static enum familiarity find_past(const struct choosing *choosing, enum block_ki
 
 /* Empty if nothing speaks against the block. */
 static struct coded find_objection(const struct choosing *choosing, enum block_kind kind,
-                                   enum familiarity past, const struct rpc_wave_block *block)
+                                   enum familiarity past, bool has_released,
+                                   const struct rpc_wave_block *block)
 {
     const struct wave_model *model = choosing->model;
     const struct {
@@ -251,9 +263,14 @@ static struct coded find_objection(const struct choosing *choosing, enum block_k
     } rows[] = {
         {block->outgoing, CODED_UNTICKED_OUTGOING()},
         {kind == BLOCK_SENDER && sender_is_tagged(block->value), CODED_UNTICKED_TAGGED()},
+        {wave_set_has(choosing->stopped_links, block->value), CODED_UNTICKED_HOST_STOPPED()},
         {block->familiar_host, CODED_UNTICKED_HOST_SEEN()},
         {past == FAMILIARITY_KNOWN && block->earlier == 0, CODED_UNTICKED_WRITTEN_TO()},
         {past == FAMILIARITY_KNOWN, CODED_UNTICKED_SEEN()},
+        {has_released, CODED_UNTICKED_RELEASED()},
+        {block->unlike && block->messages == 0 && model->member->is_indirect,
+         CODED_GROUP_INDIRECT()},
+        {block->unlike && kind == BLOCK_LINK, CODED_UNTICKED_HOST_IN_OTHER_MAIL()},
         {block->unlike, CODED_UNTICKED_OTHER_MAIL()},
         {kind == BLOCK_FROM, CODED_UNTICKED_FROM()},
         {past == FAMILIARITY_UNKNOWN, CODED_GROUP_PAST_UNKNOWN()},
@@ -276,14 +293,16 @@ static void judge(struct choosing *choosing, enum block_kind kind, uint64_t firs
                   struct rpc_wave_block *block)
 {
     enum familiarity past = find_past(choosing, kind, first_ms, block);
+    bool has_released = false;
     if (block->suggested && !block->unlike && past == FAMILIARITY_NEW) {
-        const enum familiarity unticked = find_unticked(choosing, kind, block->value);
+        const enum familiarity unticked =
+            find_unticked(choosing, kind, block->value, &has_released);
         block->unlike = unticked == FAMILIARITY_KNOWN;
         if (unticked == FAMILIARITY_UNKNOWN) {
             past = FAMILIARITY_UNKNOWN;
         }
     }
-    block->reason = find_objection(choosing, kind, past, block);
+    block->reason = find_objection(choosing, kind, past, has_released, block);
     block->suggested = block->suggested && block->reason.code.size == 0;
 }
 
@@ -306,12 +325,41 @@ static void add_named_links(struct choosing *choosing, bool has_direct)
 /* NULL if all members are indirect. */
 static const struct wave_member *find_first_direct(const struct wave_reading *reading)
 {
-    for (size_t i = 0; i < reading->member_count; i++) {
-        if (!reading->members[i].is_indirect) {
-            return &reading->members[i];
+    const struct wave_member *first = NULL;
+    for (size_t i = 0; i < reading->member_count + reading->nearby_count; i++) {
+        const struct wave_member *one = &reading->members[i];
+        if (!one->is_indirect && !one->is_nearby &&
+            (first == NULL || one->message.at_ms < first->message.at_ms)) {
+            first = one;
         }
     }
-    return NULL;
+    return first;
+}
+
+static struct codec_list list_stopped_links(struct report *report, const struct wave_model *model)
+{
+    const struct codec_list links = model->member->targets;
+    struct slice *stopped = arena_alloc(&report->arena, links.count, sizeof *stopped);
+    size_t count = 0;
+    for (size_t i = 0; model->is_reported && i < links.count; i++) {
+        const struct slice link = ((const struct slice *)links.items)[i];
+        if (!affected_is_banner(link) &&
+            wave_past_was_stopped(report, affected_host_choice(record_url_host(link)),
+                                  model->since_ms)) {
+            stopped[count++] = link;
+        }
+    }
+    return (struct codec_list){stopped, count};
+}
+
+/* Among `count` sorted blocks, after those that have at least as many messages. */
+static void insert_block(struct rpc_wave_block *blocks, size_t count,
+                         const struct rpc_wave_block *block)
+{
+    for (; count > 0 && blocks[count - 1].messages < block->messages; count--) {
+        blocks[count] = blocks[count - 1];
+    }
+    blocks[count] = *block;
 }
 
 struct wave_blocks wave_blocks(struct report *report, const struct wave_reading *reading,
@@ -321,19 +369,21 @@ struct wave_blocks wave_blocks(struct report *report, const struct wave_reading 
                                 .reading = reading,
                                 .model = model,
                                 .observables = model->observables,
+                                .stopped_links = list_stopped_links(report, model),
                                 .end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX};
     struct rpc_wave_block *blocks = arena_alloc(&report->arena, WAVE_BLOCKS_MAX, sizeof *blocks);
     struct slice *more = arena_alloc(&report->arena, BLOCK_KIND_COUNT, sizeof *more);
     const struct wave_member *direct = find_first_direct(reading);
+    const size_t read_count = reading->member_count + reading->nearby_count;
     size_t more_count = 0;
     size_t count = 0;
     _Static_assert(BLOCK_KIND_COUNT * OF_KIND_MAX <= WAVE_BLOCKS_MAX, "a plan has all");
     /* A gateway need not log links, so these come whether a message has them or not. */
     add_named_links(&choosing, direct != NULL);
     /* Unticked messages come last, so that they do not take the room of the others. */
-    for (size_t i = 0; i < 2 * reading->member_count; i++) {
-        const struct wave_member *member = &reading->members[i % reading->member_count];
-        if (!member->is_indirect && member->is_ticked == (i < reading->member_count)) {
+    for (size_t i = 0; i < 2 * read_count; i++) {
+        const struct wave_member *member = &reading->members[i % read_count];
+        if (!member->is_indirect && !member->is_nearby && member->is_ticked == (i < read_count)) {
             add_member(&choosing, member);
         }
     }
@@ -342,10 +392,11 @@ struct wave_blocks wave_blocks(struct report *report, const struct wave_reading 
             more[more_count++] = slice_of(kinds[kind].type);
         }
         for (size_t i = 0; i < choosing.counts[kind]; i++) {
-            blocks[count] = choosing.blocks[kind][i];
+            struct rpc_wave_block *block = &choosing.blocks[kind][i];
             const uint64_t start_ms = find_start(report, reading->wave.first_ms, direct,
-                                                 (enum block_kind)kind, blocks[count].value);
-            judge(&choosing, (enum block_kind)kind, start_ms, &blocks[count++]);
+                                                 (enum block_kind)kind, block->value);
+            judge(&choosing, (enum block_kind)kind, start_ms, block);
+            insert_block(blocks, count++, block);
         }
     }
     /* After a triage, what is suggested comes from the first ticked message, which had room. */

@@ -4,11 +4,13 @@
  *   email    each envelope sender of the wave
  *   from     an observable that is the address of a From header, and no envelope sender
  *   domain   the domain of each envelope sender
- *   url      an observable, and each logged link on a host that is one
+ *   url      an observable, and each logged link on a host that is one; and a link of the reported mail whose
+ *            host only held or dropped mail had before
  *
  * Blocking what honest mail has stops that mail. So a block is suggested only if an observable names it, it is
- * new, and all stored mail with it is ticked (wave_groups.h). For a link, that holds of its host. After a triage,
- * every ticked message must have it, and a link must be the only new link or file: any other may be the malicious one.
+ * new, and all stored mail with it is ticked (wave_groups.h) and was not released by muster. For a link, that
+ * holds of its host. After a triage, every ticked message must have it, and a link must be the only new link or
+ * file: any other may be the malicious one.
  *
  * An indirect member (wave_reading.h) adds no candidate, and speaks against none.
  *
@@ -21,7 +23,7 @@
 
 /* In the report's arena. The last two are as in struct rpc_wave_plan. */
 struct wave_blocks {
-    /* Of struct rpc_wave_block, without refusals. */
+    /* Of struct rpc_wave_block, without refusals. Those with the most messages come first. */
     struct codec_list blocks;
     struct codec_list more_blocks;
     bool more_telling;

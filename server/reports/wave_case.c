@@ -11,6 +11,8 @@
 #include "affected_links.h"
 #include "base/clock.h"
 #include "protocol/search_results.h"
+#include "store/case_flushed.h"
+#include "store/entry.h"
 
 /* A triage may have used up the report's time, so the cases have their own. */
 #define FINDING_MS 2000
@@ -19,6 +21,7 @@
 
 struct finding {
     struct store *store;
+    bool needs_actions;
     uint64_t id;
 };
 
@@ -35,6 +38,18 @@ static bool has_mail(struct slice stored, const struct message_record *record, s
            search_terms_match(&plan.terms, record);
 }
 
+static struct status take_case(struct finding *finding, uint64_t id, struct arena *arena)
+{
+    struct codec_list actions = {0};
+    const struct status status =
+        finding->needs_actions ? store_case_actions_flushed(finding->store, arena, id, &actions)
+                               : OK;
+    if (!finding->needs_actions || actions.count > 0) {
+        finding->id = id;
+    }
+    return status;
+}
+
 static struct status visit_reported(void *context, const struct message_story *story)
 {
     struct finding *finding = context;
@@ -47,14 +62,15 @@ static struct status visit_reported(void *context, const struct message_story *s
         struct slice stored;
         status = store_case_wave_next(finding->store, &arena, since_ms, &id, &stored);
         if (!failed(status) && id != 0 && has_mail(stored, &story->whole, &arena)) {
-            finding->id = id;
+            status = take_case(finding, id, &arena);
         }
         arena_release(&arena);
     } while (!failed(status) && id != 0);
     return status;
 }
 
-uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *reported)
+static uint64_t find_case(struct report *report, const struct rpc_triage_member *reported,
+                          bool needs_actions)
 {
     char number[sizeof "18446744073709551615"];
     if (reported->mid == 0 || reported->serial.size == 0 || reported->at_ms == 0) {
@@ -68,7 +84,7 @@ uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *r
                                       .since_ms = reported->at_ms,
                                       .until_ms = reported->at_ms + 1000};
     struct search_plan plan;
-    struct finding finding = {.store = report->store};
+    struct finding finding = {.store = report->store, .needs_actions = needs_actions};
     struct message_finder finder = {.end_at_ms = clock_monotonic_ms() + FINDING_MS,
                                     .context = &finding,
                                     .visit = visit_reported};
@@ -76,6 +92,70 @@ uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *r
         (void)affected_walk(report, &plan, &finder);
     }
     return finding.id;
+}
+
+uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *reported)
+{
+    return find_case(report, reported, false);
+}
+
+/* ---- What it has left ---- */
+
+/* Of a large wave, a case keeps only the first messages. */
+static bool has_seen(const struct rpc_wave *kept, const struct rpc_wave_message *message)
+{
+    if (kept->messages.count < kept->message_count) {
+        return message->at_ms <= kept->last_ms;
+    }
+    return kept->messages.count > 0 && bsearch(message, kept->messages.items, kept->messages.count,
+                                               sizeof *message, wave_message_compare) != NULL;
+}
+
+/* An action of release 0.4.0 has no serial number. */
+static bool has_deletion(struct codec_list actions, const struct rpc_wave_message *message)
+{
+    const struct action_view *all = actions.items;
+    for (size_t i = actions.count; i > 0; i--) {
+        const struct action_view *one = &all[i - 1];
+        if (one->gateway_mid == message->mid &&
+            (one->serial.size == 0 || entry_serials_equal(one->serial, message->serial))) {
+            return one->remedy == REMEDY_DELETE;
+        }
+    }
+    return false;
+}
+
+static struct status mark_members(struct report *report, uint64_t id, struct wave_reading *reading)
+{
+    struct codec_list actions = {0};
+    struct rpc_wave kept;
+    struct slice stored;
+    uint64_t next = id - 1;
+    struct status status = store_case_wave_next(report->store, &report->arena, 0, &next, &stored);
+    if (failed(status) || next != id) {
+        return status;
+    }
+    status = codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &report->arena, &kept);
+    if (!failed(status)) {
+        status = store_case_actions_flushed(report->store, &report->arena, id, &actions);
+    }
+    for (size_t i = 0; i < reading->member_count && !failed(status); i++) {
+        struct wave_member *member = &reading->members[i];
+        if (has_seen(&kept, &member->message)) {
+            member->seen_in = id;
+            member->is_left = member->holds.count > 0 && !has_deletion(actions, &member->message);
+        }
+    }
+    return status;
+}
+
+void wave_case_mark(struct report *report, const struct rpc_triage_member *reported,
+                    struct wave_reading *reading)
+{
+    const uint64_t id = find_case(report, reported, true);
+    if (id != 0 && !failed(report->status)) {
+        report->status = mark_members(report, id, reading);
+    }
 }
 
 /* ---- Merging ---- */

@@ -14,6 +14,11 @@
 /* The newest case whose search finds the reported mail; 0 if there is none. On a worker thread. */
 uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *reported);
 
+/* Set `seen_in` and `is_left` of the members, by the newest such case that has asked for an action. A message
+ * whose deletion it has asked for is not left, so that a failure can be repeated. On a worker thread. */
+void wave_case_mark(struct report *report, const struct rpc_triage_member *reported,
+                    struct wave_reading *reading);
+
 /* Add the messages and people of `later` that `kept` lacks. Nothing is taken out, since retention may have
  * deleted the records meanwhile. The result borrows from both. */
 void wave_case_merge(struct arena *arena, struct rpc_wave *kept, const struct rpc_wave *later);

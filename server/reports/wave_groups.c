@@ -10,6 +10,7 @@
 
 #include "base/hex.h"
 #include "catalogue/groups.h"
+#include "node/view_text.h"
 #include "protocol/sender_tag.h"
 #include "public_suffix.h"
 #include "wave_author.h"
@@ -31,6 +32,9 @@ struct entry {
     unsigned differences;
     struct search_choice sender;
     bool is_new_sender;
+    bool is_indirect;
+    /* It would be ticked, but a case has left it. */
+    bool is_left;
     /* Its group has no room in the table, and joins the others of its section that have none. */
     bool is_rest;
     uint8_t digest[SHA256_DIGEST_LENGTH];
@@ -49,6 +53,8 @@ struct table {
     const struct wave_reading *reading;
     const struct wave_model *model;
     bool is_of_search;
+    /* Mail outside the wave looks like the reported mail. It is in the same row, which then has no tick. */
+    bool has_copy_outside;
     /* Of its oldest message. */
     uint64_t first_ms;
     struct entry *entries;
@@ -110,8 +116,8 @@ static void print_look(const struct entry *entry, struct buffer *key)
     if (entry->is_new_sender) {
         differences &= ~(unsigned)(WAVE_OTHER_SENDER | WAVE_OTHER_HEADER);
     }
-    buffer_print(key, "%u %d %d %zu\n", differences, entry->is_new_sender, member->is_indirect,
-                 member->files.count);
+    buffer_print(key, "%u %d %d %d %zu\n", differences, entry->is_new_sender, entry->is_indirect,
+                 entry->is_left, member->files.count);
     if ((differences & WAVE_OTHER_SENDER) != 0) {
         buffer_append(key, entry->sender.text.data, entry->sender.text.size);
     }
@@ -221,6 +227,8 @@ static void say_of_model(const struct table *table, struct rpc_wave_group *row)
         say(table, row, CODED_GROUP_NOTHING_NEW());
     } else if (table->model->familiarity == FAMILIARITY_UNKNOWN) {
         say(table, row, CODED_GROUP_PAST_UNKNOWN());
+    } else if (table->has_copy_outside) {
+        say(table, row, CODED_GROUP_BEYOND_SEARCH());
     }
 }
 
@@ -236,7 +244,11 @@ static void say_of_author(const struct table *table, const struct entry *entry,
             entry->is_new_sender ? CODED_GROUP_NEW_SENDERS() : CODED_GROUP_OTHER_SENDER());
     }
     if ((entry->differences & WAVE_OTHER_HEADER) != 0 && !entry->is_new_sender) {
-        say(table, row, CODED_GROUP_OTHER_HEADER(entry->member->other_header));
+        const struct slice header = entry->member->other_header;
+        say(table, row,
+            slice_equal(header, slice_of("Reply-To: " WAVE_NO_REPLY_TO))
+                ? CODED_GROUP_NO_REPLY_TO()
+                : CODED_GROUP_OTHER_HEADER(header));
     }
 }
 
@@ -275,10 +287,15 @@ static void say_differences(const struct table *table, const struct group *group
         say(table, row, CODED_GROUP_REST());
         return;
     }
-    if (group->has_model) {
+    if (group->has_model || (table->model->is_reported && entry->differences == 0)) {
         say_of_model(table, row);
     }
-    if (entry->member->is_indirect) {
+    if (entry->is_left) {
+        say(table, row,
+            CODED_LEFT_IN_CASE(view_text(&table->report->arena, "%llu",
+                                         (unsigned long long)entry->member->seen_in)));
+    }
+    if (entry->is_indirect) {
         say(table, row, CODED_GROUP_INDIRECT());
     } else if (table->is_of_search && !row->ticked && entry->differences == 0) {
         say(table, row, CODED_GROUP_NO_MAJORITY());
@@ -400,17 +417,22 @@ static void choose_model(struct report *report, struct wave_reading *reading,
 }
 
 static struct entry make_entry(const struct table *table, struct wave_member *member,
-                               bool is_nearby)
+                               bool is_outside)
 {
     const struct wave_model *model = table->model;
-    struct entry entry = {.member = member, .section = SECTION_NEARBY};
+    struct entry entry = {.member = member, .is_indirect = member->is_indirect};
     entry.differences = wave_model_compare(table->report, model, member, &entry.sender);
-    if (is_nearby) {
+    const bool is_copy = model->is_reported && entry.differences == 0;
+    member->is_nearby = is_outside && !is_copy;
+    if (member->is_nearby) {
+        entry.section = SECTION_NEARBY;
         return entry;
     }
-    if (model->is_reported) {
-        member->is_ticked = entry.differences == 0 && model->familiarity == FAMILIARITY_NEW &&
-                            !member->is_indirect && !model->member->is_indirect;
+    if (is_copy) {
+        const bool may_tick = model->familiarity == FAMILIARITY_NEW && !table->has_copy_outside;
+        entry.is_indirect = model->member->is_indirect;
+        entry.is_left = may_tick && member->is_left;
+        member->is_ticked = may_tick && !member->is_left;
     }
     entry.section = member->is_ticked ? SECTION_TICKED : SECTION_UNTICKED;
     return entry;
@@ -431,6 +453,11 @@ struct codec_list wave_groups_make(struct report *report, struct wave_reading *r
                           .groups = arena_alloc(&report->arena, count, sizeof *table.groups)};
     choose_model(report, reading, reported, model);
     wave_model_study(report, reading, model);
+    for (size_t i = reading->member_count; i < count && !table.has_copy_outside; i++) {
+        struct search_choice sender;
+        table.has_copy_outside =
+            wave_model_compare(report, model, &reading->members[i], &sender) == 0;
+    }
     for (size_t i = 0; i < count; i++) {
         table.entries[i] = make_entry(&table, &reading->members[i], i >= reading->member_count);
         if (reading->members[i].message.at_ms < table.first_ms) {

@@ -5,6 +5,9 @@
  */
 #include "wave_model.h"
 
+#include <stdlib.h>
+
+#include "protocol/header_address.h"
 #include "protocol/sender_tag.h"
 #include "public_suffix.h"
 #include "triage_links.h"
@@ -55,7 +58,8 @@ static void study_content(struct study *study, struct search_choice choice, bool
     study->model->has_telling_content |= tells && found == FAMILIARITY_NEW;
 }
 
-/* An address with a tag is new each time, so its domain stands for it. */
+/* An address with a tag is new each time, so its domain stands for it. Mail that reached nobody does
+ * not make its sender known. */
 static void study_sender(struct study *study)
 {
     const struct slice sender = sender_strip_batv(study->model->member->message.sender);
@@ -63,13 +67,68 @@ static void study_sender(struct study *study)
     if (sender_is_tagged(sender)) {
         choice = (struct search_choice){RECORD_KEY_SENDER_DOMAIN, record_address_domain(sender)};
     }
-    (void)probe(study, choice, false);
+    if (probe(study, choice, false) == FAMILIARITY_KNOWN &&
+        wave_past_was_stopped(study->report, choice, study->reading->wave.first_ms)) {
+        study->model->familiarity = FAMILIARITY_NEW;
+    }
+}
+
+/* The log has its address or only its domain. One that has sent mail is not new. */
+static void study_reply_to(struct study *study)
+{
+    const struct slice logged = header_address(study->model->member->reply_to);
+    const struct search_choice sender = {
+        record_address_domain(logged).size > 0 ? RECORD_KEY_SENDER : RECORD_KEY_SENDER_DOMAIN,
+        logged};
+    if (wave_past_probe(study->report, sender, study->reading->wave.first_ms) == FAMILIARITY_NEW) {
+        (void)probe(study, (struct search_choice){RECORD_KEY_REPLY_TO, logged}, false);
+    }
 }
 
 static struct slice first_recipient(const struct wave_member *member)
 {
     const struct codec_list recipients = member->message.recipients;
     return recipients.count > 0 ? *(const struct slice *)recipients.items : (struct slice){0};
+}
+
+struct link_use {
+    struct slice link;
+    const struct wave_member *member;
+};
+
+static int compare_uses(const void *left, const void *right)
+{
+    return slice_compare(((const struct link_use *)left)->link,
+                         ((const struct link_use *)right)->link);
+}
+
+static struct codec_list list_shared_links(struct arena *arena, const struct wave_reading *reading)
+{
+    struct buffer all = {0};
+    for (size_t i = 0; i < reading->member_count + reading->nearby_count; i++) {
+        const struct wave_member *member = &reading->members[i];
+        for (size_t k = 0; k < member->targets.count; k++) {
+            const struct link_use use = {((const struct slice *)member->targets.items)[k], member};
+            buffer_append(&all, &use, sizeof use);
+        }
+    }
+    struct link_use *uses = (void *)all.data;
+    const size_t count = all.size / sizeof *uses;
+    struct slice *links = arena_alloc(arena, count, sizeof *links);
+    struct codec_list shared = {.items = links};
+    if (count > 0) {
+        qsort(uses, count, sizeof *uses, compare_uses);
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (uses[i].member->message.recipient_count > 1 ||
+            (i > 0 && slice_equal(uses[i - 1].link, uses[i].link) &&
+             !slice_equal(first_recipient(uses[i - 1].member), first_recipient(uses[i].member)))) {
+            links[shared.count++] = uses[i].link;
+        }
+    }
+    buffer_release(&all);
+    wave_set_sort(&shared);
+    return shared;
 }
 
 /* The size of the front that two links share, in whole parts of path and query. */
@@ -126,13 +185,16 @@ static void study_links(struct study *study)
     struct slice *stems = arena_alloc(&study->report->arena, links.count, sizeof *stems);
     model->fixed_links.items = fixed;
     model->stems.items = stems;
+    model->shared_links = list_shared_links(&study->report->arena, study->reading);
     for (size_t i = 0; i < links.count; i++) {
         const struct slice link = ((const struct slice *)links.items)[i];
         if (!affected_is_banner(link)) {
             study_content(study, (struct search_choice){RECORD_KEY_URL, link},
                           wave_past_is_link_named(model->observables, link));
         }
-        const struct slice stem = is_on_new_host(study, link) ? find_stem(study, link) : link;
+        const bool may_vary =
+            !wave_set_has(model->shared_links, link) && is_on_new_host(study, link);
+        const struct slice stem = may_vary ? find_stem(study, link) : link;
         if (stem.size < link.size) {
             stems[model->stems.count++] = stem;
         } else {
@@ -151,6 +213,7 @@ void wave_model_study(struct report *report, const struct wave_reading *reading,
     model->is_partly_logged |= member->is_crowded;
     model->sender = wave_model_sender(report, member->message.sender, true);
     study_sender(&study);
+    study_reply_to(&study);
     study_links(&study);
     for (size_t i = 0; i < member->files.count; i++) {
         char buffer[RECORD_KEY_SIZE_MAX + 1];
@@ -198,9 +261,13 @@ static bool has_same_links(const struct wave_model *model, struct codec_list lin
     }
     for (size_t i = 0; i < links.count; i++) {
         const struct slice link = ((const struct slice *)links.items)[i];
-        if (!wave_set_has(model->fixed_links, link)) {
-            stems[varying.count++] = match_stem(model->stems, link);
+        if (wave_set_has(model->fixed_links, link)) {
+            continue;
         }
+        if (wave_set_has(model->shared_links, link)) {
+            return false;
+        }
+        stems[varying.count++] = match_stem(model->stems, link);
     }
     const bool has_all_fixed = links.count - varying.count == model->fixed_links.count;
     wave_set_sort(&varying);

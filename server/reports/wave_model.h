@@ -5,6 +5,7 @@
  * Every logged difference counts, except what a mailing changes from copy to copy:
  *
  *   - A link on a new host counts only as far as a copy for somebody else has it, as up to "?user=".
+ *     A link that several recipients share has no personal end, and counts whole.
  *   - Beside a new link or file, an envelope sender outside the From domain counts by its domain.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -34,7 +35,7 @@ struct wave_model {
     /* The mail may have links or files that its log lacks. */
     bool is_partly_logged;
 
-    /* FAMILIARITY_NEW if its sender or any link or file is. */
+    /* FAMILIARITY_NEW if its sender, its Reply-To, or any link or file is. */
     enum familiarity familiarity;
     /* Of its links and files, those that are or may be new. */
     size_t new_count;
@@ -47,6 +48,8 @@ struct wave_model {
     struct codec_list fixed_links;
     /* The fronts of its other links. Both are sets. */
     struct codec_list stems;
+    /* A set: the links of all messages that more than one recipient got. */
+    struct codec_list shared_links;
 };
 
 /* Fill in the rest. A failure is the report's. */

@@ -7,8 +7,10 @@
 
 #include "base/clock.h"
 #include "protocol/observable_table.h"
+#include "protocol/record_result.h"
 
 #define COUNT_READING_MS 300
+#define STOPPED_READ_MAX 500
 
 bool wave_past_is_named(struct codec_list observables, const char *type, struct slice value)
 {
@@ -51,6 +53,43 @@ enum familiarity wave_past_probe(struct report *report, struct search_choice cho
     const enum familiarity found = affected_probe(report, &plan);
     arena_release(&arena);
     return found;
+}
+
+struct stopping {
+    struct message_finder finder;
+    bool has_mail;
+};
+
+static struct status stop_at_passed(void *context, const struct message_story *story)
+{
+    struct stopping *stopping = context;
+    struct arena arena = {0};
+    struct codec_list results = {0};
+    record_results(&story->whole, &arena, &results);
+    stopping->finder.is_full |= record_form_of(&story->whole)->kind != RECORD_MESSAGE;
+    for (size_t i = 0; i < results.count; i++) {
+        const struct slice word = ((const struct record_result *)results.items)[i].disposition;
+        stopping->has_mail = true;
+        stopping->finder.is_full |=
+            !slice_equal(word, slice_of("quarantined")) && !slice_equal(word, slice_of("dropped"));
+    }
+    arena_release(&arena);
+    return OK;
+}
+
+bool wave_past_was_stopped(struct report *report, struct search_choice choice, uint64_t before_ms)
+{
+    struct search_plan plan = {.terms = {.items = {{.choices = &choice, .count = 1}}, .count = 1},
+                               .period = affected_memory_before(before_ms)};
+    struct stopping stopping = {.finder = {.revision_max = STOPPED_READ_MAX,
+                                           .context = &stopping,
+                                           .visit = stop_at_passed}};
+    if (choice.text.size == 0 || !search_choice_is_key(&choice)) {
+        return false;
+    }
+    search_plan_branch(&plan, &report->arena);
+    return affected_walk(report, &plan, &stopping.finder) && !stopping.finder.is_full &&
+           stopping.has_mail;
 }
 
 struct search_count wave_past_count(struct report *report, struct search_choice choice,

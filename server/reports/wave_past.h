@@ -19,6 +19,9 @@ bool wave_past_is_link_named(struct codec_list observables, struct slice link);
 enum familiarity wave_past_probe(struct report *report, struct search_choice choice,
                                  uint64_t before_ms);
 
+/* Whether mail had it in that time, all of which was held or dropped, and no web request had it. */
+bool wave_past_was_stopped(struct report *report, struct search_choice choice, uint64_t before_ms);
+
 /* All stored mail with it before that time. */
 struct search_count wave_past_count(struct report *report, struct search_choice choice,
                                     uint64_t before_ms);

@@ -50,7 +50,12 @@ struct wave_member {
      * that is the same for all mail of that author. */
     struct slice other_header;
     struct slice other_author;
-    /* Set by wave_groups_make(). */
+    /* Set by wave_case_mark(): the case that has acted with this message before it, or 0; and whether that
+     * left it held. */
+    uint64_t seen_in;
+    bool is_left;
+    /* Set by wave_groups_make(). A message outside the wave is nearby, unless it looks like the reported mail. */
+    bool is_nearby;
     struct slice group;
     bool is_ticked;
 };

@@ -86,6 +86,11 @@ SITUATIONS = {
     "pathtoken": Situation(Mail(links="https://bait-~.test/#/login"), blocks=CROOK),
     "onetime": Situation(Mail(links=BAIT + "?u=#"), blocks=CROOK),
     "sharing": Situation(Mail(), [({"links": "https://bait-~.test/minutes"}, "other_links")]),
+    "sharedend": Situation(Mail(links=BAIT + "/#"), [({"links": BAIT + "/minutes"}, "other_links")] * 2),
+    "replyto": Situation(Mail(PARTNER.sender, links="", log=sdr("firm-~.example", "f1rm-~.test")),
+                         [({"log": sdr("firm-~.example")}, "no_reply_to")], [PARTNER]),
+    "ownreplyto": Situation(Mail(PARTNER.sender, links="", log=sdr("firm-~.example", "firm-~.example")),
+                            earlier=[PARTNER], own="reported nothing_new"),
     "footer": Situation(Mail(links=f"{BAIT} https://bank-~.example/terms"), blocks=CROOK),
     "attachment": Situation(Mail(links="https://bank-~.example/terms", files="macro~"), blocks=CROOK),
     "unlogged": Situation(Mail(links="https://bank-~.example/terms"), unlogged=BAIT, blocks=CROOK),
@@ -122,8 +127,8 @@ SITUATIONS = {
                              blocks=f"{CROOK} {BAIT}"),
     "mailer": Situation(Mail("b-#@post-~.example", links="https://go.post-~.example/#", log=sdr("toll.test", "a.test")),
                         [({"log": log}, "other_header")
-                         for log in (sdr("inn.example", "a.test"), sdr("toll.test", "inn.example"), sdr("toll.test"))]
-                        + [({"log": ""}, "new_senders")]),
+                         for log in (sdr("inn.example", "a.test"), sdr("toll.test", "inn.example"))]
+                        + [({"log": sdr("toll.test")}, "no_reply_to"), ({"log": ""}, "new_senders")]),
     "dmarc": Situation(Mail(log=dmarc("toll.test")), [({"log": dmarc("inn.example")}, "other_header")]),
     "names": Situation(Mail(log=from_header("Desk <no@m-~.example>")), [
         *(({"log": from_header(one)}, "") for one in ('"desk" <NO@m-~.example>', "no@m-~.example (Desk)")),
@@ -213,7 +218,8 @@ def test_a_row_has_counts_examples_history_and_exit(site: Site) -> None:
     own, nearby = site.triage(source, "--contain", "--check")["plan"]["groups"]
     check_equal("the counts", [(one["delivered"], one["held"]) for one in (own, nearby)], [(1, 1), (1, 4)])
     check_equal("the examples", nearby["subjects"], [f"Order {mids[at]}" for at in (4, 6, 7)])
-    check_equal("the history", own["history"]["text"], "2 earlier messages from this sender, 1 to it")
+    check_equal("the history", own["history"]["text"],
+                "2 messages from this sender before all mail in this table, 1 to it")
     check_equal("the first exits", [datetime.datetime.fromisoformat(one["exit"]).timestamp() for one in (own, nearby)],
                 [START_S + 7 * DAY_S + 60 * mid for mid in mids[5:7]])
     check({"code": "same_sender", "count": 5} in site.triage(source)["guesses"], "scripts keep the code")
@@ -269,7 +275,8 @@ def test_a_second_report_adds_to_the_case(site: Site) -> None:
     late = Mail(after_s=3 * DAY_S)
     mails = site.send("twice", [late], [late])
     said = site.node.muster("triage", "-", secret=source_of(mails))
-    contains(said[:said.index("Found by")], f"in case {case},", "closed", "Renew twice", "Deleted 3 held copies")
+    contains(said[:said.index("Found by")], f"in case {case},", "by root", "closed", "Renew twice",
+             "Deleted 3 held copies")
     check_equal("its messages", sum(one["disposition"] == "deleted" for one in site.triage(first)["members"]), 3)
     done = site.triage(source_of(mails), "--contain", *ACT)
     check_equal("the second step", (done["case"], [one["what"] for one in done["items"] if one["state"] != "left"],
@@ -286,6 +293,69 @@ def test_a_second_report_adds_to_the_case(site: Site) -> None:
     check("in case" not in site.node.muster("triage", "-", secret=stranger), "another campaign has no case")
     site.node.muster("case", "remove", case, "--yes")
     check("in case" not in site.node.muster("triage", "-", secret=first), "the case is gone")
+
+
+def rows_of(plan: Json) -> list[tuple[str, bool, int]]:
+    return [(codes_of(one), one["ticked"], one["held"]) for one in plan["groups"]]
+
+
+def test_what_a_case_has_left_stays_unticked(site: Site) -> None:
+    mails = site.send("left", [Mail()], [Mail()] * 2)
+    source, (_, spared, failing) = source_of(mails), mails
+    site.triage(source, "--contain", "--held", "keep", "--block", "none", *ACT)
+    site.gateway.state(rest_fault="403", rest_fault_on="DELETE")
+    done = site.triage(source, "--contain", "--leave", f"mx1:{spared}", *ACT)
+    site.gateway.state(rest_fault="")
+    check_equal("after a run that only made the case", rows_of(done["plan"]), [("reported", True, 2)])
+    site.triage(source, "--contain", "--case", "new", "--held", "keep", *ACT)
+    plan = site.triage(source, "--contain", *ACT)["plan"]
+    check_equal("the rows", rows_of(plan), [("reported", True, 1), ("reported left_in_case", False, 1)])
+    check_equal("the case", plan["groups"][1]["differences"][1]["text"], f"left in case {done['case']}")
+    check_equal("deleted", site.gateway.state()["deleted"], [failing])
+
+
+@pytest.mark.parametrize("held, reason", [("release", "unticked_released"), ("delete", "left_in_case")])
+def test_a_second_report_spares_blocks(site: Site, held: str, reason: str) -> None:
+    source = source_of(site.send(held, [Mail()], [Mail()]))
+    site.triage(source, "--contain", "--held", held, "--block", "none", *ACT)
+    blocks = site.triage(source, "--contain", "--check")["plan"]["blocks"]
+    check_equal("the blocks", [(one["suggested"], one["reason"]["code"]) for one in blocks if one["type"] != "domain"],
+                [(False, reason)] * 2)
+
+
+def test_copies_of_familiar_mail_share_its_row(site: Site) -> None:
+    mail = Mail(links=f"{BAIT} {HOME}")
+    mails = site.send("drip", [mail, PARTNER], [but(mail, after_s=-8 * DAY_S), mail, mail])
+    source = source_of(mails)
+    plan = site.triage(source, "--contain", "--check")["plan"]
+    check_equal("the rows", rows_of(plan), [("reported beyond_search", False, 2)])
+    check_equal("the links", [(one["value"], one["messages"], one["suggested"]) for one in plan["blocks"]
+                              if one["type"] == "url"], [("https://bait-drip.test/a", 3, False)])
+    code = site.world.muster(site.node, "triage", "-", "--contain", "--guessed", *ACT, secret=source)[0]
+    check_equal("--guessed", (code, site.gateway.state()["deleted"]), (7, []))
+    site.node.muster("triage", "-", "--contain", "--group", plan["groups"][0]["id"], *ACT, secret=source)
+    check_equal("deleted by choice", sorted(site.gateway.state()["deleted"]), list(mails)[-2:])
+
+
+def test_held_mail_makes_no_sender_known(site: Site) -> None:
+    source = source_of(site.send("again", [Mail()], [Mail(subject="Reminder", after_s=-3 * DAY_S), Mail()]))
+    check_equal("the rows", rows_of(site.triage(source, "--contain", "--check")["plan"]), [("reported", True, 1)])
+
+
+def test_copies_of_a_reported_redirect_are_ticked(site: Site) -> None:
+    redirect = "https://go.firm-~.example/?to="
+    earlier = [but(PARTNER, links=redirect + "https%3A%2F%2Fshop#.example%2F")] * 4
+    mail = Mail(PARTNER.sender, links=redirect + ENCODED)
+    source = source_of(site.send("redirect", [mail, *earlier], [mail, but(mail, subject="Beware")]))
+    check_equal("the rows", rows_of(site.triage(source, "--contain", "--check")["plan"]),
+                [("reported indirect", True, 1), ("indirect other_subject", False, 1)])
+
+
+def test_the_widest_block_comes_first(site: Site) -> None:
+    mail = Mail("x@bot#.test")
+    blocks = site.triage(source_of(site.send("bots", [mail], [mail] * 2)), "--contain", "--check")["plan"]["blocks"]
+    check_equal("the blocks", [(one["type"], one["messages"]) for one in blocks],
+                [("url", 3), *[("email", 1)] * 3, *[("domain", 1)] * 3])
 
 
 def test_the_subject_stays_in_the_cluster(site: Site) -> None:

@@ -169,7 +169,7 @@ test('triage: a second report opens with its case, and what was done', async () 
       await route.fulfill({ response, json: { ...(await response.json()), contained } });
     });
     await dropFile(page, mail());
-    const known = page.getByRole('region', { name: /^This campaign is in case 7, opened .* by ann/ });
+    const known = page.getByRole('region', { name: /^This mail matches the search in case 7, opened .* by ann/ });
     await known.getByText('Deleted 3 held copies').waitFor();
     assert.match((await known.getByRole('link', { name: '<b>Payslip' }).getAttribute('href')) ?? '', /cases\/7/);
   });

@@ -97,7 +97,7 @@ static struct codec_list list_items(struct cli *cli, const struct contain_choice
         if (!item.is_ticked && item.detail.size == 0) {
             item.detail = slice_of("not ticked");
         }
-        if (!item.is_nearby || item.is_ticked) {
+        if (!contain_choice_is_aside(choice, &item) || item.is_ticked) {
             listed[count++] = item;
         }
     }

@@ -11,6 +11,7 @@
 #include "catalogue/groups.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_output.h"
+#include "cli/cli_terms.h"
 #include "cli/cmd.h"
 #include "client/mail_reader.h"
 #include "cmd_case_contain.h"
@@ -90,10 +91,10 @@ static void print_contained(struct cli *cli, const struct rpc_contained *known)
     if (known->casebook.size == 0) {
         return;
     }
+    const struct slice by = terms_on_screen("by", known->by);
     const struct coded heading = coded_make(
-        &cli->arena, known->closed
-                         ? CODED_CONTAINED_IN_CLOSED(known->casebook, known->at_ms, known->by)
-                         : CODED_CONTAINED_IN(known->casebook, known->at_ms, known->by));
+        &cli->arena, known->closed ? CODED_CONTAINED_IN_CLOSED(known->casebook, known->at_ms, by)
+                                   : CODED_CONTAINED_IN(known->casebook, known->at_ms, by));
     print_title(cli, coded_word(&cli->arena, &heading, &cli_notes_style).what);
     (void)printf("  title    %s\n", output_safe(&cli->arena, known->title));
     for (size_t i = 0; i < known->summary.count; i++) {

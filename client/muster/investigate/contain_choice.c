@@ -198,6 +198,17 @@ static bool is_redundant(const struct contain_choice *choice, const struct rpc_h
     return copy->further && choice->held == CONTAIN_DELETE;
 }
 
+bool contain_choice_is_aside(const struct contain_choice *choice, const struct contain_item *item)
+{
+    const struct rpc_wave_group *groups = choice->plan.groups.items;
+    for (size_t i = 0; item->is_nearby && i < choice->plan.groups.count; i++) {
+        if (slice_equal(groups[i].id, item->copy->group)) {
+            return groups[i].nearby;
+        }
+    }
+    return false;
+}
+
 static struct slice explain_copy(struct cli *cli, const struct contain_choice *choice,
                                  const struct contain_item *item)
 {
@@ -220,6 +231,10 @@ static struct slice explain_copy(struct cli *cli, const struct contain_choice *c
     if (is(copy->state, "no_access")) {
         return slice_of(copy->quarantine.size > 0 ? "muster has no REST access there"
                                                   : "the log does not name the quarantine");
+    }
+    if (item->is_nearby && !item->is_ticked && copy->sure && cli_has(cli, "--guessed") &&
+        !contain_choice_is_aside(choice, item)) {
+        return slice_of("--guessed takes only what the search finds; use --group");
     }
     return copy->error;
 }
@@ -279,7 +294,7 @@ static bool lacks_copies(const struct contain_choice *choice)
 {
     const struct contain_item *items = choice->items.items;
     for (size_t i = choice->plan.blocks.count; i < choice->items.count; i++) {
-        const bool is_left = !items[i].is_planned && !items[i].is_nearby &&
+        const bool is_left = !items[i].is_planned && !contain_choice_is_aside(choice, &items[i]) &&
                              !is_redundant(choice, items[i].copy) &&
                              !is(items[i].copy->state, "gone");
         if (is_left || contain_choice_stays_held(choice, &items[i])) {

@@ -86,4 +86,7 @@ bool contain_choice_stays_held(const struct contain_choice *choice,
 /* "envelope sender" for "email". */
 const char *contain_choice_kind_name(struct slice type);
 
+/* Whether its row is outside the campaign. A nearby copy that looks like the reported mail is not. */
+bool contain_choice_is_aside(const struct contain_choice *choice, const struct contain_item *item);
+
 #endif

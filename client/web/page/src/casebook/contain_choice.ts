@@ -62,7 +62,9 @@ export const chosenCopies = ({ plan, copies, held }: Choice) =>
   allCopies(plan).filter(one => held !== 'keep' && copies.has(one) && (held === 'release' || !one.further));
 
 export const leftCopies = ({ plan, copies, held }: Choice) =>
-  plan.copies?.filter(one => (held === 'keep' || !copies.has(one)) && one.state !== 'gone' && !one.further) ?? [];
+  allCopies(plan)
+    .filter(one => !plan.groups?.some(group => group.nearby && group.id === one.group))
+    .filter(one => (held === 'keep' || !copies.has(one)) && one.state !== 'gone' && !one.further);
 
 /* The node suggests a block because all mail with it is ticked. Released mail is wanted. */
 export function chosenBlocks({ plan, held, groups, copies, blocks }: Choice): WaveBlock[] {

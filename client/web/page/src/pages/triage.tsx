@@ -20,6 +20,7 @@ import { Moment } from '../show/time';
 import { CallError, sendMail, triageLists } from '../wire/call';
 import { saveFile } from '../wire/files';
 import { code, type ReportedMail, type Search, type Triage, type TriageMember, type TriageQuery } from '../wire/types';
+import { shortActor } from '../words/audit_sentence';
 import { codedText } from '../words/coded';
 import { number, t, word } from '../words/words';
 import { AffectedLists } from './affected';
@@ -87,7 +88,7 @@ function EarlierCase({ of }: { of: Triage['contained'] | undefined }) {
     values: [
       { name: 'casebook', text: of.case },
       { name: 'at', at: of.at ?? null },
-      { name: 'by', text: of.by ?? '' },
+      { name: 'by', text: shortActor(of.by ?? '') },
     ],
   });
   return (
