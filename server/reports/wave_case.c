@@ -270,16 +270,20 @@ static struct codec_list omit_deleted(struct arena *arena, struct codec_list kep
     return (struct codec_list){lists, count};
 }
 
+static void merge_list(struct arena *arena, struct rpc_wave_list *list, struct codec_list later)
+{
+    for (size_t i = 0; i < later.count; i++) {
+        const struct rpc_wave_list *other = (const struct rpc_wave_list *)later.items + i;
+        if (slice_equal(list->list, other->list)) {
+            merge_people(arena, list, other);
+        }
+    }
+}
+
 static void merge_lists(struct arena *arena, struct codec_list *kept, struct codec_list later)
 {
     for (size_t i = 0; i < kept->count; i++) {
-        struct rpc_wave_list *list = (struct rpc_wave_list *)kept->items + i;
-        for (size_t k = 0; k < later.count; k++) {
-            const struct rpc_wave_list *other = (const struct rpc_wave_list *)later.items + k;
-            if (slice_equal(list->list, other->list)) {
-                merge_people(arena, list, other);
-            }
-        }
+        merge_list(arena, (struct rpc_wave_list *)kept->items + i, later);
     }
     (void)unite(arena, kept, later,
                 (struct list_kind){sizeof(struct rpc_wave_list), WAVE_LISTS_MAX, compare_names});
