@@ -172,7 +172,7 @@ static const char *describe_choice(struct cli *cli, const struct contain_choice 
     const struct slice blocks = describe_blocks(cli, choice);
     struct slice copies = slice_of("");
     if (count > 0) {
-        copies = record_text(cli, " %s %zu held %s; muster cannot undo that.",
+        copies = record_text(cli, " %s %zu held %s; this cannot be undone.",
                              choice->held == CONTAIN_RELEASE ? "Release" : "Delete", count,
                              count == 1 ? "copy" : "copies");
     }
