@@ -16,20 +16,14 @@ struct leftover_pack {
 static const struct codec_field pack_fields[] = {LEFTOVERS_FIELD(struct leftover_pack, 1)};
 static const struct codec pack_codec = CODEC(struct leftover_pack, "leftovers", pack_fields);
 
-/* A look at an appliance replaces what was only supposed. Its menu does not show the region. */
+/* A look at an appliance replaces what was only supposed. */
 static void add_seen(struct txn *txn, struct codec_list *known, uint64_t now_ms)
 {
     struct entries_view view;
     (void)entry_row_get(txn, &view);
     const struct appliance_entry *entries = view.entries.items;
     for (size_t i = 0; i < view.entries.count; i++) {
-        const struct registration_view seen = {
-            .through = slice_of(REGISTRATION_THROUGH_APPLIANCE),
-            .region = slice_of("unknown"),
-            .serial = entries[i].access.serial,
-            .epoch = entries[i].since_ms,
-        };
-        const struct registration_leftover leftover = leftover_of(txn, &seen, now_ms);
+        const struct registration_leftover leftover = leftover_of_entry(txn, &entries[i], now_ms);
         const bool is_registered = entries[i].clear_look.sight == SIGHT_REGISTERED;
         if (is_registered || sight_is_unregistered(entries[i].look.sight)) {
             leftover_remove(known, &leftover);

@@ -117,7 +117,7 @@ static const struct {
          "also enables the export, unless you run `muster export disable`"},
     {REGISTRATION_THROUGH_APPLIANCE,
      "register the appliance in its own interface (Network > Cloud Service "
-     "Settings), then run `muster registration register --appliance NAME`"},
+     "Settings), then run `muster registration register`"},
     {REGISTRATION_THROUGH_CONNECTOR,
      "start the connector program on the machine that is to be registered, then "
      "run `muster registration register` there, which takes the token from the portal"},
@@ -308,27 +308,22 @@ static struct status propose_begin(struct call *call, const struct rpc_register 
     return status;
 }
 
+/* Without `chosen`, or a level that can store it, the caller's node is recorded. That stays open to correction. */
 static struct status propose_record(struct call *call, const struct registrant *chosen,
                                     uint64_t epoch, bool corrects)
 {
     const struct rpc_register *in = call->in;
-    const bool is_own = slice_equal(chosen->serial, caller_serial(call));
+    const bool is_named = in->appliance.size > 0;
     struct registration_record record = {
-        .serial = chosen->serial, .epoch = epoch, .corrects = corrects};
-    uint64_t level = 0;
-    const struct status status = store_level(call->daemon->store, &level);
-    if (failed(status)) {
-        return status;
-    }
-    if (level < REGISTRATION_APPLIANCE_LEVEL && (!is_own || corrects)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
-    /* If nobody has said that this node is the appliance, the record stays open to correction. */
-    if (level < REGISTRATION_APPLIANCE_LEVEL ||
-        (is_own && chosen->is_presumed && in->appliance.size == 0)) {
-        record.node_id = call->caller.node_id;
-    } else {
-        record.name = chosen->name;
+        .node_id = call->caller.node_id, .serial = caller_serial(call), .epoch = epoch};
+    const bool is_own = chosen != NULL && slice_equal(chosen->serial, record.serial);
+    if (!registrants_can_be_named(call->daemon->store)) {
+        if (is_named && (!is_own || corrects)) {
+            return call_refuse(call, REFUSAL_LEVEL);
+        }
+    } else if (chosen != NULL && (is_named || !is_own || !chosen->is_presumed)) {
+        record = (struct registration_record){
+            .name = chosen->name, .serial = chosen->serial, .epoch = epoch, .corrects = corrects};
     }
     struct command command = {.type = COMMAND_REGISTRATION_RECORD,
                               .body.registration_record = record};
@@ -352,12 +347,14 @@ static struct status record_appliance(struct call *call)
         return status;
     }
     const bool corrects = registrants_is_misplaced(&all, &present);
-    status = registrants_choose(&all, in->appliance, caller_serial(call), &chosen);
+    if (in->appliance.size > 0 || registrants_can_be_named(call->daemon->store)) {
+        status = registrants_choose(&all, in->appliance, caller_serial(call), &chosen);
+    }
     const bool is_chosen = !failed(status) && chosen != NULL;
     if (is_chosen && before->is_gone && registration_is_of_appliance(&present, chosen->serial)) {
         return reply_status(call); /* The look has brought the registration back. */
     }
-    if (is_chosen) {
+    if (!failed(status)) {
         return propose_record(call, chosen, present.epoch + 1, corrects);
     }
     const bool is_second = present.state == REGISTRATION_REGISTERED && !corrects;

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "catalogue/registration.h"
 #include "problem_list.h"
 #include "registrants.h"
 #include "store/block_expiry.h"
@@ -20,7 +21,7 @@ static void add_about(struct problem_list *list, const struct appliance_entry *e
 }
 
 static void look_at_sight(struct problem_list *list, const struct appliance_entry *entry,
-                          const struct registration_view *registration)
+                          const struct registration_view *registration, bool can_name)
 {
     const uint64_t sight = entry->look.sight;
     const bool has_one = registration->state == REGISTRATION_REGISTERED;
@@ -36,7 +37,9 @@ static void look_at_sight(struct problem_list *list, const struct appliance_entr
         add_about(list, entry, "second_registration", CODE_PROBLEM_SECOND_REGISTRATION, NULL);
         severe(list);
     } else if (sight == SIGHT_REGISTERED && !is_ours) {
-        add_about(list, entry, "unrecorded_registration", CODE_PROBLEM_UNRECORDED_REGISTRATION,
+        add_about(list, entry, "unrecorded_registration",
+                  can_name ? CODE_PROBLEM_UNRECORDED_REGISTRATION
+                           : CODE_PROBLEM_UNRECORDED_UNTIL_UPGRADE,
                   NULL);
     } else if (sight == SIGHT_NONE) {
         add_about(list, entry, "appliance_unchecked", CODE_PROBLEM_UNWATCHED, NULL);
@@ -55,10 +58,10 @@ static bool is_sight_urgent(const struct appliance_entry *entry)
 }
 
 static void look_at_urgent(struct problem_list *list, const struct appliance_entry *entry,
-                           const struct registration_view *registration)
+                           const struct registration_view *registration, bool can_name)
 {
     if (is_sight_urgent(entry)) {
-        look_at_sight(list, entry, registration);
+        look_at_sight(list, entry, registration, can_name);
     }
     if (entry->joined_while_registered) {
         add_about(list, entry, "joined_registered", CODE_PROBLEM_JOINED_REGISTERED, NULL);
@@ -67,10 +70,10 @@ static void look_at_urgent(struct problem_list *list, const struct appliance_ent
 }
 
 static void look_at_warnings(struct problem_list *list, const struct appliance_entry *entry,
-                             const struct registration_view *registration)
+                             const struct registration_view *registration, bool can_name)
 {
     if (entry_has_ssh(entry) && !is_sight_urgent(entry)) {
-        look_at_sight(list, entry, registration);
+        look_at_sight(list, entry, registration, can_name);
     }
     if (entry->reply.error.size > 0) {
         add_about(list, entry, "appliance_rest", CODE_PROBLEM_REST_FAILS,
@@ -117,15 +120,16 @@ void problems_entries(struct daemon *daemon, struct problem_list *list)
         registrants_is_misplaced(&appliances, &registration)) {
         registration.state = REGISTRATION_ENABLED;
     }
+    const bool can_name = registrants_can_be_named(daemon->store);
     const struct appliance_entry *all = view.entries.items;
     for (size_t i = 0; i < view.entries.count; i++) {
-        look_at_urgent(list, &all[i], &registration);
+        look_at_urgent(list, &all[i], &registration, can_name);
     }
     const size_t count_max = list->count + NAMED_MAX;
     size_t unnamed_count = 0;
     for (size_t i = 0; i < view.entries.count; i++) {
         const size_t count = list->count;
-        look_at_warnings(list, &all[i], &registration);
+        look_at_warnings(list, &all[i], &registration, can_name);
         if (count >= count_max && list->count > count) {
             list->count = count;
             unnamed_count++;

@@ -7,6 +7,7 @@
 #include "cloud/exchange_error.h"
 #include "cluster/registration_advice.h"
 #include "problem_list.h"
+#include "registrants.h"
 
 /* As version 0.1.0 leaves it. */
 static void look_at_way(const struct daemon *daemon, struct problem_list *list,
@@ -115,7 +116,8 @@ static bool look_at_client(struct daemon *daemon, struct problem_list *list,
     return is_elsewhere;
 }
 
-static void look_at_appliance(struct problem_list *list, const struct rpc_registration *view)
+static void look_at_appliance(struct daemon *daemon, struct problem_list *list,
+                              const struct rpc_registration *view)
 {
     if (is(view->verified, "gone")) {
         topic_of(list, "registration_gone", view->appliance);
@@ -123,7 +125,10 @@ static void look_at_appliance(struct problem_list *list, const struct rpc_regist
         severe(list);
     } else if (view->misplaced) {
         topic(list, "registration_misplaced");
-        add(list, CODE_PROBLEM_REGISTRATION_MISPLACED, VALUES(.node = view->machine));
+        add(list,
+            registrants_can_be_named(daemon->store) ? CODE_PROBLEM_REGISTRATION_MISPLACED
+                                                    : CODE_PROBLEM_MISPLACED_UNTIL_UPGRADE,
+            VALUES(.node = view->machine));
     }
 }
 
@@ -165,7 +170,7 @@ void problems_registration(struct daemon *daemon, struct problem_list *list,
     topic(list, "way");
     look_at_way(daemon, list, view);
     look_at_machine(daemon, list, view);
-    look_at_appliance(list, view);
+    look_at_appliance(daemon, list, view);
     const bool is_elsewhere = look_at_client(daemon, list, view);
     /* In both cases the calls fail for the reason that was just given. */
     if (!is_elsewhere && !(view->lost && is(view->through, "connector"))) {

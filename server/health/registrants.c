@@ -69,7 +69,8 @@ struct status registrants_load(struct store *store, struct arena *arena, struct 
         struct registrant *one = add(out, entries[i].access.serial, entries[i].access.name, false);
         if (entry_has_ssh(&entries[i])) {
             one->watched = &entries[i];
-            out->watched_count++;
+            out->registered_count += entries[i].clear_look.sight == SIGHT_REGISTERED;
+            out->unregistered_count += sight_is_unregistered(entries[i].look.sight);
         }
     }
     for (size_t i = 0; i < logging.count; i++) {
@@ -87,10 +88,16 @@ struct status registrants_load(struct store *store, struct arena *arena, struct 
     return OK;
 }
 
-/* Servers have been given serial numbers, too. Where muster looks at the appliances, a setting alone is not believed. */
+bool registrants_can_be_named(struct store *store)
+{
+    uint64_t level = 0;
+    return !failed(store_level(store, &level)) && level >= REGISTRATION_APPLIANCE_LEVEL;
+}
+
+/* Servers have been given serial numbers, too. A setting alone is believed until an appliance is seen registered. */
 static bool is_believed(const struct registrants *all, const struct registrant *one)
 {
-    return (one != NULL && !one->is_presumed) || all->watched_count == 0;
+    return (one != NULL && !one->is_presumed) || all->registered_count == 0;
 }
 
 bool registrants_is_misplaced(const struct registrants *all,
@@ -141,12 +148,13 @@ struct status registrants_choose(const struct registrants *all, struct slice typ
 {
     unsigned best = 0;
     size_t best_count = 0;
+    if (typed.size == 0) {
+        const bool is_refuted = all->count > 0 && all->unregistered_count == all->count;
+        *out = suggest(all, node_serial);
+        return *out == NULL && is_refuted ? fail_as(STATUS_REFUSED, CODED_REGISTRANT_NEEDED()) : OK;
+    }
     if (all->count == 0) {
         return fail_as(STATUS_REFUSED, CODED_REGISTRANTS_MISSING());
-    }
-    if (typed.size == 0) {
-        *out = suggest(all, node_serial);
-        return *out != NULL ? OK : fail_as(STATUS_REFUSED, CODED_REGISTRANT_NEEDED());
     }
     for (size_t i = 0; i < all->count; i++) {
         const unsigned fit = match(&all->items[i], typed);

@@ -25,7 +25,9 @@ struct registrant {
 struct registrants {
     struct registrant *items;
     size_t count;
-    size_t watched_count;
+    /* By what their menus showed last. */
+    size_t registered_count;
+    size_t unregistered_count;
 };
 
 MUST_USE struct status registrants_load(struct store *store, struct arena *arena,
@@ -33,14 +35,17 @@ MUST_USE struct status registrants_load(struct store *store, struct arena *arena
 
 const struct registrant *registrants_find(const struct registrants *all, struct slice serial);
 
-/* Was this registration recorded for a node that is no appliance? */
+/* Does the cluster's level allow recording an appliance other than the node's own? */
+bool registrants_can_be_named(struct store *store);
+
+/* Was this registration recorded for a node that seems to be no appliance? */
 bool registrants_is_misplaced(const struct registrants *all,
                               const struct registration_view *registration);
 
 /*
  * The appliance that an administrator means on the node with `node_serial`. `typed` is a serial number, a name or the first
  * label of a host name. If it is empty, the first of these is meant: the node's own appliance, one that is seen registered,
- * the only one. STATUS_INVALID if `typed` names none or several, STATUS_REFUSED if one must be named.
+ * the only one; else `*out` is NULL. STATUS_INVALID if `typed` names none or several, STATUS_REFUSED if none can be meant.
  */
 MUST_USE struct status registrants_choose(const struct registrants *all, struct slice typed,
                                           struct slice node_serial, const struct registrant **out);

@@ -7,7 +7,9 @@
 
 #include <string.h>
 
+#include "leftovers.h"
 #include "rows/entry_row.h"
+#include "rows/registered_machine.h"
 
 /* An empty entry at the place of its name. NULL when memory runs out. */
 static struct appliance_entry *insert(struct txn *txn, struct entries_view *view, struct slice name)
@@ -29,12 +31,16 @@ static struct appliance_entry *insert(struct txn *txn, struct entries_view *view
 }
 
 /* No appliance knows a new key yet, so a login would be refused. */
-static void replace_key(struct entries_view *view, const struct entry_key *key)
+static void replace_key(struct txn *txn, struct entries_view *view, const struct entry_key *key)
 {
+    const bool spares_rest = registration_knows_appliances(txn); /* Members of 0.4.0 do not. */
     struct appliance_entry *all = view->entries.items;
     view->key = *key;
     view->key_exposed_to = (struct slice){0};
     for (size_t i = 0; i < view->entries.count; i++) {
+        if (spares_rest && !entry_has_ssh(&all[i])) {
+            continue;
+        }
         all[i].look = (struct entry_look){0};
         all[i].since_ms = 0;
         all[i].generation = view->generation;
@@ -65,12 +71,15 @@ enum refusal apply_entry_put(struct apply *apply, const struct entry_put *put)
     }
     view.generation++;
     if (put->key.sealed.size > 0) {
-        replace_key(&view, &put->key);
+        replace_key(apply->txn, &view, &put->key);
     }
     entry = entry == NULL ? insert(apply->txn, &view, put->access.name) : entry;
     if (entry != NULL) {
         const bool is_same = entry_serials_equal(entry->access.serial, put->access.serial) &&
                              put->access.ssh_host.size > 0;
+        if (!is_same) {
+            leftovers_keep_seen(apply, entry);
+        }
         const struct appliance_entry same = is_same ? *entry : (struct appliance_entry){0};
         *entry = (struct appliance_entry){
             .access = put->access,
@@ -99,12 +108,13 @@ enum refusal apply_entry_remove(struct apply *apply, const struct entry_remove *
     if (entry == NULL) {
         return REFUSAL_APPLIANCE_CHANGED;
     }
+    leftovers_keep_seen(apply, entry);
     const struct appliance_entry *last =
         (struct appliance_entry *)view.entries.items + --view.entries.count;
     memmove(entry, entry + 1, (size_t)(last - entry) * sizeof *entry);
     view.generation++;
     if (view.entries.count == 0) {
-        replace_key(&view, &(struct entry_key){0});
+        replace_key(apply->txn, &view, &(struct entry_key){0});
     }
     entry_row_put(apply->txn, &view);
     return REFUSAL_NONE;

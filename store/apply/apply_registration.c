@@ -306,6 +306,13 @@ static const struct codec_field registration_record_fields[] = {
 };
 COMMAND_CODEC(registration_record);
 
+/* As `serial = auto` makes it. Any other may be that of an appliance. */
+static bool is_generated(struct slice serial)
+{
+    const struct slice prefix = slice_of("server-");
+    return slice_equal(slice_cut(serial, prefix.size), prefix);
+}
+
 enum refusal apply_registration_record(struct apply *apply,
                                        const struct registration_record *record)
 {
@@ -334,6 +341,9 @@ enum refusal apply_registration_record(struct apply *apply,
     }
     if (refusal != REFUSAL_NONE) {
         return refusal;
+    }
+    if (registration_exists(&registration) && !is_generated(registration.serial)) {
+        leftovers_add(apply, &registration);
     }
     registration_clear_device(apply, &registration);
     registration_enter(apply, &registration, REGISTRATION_REGISTERED);

@@ -76,6 +76,29 @@ void leftovers_note_end(struct apply *apply, struct registration_view *registrat
     }
 }
 
+static void take(struct txn *txn, struct registration_view *registration,
+                 const struct registration_leftover *leftover)
+{
+    leftover_remove(&registration->leftovers, leftover);
+    leftover_append(txn, &registration->leftovers, leftover);
+    keep_mark(txn, registration, leftover);
+}
+
+void leftovers_keep_seen(struct apply *apply, const struct appliance_entry *entry)
+{
+    struct registration_view registration;
+    if (entry->clear_look.sight != SIGHT_REGISTERED || !registration_knows_appliances(apply->txn)) {
+        return;
+    }
+    registration_row_get(apply->txn, &registration);
+    if (!registration_is_of_appliance(&registration, entry->access.serial)) {
+        const struct registration_leftover seen =
+            leftover_of_entry(apply->txn, entry, apply->stamp->at_ms);
+        take(apply->txn, &registration, &seen);
+        registration_row_put(apply->txn, &registration);
+    }
+}
+
 void leftovers_adopt(struct apply *apply, struct codec_list brought)
 {
     struct registration_view registration;
@@ -86,9 +109,7 @@ void leftovers_adopt(struct apply *apply, struct codec_list brought)
     const struct registration_leftover *all = unknown.items;
     registration_row_get(apply->txn, &registration);
     for (size_t i = 0; i < unknown.count; i++) {
-        leftover_remove(&registration.leftovers, &all[i]);
-        leftover_append(apply->txn, &registration.leftovers, &all[i]);
-        keep_mark(apply->txn, &registration, &all[i]);
+        take(apply->txn, &registration, &all[i]);
     }
     registration_row_put(apply->txn, &registration);
 }

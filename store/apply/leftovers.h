@@ -13,6 +13,9 @@
 /* The present registration becomes a leftover. */
 void leftovers_add(struct apply *apply, struct registration_view *registration);
 
+/* muster stops looking at this appliance. Store a registration that was seen there, other than the cluster's own. */
+void leftovers_keep_seen(struct apply *apply, const struct appliance_entry *entry);
+
 /* Drop the leftover in the place of the present registration. */
 void leftovers_drop(struct apply *apply, struct registration_view *registration);
 

@@ -45,6 +45,18 @@ leftover_of(struct txn *txn, const struct registration_view *registration, uint6
     };
 }
 
+struct registration_leftover leftover_of_entry(struct txn *txn, const struct appliance_entry *entry,
+                                               uint64_t now_ms)
+{
+    const struct registration_view seen = {
+        .through = slice_of(REGISTRATION_THROUGH_APPLIANCE),
+        .region = slice_of("unknown"),
+        .serial = entry->access.serial,
+        .epoch = entry->since_ms,
+    };
+    return leftover_of(txn, &seen, now_ms);
+}
+
 uint64_t leftover_mark(const struct registration_leftover *leftover)
 {
     return leftover->mark != 0 ? leftover->mark

@@ -24,6 +24,9 @@ extern const struct codec leftover_codec;
 
 struct registration_leftover
 leftover_of(struct txn *txn, const struct registration_view *registration, uint64_t now_ms);
+/* Of the registration that was seen there. The menu does not show the region. */
+struct registration_leftover leftover_of_entry(struct txn *txn, const struct appliance_entry *entry,
+                                               uint64_t now_ms);
 uint64_t leftover_mark(const struct registration_leftover *leftover);
 bool leftover_is_same_place(const struct registration_leftover *left,
                             const struct registration_leftover *right);

@@ -138,6 +138,15 @@ def removed_while_listing(node: Node, gateway: Appliance) -> None:
     check(answer["state"] == "failed" and "removed meanwhile" in answer["error"], f"the answer: {answer}")
 
 
+def test_the_first_ssh_login_spares_a_deletion_elsewhere(gateway: Appliance, other: Appliance, node: Node) -> None:
+    quarantine_at(gateway)
+    gateway.add_rest(node)
+    generation = str(find_deletion(node)["generation"])
+    add(node, other, "other")
+    node.muster(*DELETE, "--yes", "--generation", generation)
+    check_equal("deletions", len(gateway.state()["deleted"]), 1)
+
+
 def test_nothing_reaches_a_replaced_gateway(world: World, gateway: Appliance, other: Appliance, node: Node) -> None:
     quarantine_at(gateway, other)
     replaced_while_asking(world, node, gateway, other)

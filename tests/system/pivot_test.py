@@ -56,6 +56,9 @@ def questions(cluster, node):
     check("muster dictionary add" in shown, "the menu names the gateways' dictionaries")
     check("muster quarantine release" in shown, "the menu names the way to held messages")
     check("phishing" in node.muster("pivot", "observe", "sender.example"), "what sources say")
+    cluster.cloud.fault(family="visibility", path="/iroh/iroh-enrich/refer/observables", action="status", status=400)
+    check("No links were received" in node.muster("pivot", "menu", "unasked.example"), "a failed call is no answer")
+    cluster.cloud.clear_faults()
     node.muster("pivot", "verdicts", "nonsense", expect=2)
     return menu["actions"][0]["action"]
 

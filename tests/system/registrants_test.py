@@ -2,19 +2,21 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+from typing import Any
+
 import pytest
 
 from testenv.appliance import EXITS, Appliance
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import record
 from testenv.releases import release_build
-from testenv.wait import check_equal, contains, wait_for
+from testenv.wait import check, check_equal, contains, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
 
 
-def start_server(world: World, serial: str = "auto") -> Node:
-    cluster = Cluster(world, 1, sse_url="", serial=serial)
+def start_server(world: World, serial: str = "auto", **settings: Any) -> Node:
+    cluster = Cluster(world, 1, sse_url="", serial=serial, **settings)
     cluster.form()
     cluster.nodes[0].muster("registration", "enable", "AMERICAS")
     return cluster.nodes[0]
@@ -36,6 +38,13 @@ def register(server: Node, name: str = "", expect: int = 0) -> str:
     return server.muster("registration", "register", "--yes", *(["--appliance", name] if name else []), expect=expect)
 
 
+def register_unnamed(server: Node) -> str:
+    """Returns the notes beside the answer."""
+    code, _, notes = server.world.muster(server, "registration", "register", "--yes")
+    check_equal(f"the exit code, with {notes}", code, 0)
+    return notes
+
+
 def check_said(server: Node, state: str, appliance: str, *topics: str) -> None:
     status = server.status(stale=False)
     said = status["registration"]
@@ -47,7 +56,7 @@ def check_said(server: Node, state: str, appliance: str, *topics: str) -> None:
 
 def test_the_registration_follows_the_gateway(world: World) -> None:
     server = start_server(world)
-    contains(register(server, expect=EXIT_REFUSED), "knows none yet")
+    contains(register(server, "mx1", EXIT_REFUSED), "knows none yet")
     first, second = add_gateway(server, "mx1"), add_gateway(server, "mx2")
     contains(register(server, expect=EXIT_REFUSED), "--appliance")
     contains(server.muster("registration", "status"), "mx2 (564D-MX2): not registered")
@@ -88,10 +97,54 @@ def test_a_gateway_that_only_sends_logs(world: World) -> None:
     wait_for("both are known", lambda: [one["name"] for one in server.call("registration.status").get("appliances", [])]
              == ["mx.east.example", "mx.west.example"], 90)
     contains(register(server, "mx", EXIT_USAGE), "several appliances")
+    contains(register_unnamed(server), "mx.east.example (GW-1)")
     contains(register(server, "MX.west"), "recorded, not verified")
     check_said(server, "registered", "mx.west.example")
     server.muster("registration", "deregister", "--forget", "--yes")
     check_said(server, "enabled", "", "leftover:appliance mx.west.example")
+
+
+def test_a_script_that_knows_no_gateway(world: World) -> None:
+    server = start_server(world)
+    contains(register_unnamed(server), "muster appliance login add")
+    check_said(server, "registered", server.name, "registration_misplaced")
+    contains(register(server, expect=EXIT_REFUSED), "[registration_exists]")
+
+
+def test_a_script_at_the_previous_level(world: World) -> None:
+    server = start_server(world, hold_level=4)
+    change(server, add_gateway(server, "mx1"), "registered")
+    check_said(server, "enabled", "", "unrecorded_registration:mx1")
+    said = server.muster("status") + server.muster("registration", "status")
+    server.muster("appliance", "accept", "mx1", "--reason", "it is the only one")
+    said += register_unnamed(server) + server.muster("status")
+    check("--appliance" not in said, f"advice that this level refuses: {said}")
+    server.muster("appliance", "remove", "mx1", "--yes")
+    check_said(server, "registered", server.name, "registration_misplaced")
+
+
+def test_a_node_on_a_gateway_without_a_login(world: World) -> None:
+    node = start_server(world, "GW-9")
+    other = add_gateway(node, "mx1")
+    contains(register_unnamed(node), "chose GW-9 by this node's setting")
+    check_said(node, "registered", node.name)
+    change(node, other, "registered")
+    register(node, "mx1")
+    check_said(node, "registered", "mx1", f"leftover:appliance {node.name}")
+
+
+def test_a_second_registration_outlasts_its_login(world: World) -> None:
+    server = start_server(world)
+    own, removed, replaced = (add_gateway(server, name) for name in ("mx1", "mx2", "mx3"))
+    own.state(registration="registered")
+    register(server)
+    change(server, removed, "registered")
+    change(server, replaced, "registered")
+    server.muster("appliance", "remove", "mx1", "--yes")
+    server.muster("appliance", "remove", "mx2", "--yes")
+    server.muster("appliance", "add", "mx3", "--host", replaced.endpoint("ssh"), "--serial", "OTHER", "--replace",
+                  "--yes")
+    check_said(server, "registered", own.serial, *(f"leftover:appliance {one.serial}" for one in (removed, replaced)))
 
 
 @pytest.mark.parametrize("serial", ["auto", "RACK-7"])
@@ -111,6 +164,9 @@ def test_what_the_previous_release_recorded_for_a_server(world: World, serial: s
     wait_for("the level has risen", lambda: server.status(stale=False)["level"] >= 5, ignore=PASSING)
     check_said(server, "registered", server.name, "registration_misplaced", "appliance_accepted:mx1")
     register(server, "mx1")
+    if serial != "auto":
+        check_said(server, "registered", "mx1", f"leftover:appliance {server.name}")
+        server.muster("registration", "confirm", "--yes")
     check_said(server, "registered", "mx1")
     change(server, gateway, "not_registered")
     check_said(server, "enabled", "mx1", "registration_gone:mx1")

@@ -145,6 +145,14 @@ test('a registration that is recorded for a server is corrected with one button'
   });
 });
 
+test('the steps are whole sentences before an appliance is chosen', async () => {
+  await stage.visit({ state: 'not registered' }, async page => {
+    await openCloud(page, { state: 'enabled', region: 'EUROPE', through: 'appliance', appliances: [] });
+    await page.getByText('must let the appliance reach').waitFor();
+    await page.getByText('Register the appliance in its web interface').waitFor();
+  });
+});
+
 test('an appliance that was deregistered is not shown as registered', async () => {
   await stage.visit({}, async page => {
     await openCloud(page, { state: 'enabled', through: 'appliance', appliance: 'esa1', verified: 'gone' });

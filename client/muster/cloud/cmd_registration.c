@@ -90,25 +90,36 @@ static int show_registration(struct cli *cli, const void *result, bool compact)
     return exit_code;
 }
 
-static void print_appliances(struct cli *cli, const struct rpc_registration *registration)
+static void print_appliances(struct cli *cli, const struct rpc_registration *registration,
+                             FILE *out)
 {
     const struct rpc_registrant *all = registration->appliances.items;
+    struct rpc_cluster_status cluster = {0};
+    struct connection_error error;
     if (registration->misplaced) {
-        (void)printf(
-            "\nThe registration is recorded for a server. Name its appliance to correct that.\n");
-    } else if (!slice_equal(registration->state, slice_of("enabled"))) {
+        (void)fputs("\nThe registration is recorded for a node that no login or log shows to be an "
+                    "appliance. Name the registered appliance.\n",
+                    out);
+    } else if (registration->appliances.count == 0) {
         return;
     }
-    if (registration->appliances.count > 0) {
-        (void)printf("\nAppliances, for `muster registration register --appliance NAME`\n");
+    const bool is_early =
+        !failed(cli_try(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &cluster, &error)) &&
+        cluster.level < RPC_REGISTRANTS_LEVEL;
+    (void)fprintf(out, "\nAppliances, %s\n",
+                  is_early ? "to be named once all members are upgraded and the level is not held"
+                           : "for `muster registration register --appliance NAME`");
+    if (registration->appliances.count == 0) {
+        (void)fputs("  none yet: add one with `muster appliance login add`, or send its logs\n",
+                    out);
     }
     for (size_t i = 0; i < registration->appliances.count; i++) {
         const struct slice seen = all[i].registration;
-        (void)printf("  %s (%s)%s%s\n", output_safe(&cli->arena, all[i].name),
-                     output_safe(&cli->arena, all[i].serial), seen.size > 0 ? ": " : "",
-                     slice_equal(seen, slice_of("not_registered"))
-                         ? "not registered"
-                         : output_safe(&cli->arena, seen));
+        (void)fprintf(out, "  %s (%s)%s%s\n", output_safe(&cli->arena, all[i].name),
+                      output_safe(&cli->arena, all[i].serial), seen.size > 0 ? ": " : "",
+                      slice_equal(seen, slice_of("not_registered"))
+                          ? "not registered"
+                          : output_safe(&cli->arena, seen));
     }
 }
 
@@ -122,7 +133,9 @@ static int show_with_ways(struct cli *cli, const void *result, bool compact)
         return exit_code;
     }
     if (!slice_equal(registration->state, slice_of("disabled"))) {
-        print_appliances(cli, registration);
+        if (registration->misplaced || slice_equal(registration->state, slice_of("enabled"))) {
+            print_appliances(cli, registration, stdout);
+        }
         (void)printf("\nRegistration method\n");
         print_way(chosen);
         return 0;
@@ -234,11 +247,30 @@ static struct status follow(struct cli *cli, uint64_t deadline_ms,
     return status;
 }
 
+/* Nobody named the appliance, and muster has not seen the registration. */
+static void explain_choice(struct cli *cli, const struct rpc_registration *registration)
+{
+    (void)fflush(stdout);
+    if (registration->misplaced) {
+        print_appliances(cli, registration, stderr);
+    } else if (registration->appliances.count > 1) {
+        (void)fprintf(
+            stderr,
+            "\nmuster chose %s by this node's setting `serial`. If you registered another "
+            "appliance, run `muster registration deregister`, then name it.\n",
+            output_safe(&cli->arena, registration->serial));
+        print_appliances(cli, registration, stderr);
+    }
+}
+
 static int conclude(struct cli *cli, const struct rpc_registration *registration)
 {
     int exit_code = 0;
     if (!output_json(cli, &rpc_registration_codec, registration, &exit_code)) {
         exit_code = show_registration(cli, registration, false);
+    }
+    if (slice_equal(registration->verified, slice_of("recorded")) && !cli_has(cli, "--appliance")) {
+        explain_choice(cli, registration);
     }
     if (is_state(registration, "registered") && registration->through.size > 0 &&
         !slice_equal(registration->through, slice_of("relay"))) {
@@ -309,7 +341,7 @@ static int register_appliance(struct cli *cli)
                    "%.64s was registered in its own interface (Network > Cloud Service "
                    "Settings), with a token from the portal, and shows that it is registered.%s",
                    named.size > 0 ? output_safe(&cli->arena, named) : "The appliance",
-                   cluster.registration.misplaced ? " This replaces what was recorded for a server."
+                   cluster.registration.misplaced ? " This replaces what was recorded for a node."
                                                   : "");
     return register_confirmed(cli, what);
 }

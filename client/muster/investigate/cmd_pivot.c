@@ -270,13 +270,15 @@ static int run_pivot_menu(struct cli *cli)
         return exit_code;
     }
     exit_code = output_list(cli, &rpc_pivot_link_codec, &menu.links, COLUMNS(links),
-                            "No module has a link for it.");
+                            menu.faults.count > 0 ? "No links were received."
+                                                  : "No module has a link for it.");
     (void)printf("\n");
     if (exit_code == 0 && menu.no_actions.size > 0) {
         (void)printf("No actions: %s\n", output_safe(&cli->arena, menu.no_actions));
     } else if (exit_code == 0) {
         exit_code = output_list(cli, &rpc_pivot_action_codec, &menu.actions, COLUMNS(actions),
-                                "No module offers an action for it.");
+                                menu.faults.count > 0 ? "No actions were received."
+                                                      : "No module offers an action for it.");
     }
     (void)printf("\nTo find its held messages: muster records search VALUE result:quarantined\n"
                  "To release or delete one: muster quarantine search QUARANTINE, "

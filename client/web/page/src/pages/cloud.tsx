@@ -235,7 +235,11 @@ function WayStep({ region, open, appliance }: { region: Region | undefined; open
       }
     >
       {open && region && appliance && (
-        <p class="dim">{t('appliance_way', { name: appliance.name, host: hostOf(region) })}</p>
+        <p class="dim">
+          {appliance.name
+            ? t('appliance_way', { name: appliance.name, host: hostOf(region) })
+            : t('appliance_way_any', { host: hostOf(region) })}
+        </p>
       )}
       {open && !reply.value && !reply.error && <p class="dim">{t('way_checking')}</p>}
       {reply.error && <Problem {...errorWords(reply.error)} />}
@@ -271,7 +275,7 @@ function Instructions({ way, node }: { way: string | undefined; node: string }) 
   if (way === 'appliance') {
     return (
       <>
-        <p class="dim">{t('register_appliance', { node })}</p>
+        <p class="dim">{node ? t('register_appliance', { node }) : t('register_appliance_any')}</p>
         <p class="dim">{t('appliance_enable')}</p>
         <p class="dim">{t('appliance_token')}</p>
       </>
@@ -570,7 +574,7 @@ function Steps({ registration }: { registration: Registration }) {
       <WayStep region={region} open={enabled} appliance={appliance} />
       <RegisterStep registration={registration} region={region} open={enabled} appliance={appliance} />
       <Step n={4} place="later" title={t('step_module')}>
-        {enabled && <ModuleHelp registration={registration} name={appliance?.serial && appliance.name} />}
+        {enabled && <ModuleHelp registration={registration} name={appliance?.name} />}
       </Step>
       <Step n={5} place={clientInUse() ? 'done' : 'later'} title={t('step_client')}>
         <Clients />

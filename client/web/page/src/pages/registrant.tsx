@@ -37,7 +37,7 @@ export function useRegistrant({ through, appliances = [] }: Registration) {
       />
     </div>
   );
-  return { field, serial: chosen?.serial ?? '', name: chosen?.name ?? t('the_appliance') };
+  return { field, serial: chosen?.serial ?? '', name: chosen?.name ?? '' };
 }
 
 export function Misplaced({ registration }: { registration: Registration }) {

@@ -688,10 +688,13 @@ export const sentences = {
   appliance_to_register: ['Appliance to register', '登録するアプライアンス'],
   choose_appliance: ['Choose …', '選択してください'],
   choose_appliance_first: ['Choose the appliance first.', '先にアプライアンスを選んでください。'],
-  the_appliance: ['the appliance', 'アプライアンス'],
   appliance_not_listed: [
     'The list has the appliances whose logs arrive, and those that you add at the end of this page.',
     'ログが届いているアプライアンスと、このページの下部で追加したアプライアンスから選べます。',
+  ],
+  appliance_way_any: [
+    'The firewall must let the appliance reach {host} over HTTPS. muster can check the connection only from its own node.',
+    'アプライアンスから {host} の 443 ポートに接続できる必要があります。muster が確認できるのは、自身のノードからの接続だけです。',
   ],
   appliance_way: [
     'The firewall must let {name} reach {host} over HTTPS. muster can check the connection only from its own node.',
@@ -706,10 +709,14 @@ export const sentences = {
   ],
   record_deregistration: ['Record the deregistration', '登録解除を記録'],
   recorded_for_server: [
-    'This registration is recorded for the server {name}. Choose the appliance that is registered.',
-    'この登録はサーバ {name} のものとして記録されています。実際に登録されているアプライアンスを選んでください。',
+    'This registration is recorded for the node {name}. Choose the appliance that is registered.',
+    'この登録はノード {name} のものとして記録されています。実際に登録されているアプライアンスを選んでください。',
   ],
   correct_registration: ['Correct the record', '記録を訂正'],
+  register_appliance_any: [
+    'Register the appliance in its web interface (Network > Cloud Service Settings), then record the registration here.',
+    'アプライアンスの管理画面（ネットワーク > クラウドサービス設定）で登録してから、ここに記録してください。',
+  ],
   register_appliance: [
     'Register {node} in the appliance’s web interface (Network > Cloud Service Settings), then record the registration here.',
     '{node} の管理画面（ネットワーク > クラウドサービス設定）で登録してから、ここに記録してください。',
