@@ -12,6 +12,8 @@
 #include "base/hex.h"
 #include "rows/archive_row.h"
 #include "rows/command_fields.h"
+#include "rows/entry_row.h"
+#include "rows/registered_machine.h"
 #include "rows/rows.h"
 #include "store/retention_view.h"
 
@@ -483,11 +485,31 @@ bool audit_covers(enum command_type type)
     return columns[type].kind != TARGET_NONE;
 }
 
+/* False if the registration is not that of an appliance, or older members write the line, too. */
+static bool print_registered_appliance(struct txn *txn, char out[AUDIT_TARGET_SIZE])
+{
+    struct registration_view registration;
+    struct entries_view entries;
+    registration_row_get(txn, &registration);
+    if (!registration_is_of_appliance(&registration, registration.serial) ||
+        !registration_knows_appliances(txn)) {
+        return false;
+    }
+    (void)entry_row_get(txn, &entries);
+    const struct appliance_entry *entry = entry_find_serial(&entries, registration.serial);
+    const struct slice name = entry != NULL ? entry->access.name : registration.serial;
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "appliance %.*s", SLICE_ARG(name));
+    return true;
+}
+
 void audit_target(struct txn *txn, const struct command *command, char out[AUDIT_TARGET_SIZE])
 {
     const struct column *column = &columns[command->type];
     const void *field = (const char *)&command->body + column->offset;
     out[0] = '\0';
+    if (command->type == COMMAND_DEREGISTRATION_BEGIN && print_registered_appliance(txn, out)) {
+        return;
+    }
     switch (column->kind) {
     case TARGET_NONE:
     case TARGET_ALONE: return;

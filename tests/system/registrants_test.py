@@ -2,8 +2,6 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
-from typing import Any
-
 import pytest
 
 from testenv.appliance import EXITS, Appliance
@@ -15,8 +13,8 @@ from testenv.wait import check, check_equal, contains, wait_for
 EXIT_USAGE, EXIT_REFUSED = 2, 3
 
 
-def start_server(world: World, serial: str = "auto", **settings: Any) -> Node:
-    cluster = Cluster(world, 1, sse_url="", serial=serial, **settings)
+def start_server(world: World, serial: str = "auto") -> Node:
+    cluster = Cluster(world, 1, sse_url="", serial=serial)
     cluster.form()
     cluster.nodes[0].muster("registration", "enable", "AMERICAS")
     return cluster.nodes[0]
@@ -86,6 +84,7 @@ def test_the_registration_follows_the_gateway(world: World) -> None:
     check_said(server, "enabled", first.serial, f"registration_gone:{first.serial}")
     server.muster("registration", "deregister", "--yes")
     check_said(server, "enabled", "")
+    contains(server.muster("audit", "list"), f"recorded the deregistration of {first.serial}")
 
 
 def test_a_gateway_that_only_sends_logs(world: World) -> None:
@@ -112,7 +111,14 @@ def test_a_script_that_knows_no_gateway(world: World) -> None:
 
 
 def test_a_script_at_the_previous_level(world: World) -> None:
-    server = start_server(world, hold_level=4)
+    current, world.build = world.build, release_build("0.4.0")
+    server = start_server(world)
+    world.build = current
+    server.stop()
+    server.binary = world.program("musterd")
+    server.settings["hold_level"] = 1
+    server.start()
+    wait_for("it leads again", lambda: server.status(stale=False), ignore=PASSING)
     change(server, add_gateway(server, "mx1"), "registered")
     check_said(server, "enabled", "", "unrecorded_registration:mx1")
     said = server.muster("status") + server.muster("registration", "status")

@@ -153,6 +153,21 @@ test('the steps are whole sentences before an appliance is chosen', async () => 
   });
 });
 
+test('the refusal of a second registration names the first', async () => {
+  await stage.visit({ state: 'not registered' }, async page => {
+    const appliances = [
+      { name: 'esa1', serial: 'GW-1', registration: 'registered', suggested: true },
+      { name: 'esa2', serial: 'GW-2', registration: 'registered' },
+    ];
+    const json = { code: 159, refusal: 'second_registration', message: '[second_registration] Refused.' };
+    await page.route('**/registration.register', route => route.fulfill({ status: 409, json }), { times: 1 });
+    await openCloud(page, { through: 'appliance', appliances });
+    await page.getByRole('checkbox').check();
+    await page.getByRole('button', { name: 'Register', exact: true }).click();
+    await page.getByText('Already registered: esa2.').waitFor();
+  });
+});
+
 test('an appliance that was deregistered is not shown as registered', async () => {
   await stage.visit({}, async page => {
     await openCloud(page, { state: 'enabled', through: 'appliance', appliance: 'esa1', verified: 'gone' });

@@ -55,6 +55,7 @@ static const struct {
     {"registration_hand_over", "*", "handed the registration over to *"},
     {"registration_confirm", "*", "confirmed that the portal lists no other registration"},
     {"registration_forget", "*", "removed the registration without contacting the cloud"},
+    {"deregistration_begin", "appliance *", "recorded the deregistration of *"},
     {"deregistration_begin", "*", "started deregistering the cluster"},
     {"deregistration_complete", "*", "deregistered the cluster"},
     {"credential_put", "*", "saved the API client *"},

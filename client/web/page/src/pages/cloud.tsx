@@ -32,7 +32,7 @@ import { scopeNames } from '../words/values';
 import { t, word } from '../words/words';
 import { Entries } from './entries';
 import { Failed } from './freshness';
-import { Gone, Misplaced, type Registrant, timeToLook, useRegistrant } from './registrant';
+import { explainRefusal, Gone, Misplaced, type Registrant, timeToLook, useRegistrant } from './registrant';
 
 const ways = ['appliance', 'relay', 'connector'];
 
@@ -357,7 +357,7 @@ function RegisterStep({
       );
       setToken('');
     } catch (error) {
-      setProblem(failure(error));
+      setProblem(await explainRefusal(error, appliance?.serial));
     }
   };
   return (
@@ -387,14 +387,21 @@ function RegisterStep({
           ) : tokenless ? (
             <div class="gap">
               {way === 'appliance' && mayCall('registration.register') && (
-                <label class="tick under">
+                <label class="tick">
                   <input type="checkbox" checked={confirmed} onChange={() => setConfirmed(!confirmed)} />
                   {t('register_confirm')}
                 </label>
               )}
-              <Button kind="primary" does="registration.register" off={appliance ? missing : false} onPress={register}>
-                {t('register')}
-              </Button>
+              <p class="gap">
+                <Button
+                  kind="primary"
+                  does="registration.register"
+                  off={appliance ? missing : false}
+                  onPress={register}
+                >
+                  {t('register')}
+                </Button>
+              </p>
               <Problem {...problem} />
             </div>
           ) : (

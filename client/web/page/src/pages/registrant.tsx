@@ -5,8 +5,8 @@
  */
 import { useState } from 'preact/hooks';
 import { Button, Problem, Select } from '../show/controls';
-import { attempt } from '../show/notice';
-import { call } from '../wire/call';
+import { attempt, failure, type Notice } from '../show/notice';
+import { CallError, call } from '../wire/call';
 import type { Registration } from '../wire/types';
 import { t } from '../words/words';
 
@@ -38,6 +38,18 @@ export function useRegistrant({ through, appliances = [] }: Registration) {
     </div>
   );
   return { field, serial: chosen?.serial ?? '', name: chosen?.name ?? '' };
+}
+
+/* The refusal of a second registration names no appliance; the look that preceded it does. */
+export async function explainRefusal(error: unknown, chosen: string | undefined): Promise<Notice | null> {
+  const notice = failure(error);
+  if (!(error instanceof CallError) || error.refusal !== 'second_registration') {
+    return notice;
+  }
+  const status = await call('registration.status', {}).catch(() => undefined);
+  const others = (status?.appliances ?? []).filter(one => one.registration === 'registered' && one.serial !== chosen);
+  const names = others.map(one => one.name).join(', ');
+  return names ? { ...notice, text: t('others_registered', { names }) } : notice;
 }
 
 export function Misplaced({ registration }: { registration: Registration }) {

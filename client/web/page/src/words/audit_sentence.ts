@@ -7,6 +7,7 @@
 
 /* Commands whose target selects another sentence: the command, the target, the sentence after did_. */
 const variants: [string, RegExp, string][] = [
+  ['deregistration_begin', /^appliance (.+)$/, 'deregistration_record'],
   ['export_consent', /^disable$/, 'export_disable'],
   ['export_pause', /^resume$/, 'export_resume'],
   ['member_quarantine', /^(.*) \(back\)$/, 'member_return'],

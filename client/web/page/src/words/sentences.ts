@@ -551,6 +551,7 @@ export const sentences = {
     'removed the registration without contacting the cloud',
     'クラウドに問い合わせずに登録を削除',
   ],
+  did_deregistration_record: ['recorded the deregistration of {target}', '{target} の登録解除を記録'],
   did_deregistration_begin: ['started deregistering the cluster', 'クラスタの登録解除を開始'],
   did_deregistration_complete: ['deregistered the cluster', 'クラスタの登録を解除'],
   did_credential_put: ['saved the API client {target}', 'API クライアント {target} を保存'],
@@ -708,6 +709,7 @@ export const sentences = {
     '{name} はアプライアンス側で登録解除されました。',
   ],
   record_deregistration: ['Record the deregistration', '登録解除を記録'],
+  others_registered: ['Already registered: {names}.', '{names} がすでに登録されています。'],
   recorded_for_server: [
     'This registration is recorded for the node {name}. Choose the appliance that is registered.',
     'この登録はノード {name} のものとして記録されています。実際に登録されているアプライアンスを選んでください。',
