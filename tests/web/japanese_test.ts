@@ -303,6 +303,7 @@ test('Japanese: the audit log words what muster stored, and leaves what users wr
     ['remedy_ask', 'List this URL: https://a.example/x', /a.example\/x をブロックリストに追加/],
     ['remedy_ask', 'Delete message 8 (MID 7 of mx1) in the quarantine 保留: e@a.example', /mx1 の MID 7.*を削除/],
     ['join_refuse', 'd', /mx1: 登録済み/, 'the appliance mx1 is registered (the menu offers DEREGISTER)'],
+    ['case_contain', 'Wave of mail, 2020-03-15 11:00 UTC', /「2020-03-15 11:00 UTC のキャンペーン」/],
     ['case_new', 'b (forced)', /「b \(forced\)」/],
   ] as const;
   const who = { actor: 'token ci1', origin: '192.0.2.1, API on a', at: '2020-03-15T12:00:00Z' };
@@ -317,5 +318,43 @@ test('Japanese: the audit log words what muster stored, and leaves what users wr
       await page.locator('tr', { hasText: expected }).waitFor();
     }
     assert.deepEqual(await englishOn(page, new RegExp(`admin|${stage.mock.world.status.name}`, 'g')), ['b (forced)']);
+  });
+});
+
+test('Japanese: what only the cloud finds in a pasted text is not ticked', async () => {
+  await stage.visit({ at: 'reports', who: 'analyst', ...ja }, async page => {
+    await page.route('**/call/pivot.find', route => {
+      const values = route.request().postDataJSON().cloud ? ['bait.example', 'hanako.sato'] : ['bait.example'];
+      return route.fulfill({ json: { found: values.map(value => ({ type: 'domain', value, stood: value })) } });
+    });
+    await page.keyboard.press('c');
+    await page.locator('.casebook textarea').fill('hanako.sato bait.example');
+    await page.getByRole('checkbox', { name: /bait.example/, checked: true }).waitFor();
+    await page.getByRole('button', { name: '文章を Cisco XDR に送信して抽出' }).click();
+    await page.getByRole('checkbox', { name: /hanako.sato.*Cisco XDR のみ/, checked: false }).waitFor();
+    await page.getByRole('button', { name: '観測対象 1 件を追加' }).waitFor();
+    assert.equal(await page.getByText('正常、一般的').count(), 0);
+  });
+});
+
+test('Japanese: a message’s verdicts are worded, and its labels fit', async () => {
+  await stage.visit({ at: 'messages', ...ja }, async page => {
+    await page.setViewportSize({ width: 1280, height: 800 });
+    for (const { record } of stage.mock.world.mail) {
+      record.verdicts = ['anti-virus: NEGATIVE', 'URL https://a.example/ has reputation -7.5'];
+    }
+    await page.reload();
+    await page.getByRole('columnheader', { name: '時刻 (ドイツ時間)' }).waitFor();
+    const column = page.getByRole('columnheader', { name: 'アプライアンス' });
+    assert.ok(await column.evaluate(cell => cell.scrollWidth <= cell.clientWidth));
+    await page.locator('a.row-link').first().click();
+    await page.getByText('ウイルス対策: 検出なし').waitFor();
+    await page.getByText('URL https://a.example/ のレピュテーション: -7.5').waitFor();
+    const lines = await page.getByText('エンベロープ送信者').evaluate(label => {
+      const range = document.createRange();
+      range.selectNodeContents(label);
+      return new Set([...range.getClientRects()].map(box => box.top)).size;
+    });
+    assert.equal(lines, 1);
   });
 });

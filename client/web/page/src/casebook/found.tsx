@@ -1,6 +1,7 @@
 /*
  * Observables that the node finds in pasted text, with ticks. What is clean, common, the site's own or doubtful is not
- * ticked. A doubtful value may be somebody's name, so its verdict is asked for only once it is ticked.
+ * ticked, nor is what only the cloud finds. A doubtful value may be somebody's name, so its verdict is asked for only
+ * once it is ticked.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -22,7 +23,8 @@ const TYPED_MS = 300;
 const doubts: Record<string, 'may_be_file' | 'may_have_words'> = { file: 'may_be_file', words: 'may_have_words' };
 
 export function FoundInText({ text, to, onDone }: { text: string; to: Case | null; onDone: () => void }) {
-  const [found, setFound] = useState<Found[]>();
+  const [byNode, setByNode] = useState<Found[]>();
+  const [byCloud, setByCloud] = useState({ text, found: [] as Found[] });
   const [problem, setProblem] = useState<Notice | null>(null);
   const [chosen, setChosen] = useState<Record<string, boolean>>({});
 
@@ -30,10 +32,14 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
 
   const look = async (cloud: boolean) => {
     try {
-      setFound((await call('pivot.find', cloud ? { text, cloud } : { text })).found);
+      if (cloud) {
+        setByCloud({ text, found: (await call('pivot.find', { text, cloud })).found });
+      } else {
+        setByNode((await call('pivot.find', { text })).found);
+      }
       setProblem(null);
     } catch (error) {
-      setFound(before => (cloud ? before : undefined));
+      setByNode(before => (cloud ? before : undefined));
       setProblem(failure(error));
     }
   };
@@ -42,13 +48,17 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
     return () => clearTimeout(timer);
   }, [text]);
 
-  const doubtOf = (one: Found) =>
-    own.find(one) ? t('own_domain') : one.doubt && t(doubts[one.doubt] ?? 'may_be_no_domain');
-  const ticked = (one: Found) => {
-    const disposition = verdictOf(one).value?.disposition ?? '';
-    const isHarmless = one.internal || ['clean', 'common'].includes(disposition);
-    return chosen[one.value] ?? !(own.waiting || doubtOf(one) || isHarmless);
+  const known = new Set(byNode?.map(one => one.value));
+  const found = byNode?.concat(byCloud.text === text ? byCloud.found.filter(one => !known.has(one.value)) : []);
+  const doubtOf = (one: Found) => {
+    if (own.find(one)) {
+      return t('own_domain');
+    }
+    return known.has(one.value) ? one.doubt && t(doubts[one.doubt] ?? 'may_be_no_domain') : t('found_by_cloud');
   };
+  const isHarmless = (one: Found) =>
+    one.internal || own.find(one) || ['clean', 'common'].includes(verdictOf(one).value?.disposition ?? '');
+  const ticked = (one: Found) => chosen[one.value] ?? !(own.waiting || doubtOf(one) || isHarmless(one));
   const wanted = (found ?? []).filter(one => !isIn(to, one) && ticked(one));
   return (
     <section aria-label={t('found')}>
@@ -92,11 +102,11 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
         >
           {t('add_n', { n: wanted.length })}
         </Button>
-        <Button kind="quiet" does="case.add" tip={t('ask_cloud_tip')} onPress={() => look(true)}>
+        <Button kind="quiet" does="case.add" onPress={() => look(true)}>
           {t('ask_cloud')}
         </Button>
       </div>
-      {found && found.length > 0 && <p class="help">{t('found_help')}</p>}
+      {found?.some(one => isHarmless(one) && !ticked(one)) && <p class="help">{t('found_help')}</p>}
     </section>
   );
 }

@@ -142,7 +142,9 @@ function Messages({ of: { messages = [], message_count } }: { of: Wave }) {
               ? ` ${t('and_more', { n: recipient_count - recipients.length })}`
               : ''),
           one.subject ?? '',
-          <span>{[one.disposition, one.action].flatMap(name => (name ? word('outcome', name) : [])).join(' → ')}</span>,
+          <span class="whole-words">
+            {[one.disposition, one.action].flatMap(name => (name ? word('outcome', name) : [])).join(' → ')}
+          </span>,
         ])}
       />
       {messages.length < message_count && <p class="help foot">{t('wave_cut', { n: messages.length })}</p>}

@@ -16,12 +16,13 @@ import { Button, Menu, moveByKeys, onRowClick } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { periodOf, type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
-import { Moment, zone } from '../show/time';
+import { Moment, zone, zoneName } from '../show/time';
 import { call } from '../wire/call';
 import { messagesFile } from '../wire/files';
 import { exists } from '../wire/session';
 import type { MessageRecord, Records, Search, StoredRecord, Term } from '../wire/types';
 import { messagesIn } from '../words/counts';
+import { storedText } from '../words/stored';
 import { valueName } from '../words/values';
 import { number, t, word } from '../words/words';
 import { Affected } from './affected';
@@ -163,7 +164,9 @@ function Happened({ of }: { of: StoredRecord }) {
   const outcomes = record.outcomes?.filter(one => !acted.includes(one.recipient)) ?? [];
   const lines: [string | null, preact.ComponentChildren][] = [
     [connected, t('connection_from', { from: plain([from || '?', ...rest.filter(Boolean)].join(', '), 400) })],
-    ...(record.verdicts ?? []).map(verdict => [null, <Foreign text={verdict} />] as [null, preact.ComponentChildren]),
+    ...(record.verdicts ?? []).map(
+      verdict => [null, <Foreign text={storedText('verdict', verdict)} />] as [null, preact.ComponentChildren],
+    ),
     ...quarantineSteps(record),
     ...(record.deliveries ?? []).map(
       delivery =>
@@ -232,7 +235,7 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
   const title = titleOf(record);
   const web = isWeb(record) ? of.results?.[0] : undefined;
   const facts: [string, string | undefined][] = [
-    [t('key_category'), web?.category],
+    [t('key_category'), storedText('category', web?.category ?? '')],
     [t('key_policy'), [record.policy, web?.response].filter(Boolean).join(', ')],
     [t('key_message_id'), record.message_id],
     [t('message_size'), record.size ? t('n_bytes', { n: record.size }) : ''],
@@ -429,12 +432,12 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
       <thead>
         <tr>
           <th class="w-l zone" title={t('zone', { zone })}>
-            {t('time_in', { zone: zone.replace(/.*\//, '').replaceAll('_', ' ') })}
+            {t('time_in', { zone: zoneName() })}
           </th>
-          <th class="w-20">{t('from')}</th>
-          <th class="w-20">{t('to')}</th>
+          <th>{t('from')}</th>
+          <th>{t('to')}</th>
           <th>{t('subject')}</th>
-          <th class="w-m cut">{t('on')}</th>
+          <th class="w-appliance">{t('on')}</th>
           <th class="w-l">{t('verdict')}</th>
           <th class="w-outcome">{t('outcome')}</th>
         </tr>

@@ -87,6 +87,9 @@ function exportState({ paused, state, exporter, delivered_at }: Export, quorum: 
   if (paused) {
     return [t('paused'), last];
   }
+  if (state === 'not enabled') {
+    return [t('export_not_enabled'), last];
+  }
   return ['idle', 'sending'].includes(state)
     ? [t('running'), exporter ? t('by_node', { node: exporter, last }) : last]
     : [t('waiting'), word('export', state)];

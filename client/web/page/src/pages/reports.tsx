@@ -18,6 +18,7 @@ import { reportFile } from '../wire/files';
 import { exists } from '../wire/session';
 import { code, type Flow, type FlowStep, type Observable, type Params, type TopValue } from '../wire/types';
 import type { MailClass } from '../wire/unions';
+import { storedText } from '../words/stored';
 import { valueName } from '../words/values';
 import { number, t, word } from '../words/words';
 import { classes, FlowChart, sumOf } from './charts';
@@ -92,6 +93,9 @@ function Delivered({ count, view }: { count: number; view: View }) {
 function textOf(kind: Key, { value, label }: TopValue, view: View): string {
   if (kind === 'disposition') {
     return word(view.direction === 'web' ? 'web' : 'outcome', value);
+  }
+  if (kind === 'category' && label) {
+    return storedText(kind, label);
   }
   return kind === 'serial' ? applianceName(value) : label || valueName(kind, value);
 }

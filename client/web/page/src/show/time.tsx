@@ -28,6 +28,12 @@ function formatOf(style: Style): Intl.DateTimeFormat {
 
 const formatted = (at: Date, style: Style) => formatOf(style).format(at);
 
+/* "New York". In Japanese it is "JST" or "ドイツ時間". */
+export function zoneName(): string {
+  const parts = language.value === 'ja' ? formatOf({ timeZoneName: 'shortGeneric' }).formatToParts() : [];
+  return parts.find(part => part.type === 'timeZoneName')?.value ?? zone.replace(/.*\//, '').replaceAll('_', ' ');
+}
+
 const clockStyle: Style = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' };
 const dayStyle: Style = { day: 'numeric', month: 'short' };
 

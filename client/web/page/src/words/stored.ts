@@ -1,5 +1,5 @@
 /*
- * The Japanese of a text that a log has stored in English, by the rows of catalogue/stored.txt.
+ * The Japanese of a text that is stored in English, by the rows of catalogue/stored*.txt.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
