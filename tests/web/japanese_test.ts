@@ -322,12 +322,12 @@ test('Japanese: the audit log words what muster stored, and leaves what users wr
 });
 
 test('Japanese: what only the cloud finds in a pasted text is not ticked', async () => {
-  await stage.visit({ at: 'reports', who: 'analyst', ...ja }, async page => {
+  await stage.visit({ at: 'messages', who: 'analyst', ...ja }, async page => {
     await page.route('**/call/pivot.find', route => {
       const values = route.request().postDataJSON().cloud ? ['bait.example', 'hanako.sato'] : ['bait.example'];
       return route.fulfill({ json: { found: values.map(value => ({ type: 'domain', value, stood: value })) } });
     });
-    await page.keyboard.press('c');
+    await page.locator('.launch').click();
     await page.locator('.casebook textarea').fill('hanako.sato bait.example');
     await page.getByRole('checkbox', { name: /bait.example/, checked: true }).waitFor();
     await page.getByRole('button', { name: '文章を Cisco XDR に送信して抽出' }).click();
