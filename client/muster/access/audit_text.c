@@ -210,7 +210,7 @@ static struct slice fill(struct arena *arena, const char *sentence, struct slice
     char text[SENTENCE_SIZE];
     const char *star = strchr(sentence, '*');
     if (star == NULL) {
-        return slice_of(sentence);
+        return arena_try_copy(arena, slice_of(sentence));
     }
     (void)snprintf(text, sizeof text, "%.*s%.*s%s", (int)(star - sentence), sentence,
                    SLICE_ARG(part), star + 1);
