@@ -319,13 +319,16 @@ static bool stays_permanent(const struct remedy_job *job, struct arena *arena)
 static struct codec_list listing_changes(const struct remedy_job *job, struct arena *arena)
 {
     const struct slice name = slice_of(job->visit.name);
-    const struct status remark =
-        stays_permanent(job, arena) ? reason_of(CODED_BLOCK_PERMANENT()) : OK;
+    struct status remark = stays_permanent(job, arena) ? reason_of(CODED_BLOCK_PERMANENT()) : OK;
     struct remedy_settle *items = arena_alloc(arena, 2, sizeof *items);
     size_t count = 0;
     if (failed(remark) || job->before == LISTING_ABSENT) {
         const struct coded mark = reason_show(arena, &remark);
         items[count++] = (struct remedy_settle){job->number, {name, ACTION_ASKED, mark.text, mark}};
+    }
+    if (failed(remark) && job->number <= job->daemon->remedies->inherited) {
+        /* The previous leader may have listed it. */
+        remark = reason_of(CODED_BLOCK_INTERRUPTED());
     }
     items[count++] = (struct remedy_settle){
         job->number, remedy_outcome_of(arena, name, &job->outcome,

@@ -62,7 +62,14 @@ void contained_mark_block(struct arena *arena, struct codec_list actions,
                           struct rpc_wave_block *block)
 {
     const struct action_view *action = find_first(actions, term);
-    if (action == NULL || action->remedy != REMEDY_LIST) {
+    if (action == NULL) {
+        return;
+    }
+    if (action->remedy == REMEDY_UNLIST) {
+        if (block->suggested && action->expires_ms == 0) {
+            block->suggested = false;
+            block->reason = coded_make(arena, CODED_UNTICKED_REMOVED());
+        }
         return;
     }
     for (size_t i = 0; i < gateways.count; i++) {

@@ -13,8 +13,8 @@ struct call;
 /* `*out` stays empty if `id` is 0, or the case is gone. It lies in the call's arena. */
 MUST_USE struct status contained_view(struct call *call, uint64_t id, struct rpc_contained *out);
 
-/* Untick the block if the newest of `actions` about its value has listed it at all `gateways`. The actions are
- * those of store_actions(), so a block that is older than those is offered again, which does no harm. */
+/* Untick the block if the newest of `actions` about its value has listed it at all `gateways`, or is a removal
+ * by hand. The actions are those of store_actions(), so a block that is older than those is offered again. */
 void contained_mark_block(struct arena *arena, struct codec_list actions,
                           struct codec_list gateways, const struct record_observable *term,
                           struct rpc_wave_block *block);

@@ -33,6 +33,7 @@
 #include "reports/wave_groups.h"
 #include "search/reads.h"
 #include "store/entry.h"
+#include "withheld_view.h"
 
 /* Of the copies in one answer, with their searches. */
 #define COPIES_SIZE_MAX (700U << 10)
@@ -179,9 +180,10 @@ static struct slice choose_title(struct call *call, const struct rpc_wave *wave,
     const struct rpc_wave_query *query = &((struct containing *)call->state)->query;
     const struct slice offered = choose_subject(query, wave);
     const struct slice title = query->title.size > 0 ? query->title : offered;
+    const bool is_withheld = (withheld_view_omitted(call) & SIGHTING_OMIT_SUBJECTS) != 0;
     char time[CLOCK_TEXT_SIZE];
     *subject = (struct slice){0};
-    if (title.size > 0 && !quotes(title, offered) && !quotes_wave(title, wave)) {
+    if (title.size > 0 && !is_withheld && !quotes(title, offered) && !quotes_wave(title, wave)) {
         return title;
     }
     if (visits_have_level(call->daemon, STORE_CASE_CAMPAIGN_LEVEL)) {

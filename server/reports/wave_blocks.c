@@ -7,7 +7,6 @@
 
 #include "base/clock.h"
 #include "catalogue/groups.h"
-#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/sender_tag.h"
 #include "wave_past.h"
@@ -162,10 +161,7 @@ static struct status stop_at_unticked(void *context, const struct message_story 
         wave_match_is_indirect(&checking->finder.plan->terms, record)) {
         return OK;
     }
-    const struct message_action *actions = record->actions.items;
-    for (size_t i = 0; i < record->actions.count; i++) {
-        checking->has_released |= slice_equal(actions[i].action, slice_of(MESSAGE_RELEASED));
-    }
+    checking->has_released |= wave_record_is_released(record);
     checking->finder.is_full |= checking->has_released;
     /* Its copies stand for a message that was split or rewritten. */
     const struct wave_member *member = wave_member_find(checking->reading, record);

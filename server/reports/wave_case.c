@@ -23,7 +23,23 @@ struct finding {
     struct store *store;
     bool needs_actions;
     uint64_t id;
+    /* With `needs_actions`: the newest that has asked to release or delete a copy. */
+    uint64_t choosing_id;
 };
+
+/* Whether one of the actions releases or deletes a copy at that gateway, or at any if `serial` is empty. */
+static bool has_choice(struct codec_list actions, struct slice serial)
+{
+    const struct action_view *all = actions.items;
+    for (size_t i = 0; i < actions.count; i++) {
+        if ((all[i].remedy == REMEDY_RELEASE || all[i].remedy == REMEDY_DELETE) &&
+            (serial.size == 0 || all[i].serial.size == 0 ||
+             entry_serials_equal(all[i].serial, serial))) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static bool has_mail(struct slice stored, const struct message_record *record, struct arena *arena)
 {
@@ -47,6 +63,9 @@ static struct status take_case(struct finding *finding, uint64_t id, struct aren
     if (!finding->needs_actions || actions.count > 0) {
         finding->id = id;
     }
+    if (has_choice(actions, (struct slice){0})) {
+        finding->choosing_id = id;
+    }
     return status;
 }
 
@@ -69,12 +88,12 @@ static struct status visit_reported(void *context, const struct message_story *s
     return status;
 }
 
-static uint64_t find_case(struct report *report, const struct rpc_triage_member *reported,
-                          bool needs_actions)
+static struct finding find_case(struct report *report, const struct rpc_triage_member *reported,
+                                bool needs_actions)
 {
     char number[sizeof "18446744073709551615"];
     if (reported->mid == 0 || reported->serial.size == 0 || reported->at_ms == 0) {
-        return 0;
+        return (struct finding){0};
     }
     (void)snprintf(number, sizeof number, "%llu", (unsigned long long)reported->mid);
     /* JSON may have rounded the time to seconds. */
@@ -91,12 +110,12 @@ static uint64_t find_case(struct report *report, const struct rpc_triage_member 
     if (!failed(search_plan_of(&search, &report->arena, &plan))) {
         (void)affected_walk(report, &plan, &finder);
     }
-    return finding.id;
+    return finding;
 }
 
 uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *reported)
 {
-    return find_case(report, reported, false);
+    return find_case(report, reported, false).id;
 }
 
 /* ---- What it has left ---- */
@@ -141,9 +160,11 @@ static struct status mark_members(struct report *report, uint64_t id, struct wav
     }
     for (size_t i = 0; i < reading->member_count && !failed(status); i++) {
         struct wave_member *member = &reading->members[i];
-        if (has_seen(&kept, &member->message)) {
+        if (!member->is_left && has_seen(&kept, &member->message)) {
             member->seen_in = id;
-            member->is_left = member->holds.count > 0 && !has_deletion(actions, &member->message);
+            member->is_left = member->holds.count > 0 &&
+                              has_choice(actions, member->message.serial) &&
+                              !has_deletion(actions, &member->message);
         }
     }
     return status;
@@ -152,9 +173,12 @@ static struct status mark_members(struct report *report, uint64_t id, struct wav
 void wave_case_mark(struct report *report, const struct rpc_triage_member *reported,
                     struct wave_reading *reading)
 {
-    const uint64_t id = find_case(report, reported, true);
-    if (id != 0 && !failed(report->status)) {
-        report->status = mark_members(report, id, reading);
+    const struct finding found = find_case(report, reported, true);
+    if (found.choosing_id != 0 && !failed(report->status)) {
+        report->status = mark_members(report, found.choosing_id, reading);
+    }
+    if (found.id != found.choosing_id && !failed(report->status)) {
+        report->status = mark_members(report, found.id, reading);
     }
 }
 

@@ -55,6 +55,8 @@ struct table {
     bool is_of_search;
     /* Mail outside the wave looks like the reported mail. It is in the same row, which then has no tick. */
     bool has_copy_outside;
+    /* Nor has it one if muster has released some of its mail. */
+    bool has_released_copy;
     /* Of its oldest message. */
     uint64_t first_ms;
     struct entry *entries;
@@ -223,7 +225,9 @@ static void say_of_model(const struct table *table, struct rpc_wave_group *row)
         return;
     }
     say(table, row, CODED_GROUP_REPORTED());
-    if (table->model->familiarity == FAMILIARITY_KNOWN) {
+    if (table->has_released_copy) {
+        say(table, row, CODED_GROUP_RELEASED());
+    } else if (table->model->familiarity == FAMILIARITY_KNOWN) {
         say(table, row, CODED_GROUP_NOTHING_NEW());
     } else if (table->model->familiarity == FAMILIARITY_UNKNOWN) {
         say(table, row, CODED_GROUP_PAST_UNKNOWN());
@@ -429,7 +433,8 @@ static struct entry make_entry(const struct table *table, struct wave_member *me
         return entry;
     }
     if (is_copy) {
-        const bool may_tick = model->familiarity == FAMILIARITY_NEW && !table->has_copy_outside;
+        const bool may_tick = model->familiarity == FAMILIARITY_NEW && !table->has_copy_outside &&
+                              !table->has_released_copy;
         entry.is_indirect = model->member->is_indirect;
         entry.is_left = may_tick && member->is_left;
         member->is_ticked = may_tick && !member->is_left;
@@ -453,10 +458,12 @@ struct codec_list wave_groups_make(struct report *report, struct wave_reading *r
                           .groups = arena_alloc(&report->arena, count, sizeof *table.groups)};
     choose_model(report, reading, reported, model);
     wave_model_study(report, reading, model);
-    for (size_t i = reading->member_count; i < count && !table.has_copy_outside; i++) {
+    for (size_t i = 0; i < count; i++) {
         struct search_choice sender;
-        table.has_copy_outside =
-            wave_model_compare(report, model, &reading->members[i], &sender) == 0;
+        if (wave_model_compare(report, model, &reading->members[i], &sender) == 0) {
+            table.has_copy_outside |= i >= reading->member_count;
+            table.has_released_copy |= reading->members[i].is_released;
+        }
     }
     for (size_t i = 0; i < count; i++) {
         table.entries[i] = make_entry(&table, &reading->members[i], i >= reading->member_count);

@@ -24,6 +24,21 @@ struct slice wave_model_sender(struct report *report, struct slice sender, bool 
     return ignores_tags ? sender_strip_tag(key) : key;
 }
 
+static bool is_other_site(struct slice logged, struct slice domain)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice key;
+    return record_key_normalise(RECORD_KEY_DOMAIN, logged, buffer, &key) &&
+           (domain.size == 0 || !slice_equal(public_suffix_site(key), public_suffix_site(domain)));
+}
+
+static bool is_outside_from(const struct wave_member *member, struct slice domain)
+{
+    const struct slice from =
+        member->from_domain.size > 0 ? member->from_domain : record_address_domain(member->from);
+    return domain.size > 0 && is_other_site(from, domain);
+}
+
 /* ---- What is new ---- */
 
 struct study {
@@ -73,14 +88,16 @@ static void study_sender(struct study *study)
     }
 }
 
-/* The log has its address or only its domain. One that has sent mail is not new. */
+/* The log has its address or only its domain. One that has sent mail, or is in the sender's site, is not new. */
 static void study_reply_to(struct study *study)
 {
     const struct slice logged = header_address(study->model->member->reply_to);
+    const struct slice domain = record_address_domain(logged);
     const struct search_choice sender = {
-        record_address_domain(logged).size > 0 ? RECORD_KEY_SENDER : RECORD_KEY_SENDER_DOMAIN,
-        logged};
-    if (wave_past_probe(study->report, sender, study->reading->wave.first_ms) == FAMILIARITY_NEW) {
+        domain.size > 0 ? RECORD_KEY_SENDER : RECORD_KEY_SENDER_DOMAIN, logged};
+    if (is_other_site(domain.size > 0 ? domain : logged,
+                      record_address_domain(study->model->sender)) &&
+        wave_past_probe(study->report, sender, study->reading->wave.first_ms) == FAMILIARITY_NEW) {
         (void)probe(study, (struct search_choice){RECORD_KEY_REPLY_TO, logged}, false);
     }
 }
@@ -102,19 +119,31 @@ static int compare_uses(const void *left, const void *right)
                          ((const struct link_use *)right)->link);
 }
 
-static struct codec_list list_shared_links(struct arena *arena, const struct wave_reading *reading)
+/* A bulk mailer may have another address for each recipient. */
+static bool may_have_same_sender(const struct study *study, const struct wave_member *member)
 {
+    const struct slice own = study->model->sender;
+    const struct slice sender = wave_model_sender(study->report, member->message.sender, true);
+    const struct slice domain = record_address_domain(sender);
+    return slice_equal(sender, own) ||
+           (slice_equal(domain, record_address_domain(own)) && is_outside_from(member, domain));
+}
+
+static struct codec_list list_shared_links(const struct study *study)
+{
+    const struct wave_reading *reading = study->reading;
     struct buffer all = {0};
     for (size_t i = 0; i < reading->member_count + reading->nearby_count; i++) {
         const struct wave_member *member = &reading->members[i];
-        for (size_t k = 0; k < member->targets.count; k++) {
+        const bool counts = may_have_same_sender(study, member);
+        for (size_t k = 0; counts && k < member->targets.count; k++) {
             const struct link_use use = {((const struct slice *)member->targets.items)[k], member};
             buffer_append(&all, &use, sizeof use);
         }
     }
     struct link_use *uses = (void *)all.data;
     const size_t count = all.size / sizeof *uses;
-    struct slice *links = arena_alloc(arena, count, sizeof *links);
+    struct slice *links = arena_alloc(&study->report->arena, count, sizeof *links);
     struct codec_list shared = {.items = links};
     if (count > 0) {
         qsort(uses, count, sizeof *uses, compare_uses);
@@ -185,7 +214,7 @@ static void study_links(struct study *study)
     struct slice *stems = arena_alloc(&study->report->arena, links.count, sizeof *stems);
     model->fixed_links.items = fixed;
     model->stems.items = stems;
-    model->shared_links = list_shared_links(&study->report->arena, study->reading);
+    model->shared_links = list_shared_links(study);
     for (size_t i = 0; i < links.count; i++) {
         const struct slice link = ((const struct slice *)links.items)[i];
         if (!affected_is_banner(link)) {
@@ -272,16 +301,6 @@ static bool has_same_links(const struct wave_model *model, struct codec_list lin
     const bool has_all_fixed = links.count - varying.count == model->fixed_links.count;
     wave_set_sort(&varying);
     return has_all_fixed && are_sets_equal(varying, model->stems);
-}
-
-static bool is_outside_from(const struct wave_member *member, struct slice domain)
-{
-    const struct slice from =
-        member->from_domain.size > 0 ? member->from_domain : record_address_domain(member->from);
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice key;
-    return domain.size > 0 && record_key_normalise(RECORD_KEY_DOMAIN, from, buffer, &key) &&
-           !slice_equal(public_suffix_site(key), public_suffix_site(domain));
 }
 
 static bool has_same_sender(struct report *report, const struct wave_model *model,

@@ -13,6 +13,7 @@
 #include "malware.h"
 #include "merge/message_inherit.h"
 #include "protocol/header_address.h"
+#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "search/message_copies.h"
@@ -314,6 +315,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
         .is_crowded = record->cut || record->observables.count > TRIAGE_CONTENT_MIN,
         .holds = holds,
         .is_indirect = walk->is_indirect,
+        .is_released = wave_record_is_released(record),
         .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
         .is_delivered = is_delivered,
     };
@@ -631,4 +633,15 @@ struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer 
         }
     } while (shorten(wave));
     return fail_as(STATUS_INVALID, CODED_WAVE_EXCEEDS_CASE());
+}
+
+bool wave_record_is_released(const struct message_record *record)
+{
+    const struct message_action *actions = record->actions.items;
+    for (size_t i = 0; i < record->actions.count; i++) {
+        if (slice_equal(actions[i].action, slice_of(MESSAGE_RELEASED))) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -42,6 +42,8 @@ struct wave_member {
     bool is_outgoing;
     /* To at least one recipient. */
     bool is_delivered;
+    /* By muster. */
+    bool is_released;
     /* The search finds it only through a carried link, as in a bulletin that warns of that link. */
     bool is_indirect;
     /* It may have more links and files than its record or a triage holds. */
@@ -99,5 +101,7 @@ bool wave_match_is_indirect(const struct search_terms *terms, const struct messa
 
 /* Encode it for a case. Rows are left out at the end of its lists until it has at most `size_max` bytes. */
 MUST_USE struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer *out);
+
+bool wave_record_is_released(const struct message_record *record);
 
 #endif

@@ -263,6 +263,18 @@ def test_a_permanent_block_stays_permanent(world: World, node: Node) -> None:
     assert expiries(node)["old.example"]
 
 
+def test_an_interrupted_listing_says_so(world: World, node: Node) -> None:
+    gateway = Gateway(world, node, 1)
+    gateway.state(hold_at="after POST", held=0)
+    started = node.call("remedy.start", batch([{**block("cut.example"), "expires_ms": int(time.time() + 900) * 1000}]))
+    wait_for("the gateway has the term", lambda: gateway.state()["held"])
+    node.kill()
+    gateway.state(hold_at="")
+    node.start()
+    assert finished(node, started) == [("done", "block_interrupted")]
+    assert expiries(node) == {"cut.example": None}
+
+
 def test_a_block_of_clustered_gateways_expires_in_its_case(world: World, node: Node) -> None:
     shared = Path(world.directory, "shared.json")
     shared.write_text(json.dumps({"muster_senders": [], "muster_urls": []}))

@@ -91,6 +91,8 @@ SITUATIONS = {
                          [({"log": sdr("firm-~.example")}, "no_reply_to")], [PARTNER]),
     "ownreplyto": Situation(Mail(PARTNER.sender, links="", log=sdr("firm-~.example", "firm-~.example")),
                             earlier=[PARTNER], own="reported nothing_new"),
+    "helpdesk": Situation(Mail(PARTNER.sender, links="", log=sdr("firm-~.example", "Care.Firm-~.example")),
+                          earlier=[PARTNER], own="reported nothing_new"),
     "footer": Situation(Mail(links=f"{BAIT} https://bank-~.example/terms"), blocks=CROOK),
     "attachment": Situation(Mail(links="https://bank-~.example/terms", files="macro~"), blocks=CROOK),
     "unlogged": Situation(Mail(links="https://bank-~.example/terms"), unlogged=BAIT, blocks=CROOK),
@@ -288,7 +290,9 @@ def test_a_second_report_adds_to_the_case(site: Site) -> None:
     check(not site.triage(first)["contained"]["closed"], "it is open again")
     site.node.muster("dictionary", "remove", "it@desk-twice.test", *ACT)
     blocks = site.triage(first, "--contain", "--check")["plan"]["blocks"]
-    check_equal("after an unblocking", [one["value"] for one in blocks if one["suggested"]], ["it@desk-twice.test"])
+    check_equal("after an unblocking", {one["type"]: (one["suggested"], one["reason"]["code"])
+                                        for one in blocks if one["type"] != "domain"},
+                {"email": (False, "unticked_removed"), "url": (False, "unticked_listed")})
     stranger = source_of(site.send("stranger", [Mail(subject="Renew twice")], []))
     check("in case" not in site.node.muster("triage", "-", secret=stranger), "another campaign has no case")
     site.node.muster("case", "remove", case, "--yes")
@@ -307,20 +311,48 @@ def test_what_a_case_has_left_stays_unticked(site: Site) -> None:
     done = site.triage(source, "--contain", "--leave", f"mx1:{spared}", *ACT)
     site.gateway.state(rest_fault="")
     check_equal("after a run that only made the case", rows_of(done["plan"]), [("reported", True, 2)])
-    site.triage(source, "--contain", "--case", "new", "--held", "keep", *ACT)
+    site.triage(source, "--contain", "--case", "new", "--held", "keep", "--block", "domain", *ACT)
     plan = site.triage(source, "--contain", *ACT)["plan"]
     check_equal("the rows", rows_of(plan), [("reported", True, 1), ("reported left_in_case", False, 1)])
     check_equal("the case", plan["groups"][1]["differences"][1]["text"], f"left in case {done['case']}")
     check_equal("deleted", site.gateway.state()["deleted"], [failing])
 
 
-@pytest.mark.parametrize("held, reason", [("release", "unticked_released"), ("delete", "left_in_case")])
-def test_a_second_report_spares_blocks(site: Site, held: str, reason: str) -> None:
-    source = source_of(site.send(held, [Mail()], [Mail()]))
-    site.triage(source, "--contain", "--held", held, "--block", "none", *ACT)
+@pytest.mark.parametrize("held, fault", [("keep", ""), ("delete", "403")])
+def test_a_case_that_chose_no_copy_has_left_none(site: Site, held: str, fault: str) -> None:
+    mails = site.send(f"retry{held}", [Mail()], [Mail()] * 2)
+    site.gateway.state(rest_fault=fault, rest_fault_on="")
+    site.triage(source_of(mails), "--contain", "--held", held, *ACT)
+    site.gateway.state(rest_fault="")
+    blocks = site.triage(source_of(mails), "--contain", *ACT)["plan"]["blocks"]
+    check_equal("deleted", sorted(site.gateway.state()["deleted"]), list(mails)[1:])
+    check_equal("blocks to repeat", sum(one["suggested"] for one in blocks), 2 if fault else 0)
+
+
+def test_a_release_unticks_its_group(site: Site) -> None:
+    source = source_of(site.send("freed", [Mail()], [Mail()]))
+    site.triage(source, "--contain", "--held", "release", *ACT)
+    site.send("freed", [], [Mail(after_s=300)])
+    plan = site.triage(source, "--contain", "--check")["plan"]
+    check_equal("the rows", rows_of(plan), [("reported released", False, 1)])
+    check(not any(one["suggested"] for one in plan["blocks"]), "no block is ticked")
+    said = site.node.muster("-o", "json", "case", "contain", "sender:it@desk-freed.test", "--check")
+    contains(said, "unticked_released")
+
+
+def test_a_forward_leaves_a_link_personal(site: Site) -> None:
+    forward = Mail("ann@corp.example", "FW", BAIT + "?u=ann", to="soc@corp.example", after_s=900)
+    mails = site.send("passed", [Mail(links=forward.links), forward], [Mail(links=BAIT + "?u=#")] * 2)
+    plan = site.triage(source_of(mails), "--contain", "--check")["plan"]
+    check_equal("the first row", rows_of(plan)[0], ("reported", True, 2))
+
+
+def test_a_second_report_spares_blocks(site: Site) -> None:
+    source = source_of(site.send("spared", [Mail()], [Mail()]))
+    site.triage(source, "--contain", "--block", "none", *ACT)
     blocks = site.triage(source, "--contain", "--check")["plan"]["blocks"]
     check_equal("the blocks", [(one["suggested"], one["reason"]["code"]) for one in blocks if one["type"] != "domain"],
-                [(False, reason)] * 2)
+                [(False, "left_in_case")] * 2)
 
 
 def test_copies_of_familiar_mail_share_its_row(site: Site) -> None:
@@ -372,3 +404,8 @@ def test_the_subject_stays_in_the_cluster(site: Site) -> None:
     own = site.triage(source, "--contain", "--title", "Typed by hand", *ACT)["case"]
     wait_for("it is saved", lambda: site.node.call("case.show", {"case": own})["cloud"] == "saved", 60)
     check("Typed by hand" in json.dumps(site.cluster.cloud.json("/casebooks")), "another title is sent")
+    site.node.muster("export", "omit", "subjects")
+    short = site.triage(source, "--contain", "--title", "Merg.", *ACT)["case"]
+    wait_for("it is saved", lambda: site.node.call("case.show", {"case": short})["cloud"] == "saved", 60)
+    check_equal("the title", site.node.call("case.show", {"case": short})["title"], "Merg.")
+    check("Merg" not in json.dumps(site.cluster.cloud.json("/casebooks")), "no title is sent")

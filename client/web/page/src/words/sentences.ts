@@ -1446,8 +1446,8 @@ export const sentences = {
   contain_asking: ['Reading the logs, and asking the gateways …', 'ログを読み取り、ゲートウェイに問い合わせています…'],
   contain_case_title: ['Title of the case', 'ケースのタイトル'],
   contain_title_leaves: [
-    'A title that you write is also sent to Cisco XDR.',
-    '編集したタイトルは Cisco XDR にも送信されます。',
+    'A title that you write is also sent to Cisco XDR, unless subjects are withheld.',
+    '件名を送信しない設定の場合を除き、編集したタイトルは Cisco XDR にも送信されます。',
   ],
   contain_add_to: ['Add to case {id}: {title}', 'ケース {id}「{title}」に追加'],
   contain_filed: ['Saved in case {id}: {title}', 'ケース {id}「{title}」に保存しました。'],
