@@ -120,9 +120,7 @@ async function register(): Promise<void> {
   await outside('register', 'mx1');
   await outside('register', 'mx2');
   await press('register');
-  await page
-    .locator('.problem', { hasText: isJapanese ? 'ほかに登録済みのアプライアンス' : /a registration of its own/ })
-    .waitFor();
+  await page.locator('.problem', { hasText: isJapanese ? 'mx2 がすでに登録' : 'registered: mx2' }).waitFor();
   await look();
   await outside('deregister', 'mx2');
 
