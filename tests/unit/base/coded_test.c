@@ -64,7 +64,7 @@ static void test_a_cause_keeps_its_code(void **state)
     struct coded coded = coded_of_status(&arena, &outer);
     CHECK_SLICE(coded_word(&arena, &coded, &japanese).what,
                 slice_of("クラウドが API クライアントを拒否しています。"
-                         "API クライアントにスコープ casebook がありません。"));
+                         "API クライアントにスコープ「ケースブック (Casebook)」がありません。"));
 
     outer = fail_as(STATUS_REFUSED, CODED_CREDENTIAL_REFUSED("go away"));
     check_values(&outer, "credential_refused|go away");
