@@ -6,8 +6,6 @@
 #include "remedy_form.h"
 
 #include <openssl/sha.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "https/reason.h"
 #include "node/view_text.h"
@@ -79,29 +77,6 @@ void remedy_describe_message(struct arena *arena, struct slice sender, struct sl
         .title = view_text(arena, "%s message %llu%.*s in the quarantine %.*s",
                            is_release ? "Release" : "Delete", (unsigned long long)remedy->mid,
                            SLICE_ARG(mid), SLICE_ARG(quarantine))};
-}
-
-/* Below feature level 5 only the title has them: "Delete message 8 (MID 7 of mx1.example.com) in ...". */
-uint64_t remedy_gateway_mid(struct arena *arena, const struct action_view *action,
-                            struct slice *host)
-{
-    *host = action->gateway_host;
-    if (action->gateway_mid != 0) {
-        return action->gateway_mid;
-    }
-    const struct slice mark =
-        view_text(arena, " message %llu (MID ", (unsigned long long)action->mid);
-    const char *rest = strchr(arena_copy(arena, action->title).data, ' ');
-    if (rest == NULL || strncmp(rest, mark.data, mark.size) != 0) {
-        return 0;
-    }
-    char *end = NULL;
-    const uint64_t mid = strtoull(rest + mark.size, &end, 10);
-    if (strncmp(end, " of ", strlen(" of ")) == 0) {
-        end += strlen(" of ");
-        *host = slice_cut((struct slice){end, strcspn(end, ")")}, STORE_NAME_SIZE_MAX);
-    }
-    return mid;
 }
 
 struct remedy_outcome remedy_outcome_of(struct arena *arena, struct slice appliance,

@@ -6,7 +6,7 @@
 #ifndef SERVER_REMEDY_FORM_H
 #define SERVER_REMEDY_FORM_H
 
-#include "store/store.h"
+#include "store/command.h"
 #include "term.h"
 
 /* As struct remedy_ask has it. It does not depend on the form in which a release writes the term. */
@@ -22,10 +22,6 @@ struct slice remedy_sender(struct slice sender, char room[RECORD_KEY_SIZE_MAX + 
 /* Fills in `ask`, except for the request, from the other fields. `quarantine` is as the client named it. */
 void remedy_describe_message(struct arena *arena, struct slice sender, struct slice quarantine,
                              struct remedy_ask *remedy);
-
-/* The MID of the message of a release or deletion, or 0. `*host` is its gateway, if a management appliance held it. */
-uint64_t remedy_gateway_mid(struct arena *arena, const struct action_view *action,
-                            struct slice *host);
 
 /* `remark` counts only if `outcome` is OK. */
 struct remedy_outcome remedy_outcome_of(struct arena *arena, struct slice appliance,

@@ -5,9 +5,9 @@
  */
 #include "action_request.h"
 
+#include <stdlib.h>
 #include <string.h>
 
-#include "appliance/remedy_form.h"
 #include "appliance/visit.h"
 #include "base/clock.h"
 #include "base/random.h"
@@ -32,12 +32,33 @@ static struct slice state_name(uint64_t state)
     return slice_of(state <= ACTION_UNKNOWN ? names[state] : "unknown");
 }
 
+/* Below feature level 5 only the title has the MID: "Delete message 8 (MID 7 of mx1.example.com) in ...". */
+static void read_older_title(struct arena *arena, struct rpc_pivot_answer *action)
+{
+    const struct slice mark =
+        view_text(arena, " message %llu (MID ", (unsigned long long)action->number);
+    const char *rest = strchr(arena_copy(arena, action->title).data, ' ');
+    if (rest == NULL || strncmp(rest, mark.data, mark.size) != 0) {
+        return;
+    }
+    char *end = NULL;
+    action->mid = strtoull(rest + mark.size, &end, 10);
+    if (strncmp(end, " of ", strlen(" of ")) == 0) {
+        end += strlen(" of ");
+        action->gateway = slice_cut((struct slice){end, strcspn(end, ")")}, RPC_NAME_SIZE_MAX);
+    }
+}
+
 static void show_message(struct arena *arena, const struct action_view *action,
                          struct rpc_pivot_answer *out)
 {
     out->quarantine = action->quarantine.size > 0 ? action->quarantine : slice_of(REMEDY_SPAM);
     out->number = action->mid;
-    out->mid = remedy_gateway_mid(arena, action, &out->gateway);
+    out->mid = action->gateway_mid;
+    out->gateway = action->gateway_host;
+    if (out->mid == 0) {
+        read_older_title(arena, out);
+    }
 }
 
 /* The code of a remedy's error, which is that of the first gateway in the remedy's own state. */

@@ -7,8 +7,6 @@
 
 #include <string.h>
 
-#include "appliance/origin.h"
-#include "appliance/remedy_form.h"
 #include "merge/message_merge.h"
 #include "merge/message_story.h"
 #include "merge/record_revision.h"
@@ -80,13 +78,6 @@ static bool has_sender(const struct message_record *message, struct slice sender
                                            record_answers(message, RECORD_KEY_SENDER, sender);
 }
 
-/* The spam quarantine shows the From header. */
-static bool shows_sender(const struct message_record *message, struct slice sender)
-{
-    return has_sender(message, sender) ||
-           slice_compare_caseless(header_address(message->from), sender) == 0;
-}
-
 static bool came_within(const struct search *search, const struct message_record *message,
                         uint64_t margin_ms)
 {
@@ -105,7 +96,9 @@ static enum fit judge_spam(struct search *search, const struct message_story *st
         answered_with(search, story, search->acceptance).count > 0) {
         return FIT_NUMBER;
     }
-    const bool is_alike = came_within(search, message, ARRIVAL_MS) && shows_sender(message, sender);
+    const bool is_alike = came_within(search, message, ARRIVAL_MS) &&
+                          (has_sender(message, sender) ||
+                           slice_compare_caseless(header_address(message->from), sender) == 0);
     return is_alike && answered_with(search, story, slice_of(" accepted")).count == 0 ? FIT_ALIKE
                                                                                       : FIT_NONE;
 }
@@ -123,9 +116,7 @@ static enum fit judge(struct search *search, const struct message_story *story)
         (has_sender(message, action->value) || (is_spam(action) && has_recipient))) {
         return has_recipient ? FIT_NUMBER_AND_RECIPIENT : FIT_NUMBER;
     }
-    const bool may_fit =
-        search->recipient.size > 0 ? has_recipient : shows_sender(message, action->value);
-    return is_spam(action) && may_fit ? judge_spam(search, story) : FIT_NONE;
+    return is_spam(action) && has_recipient ? judge_spam(search, story) : FIT_NONE;
 }
 
 /* ---- Candidates ---- */
@@ -184,21 +175,6 @@ static struct status consider_all(struct search *search, enum record_key_kind ki
     return status;
 }
 
-/* An action from below feature level 5 has no fields for its message. It names it in its title, and by its appliance. */
-static struct status complete_older(struct store *store, struct arena *arena,
-                                    struct action_view *action)
-{
-    if (action->gateway_mid != 0 || action->serial.size > 0 || action->recipient.size > 0) {
-        return OK;
-    }
-    struct origins origins;
-    struct slice host;
-    const struct status status = origins_load(store, arena, &origins);
-    action->gateway_mid = remedy_gateway_mid(arena, action, &host);
-    action->serial = origins_find(&origins, host.size > 0 ? host : action->module);
-    return status;
-}
-
 /* `*is_archived`: only the archive has the message. */
 static struct status find(struct search *search, struct archive_reach *reach, bool *is_archived)
 {
@@ -212,11 +188,7 @@ static struct status find(struct search *search, struct archive_reach *reach, bo
                           : consider_all(search, RECORD_KEY_MID, mid);
     }
     if (!failed(status) && search->best == NULL && is_spam(action)) {
-        const struct slice number =
-            view_text(&search->arena, "%llu", (unsigned long long)action->mid);
-        status = action->recipient.size == 0 && action->serial.size > 0
-                     ? consider(search, NULL, action->serial, number)
-                     : consider_all(search, RECORD_KEY_RECIPIENT, action->recipient);
+        status = consider_all(search, RECORD_KEY_RECIPIENT, action->recipient);
     }
     *is_archived = !failed(status) && search->best == NULL && is_named;
     return *is_archived ? consider(search, reach, action->serial, mid) : status;
@@ -277,9 +249,8 @@ struct status action_target_part(struct store *store, struct archive_reach *reac
                                  const struct action_view *action, struct arena *arena,
                                  struct message_record *out)
 {
-    struct action_view completed = *action;
     struct search search = {.store = store,
-                            .action = &completed,
+                            .action = action,
                             .recipient = action->recipient.size > 0 ? action->recipient
                                                                     : action->search.recipient,
                             .arrival = {action->search.from_ms, action->at_ms}};
@@ -290,8 +261,7 @@ struct status action_target_part(struct store *store, struct archive_reach *reac
         view_text(&search.arena, "Message %llu accepted", (unsigned long long)action->mid);
     bool is_archived = false;
     *out = (struct message_record){0};
-    struct status status = complete_older(store, &search.arena, &completed);
-    status = failed(status) ? status : find(&search, reach, &is_archived);
+    struct status status = find(&search, reach, &is_archived);
     if (!failed(status)) {
         status = search.best == NULL || search.is_tied
                      ? fail(STATUS_NOT_FOUND, "no logged message fits the action")

@@ -5,7 +5,6 @@
  * together with time and sender. The spam quarantine tells no envelope sender, so there the recipient counts instead,
  * and the quarantine's number is the MID, or stands in the log as "ok: Message 7 accepted". A CEF log lacks that line;
  * then the message is the spam of that minute with the same sender and recipient. If two fit equally, none is taken.
- * An action from below feature level 5 has no recipient, so its spam is found only at a gateway, by MID and sender.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -244,11 +244,11 @@ def test_before_and_during_an_upgrade(world: World) -> None:
     restart(1)
     contains(node.muster(*contain, expect=3), "upgrade")
     assert (node.call("case.list").get("cases", []), len(gateway.state()["deleted"])) == ([], 3)
-    node.muster("quarantine", "release", "Policy", "mx", "103", *ACT)
     restart(0)
-    wait_for("the messages know", lambda: ("dropped", "deleted", ACTOR) in told(node, "ann"), 60, PASSING)
-    assert (found(node, "appliance:MX result:deleted"), found(node, "result:released")) == ([1, 2], [3])
-    assert held(node) == {"Policy": 5, "Spam": 1}, "the other gateway's mail stays, and both messages with MID 4"
+    wait_for("the level rises", lambda: node.status()["level"] == 5, 60, PASSING)
+    node.muster("quarantine", "release", "Policy", "mx", "103", *ACT)
+    wait_for("the message knows", lambda: found(node, "appliance:MX result:released") == [3], 60, PASSING)
+    assert found(node, "result:deleted") == [], "an upgrade adds nothing to the records of the earlier release"
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can connect as the feed's user")
