@@ -84,15 +84,14 @@ static uint64_t count_same_subject(const struct triage_features *features,
 {
     for (size_t i = 0; i < features->count; i++) {
         const struct triage_feature *feature = &features->items[i];
-        if (feature->kind == FEATURE_SUBJECT && !feature->is_used &&
-            feature->earlier_messages == 0) {
-            const uint64_t count =
-                compare(features, plan_mail(features, feature)).unmatched_copy_count;
-            if (count > 0) {
-                add_nearby(features, feature, nearby);
-            }
-            return count;
+        if (feature->kind != FEATURE_SUBJECT || feature->is_used || feature->earlier_messages > 0) {
+            continue;
         }
+        const uint64_t count = compare(features, plan_mail(features, feature)).unmatched_copy_count;
+        if (count > 0) {
+            add_nearby(features, feature, nearby);
+        }
+        return count;
     }
     return 0;
 }

@@ -84,12 +84,14 @@ static struct status call(struct visit *visit, const json_t *asked, json_t *resu
 }
 
 /* This program is no node, so it may always write. */
+/* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's names. */
 struct status __wrap_write_gate_wait(struct write_gate *gate);
 struct status __wrap_write_gate_wait(struct write_gate *gate)
 {
     (void)gate;
     return OK;
 }
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 static void answer(const json_t *asked)
 {

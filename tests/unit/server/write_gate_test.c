@@ -25,6 +25,7 @@ struct writer {
     struct status status;
 };
 
+/* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's names. */
 struct status __wrap_consensus_read(struct consensus *consensus, struct read_barrier *barrier,
                                     read_barrier_done done);
 struct status __wrap_consensus_read(struct consensus *consensus, struct read_barrier *barrier,
@@ -46,6 +47,7 @@ bool __wrap_store_is_paused(struct store *store)
     (void)store;
     return scene.is_paused;
 }
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 static void on_answer(void *context, struct status status)
 {
