@@ -233,6 +233,7 @@ static void on_visited(struct visit *visit)
         job->rereads++;
         job->due_ms = clock_monotonic_ms() + REREAD_PAUSE_MS;
         wait_again(job);
+        remedies_step(job->daemon);
         return;
     }
     job->rereads = 0;
