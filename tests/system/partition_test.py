@@ -9,6 +9,7 @@ Needs root. If namespaces cannot be made the test fails and says so.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import socket
 import time
 
 from testenv.cloud import Cloud
@@ -212,3 +213,11 @@ def test_whoever_is_cut_off_says_so_and_all_converge(world: World) -> None:
         count = ledger.check_cloud(cluster_id)
         print(f"{cut.__name__}: {told}; healed: {count} records, each once; replicas agree at {index}", flush=True)
     leader_dies(cluster)
+
+
+def test_the_network_of_a_killed_test_is_replaced(world: World) -> None:
+    Network(world, ["left"])
+    network = Network(world, ["a"])
+    with socket.create_server((network.address(None), 0)) as server:
+        network.run(*network.inside("a"), "bash", "-c", ": >/dev/tcp/{}/{}".format(*server.getsockname()))
+        assert server.accept()[1][0] == network.address("a")

@@ -218,12 +218,12 @@ class World(Share):
         """Stops everything, and returns what was wrong with that. After a failure the logs are printed and kept."""
         signal.alarm(0)
         problems = self.stop_all()
-        for held in (self.claim, *self.mute):
-            held.close()
         problems += [f"left over: {line}" for line in self.leftovers()]
         problems += self.sanitizer_reports()
         for cleanup in reversed(self.cleanups):
             cleanup()
+        for held in (self.claim, *self.mute):
+            held.close()
         if not has_failed and not problems:
             shutil.rmtree(self.directory)
             return []

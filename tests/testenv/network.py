@@ -2,7 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
-import os
+import json
 import subprocess
 
 from testenv.wait import Failure
@@ -20,9 +20,10 @@ class Network:
     """A bridge of our own, and a namespace for each node."""
 
     def __init__(self, world, names):
-        self.tag = f"mt{os.getpid() % 100000}-{world.share}"
+        self.tag = f"mt{world.share}-"
         self.subnet = f"198.18.{world.share + 1}"
         self.names = names
+        self.remove()  # A test that was killed has left its bridge, which would take the packets of this subnet.
         world.cleanups.append(self.remove)
         self.run("ip", "link", "add", self.tag, "type", "bridge")
         self.run("ip", "addr", "add", f"{self.address(None)}/24", "dev", self.tag)
@@ -64,9 +65,10 @@ class Network:
         for name in self.names:
             self.run(*self.inside(name), "nft", "flush", "set", "inet", "muster", "cut")
 
-    def remove(self):
-        for name in self.names:
-            # The kernel would remove the link with its namespace, but later, when the next test may need its name.
-            subprocess.run(["ip", "link", "del", f"{self.space(name)}v"], capture_output=True, check=False)
-            subprocess.run(["ip", "netns", "del", self.space(name)], capture_output=True, check=False)
-        subprocess.run(["ip", "link", "del", self.tag], capture_output=True, check=False)
+    def remove(self) -> None:
+        # The kernel would remove a link with its namespace, but later, when the next test may need its name.
+        for kind, field in (("link", "ifname"), ("netns", "name")):
+            listed = subprocess.run(["ip", "-json", kind, "list"], capture_output=True, check=False).stdout
+            for name in (row[field] for row in json.loads(listed.strip() or "[]")):
+                if name.startswith(self.tag):
+                    subprocess.run(["ip", kind, "del", name], capture_output=True, check=False)
