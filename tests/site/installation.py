@@ -42,7 +42,11 @@ class Clock:
                           ASAN_OPTIONS=f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0")
 
     def set(self, at: float) -> None:
-        os.pwrite(self.file, struct.pack("q", int(at - time.time()) + 1), 0)
+        self.shift_s = int(at - time.time()) + 1
+        os.pwrite(self.file, struct.pack("q", self.shift_s), 0)
+
+    def now(self) -> float:
+        return time.time() + self.shift_s
 
     def shift_monotonic(self, seconds: int) -> None:
         os.pwrite(self.file, struct.pack("q", seconds), 8)

@@ -4,29 +4,10 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { atRest, stage, type Visit } from './harness';
-
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-
-interface Found {
-  violations: { id: string; nodes: { target: unknown[]; failureSummary: string }[] }[];
-}
-
-/* Evaluated over the debugger's protocol: the page's policy does not let a script in. */
-async function findings(page: Page): Promise<string[]> {
-  await atRest(page);
-  await page.evaluate(axe);
-  const { violations } = (await page.evaluate(
-    "axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'], resultTypes: ['violations'] })",
-  )) as Found;
-  return violations.flatMap(({ id, nodes }) =>
-    nodes.map(node => `${id} ${node.target.join(' ')}: ${node.failureSummary}`),
-  );
-}
+import { findings } from './axe';
+import { stage, type Visit } from './harness';
 
 async function release(page: Page): Promise<void> {
   await page.click('button.pivot');

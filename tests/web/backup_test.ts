@@ -5,7 +5,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { atRest, stage } from './harness';
+import { atRest } from './hands';
+import { stage } from './harness';
 import { sketch } from './mock/sketch';
 
 test('backup: the last snapshot and the key are shown, and so is their lack', async () => {

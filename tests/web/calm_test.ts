@@ -7,7 +7,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Locator } from 'playwright-core';
 import { until } from './browser';
-import { atRest, hands, stage } from './harness';
+import { atRest, hands } from './hands';
+import { stage } from './harness';
 import { wave } from './mock/mail';
 
 async function edges(target: Locator): Promise<[number, number]> {

@@ -7,7 +7,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import { until } from './browser';
-import { atRest, stage } from './harness';
+import { atRest } from './hands';
+import { stage } from './harness';
 
 /* The key is pressed while the field composes, and then the conversion is accepted. */
 async function convert(page: Page, field: Locator, key: string): Promise<void> {

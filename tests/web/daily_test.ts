@@ -7,7 +7,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { anyOfLines, narrowed, queryOfText } from '../../client/web/page/src/pages/search_key';
 import type { StoredRecord } from '../../client/web/page/src/wire/types';
-import { atRest, hands, stage } from './harness';
+import { atRest, hands } from './hands';
+import { stage } from './harness';
 import { addRequests, payUrl, wave } from './mock/mail';
 import { sketch } from './mock/sketch';
 

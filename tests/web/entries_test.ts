@@ -6,7 +6,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from './browser';
-import { atRest, stage } from './harness';
+import { atRest } from './hands';
+import { stage } from './harness';
 
 test('an appliance is added only after its host key was shown, and is then checked, accepted and removed', async () => {
   await stage.visit({ at: 'cloud' }, async page => {

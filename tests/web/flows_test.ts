@@ -7,7 +7,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from './browser';
-import { atRest, hands, stage } from './harness';
+import { atRest, hands } from './hands';
+import { stage } from './harness';
 import { wave } from './mock/mail';
 import { note } from './mock/notes';
 import { STILL_AT } from './still';

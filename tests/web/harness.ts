@@ -1,28 +1,25 @@
 /*
- * A browser and a mock server for all tests, and hands that work with the mouse or with the keyboard alone.
+ * A browser and a mock server, for failures that a real node does not show on demand.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 import assert from 'node:assert/strict';
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { complaints, type Look, openBrowser, openTab, signIn, until } from './browser';
+import { atRest } from './hands';
 import { clock } from './mock/mail';
 import { Mock } from './mock/server';
-import { STILL_AT, standStill } from './still';
+import { STILL_AT, standStill, watchWork } from './still';
 
 export const dist = process.env.MUSTER_PAGE ?? '';
 
 const MESSAGES = 600;
-const TABS_MAX = 150;
 
 export interface Visit extends Look {
   at?: string;
   who?: string;
   state?: string;
 }
-
-/* All that the page has asked is answered and drawn. */
-export const atRest = (page: Page) => until('the page is at rest', () => page.evaluate(() => still.pending.size === 0));
 
 /* A new tab costs more than most tests, so one serves all visits with the same look. */
 class Stage {
@@ -38,6 +35,7 @@ class Stage {
     let page = this.tabs.get(JSON.stringify(look));
     if (!page) {
       page = await openTab(this.browser, look);
+      await page.context().addInitScript(watchWork);
       await page.context().addInitScript(standStill, STILL_AT);
       this.tabs.set(JSON.stringify(look), page);
     }
@@ -79,45 +77,3 @@ class Stage {
 }
 
 export const stage = new Stage();
-
-export interface Hand {
-  name: string;
-  press: (target: Locator) => Promise<void>;
-  write: (target: Locator, text: string) => Promise<void>;
-}
-
-/* Tab, and arrows where Tab does not lead (menus), until the target has the focus. */
-async function reach(target: Locator): Promise<void> {
-  await target.waitFor();
-  await atRest(target.page());
-  const handle = await target.elementHandle();
-  for (let i = 0; i < TABS_MAX; i++) {
-    const key = await handle?.evaluate(element => {
-      const focus = document.activeElement;
-      if (element === focus) {
-        return '';
-      }
-      return element.closest('[popover]')?.contains(focus) ? 'ArrowDown' : 'Tab';
-    });
-    if (key === '') {
-      return;
-    }
-    await target.page().keyboard.press(key ?? 'Tab');
-  }
-  assert.fail(`no key leads to ${target}`);
-}
-
-export const hands: Hand[] = [
-  { name: 'clicks', press: target => target.click(), write: (target, text) => target.fill(text) },
-  {
-    name: 'keys',
-    press: async target => {
-      await reach(target);
-      await target.page().keyboard.press('Enter');
-    },
-    write: async (target, text) => {
-      await reach(target);
-      await target.page().keyboard.insertText(text);
-    },
-  },
-];

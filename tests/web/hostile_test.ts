@@ -8,7 +8,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { complaints } from './browser';
-import { atRest, stage } from './harness';
+import { atRest } from './hands';
+import { stage } from './harness';
 
 async function isHarmless(page: Page, at: string): Promise<void> {
   await atRest(page);

@@ -5,7 +5,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hands, stage } from './harness';
+import { hands } from './hands';
+import { stage } from './harness';
 
 for (const { name: by, press, write } of hands) {
   test(`the access log says who looked at whose mail, by ${by}`, async () => {

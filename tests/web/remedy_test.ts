@@ -5,7 +5,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { atRest, hands, stage } from './harness';
+import { atRest, hands } from './hands';
+import { stage } from './harness';
 import { heldMessage } from './mock/held';
 
 const LIST = 'Add to the gateways’ block list';

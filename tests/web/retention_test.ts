@@ -7,7 +7,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { until } from './browser';
-import { atRest, hands, stage } from './harness';
+import { atRest, hands } from './hands';
+import { stage } from './harness';
 
 const waiting = { at: 'overview', state: 'deleting waits' };
 

@@ -16,8 +16,8 @@ declare global {
   var still: Still;
 }
 
-/* Runs in the page before its own script, and so can use nothing outside itself. */
-export function standStill(at: number): void {
+/* Both functions run in the page before its own script, in this order, and so can use nothing outside themselves. */
+export function watchWork(): void {
   const SHORT_MS = 1000;
   const NEVER_MS = 10_000;
   const pending = new Set<unknown>();
@@ -27,13 +27,11 @@ export function standStill(at: number): void {
     pending.add(work);
     return work.finally(() => pending.delete(work));
   };
-  Date.now = () => still.at;
-  performance.now = () => still.at - at;
   Response.prototype.json = function () {
     return watched(json.call(this));
   };
   Object.assign(window, {
-    still: { at, pending },
+    still: { at: 0, pending },
     fetch: (...words: Parameters<typeof fetch>) => watched(send(...words)),
     setTimeout: (work: () => void, ms = 0) => {
       const timer = set(() => {
@@ -52,4 +50,10 @@ export function standStill(at: number): void {
       clear(timer);
     },
   });
+}
+
+export function standStill(at: number): void {
+  still.at = at;
+  Date.now = () => still.at;
+  performance.now = () => still.at - at;
 }

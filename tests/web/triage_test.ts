@@ -10,7 +10,8 @@ import type { Page } from 'playwright-core';
 import { isMailSource } from '../../client/web/page/src/pages/search_key';
 import type { Search } from '../../client/web/page/src/wire/types';
 import { dropFile } from './dropping';
-import { atRest, hands, stage } from './harness';
+import { atRest, hands } from './hands';
+import { stage } from './harness';
 import { makeMail, wave } from './mock/mail';
 import { FOOTER_HOST, reportedMail } from './mock/triage';
 

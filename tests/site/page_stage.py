@@ -1,0 +1,163 @@
+"""A real node with the invented site, for the tests in a browser. tests/web/site/site.ts runs this program.
+
+Each line of the input is a JSON array: the name of a method of Stage, then its arguments. Each line of the output has
+the result or the error. The end of the input stops everything.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import pathlib
+import shutil
+import sqlite3
+import subprocess
+import sys
+import time
+import traceback
+from typing import Any
+
+from company import DOMAINS, GATEWAYS
+from fates import DAY
+from installation import Clock
+from make_site import moment, write_site
+from testenv.appliance import PASSWORD as APPLIANCE_PASSWORD
+from testenv.appliance import Appliance
+from testenv.cloud import Cloud
+from testenv.cluster import STEADY, Cluster, Node, World
+from testenv.page import begin
+from testenv.rpc import RpcError
+from testenv.wait import Failure, check, wait_for
+from traffic import Plan
+
+NOW = moment("2026-12-17T14:10:00Z")  # A Thursday afternoon, whenever the tests run.
+DAYS = 48  # All of November is stored.
+PLAN = Plan(1, NOW - DAYS * DAY, DAYS, 4000, 2000, frozenset({"convictions"}))
+USERS = {"admin": "admin", "analyst": "operator", "viewer": "viewer", "helpdesk": "helpdesk"}
+PASSWORD = "correct horse"
+HELD = """
+SELECT number, serial, subject, sender, at_ms, json_group_array(address) AS recipients,
+       (SELECT max(value) FROM facts WHERE record = id AND kind = 'quarantine') AS quarantine
+FROM records JOIN recipients ON record = id WHERE recipients.result = 'quarantined' GROUP BY id"""
+
+
+class Stage:
+    def __init__(self, world: World) -> None:
+        self.world = world
+        self.folder = pathlib.Path(world.directory)
+        self.clock = Clock(world, NOW)
+        self.appliances = {one.name: Appliance(world, f"gateway-{one.name}", one.serial) for one in GATEWAYS}
+        self.appliances["sma"] = Appliance(world, "sma", "564D0A1B2C40-SMA")
+        write_site(PLAN, self.folder / "site")
+        self.database = sqlite3.connect(self.folder / "site/truth.sqlite")
+        self.database.row_factory = sqlite3.Row
+        self.cluster = Cluster(world, 0)
+        self.node = Node(world, "mx1", self.cluster.cloud, serial=GATEWAYS[0].serial, web_user="nobody",
+                         log_level="info", **STEADY)
+        self.cluster.nodes.append(self.node)
+        self.cluster.form()
+        self.page = begin(world, self.node)
+        self._add_users()
+        self.node.muster("domain", "set", *DOMAINS)
+        for name, *options in map(str.split, (self.folder / "site/feeds").read_text().splitlines()):
+            self._feed(self.folder / "site" / name, options)
+        self.first_states = {name: self._add_appliance(name) for name in self.appliances}
+        wait_for("the late verdict has raised its alert", lambda: "W32.TermsDropper" in self.muster(["alert", "list"]))
+        self.node.stop()
+        shutil.copytree(self.node.data, self.folder / "first-data")
+        self.ready_at = self.clock.now()
+
+    def _add_users(self) -> None:
+        wait_for("the cluster has raised its level", lambda: self.node.status()["level"] > 1)
+        for name, role in USERS.items():
+            self.muster(["user", "add", name, role, "--directory", self.node.directory])
+            self.muster(["user", "password", name, "--password-file", "-"], PASSWORD)
+
+    def _held_mail(self) -> list[dict[str, Any]]:
+        hosts = {one.serial: f"{one.name}.{DOMAINS[0]}" for one in GATEWAYS}
+        return [{"quarantine": "" if row["quarantine"] == "Spam" else row["quarantine"], "mid": number,
+                 "esa_mid": row["number"], "esa_host": hosts[row["serial"]], "subject": row["subject"],
+                 "sender": row["sender"], "recipients": json.loads(row["recipients"]), "received": row["at_ms"] // 1000}
+                for number, row in enumerate(self.truth(HELD), 1000) if row["quarantine"]]
+
+    def _add_appliance(self, name: str) -> dict:
+        """The quarantines are central. Returns the simulator's state."""
+        appliance = self.appliances[name]
+        if name == "sma":
+            appliance.state(product="sma", quarantined=self._held_mail())
+            place = ["--rest-url", appliance.endpoint("rest") + "/sma"]
+        else:
+            appliance.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}})
+            place = ["--rest-url", appliance.endpoint("rest"), "--machine", f"{name}.{DOMAINS[0]}"]
+        self.muster(["appliance", "add", name, "--serial", appliance.serial, *place,
+                     "--rest-pin", appliance.endpoint("certificate"), "--password-file", "-"], APPLIANCE_PASSWORD)
+        return {field: value for field, value in appliance.state().items() if field != "fingerprint"}
+
+    def _feed(self, path: pathlib.Path, options: list[str]) -> None:
+        done = subprocess.run([self.world.program("muster-feed"), "--socket", self.node.socket, *options,
+                               "--state", f"{path}.state", path], env=self.world.environment(),
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+        check(done.returncode == 0, f"muster-feed ended with {done.returncode}: {done.stderr}")
+
+    def _replace_cloud(self) -> None:
+        self.cluster.cloud.process.terminate()
+        self.cluster.cloud.process.wait()
+        shutil.rmtree(self.cluster.cloud.directory)
+        self.cluster.cloud = Cloud(self.world)
+        region = self.cluster.cloud.endpoints["regions"]["nam"]
+        self.node.settings.update(visibility_url=region["visibility"], ctia_url=region["private_intel"],
+                                  sse_url=region["sse"])
+
+    def reset(self, is_connected: bool) -> dict[str, Any]:
+        """Puts the node, the appliances, the cloud and the clock back to how the first test found them."""
+        if self.node.is_running():
+            self.node.stop()
+        shutil.rmtree(self.node.data)
+        shutil.copytree(self.folder / "first-data", self.node.data)
+        self.clock.set(self.ready_at)
+        self._replace_cloud()
+        for name, state in self.first_states.items():
+            self.appliance(name, state)
+        self.node.start_alone()
+        if is_connected:
+            self.cluster.register()
+            self.cluster.add_credentials()
+        wait_for("muster-web is ready", lambda: self.page.ask("GET", "/readyz")[0] == 200, ignore=(OSError,))
+        return {"address": f"https://{self.page.address}", "shift_ms": round(1000 * (self.clock.now() - time.time()))}
+
+    def truth(self, query: str, *values: object) -> list[dict[str, Any]]:
+        return [dict(row) for row in self.database.execute(query, values)]
+
+    def muster(self, arguments: list[str], secret: str = "") -> str:
+        return self.node.muster(*arguments, secret=secret)
+
+    def call(self, method: str, params: dict) -> dict:
+        return self.node.call(method, params)
+
+    def feed(self, text: str, options: list[str]) -> None:
+        path = self.folder / f"lines-{time.monotonic_ns()}"
+        path.write_text(text, encoding="utf-8")
+        self._feed(path, options)
+
+    def appliance(self, name: str, changes: dict) -> dict:
+        return self.appliances[name].state(**changes)
+
+    def endpoint(self, name: str, kind: str) -> str:
+        return self.appliances[name].endpoint(kind)
+
+    def cloud(self, path: str, body: dict | None) -> object:
+        return self.cluster.cloud.json(path) if body is None else self.cluster.cloud.post(path, body)
+
+
+def main() -> None:
+    with World("page") as world:
+        stage = Stage(world)
+        for line in sys.stdin:
+            name, *arguments = json.loads(line)
+            try:
+                answer = {"result": getattr(stage, name)(*arguments)}
+            except (Failure, RpcError, OSError, sqlite3.Error):
+                answer = {"error": traceback.format_exc(-1)}
+            print(json.dumps(answer, default=bytes.hex), flush=True)
+
+
+if __name__ == "__main__":
+    main()

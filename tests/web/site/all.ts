@@ -1,0 +1,13 @@
+/*
+ * All tests against a real node, one after another in one process and one browser.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { after, beforeEach, describe } from 'node:test';
+import { site } from './site';
+
+describe('on a real node', () => {
+  beforeEach(() => site.prepare());
+  after(() => site.close());
+  require('./views_test');
+});

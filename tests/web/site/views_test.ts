@@ -1,0 +1,108 @@
+/*
+ * Every view at the widths of a phone, a laptop and a monitor, in both languages: its layout, and axe.
+ * If $MUSTER_PICTURES names a folder, that folder gets a picture of each.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { findings } from '../axe';
+import { atRest } from '../hands';
+import { layoutFaults } from './layout';
+import { site, type Visit } from './site';
+
+interface View extends Visit {
+  waits: string;
+  prepare?: () => Promise<unknown>;
+  act?: (page: Page) => Promise<unknown>;
+}
+
+async function contain(): Promise<void> {
+  await site.willChange();
+  await site.muster(['case', 'contain', 'pay-roll.example', '--reason', 'Payroll phishing', '--yes']);
+}
+
+const openFirstRow = (page: Page) => page.locator('main tbody a').first().click();
+
+const views: Record<string, View> = {
+  'sign-in': { who: '', waits: 'form' },
+
+  overview: { at: 'overview', waits: 'table' },
+  reports: { at: 'reports', waits: 'table' },
+  senders: { at: 'reports/senders', waits: 'table' },
+  'web-report': { at: 'reports/web', waits: 'table' },
+  cloud: { at: 'cloud', waits: '.kv' },
+  members: { at: 'members', waits: 'table' },
+  people: { at: 'people', waits: 'table' },
+  audit: { at: 'audit', waits: 'table' },
+  access: { at: 'audit/access', waits: 'main input' },
+
+  messages: { at: 'messages', waits: 'table' },
+  message: { at: 'messages?q=pay-roll.example result:quarantined', waits: 'table', act: openFirstRow },
+  affected: { at: 'messages?q=pay-roll.example&view=affected', waits: 'table' },
+
+  alerts: { at: 'alerts', waits: 'table' },
+  helpdesk: { who: 'helpdesk', waits: 'form' },
+
+  triage: { at: 'triage?q=pay-roll.example', waits: 'table' },
+  quarantines: { at: 'quarantines', waits: 'table' },
+  cases: { at: 'cases', waits: 'table', prepare: contain },
+  case: { at: 'cases', waits: 'table', prepare: contain, act: openFirstRow },
+};
+
+/* axe takes longest, so each language has it in one theme on the phone, and in the other on the laptop. */
+const screens = [
+  { width: 1920, height: 1080, dark: '' },
+  { width: 1280, height: 800, dark: 'ja' },
+  { width: 390, height: 844, dark: 'en' },
+];
+
+async function faultsOnScreens(page: Page, name: string, language: string): Promise<string[]> {
+  const faults: string[] = [];
+  for (const { dark, ...size } of screens) {
+    await page.setViewportSize(size);
+    await page.emulateMedia({ colorScheme: dark === language ? 'dark' : 'light' });
+    await page.evaluate(() => new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn))));
+    await atRest(page);
+    const found = [...(await page.evaluate(layoutFaults)), ...(dark ? await findings(page) : [])];
+    faults.push(...found.map(fault => `${language} ${size.width}: ${fault}`));
+    if (process.env.MUSTER_PICTURES) {
+      await page.screenshot({
+        path: `${process.env.MUSTER_PICTURES}/${name}-${language}-${size.width}.png`,
+        fullPage: true,
+      });
+    }
+  }
+  return faults;
+}
+
+for (const [name, { waits, prepare, act, ...where }] of Object.entries(views)) {
+  test(`the view ${name} fits every screen`, async () => {
+    await prepare?.();
+    const faults: string[] = [];
+    for (const language of ['en', 'ja'] as const) {
+      await site.visit({ ...where, language }, async page => {
+        await page.locator(waits).first().waitFor();
+        await act?.(page);
+        faults.push(...(await faultsOnScreens(page, name, language)));
+      });
+    }
+    assert.deepEqual(faults, []);
+  });
+}
+
+test('each kind of fault in a layout is found', async () => {
+  await site.visit({ who: '' }, async page => {
+    await page.evaluate(() => {
+      const card = Object.assign(document.createElement('section'), { className: 'panel' });
+      const heading = Object.assign(document.createElement('h2'), { textContent: 'Appliance' });
+      Object.assign(card.style, { width: '200px', overflow: 'auto', display: 'block' });
+      Object.assign(heading.style, { width: '20px', marginLeft: '300px', whiteSpace: 'nowrap', display: 'block' });
+      card.append(heading);
+      document.body.append(card);
+    });
+    const kinds = (await page.evaluate(layoutFaults)).map(fault => fault.split(':')[0]);
+    assert.deepEqual(kinds, ['clipped heading', 'overflowing card', 'sideways scroll']);
+  });
+});
