@@ -156,6 +156,7 @@ add_room(server
         archive/archive_claim.c
         archive/archive_document.c
         archive/archive_entry.c
+        archive/archive_gap.c
         archive/archive_ledger.c
         archive/archive_link.c
         archive/archive_month.c

@@ -35,6 +35,8 @@ static const struct codec_field archive_fields[] = {
     CODEC_OPTIONAL(struct rpc_archive, 14, retention_days, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_archive, 15, question, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODED_FIELD(struct rpc_archive, 16, error_coded),
+    CODEC_OPTIONAL(struct rpc_archive, 17, unfetched, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_archive, 18, unfetched_since_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_archive_codec = CODEC(struct rpc_archive, "archive", archive_fields);
 
@@ -83,6 +85,8 @@ static const struct codec_field expiry_fields[] = {
     CODEC_FIELD(struct rpc_archive_expiry, 1, documents, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_archive_expiry, 2, what, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_FIELD(struct rpc_archive_expiry, 3, now_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_archive_expiry, 4, past_both, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_archive_expiry, 5, past_archive, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
 };
 const struct codec rpc_archive_expiry_codec =
     CODEC(struct rpc_archive_expiry, "archive_expiry", expiry_fields);

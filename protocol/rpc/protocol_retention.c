@@ -55,6 +55,7 @@ static const struct codec_field retention_fields[] = {
     CODEC_OPTIONAL(struct rpc_retention, 10, has_archive, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct rpc_retention, 11, plans, CODEC_LIST, RPC_DELETION_PLANS_MAX,
                           &rpc_deletion_plan_codec),
+    CODEC_OPTIONAL(struct rpc_retention, 40, archive_from_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_retention_codec = CODEC(struct rpc_retention, "retention", retention_fields);
 

@@ -22,6 +22,27 @@
 
 /* ---- On the worker thread ---- */
 
+/* The census has counted every record up to the mark, also one that only added to an older document. Should that
+ * document be lost and sent again with this record alone, it must not pass for a new one. */
+static struct status extend_to_mark(struct archive_check *round, struct arena *arena)
+{
+    const struct record_query query = {.before_sequence = round->view.mark + 1};
+    struct archive_month *lines = round->months.items;
+    struct codec_list found = {0};
+    uint64_t next = 0;
+    const struct status status = store_find(round->proof.store, arena, &query, 1, &found, &next);
+    const struct record_view *last = found.items;
+    for (size_t i = 0; !failed(status) && found.count > 0 && i < round->months.count; i++) {
+        struct archive_month *line = &lines[i];
+        if (line->absent_count == 0) {
+            line->sequence = last->sequence > line->sequence ? last->sequence : line->sequence;
+            line->stored_ms =
+                last->stored_at_ms > line->stored_ms ? last->stored_at_ms : line->stored_ms;
+        }
+    }
+    return status;
+}
+
 static struct status take_census(struct archive_check *round, struct arena *arena)
 {
     struct status status = archive_claim_renew(round->proof.link, round->proof.claim);
@@ -31,7 +52,8 @@ static struct status take_census(struct archive_check *round, struct arena *aren
     if (failed(status)) {
         return status;
     }
-    return archive_ledger_count(round->proof.link, &round->view.months, arena, &round->months);
+    status = archive_ledger_count(round->proof.link, &round->view.months, arena, &round->months);
+    return failed(status) ? status : extend_to_mark(round, arena);
 }
 
 static struct status walk_page(struct archive_check *round, struct arena *arena)
@@ -132,7 +154,12 @@ static void end_census(struct archive_checker *checker)
     if (checker->deleter_trouble.last_ms + CENSUS_EVERY_MS < clock_monotonic_ms()) {
         checker->deleter_trouble = (struct archive_trouble){0};
     }
-    plan_walk(checker, archive_sum_absent(&round->months));
+    const struct archive_sum absent = archive_sum_absent(&round->months);
+    /* An index that is restored lacks the verdicts that came after its snapshot. */
+    if (absent.count < archive_sum_absent(&view->months).count) {
+        file_verdicts_reload(checker->chore.daemon->file_verdicts);
+    }
+    plan_walk(checker, absent);
     if (!is_same) {
         (void)chore_propose(
             &checker->chore,
@@ -253,6 +280,7 @@ static struct status begin_round(struct chore *chore, uint64_t now_ms)
     }
     if (checker->is_verify_due) {
         checker->is_verify_due = false;
+        file_verdicts_reload(chore->daemon->file_verdicts);
         checker->lost_count = 0;
         checker->walk = (struct archive_walk){.state = WALK_PROVING};
     }

@@ -72,10 +72,13 @@ static uint64_t lower(uint64_t one, uint64_t other)
     return one < other ? one : other;
 }
 
-static uint64_t oldest_of(const struct retention_view *kept, enum retention_class retention_class)
+static struct archive_expire expire_before(uint64_t cutoff_ms,
+                                           const uint64_t held_from_ms[RETENTION_CLASS_COUNT])
 {
-    const struct retention_class_view *view = &kept->classes[retention_class];
-    return view->count > 0 ? view->oldest_ms : UINT64_MAX;
+    const uint64_t web_ms = lower(held_from_ms[RETENTION_WEB], held_from_ms[RETENTION_BLOCKED]);
+    return (struct archive_expire){
+        .mail_before_month = archive_month_of(lower(cutoff_ms, held_from_ms[RETENTION_MAIL])),
+        .web_before_month = archive_month_of(lower(cutoff_ms, web_ms))};
 }
 
 struct archive_expiry archive_expiry_plan(struct store *store, const struct archive_view *view,
@@ -87,12 +90,19 @@ struct archive_expiry archive_expiry_plan(struct store *store, const struct arch
         return (struct archive_expiry){0};
     }
     const uint64_t cutoff_ms = now_ms - days * RETENTION_DAY_MS;
-    const uint64_t web_ms =
-        lower(oldest_of(&kept, RETENTION_WEB), oldest_of(&kept, RETENTION_BLOCKED));
-    struct archive_expiry expiry = {
-        .command = {.mail_before_month =
-                        archive_month_of(lower(cutoff_ms, oldest_of(&kept, RETENTION_MAIL))),
-                    .web_before_month = archive_month_of(lower(cutoff_ms, web_ms))}};
+    uint64_t held_from_ms[RETENTION_CLASS_COUNT];
+    uint64_t kept_from_ms[RETENTION_CLASS_COUNT];
+    for (size_t i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        const uint64_t due_before_ms = retention_cutoff(kept.classes[i].days, now_ms);
+        held_from_ms[i] = kept.classes[i].count > 0 ? kept.classes[i].oldest_ms : UINT64_MAX;
+        kept_from_ms[i] = held_from_ms[i] > due_before_ms ? held_from_ms[i] : due_before_ms;
+    }
+    const struct archive_expire soon = expire_before(cutoff_ms, kept_from_ms);
+    const struct archive_expire all = {.mail_before_month = archive_month_of(cutoff_ms),
+                                       .web_before_month = archive_month_of(cutoff_ms)};
+    struct archive_expiry expiry = {.command = expire_before(cutoff_ms, held_from_ms),
+                                    .past_both = archive_sum_due(&view->months, &soon),
+                                    .past_archive = archive_sum_due(&view->months, &all)};
     expiry.sum = archive_sum_due(&view->months, &expiry.command);
     expiry.command.count = expiry.sum.count;
     expiry.waits =

@@ -35,6 +35,10 @@ struct archive_expiry {
     /* Nothing is due while its count is 0. */
     struct archive_expire command;
     struct archive_sum sum;
+    /* With `sum`: what goes once the cluster has deleted its overdue records, and what goes whenever it has none as
+     * old. */
+    struct archive_sum past_both;
+    struct archive_sum past_archive;
     /* It is beyond what may go by itself. */
     bool waits;
 };

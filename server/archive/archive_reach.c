@@ -57,6 +57,7 @@ void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uin
     reach->end_at_ms = end_at_ms;
     reach->is_stalled = view.error.size > 0;
     reach->months = view.months;
+    reach->unfetched = view.gap.lacking;
     reach->deleted_before_ms[ARCHIVE_MAIL] = archive_month_start_ms(view.mail_from_month);
     reach->deleted_before_ms[ARCHIVE_WEB] = archive_month_start_ms(view.web_from_month);
     archive_complete_from(daemon->store, view.adopted_before_ms, reach->complete_from_ms);
@@ -134,10 +135,26 @@ static void note_missing(struct archive_reach *reach)
     }
 }
 
+static void note_unfetched(struct archive_reach *reach)
+{
+    const struct archive_difference gap = reach->unfetched;
+    if (gap.count == 0 || reach->since_ms > gap.newest_ms || reach->until_ms < gap.oldest_ms) {
+        return;
+    }
+    const uint64_t until_ms = reach->until_ms < gap.newest_ms ? reach->until_ms : gap.newest_ms;
+    if (reach->missing.reason.size > 0) {
+        reach->missing.until_ms = higher(reach->missing.until_ms, until_ms);
+        return;
+    }
+    reach->missing = archive_missing_of(higher(reach->since_ms, gap.oldest_ms), until_ms,
+                                        CODE_OPENSEARCH_UNFETCHED);
+}
+
 void archive_reach_end(struct archive_reach *reach)
 {
     if (reach->store != NULL && reach->until_ms != 0) {
         note_missing(reach);
+        note_unfetched(reach);
     }
     archive_overlap_release(&reach->overlap);
     archive_link_destroy(reach->link);

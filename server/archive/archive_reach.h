@@ -82,6 +82,8 @@ struct archive_reach {
     struct arena arena;
     struct codec_list months;
     bool is_counted;
+    /* What only the archive has since a restore, though the cluster answers for it. */
+    struct archive_difference unfetched;
     /* The first failure. The archive is not asked after it. */
     struct status status;
 

@@ -190,6 +190,7 @@ void archiver_init(struct archiver *archiver, struct chore_runner *runner)
     chore_init(&archiver->chore, &row, archiver, runner);
     archive_checker_init(&archiver->checker, runner);
     archive_recall_init(&archiver->recall, runner);
+    archive_gap_init(&archiver->gap_walk, runner);
 }
 
 void archiver_share_mark(struct archiver *archiver)

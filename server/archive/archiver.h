@@ -28,6 +28,7 @@
 
 #include "archive_batch.h"
 #include "archive_checker.h"
+#include "archive_gap.h"
 #include "archive_recall.h"
 #include "node/chore.h"
 
@@ -36,6 +37,7 @@ struct archiver {
     struct archive_shared shared;
     struct archive_checker checker;
     struct archive_recall recall;
+    struct archive_gap_walk gap_walk;
     /* Kept between rounds, for its connection. It is of this generation of the archive. */
     struct archive_link *link;
     uint64_t generation;
@@ -47,7 +49,7 @@ struct archiver {
     unsigned halved_count;
 };
 
-/* Also the checker and the recall. */
+/* Also the checker, the recall and the walk through a gap. */
 void archiver_init(struct archiver *archiver, struct chore_runner *runner);
 
 /* Tell the readers' threads the mark. With every tick, on every node, also while a round is under way. */

@@ -62,6 +62,8 @@ static struct status reply_status(struct call *call, struct slice question)
         .loss = sum_text(call, absent),
         .retention_days = view.retention_days,
         .question = question,
+        .unfetched = view.gap.lacking.count,
+        .unfetched_since_ms = view.gap.lacking.oldest_ms,
     };
     return call_reply(call, &answer);
 }
@@ -402,7 +404,9 @@ struct status handle_archive_retention(struct call *call, const struct rpc_archi
     const struct archive_expiry expiry =
         archive_expiry_plan(call->daemon->store, &view, in->days, now_ms);
     *change = (struct retention_change){expiry.command,
-                                        {expiry.sum.count, sum_text(call, expiry.sum), now_ms}};
+                                        {expiry.sum.count, sum_text(call, expiry.sum), now_ms,
+                                         sum_text(call, expiry.past_both),
+                                         sum_text(call, expiry.past_archive)}};
     call->state = change;
     if (in->days != 0 && !view.is_counted) {
         return fail_as(STATUS_BUSY, CODED_ARCHIVE_UNCOUNTED());

@@ -83,6 +83,35 @@ static struct status fill_page(struct fetch *fetch, const struct codec_list *fou
     return status;
 }
 
+static json_t *ended_since(uint64_t since_ms)
+{
+    return json_pack("{s:{s:{s:I,s:s}}}", "range", "event.end", "gte", (json_int_t)since_ms,
+                     "format", "epoch_millis");
+}
+
+/* A late verdict changes older messages without moving their end. Its alert must name their recipients, too. */
+static struct status add_convicted(struct fetch *fetch, json_t **clauses)
+{
+    struct codec_list found = {0};
+    json_t *verdicts = json_pack("{s:{s:[o,o],s:{s:{s:[s,s]}}}}", "bool", "filter",
+                                 ended_since(fetch->asked.since_ms),
+                                 archive_query_term("event.category", slice_of("malware")),
+                                 "must_not", "terms", "event.category", "email", "web");
+    struct status status = archive_query_find(fetch->link, verdicts, (struct record_position){0},
+                                              FILE_QUESTION_MAX, fetch->job.arena, &found);
+    for (size_t i = 0; i < found.count && !failed(status); i++) {
+        struct message_story story;
+        status = archive_hit_story((const struct archive_hit *)found.items + i, fetch->job.arena,
+                                   &story);
+        if (!failed(status) && story.whole.attachments.count > 0) {
+            const struct message_attachment *file = story.whole.attachments.items;
+            *clauses =
+                archive_query_add(*clauses, archive_query_key(RECORD_KEY_SHA256, file->sha256));
+        }
+    }
+    return status;
+}
+
 static struct status read_page(struct read_job *job)
 {
     struct fetch *fetch = (struct fetch *)job;
@@ -93,9 +122,14 @@ static struct status read_page(struct read_job *job)
     if (failed(status)) {
         return status;
     }
-    json_t *query = json_pack("{s:{s:{s:I,s:s}}}", "range", "event.end", "gte",
-                              (json_int_t)fetch->asked.since_ms, "format", "epoch_millis");
-    status = archive_query_find(fetch->link, query, after, PAGE_COUNT, job->arena, &found);
+    json_t *clauses = json_pack("[o]", ended_since(fetch->asked.since_ms));
+    status = add_convicted(fetch, &clauses);
+    if (failed(status)) {
+        json_decref(clauses);
+        return status;
+    }
+    status = archive_query_find(fetch->link, archive_query_any(clauses), after, PAGE_COUNT,
+                                job->arena, &found);
     return failed(status) ? status : fill_page(fetch, &found);
 }
 

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "archive/archive_month.h"
 #include "base/clock.h"
 #include "catalogue/site.h"
 #include "handlers.h"
@@ -100,6 +101,12 @@ static struct status reply_with_plans(struct retention_job *job)
     }
     result.plans = (struct codec_list){.items = plans, .count = job->plans.count};
     result.has_archive = job->rules.archive_generation != 0;
+    struct archive_view archive;
+    if (!failed(store_archive(call->daemon->store, &call->arena, &archive)) &&
+        archive.retention_days != 0) {
+        result.archive_from_ms = archive_month_start_ms(
+            archive_month_of(retention_cutoff(archive.retention_days, job->rules.now_ms)));
+    }
     result.freshness = daemon_freshness(call->daemon, call->options.stale);
     return call_reply(call, &result);
 }

@@ -60,6 +60,12 @@ static void add_differences(struct problem_list *list, const struct archive_chec
         add(list, CODE_PROBLEM_ARCHIVE_LOST, &values);
         severe(list);
     }
+    const struct archive_difference gap = view->gap.lacking;
+    if (gap.count > 0) {
+        topic(list, "archive_unfetched");
+        add(list, CODE_PROBLEM_ARCHIVE_UNFETCHED,
+            VALUES(.count = gap.count, .from = gap.oldest_ms, .until = gap.newest_ms));
+    }
     if (view->repaired.count > 0 &&
         clock_now_ms() < view->repaired_at_ms + ARCHIVE_REPAIR_LIFE_MS) {
         topic(list, "archive_repaired");

@@ -516,6 +516,11 @@ void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint6
     }
 }
 
+void file_verdicts_reload(struct file_verdicts *worker)
+{
+    worker->table.reload_at_ms = 1;
+}
+
 bool file_verdicts_are_idle(const struct file_verdicts *worker)
 {
     const struct file_table *table = &worker->table;

@@ -71,6 +71,9 @@ void file_verdicts_destroy(struct file_verdicts *worker);
 void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint64_t term,
                         uint64_t now_ms);
 
+/* Load all verdicts again, and so have the archive searched again. */
+void file_verdicts_reload(struct file_verdicts *worker);
+
 /* Whether all verdicts are loaded and all files swept. */
 bool file_verdicts_are_idle(const struct file_verdicts *worker);
 

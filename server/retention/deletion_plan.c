@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#include "merge/file_sweep.h"
+
 /* Of the records that are too old, those stored last are looked at for their appliances: so many one by one, and as
  * many again at a distance from each other. */
 #define EXPIRED_SAMPLE_COUNT 256U
@@ -62,6 +64,25 @@ static void note_expired(struct deletion_plans *plans, enum retention_class rete
     }
 }
 
+/* muster itself stores old mail again when a file turns out to be malware. That says nothing about a clock. */
+static bool is_malware(struct store *store, const struct record_view *record)
+{
+    const struct story_query query = {
+        .kind = record->kind, .serial = record->serial, .id = record->id, .below = UINT64_MAX};
+    struct arena arena = {0};
+    struct codec_list list = {0};
+    bool is_found = false;
+    if (record->kind == RECORD_MESSAGE && !failed(message_stories(store, &arena, &query, &list))) {
+        const struct message_story *stories = list.items;
+        for (size_t i = 0; i < list.count && !is_found; i++) {
+            const struct codec_list verdicts = stories[i].whole.verdicts;
+            is_found = record_verdicts_have(verdicts.items, verdicts.count, FILE_FINDING);
+        }
+    }
+    arena_release(&arena);
+    return is_found;
+}
+
 /* A revision is the time of its last line, so news of an old message does not count as expired. */
 static struct status find_expired(struct store *store, const struct due_query *query, uint64_t days,
                                   uint64_t stride, struct deletion_plans *plans)
@@ -74,7 +95,8 @@ static struct status find_expired(struct store *store, const struct due_query *q
     for (size_t i = 0; i < latest.count; i++) {
         const struct record_view *record = &records[i].record;
         const uint64_t cutoff_ms = retention_cutoff(days, record->stored_at_ms);
-        if (record->observed_at_ms < cutoff_ms && record->revision < cutoff_ms) {
+        if (record->observed_at_ms < cutoff_ms && record->revision < cutoff_ms &&
+            !is_malware(store, record)) {
             note_expired(plans, query->retention_class, record);
         }
     }

@@ -251,3 +251,21 @@ enum refusal apply_archive_forget(struct apply *apply, const struct archive_forg
     archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field archive_gap_fields[] = {
+    CODEC_FIELD(struct archive_gap, 1, lineage, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct archive_gap, 2, from_ms, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct archive_gap, 3, lacking, CODEC_MESSAGE, 0, &archive_difference_codec),
+};
+COMMAND_CODEC(archive_gap);
+
+enum refusal apply_archive_gap(struct apply *apply, const struct archive_gap *gap)
+{
+    struct archive_view row;
+    if (!archive_row_get(apply->txn, &row)) {
+        return REFUSAL_MARK_MOVED;
+    }
+    row.gap = *gap;
+    archive_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}

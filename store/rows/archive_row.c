@@ -59,6 +59,11 @@ static const struct codec_field row_fields[] = {
     CODEC_OPTIONAL(struct archive_view, 19, mail_from_month, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct archive_view, 20, web_from_month, CODEC_U64, UINT64_MAX),
     CODED_FIELD(struct archive_view, 21, error_coded),
+    CODEC_OPTIONAL(struct archive_view, 22, gap.lineage, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 23, gap.from_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 24, gap.lacking.count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 25, gap.lacking.oldest_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 26, gap.lacking.newest_ms, CODEC_U64, UINT64_MAX),
 };
 static const struct codec row_codec = CODEC(struct archive_view, "archive", row_fields);
 

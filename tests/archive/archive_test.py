@@ -33,6 +33,7 @@ STORIES = {
     "keeping": checking.play_keeping,
     "replacing": checking.play_replacing,
     "mishaps": checking.play_mishaps,
+    "convicted": checking.play_convicted,
     "overlapping": overlapping.play_overlapping,
     "reused_mid_and_templates": overlapping.play_reused_mid_and_templates,
     "displacing": overlapping.play_displacing,

@@ -340,25 +340,43 @@ def check_held_month_stays(cluster: Cluster, archive: Archive) -> None:
     cluster.leader().muster("archive", "verify")
     due = cluster.call("archive.retention", {"days": 10, "trial": True})
     check(due["documents"] == 0, f"{due}")
+    node = cluster.leader()
+    check("already: 10 documents of 2025-02" in node.muster("archive", "retention", "10"), "the month is named")
+    check("lose their last copy" in node.muster("retention", "set", "mail", "7", expect=2), "both retentions count")
+    node.muster("archive", "retention", "forever")
+    check("and keeps them" in node.muster("retention", "set", "mail", "7", expect=2), "nothing would be lost")
+
+
+def restore(cluster: Cluster) -> Node:
+    """The backup in the world's folder, on a new node."""
+    folder = pathlib.Path(cluster.world.directory)
+    cluster.leader().kill()
+    heir = Node(cluster.world, "heir", cluster.cloud, **STEADY)
+    heir.start()
+    cluster.wait_standalone(heir)
+    heir.muster("snapshot", "restore", str(folder / "snapshot"), "--recovery-key-file", str(folder / "key"), "--yes")
+    cluster.nodes = [heir]
+    return cluster.leader()
 
 
 def check_fetch(cluster: Cluster, archive: Archive) -> None:
     """What came after the snapshot is only in the archive: 450 messages, and the end of an earlier one."""
     node, folder = cluster.leader(), pathlib.Path(cluster.world.directory)
     submit(cluster, [head(8, NOW - 3 * DAY)])
+    archive.wait_complete()
     node.muster("cluster", "recovery-key", str(folder / "key"))
     node.muster("snapshot", "save", str(folder / "snapshot"))
     submit(cluster, [message(1000 + i, NOW - DAY + i // 3) for i in range(450)] + [tail(8, NOW - DAY)])
     archive.wait_complete()
-    node.kill()
-    heir = Node(cluster.world, "heir", cluster.cloud)
-    heir.start()
-    cluster.wait_standalone(heir)
-    heir.muster("snapshot", "restore", str(folder / "snapshot"), "--recovery-key-file", str(folder / "key"), "--yes")
-    cluster.nodes = [heir]
+    heir = restore(cluster)
+    wait_problem(cluster, "archive_unfetched", "up to 450 records")
+    check("muster archive fetch" in heir.muster("cluster", "resume", expect=2), "resuming tells")
+    check("archive fetch" in flow(cluster)[1]["reason"], "the gap is no quiet period")
+    check(len(search(cluster, since_ms=FEBRUARY, until_ms=MARCH)) == 10, "other periods are complete")
     fetch = ("archive", "fetch", "--since", "2025-03-24T12:00:00Z", "-o", "json")
     check(json.loads(cluster.leader().muster(*fetch))["accepted"] == 451, "all come back")
     check(json.loads(heir.muster(*fetch))["accepted"] == 0, "once")
+    wait_for("the gap is closed", lambda: "archive_unfetched" not in problems(cluster), poll_s=0.1)
     check(sorted(mids(search(cluster, since_ms=NOW - 4 * DAY))) == [8, *range(1000, 1450)], "a search finds them")
     check(results(cluster, 8) == ["delivered"], "with the end")
     heir.muster("cluster", "resume", "--yes")
@@ -373,6 +391,49 @@ def play_mishaps(world: World, ports: list[int]) -> None:
     check_second_loss(cluster, archive)
     check_held_month_stays(cluster, archive)
     check_fetch(cluster, archive)
+
+
+def count_threats(archive: Archive) -> int:
+    return len(archive.search({"bool": {"filter": [{"term": {"event.category": one}} for one in ("email", "malware")]}}))
+
+
+def play_convicted(world: World, ports: list[int]) -> None:
+    """Three of ten archived messages get a late verdict, after both the cluster and the index were backed up."""
+    Clock(world, NOW // 1000)
+    cluster, archive = start(world, ports)
+    node, index, copy = cluster.leader(), f"{archive.prefix}-mail-2025.01", f"{archive.prefix}-copy"
+    archive.enable(node)
+    submit(cluster, [message(mid, JANUARY + mid, **(FILE if mid <= 3 else {})) for mid in range(1, 11)])
+    keep(cluster, 7)
+    wait_stored(cluster, 0)
+    clone(archive, index, copy)
+    node.muster("cluster", "recovery-key", f"{world.directory}/key")
+    node.muster("snapshot", "save", f"{world.directory}/snapshot")
+    submit(cluster, [late_verdict(NOW)])
+    wait_for("the archive has the verdicts", lambda: count_threats(archive) == 3, poll_s=0.1)
+    archive.wait_complete()
+    node.muster("archive", "verify")
+
+    def lose_and_restore(lost: int) -> None:
+        ask(archive.port, "DELETE", f"/{index}")
+        for _ in range(2):  # The second census would take what was sent again for new documents.
+            check(f"lost {lost} documents" in cluster.leader().muster("archive", "verify", expect=4), "the loss")
+        ask(archive.port, "POST", "/_reindex?refresh=true", {
+            "conflicts": "proceed", "source": {"index": copy}, "dest": {"index": index, "version_type": "external"}})
+        cluster.leader().muster("archive", "verify")
+    check("expired:S1" not in problems(cluster), "no clock is blamed")
+
+    heir = restore(cluster)
+    wait_problem(cluster, "archive_unfetched", "up to 1 record ")
+    heir.muster("archive", "fetch")
+    wait_problem(cluster, f"malware:{DIGEST}", "(3 messages)")
+    heir.muster("cluster", "resume", "--yes")
+    archive.wait_complete()
+    heir.muster("archive", "verify")
+    lose_and_restore(7)
+    delete_before_march(cluster)
+    lose_and_restore(10)
+    wait_for("the restored index has its verdicts again", lambda: count_threats(archive) == 3, poll_s=0.1)
 
 
 def play_filling(world: World, ports: list[int]) -> None:

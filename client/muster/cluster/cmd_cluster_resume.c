@@ -11,6 +11,7 @@
 #include "cli/cmd.h"
 #include "protocol/resume_messages.h"
 #include "protocol/retention_messages.h"
+#include "site/cmd_archive.h"
 #include "site/cmd_retention.h"
 
 void cmd_print_resumed_settings(struct cli *cli, const struct codec_list *settings, FILE *out)
@@ -19,6 +20,15 @@ void cmd_print_resumed_settings(struct cli *cli, const struct codec_list *settin
     for (size_t i = 0; i < settings->count; i++) {
         (void)fprintf(out, "  %-16s%s\n", output_safe(&cli->arena, items[i].name),
                       items[i].value.size == 0 ? "-" : output_safe(&cli->arena, items[i].value));
+    }
+}
+
+static void print_unfetched(struct cli *cli)
+{
+    struct rpc_archive archive = {0};
+    struct connection_error error;
+    if (!failed(cli_try(cli, RPC_ARCHIVE_STATUS, &(struct rpc_empty){0}, &archive, &error))) {
+        cmd_print_unfetched(&archive, stderr);
     }
 }
 
@@ -37,6 +47,7 @@ static int run_resume(struct cli *cli)
             (void)fprintf(stderr, "What is due is deleted:\n");
             cmd_print_plans(cli, &retention, stderr);
         }
+        print_unfetched(cli);
         if (!cli_confirm(cli, &exit_code,
                          "The export, the relay, the archive, actions at gateways and deleting go "
                          "on. What is sent or deleted cannot be taken back.")) {

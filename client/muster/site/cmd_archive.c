@@ -3,6 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "cmd_archive.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -16,6 +18,9 @@
 #define ENABLE_PATIENCE_MS 60000U
 
 #define VERIFY_LOOK_MS 200U
+
+/* Ten seconds: several turns of the leader's walk through the gap. */
+#define GAP_LOOKS_MAX 50U
 
 static int show_archive(struct cli *cli, const void *result, bool compact)
 {
@@ -40,6 +45,20 @@ static int show_archive(struct cli *cli, const void *result, bool compact)
                         sizeof(columns) / sizeof(columns[0]));
 }
 
+void cmd_print_unfetched(const struct rpc_archive *archive, FILE *out)
+{
+    char count[OUTPUT_TEXT_SIZE];
+    char since[OUTPUT_TEXT_SIZE];
+    if (archive->unfetched > 0) {
+        (void)fprintf(
+            out,
+            "The archive has records that the restored backup lacks: up to %s, since %s.\n"
+            "  how to fix: muster archive fetch\n",
+            output_count(archive->unfetched, count),
+            output_time(archive->unfetched_since_ms, since));
+    }
+}
+
 /* The status knows only how the leader's sending fares, and each node searches the archive itself. */
 static int run_status(struct cli *cli)
 {
@@ -56,6 +75,7 @@ static int run_status(struct cli *cli)
                      (unsigned long long)archive.retention_days);
     }
     (void)fflush(stdout);
+    cmd_print_unfetched(&archive, stderr);
     outside_server_await_settings(cli);
     if (failed(cli_try(cli, RPC_ARCHIVE_CHECK, &(struct rpc_empty){0}, &done, &error))) {
         (void)fprintf(is_text ? stdout : stderr, "\nThis node cannot use the archive now: %s\n",
@@ -163,22 +183,49 @@ static int fetch_page(struct cli *cli, struct rpc_archive_fetch *asked, struct r
     return exit_code;
 }
 
+/* Answers are called incomplete until the leader has seen the fetched records. */
+static int await_closed_gap(struct cli *cli, struct rpc_archive archive)
+{
+    int exit_code = 0;
+    unsigned idle_count = 0;
+    while (exit_code == 0 && archive.unfetched > 0 && idle_count < GAP_LOOKS_MAX) {
+        const uint64_t before = archive.unfetched;
+        cmd_pause(VERIFY_LOOK_MS);
+        archive = (struct rpc_archive){0};
+        exit_code = cli_call(cli, RPC_ARCHIVE_STATUS, &(struct rpc_empty){0}, &archive);
+        idle_count = archive.unfetched == before ? idle_count + 1 : 0;
+    }
+    cmd_print_unfetched(&archive, stderr);
+    return exit_code;
+}
+
 static int run_fetch(struct cli *cli)
 {
     struct rpc_archive_fetch asked = {0};
     struct rpc_submitted sum = {0};
     char accepted[OUTPUT_TEXT_SIZE];
     char duplicates[OUTPUT_TEXT_SIZE];
-    int exit_code;
+    struct rpc_archive archive = {0};
     if (!cli_time_ms(cli, "--since", &asked.since_ms)) {
         return CLI_EXIT_USAGE;
     }
+    int exit_code = cli_call(cli, RPC_ARCHIVE_STATUS, &(struct rpc_empty){0}, &archive);
+    if (exit_code != 0) {
+        return exit_code;
+    }
     if (asked.since_ms == 0) {
-        return cli_usage(cli, "give --since, a little before the snapshot was made");
+        asked.since_ms = archive.unfetched_since_ms;
+    }
+    if (asked.since_ms == 0) {
+        return cli_usage(
+            cli, "the cluster is not known to lack anything; to fetch anyway, give --since");
     }
     do {
         exit_code = fetch_page(cli, &asked, &sum);
     } while (exit_code == 0 && asked.before_sequence != 0);
+    if (exit_code == 0) {
+        exit_code = await_closed_gap(cli, archive);
+    }
     if (exit_code == 0 && !output_json(cli, &rpc_submitted_codec, &sum, &exit_code)) {
         (void)printf("Records stored: %s. Already stored: %s.\n",
                      output_count(sum.accepted, accepted),
@@ -207,12 +254,13 @@ static int run_retention(struct cli *cli)
                          RPC_RETENTION_DAYS_MAX);
     }
     int exit_code = cli_call(cli, RPC_ARCHIVE_RETENTION, &params, &expiry);
+    const struct slice lost = expiry.past_both.size > 0 ? expiry.past_both : expiry.what;
     if (exit_code != 0 ||
-        (expiry.documents > 0 &&
+        (lost.size > 0 &&
          !cli_confirm(cli, &exit_code,
                       "By the leader's clock it is %s. This deletes %s from the archive. It is "
                       "their last copy.",
-                      output_time(expiry.now_ms, now), output_safe(&cli->arena, expiry.what)))) {
+                      output_time(expiry.now_ms, now), output_safe(&cli->arena, lost)))) {
         return exit_code;
     }
     params.trial = false;
@@ -231,6 +279,11 @@ static int run_retention(struct cli *cli)
     }
     if (expiry.documents > 0) {
         (void)printf("Deleting %s.\n", output_safe(&cli->arena, expiry.what));
+    }
+    if (expiry.past_archive.size > 0 && !slice_equal(expiry.past_archive, expiry.what)) {
+        (void)printf("Past this retention already: %s. Their last copy goes when the cluster "
+                     "deletes their month.\n",
+                     output_safe(&cli->arena, expiry.past_archive));
     }
     return 0;
 }
@@ -282,7 +335,7 @@ const struct cli_command archive_commands[] = {
     },
     {
         .words = "archive fetch",
-        .summary = "After a restore: store again what the archive has since a time",
+        .summary = "After a restore: store again what only the archive has",
         .example = "muster archive fetch --since 2026-08-23",
         .options = CLI_OPTIONS(CLI_OPTION_SINCE),
         .run = run_fetch,

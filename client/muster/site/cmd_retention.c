@@ -249,6 +249,17 @@ static bool read_days(struct slice text, struct rpc_retention_set *out)
 static bool ask_to_delete(struct cli *cli, const struct rpc_retention *retention,
                           const struct buffer *losses, int *exit_code)
 {
+    const struct rpc_deletion_plan *plans = retention->plans.items;
+    for (size_t i = 0; i < retention->plans.count; i++) {
+        char from[OUTPUT_TEXT_SIZE];
+        if (plans[i].records > 0 && plans[i].from_ms < retention->archive_from_ms) {
+            return cli_confirm(cli, exit_code,
+                               "This deletes stored records: %.*s. Records from before %s are past "
+                               "the archive's retention, too: they lose their last copy.",
+                               SLICE_ARG(buffer_slice(losses)),
+                               output_time(retention->archive_from_ms, from));
+        }
+    }
     return cli_confirm(cli, exit_code, "This deletes stored records: %.*s. %s",
                        SLICE_ARG(buffer_slice(losses)),
                        retention->has_archive ? "The archive gets them first, and keeps them."

@@ -50,6 +50,9 @@ struct rpc_archive {
     /* Of archive.enable: nothing was changed, and this is what `confirmed` would do. */
     struct slice question;
     struct coded error_coded;
+    /* After a restore: how many messages and requests only the archive has, at most, and the time of the first. */
+    uint64_t unfetched;
+    uint64_t unfetched_since_ms;
 };
 extern const struct codec rpc_archive_codec;
 
@@ -105,6 +108,9 @@ struct rpc_archive_expiry {
     struct slice what;
     /* By the leader's clock. */
     uint64_t now_ms;
+    /* In words, with `what`: those that are past both retentions, and those that are past the archive's. */
+    struct slice past_both;
+    struct slice past_archive;
 };
 extern const struct codec rpc_archive_expiry_codec;
 

@@ -92,6 +92,8 @@ struct rpc_retention {
     uint64_t waits_until_ms;
     /* An archive is enabled: records are deleted only when it has them. */
     bool has_archive;
+    /* Older records are past the archive's retention, so deleting them in the cluster takes their last copy. */
+    uint64_t archive_from_ms;
     /* rpc_deletion_plan */
     struct codec_list plans;
     struct rpc_freshness freshness;

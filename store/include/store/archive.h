@@ -43,6 +43,8 @@ struct archive_view {
     uint64_t mail_from_month;
     uint64_t web_from_month;
     struct coded error_coded;
+    /* Of level 5. */
+    struct archive_gap gap;
 };
 
 #define ARCHIVE_REPAIR_LIFE_MS UINT64_C(86400000)

@@ -1219,6 +1219,15 @@ struct archive_forget {
     uint64_t count;
 };
 
+/* What the archive has, and a restored cluster lacks (server/archive/archive_gap.h). */
+struct archive_gap {
+    /* That of the restore. */
+    uint64_t lineage;
+    /* The backup has what was stored up to this time. 0 once nothing is lacking. */
+    uint64_t from_ms;
+    struct archive_difference lacking;
+};
+
 /* ---- The directory ---- */
 
 #define STORE_DIRECTORY_SIZE_MAX 512

@@ -153,6 +153,7 @@
     ROW(COMMAND_ARCHIVE_RETAIN,           125, archive_retain,          4, NUMBER, days)           \
     ROW(COMMAND_ARCHIVE_EXPIRE,           126, archive_expire,          4, OWN,    -)              \
     ROW(COMMAND_ARCHIVE_FORGET,           127, archive_forget,          4, OWN,    -)              \
+    ROW(COMMAND_ARCHIVE_GAP,              128, archive_gap,             5, NONE,   -)              \
     /* 130 to 139: deleting, and its pause. */                                                     \
     ROW(COMMAND_RECORDS_DELETE,           130, records_delete,          4, NONE,   -)              \
     ROW(COMMAND_DELETION_CONFIRM,         131, deletion_confirm,        4, OWN,    -)              \

@@ -383,6 +383,8 @@
     "017e84010102a26d6503a56c6f63616c04a377687983010302040305"},
 {{.type = COMMAND_ARCHIVE_FORGET, .body.archive_forget = {3}},
     "017f84010102a26d6503a56c6f63616c04a3776879810103"},
+{{.type = COMMAND_ARCHIVE_GAP, .body.archive_gap = {2, 5, {3, 6, 7}}},
+    "018084010102a26d6503a56c6f63616c04a377687983010202050383010302060307"},
 {{.type = COMMAND_CASE_CONTAIN,
   .body.case_contain = {
       .opening = {.key = TEXT("k"), .title = TEXT("t"), .tlp = TLP_AMBER}, .wave = TEXT("w")}},

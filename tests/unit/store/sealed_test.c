@@ -590,6 +590,7 @@ static void live_outside(struct life *life)
     STEP(life, ARCHIVE_COUNT, .archive_count = {1, 0, {&month, 1}, 2});
     STEP(life, ARCHIVE_REPAIR, .archive_repair = {1, {1, 5, 5}});
     STEP(life, ARCHIVE_FORGET, .archive_forget = {1});
+    STEP(life, ARCHIVE_GAP, .archive_gap = {2, 5, {3, 6, 7}});
     STEP(life, REGISTRATION_CONFIRM, .registration_confirm = {5});
     STEP(life, ARCHIVE_RETAIN, .archive_retain = {90});
     STEP(life, ARCHIVE_EXPIRE, .archive_expire = {24301, 0, 1});

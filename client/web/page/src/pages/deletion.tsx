@@ -9,7 +9,7 @@ import { Button, Dialog } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { tell } from '../show/notice';
-import { Moment, period } from '../show/time';
+import { Moment, moment, period } from '../show/time';
 import { call } from '../wire/call';
 import type { DeletionLine, DeletionLog, DeletionPlan, Retention } from '../wire/types';
 import { actorName } from '../words/audit_text';
@@ -62,7 +62,12 @@ export function Figures({ plans, retention }: { plans: DeletionPlan[]; retention
   );
 }
 
-export const consequenceOf = ({ has_archive }: Retention) => t(has_archive ? 'deletion_archived' : 'deletion_final');
+export function consequenceOf({ has_archive, archive_from_ms = 0 }: Retention, plans: { from_ms?: number }[]): string {
+  if (plans.some(plan => (plan.from_ms ?? 0) < archive_from_ms)) {
+    return t('deletion_last_copy', { time: moment(archive_from_ms) });
+  }
+  return t(has_archive ? 'deletion_archived' : 'deletion_final');
+}
 
 /* A plan, with the answer that showed it: later answers must not change what is being confirmed. */
 interface Chosen {
@@ -82,7 +87,7 @@ function ConfirmPlan({ id, retention, onClose }: Chosen & { onClose: () => void 
   return (
     <Dialog
       title={t('delete_records_title')}
-      about={isFinal ? t('deletion_final') : consequenceOf(retention)}
+      about={isFinal ? t('deletion_final') : consequenceOf(retention, plans)}
       ok={t('delete_records')}
       danger
       does="retention.confirm"

@@ -78,7 +78,7 @@ function ConfirmSetting({ setting, trial, plans, uncounted, onClose }: Losses & 
   return (
     <Dialog
       title={t('setting_deletes_title')}
-      about={consequenceOf(trial)}
+      about={consequenceOf(trial, plans)}
       ok={t('save_and_delete')}
       danger
       does="retention.set"

@@ -1924,6 +1924,10 @@ export const sentences = {
   delete_records_title: ['Delete these records?', 'これらのレコードを削除しますか？'],
   delete_records: ['Delete the records', 'レコードを削除'],
   deletion_final: ['This cannot be undone.', '削除すると元に戻せません。'],
+  deletion_last_copy: [
+    'Records from before {time} are past the archive’s retention, too: they lose their last copy.',
+    '{time} より前のレコードはアーカイブの保存期間も過ぎているため、どこにも残らなくなります。',
+  ],
   deletion_archived: [
     'The archive gets them first, and keeps them.',
     'レコードはアーカイブに保存されてから削除され、アーカイブには残ります。',
