@@ -42,6 +42,7 @@ add_custom_target(documents ALL DEPENDS changelog.gz)
 # The units in the tree name the programs where a package puts them; elsewhere the prefix, which is
 # known when it is installed, stands in its place.
 set(units musterd.service muster-feed@.service muster-syslog@.service muster-web.service
+    muster-duties.service
     muster-notify.service muster-failed@.service muster-snapshot.service muster-snapshot.timer)
 install(FILES ${units} DESTINATION lib/systemd/system)
 install(CODE "set(units ${units})")

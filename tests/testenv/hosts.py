@@ -54,6 +54,8 @@ class Host:
         for link in ("bin", "sbin", "lib", "lib64"):
             self.file(link).symlink_to(f"usr/{link}")
         shutil.copytree(DEPLOY, self.file("units"))
+        unit = self.file("units/musterd.service")
+        unit.write_text(unit.read_text().replace("HOST_ALARM_S=30", "HOST_ALARM_S=1"))
         shutil.copy(HERE / "systemctl.sh", self.file("opt/systemctl"))
         if PRELOADED:
             self.file(PRELOADED).parent.mkdir(parents=True)

@@ -4,6 +4,17 @@
 #
 # SPDX-License-Identifier: Apache-2.0
 set -euf
+if [ "$1" = show ]; then
+    for name in $(find /run/units -type f | sed 's|.*/||; s/\.[a-z]*$//' | grep -vxE 'musterd|muster-duties' | sort -u); do
+        active=inactive file=disabled
+        [ ! -e "/run/units/$name.failed" ] || active=failed
+        ! kill -0 "$(cat "/run/units/$name.pid" 2>/dev/null)" 2>/dev/null || active=active
+        [ ! -e "/run/units/$name.enabled" ] || file=enabled
+        case $name in *.timer) ;; *) name=$name.service ;; esac
+        printf 'Id=%s\nActiveState=%s\nUnitFileState=%s\n\n' "$name" $active $file
+    done
+    exit
+fi
 verb=$1 name=$2 state=/run/units/$2
 case $name in
 *.timer) unit=/units/$name ;;
@@ -33,7 +44,7 @@ case $verb in
 is-active) is_active || exit 3; exit ;;
 is-enabled) [ -e "$state.enabled" ]; exit ;;
 esac
-if [ -e /run/interrupt ] && ! grep -qsx "$verb $name" /run/interrupt; then
+if [ -e /run/interrupt ] && [ "${3:-}" != wanted ] && ! grep -qsx "$verb $name" /run/interrupt; then
     echo "$verb $name" >>/run/interrupt
     kill -KILL $PPID
     exit 1
@@ -48,12 +59,16 @@ stop:*)
     rm -f "$state.pid"
     ;;
 start:*.timer:) echo 1 >"$state.pid" ;;
-start:*:oneshot) run >>"/var/log/$name.log" 2>&1 ;;
+start:*:oneshot)
+    rm -f "$state.failed"
+    (run) >>"/var/log/$name.log" 2>&1 || { touch "$state.failed"; exit 1; }
+    ;;
 start:*)
     is_active || {
         run >>"/var/log/$name.log" 2>&1 &
         echo $! >"$state.pid"
     }
+    case $(values Wants) in *muster-duties*) "$0" start muster-duties wanted ;; esac
     ;;
 *) exit 2 ;;
 esac

@@ -113,8 +113,17 @@ setup_step setup_admin;
 
 /* ---- setup_services.c ---- */
 
-/* Whether setup manages this host's syslog, and the cluster's answers have changed since it ran. */
-bool setup_is_syslog_outdated(struct cli *cli);
+struct setup_duty {
+    const char *unit;
+    /* Setup would enable it. */
+    bool is_wanted;
+    /* Setup would change its file, because the cluster's answers have changed. */
+    bool is_outdated;
+};
+#define SETUP_DUTIES_MAX 8
+
+/* The units that setup looks after, and their count; 0 if setup did not make this host. It needs no leader. */
+size_t setup_list_duties(struct cli *cli, struct setup_duty out[SETUP_DUTIES_MAX]);
 
 setup_step setup_syslog;
 setup_step setup_page;

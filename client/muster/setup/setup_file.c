@@ -21,8 +21,7 @@
 
 static const char *mark_of(struct setup *setup, const char *text)
 {
-    return setup_text(setup,
-                      "# Written by muster setup (%08x), which leaves it alone once edited.\n",
+    return setup_text(setup, SETUP_FILE_MARK " (%08x), which leaves it alone once edited.\n",
                       crc32c(0, slice_of(text)));
 }
 

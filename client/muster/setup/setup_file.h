@@ -11,6 +11,8 @@
 
 #include "setup.h"
 
+#define SETUP_FILE_MARK "# Written by muster setup"
+
 enum setup_origin {
     SETUP_MISSING,
     SETUP_OURS,

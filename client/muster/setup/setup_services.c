@@ -14,6 +14,8 @@
 #include "try/try_programs.h"
 
 #define SYSLOG_PATH SETUP_FOLDER "/syslog-mail.conf"
+#define PAGE_PATH SETUP_FOLDER "/web.conf"
+#define NOTICES_PATH SETUP_FOLDER "/notify.conf"
 #define SYSLOG_DEFAULT "tcp:514"
 #define PAGE_DEFAULT "8443"
 #define PAGE_PATIENCE_MS 30000U
@@ -76,33 +78,6 @@ static const char *compose_syslog(struct setup *setup, const struct rpc_setup *a
     }
     const char *listen = repeat(setup, "--listen", slice_of(syslog_ports(answers)));
     return setup_text(setup, "OPTIONS=%s%s\n", listen + 1, gateway_options(setup, answers));
-}
-
-bool setup_is_syslog_outdated(struct cli *cli)
-{
-    struct setup setup = {.cli = cli};
-    struct rpc_setup_view view = {0};
-    struct rpc_setup wanted;
-    struct connection_error error;
-    struct setup_file file;
-    if (failed(setup_file_read(&setup, SYSLOG_PATH, &file)) || file.origin == SETUP_FOREIGN ||
-        (file.origin == SETUP_MISSING && !setup_wrote_config(&setup))) {
-        return false;
-    }
-    /* There may be no leader to wait for. */
-    const bool was_stale = cli->stale;
-    cli->stale = true;
-    const struct status status =
-        cli_try(cli, RPC_SETUP_SHOW, &(struct rpc_empty){0}, &view, &error);
-    cli->stale = was_stale;
-    setup.cluster.stored = view.setup;
-    /* A node that has left its cluster, or waits for a restore, has no answers. */
-    if (failed(status) || view.setup.syslog.size + view.setup.gateways.size == 0 ||
-        setup_shared(&setup, &wanted) != 0) {
-        return false;
-    }
-    const char *text = compose_syslog(&setup, &wanted);
-    return strcmp(text != NULL ? text : "", file.text) != 0;
 }
 
 int setup_syslog(struct setup *setup)
@@ -173,6 +148,23 @@ static struct status await_page(struct setup *setup, const char *path)
     return OK;
 }
 
+static const char *page_port(const struct rpc_setup *answers)
+{
+    return answers->page.size > 0 ? answers->page.data : PAGE_DEFAULT;
+}
+
+/* NULL if the page is off. */
+static const char *compose_page(struct setup *setup, const struct rpc_setup *answers, bool is_ipv6)
+{
+    if (is_off(answers->page)) {
+        return NULL;
+    }
+    return setup_text(setup,
+                      "OPTIONS=--listen %s:%s --certificate " SETUP_CERTIFICATE_PATH
+                      " --key " SETUP_KEY_PATH "\n",
+                      is_ipv6 ? "[::]" : "0.0.0.0", page_port(answers));
+}
+
 int setup_page(struct setup *setup)
 {
     const struct cli *cli = setup->cli;
@@ -180,19 +172,15 @@ int setup_page(struct setup *setup)
     struct setup_file file;
     struct setup_unit unit = {
         .name = SETUP_PAGE_UNIT,
-        .path = SETUP_FOLDER "/web.conf",
+        .path = PAGE_PATH,
         .is_asked = cli_has(cli, "--page") || cli_has(cli, "--page-certificate"),
     };
     int exit_code = setup_shared(setup, &wanted);
     if (exit_code != 0 || is_off(wanted.page)) {
         return exit_code != 0 ? exit_code : setup_unit_withdraw(setup, &unit);
     }
-    const char *port = wanted.page.size > 0 ? wanted.page.data : PAGE_DEFAULT;
-    unit.ports = setup_text(setup, "tcp:%s", port);
-    unit.text = setup_text(setup,
-                           "OPTIONS=--listen %s:%s --certificate " SETUP_CERTIFICATE_PATH
-                           " --key " SETUP_KEY_PATH "\n",
-                           strchr(setup->host, ':') != NULL ? "[::]" : "0.0.0.0", port);
+    unit.ports = setup_text(setup, "tcp:%s", page_port(&wanted));
+    unit.text = compose_page(setup, &wanted, strchr(setup->host, ':') != NULL);
     struct status status = setup_file_read(setup, unit.path, &file);
     if (!failed(status) &&
         (file.origin != SETUP_FOREIGN || strstr(file.text, SETUP_CERTIFICATE_PATH) != NULL)) {
@@ -204,17 +192,25 @@ int setup_page(struct setup *setup)
 
 /* ---- Notices and the backup ---- */
 
+static const char *compose_notices(struct setup *setup, const struct rpc_setup *answers)
+{
+    if (answers->notify.size == 0 || is_off(answers->notify)) {
+        return NULL;
+    }
+    return setup_text(setup, "MAIL_TO=%.*s\n", SLICE_ARG(answers->notify));
+}
+
 /* Without recipients the service still writes to syslog. */
 int setup_notices(struct setup *setup)
 {
     struct rpc_setup wanted;
     struct setup_unit unit = {.name = SETUP_NOTICES_UNIT,
-                              .path = SETUP_FOLDER "/notify.conf",
+                              .path = NOTICES_PATH,
                               .former = setup->cluster.stored.notify,
                               .is_asked = cli_has(setup->cli, "--notify")};
     const int exit_code = setup_shared(setup, &wanted);
-    if (exit_code == 0 && wanted.notify.size > 0 && !is_off(wanted.notify)) {
-        unit.text = setup_text(setup, "MAIL_TO=%.*s\n", SLICE_ARG(wanted.notify));
+    if (exit_code == 0) {
+        unit.text = compose_notices(setup, &wanted);
     }
     return exit_code != 0 ? exit_code : setup_unit_provide(setup, &unit);
 }
@@ -231,4 +227,75 @@ int setup_backup(struct setup *setup)
         return exit_code;
     }
     return setup_result(setup, setup_unit_control(setup, "start", "muster-snapshot"));
+}
+
+/* ---- What this host should run ---- */
+
+/* `text` is what setup would write; NULL for no file. Whoever wrote a foreign file decides about its unit. */
+static struct setup_duty compare_file(struct setup *setup, const char *unit, const char *path,
+                                      const char *text)
+{
+    struct setup_file file;
+    if (failed(setup_file_read(setup, path, &file)) || file.origin == SETUP_FOREIGN) {
+        return (struct setup_duty){.unit = unit};
+    }
+    return (struct setup_duty){unit, text != NULL,
+                               strcmp(text != NULL ? text : "", file.text) != 0};
+}
+
+/* A file that was edited still has setup's first line. */
+static bool has_made_host(struct setup *setup)
+{
+    static const char *const paths[] = {SETUP_FOLDER "/musterd.conf", SYSLOG_PATH, PAGE_PATH};
+    struct setup_file file;
+    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+        if (!failed(setup_file_read(setup, paths[i], &file)) &&
+            (file.origin == SETUP_OURS || strstr(file.text, SETUP_FILE_MARK) != NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* False for a node that has left its cluster, waits for a restore, or cannot read its state. */
+static bool recall_answers(struct setup *setup, struct rpc_setup *out)
+{
+    struct cli *cli = setup->cli;
+    const struct rpc_empty empty = {0};
+    struct rpc_setup_view view = {0};
+    struct connection_error error;
+    const bool was_stale = cli->stale;
+    cli->stale = true;
+    const bool is_known = !failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &setup->node, &error)) &&
+                          slice_equal(setup->node.standing, slice_of("member")) &&
+                          setup->node.level >= SETUP_LEVEL &&
+                          !failed(cli_try(cli, RPC_SETUP_SHOW, &empty, &view, &error));
+    cli->stale = was_stale;
+    setup->cluster.stored = view.setup;
+    return is_known && setup_shared(setup, out) == 0;
+}
+
+size_t setup_list_duties(struct cli *cli, struct setup_duty out[SETUP_DUTIES_MAX])
+{
+    struct setup setup = {.cli = cli};
+    struct rpc_setup wanted;
+    struct setup_file page;
+    size_t count = 0;
+    if (!has_made_host(&setup)) {
+        return 0;
+    }
+    const bool is_member = recall_answers(&setup, &wanted);
+    if (is_member) {
+        const bool is_ipv6 =
+            !failed(setup_file_read(&setup, PAGE_PATH, &page)) && strstr(page.text, "[::]") != NULL;
+        out[count++] =
+            compare_file(&setup, SETUP_SYSLOG_UNIT, SYSLOG_PATH, compose_syslog(&setup, &wanted));
+        out[count++] = compare_file(&setup, SETUP_PAGE_UNIT, PAGE_PATH,
+                                    compose_page(&setup, &wanted, is_ipv6));
+        out[count] = compare_file(&setup, SETUP_NOTICES_UNIT, NOTICES_PATH,
+                                  compose_notices(&setup, &wanted));
+        out[count++].is_wanted = true;
+    }
+    out[count++] = (struct setup_duty){.unit = SETUP_BACKUP_UNIT, .is_wanted = is_member};
+    return count;
 }

@@ -15,12 +15,12 @@
 #include "setup_address.h"
 #include "setup_file.h"
 
-int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE])
+int setup_unit_capture(const char *const argv[], char *said, size_t size)
 {
     posix_spawn_file_actions_t actions;
     pid_t pid = 0;
     int how = 0;
-    memset(said, 0, SETUP_OUTPUT_SIZE);
+    memset(said, 0, size);
     const int output = memfd_create("output", MFD_CLOEXEC);
     if (output < 0) {
         return -1;
@@ -33,10 +33,16 @@ int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE])
         posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)(uintptr_t)argv, environ) == 0 &&
         waitpid(pid, &how, 0) == pid && WIFEXITED(how);
     (void)posix_spawn_file_actions_destroy(&actions);
-    (void)!pread(output, said, SETUP_OUTPUT_SIZE - 1, 0);
-    said[strcspn(said, "\n")] = '\0';
+    (void)!pread(output, said, size - 1, 0);
     (void)close(output);
     return has_ended ? WEXITSTATUS(how) : -1;
+}
+
+int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE])
+{
+    const int code = setup_unit_capture(argv, said, SETUP_OUTPUT_SIZE);
+    said[strcspn(said, "\n")] = '\0';
+    return code;
 }
 
 struct status setup_unit_control(struct setup *setup, const char *verb, const char *name)
