@@ -166,6 +166,10 @@ add_library(tool STATIC
     muster/cluster/stranded.c
     muster/notify/cmd_notify.c
     muster/notify/notice_channel.c
+    muster/notify/notice_curl.c
+    muster/notify/notice_defang.c
+    muster/notify/notice_sender.c
+    muster/notify/notice_smtp.c
     muster/notify/notice_webhook.c
     muster/notify/notices.c
     muster/setup/cmd_setup.c
@@ -179,6 +183,7 @@ add_library(tool STATIC
     muster/setup/setup_services.c
     muster/setup/setup_unit.c
     muster/doctor/cmd_doctor.c
+    muster/doctor/cmd_node_report.c
     muster/doctor/doctor_cluster.c
     muster/doctor/doctor_host.c
     muster/doctor/doctor_outside.c)

@@ -43,6 +43,7 @@ add_room(protocol
         rpc/protocol_web.c
         rpc/protocol_entries.c
         rpc/protocol_own_domains.c
+        rpc/protocol_host.c
         rpc/protocol_setup.c
         rpc/protocol_remedy.c
         rpc/protocol_remedy_batch.c
@@ -127,6 +128,7 @@ add_room(protocol
         delivery_query.h
         web_messages.h
         own_domains.h
+        host_messages.h
         setup_messages.h
         remedy.h
         remedy_batch.h

@@ -245,12 +245,14 @@ add_room(server
         health/deep_read.c
         health/feed_troubles.c
         health/forecast.c
+        health/host_duties.c
         health/made_through.c
         health/problem_list.c
         health/problems.c
         health/problems_access.c
         health/problems_archive.c
         health/problems_backup.c
+        health/problems_hosts.c
         health/problems_entries.c
         health/problems_registration.c
         health/registrants.c

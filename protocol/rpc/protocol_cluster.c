@@ -31,6 +31,7 @@ static const struct codec_field member_fields[] = {
     CODEC_OPTIONAL(struct rpc_member, 22, clock, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_member, 23, clock_skew_s, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_member, 24, since_ms, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_member, 25, host, CODEC_MESSAGE, 0, &rpc_host_codec),
 };
 const struct codec rpc_member_codec = CODEC(struct rpc_member, "member", member_fields);
 
@@ -70,6 +71,8 @@ static const struct codec_field cluster_status_fields[] = {
                           &rpc_backup_codec),
     CODEC_OPTIONAL(struct rpc_cluster_status, 40, open_alerts, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_cluster_status, 41, alert_changes, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_cluster_status, 45, events, CODEC_LIST, RPC_PROBLEMS_MAX,
+                          &rpc_problem_codec),
 };
 const struct codec rpc_cluster_status_codec =
     CODEC(struct rpc_cluster_status, "cluster_status", cluster_status_fields);

@@ -135,6 +135,8 @@ static const struct codec_field backup_fields[] = {
     CODEC_OPTIONAL(struct rpc_backup, 2, saved_at_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_backup, 3, node, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_backup, 4, key, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_backup, 5, copied_at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_backup, 6, copied_to, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
 };
 const struct codec rpc_backup_codec = CODEC(struct rpc_backup, "backup", backup_fields);
 

@@ -43,6 +43,7 @@ struct reading {
 struct row {
     struct neighbours *neighbours;
     struct neighbour told;
+    struct arena host_arena;
     struct reading reading;
     struct ask *ask; /* Under way, or NULL. */
     uint64_t asked_at_ms;
@@ -78,6 +79,7 @@ void neighbours_destroy(struct neighbours *neighbours)
         if (neighbours->rows[i].ask != NULL) {
             ask_cancel(neighbours->rows[i].ask);
         }
+        arena_release(&neighbours->rows[i].host_arena);
     }
     free(neighbours);
 }
@@ -101,6 +103,14 @@ static void take(struct neighbour *told, const struct rpc_node_status *answer)
     (void)slice_to_text(answer->kind, told->kind, sizeof told->kind);
     (void)slice_to_text(answer->reason, told->reason, sizeof told->reason);
     (void)slice_to_text(answer->remedy, told->remedy, sizeof told->remedy);
+}
+
+static void keep_host(struct row *row, struct rpc_host host)
+{
+    size_t size = 0;
+    arena_release(&row->host_arena);
+    const bool is_kept = !failed(codec_keep(&rpc_host_codec, &host, &row->host_arena, &size));
+    row->told.host = is_kept ? host : (struct rpc_host){0};
 }
 
 static void read_clock(struct row *row, uint64_t clock_ms)
@@ -131,6 +141,7 @@ static void on_answer(void *context, struct status status, uint64_t error, struc
     }
     if (!failed(status)) {
         take(&row->told, &answer);
+        keep_host(row, answer.host);
         row->told.is_current = !row->is_wanted;
         read_clock(row, answer.clock_ms);
         if (is_well(&row->told)) {
@@ -175,6 +186,7 @@ static struct row *row_of(struct neighbours *neighbours, uint64_t node_id)
         free_row = free_row == NULL && stale ? row : free_row;
     }
     if (free_row != NULL) {
+        arena_release(&free_row->host_arena);
         *free_row = (struct row){
             .neighbours = neighbours, .told.node_id = node_id, .reading.node_id = node_id};
     }

@@ -35,6 +35,8 @@ struct neighbour {
     uint64_t aside; /* Undelivered records in its saved lives. */
     /* 0: it does not tell. */
     uint64_t store_size_max_mib;
+    /* Valid until its next answer. */
+    struct rpc_host host;
     /* It was asked after the last neighbours_ask_again(). */
     bool is_current;
 };

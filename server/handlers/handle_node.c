@@ -8,10 +8,12 @@
 
 #include "base/clock.h"
 #include "base/hex.h"
+#include "catalogue/hosts.h"
 #include "cluster/saved.h"
 #include "handlers.h"
 #include "health/checkup.h"
 #include "health/deep_read.h"
+#include "health/host_duties.h"
 #include "health/views.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -45,6 +47,7 @@ struct status handle_node_status(struct call *call, const struct rpc_empty *in)
         .readable = daemon->store != NULL,
         .clock_ms = clock_now_ms(),
         .store_size_max_mib = daemon->config.store_size_max_mib,
+        .host = view_host(daemon, &call->arena, daemon->identity.node_id),
     };
     struct status status = disk_space_of(daemon->config.data_directory, &space);
     if (failed(status)) {
@@ -63,6 +66,9 @@ struct status handle_node_status(struct call *call, const struct rpc_empty *in)
     view.disk_size = space.size;
     view.aside = saved_undelivered(daemon->saved);
     view.standing = view_standing(daemon, &call->arena);
+    if (call->caller.role == RPC_ROLE_GATEWAY) {
+        view.host = (struct rpc_host){0};
+    }
     if (daemon_is_suspended(daemon)) {
         view.suspended = true;
         view.kind = slice_of(suspension_kind_name(suspension->kind));
@@ -77,6 +83,24 @@ struct status handle_node_status(struct call *call, const struct rpc_empty *in)
         }
     }
     return call_reply(call, &view);
+}
+
+struct status handle_node_report(struct call *call, const struct rpc_host *in)
+{
+    if (!call->caller.is_local) {
+        return fail_as(STATUS_REFUSED, CODED_HOST_REPORT_REMOTE());
+    }
+    host_duties_note(call->daemon->duties, in, clock_monotonic_ms());
+    return call_done(call, "Reported.");
+}
+
+struct status handle_notice_report(struct call *call, const struct rpc_channel_report *in)
+{
+    if (!call->caller.is_local) {
+        return fail_as(STATUS_REFUSED, CODED_HOST_REPORT_REMOTE());
+    }
+    host_duties_note_channel(call->daemon->duties, in, clock_monotonic_ms());
+    return call_done(call, "Reported.");
 }
 
 struct status handle_node_retry(struct call *call, const struct rpc_empty *in)

@@ -149,6 +149,7 @@ static void on_tick(uv_timer_t *timer)
     struct daemon *daemon = &life->daemon;
     uint64_t now_ms = clock_monotonic_ms();
     call_sweep(daemon, now_ms);
+    host_duties_on_tick(&life->duties, now_ms);
     access_log_step(&life->access_log, now_ms);
     access_reviews_step(&life->access_log, now_ms);
     directory_jobs_step(&life->directory.jobs, now_ms);
@@ -548,6 +549,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->alerter = &life->alerter;
     daemon->ingests = &life->ingests;
     daemon->arrivals = &life->arrivals;
+    daemon->duties = &life->duties;
     daemon->inspector = &life->inspector;
     daemon->loop = &loop;
     daemon->config = *config;

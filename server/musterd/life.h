@@ -18,6 +18,7 @@
 #include "handlers/directory_sessions.h"
 #include "handlers/session.h"
 #include "health/arrivals.h"
+#include "health/host_duties.h"
 #include "merge/file_verdicts.h"
 #include "merge/ingest.h"
 #include "node/chore.h"
@@ -41,6 +42,7 @@ struct probe;
 struct life {
     struct daemon daemon; /* First: see life_of(). */
 
+    struct host_duties duties;
     struct chore_runner chores;
     struct upkeep upkeep;
     struct action_recorder action_recorder;

@@ -35,6 +35,7 @@ struct caller {
     uint64_t peer_id; /* Of RPC_ROLE_PEER: the member at the other end, as its certificate says. */
     uint8_t binding[RPC_BINDING_SIZE]; /* Of a stranger's TLS connection: stream_binding(). */
     char reason[STATUS_MESSAGE_SIZE];  /* Why it is nobody, and what helps, if that is known. */
+    bool is_local;                     /* At this node's UNIX socket. */
 };
 
 /* Where the answer goes. */

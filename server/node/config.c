@@ -149,6 +149,9 @@ const struct config_row config_rows[] = {
     NUMBER(backup_alarm_s, "172800", 0, 31622400, "s",
            "Time without a saved snapshot after which `muster status` warns. 0: never. Use the "
            "same value on all nodes."),
+    NUMBER(host_alarm_s, "0", 0, 86400, "s",
+           "Time for which a service or setting of this host must be wrong before `muster status` "
+           "warns. 0: the host is not watched. musterd.service sets 30."),
     NUMBER(hold_level, "0", 0, 1, "",
            "1: the cluster keeps its level while this node is a member, so that upgraded nodes can "
            "go back to the older version."),

@@ -74,6 +74,7 @@ struct config {
     uint64_t requests_per_s_max;
     uint64_t scrub_mib_per_s;
     uint64_t backup_alarm_s;
+    uint64_t host_alarm_s;
     uint64_t hold_level;
 };
 

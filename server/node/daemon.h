@@ -39,6 +39,7 @@ struct directory_sessions;
 struct doubt;
 struct file_verdicts;
 struct forwarder;
+struct host_duties;
 struct joiner;
 struct key_worker;
 struct leaver;
@@ -140,6 +141,7 @@ struct daemon {
     struct reads *reads;           /* That callers wait for. Never NULL. */
     struct ingest_list *ingests;   /* Of submitted records. Never NULL. */
     struct arrivals *arrivals;     /* Of logs, by appliance. Never NULL. */
+    struct host_duties *duties;    /* Never NULL. */
     struct archiver *archiver;     /* Never NULL. */
     struct alerter *alerter;       /* Never NULL. */
     struct deleter *deleter;       /* Never NULL. */

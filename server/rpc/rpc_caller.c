@@ -96,6 +96,7 @@ void rpc_caller_by_socket(const struct daemon *daemon, const struct stream *stre
     if (failed(stream_peer_groups(stream, &groups[1], GROUPS_MAX, &count))) {
         count = 0;
     }
+    out->is_local = true;
     out->role = rpc_caller_role(*uid, groups, count + 1, daemon->operator_group);
     if (*uid == daemon->web_user && out->role != RPC_ROLE_ADMIN) {
         out->role = RPC_ROLE_GATEWAY; /* Whatever groups let it open the socket. */

@@ -121,7 +121,7 @@ BEGIN {
     homes["systemd/"] = "base/"
     homes["uv\\.h"] = "base/ client/feed/ consensus/ server/"
     # The program starts libcurl and names its version.
-    homes["curl/"] = "server/https/ server/musterd/ server/health/checkup_node.c client/muster/notify/notice_webhook.c"
+    homes["curl/"] = "server/https/ server/musterd/ server/health/checkup_node.c client/muster/notify/notice_curl.h"
     homes["jansson\\.h"] = "client/ server/ protocol/extract/indicator_json.c"
     homes["idn2\\.h"] = "protocol/record/"
     homes["utf8proc\\.h"] = "protocol/record/"

@@ -385,6 +385,12 @@
         rpc_empty, rpc_node_status, VIEWER, HERE, WEB, NO, NONE, ALWAYS, UNLOGGED,                 \
         "Whether this node is in service; otherwise the reason, the remedy and the next attempt. " \
         "Also its free disk space.")                                                               \
+    ROW(RPC_NODE_REPORT, node_report, "node.report",                                               \
+        rpc_host, rpc_done, ADMIN, HERE, NO, NO, NONE, ALWAYS, UNLOGGED,                           \
+        "Tell this node of its host's services and backups. Only at its socket.")                  \
+    ROW(RPC_NOTICE_REPORT, notice_report, "notice.report",                                         \
+        rpc_channel_report, rpc_done, VIEWER, HERE, NO, NO, NONE, ALWAYS, UNLOGGED,                \
+        "Tell this node whether its host can send notices by a channel. Only at its socket.")      \
     ROW(RPC_NODE_RETRY, node_retry, "node.retry",                                                  \
         rpc_empty, rpc_done, ADMIN, HERE, NO, NO, NONE, ALWAYS, UNLOGGED,                          \
         "Make this node check its disk now, if it is suspended.")                                  \

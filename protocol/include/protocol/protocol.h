@@ -25,6 +25,7 @@
 #include "base/coded.h"
 #include "base/coded_field.h"
 #include "base/status.h"
+#include "protocol/host_messages.h"
 #include "protocol/method_table.h"
 #include "protocol/record.h"
 
@@ -207,6 +208,7 @@ struct rpc_member {
     uint64_t clock_skew_s;
     /* When it got its standing. */
     uint64_t since_ms;
+    struct rpc_host host;
 };
 extern const struct codec rpc_member_codec;
 
@@ -214,7 +216,7 @@ struct rpc_problem {
     struct slice what;   /* One sentence. */
     struct slice remedy; /* What to do. */
     struct slice about;  /* node (the one that answers), cluster, members, registration, export,
-                            store, mail; empty where it does not matter. */
+                            store, mail, host, event; empty where it does not matter. */
     bool severe;         /* Something does not work; otherwise it is going to. */
     struct slice topic;  /* "disk:mx2": stays the same while its words change. May be empty. */
     /* With these a client words it itself: catalogue/problems.txt. Empty before 0.4.0. */
@@ -318,11 +320,14 @@ extern const struct codec rpc_export_codec;
 struct rpc_backup {
     /* recent, overdue or none. Empty below level 4, where snapshots are not recorded. */
     struct slice state;
-    /* Of the last snapshot. */
+    /* Of the last snapshot. `node` is empty if that host is no longer a member. */
     uint64_t saved_at_ms;
     struct slice node;
     /* The saved recovery key: lasting, temporary (until the next rotation), outdated or none. */
     struct slice key;
+    /* When the newest backup that has left its host was taken, and where it went; 0: none is known. */
+    uint64_t copied_at_ms;
+    struct slice copied_to;
 };
 extern const struct codec rpc_backup_codec;
 
@@ -361,6 +366,8 @@ struct rpc_cluster_status {
     uint64_t open_alerts;
     /* Changes whenever an alert does. */
     uint64_t alert_changes;
+    /* rpc_problem: what has happened within a day and deserves one notice, though nothing is wrong. */
+    struct codec_list events;
 };
 extern const struct codec rpc_cluster_status_codec;
 
@@ -1045,6 +1052,7 @@ struct rpc_node_status {
     /* Its wall clock as it answers, and its setting. Both are 0 from a node of release 0.3.0. */
     uint64_t clock_ms;
     uint64_t store_size_max_mib;
+    struct rpc_host host;
 };
 extern const struct codec rpc_node_status_codec;
 
