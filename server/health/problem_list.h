@@ -91,6 +91,7 @@ void problems_certificates(struct daemon *daemon, struct problem_list *list);
 void problems_credentials(struct daemon *daemon, struct problem_list *list,
                           const struct rpc_cluster_status *view);
 void problems_entries(struct daemon *daemon, struct problem_list *list);
+void problems_hosts(struct problem_list *list, const struct rpc_cluster_status *view);
 void problems_key(struct daemon *daemon, struct problem_list *list);
 /* Also fills in the counts of alerts. */
 void problems_mail(struct daemon *daemon, struct problem_list *list,

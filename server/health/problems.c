@@ -381,6 +381,16 @@ static struct codec_list appliances_to_judge(struct daemon *daemon, struct arena
     return is_known ? appliances : (struct codec_list){0};
 }
 
+/* Events are worded like problems, and are added after them. */
+static void part_events(struct rpc_cluster_status *view)
+{
+    struct rpc_problem *items = view->problems.items;
+    while (view->problems.count > 0 && is(items[view->problems.count - 1].about, "event")) {
+        view->problems.count--;
+        view->events = (struct codec_list){&items[view->problems.count], view->events.count + 1};
+    }
+}
+
 void problems_list(struct daemon *daemon, struct arena *arena, const struct consensus_status *raft,
                    struct rpc_cluster_status *out)
 {
@@ -420,6 +430,8 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     list.about = "cluster";
     problems_key(daemon, &list);
     problems_backup(daemon, &list, out);
+    list.about = "host";
+    problems_hosts(&list, out);
     list.about = "appliances";
     struct codec_list appliances = appliances_to_judge(daemon, arena, out);
     problems_appliances(&list, appliances, clock_now_ms());
@@ -428,5 +440,6 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     list.about = "mail";
     problems_mail(daemon, &list, out);
     out->problems = (struct codec_list){.items = list.items, .count = list.count};
+    part_events(out);
     out->not_storing = slice_of(problems_not_storing(out, appliances, clock_now_ms()));
 }

@@ -1,9 +1,10 @@
 /*
- * How the backup stands, and its problems: no recent snapshot, or no saved key that opens it.
+ * How the backup stands, and its problems: no recent snapshot, no copy elsewhere, or no saved key that opens it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "catalogue/hosts.h"
 #include "problem_list.h"
 
 static const char *key_state(const struct cluster_view *cluster, const struct backup_view *backup)
@@ -66,11 +67,56 @@ static void look_at_snapshot(const struct daemon *daemon, struct problem_list *l
         }
     } else if (is_overdue(daemon, backup->saved_at_ms)) {
         backup->state = slice_of("overdue");
-        add(list, CODE_PROBLEM_BACKUP_OVERDUE,
+        add(list,
+            backup->node.size > 0 ? CODE_PROBLEM_BACKUP_OVERDUE : CODE_PROBLEM_BACKUP_HOST_GONE,
             VALUES(.at = backup->saved_at_ms, .node = backup->node));
     } else {
         backup->state = slice_of("recent");
     }
+}
+
+/* Only where setup has arranged the backups is it known that they lie on a member's own disk. */
+static void look_at_copy(const struct daemon *daemon, struct problem_list *list,
+                         struct rpc_cluster_status *view)
+{
+    const struct rpc_member *members = view->members.items;
+    struct rpc_backup *backup = &view->backup;
+    bool is_expected = backup->copied_at_ms != 0;
+    for (size_t i = 0; i < view->members.count; i++) {
+        const struct rpc_host *host = &members[i].host;
+        is_expected |= host->set_up && host->backup_at_ms != 0;
+        if (host->backup_remote && host->backup_at_ms > backup->copied_at_ms) {
+            backup->copied_at_ms = host->backup_at_ms;
+            backup->copied_to = (struct slice){0};
+        }
+    }
+    if (!is_expected || daemon->config.backup_alarm_s == 0) {
+        return;
+    }
+    topic(list, "backup-copy");
+    if (backup->copied_at_ms == 0) {
+        add(list, CODE_PROBLEM_BACKUP_NOT_COPIED, NULL);
+    } else if (is_overdue(daemon, backup->copied_at_ms) && is(backup->state, "recent")) {
+        add(list, CODE_PROBLEM_COPY_OVERDUE, VALUES(.at = backup->copied_at_ms));
+    }
+}
+
+/* Whether the host that saved the last snapshot is a member. One that has replaced it may bear its name. */
+static bool has_host(const struct rpc_cluster_status *view, const struct backup_view *backup)
+{
+    const struct rpc_member *members = view->members.items;
+    bool is_named = false;
+    for (size_t i = 0; i < view->members.count; i++) {
+        if (!slice_equal(members[i].name, backup->saved_on)) {
+            continue;
+        }
+        if (!is(members[i].standing, "removed")) {
+            is_named = true;
+        } else if (members[i].since_ms > backup->saved_at_ms) {
+            return false;
+        }
+    }
+    return is_named;
 }
 
 void problems_backup(struct daemon *daemon, struct problem_list *list,
@@ -85,11 +131,16 @@ void problems_backup(struct daemon *daemon, struct problem_list *list,
     }
     view->backup = (struct rpc_backup){
         .saved_at_ms = backup.saved_at_ms,
-        .node = backup.saved_on,
+        .node = has_host(view, &backup) ? backup.saved_on : (struct slice){0},
         .key = slice_of(key_state(&cluster, &backup)),
+        .copied_at_ms = backup.copied_at_ms,
+        .copied_to = backup.copied_to,
     };
     look_at_key(list, &cluster, &backup, view->backup.key);
     if (store_takes(store, COMMAND_SNAPSHOT_SAVED)) {
         look_at_snapshot(daemon, list, view);
+    }
+    if (store_takes(store, COMMAND_SNAPSHOT_COPIED)) {
+        look_at_copy(daemon, list, view);
     }
 }

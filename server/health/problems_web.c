@@ -30,10 +30,16 @@ void problems_web(struct daemon *daemon, struct problem_list *list)
     }
 }
 
-void problems_withhold_words(struct codec_list problems)
+void problems_withhold_words(struct rpc_cluster_status *view)
 {
-    struct rpc_problem *all = problems.items;
-    for (size_t i = 0; i < problems.count; i++) {
+    struct rpc_member *members = view->members.items;
+    for (size_t i = 0; i < view->members.count; i++) {
+        members[i].host = (struct rpc_host){0};
+    }
+    view->events = (struct codec_list){0};
+    view->backup.copied_to = (struct slice){0};
+    struct rpc_problem *all = view->problems.items;
+    for (size_t i = 0; i < view->problems.count; i++) {
         const struct slice name = all[i].topic;
         const char *colon = name.size == 0 ? NULL : memchr(name.data, ':', name.size);
         all[i] = (struct rpc_problem){

@@ -12,6 +12,7 @@
 #include "base/x509.h"
 #include "catalogue/maintenance.h"
 #include "cluster/neighbours.h"
+#include "host_duties.h"
 #include "node/names.h"
 #include "problems.h"
 #include "protocol/record.h"
@@ -76,6 +77,21 @@ static void view_clock(const struct daemon *daemon, struct rpc_member *out)
     }
 }
 
+struct rpc_host view_host(struct daemon *daemon, struct arena *arena, uint64_t node_id)
+{
+    if (node_id == daemon->identity.node_id) {
+        return host_duties_view(daemon->duties, daemon->config.host_alarm_s, clock_monotonic_ms(),
+                                arena);
+    }
+    const struct neighbour *told = neighbours_recall(daemon->neighbours, node_id);
+    struct rpc_host host = told != NULL ? told->host : (struct rpc_host){0};
+    /* The problems of a host outlast its reboot, but nobody must wait for its notices meanwhile. */
+    if (neighbours_find(daemon->neighbours, node_id) == NULL) {
+        host.channels = (struct codec_list){0};
+    }
+    return host;
+}
+
 struct status view_members(struct daemon *daemon, struct arena *arena,
                            const struct consensus_status *raft, struct codec_list *out)
 {
@@ -105,6 +121,9 @@ struct status view_members(struct daemon *daemon, struct arena *arena,
         view_raft_member(daemon, raft, &rows[i]);
         view_transfer(raft, &rows[i]);
         view_clock(daemon, &rows[i]);
+        if (all[i].standing != STANDING_REMOVED) {
+            rows[i].host = view_host(daemon, arena, all[i].node_id);
+        }
         if (failed(x509_not_after_ms(all[i].certificate, &rows[i].certificate_not_after_ms))) {
             rows[i].certificate_not_after_ms = 0;
         }

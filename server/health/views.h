@@ -19,6 +19,9 @@ MUST_USE struct status view_export(struct daemon *daemon, struct arena *arena, b
 MUST_USE struct status view_cluster(struct daemon *daemon, struct arena *arena, bool stale,
                                     struct rpc_cluster_status *out);
 
+/* What a member, or this node, has lately told of its host. It is valid for this turn of the loop. */
+struct rpc_host view_host(struct daemon *daemon, struct arena *arena, uint64_t node_id);
+
 /* What this node is, by all that it knows: standalone, joining, member, removed. Empty without a readable state. */
 struct slice view_standing(struct daemon *daemon, struct arena *arena);
 

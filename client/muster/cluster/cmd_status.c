@@ -295,11 +295,18 @@ static void print_backup_line(struct cli *cli, const struct rpc_backup *backup)
                          slice_equal(backup->key, slice_of("lasting"));
     (void)printf("%s", output_colour(cli, is_good ? COLOUR_NONE : COLOUR_WARN));
     if (backup->saved_at_ms != 0) {
-        (void)printf("last snapshot %s on %s", output_ago(backup->saved_at_ms, ago),
-                     output_safe(&cli->arena, backup->node));
+        (void)printf("saved %s on %s", output_ago(backup->saved_at_ms, ago),
+                     backup->node.size > 0 ? output_safe(&cli->arena, backup->node)
+                                           : "a former member");
     } else {
         (void)printf(backup->state.size > 0 ? "no snapshot recorded"
                                             : "not recorded during the upgrade");
+    }
+    if (backup->copied_at_ms != 0) {
+        (void)printf("; the copy on %s is from %s",
+                     backup->copied_to.size > 0 ? output_safe(&cli->arena, backup->copied_to)
+                                                : "a file server",
+                     output_ago(backup->copied_at_ms, ago));
     }
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         if (slice_equal(backup->key, slice_of(keys[i][0]))) {
@@ -319,6 +326,16 @@ static void print_alerts_line(struct cli *cli, const struct rpc_cluster_status *
     }
 }
 
+/* Where nothing was ever exported, nothing is pending or discarded in any sense that concerns the reader. */
+static void print_export(struct cli *cli, const struct rpc_export *export, bool is_page)
+{
+    if (is_word(export->enabled, "no") && export->delivered + export->dead_lettered == 0) {
+        (void)printf("not enabled\n");
+    } else {
+        cloud_lines_export(cli, export, is_page);
+    }
+}
+
 static void print_facts(struct cli *cli, const struct rpc_cluster_status *status)
 {
     print_cluster(cli, status);
@@ -329,7 +346,7 @@ static void print_facts(struct cli *cli, const struct rpc_cluster_status *status
     print_title(cli, "registration");
     cloud_lines_registration(cli, &status->registration);
     print_title(cli, "export");
-    cloud_lines_export(cli, &status->export, true);
+    print_export(cli, &status->export, true);
     print_storage(cli, status);
     if (status_view_is_suspended(status)) {
         return;
@@ -372,7 +389,7 @@ static int show_status(struct cli *cli, const void *result, bool compact)
                      (unsigned long long)status->term, status->quorum ? "yes" : "no",
                      problems.count, problems.count == 1 ? "" : "s",
                      output_safe(&cli->arena, status->registration.state));
-        cloud_lines_export(cli, &status->export, false);
+        print_export(cli, &status->export, false);
     }
     if (compact) {
         return 0;

@@ -33,7 +33,7 @@ struct slice doctor_text(struct doctor *doctor, const char *format, ...) PRINTF_
 /* Quorum, members, registration, export, quota, records, store. */
 void doctor_look_at_cluster(struct doctor *doctor);
 
-/* What the services beside the node need of this host. */
+/* Services, settings, notices and backups of the members' hosts. */
 void doctor_look_at_host(struct doctor *doctor);
 
 /* The node does not answer on its UNIX socket: socket, rights, program, configuration. */

@@ -167,8 +167,10 @@ static void look_at_service(struct doctor *doctor, const struct rpc_cluster_stat
         struct slice state = doctor->cli->json ? status->export.state
                                                : terms_on_screen("state", status->export.state);
         add_ok(doctor, "export",
-               doctor_text(doctor, "%.*s, %llu records pending", SLICE_ARG(state),
-                           (unsigned long long)status->export.pending));
+               is(status->export.enabled, "no")
+                   ? slice_of("not enabled")
+                   : doctor_text(doctor, "%.*s, %llu records pending", SLICE_ARG(state),
+                                 (unsigned long long)status->export.pending));
     }
     if (takes_part) {
         look_at_quota(doctor, &status->export);

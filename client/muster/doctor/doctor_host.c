@@ -1,96 +1,107 @@
 /*
- * What `muster doctor` sees of this host beside its node: its services, and whether notices can be mailed.
+ * The hosts, as `muster doctor` shows them: the problems that `muster status` has of them, and what is well here.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <stdio.h>
-#include <unistd.h>
-
+#include "cli/cli_output.h"
 #include "doctor.h"
+#include "notify/notice_channel.h"
 #include "setup/setup_unit.h"
 
-#define NOTIFY_PATH "/etc/muster/notify.conf"
-#define SYSTEMCTL_NOT_ACTIVE 3
+/* The subject and code of a finding, by the code of its problem. */
+static const struct {
+    const char *problem;
+    const char *subject;
+    const char *code;
+} names[] = {
+    {"services_stopped", "service", "stopped"}, {"setup_unfinished", "service", "missing"},
+    {"host_silent", "service", "problem"},      {"settings_unapplied", "settings", "outdated"},
+    {"notices_fail", "notices", "problem"},     {"notices_refused", "notices", "problem"},
+};
 
-static bool has_recipients(void)
+static bool mentions(const struct rpc_problem *problem, const char *words)
 {
-    static const char name[] = "MAIL_TO=";
-    char line[1024];
-    bool is_set = false;
-    FILE *file = fopen(NOTIFY_PATH, "re");
-    while (file != NULL && fgets(line, sizeof line, file) != NULL) {
-        if (strncmp(line, name, sizeof name - 1) == 0) {
-            const char *value = line + sizeof name - 1;
-            is_set = value[strspn(value, " \"'\r\n")] != '\0';
+    return problem->what.size > 0 &&
+           memmem(problem->what.data, problem->what.size, words, strlen(words)) != NULL;
+}
+
+static void add_problem(struct doctor *doctor, const struct rpc_problem *problem)
+{
+    const char *subject = "backup";
+    const char *code = "problem";
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (slice_equal(problem->code, slice_of(names[i].problem))) {
+            subject = names[i].subject;
+            code = names[i].code;
         }
     }
-    if (file != NULL) {
-        (void)fclose(file);
+    /* Programs know these two findings by the names that 0.4.0 gave them. */
+    if (strcmp(code, "outdated") == 0 && mentions(problem, SETUP_SYSLOG_UNIT)) {
+        subject = "syslog";
+    } else if (mentions(problem, NOTICE_NO_SENDMAIL)) {
+        code = "no-sendmail";
     }
-    return is_set;
+    doctor_add(doctor, subject, problem->severe ? DOCTOR_FAILURE : DOCTOR_WARNING, code,
+               problem->what, problem->remedy);
 }
 
-/* In the search path that systemd gives to a service. */
-static const char *find_sendmail(void)
+static void add_ok(struct doctor *doctor, const char *subject, struct slice what)
 {
-    static const char *const paths[] = {"/usr/local/sbin/sendmail", "/usr/local/bin/sendmail",
-                                        "/usr/sbin/sendmail", "/usr/bin/sendmail"};
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
-        if (access(paths[i], X_OK) == 0) {
-            return paths[i];
+    doctor_add(doctor, subject, DOCTOR_OK, "ok", what, (struct slice){0});
+}
+
+static void add_facts(struct doctor *doctor, const struct rpc_host *host)
+{
+    const struct rpc_service *services = host->services.items;
+    const struct rpc_channel *channels = host->channels.items;
+    char ago[OUTPUT_TEXT_SIZE];
+    size_t count = 0;
+    for (size_t i = 0; i < host->services.count; i++) {
+        count += slice_equal(services[i].state, slice_of("running"));
+    }
+    if (count > 0 && count == host->services.count) {
+        add_ok(doctor, "services", doctor_text(doctor, "%zu on this host, all running", count));
+    }
+    if (host->backup_at_ms != 0 && !host->backup_failed) {
+        add_ok(doctor, "backup",
+               doctor_text(doctor, "this host saved one %s", output_ago(host->backup_at_ms, ago)));
+    }
+    for (size_t i = 0; i < host->channels.count; i++) {
+        const uint64_t at_ms = channels[i].sent_at_ms;
+        if (!channels[i].failing && channels[i].reason.size == 0) {
+            add_ok(doctor, "notices",
+                   doctor_text(doctor, "by %.*s: this host %s%s", SLICE_ARG(channels[i].name),
+                               at_ms != 0 ? "sent one " : "has not had to send one",
+                               at_ms != 0 ? output_ago(at_ms, ago) : ""));
         }
     }
-    return NULL;
 }
 
-static void look_at_notices(struct doctor *doctor)
-{
-    if (!has_recipients()) {
-        return;
-    }
-    const char *sendmail = find_sendmail();
-    if (sendmail != NULL) {
-        doctor_add(doctor, "notices", DOCTOR_OK, "ok",
-                   doctor_text(doctor, "mailed through %s", sendmail), slice_of(""));
-        return;
-    }
-    doctor_add(doctor, "notices", DOCTOR_WARNING, "no-sendmail",
-               slice_of("they cannot be mailed: this host has no sendmail"),
-               slice_of("Install a mail server, such as Exim or Postfix, and try it with `muster "
-                        "notify send test --mail ADDRESS`."));
-}
-
-static int ask_systemd(const char *question, const char *unit)
-{
-    char said[SETUP_OUTPUT_SIZE];
-    return setup_unit_spawn((const char *[]){"systemctl", question, unit, NULL}, said);
-}
-
-static void look_at_services(struct doctor *doctor)
-{
-    static const char *const units[] = {SETUP_SYSLOG_UNIT, SETUP_PAGE_UNIT, SETUP_NOTICES_UNIT,
-                                        SETUP_BACKUP_UNIT};
-    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
-        if (ask_systemd("is-enabled", units[i]) == 0 &&
-            ask_systemd("is-active", units[i]) == SYSTEMCTL_NOT_ACTIVE) {
-            doctor_add(doctor, "service", DOCTOR_WARNING, "stopped",
-                       doctor_text(doctor, "%s is enabled, but is not running", units[i]),
-                       doctor_text(doctor, "See `journalctl -u %s`, then run `systemctl start %s`.",
-                                   units[i], units[i]));
-        }
-    }
-    if (setup_is_syslog_outdated(doctor->cli)) {
-        doctor_add(doctor, "syslog", DOCTOR_WARNING, "outdated",
-                   slice_of("its gateways, time zones or ports were changed on another host"),
-                   slice_of("Run `muster setup` on this host."));
-    }
-}
-
+/* Every member knows of every host, so this needs no leader. */
 void doctor_look_at_host(struct doctor *doctor)
 {
-    if (doctor->cli->connect.address == NULL && access(SETUP_FOLDER, F_OK) == 0) {
-        doctor->group = "host";
-        look_at_services(doctor);
-        look_at_notices(doctor);
+    struct cli *cli = doctor->cli;
+    struct rpc_cluster_status status = {0};
+    struct connection_error error;
+    const bool was_stale = cli->stale;
+    cli->stale = true;
+    const struct status asked =
+        cli_try(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &status, &error);
+    cli->stale = was_stale;
+    if (failed(asked)) {
+        return; /* Why stands with the cluster. */
+    }
+    const struct rpc_member *members = status.members.items;
+    const struct rpc_problem *problems = status.problems.items;
+    doctor->group = "host";
+    for (size_t i = 0; i < status.members.count; i++) {
+        if (members[i].self) {
+            add_facts(doctor, &members[i].host);
+        }
+    }
+    for (size_t i = 0; i < status.problems.count; i++) {
+        if (slice_equal(problems[i].about, slice_of("host"))) {
+            add_problem(doctor, &problems[i]);
+        }
     }
 }

@@ -1,0 +1,65 @@
+/*
+ * The duties of this node's host: its services, settings, backups and notices.
+ *
+ * musterd is confined, and starts no programs, so two others tell it:
+ *
+ *     muster-duties ── node.report ───┐            node.status
+ *                                     ├─► musterd ─────────────► every member ─► problems_hosts.c
+ *     muster-notify ── notice.report ─┘          (cluster/neighbours.h)
+ *
+ * systemd starts muster-duties with musterd, and a host whose reports stay away is a problem itself. Reports are
+ * repeated every few seconds and kept in memory only, so they need neither a quorum nor room on the disk.
+ *
+ * Services stop and start in every upgrade, reboot and setup. So one that does not run is shown as `starting`, and an
+ * outdated one as current, until that has lasted for `host_alarm_s`.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_HOST_DUTIES_H
+#define SERVER_HOST_DUTIES_H
+
+#include "protocol/protocol.h"
+
+/* Six reports. */
+#define HOST_SILENCE_MS 30000U
+
+struct host_service {
+    char unit[RPC_NAME_SIZE_MAX + 1];
+    char state[RPC_WORD_SIZE_MAX + 1];
+    /* 0: it is not. */
+    uint64_t down_since_ms;
+    uint64_t outdated_since_ms;
+};
+
+struct host_channel {
+    /* Its texts point to the next two. */
+    struct rpc_channel told;
+    char name[RPC_WORD_SIZE_MAX + 1];
+    char reason[RPC_HOST_TEXT_SIZE_MAX + 1];
+    uint64_t until_ms;
+};
+
+/* Zero-initialised is empty. It must stay in its place. Its own times are monotonic. */
+struct host_duties {
+    /* Of the last report, or else of the daemon's first tick: opening a large state takes long. */
+    uint64_t heard_at_ms;
+    /* Without its lists. `state` is empty before the first report. */
+    struct rpc_host told;
+    char key_file[RPC_HOST_TEXT_SIZE_MAX + 1];
+    struct host_service services[RPC_HOST_SERVICES_MAX];
+    size_t service_count;
+    struct host_channel channels[RPC_HOST_CHANNELS_MAX];
+};
+
+void host_duties_on_tick(struct host_duties *duties, uint64_t now_ms);
+
+/* Both take a report that its codec has held to its limits. */
+void host_duties_note(struct host_duties *duties, const struct rpc_host *report, uint64_t now_ms);
+void host_duties_note_channel(struct host_duties *duties, const struct rpc_channel_report *report,
+                              uint64_t now_ms);
+
+/* It borrows from `duties` and the arena. */
+struct rpc_host host_duties_view(const struct host_duties *duties, uint64_t alarm_s,
+                                 uint64_t now_ms, struct arena *arena);
+
+#endif
