@@ -5,6 +5,8 @@
  * Each channel has its own books (notices.h): one that fails is tried again without repeating the others.
  * Between two looks the books are JSON, in memory and in the state file.
  *
+ * The node is told how each channel fares. So a failure is a problem of the cluster, and another member takes over.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <limits.h>
@@ -23,6 +25,7 @@
 #include "investigate/cmd_records_search.h"
 #include "investigate/result_text.h"
 #include "notice_channel.h"
+#include "notice_defang.h"
 #include "notices.h"
 #include "protocol/alert_messages.h"
 
@@ -39,6 +42,11 @@
 #define ALERT_NEWS_MS UINT64_C(86400000)
 
 #define STATE_SIZE_MAX (16U << 20U)
+/* Below this feature level, a host can go back to 0.4.0, which must still read the state file. */
+#define STATE_LEVEL 5
+
+/* How long the report of a watching notifier counts: a look, and an attempt that times out. */
+#define REPORT_LASTS_MS 90000U
 
 struct state {
     struct codec_list channels; /* struct notices, by enum notice_channel */
@@ -48,13 +56,24 @@ static const struct codec_field state_fields[] = {
 };
 static const struct codec state_codec = CODEC(struct state, "state", state_fields);
 
+static const struct codec_field earlier_fields[] = {
+    CODEC_NESTED(struct state, 1, channels, CODEC_LIST, NOTICE_CHANNEL_COUNT,
+                 &notices_earlier_codec),
+};
+static const struct codec earlier_codec = CODEC(struct state, "state", earlier_fields);
+
 struct notifier {
     struct cli *cli;
     uint64_t delay_ms;
-    char node[HOST_NAME_MAX + 1]; /* The host's name, until the node has said its own. */
-    const char *path;             /* NULL: no state file. */
-    struct buffer text;           /* The state. */
-    struct rpc_problem trouble;   /* Why the cluster could not be asked. */
+    char node[HOST_NAME_MAX + 1];     /* The host's name, until the node has said its own. */
+    const char *path;                 /* NULL: no state file. */
+    struct buffer text;               /* The state. */
+    struct rpc_problem trouble;       /* Why the cluster could not be asked. */
+    uint64_t lasts_ms;                /* Of its reports to the node. */
+    uint64_t level;                   /* Of the cluster; 0 until it is known. */
+    struct rpc_cluster_status status; /* Of this look; without a leader if none answered. */
+    bool
+        has_restarted; /* Its options may have been corrected, so a failed channel is tried at once. */
 
     /* The open alerts, asked for again only after a change: each question is a line of the access log. */
     struct arena alerts_arena;
@@ -108,7 +127,17 @@ static struct status keep_state(struct notifier *notifier, const struct state *s
     }
     buffer_release(&notifier->text);
     notifier->text = text; /* Moved. */
-    return notifier->path == NULL ? OK : cmd_replace_file(notifier->path, buffer_slice(&text));
+    if (notifier->path == NULL) {
+        return OK;
+    }
+    struct buffer file = {0};
+    status = json_view(notifier->level >= STATE_LEVEL ? &state_codec : &earlier_codec, state, true,
+                       &file);
+    if (!failed(status)) {
+        status = cmd_replace_file(notifier->path, buffer_slice(&file));
+    }
+    buffer_release(&file);
+    return status;
 }
 
 /* ---- Looking ---- */
@@ -242,20 +271,23 @@ static void ask_for_alerts(struct notifier *notifier, const struct rpc_cluster_s
     notifier->alert_changes = status->alert_changes;
 }
 
-/* The problems that people are shown, and an event for each alert that is news. */
+/* The problems that people are shown, the events, and an event for each alert that is news. */
 static struct codec_list problems_and_alerts(struct notifier *notifier,
                                              const struct rpc_cluster_status *status)
 {
     struct cli *cli = notifier->cli;
     const struct codec_list shown = status_view_problems(cli, status);
-    struct rpc_problem *all =
-        arena_try_alloc(&cli->arena, shown.count + RPC_ALERTS_MAX + 1, sizeof *all);
+    struct rpc_problem *all = arena_try_alloc(
+        &cli->arena, shown.count + status->events.count + RPC_ALERTS_MAX + 1, sizeof *all);
     size_t count = shown.count;
     if (all == NULL) {
         return status->problems;
     }
     if (count > 0) {
         memcpy(all, shown.items, count * sizeof *all);
+    }
+    for (size_t i = 0; i < status->events.count; i++) {
+        all[count++] = ((const struct rpc_problem *)status->events.items)[i];
     }
     ask_for_alerts(notifier, status);
     for (size_t i = notifier->alerts.alerts.count; i-- > 0;) {
@@ -328,45 +360,121 @@ static struct notices_look look_at_cluster(struct notifier *notifier)
     struct rpc_cluster_status own = {0};
     struct rpc_cluster_status whole = {0};
     struct connection_error error;
-    struct notices_look look = {.delay_ms = notifier->delay_ms, .speaks = cli_has(cli, "--alone")};
+    struct notices_look look = {.now_ms = clock_now_ms(),
+                                .sender.settled_at_ms = UINT64_MAX,
+                                .delay_ms = notifier->delay_ms,
+                                .speaks = cli_has(cli, "--alone")};
+    notifier->status = (struct rpc_cluster_status){0};
     cli->stale = true;
     bool answers = !failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &own, &error));
     cli->stale = false;
     if (answers) {
         (void)slice_to_text(own.node_name, notifier->node, sizeof notifier->node);
+        notifier->level = own.level;
     }
     if (answers && !failed(cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, &whole, &error))) {
         look.problems = problems_and_alerts(notifier, &whole);
         if (cli->argument_count > 0) {
             add_matches(cli, &look.problems);
         }
-        look.leader = whole.leader;
-        look.speaks |= slice_equal(whole.leader, own.node_name);
+        notifier->status = whole;
     } else if (look.speaks || !answers || speaks_without_leader(&own)) {
         explain_trouble(notifier, &error, answers);
         look.problems = (struct codec_list){.items = &notifier->trouble, .count = 1};
         look.speaks = true;
     }
-    /* A daemon that restarts between two looks must not seem dead. */
-    connection_close(cli->connection);
-    cli->connection = NULL;
-    look.now_ms = clock_now_ms();
     return look;
 }
 
-static struct status report(struct notifier *notifier, enum notice_channel channel,
-                            struct notices *notices, const struct notices_look *look)
+/* ---- Reporting ---- */
+
+static struct rpc_channel view_channel(struct cli *cli, enum notice_channel channel,
+                                       const struct notices *notices)
 {
+    const struct status obstacle = notice_channel_inspect(cli, channel);
+    struct rpc_channel view = {.name = notice_channel_name(channel),
+                               .sent_at_ms = notices->sent_ms,
+                               .failing = failed(obstacle) || notices->failed_ms != 0,
+                               .reason = notices->reason};
+    if (failed(obstacle)) {
+        view.reason = arena_copy(&cli->arena, slice_of(obstacle.message));
+    } else if (view.failing && view.reason.size == 0) {
+        view.reason = slice_of("the last attempt failed");
+    }
+    return view;
+}
+
+static void choose_sender(struct notifier *notifier, enum notice_channel channel,
+                          const struct notices *notices, struct notices_look *look)
+{
+    const struct slice self = slice_of(notifier->node);
+    look->sender.name = notifier->status.leader;
+    if (channel != NOTICE_STDOUT) {
+        const struct rpc_channel own = view_channel(notifier->cli, channel, notices);
+        look->sender = notice_sender_choose(&notifier->status, self, &own);
+    }
+    look->speaks |= slice_equal(look->sender.name, self);
+}
+
+/* A notifier that reaches no leader cannot send the cluster's notices, and so lets its reports expire. */
+static void tell_node(struct notifier *notifier, enum notice_channel channel,
+                      const struct notices *notices, uint64_t now_ms)
+{
+    struct rpc_channel_report report = {view_channel(notifier->cli, channel, notices),
+                                        notifier->lasts_ms};
+    struct rpc_done done;
+    struct connection_error error;
+    if (channel != NOTICE_STDOUT && notifier->status.leader.size > 0) {
+        report.channel.settled_at_ms = notices_is_waiting(notices) ? 0 : now_ms;
+        (void)!failed(cli_try(notifier->cli, RPC_NOTICE_REPORT, &report, &done, &error));
+    }
+}
+
+/* Any sentence may quote a stranger. A remedy is muster's own, and has commands to copy. */
+static struct status send_due(struct notifier *notifier, enum notice_channel channel,
+                              struct notices *notices, const struct notices_look *look,
+                              struct codec_list due)
+{
+    struct cli *cli = notifier->cli;
+    struct notice *items = due.items;
+    for (size_t i = 0; i < due.count && !cli_has(cli, "--no-defang"); i++) {
+        items[i].problem.what = notice_defang(&cli->arena, items[i].problem.what);
+    }
+    const struct status status = notice_channel_send(cli, channel, slice_of(notifier->node), &due);
+    const char *reason = output_safe(&cli->arena, slice_of(status.message + status.wrapped_size));
+    notices_settle(notices, look, !failed(status) || status.code == STATUS_REFUSED);
+    notices->reason = slice_cut(slice_of(reason), RPC_HOST_TEXT_SIZE_MAX);
+    return status;
+}
+
+static struct status report(struct notifier *notifier, enum notice_channel channel,
+                            struct notices *notices, struct notices_look look)
+{
+    struct cli *cli = notifier->cli;
     struct codec_list due = {0};
-    if (!notice_channel_is_chosen(notifier->cli, channel)) {
+    if (!notice_channel_is_chosen(cli, channel)) {
         *notices = (struct notices){0};
         return OK;
     }
-    struct status status = notices_update(notices, look, &notifier->cli->arena, &due);
-    if (!failed(status) && due.count > 0) {
-        status = notice_channel_send(notifier->cli, channel, slice_of(notifier->node), &due);
-        notices_settle(notices, look, !failed(status));
+    if (notifier->has_restarted) {
+        notices->reason = (struct slice){0};
+        notices->failed_ms = notices->failed_ms != 0 ? 1 : 0;
     }
+    choose_sender(notifier, channel, notices, &look);
+    struct status status = notices_update(notices, &look, &cli->arena, &due);
+    /* Only a message that arrives shows that a channel works again. */
+    struct notice test = {
+        .problem = {.what = slice_of("this host could not send notices; this test has arrived"),
+                    .topic = slice_of("notices-test")},
+        .since_ms = look.now_ms,
+        .gone_ms = look.now_ms};
+    if (due.count == 0 && notices_is_retry_due(notices, &look)) {
+        due = (struct codec_list){&test, 1};
+    }
+    if (!failed(status) && due.count > 0) {
+        status = send_due(notifier, channel, notices, &look, due);
+    }
+    tell_node(notifier, channel, notices, look.now_ms);
     return status;
 }
 
@@ -381,9 +489,13 @@ static int look_and_report(struct notifier *notifier)
     struct notices *channels = state.channels.items;
     struct notices_look look = look_at_cluster(notifier);
     for (enum notice_channel channel = 0; channel < NOTICE_CHANNEL_COUNT; channel++) {
-        status = report(notifier, channel, &channels[channel], &look);
+        status = report(notifier, channel, &channels[channel], look);
         exit_code = failed(status) ? cli_explain_status(notifier->cli, status) : exit_code;
     }
+    notifier->has_restarted = false;
+    /* A daemon that restarts between two looks must not seem dead. */
+    connection_close(notifier->cli->connection);
+    notifier->cli->connection = NULL;
     /* Earlier releases refuse a state with the webhook's books. */
     if (!notice_channel_is_chosen(notifier->cli, NOTICE_WEBHOOK)) {
         state.channels.count = NOTICE_WEBHOOK;
@@ -404,8 +516,10 @@ static bool read_options(struct cli *cli, struct notifier *out)
         (void)cli_usage(cli, "--delay must be at most 1d");
         return false;
     }
-    *out = (struct notifier){
-        .cli = cli, .delay_ms = delay_s * 1000, .path = cli_text(cli, "--state-file")};
+    *out = (struct notifier){.cli = cli,
+                             .lasts_ms = RPC_CHANNEL_LASTS_MS_MAX,
+                             .delay_ms = delay_s * 1000,
+                             .path = cli_text(cli, "--state-file")};
     (void)gethostname(out->node, sizeof out->node - 1);
     return true;
 }
@@ -424,6 +538,8 @@ static int run_notify_watch(struct cli *cli)
         notifier.path = NULL;
         buffer_clear(&notifier.text);
     }
+    notifier.lasts_ms = REPORT_LASTS_MS;
+    notifier.has_restarted = true;
     while (ferror(stdout) == 0) {
         (void)look_and_report(&notifier);
         arena_release(&cli->arena);
@@ -470,15 +586,20 @@ static int run_notify_send(struct cli *cli)
 }
 
 #define CHANNELS                                                                                   \
-    CLI_OPTION("--mail", "ADDRESS", "Send mail through sendmail; separate addresses with commas"), \
+    CLI_OPTION("--mail", "ADDRESS", "Send mail; separate addresses with commas"),                  \
+        CLI_OPTION("--mail-from", "ADDRESS", "The sender of that mail"),                           \
+        CLI_OPTION("--smtp", "RELAY",                                                              \
+                   "Use [starttls://|smtps://]HOST[:PORT] in place of sendmail"),                  \
+        CLI_OPTION("--smtp-login-file", "FILE",                                                    \
+                   "User and password for the relay, on a line each"),                             \
         CLI_OPTION("--run", "COMMAND", "Run this shell command, with the notice on its stdin"),    \
         CLI_FLAG("--syslog", "Write to syslog, with the facility daemon"),                         \
         CLI_OPTION("--webhook-file", "FILE", "Post notices as JSON to the URL in FILE")
 #define NOTIFY                                                                                     \
     CHANNELS,                                                                                      \
         CLI_OPTION("--delay", "SPAN", "How long a problem, or its end, must last (default 2m)"),   \
-        CLI_FLAG("--alone",                                                                        \
-                 "Report even if this node is not the leader (if no other node sends notices)"),   \
+        CLI_FLAG("--alone", "Report everything from this node, whatever other members send"),      \
+        CLI_FLAG("--no-defang", "Leave links as they are, if only programs read the notices"),     \
         CLI_OPTION("--state-file", "FILE", "Keep track of reported problems in FILE")
 
 const struct cli_command notify_commands[] = {

@@ -1,12 +1,12 @@
 /*
- * Writing notices, and handing them to syslog, sendmail, a command or a webhook.
+ * Writing notices, and handing them to syslog, sendmail, a relay, a command or a webhook.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "notice_channel.h"
 
-#include <ctype.h>
 #include <errno.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +19,7 @@
 #include "base/clock.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "notice_smtp.h"
 #include "notice_webhook.h"
 #include "notices.h"
 #include "protocol/json_write.h"
@@ -30,7 +31,6 @@
 #define SUBJECT_WHAT_SIZE_MAX 240U
 /* Bytes of an encoded word, so that its line has at most 76 (RFC 2047). */
 #define ENCODED_WORD_SIZE_MAX 18U
-#define ADDRESSES_SIZE_MAX 900 /* A line of a mail has at most 998 bytes (RFC 5322). */
 
 /* Teams takes a message of about 28 KB, and may count two bytes for a letter. */
 #define CARD_SIZE_MAX 10000U
@@ -108,6 +108,14 @@ static void write_subject(const char *subject, FILE *out)
         (void)fprintf(out, "?=");
     }
     (void)fprintf(out, "\n");
+}
+
+static void write_headers(const struct cli *cli, const char *subject, FILE *out)
+{
+    (void)fprintf(out, "To: %s\n", cli_text(cli, "--mail"));
+    write_subject(subject, out);
+    (void)fprintf(out, "Auto-Submitted: auto-generated\nMIME-Version: 1.0\n"
+                       "Content-Type: text/plain; charset=UTF-8\n");
 }
 
 static struct status write_body(struct cli *cli, const struct codec_list *notices, FILE *out)
@@ -208,11 +216,11 @@ static struct status send_by_program(struct cli *cli, bool mail, struct slice no
         return status;
     }
     if (mail) {
-        (void)fprintf(input, "To: %s\n", cli_text(cli, "--mail"));
-        write_subject(subject, input);
-        (void)fprintf(
-            input, "Auto-Submitted: auto-generated\nMIME-Version: 1.0\n"
-                   "Content-Type: text/plain; charset=UTF-8\nContent-Transfer-Encoding: 8bit\n\n");
+        if (cli_value(cli, "--mail-from").size > 0) {
+            (void)fprintf(input, "From: %s\n", cli_text(cli, "--mail-from"));
+        }
+        write_headers(cli, subject, input);
+        (void)fprintf(input, "Content-Transfer-Encoding: 8bit\n\n");
     }
     struct status status = write_body(cli, notices, input);
     if (!failed(status)) {
@@ -225,50 +233,65 @@ static struct status send_by_program(struct cli *cli, bool mail, struct slice no
                : OK;
 }
 
+/* Where SENDMAIL looks for it. */
+static bool has_sendmail(void)
+{
+    char path[PATH_MAX];
+    for (const char *at = getenv("PATH"); at != NULL && *at != '\0';) {
+        const int size = (int)strcspn(at, ":");
+        if (snprintf(path, sizeof path, "%.*s/sendmail", size, at) < PATH_MAX &&
+            access(path, X_OK) == 0) {
+            return true;
+        }
+        at += size + (at[size] == ':');
+    }
+    return access("/usr/sbin/sendmail", X_OK) == 0;
+}
+
+/* ---- The relay ---- */
+
+static struct status send_by_relay(struct cli *cli, struct slice node,
+                                   const struct codec_list *notices)
+{
+    char subject[SUBJECT_SIZE];
+    char *text = NULL;
+    size_t size = 0;
+    FILE *stream = open_memstream(&text, &size);
+    if (stream == NULL) {
+        return fail_errno(errno, "prepare the notice");
+    }
+    make_subject(cli, node, notices, subject);
+    write_headers(cli, subject, stream);
+    (void)fflush(stream);
+    const size_t headers_size = size;
+    struct status status = write_body(cli, notices, stream);
+    if (!failed(status)) {
+        status = notice_smtp_send(&(struct notice_smtp){
+            .relay = cli_value(cli, "--smtp"),
+            .login_path = cli_text(cli, "--smtp-login-file"),
+            .from = cli_value(cli, "--mail-from"),
+            .to = cli_value(cli, "--mail"),
+            .headers = {text, headers_size},
+            .body = {text + headers_size, size - headers_size},
+            .patience_ms = patience_ms_of(cli),
+        });
+    }
+    (void)fclose(stream);
+    free(text);
+    return failed(status) ? wrap(status, "send a notice through %.80s", cli_text(cli, "--smtp"))
+                          : OK;
+}
+
 /* ---- Webhooks ---- */
 
-/* Chat services make a link of a bare domain, too, and fetch it for a preview. */
-static bool defang(struct arena *arena, struct slice *text)
-{
-    const unsigned char *bytes = text->data;
-    struct buffer out = {0};
-    bool done = true;
-    for (size_t at = 0; done && at < text->size; at++) {
-        const unsigned char next = at + 1 < text->size ? bytes[at + 1] : '\0';
-        const bool is_joint = (bytes[at] == '.' && (isalnum(next) || next >= 0x80)) ||
-                              (bytes[at] == ':' && next == '/');
-        done = is_joint ? buffer_try_print(&out, "[%c]", bytes[at])
-                        : buffer_try_append(&out, &bytes[at], 1);
-    }
-    *text = arena_try_copy(arena, buffer_slice(&out));
-    buffer_release(&out);
-    return done && text->data != NULL;
-}
-
-/* A copy in which the alerts are defanged. Its `items` is NULL when memory runs out. */
-static struct codec_list defang_alerts(struct arena *arena, const struct codec_list *notices)
-{
-    const struct slice topic = slice_of("alert:");
-    struct notice *items = arena_try_alloc(arena, notices->count, sizeof *items);
-    for (size_t i = 0; items != NULL && i < notices->count; i++) {
-        items[i] = ((const struct notice *)notices->items)[i];
-        if (slice_equal(slice_cut(items[i].problem.topic, topic.size), topic) &&
-            !defang(arena, &items[i].problem.what)) {
-            return (struct codec_list){0};
-        }
-    }
-    return (struct codec_list){items, notices->count};
-}
-
-/* The text of the notices with their alerts defanged, in the arena. Its `data` is NULL after a failure. */
+/* In the arena. Its `data` is NULL after a failure. */
 static struct slice make_chat_text(struct cli *cli, const struct codec_list *notices)
 {
     char *body = NULL;
     size_t size = 0;
     struct slice text = {0};
     FILE *stream = open_memstream(&body, &size);
-    const struct codec_list defanged = defang_alerts(&cli->arena, notices);
-    if (stream != NULL && defanged.items != NULL && !failed(write_body(cli, &defanged, stream))) {
+    if (stream != NULL && !failed(write_body(cli, notices, stream))) {
         /* Without the blank line at its end. */
         text = arena_try_copy(&cli->arena, (struct slice){body, size > 2 ? size - 2 : 0});
     }
@@ -414,24 +437,83 @@ static struct status send_by_webhook(struct cli *cli, struct slice node,
 
 /* ---- Channels ---- */
 
-bool notice_channel_check(const struct cli *cli)
+static bool is_header_value(struct slice text)
 {
-    struct slice addresses = cli_value(cli, "--mail");
-    bool good = addresses.size <= ADDRESSES_SIZE_MAX;
-    for (size_t at = 0; at < addresses.size && good; at++) {
+    bool good = text.size <= NOTICE_ADDRESSES_SIZE_MAX;
+    for (size_t at = 0; at < text.size && good; at++) {
         unsigned code;
-        good = slice_control_at(addresses, at, &code) == 0;
-    }
-    if (!good) {
-        (void)cli_usage(cli, "--mail takes one line of addresses, up to %d bytes",
-                        ADDRESSES_SIZE_MAX);
-    }
-    if (good && cli_has(cli, "--webhook-file") &&
-        strstr(cli_text(cli, "--webhook-file"), "://") != NULL) {
-        (void)cli_usage(cli, "--webhook-file takes a file that holds the URL, which is a secret");
-        return false;
+        good = slice_control_at(text, at, &code) == 0;
     }
     return good;
+}
+
+/* NULL if the options are usable. No value is quoted, for it may hold a secret by mistake. */
+static const char *find_misuse(const struct cli *cli)
+{
+    const struct slice to = cli_value(cli, "--mail");
+    const struct slice from = cli_value(cli, "--mail-from");
+    const struct slice relay = cli_value(cli, "--smtp");
+    _Static_assert(NOTICE_ADDRESSES_SIZE_MAX == 900, "the sentence names it");
+    if (!is_header_value(to)) {
+        return "--mail takes one line of addresses, up to 900 bytes";
+    }
+    if (from.size > 0 && (!is_header_value(from) || notice_smtp_count_addresses(from) != 1)) {
+        return "--mail-from takes one address, such as muster@example.com";
+    }
+    if (relay.size > 0 && !notice_smtp_is_relay(relay)) {
+        return "--smtp takes HOST[:PORT], alone or after starttls:// or smtps://; a login belongs "
+               "into --smtp-login-file";
+    }
+    if (cli_has(cli, "--webhook-file") && strstr(cli_text(cli, "--webhook-file"), "://") != NULL) {
+        return "--webhook-file takes a file that holds the URL, which is a secret";
+    }
+    if (relay.size > 0 && !cli_has(cli, "--mail")) {
+        return "--smtp needs the recipients in --mail";
+    }
+    return NULL;
+}
+
+bool notice_channel_check(const struct cli *cli)
+{
+    const char *misuse = find_misuse(cli);
+    if (misuse != NULL) {
+        (void)cli_usage(cli, "%s", misuse);
+    }
+    return misuse == NULL;
+}
+
+struct slice notice_channel_name(enum notice_channel channel)
+{
+    static const char *const names[NOTICE_CHANNEL_COUNT] = {[NOTICE_SYSLOG] = "syslog",
+                                                            [NOTICE_MAIL] = "mail",
+                                                            [NOTICE_COMMAND] = "command",
+                                                            [NOTICE_WEBHOOK] = "webhook"};
+    return slice_of(names[channel]);
+}
+
+struct status notice_channel_inspect(const struct cli *cli, enum notice_channel channel)
+{
+    if (channel != NOTICE_MAIL) {
+        return OK;
+    }
+    if (cli_value(cli, "--smtp").size == 0) {
+        return has_sendmail() ? OK : fail(STATUS_IO, NOTICE_NO_SENDMAIL);
+    }
+    return notice_smtp_count_addresses(cli_value(cli, "--mail")) > 0
+               ? OK
+               : fail(STATUS_INVALID,
+                      "a relay needs each recipient with a domain, such as ann@example.com");
+}
+
+static struct status send_by_mail(struct cli *cli, struct slice node,
+                                  const struct codec_list *notices)
+{
+    const struct status status = notice_channel_inspect(cli, NOTICE_MAIL);
+    if (failed(status)) {
+        return wrap(status, "send a notice from this host");
+    }
+    return cli_value(cli, "--smtp").size > 0 ? send_by_relay(cli, node, notices)
+                                             : send_by_program(cli, true, node, notices);
 }
 
 /* An empty value chooses nothing: the units pass variables that may not be set. */
@@ -455,8 +537,8 @@ struct status notice_channel_send(struct cli *cli, enum notice_channel channel, 
 {
     switch (channel) {
     case NOTICE_SYSLOG: write_syslog(cli, notices); return OK;
-    case NOTICE_MAIL:
-    case NOTICE_COMMAND: return send_by_program(cli, channel == NOTICE_MAIL, node, notices);
+    case NOTICE_MAIL: return send_by_mail(cli, node, notices);
+    case NOTICE_COMMAND: return send_by_program(cli, false, node, notices);
     case NOTICE_WEBHOOK: return send_by_webhook(cli, node, notices);
     case NOTICE_STDOUT: break;
     }

@@ -19,13 +19,21 @@ enum notice_channel {
 };
 #define NOTICE_CHANNEL_COUNT 5
 
+#define NOTICE_NO_SENDMAIL "it has no sendmail, and no relay is named"
+
 /* Whether the options of the channels are usable; says why not. */
 bool notice_channel_check(const struct cli *cli);
 
 bool notice_channel_is_chosen(const struct cli *cli, enum notice_channel channel);
 
-/* Send one or more of struct notice as one message from `node`. A program or a webhook gets --timeout, or a
- * minute. */
+/* As in struct rpc_channel; empty for stdout, which is nobody's duty. */
+struct slice notice_channel_name(enum notice_channel channel);
+
+/* Fails if it is plain without an attempt that the channel cannot work. */
+MUST_USE struct status notice_channel_inspect(const struct cli *cli, enum notice_channel channel);
+
+/* Send one or more of struct notice as one message from `node`. A program, relay or webhook gets --timeout, or a
+ * minute. STATUS_REFUSED: it has reached only some of its recipients. */
 MUST_USE struct status notice_channel_send(struct cli *cli, enum notice_channel channel,
                                            struct slice node, const struct codec_list *notices);
 

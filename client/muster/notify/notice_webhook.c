@@ -1,57 +1,23 @@
 /*
- * The webhook's request. libcurl is loaded only for it, because loading it and the libraries that it needs
- * would slow down the start of every other command.
+ * The webhook's request.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "notice_webhook.h"
 
-#include <curl/curl.h>
-#include <dlfcn.h>
-#include <stdlib.h>
-
 #include "base/secret.h"
 #include "base/typed_text.h"
+#include "notice_curl.h"
 
 #define URL_SIZE_MAX 4096U
 
 /* In the URL of a workflow of Teams, whose hosts differ by cloud and by age. */
 #define WORKFLOW_PATH "/triggers/manual/paths/invoke"
 
-#define CURL_FUNCTIONS(ROW)                                                                        \
-    ROW(easy_init)                                                                                 \
-    ROW(easy_setopt)                                                                               \
-    ROW(easy_perform)                                                                              \
-    ROW(easy_getinfo)                                                                              \
-    ROW(easy_strerror)                                                                             \
-    ROW(easy_cleanup)
+#define REASON_SIZE_MAX 160U
 
-struct curl_library {
-#define ROW(name) __typeof__(curl_##name) *name; /* NOLINT(bugprone-macro-parentheses) */
-    CURL_FUNCTIONS(ROW)
-#undef ROW
-};
-
-static const struct {
-    const char *name;
-    size_t offset;
-} functions[] = {
-#define ROW(name) {"curl_" #name, offsetof(struct curl_library, name)},
-    CURL_FUNCTIONS(ROW)
-#undef ROW
-};
-
-static struct status load_curl(struct curl_library *out)
-{
-    void *handle = dlopen("libcurl.so.4", RTLD_NOW);
-    bool good = handle != NULL;
-    for (size_t i = 0; good && i < sizeof functions / sizeof functions[0]; i++) {
-        void *function = dlsym(handle, functions[i].name);
-        memcpy((char *)out + functions[i].offset, (const void *)&function, sizeof function);
-        good = function != NULL;
-    }
-    return good ? OK : fail(STATUS_IO, "libcurl.so.4 cannot be loaded");
-}
+/* So many bytes in a row that a reason shares with the URL's path may be part of the secret. */
+#define SECRET_RUN_SIZE 6U
 
 /* Whether it is http to this machine, with nothing between the host and the path but a port. */
 static bool is_local(const char *url)
@@ -91,59 +57,96 @@ static struct status read_url(const char *path, struct buffer *url)
                : fail(STATUS_INVALID, "its file must hold one URL: https, or http to this machine");
 }
 
+/* The beginning of the service's answer, in one line and without the tags of a web page. */
+struct reason {
+    char text[REASON_SIZE_MAX + 1];
+    size_t size;
+    bool is_in_tag;
+};
+
 /* NOLINTNEXTLINE(readability-non-const-parameter): the type is libcurl's. */
-static size_t discard(char *bytes, size_t size, size_t count, void *context)
+static size_t keep_reason(char *bytes, size_t size, size_t count, void *context)
 {
-    (void)bytes;
-    (void)context;
+    struct reason *reason = context;
+    for (size_t at = 0; at < size * count && reason->size < REASON_SIZE_MAX; at++) {
+        reason->is_in_tag |= bytes[at] == '<';
+        if (!reason->is_in_tag && (unsigned char)bytes[at] > ' ') {
+            reason->text[reason->size++] = bytes[at];
+        } else if (reason->size > 0 && reason->text[reason->size - 1] != ' ') {
+            reason->text[reason->size++] = ' ';
+        }
+        reason->is_in_tag &= bytes[at] != '>';
+    }
     return size * count;
 }
 
-/* The proxy and further CAs are those of the environment, as for curl.
- * libcurl's words for a code name no URL. */
-static struct status post(const struct curl_library *curl, const char *url, struct slice json,
-                          uint64_t patience_ms)
+/* A service may quote the URL, as in "Cannot POST /hooks/...". Its own words in the URL are no secret. */
+static void hide_url(const char *url, struct reason *reason)
+{
+    static const char words[] =
+        "webhooks Webhook workflows Workflow triggers services version channels";
+    const char *host = strstr(url, "://") + 3;
+    const char *secret = strchr(host, '@') != NULL ? host : host + strcspn(host, "/?");
+    const struct reason said = *reason;
+    for (size_t at = 0; at + SECRET_RUN_SIZE <= said.size; at++) {
+        if (memmem(secret, strlen(secret), said.text + at, SECRET_RUN_SIZE) != NULL &&
+            memmem(words, sizeof words, said.text + at, SECRET_RUN_SIZE) == NULL) {
+            memset(reason->text + at, '*', SECRET_RUN_SIZE);
+        }
+    }
+}
+
+static struct status explain_refusal(const char *url, long answer, struct reason *reason)
+{
+    hide_url(url, reason);
+    typed_text_blank(reason->text, reason->size);
+    while (reason->size > 0 && reason->text[reason->size - 1] == ' ') {
+        reason->size--;
+    }
+    return fail(STATUS_IO, "it answered with HTTP status %ld%s%.*s", answer,
+                reason->size > 0 ? ": " : "", (int)reason->size, reason->text);
+}
+
+/* The proxy is that of the environment, as for curl. libcurl's words for a code name no URL. */
+static struct status post(const char *url, struct slice json, uint64_t patience_ms)
 {
     char content_type[] = "Content-Type: application/json";
     struct curl_slist headers = {.data = content_type};
-    const char *ca_file = getenv("SSL_CERT_FILE");
+    struct curl_library curl;
+    struct reason reason = {0};
     long answer = 0;
-    CURL *easy = curl->easy_init();
+    CURL *easy = NULL;
+    const struct status status = notice_curl_open(url, patience_ms, &curl, &easy);
+    if (failed(status)) {
+        return status;
+    }
     const bool is_ready =
-        easy != NULL && curl->easy_setopt(easy, CURLOPT_URL, url) == CURLE_OK &&
-        (!is_local(url) || curl->easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK) &&
-        (ca_file == NULL || *ca_file == '\0' ||
-         curl->easy_setopt(easy, CURLOPT_CAINFO, ca_file) == CURLE_OK) &&
-        curl->easy_setopt(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2) == CURLE_OK &&
-        curl->easy_setopt(easy, CURLOPT_HTTPHEADER, &headers) == CURLE_OK &&
-        curl->easy_setopt(easy, CURLOPT_USERAGENT, "muster") == CURLE_OK &&
-        curl->easy_setopt(easy, CURLOPT_POSTFIELDS, json.data) == CURLE_OK &&
-        curl->easy_setopt(easy, CURLOPT_POSTFIELDSIZE, (long)json.size) == CURLE_OK &&
-        curl->easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)patience_ms) == CURLE_OK &&
-        curl->easy_setopt(easy, CURLOPT_WRITEFUNCTION, discard) == CURLE_OK;
-    CURLcode code = is_ready ? curl->easy_perform(easy) : CURLE_FAILED_INIT;
+        (!is_local(url) || curl.easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK) &&
+        curl.easy_setopt(easy, CURLOPT_HTTPHEADER, &headers) == CURLE_OK &&
+        curl.easy_setopt(easy, CURLOPT_USERAGENT, "muster") == CURLE_OK &&
+        curl.easy_setopt(easy, CURLOPT_POSTFIELDS, json.data) == CURLE_OK &&
+        curl.easy_setopt(easy, CURLOPT_POSTFIELDSIZE, (long)json.size) == CURLE_OK &&
+        curl.easy_setopt(easy, CURLOPT_WRITEDATA, &reason) == CURLE_OK &&
+        curl.easy_setopt(easy, CURLOPT_WRITEFUNCTION, keep_reason) == CURLE_OK;
+    CURLcode code = is_ready ? curl.easy_perform(easy) : CURLE_FAILED_INIT;
     if (code == CURLE_OK) {
-        code = curl->easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &answer);
+        code = curl.easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &answer);
     }
-    curl->easy_cleanup(easy);
+    curl.easy_cleanup(easy);
     if (code != CURLE_OK) {
-        return fail(STATUS_IO, "%s", curl->easy_strerror(code));
+        return fail(STATUS_IO, "%s", curl.easy_strerror(code));
     }
-    return answer / 100 == 2 ? OK : fail(STATUS_IO, "it answered with HTTP status %ld", answer);
+    return answer / 100 == 2 ? OK : explain_refusal(url, answer, &reason);
 }
 
 struct status notice_webhook_post(const char *path, struct slice json, struct slice json_with_card,
                                   uint64_t patience_ms)
 {
-    struct curl_library curl;
     struct buffer url = {0};
     struct status status = read_url(path, &url);
     if (!failed(status)) {
-        status = load_curl(&curl);
-    }
-    if (!failed(status)) {
         const bool is_workflow = strstr(url.data, WORKFLOW_PATH) != NULL;
-        status = post(&curl, url.data, is_workflow ? json_with_card : json, patience_ms);
+        status = post(url.data, is_workflow ? json_with_card : json, patience_ms);
     }
     secret_wipe_buffer(&url);
     return status;

@@ -34,12 +34,20 @@ static const struct codec_field notice_fields[] = {
 };
 static const struct codec notice_codec = CODEC(struct notice, "notice", notice_fields);
 
+#define EARLIER_FIELDS                                                                             \
+    CODEC_NESTED(struct notices, 1, list, CODEC_LIST, NOTICES_MAX, &notice_codec),                 \
+        CODEC_FIELD(struct notices, 2, leader, CODEC_TEXT, RPC_NAME_SIZE_MAX),                     \
+        CODEC_FIELD(struct notices, 3, leader_since_ms, CODEC_U64, UINT64_MAX),                    \
+        CODEC_FIELD(struct notices, 4, spent_until_ms, CODEC_U64, UINT64_MAX),                     \
+        CODEC_FIELD(struct notices, 5, failed_ms, CODEC_U64, UINT64_MAX)
+
+static const struct codec_field earlier_fields[] = {EARLIER_FIELDS};
+const struct codec notices_earlier_codec = CODEC(struct notices, "notices", earlier_fields);
+
 static const struct codec_field notices_fields[] = {
-    CODEC_NESTED(struct notices, 1, list, CODEC_LIST, NOTICES_MAX, &notice_codec),
-    CODEC_FIELD(struct notices, 2, leader, CODEC_TEXT, RPC_NAME_SIZE_MAX),
-    CODEC_FIELD(struct notices, 3, leader_since_ms, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct notices, 4, spent_until_ms, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct notices, 5, failed_ms, CODEC_U64, UINT64_MAX),
+    EARLIER_FIELDS,
+    CODEC_OPTIONAL(struct notices, 6, sent_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct notices, 7, reason, CODEC_TEXT, RPC_HOST_TEXT_SIZE_MAX),
 };
 const struct codec notices_codec = CODEC(struct notices, "notices", notices_fields);
 
@@ -59,7 +67,8 @@ static bool is_same(const struct rpc_problem *left, const struct rpc_problem *ri
 /* Something that has happened, such as delivered malware, rather than a state that ends. */
 static bool is_event(const struct notice *notice)
 {
-    return slice_equal(notice->problem.about, slice_of("mail"));
+    return slice_equal(notice->problem.about, slice_of("mail")) ||
+           slice_equal(notice->problem.about, slice_of("event"));
 }
 
 /* An event whose text has changed is reported anew, but not so often that it delays failures. */
@@ -111,7 +120,7 @@ static bool has_news(const struct notice *notice, const struct notices_look *loo
 
 static void advance(struct notice *notice, const struct notices_look *look, bool seen)
 {
-    bool known = seen || look->leader.size > 0;
+    bool known = seen || look->sender.name.size > 0;
     if (known && seen != (notice->gone_ms == 0)) {
         notice->gone_ms = seen ? 0 : look->now_ms;
         notice->due_ms = 0;
@@ -145,9 +154,11 @@ static bool pass_over(const struct notices *notices, struct notice *notice,
     if (notice->gone_ms != 0 && (notice->reported_ms == 0 || is_event(notice))) {
         return false;
     }
-    bool by_leader = !notice->owed && has_passed(look, notice->due_ms, look->delay_ms) &&
+    bool by_sender = !notice->owed &&
+                     look->sender.settled_at_ms >= notice->due_ms + look->delay_ms &&
+                     has_passed(look, notice->due_ms, look->delay_ms) &&
                      has_passed(look, notices->leader_since_ms, 2 * look->delay_ms);
-    return !by_leader || note_reported(notice, look);
+    return !by_sender || note_reported(notice, look);
 }
 
 static bool is_to_send(const struct notice *notice)
@@ -179,17 +190,21 @@ struct status notices_update(struct notices *notices, const struct notices_look 
         memcpy(items, notices->list.items, count * sizeof *items);
     }
     notices->list = (struct codec_list){.items = items, .count = count};
-    if (!slice_equal(notices->leader, look->leader)) {
-        notices->leader = look->leader;
+    if (!slice_equal(notices->leader, look->sender.name)) {
+        notices->leader = look->sender.name;
         notices->leader_since_ms = look->now_ms;
     }
     enter_problems(notices, look, seen);
 
     bool may = may_send(notices, look);
+    /* What this node could not send is now the sender's, unless that is a leader of 0.4.0. */
+    const bool is_relieved =
+        notices->failed_ms != 0 && !look->speaks && look->sender.settled_at_ms != UINT64_MAX;
     size_t kept = 0;
     *due = (struct codec_list){.items = due_items};
     for (size_t i = 0; i < notices->list.count; i++) {
         advance(&items[i], look, seen[i]);
+        items[i].owed &= !is_relieved;
         if (!pass_over(notices, &items[i], look)) {
             continue;
         }
@@ -200,6 +215,22 @@ struct status notices_update(struct notices *notices, const struct notices_look 
     }
     notices->list.count = kept;
     return OK;
+}
+
+bool notices_is_retry_due(const struct notices *notices, const struct notices_look *look)
+{
+    return notices->failed_ms != 0 && has_passed(look, notices->failed_ms, look->delay_ms);
+}
+
+bool notices_is_waiting(const struct notices *notices)
+{
+    const struct notice *items = notices->list.items;
+    for (size_t i = 0; i < notices->list.count; i++) {
+        if (items[i].due_ms != 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void notices_settle(struct notices *notices, const struct notices_look *look, bool sent)
@@ -216,6 +247,7 @@ void notices_settle(struct notices *notices, const struct notices_look *look, bo
         }
     }
     notices->list.count = kept;
+    notices->sent_ms = look->now_ms;
     uint64_t from_ms =
         notices->spent_until_ms > look->now_ms ? notices->spent_until_ms : look->now_ms;
     notices->spent_until_ms = from_ms + PACE_DELAYS * look->delay_ms;

@@ -4,18 +4,19 @@
  *     seen ── lasts for the delay ──► reported ── gone for the delay ──► its end is reported
  *       └── gone for the delay: forgotten └── again when it becomes severe, and once a day
  *
- * An event (a problem about mail) has no end and no reminder. It is reported again when its text
+ * An event (about mail, or one of the status) has no end and no reminder. It is reported again when its text
  * has changed.
  *
- * Every node keeps these books, and only the leader reports. The others count a problem as reported once one
- * leader has had ample time for it, so a new leader neither repeats it nor misses its end. In doubt a notice
- * comes twice.
+ * Every node keeps these books, and only the sender reports (notice_sender.h). The others count a problem as reported
+ * once one sender has had ample time for it, and says that nothing waits. So the next sender neither repeats it nor
+ * misses it or its end. In doubt a notice comes twice.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef NOTICES_H
 #define NOTICES_H
 
+#include "notice_sender.h"
 #include "protocol/protocol.h"
 
 /* Present problems, and those that have just gone. Further ones wait for a place. */
@@ -28,28 +29,32 @@ struct notice {
     uint64_t due_ms;      /* Since when there is something to say; 0: there is nothing. */
     uint64_t reported_ms; /* 0: not yet. */
     bool reported_severe;
-    bool owed; /* This node tried to report it, and keeps trying even if another one leads. */
+    bool owed; /* This node tried to report it, and keeps trying until another one takes over. */
     bool ours; /* This node reported it last, and so reports its end. */
 };
 
 /* The books of one channel. Zero-initialised is empty. */
 struct notices {
     struct codec_list list; /* struct notice */
-    struct slice leader;
+    struct slice leader;    /* The sender. */
     uint64_t leader_since_ms;
     uint64_t
         spent_until_ms; /* Each message moves it on; when it is too far ahead, messages wait. */
     uint64_t failed_ms; /* Of the last message, if it could not be sent. */
+    /* As in struct rpc_channel. */
+    uint64_t sent_ms;
+    struct slice reason;
 };
 extern const struct codec notices_codec;
+extern const struct codec notices_earlier_codec; /* Without what 0.4.0 would refuse. */
 
 /* One look at the cluster. */
 struct notices_look {
     uint64_t now_ms;
     uint64_t delay_ms;
     struct codec_list problems; /* struct rpc_problem */
-    struct slice
-        leader;  /* Empty: none answered, so problems that are not listed may still be there. */
+    /* Without a name, no leader answered, so problems that are not listed may still be there. */
+    struct notice_sender sender;
     bool speaks; /* This node is the one to report. */
 };
 
@@ -57,6 +62,12 @@ struct notices_look {
  * struct notice. STATUS_NO_MEMORY. */
 MUST_USE struct status notices_update(struct notices *notices, const struct notices_look *look,
                                       struct arena *arena, struct codec_list *due);
+
+/* Whether the last attempt failed, and it is time for another. */
+bool notices_is_retry_due(const struct notices *notices, const struct notices_look *look);
+
+/* Whether a notice is due, and is not known to have been sent. */
+bool notices_is_waiting(const struct notices *notices);
 
 /* After an attempt to send what was due. */
 void notices_settle(struct notices *notices, const struct notices_look *look, bool sent);

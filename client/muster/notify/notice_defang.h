@@ -1,0 +1,16 @@
+/*
+ * Defanging: https://evil.example/a becomes https[:]//evil[.]example/a. Mail programs and chat services make a link of
+ * a bare domain, too, and some fetch it for a preview.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef NOTICE_DEFANG_H
+#define NOTICE_DEFANG_H
+
+#include "base/arena.h"
+#include "base/slice.h"
+
+/* A copy in the arena. Words that lead to no site stay as they are: a plain email address, and a number such as 0.5.0. */
+struct slice notice_defang(struct arena *arena, struct slice text);
+
+#endif

@@ -1,0 +1,41 @@
+/*
+ * Handing a notice to a mail relay.
+ *
+ *     HOST[:25], smtp://HOST[:25]   STARTTLS if it is offered, with any certificate, as between mail servers (RFC 7435)
+ *     starttls://HOST[:587]         STARTTLS, with a trusted certificate for HOST
+ *     smtps://HOST[:465]            TLS from the start, with such a certificate
+ *
+ * A password is sent only to a relay with such a certificate, whatever the form.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef NOTICE_SMTP_H
+#define NOTICE_SMTP_H
+
+#include "base/slice.h"
+
+#define NOTICE_ADDRESSES_SIZE_MAX 900 /* A line of a mail has at most 998 bytes (RFC 5322). */
+
+struct notice_smtp {
+    struct slice relay;
+    /* A file with the user and the password on a line each; empty for no login. */
+    const char *login_path;
+    /* Empty: muster, at the domain of the first recipient. */
+    struct slice from;
+    struct slice to;
+    /* Lines that end in LF. From, Date, Message-ID and Content-Transfer-Encoding are added to the headers. */
+    struct slice headers;
+    struct slice body;
+    uint64_t patience_ms;
+};
+
+bool notice_smtp_is_relay(struct slice text);
+
+/* Of a list with commas, such as "ann@example.com, Bob <bob@example.com>"; 0 if one of them is no address. */
+size_t notice_smtp_count_addresses(struct slice list);
+
+/* A failure has the relay's reply.
+ * STATUS_REFUSED: it was delivered, but not to all recipients. */
+MUST_USE struct status notice_smtp_send(const struct notice_smtp *mail);
+
+#endif
