@@ -130,6 +130,14 @@ static const struct codec_field snapshot_saved_fields[] = {
 const struct codec rpc_snapshot_saved_codec =
     CODEC(struct rpc_snapshot_saved, "snapshot_saved", snapshot_saved_fields);
 
+static const struct codec_field snapshot_copied_fields[] = {
+    CODEC_FIELD(struct rpc_snapshot_copied, 1, cluster_id, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_snapshot_copied, 2, taken_at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_snapshot_copied, 3, to, CODEC_TEXT, RPC_BACKUP_PLACE_SIZE_MAX),
+};
+const struct codec rpc_snapshot_copied_codec =
+    CODEC(struct rpc_snapshot_copied, "snapshot_copied", snapshot_copied_fields);
+
 static const struct codec_field backup_fields[] = {
     CODEC_OPTIONAL(struct rpc_backup, 1, state, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_backup, 2, saved_at_ms, CODEC_U64, UINT64_MAX),

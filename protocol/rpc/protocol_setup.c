@@ -11,6 +11,8 @@ static const struct codec_field setup_fields[] = {
     CODEC_OPTIONAL(struct rpc_setup, 3, timezone, CODEC_TEXT, RPC_SETUP_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_setup, 4, page, CODEC_TEXT, RPC_SETUP_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_setup, 5, notify, CODEC_TEXT, RPC_SETUP_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_setup, 6, smtp, CODEC_TEXT, RPC_SETUP_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_setup, 7, copy_to, CODEC_TEXT, RPC_SETUP_TEXT_SIZE_MAX),
 };
 const struct codec rpc_setup_codec = CODEC(struct rpc_setup, "setup", setup_fields);
 

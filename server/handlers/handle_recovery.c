@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "catalogue/maintenance.h"
+#include "catalogue/setup.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -294,6 +295,19 @@ struct status handle_snapshot_saved(struct call *call, const struct rpc_snapshot
         .body.snapshot_saved = {in->node, in->key_epoch, in->lasting},
     };
     return call_change(call, &command, "recorded as the last backup");
+}
+
+struct status handle_snapshot_copied(struct call *call, const struct rpc_snapshot_copied *in)
+{
+    _Static_assert(RPC_BACKUP_PLACE_SIZE_MAX == BACKUP_PLACE_SIZE_MAX, "the state takes the text");
+    if (!slice_equal(in->cluster_id, slice_of(call->daemon->identity.cluster_id))) {
+        return fail_as(STATUS_REFUSED, CODED_BACKUP_OF_OTHER_CLUSTER());
+    }
+    struct command command = {
+        .type = COMMAND_SNAPSHOT_COPIED,
+        .body.snapshot_copied = {in->taken_at_ms, in->to},
+    };
+    return call_change(call, &command, "recorded as copied off its host");
 }
 
 struct status handle_snapshot_upload(struct call *call, const struct rpc_snapshot_upload *in)

@@ -20,7 +20,8 @@ struct status handle_setup_show(struct call *call, const struct rpc_empty *in)
         return status;
     }
     const struct rpc_setup_view view = {
-        .setup = {row.syslog, row.gateways, row.timezone, row.page, row.notify},
+        .setup = {row.syslog, row.gateways, row.timezone, row.page, row.notify, row.smtp,
+                  row.copy_to},
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
     return call_reply(call, &view);
@@ -28,9 +29,23 @@ struct status handle_setup_show(struct call *call, const struct rpc_empty *in)
 
 struct status handle_setup_set(struct call *call, const struct rpc_setup *in)
 {
+    struct setup_set row;
+    uint64_t level = 0;
+    struct status status = store_level(call->daemon->store, &level);
+    if (!failed(status)) {
+        status = store_setup(call->daemon->store, &call->arena, &row);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    if (in->smtp.size + in->copy_to.size > 0 && level < RPC_SETUP_COPY_LEVEL) {
+        return call_refuse(call, REFUSAL_LEVEL);
+    }
     struct command command = {
         .type = COMMAND_SETUP_SET,
-        .body.setup_set = {in->syslog, in->gateways, in->timezone, in->page, in->notify},
+        .body.setup_set = {in->syslog, in->gateways, in->timezone, in->page, in->notify,
+                           in->smtp.size > 0 ? in->smtp : row.smtp,
+                           in->copy_to.size > 0 ? in->copy_to : row.copy_to},
     };
     return call_change(call, &command,
                        "Stored. Run `muster setup` on each host to apply it there.");

@@ -95,3 +95,26 @@ enum refusal apply_snapshot_saved(struct apply *apply, const struct snapshot_sav
     backup_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field snapshot_copied_fields[] = {
+    CODEC_FIELD(struct snapshot_copied, 1, taken_at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct snapshot_copied, 2, to, CODEC_TEXT, BACKUP_PLACE_SIZE_MAX),
+};
+COMMAND_CODEC(snapshot_copied);
+
+/* A time in the future comes from a wrong clock, and must not hide that copies have stopped. */
+enum refusal apply_snapshot_copied(struct apply *apply, const struct snapshot_copied *copied)
+{
+    struct backup_view row;
+    const uint64_t at_ms = apply->stamp->at_ms;
+    if (copied->taken_at_ms == 0 || copied->to.size == 0) {
+        return REFUSAL_FIELD;
+    }
+    backup_row_get(apply->txn, &row);
+    if (copied->taken_at_ms >= row.copied_at_ms || row.copied_at_ms > at_ms) {
+        row.copied_at_ms = copied->taken_at_ms < at_ms ? copied->taken_at_ms : at_ms;
+        row.copied_to = copied->to;
+        backup_row_put(apply->txn, &row);
+    }
+    return REFUSAL_NONE;
+}

@@ -14,6 +14,8 @@ static const struct codec_field setup_set_fields[] = {
     CODEC_OPTIONAL(struct setup_set, 3, timezone, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct setup_set, 4, page, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct setup_set, 5, notify, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct setup_set, 6, smtp, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct setup_set, 7, copy_to, CODEC_TEXT, STORE_SETUP_TEXT_SIZE_MAX),
 };
 COMMAND_CODEC(setup_set);
 

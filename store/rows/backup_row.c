@@ -20,6 +20,8 @@ static const struct codec_field row_fields[] = {
     CODEC_OPTIONAL(struct backup_view, 4, saved_on, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct backup_view, 5, saved_epoch, CODEC_U64, UINT32_MAX),
     CODEC_OPTIONAL(struct backup_view, 6, has_key, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct backup_view, 7, copied_at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct backup_view, 8, copied_to, CODEC_TEXT, BACKUP_PLACE_SIZE_MAX),
 };
 static const struct codec row_codec = CODEC(struct backup_view, "backup", row_fields);
 

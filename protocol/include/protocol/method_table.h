@@ -140,6 +140,9 @@
     ROW(RPC_SNAPSHOT_SAVED, snapshot_saved, "snapshot.saved",                                      \
         rpc_snapshot_saved, rpc_done, ADMIN, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                \
         "Record that a snapshot was saved completely. The status shows it as the last backup.")    \
+    ROW(RPC_SNAPSHOT_COPIED, snapshot_copied, "snapshot.copied",                                   \
+        rpc_snapshot_copied, rpc_done, ADMIN, LEADER, NO, NO, NONE, NEVER, UNLOGGED,               \
+        "Record that a snapshot was copied off its host.")                                         \
     ROW(RPC_SNAPSHOT_UPLOAD, snapshot_upload, "snapshot.upload",                                   \
         rpc_snapshot_upload, rpc_snapshot_stored, ADMIN, HERE, NO, NO, NONE, NEVER, UNLOGGED,      \
         "Upload one part of a snapshot that this node will restore.")                              \

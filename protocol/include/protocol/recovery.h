@@ -137,6 +137,17 @@ struct rpc_snapshot_saved {
 };
 extern const struct codec rpc_snapshot_saved_codec;
 
+#define RPC_BACKUP_PLACE_SIZE_MAX 255
+
+/* snapshot.copied. The first two are from the file's header. */
+struct rpc_snapshot_copied {
+    struct slice cluster_id;
+    uint64_t taken_at_ms;
+    /* Where the copy is, for people to read. */
+    struct slice to;
+};
+extern const struct codec rpc_snapshot_copied_codec;
+
 /* ---- Restoring: look, upload from 0, then proceed ---- */
 
 struct rpc_snapshot_upload {

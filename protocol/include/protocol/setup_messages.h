@@ -9,6 +9,7 @@
 #include "protocol/protocol.h"
 
 #define RPC_SETUP_TEXT_SIZE_MAX 4096
+#define RPC_SETUP_COPY_LEVEL 5 /* From which on a cluster keeps `smtp` and `copy_to`. */
 
 /* Begins the serial number that musterd derives for a host that is no appliance. */
 #define RPC_SERVER_SERIAL_PREFIX "server-"
@@ -21,6 +22,9 @@ struct rpc_setup {
     struct slice timezone;
     struct slice page;
     struct slice notify;
+    /* Older tools do not send these, so an empty one keeps its value. */
+    struct slice smtp;
+    struct slice copy_to;
 };
 extern const struct codec rpc_setup_codec;
 

@@ -16,6 +16,7 @@
 #define BACKUP_KEYS_MAX 16
 #define BACKUP_KEY_ID_SIZE 8      /* Hex digits. */
 #define BACKUP_PUBLIC_KEY_SIZE 32 /* X25519. */
+#define BACKUP_PLACE_SIZE_MAX 255
 
 struct store;
 
@@ -39,6 +40,12 @@ struct snapshot_saved {
     bool lasting;
 };
 
+/* A snapshot has been copied off its host. From level 5 on. */
+struct snapshot_copied {
+    uint64_t taken_at_ms;
+    struct slice to;
+};
+
 struct backup_key {
     struct slice id;
     struct slice public_key;
@@ -57,6 +64,9 @@ struct backup_view {
     uint64_t saved_epoch;
     /* A key that was given out, and not revoked, opens the last snapshot. */
     bool has_key;
+    /* When the newest snapshot that has left its host was taken, and where it went; zero if none is known. */
+    uint64_t copied_at_ms;
+    struct slice copied_to;
 };
 
 /* All zero before the first of the commands above. */

@@ -1008,6 +1008,9 @@ struct setup_set {
     struct slice timezone;
     struct slice page;
     struct slice notify;
+    /* From level 5 on. */
+    struct slice smtp;
+    struct slice copy_to;
 };
 
 struct case_remove {

@@ -167,6 +167,7 @@
     ROW(COMMAND_RECOVERY_KEY_ADD,         142, recovery_key_add,        4, TEXT,   id)             \
     ROW(COMMAND_RECOVERY_KEY_REPLACE,     143, recovery_key_replace,    4, TEXT,   id)             \
     ROW(COMMAND_SNAPSHOT_SAVED,           144, snapshot_saved,          4, NONE,   -)              \
+    ROW(COMMAND_SNAPSHOT_COPIED,          145, snapshot_copied,         5, NONE,   -)              \
     ROW(COMMAND_JOIN_REFUSE,              150, join_refuse,             3, OWN,    -)              \
     COMMANDS_NEXT(ROW)
 /* clang-format on */

@@ -558,6 +558,7 @@ static void live_actions(struct life *life)
     STEP(life, RECOVERY_KEY_REPLACE, .recovery_key_replace = {slice_of("0000000a"), public_key});
     STEP(life, RECOVERY_KEY_ADD, .recovery_key_add = {slice_of("0000000b"), public_key});
     STEP(life, SNAPSHOT_SAVED, .snapshot_saved = {slice_of("A"), 1, true});
+    STEP(life, SNAPSHOT_COPIED, .snapshot_copied = {1, slice_of("tape")});
     STEP(life, DELETION_CONFIRM, .deletion_confirm = {DELETION_RECORDS_MAX, 1000, .limit = 1000});
 }
 
