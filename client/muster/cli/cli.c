@@ -39,7 +39,7 @@ static const struct explanation explanations[] = {
      "bring voters back (`muster cluster status --stale` shows which are missing)"},
     {RPC_UNREACHABLE, "not reachable",
      "check that musterd is running (systemctl status musterd), or name it with --socket or "
-     "--address; a new host needs `muster setup`"},
+     "--address; a new host needs `muster setup`, or `muster setup --restore FILE` for a backup"},
     {RPC_OUTCOME_UNKNOWN, "outcome unknown",
      "check whether it took effect (`muster status`, `muster audit list`) before you repeat it"},
     {RPC_BUSY, "busy", "try again in a moment"},

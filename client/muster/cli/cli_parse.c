@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli_aliases.h"
 #include "cli_help.h"
@@ -60,12 +61,13 @@ const struct argp_option cli_parse_global_options[] = {
 
 static _Noreturn void refuse_secret(const char *what)
 {
-    (void)fprintf(stderr,
-                  "muster: %s is not taken from the command line: every user of this machine could "
-                  "read it in the list of processes, and the shell keeps it in its history\n  how "
-                  "to fix: run the command without it to be prompted, or give it in a file "
-                  "(--token-file or --password-file FILE, - for standard input)\n",
-                  what);
+    (void)fprintf(
+        stderr,
+        "muster: %s is not taken from the command line: every user of this machine could "
+        "read it in the list of processes, and the shell keeps it in its history\n  how "
+        "to fix: run the command without it to be prompted, or give it in a file "
+        "(--token-file, --password-file or --recovery-key-file FILE, - for standard input)\n",
+        what);
     exit(CLI_EXIT_USAGE);
 }
 
@@ -262,6 +264,9 @@ static error_t take_argument(struct cli *cli, const char *value, struct argp_sta
 {
     bool is_token = is_join_token(value);
     bool too_many = cli->argument_count == cli->command->arguments.max;
+    if (too_many && cli->argument_count > 0 && access(value, F_OK) == 0) {
+        argp_error(state, "too many arguments: %s is one file too many", value);
+    }
     if (is_token || (too_many && cli->command->secret != NULL)) {
         refuse_secret(is_token ? "a join token" : cli->command->secret);
     }
