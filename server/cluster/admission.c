@@ -11,6 +11,7 @@
 #include <openssl/sha.h>
 
 #include "base/secret.h"
+#include "catalogue/setup.h"
 #include "node/audit_reason.h"
 #include "node/call.h"
 #include "node/names.h"
@@ -142,7 +143,7 @@ struct status admission_of_joiner(struct store *store, const struct rpc_admit *a
     struct cluster_view cluster;
     struct codec_list members;
     enum registration_state state;
-    *out = (struct admission){0};
+    *out = (struct admission){.name = admit->name};
     struct status status = store_cluster(store, &arena, &cluster);
     if (!failed(status)) {
         status = store_members(store, &arena, &members);
@@ -225,15 +226,24 @@ enum cloud_check admission_of_cloud(struct store *store, enum cloud_check answer
     return ours ? CLOUD_CHECK_UNREGISTERED : answer;
 }
 
+static struct coded_words word_reason(const struct admission *admission, size_t index,
+                                      struct arena *arena)
+{
+    const enum refusal reason = admission->reasons[index];
+    if (reason == REFUSAL_NAME_EXISTS && admission->name.size > 0) {
+        const struct coded coded = coded_make(arena, CODED_JOIN_NAME_TAKEN(admission->name));
+        return coded_word(arena, &coded, &(struct coded_style){0});
+    }
+    return (struct coded_words){slice_of(refusal_reason(reason)), slice_of(refusal_remedy(reason))};
+}
+
 void admission_problems(const struct admission *admission, struct arena *arena,
                         struct codec_list *out)
 {
     struct rpc_problem *problems = arena_alloc(arena, admission->count, sizeof *problems);
     for (size_t i = 0; i < admission->count; i++) {
-        problems[i] = (struct rpc_problem){
-            .what = slice_of(refusal_reason(admission->reasons[i])),
-            .remedy = slice_of(refusal_remedy(admission->reasons[i])),
-        };
+        const struct coded_words words = word_reason(admission, i, arena);
+        problems[i] = (struct rpc_problem){.what = words.what, .remedy = words.help};
     }
     *out = (struct codec_list){.items = problems, .count = admission->count};
 }
@@ -267,18 +277,22 @@ void admission_merge(const struct admission *own, const struct codec_list *their
 void admission_message(const struct admission *admission, char *out, size_t out_size)
 {
     struct buffer text = {0};
+    struct arena arena = {0};
     for (size_t i = 0; i < admission->count; i++) {
-        buffer_print(&text, "%s[%s] %s", i == 0 ? "" : " ", refusal_name(admission->reasons[i]),
-                     refusal_reason(admission->reasons[i]));
+        const struct slice what = word_reason(admission, i, &arena).what;
+        buffer_print(&text, "%s[%s] %.*s", i == 0 ? "" : " ", refusal_name(admission->reasons[i]),
+                     SLICE_ARG(what));
     }
     if (admission->look.size > 0) {
         buffer_print(&text, " Last look: %.*s.", SLICE_ARG(admission->look));
     }
     for (size_t i = 0; i < admission->count; i++) {
-        buffer_print(&text, "%s%s", i == 0 ? "\n" : " ", refusal_remedy(admission->reasons[i]));
+        const struct slice help = word_reason(admission, i, &arena).help;
+        buffer_print(&text, "%s%.*s", i == 0 ? "\n" : " ", SLICE_ARG(help));
     }
     (void)snprintf(out, out_size, "%.*s", SLICE_ARG(buffer_slice(&text)));
     buffer_release(&text);
+    arena_release(&arena);
 }
 
 void admission_refuse(const struct admission *admission, struct call *call)

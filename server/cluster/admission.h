@@ -42,6 +42,8 @@ struct admission {
     size_t count;
     /* What was seen at the joiner's appliance, if that is a reason. Borrowed. */
     struct slice look;
+    /* The joiner's name, if it is known. Borrowed. */
+    struct slice name;
 };
 
 void admission_add(struct admission *admission, enum refusal reason);

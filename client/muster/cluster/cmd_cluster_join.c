@@ -116,7 +116,24 @@ struct join_watch {
     bool joining_seen;         /* It was admitted: if it is standalone now, that was undone. */
     char *last;                /* Progress, whose line is to end before anything is said. */
     unsigned standalone_looks; /* In a row. */
+    /* What the leader had applied when the node first called itself a member; 0 if that is not known. */
+    uint64_t leader_index;
 };
+
+/* A node that joins again replays the entries of its earlier membership, and then seems to be a member already. */
+static bool has_caught_up(struct cli *cli, const struct rpc_cluster_status *own,
+                          struct join_watch *watch)
+{
+    struct rpc_cluster_status led = {0};
+    struct connection_error error;
+    cli->stale = false;
+    if (watch->leader_index == 0 &&
+        !failed(cli_try_patiently(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &led, &error))) {
+        watch->leader_index = led.freshness.index;
+    }
+    cli->stale = true;
+    return own->freshness.index >= watch->leader_index;
+}
 
 /* Whether what the node says of itself decides the matter; `*exit_code` then. */
 static bool judge_join(struct cli *cli, const struct rpc_cluster_status *status,
@@ -125,14 +142,16 @@ static bool judge_join(struct cli *cli, const struct rpc_cluster_status *status,
     struct rpc_joined joined = {.cluster = status->name,
                                 .cloud_check = watch->cloud_check,
                                 .appliance_check = watch->appliance_check};
-    if (slice_equal(status->standing, slice_of("member"))) {
+    const bool is_member = slice_equal(status->standing, slice_of("member"));
+    if (is_member && has_caught_up(cli, status, watch)) {
         cmd_progress_end(watch->last);
         watch->last[0] = '\0';
         *exit_code = show_joined(cli, &joined);
         warn_of_leftovers(cli, status);
         return true;
     }
-    if (slice_equal(status->standing, slice_of("joining"))) {
+    if (is_member || slice_equal(status->standing, slice_of("joining")) ||
+        slice_equal(status->standing, slice_of("leaving"))) {
         watch->joining_seen = true;
         watch->standalone_looks = 0;
         return false;
@@ -233,7 +252,9 @@ static int look_after_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64
         } else if (judge_join(cli, &status, &watch, &exit_code)) {
             return finish_join(cli, last, deadline_ms, exit_code);
         } else {
-            cmd_progress(last, "This node is %s ...", output_safe(&cli->arena, status.standing));
+            cmd_progress(last, "This node is %s ...",
+                         watch.joining_seen ? "joining"
+                                            : output_safe(&cli->arena, status.standing));
         }
         cmd_pause(JOIN_LOOK_MS);
     }
