@@ -256,6 +256,7 @@ add_room(server
         health/registrants.c
         health/registration_doubts.c
         health/problems_intake.c
+        health/problems_left.c
         health/problems_mail.c
         health/problems_web.c
         health/problems_retention.c

@@ -28,6 +28,8 @@ static const struct codec_field appliance_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_appliance, 12, silent_logs, CODEC_LIST, RPC_APPLIANCE_LOGS_MAX,
                           &rpc_silent_log_codec),
     CODEC_OPTIONAL(struct rpc_appliance, 13, entry, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_appliance, 14, feeds, CODEC_LIST, RPC_APPLIANCE_LOGS_MAX,
+                          &rpc_silent_log_codec),
 };
 const struct codec rpc_appliance_codec = CODEC(struct rpc_appliance, "appliance", appliance_fields);
 

@@ -11,6 +11,8 @@
 
 /* As long as a habit lasts. After that the feed is taken to be retired. */
 #define FEED_SILENCE_MAX_MS (14 * UINT64_C(86400000))
+/* An appliance may push its files only once a day. */
+#define FEED_ACTIVE_MS (25 * UINT64_C(3600000))
 
 _Static_assert(STORE_APPLIANCE_SOURCES_MAX <= RPC_APPLIANCE_LOGS_MAX, "all can be silent");
 
@@ -60,14 +62,24 @@ static bool is_silent_alone(const struct appliance_view *view, const struct sour
            (source->feed.size == 0 || now_ms < source->last_arrival_ms + FEED_SILENCE_MAX_MS);
 }
 
-static struct codec_list silent_logs(struct arena *arena, const struct appliance_view *view,
-                                     uint64_t now_ms)
+static bool is_active_feed(const struct appliance_view *view, const struct source_view *source,
+                           uint64_t now_ms)
+{
+    (void)view;
+    return source->feed.size > 0 && now_ms < source->last_arrival_ms + FEED_ACTIVE_MS;
+}
+
+typedef bool source_filter(const struct appliance_view *view, const struct source_view *source,
+                           uint64_t now_ms);
+
+static struct codec_list list_sources(struct arena *arena, const struct appliance_view *view,
+                                      uint64_t now_ms, source_filter *is_wanted)
 {
     const struct source_view *sources = view->sources.items;
     struct rpc_silent_log *logs = arena_alloc(arena, view->sources.count, sizeof *logs);
     size_t count = 0;
     for (size_t i = 0; i < view->sources.count; i++) {
-        if (is_silent_alone(view, &sources[i], now_ms)) {
+        if (is_wanted(view, &sources[i], now_ms)) {
             logs[count++] = (struct rpc_silent_log){slice_of(arrivals_log_name(sources[i].log)),
                                                     sources[i].feed, sources[i].last_arrival_ms};
         }
@@ -120,7 +132,7 @@ struct status appliance_list(struct store *store, struct arena *arena, uint64_t 
         const struct appliance_view *view = &views[i];
         const struct member *member = find_member(&members, view->serial);
         struct slice logged_name = view->host.size > 0 ? view->host : view->serial;
-        struct codec_list silent = silent_logs(arena, view, now_ms);
+        struct codec_list silent = list_sources(arena, view, now_ms, is_silent_alone);
         rows[i] = (struct rpc_appliance){
             .serial = view->serial,
             .name = member != NULL ? member->name : logged_name,
@@ -135,6 +147,7 @@ struct status appliance_list(struct store *store, struct arena *arena, uint64_t 
             .lines_not_understood = view->lines_not_understood,
             .silent_logs = silent,
             .entry = entry_name(&entries, view->serial),
+            .feeds = list_sources(arena, view, now_ms, is_active_feed),
         };
     }
     *out = (struct codec_list){.items = rows, .count = stored.count};

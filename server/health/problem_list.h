@@ -92,6 +92,8 @@ void problems_credentials(struct daemon *daemon, struct problem_list *list,
                           const struct rpc_cluster_status *view);
 void problems_entries(struct daemon *daemon, struct problem_list *list);
 void problems_key(struct daemon *daemon, struct problem_list *list);
+void problems_left(const struct daemon *daemon, struct problem_list *list,
+                   const struct rpc_cluster_status *view, struct codec_list appliances);
 /* Also fills in the counts of alerts. */
 void problems_mail(struct daemon *daemon, struct problem_list *list,
                    struct rpc_cluster_status *view);

@@ -423,6 +423,7 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     list.about = "appliances";
     struct codec_list appliances = appliances_to_judge(daemon, arena, out);
     problems_appliances(&list, appliances, clock_now_ms());
+    problems_left(daemon, &list, out, appliances);
     problems_feeds(daemon, &list);
     problems_entries(daemon, &list);
     list.about = "mail";

@@ -1,15 +1,17 @@
 /*
- * What follows when a member goes: members that would know nobody, and a level that would rise.
+ * What follows when a member goes: gateways that still send to it, members that would know nobody, and a level that would rise.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "stranded.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "base/clock.h"
 #include "cli/cli_output.h"
+#include "protocol/appliances.h"
 
 static bool stays(const struct rpc_member *member, struct slice leaving)
 {
@@ -58,6 +60,47 @@ static bool is_last_at_level(const struct rpc_cluster_status *status, struct sli
     return is_at_level && others_stay;
 }
 
+/* A feed is named "HOST:PATH", by the host's name without its domain. */
+static bool is_on_host(struct slice feed, const char *host)
+{
+    const size_t size = strcspn(host, ".");
+    return feed.size > size && ((const char *)feed.data)[size] == ':' &&
+           strncasecmp(feed.data, host, size) == 0;
+}
+
+static void warn_of_senders(struct cli *cli, const char *node, bool is_here)
+{
+    char host[HOST_NAME_MAX + 1] = "";
+    struct rpc_appliances list = {0};
+    struct connection_error error;
+    if (failed(cli_try(cli, RPC_APPLIANCE_LIST, &(struct rpc_empty){0}, &list, &error))) {
+        return;
+    }
+    (void)gethostname(host, sizeof host - 1);
+    const struct rpc_appliance *appliances = list.appliances.items;
+    size_t count = 0;
+    for (size_t i = 0; i < list.appliances.count; i++) {
+        const struct rpc_silent_log *feeds = appliances[i].feeds.items;
+        for (size_t k = 0; k < appliances[i].feeds.count; k++) {
+            char at[OUTPUT_TEXT_SIZE];
+            if (is_on_host(feeds[k].feed, is_here ? host : node)) {
+                (void)fprintf(stderr, "muster: warning: %s sends %s to %s (last: %s)\n",
+                              output_safe(&cli->arena, rpc_appliance_name(&appliances[i])),
+                              output_safe(&cli->arena, feeds[k].log),
+                              output_safe(&cli->arena, feeds[k].feed),
+                              output_time(feeds[k].last_arrival_ms, at));
+                count++;
+            }
+        }
+    }
+    if (count > 0) {
+        (void)fprintf(stderr,
+                      "  how to fix: send these logs to another member, or set their feeds up "
+                      "again on the host that replaces %s\n",
+                      node);
+    }
+}
+
 void stranded_warn(struct cli *cli, struct slice leaving)
 {
     const struct rpc_empty empty = {0};
@@ -72,6 +115,8 @@ void stranded_warn(struct cli *cli, struct slice leaving)
         failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error))) {
         return;
     }
+    warn_of_senders(cli, output_safe(&cli->arena, node.name),
+                    leaving.size == 0 && cli->connect.address == NULL);
     if (is_last_at_level(&status, node.name)) {
         (void)fprintf(stderr,
                       "muster: warning: %s is the last member that keeps the cluster at level "

@@ -44,6 +44,8 @@ struct rpc_appliance {
     struct codec_list silent_logs;
     /* The name that `muster appliance add` gave it; empty if it has none. */
     struct slice entry;
+    /* rpc_silent_log, although these are not silent: the running feeds that brought its logs in the last day. */
+    struct codec_list feeds;
 };
 extern const struct codec rpc_appliance_codec;
 
