@@ -42,7 +42,8 @@ add_custom_target(documents ALL DEPENDS changelog.gz)
 # The units in the tree name the programs where a package puts them; elsewhere the prefix, which is
 # known when it is installed, stands in its place.
 set(units musterd.service muster-feed@.service muster-syslog@.service muster-web.service
-    muster-notify.service muster-failed@.service muster-snapshot.service muster-snapshot.timer)
+    muster-notify.service muster-failed@.service muster-snapshot.service muster-snapshot.timer
+    muster-copy.service)
 install(FILES ${units} DESTINATION lib/systemd/system)
 install(CODE "set(units ${units})")
 install(CODE [[
@@ -92,11 +93,16 @@ set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, libldap2 | libldap-2.5-0, systemd")
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, libldap2 | libldap-2.5-0, openssh-client, systemd")
+# Debian 13 has renamed these libraries. An upgrade from 12 would keep the old ones, which get no more updates.
+foreach(library libarchive13t64 libcurl4t64 libglib2.0-0t64 libgmime-3.0-0t64 libldap2 libmicrohttpd12t64
+        libpsl5t64 libssl3t64 libuv1t64)
+    string(APPEND CPACK_DEBIAN_PACKAGE_DEPENDS ", ${library} | base-files (<< 13)")
+endforeach()
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "default-mta | mail-transport-agent")
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA
     ${CMAKE_CURRENT_SOURCE_DIR}/debian/postinst ${CMAKE_CURRENT_SOURCE_DIR}/debian/prerm
-    ${CMAKE_CURRENT_SOURCE_DIR}/debian/postrm)
+    ${CMAKE_CURRENT_SOURCE_DIR}/debian/postrm ${CMAKE_CURRENT_SOURCE_DIR}/debian/preinst)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 include(CPack)

@@ -45,6 +45,9 @@ for unit in muster-notify.service muster-failed@.service muster-snapshot.service
     verify "$folder/$unit"
 done
 hardened "$folder/muster-snapshot.service" # The others may run sendmail.
+copy muster-copy.service "$2" "$3" "$4"
+verify "$folder/muster-copy.service"
+hardened "$folder/muster-copy.service"
 
 # store/verify.c ignores a refusal, and would then check the store at full priority.
 if ! SYSTEMD_LOG_LEVEL=debug systemd-analyze verify --man=no --recursive-errors=no "$folder/musterd.service" 2>/dev/null |
