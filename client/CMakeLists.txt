@@ -160,6 +160,7 @@ add_library(tool STATIC
     muster/cluster/cmd_node.c
     muster/cluster/cmd_node_saved.c
     muster/cluster/cmd_snapshot.c
+    muster/cluster/cmd_snapshot_copy.c
     muster/cluster/cmd_status.c
     muster/cluster/cmd_version.c
     muster/cluster/snapshot_folder.c
@@ -172,10 +173,12 @@ add_library(tool STATIC
     muster/setup/setup.c
     muster/setup/setup_address.c
     muster/setup/setup_answers.c
+    muster/setup/setup_backup.c
     muster/setup/setup_certificate.c
     muster/setup/setup_cluster.c
     muster/setup/setup_file.c
     muster/setup/setup_node.c
+    muster/setup/setup_restore.c
     muster/setup/setup_services.c
     muster/setup/setup_unit.c
     muster/doctor/cmd_doctor.c

@@ -43,7 +43,7 @@ static void judge_cluster(struct restore_plan *plan, const struct cluster_view *
                       "the snapshot is from %.*s (%.*s), but this node is in %.*s (%s)",
                       SLICE_ARG(name_or_alone(header->cluster)), SLICE_ARG(header->cluster_id),
                       SLICE_ARG(cluster->name), identity->cluster_id),
-            "Restore it on a fresh node; or remove this one from its cluster: `muster cluster "
+            "Run `muster setup --restore FILE` on a fresh host, or here after `muster cluster "
             "leave`.");
     }
     if (cluster->standing == STANDING_JOINING) {
@@ -86,7 +86,8 @@ static struct status judge_own(struct restore_plan *plan)
             view_text(plan->arena,
                       "this node has stored %llu records of its own, %llu of them not yet exported",
                       (unsigned long long)export.produced, (unsigned long long)export.pending),
-            "Restore it on a fresh node: a snapshot cannot be merged with existing records.");
+            "A snapshot cannot be merged with existing records. Run `muster setup --restore FILE` "
+            "on a fresh host, or here after \"Empty a node\" in recovery.md.");
     }
     return OK;
 }

@@ -1,10 +1,12 @@
-"""Follow docs/install.md on fresh hosts with Debian 12 and 13, and count the commands. tests/package/run starts it.
+"""Follow docs/install.md on fresh hosts with Debian 12 and 13, and count the commands.
+Then lose all hosts, and follow docs/recovery.md. tests/package/run starts it.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 
@@ -15,6 +17,7 @@ from package_test import Machine
 from testenv.network import Network
 
 PAGE = (pathlib.Path(__file__).parents[2] / "docs/install.md").read_text().replace("\\\n", "")
+RECOVERY = (pathlib.Path(__file__).parents[2] / "docs/recovery.md").read_text()
 PASSWORD = "twelve and more characters"
 SERIAL = "564D0A1B2C3D-FFFF"  # That of esa1 on the page.
 
@@ -28,13 +31,35 @@ def commands_under(heading: str) -> list[tuple[str, str]]:
 class Site:
     def __init__(self, world: World) -> None:
         self.world = world
-        self.network = Network(world, ["mx1", "mx2", "mx3"])
+        self.network = Network(world, ["mx1", "mx2", "mx3", "mx4"])
         self.machines: dict[str, Machine] = {}
 
     def install(self, number: int, root: str) -> None:
         machine = self.machines[f"mx{number}"] = Machine(self.world, root, number, self.network)
         machine.run("apt-get install -qy /new.deb; ! systemctl is-active musterd")
+        machine.run(f"echo {self.network.address('mx4')} vault relay.example.com >>/etc/hosts")
         print(f"{machine.name} runs Debian {machine.run('cat /etc/debian_version')}", end="", flush=True)
+
+    def start_vault(self, root: str) -> Machine:
+        """A machine without muster: OpenSSH takes the backups, and Exim the notices."""
+        vault = self.machines["vault"] = Machine(self.world, root, 4, self.network)
+        vault.run("usermod -s /bin/sh -d /srv backup; install -d -o backup /srv/muster /srv/.ssh; useradd -m ops")
+        vault.run("cat >>/etc/exim4/update-exim4.conf.conf",
+                  "dc_local_interfaces='0.0.0.0'\ndc_other_hostnames='example.com'\ndc_minimaldns='true'\n")
+        vault.run("systemctl unmask ssh exim4; systemctl start ssh exim4")
+        return vault
+
+    def lose(self, name: str) -> None:
+        machine = self.machines.pop(name)
+        machine.shut_down()
+        machine.remove()
+
+    def allow_copies(self, host: str, said: str) -> None:
+        """Do what setup has asked for."""
+        for line in re.findall(r"^  (restrict,.*\n)", said, re.M):
+            self.machines["vault"].run("cat >>/srv/.ssh/authorized_keys", line)
+            again = self.machines[host].run("muster setup --yes 2>&1 || true")
+            check("==> copy it to" in again and "NOT yet" not in again, again)
 
     def type(self, commands: list[tuple[str, str]]) -> int:
         """There is no terminal: a token is piped instead of pasted, and --yes answers. Their number."""
@@ -42,9 +67,11 @@ class Site:
         for host, command in commands:
             print(f"{host}# {command}", flush=True)
             is_token = "token create" in command
-            text = self.machines[host].run(command if is_token else f"{command} --yes 2>&1", token)
+            ending = "--yes 2>&1 || test $? = 7" if "--copy-to" in command else "--yes 2>&1"
+            text = self.machines[host].run(command if is_token else f"{command} {ending}", token)
             token = text if is_token else ""
             print("" if is_token else text, end="", flush=True)
+            self.allow_copies(host, text)
         return len(commands)
 
     def find(self, receiver: str, server: str, mid: int) -> None:
@@ -57,13 +84,53 @@ class Site:
     def wait_healthy(self) -> None:
         first = self.machines["mx1"]
         wait_for("three voters", lambda: first.status()["can_lose"] == 1, 60)
-        for machine in self.machines.values():
+        for machine in (self.machines[name] for name in ("mx1", "mx2", "mx3")):
             machine.wait("muster status --exit-code")
             check_equal("units in trouble", machine.run(
                 "systemctl list-units --state=failed,auto-restart --no-legend 'muster*'"), "")
 
 
+def take_key(machine: Machine) -> str:
+    return machine.run("cat /root/muster-recovery.key; rm /root/muster-recovery.key")
+
+
+def lose_all(site: Site, key: str, roots: list[str]) -> None:
+    vault = site.machines["vault"]
+    for number, root in enumerate(roots, 1):
+        site.lose(f"mx{number}")
+        site.install(number, root)
+    first = site.machines["mx1"]
+    copies = vault.run("ls -t /srv/muster/*").split()
+    sums = vault.run("sha256sum /srv/muster/*")
+    shutil.copy(vault.root / copies[0].lstrip("/"), first.root / "root/hq.snapshot")
+    first.run("umask 077; cat >/root/muster-recovery.key", key)
+    check_equal("commands to come back", site.type(re.findall(r"^ +(mx\d)# (.*)", RECOVERY, re.M)), 1)
+    for mid in (1, 2):
+        check_equal("what came back",
+                    find_on_page(f"{first.address}:8443", "ann", PASSWORD, f"sender{mid}@example.org"), [(SERIAL, mid)])
+    check_equal("copies", len(vault.run("ls /srv/muster").split()), len(copies) + 1)
+    vault.run("sha256sum --check", sums)
+    take_key(first)
+    site.type([("mx1", "muster cluster resume")] + commands_under("3. Add two hosts"))
+    site.find("mx1", "mx2", 3)
+    site.wait_healthy()
+
+
+def mute_leader(site: Site) -> None:
+    """The leader does not reach the relay, and its page stops."""
+    first = site.machines["mx1"]
+    leader = first.status()["leader"]
+    vault = site.machines["vault"]
+    site.machines[leader].run("sed -i /relay/d /etc/hosts; echo 127.0.0.1 relay.example.com >>/etc/hosts")
+    vault.run("rm -f /var/mail/ops")
+    site.machines[leader].run("systemctl stop muster-web")
+    print(wait_for("a notice", lambda: vault.run("grep '^Subject:.*muster-web' /var/mail/ops"), 400, (Failure,)))
+    check_equal("the leader", first.status()["leader"], leader)
+    print(f"{leader} leads and cannot send, so another member has sent the notice", flush=True)
+
+
 def follow(site: Site, twelve: str, thirteen: str) -> None:
+    vault = site.start_vault(twelve)
     for number, root in ((1, twelve), (2, thirteen), (3, twelve)):
         site.install(number, root)
     first = site.machines["mx1"]
@@ -71,10 +138,12 @@ def follow(site: Site, twelve: str, thirteen: str) -> None:
     count = site.type(commands_under("2. Set up the first host")[1:] + commands_under("3. Add two hosts"))
     check(count <= 5, f"{count} commands for three hosts")
     site.find("mx2", "mx3", 1)
+    key = take_key(first)
+    site.type(commands_under("5. Copy and verify the backup"))
+    check_equal("the recorded copy", first.status()["backup"]["copied_to"], "backup@vault:/srv/muster")
     site.wait_healthy()
 
-    site.machines["mx3"].shut_down()
-    site.machines["mx3"].remove()
+    site.lose("mx3")
     site.install(3, thirteen)
     replacing = site.type(commands_under("Replace a host"))
     site.find("mx3", "mx3", 2)
@@ -83,12 +152,16 @@ def follow(site: Site, twelve: str, thirteen: str) -> None:
     # The key is older than the joins and the removal, and the snapshot is verified where it was never seen.
     third = site.machines["mx3"]
     third.run("systemctl is-enabled muster-snapshot.timer; systemctl start muster-snapshot")
-    third.run("umask 077; cat >/root/key", first.run("cat /root/muster-recovery.key"))
-    print(third.run("muster snapshot verify /var/backups/muster/* --recovery-key-file /root/key"), flush=True)
+    third.run("umask 077; cat >/root/key", key)
+    newest = third.run("ls /var/backups/muster/*").split()[-1]
+    print(third.run(f"muster snapshot verify {newest} --recovery-key-file /root/key"), flush=True)
+    vault.wait(f"sha256sum /srv/muster/* | grep {third.run(f'sha256sum {newest}').split()[0]}")
 
     third.run("systemctl restart musterd; muster node status")  # The socket is open when systemctl returns.
     third.run("echo nonsense >>/etc/muster/musterd.conf; ! systemctl restart musterd")
     print(f"after installing: {count} commands for three hosts, {replacing} to replace one", flush=True)
+    lose_all(site, key, [thirteen, twelve, twelve])
+    mute_leader(site)
 
 
 def main() -> None:

@@ -34,7 +34,7 @@ class Machine:
         """Without a network, all machines share the loopback interface."""
         self.name = f"mx{number}"
         self.address = network.address(self.name) if network else f"127.0.1.{number}"
-        wires = [f"--network-namespace-path=/run/netns/{network.space(self.name)}"] if network else []
+        self.wires = [f"--network-namespace-path=/run/netns/{network.space(self.name)}"] if network else []
         self.root = pathlib.Path(root + "-" + self.name)
         self.root.mkdir()
         self.cgroups = own_cgroups(f"muster-{os.getpid()}-{self.name}")
@@ -43,8 +43,11 @@ class Machine:
         self.write("/etc/machine-id", secrets.token_hex(16) + "\n")
         self.write("/etc/hostname", self.name)
         self.write("/etc/hosts", f"127.0.0.1 localhost\n{self.address} {self.name}.example {self.name}\n")
+        self.boot(world)
+
+    def boot(self, world: World) -> None:
         self.process = world.spawn(["systemd-nspawn", "--boot", "--register=no", "--keep-unit", "--link-journal=no",
-                                    "--resolv-conf=off", *wires, "--directory", self.root],
+                                    "--resolv-conf=off", *self.wires, "--directory", self.root],
                                    f"{world.directory}/{self.name}.log", preexec_fn=self.enter_cgroups)
         self.init = wait_for(f"{self.name} has a systemd", self.find_init, 60, (OSError,))
         self.wait("systemctl is-active multi-user.target")
@@ -63,8 +66,16 @@ class Machine:
         self.process.terminate()
         self.process.wait()
 
+    def reboot(self, world: World) -> None:
+        self.shut_down()
+        self.remove_cgroups()
+        self.boot(world)
+
     def remove(self) -> None:
         subprocess.run(["rm", "-rf", "--one-file-system", self.root], check=True)
+        self.remove_cgroups()
+
+    def remove_cgroups(self) -> None:
         subprocess.run(["find", *self.cgroups, "-type", "d", "-delete"], check=False, capture_output=True)
 
     def write(self, path: str, text: str) -> None:
@@ -198,7 +209,9 @@ def snapshots(machine: Machine) -> None:
 def remove_and_purge(machine: Machine, cloud: Cloud) -> None:
     machine.run("dpkg --remove muster")
     check_equal("what runs", machine.run("systemctl list-units --no-legend --state=active 'muster*'"), "")
-    machine.run("dpkg -i /new.deb; systemctl start musterd")
+    machine.run("dpkg -i /new.deb")
+    for unit in ("musterd", "muster-web", "muster-notify", "muster-feed@mail", "muster-snapshot.timer"):
+        machine.run(f"systemctl is-active {unit}")
     check_equal("after it is installed again", machine.status()["standing"], "member")
     machine.run("dpkg --purge muster; rm -r /etc/systemd/system/muster-snapshot.timer.d")
     check_equal("what is left", machine.run("find /etc /usr /var -name '*muster*' -prune"), "/var/backups/muster\n")

@@ -5,6 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import os
 import pty
+import select
 import shutil
 import socket
 import ssl
@@ -79,6 +80,11 @@ def test_refusals_change_nothing(world: World) -> None:
                            ("--cluster hq --yes --admin ann", "--password-file"),
                            ("--cluster hq --yes --page-certificate /etc/hosts --page-key /etc/hosts", "its key"),
                            ("--cluster hq --check --socket /run/other.sock", "takes no --socket"),
+                           ("--cluster hq --yes --copy-to=-oPort=1@vault:x", "--copy-to takes USER@HOST:FOLDER"),
+                           ("--cluster hq --yes --copy-to 'a@vault:x y'", "--copy-to takes"),
+                           ("--cluster hq --yes --smtp relay:0", "--smtp takes"),
+                           ("--cluster hq --yes --restore /etc/hosts", "give one of them"),
+                           ("--yes", "--restore FILE"),
                            ("--join muster2.cut --yes", "token")):
         contains(host.run(f"muster setup {options}", expect=USAGE), words)
     for name, password, words in (("ann", "eleven char", "12 characters"),
@@ -171,8 +177,9 @@ def revoked_token_of(host: Host) -> str:
 
 def left_behind(first: Host, host: Host) -> None:
     """It was removed while it was down, and still calls itself a member."""
+    wait_for("its feed is known", lambda: '"mx3:' in first.run("muster appliance list -o json"), 60)
     host.run("systemctl stop musterd")
-    first.run(f"muster cluster remove {host.name} --force --yes --timeout 60")
+    contains(first.run(f"muster cluster remove {host.name} --force --yes --timeout 60"), "esa1 sends mail_logs to mx3:")
     contains(host.run("muster setup --join - --yes", token_of(first)), "This node is a member of hq")
 
 
@@ -255,7 +262,8 @@ def at_a_terminal(host: Host) -> None:
     answers = {f"[{host.address}]: ": "", "its serial number [none]: ": "", "[muster]: ": "lab",
                "HOST=SERIAL [none]: ": "esa1=A, esa2=B", "[tcp:514]: ": "", "this host's [none]: ": "",
                "[8443]: ": "9443", "[90]: ": "", "[7]: ": "forever",
-               "problems [none]: ": "", "[admin]: ": "", "12 characters: ": PASSWORD, "again: ": PASSWORD,
+               "problems [none]: ": "", "FOLDER [none]: ": "", "[admin]: ": "",
+               "12 characters: ": PASSWORD, "again: ": PASSWORD,
                "[yes/no] ": "yes"}
     pid, terminal = pty.fork()
     if pid == 0:
@@ -299,7 +307,7 @@ def test_hosts_form_a_cluster_and_change_it(world: World) -> None:
     changes(first, second)
     third.switch_off()
     contains(spare.run("muster setup --join - --yes", token_of(first), expect=REFUSED), "[name_exists]",
-             "muster cluster remove")
+             "The name mx3 is", "muster cluster remove mx3 --force")
     first.run("muster cluster remove mx3 --force --yes --timeout 60")
     contains(spare.run("muster setup --join - --check", revoked_token_of(first), expect=REFUSED), "[token_revoked]")
     contains(spare.run("muster setup --join - --check", token_of(first)), "this node can join")
@@ -317,3 +325,78 @@ def test_a_host_is_set_up_at_a_terminal_and_moves(world: World) -> None:
     host = Host(world, Network(world, ["a"]), "a", "lab1")
     at_a_terminal(host)
     moves(host)
+
+
+def converse(host: Host, command: str, dialogue: list[tuple[str, str]]) -> str:
+    """Each question must come in this order. All that the command has written."""
+    pid, terminal = pty.fork()
+    if pid == 0:
+        os.execvpe("nsenter", [*host.enter, *command.split()], ENVIRONMENT)
+    text = ""
+    try:
+        for question, answer in dialogue:
+            begin = len(text)
+            while question not in text[begin:]:
+                check(select.select([terminal], [], [], 60 * PATIENCE)[0], f"no question {question!r} after: {text}")
+                text += os.read(terminal, 65536).decode()
+            os.write(terminal, f"{answer}\n".encode())
+        return text + answer_questions(terminal, time.monotonic() + 90 * PATIENCE, {})
+    finally:
+        os.close(terminal)
+        os.waitpid(pid, 0)
+
+
+def test_a_wrong_answer_is_asked_for_again(world: World) -> None:
+    host = Host(world, Network(world, ["a"]), "a", "mx1")
+    answers = {f"[{host.address}]: ": ["192.0.2.1", ""], "number [none]: ": ["a b", ""], "[muster]: ": ["h q", "hq"],
+               "SERIAL [none]: ": ["esa1", "esa1=A"], "[tcp:514]: ": ["514", "tcp:7670", "tcp:5140"],
+               "host's [none]: ": ["CET+", "esa9=UTC", "Asia/Tokyo"], "[8443]: ": ["443", "5140", ""],
+               "[90]: ": ["0", ""], "[7]: ": ["week", ""], "problems [none]: ": ["a b", "ops@example.com"],
+               "used [none]: ": ["relay:port", "relay:2525"], "FOLDER [none]: ": ["vault", "me@vault:/srv"],
+               "[admin]: ": ["a b", ""], "12 characters: ": ["", "short", PASSWORD], "again: ": ["another"],
+               "characters: ": [PASSWORD], "same again: ": [PASSWORD], "[yes/no] ": ["yse", "no"]}
+    text = converse(host, "muster setup", [(question, one) for question, some in answers.items() for one in some])
+    contains(text, "muster setup --restore FILE", "--listen tcp:5140 --timezone Asia/Tokyo --serial esa1=A",
+             "SMTP=relay:2525", "COPY_TO=me@vault:/srv", "nothing was changed")
+    converse(host, "muster setup --join -", [("token: ", one) for one in ("muster2.cut", "", "", "")])
+    check_equal("after a no", picture_of(host), {})
+
+
+def test_a_lost_host_is_restored_and_leaves(world: World) -> None:
+    network = Network(world, ["a", "b"])
+    lost, host = Host(world, network, "a", "mx1"), Host(world, network, "b", "mx2")
+    contains(lost.run(f"{FIRST} --yes", PASSWORD), "and to a second one", "--copy-to")
+    send_message(lost.address, "esa1", 1, "first@example.org")
+    find_on_page(f"{lost.address}:8443", "ann", PASSWORD, "first@example.org")
+    lost.run("muster snapshot save /root/backup --timeout 60")
+    for name in ("/root/backup", "/root/muster-recovery.key"):
+        shutil.copy(lost.file(name), host.file(name))
+    lost.switch_off()
+
+    files = "/root/backup --recovery-key-file /root/muster-recovery.key"
+    before = picture_of(host)
+    contains(host.run(f"muster snapshot restore {files}", expect=UNREACHABLE), "muster setup --restore FILE")
+    contains(host.run(f"muster snapshot verify /root/backup {files}", expect=USAGE), "one file too many")
+    host.run("muster setup --restore /root/backup --recovery-key-file - --yes", "no key", REFUSED)
+    contains(host.run(f"muster setup --restore {files} --check"), "restore hq from the backup that mx1 saved")
+    check_equal("after refusals and a check", picture_of(host), before)
+    contains(host.run(f"muster setup --restore {files} --yes"), "muster cluster resume")
+    check_ready(host)
+    check_equal("found", find_on_page(f"{host.address}:8443", "ann", PASSWORD, "first@example.org"), [("SERIAL-1", 1)])
+    check_equal("the last backup's host", ask(host, "status")["backup"]["node"], "mx2")
+    host.run("muster snapshot verify /var/backups/muster/* --recovery-key-file /root/muster-recovery.key")
+    contains(host.run(f"muster setup --restore {files} --yes", expect=REFUSED), "already in the cluster hq")
+    host.run("muster snapshot copied /var/backups/muster --to tape; muster snapshot copied /root/backup --to attic")
+    check_equal("the newest copy", ask(host, "status")["backup"]["copied_to"], "tape")
+
+    def problem() -> list[str]:
+        return [one["what"] for one in ask(host, "status")["problems"] if one["code"] == "logs_after_leaving"]
+    send_message(host.address, "esa2", 2, "second@example.org")
+    wait_for("its feed is known", lambda: '"mx2:' in host.run("muster appliance list -o json"), 60)
+    text = host.run("muster cluster resume --yes >/dev/null 2>&1; muster cluster leave --yes")
+    check("esa2 sends mail_logs to mx2:" in text and "esa1" not in text, text)
+    contains(host.run("muster snapshot copied /root/backup --to tape", expect=REFUSED), "another cluster")
+    send_message(host.address, "esa1", 3, "third@example.org")
+    wait_for("the node names the gateway", lambda: "esa1" in "".join(problem()), 60)
+    host.run("muster cluster init own")
+    check_equal("in a cluster of its own", problem(), [])

@@ -58,6 +58,7 @@ extern const struct cli_command saved_commands[];
 extern const struct cli_command settings_commands[];
 extern const struct cli_command setup_commands[];
 extern const struct cli_command snapshot_commands[];
+extern const struct cli_command snapshot_copy_commands[];
 extern const struct cli_command status_commands[];
 extern const struct cli_command story_commands[];
 extern const struct cli_command token_commands[];

@@ -4,6 +4,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "cmd_snapshot.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -376,7 +378,8 @@ static struct status await_verifier(pid_t pid, int output, struct arena *arena,
 }
 
 /* Only musterd can read a state. It gets the key through a pipe. */
-static struct status verify(struct cli *cli, struct slice key, struct rpc_resumed *out)
+struct status cmd_snapshot_verify(struct cli *cli, const char *path, struct slice key,
+                                  struct rpc_resumed *out)
 {
     int input[2] = {-1, -1};
     int output[2] = {-1, -1};
@@ -388,7 +391,7 @@ static struct status verify(struct cli *cli, struct slice key, struct rpc_resume
                                ? cmd_write_all(input[1], key)
                                : fail_errno(errno, "make a pipe");
     if (!failed(status)) {
-        status = start_verifier(cli->arguments[0], input[0], output[1], &pid);
+        status = start_verifier(path, input[0], output[1], &pid);
     }
     (void)close(input[0]);
     (void)close(input[1]);
@@ -413,7 +416,8 @@ static int run_snapshot_verify(struct cli *cli)
     if (!cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
         return exit_code;
     }
-    const struct status status = verify(cli, secret_slice(&key), &(struct rpc_resumed){0});
+    const struct status status =
+        cmd_snapshot_verify(cli, cli->arguments[0], secret_slice(&key), &(struct rpc_resumed){0});
     secret_release(&key);
     if (failed(status)) {
         return cli_explain_status(cli, status);
@@ -459,11 +463,7 @@ static int upload(struct cli *cli, int fd)
 static int proceed(struct cli *cli, int fd, struct rpc_restore *restore, struct slice cluster)
 {
     struct rpc_recovery begun = {0};
-    int exit_code = 0;
-    if (!recovery_confirm(cluster, &exit_code)) {
-        return exit_code;
-    }
-    exit_code = upload(cli, fd);
+    int exit_code = upload(cli, fd);
     if (exit_code != 0) {
         return exit_code;
     }
@@ -481,7 +481,7 @@ static int proceed(struct cli *cli, int fd, struct rpc_restore *restore, struct 
 static void show_settings(struct cli *cli, struct slice key)
 {
     struct rpc_resumed restored = {0};
-    const struct status status = verify(cli, key, &restored);
+    const struct status status = cmd_snapshot_verify(cli, cli->arguments[0], key, &restored);
     if (failed(status)) {
         (void)printf("\nThe snapshot's settings cannot be shown: %s\n", status.message);
         return;
@@ -490,7 +490,7 @@ static void show_settings(struct cli *cli, struct slice key)
     cmd_print_resumed_settings(cli, &restored.settings, stdout);
 }
 
-static int look_and_proceed(struct cli *cli, int fd, struct slice key)
+static int look_and_proceed(struct cli *cli, int fd, struct slice key, bool is_confirmed)
 {
     uint8_t lead[LEAD_SIZE_MAX];
     struct rpc_recovery plan = {0};
@@ -506,13 +506,20 @@ static int look_and_proceed(struct cli *cli, int fd, struct slice key)
         .header = {.data = lead, .size = lead_size},
         .recovery_key = key,
     };
+    if (cli->timeout_ms == 0) {
+        cli->timeout_ms = CHECK_PATIENCE_MS;
+    }
     bool asked = cli_has(cli, "--yes") && !cli_has(cli, "--dry-run");
     int exit_code = cli_call(cli, RPC_SNAPSHOT_RESTORE, &restore, &plan);
     if (exit_code == 0 && (!asked || plan.problems.count > 0 || !cli->json)) {
         exit_code = recovery_show(cli, &plan);
     }
-    if (exit_code != 0 || asked) {
-        return exit_code != 0 ? exit_code : proceed(cli, fd, &restore, header.cluster);
+    if (exit_code != 0 ||
+        (asked && !is_confirmed && !recovery_confirm(header.cluster, &exit_code))) {
+        return exit_code;
+    }
+    if (asked) {
+        return proceed(cli, fd, &restore, header.cluster);
     }
     if (!cli->json) {
         show_settings(cli, key);
@@ -520,6 +527,18 @@ static int look_and_proceed(struct cli *cli, int fd, struct slice key)
                      cli_has(cli, "--recovery-key-file") ? " --recovery-key-file KEY" : "");
     }
     return 0;
+}
+
+int cmd_snapshot_restore(struct cli *cli, struct slice key)
+{
+    struct snapshot_header header;
+    int fd = -1;
+    int exit_code = open_snapshot(cli, &header, &fd);
+    if (exit_code == 0) {
+        exit_code = look_and_proceed(cli, fd, key, true);
+        (void)close(fd);
+    }
+    return exit_code;
 }
 
 static int run_snapshot_restore(struct cli *cli)
@@ -531,11 +550,8 @@ static int run_snapshot_restore(struct cli *cli)
     if (exit_code != 0) {
         return exit_code;
     }
-    if (cli->timeout_ms == 0) {
-        cli->timeout_ms = CHECK_PATIENCE_MS;
-    }
     if (cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
-        exit_code = look_and_proceed(cli, fd, secret_slice(&key));
+        exit_code = look_and_proceed(cli, fd, secret_slice(&key), false);
     }
     secret_release(&key);
     (void)close(fd);
@@ -578,7 +594,7 @@ const struct cli_command snapshot_commands[] = {
         .words = "snapshot restore",
         .arguments = {"FILE", 1, 1},
         .secret = "a recovery key",
-        .summary = "Continue a snapshot's cluster on this new node (dry run without --yes)",
+        .summary = "Restore on this running node; on a new host, use `muster setup --restore`",
         .example = "muster snapshot restore FILE --recovery-key-file /root/office.key",
         .options = CLI_OPTIONS(
             CLI_FLAG("--yes", "Carry it out; a terminal still asks for the cluster's name"),

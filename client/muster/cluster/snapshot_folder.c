@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "catalogue/setup.h"
 
 #define NAME_PATTERN "muster-????????T??????.???Z.snapshot"
 #define ABANDONED_S 86400
@@ -43,6 +44,27 @@ bool snapshot_folder_peek(const char *path, struct arena *arena, struct snapshot
     (void)close(fd);
     struct slice bytes = {.data = lead, .size = count < 0 ? 0 : (size_t)count};
     return !failed(snapshot_header_decode(bytes, arena, out, &size));
+}
+
+struct status snapshot_folder_newest(const char *folder, char out[PATH_MAX])
+{
+    char present[PATH_MAX];
+    char path[PATH_MAX];
+    DIR *listing = opendir(folder);
+    if (listing == NULL) {
+        return fail_errno(errno, "list %s", folder);
+    }
+    out[0] = '\0';
+    (void)snapshot_folder_name(folder, clock_now_ms(), present);
+    for (const struct dirent *one = readdir(listing); one != NULL; one = readdir(listing)) {
+        if (fnmatch(NAME_PATTERN, one->d_name, 0) == 0 &&
+            snprintf(path, sizeof path, "%s/%s", folder, one->d_name) < PATH_MAX &&
+            strcmp(path, out) > 0 && strcmp(path, present) <= 0) {
+            memcpy(out, path, strlen(path) + 1);
+        }
+    }
+    (void)closedir(listing);
+    return out[0] != '\0' ? OK : fail_as(STATUS_NOT_FOUND, CODED_BACKUP_FOLDER_EMPTY(folder));
 }
 
 static bool has_origin(const char *path, const struct snapshot_header *origin, uint64_t *index)

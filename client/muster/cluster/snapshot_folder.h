@@ -10,11 +10,17 @@
 
 #include "protocol/snapshot.h"
 
+/* This file in the folder is written after each `muster snapshot copy`, so setup knows that this host can copy. */
+#define SNAPSHOT_COPIED_NAME ".copied"
+
 /* The path of a snapshot taken at this time; false if it is too long. */
 bool snapshot_folder_name(const char *folder, uint64_t at_ms, char out[PATH_MAX]);
 
 /* Read a file's header into the arena; false if it has none. The rest of the file is not checked. */
 bool snapshot_folder_peek(const char *path, struct arena *arena, struct snapshot_header *out);
+
+/* The path of the newest snapshot that is not dated in the future. STATUS_NOT_FOUND if there is none. */
+MUST_USE struct status snapshot_folder_newest(const char *folder, char out[PATH_MAX]);
 
 /*
  * Keep `keep` snapshots: the one at the path `saved`, and the newest of the others. Only files count that

@@ -2,7 +2,7 @@
  * `muster setup`: makes this host ready, as the first member of a cluster or as a further one. setup.h has the overview.
  *
  * Exit code: 0 although `muster doctor` warns; 1 if it finds a failure; 7 if an option had no effect because somebody
- * wrote its file; otherwise that of the step that failed.
+ * wrote its file, or if the copy that --copy-to asked for has failed; otherwise that of the step that failed.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -42,44 +42,38 @@ static bool is_token(const char *value)
     return fnmatch("muster[0-9].*", value, 0) == 0;
 }
 
-static int take_token(struct setup *setup)
-{
-    const char *value = cli_text(setup->cli, "--join");
-    int exit_code = 0;
-    if (is_token(value)) {
-        exit_code = setup_result(setup, secret_copy(&setup->token, slice_of(value)));
-        /* This ends its showing in the list of processes. */
-        memset((char *)(uintptr_t)value, 'x', strlen(value));
-        return exit_code;
-    }
-    if (strcmp(value, "-") == 0 && isatty(STDIN_FILENO) != 0) {
-        cli_set(setup->cli, "--join", NULL);
-    }
-    (void)cli_secret(setup->cli, "--join", "Join token", &setup->token, &exit_code);
-    return exit_code;
-}
-
-static int read_token(struct setup *setup)
+static struct status parse_token(struct setup *setup)
 {
     struct join_token token;
-    const int exit_code = take_token(setup);
-    if (exit_code != 0) {
-        return exit_code;
-    }
     const struct status status = join_token_parse(secret_slice(&setup->token), &token);
     if (!failed(status)) {
         hex_encode((struct slice){token.cluster_id, sizeof token.cluster_id}, setup->token_cluster);
         (void)snprintf(setup->token_address, sizeof setup->token_address, "%s", token.addresses[0]);
     }
     secret_wipe(&token, sizeof token);
-    return setup_result(setup, status);
+    return status;
+}
+
+static int read_token(struct setup *setup)
+{
+    const char *value = cli_text(setup->cli, "--join");
+    if (is_token(value)) {
+        const struct status status = secret_copy(&setup->token, slice_of(value));
+        /* This ends its showing in the list of processes. */
+        memset((char *)(uintptr_t)value, 'x', strlen(value));
+        return setup_result(setup, failed(status) ? status : parse_token(setup));
+    }
+    if (strcmp(value, "-") == 0 && isatty(STDIN_FILENO) != 0) {
+        cli_set(setup->cli, "--join", NULL);
+    }
+    return setup_ask_secret(setup, "--join", "Join token", &setup->token, parse_token);
 }
 
 static int look(struct setup *setup)
 {
     struct connection_error error;
     const int exit_code = setup_look_at_host(setup);
-    if (exit_code != 0 || setup_is_joining(setup)) {
+    if (exit_code != 0 || setup_is_joining(setup) || cli_has(setup->cli, "--restore")) {
         setup->is_blind = true;
     } else if (setup->node.standing.size == 0) {
         setup->is_blind = setup_has_data();
@@ -99,7 +93,7 @@ static int prepare(struct setup *setup)
         const struct status status = lock_folder();
         exit_code = setup_result(setup, failed(status) ? status : setup_certificate_check(setup));
     }
-    setup_step *const steps[] = {look, setup_ask, setup_read_password};
+    setup_step *const steps[] = {look, setup_open_backup, setup_ask, setup_read_password};
     for (size_t i = 0; exit_code == 0 && i < sizeof steps / sizeof steps[0]; i++) {
         exit_code = steps[i](setup);
     }
@@ -145,6 +139,31 @@ static int walk(struct setup *setup, bool is_plan)
 
 /* ---- The end ---- */
 
+static void print_advice(struct setup *setup)
+{
+    struct rpc_setup answers;
+    if (setup_shared(setup, &answers) != 0) {
+        return;
+    }
+    if (setup->failed_copy != NULL) {
+        setup_explain_failed_copy(setup);
+    } else if (answers.copy_to.size == 0) {
+        (void)printf(
+            "\nTo copy the backups off the hosts: muster setup --copy-to USER@HOST:FOLDER\n");
+    }
+    if (answers.gateways.size > 0 && !slice_equal(answers.syslog, slice_of(SETUP_OFF))) {
+        (void)printf(
+            "\nLet each gateway send its syslog to this host (%s) and to a second one.\n"
+            "A single receiver loses lines whenever it restarts; what both get counts once.\n",
+            setup->host);
+    }
+    if (setup->has_restored) {
+        (void)printf(
+            "\nThe cluster is back, and stores logs. Until you have checked its settings, it\n"
+            "exports, archives and deletes nothing. Next, run: muster cluster resume\n");
+    }
+}
+
 static void print_next_steps(struct setup *setup)
 {
     if (setup->page_url != NULL) {
@@ -152,11 +171,13 @@ static void print_next_steps(struct setup *setup)
         setup_certificate_explain(setup);
     }
     if (setup->key_path != NULL) {
-        (void)printf("\nMove %s off this host: backups open only with it.\n", setup->key_path);
+        (void)printf("\nMove %s off this host, and keep it: it opens this cluster's backups.\n",
+                     setup->key_path);
     }
     if (!setup_has_admin(setup) && !cli_has(setup->cli, "--admin")) {
         (void)printf("\nTo add an administrator: muster setup --admin NAME\n");
     }
+    print_advice(setup);
     if (status_view_count_members(&setup->cluster.status.members) < 3) {
         (void)printf("\nThree hosts survive the loss of one. To add a host:\n"
                      "  here:   muster cluster token create\n"
@@ -167,12 +188,14 @@ static void print_next_steps(struct setup *setup)
 static int finish(struct setup *setup)
 {
     (void)printf("\n");
-    const int verdict = setup_run(setup, "doctor", NULL);
+    /* The doctor would call the pause after a restore a failure. */
+    const int verdict = setup->has_restored ? 0 : setup_run(setup, "doctor", NULL);
     print_next_steps(setup);
     if (verdict != 0 && verdict != CLI_EXIT_WARNING) {
         return verdict;
     }
-    return setup->has_ignored ? CLI_EXIT_WARNING : 0;
+    const bool lacks_copy = setup->failed_copy != NULL && cli_has(setup->cli, "--copy-to");
+    return setup->has_ignored || lacks_copy ? CLI_EXIT_WARNING : 0;
 }
 
 static int plan_and_act(struct setup *setup)
@@ -189,13 +212,15 @@ static int plan_and_act(struct setup *setup)
     }
     (void)printf("\n");
     (void)fflush(stdout);
-    if (!cli_confirm(setup->cli, &exit_code, "Nothing was changed yet.")) {
+    exit_code = setup_confirm(setup);
+    if (exit_code != 0) {
         return exit_code;
     }
     exit_code = walk(setup, false);
     if (exit_code != 0) {
         (void)fprintf(stderr,
-                      "Setup is not complete. Mend the cause and run it again; it continues.\n");
+                      "Setup is not complete. Mend the cause and run it again%s; it continues.\n",
+                      setup->has_restored ? ", without --restore" : "");
         return exit_code;
     }
     return finish(setup);
@@ -210,6 +235,7 @@ static int run_setup(struct cli *cli)
     }
     secret_release(&setup.token);
     secret_release(&setup.password);
+    secret_release(&setup.recovery_key);
     arena_wipe(&cli->arena); /* It has the page's key. */
     return exit_code;
 }
@@ -219,11 +245,15 @@ const struct cli_command setup_commands[] = {
         .words = "setup",
         .summary = "Make this host ready: cluster, syslog, page, notices and backup",
         .example = "muster setup --cluster office --gateway esa1=564D0A1B2C3D-FFFF\n"
-                   "muster setup --join -",
+                   "muster setup --join -\n"
+                   "muster setup --restore hq.snapshot --recovery-key-file muster-recovery.key",
         .options = CLI_OPTIONS(
             CLI_OPTION("--join", "-|FILE|TOKEN",
                        "Join a cluster; with -, the token is asked for or read from stdin"),
             CLI_OPTION("--cluster", "NAME", "Form a cluster, with this host as its first member"),
+            CLI_OPTION("--restore", "FILE", "Bring a lost cluster back from this backup"),
+            CLI_OPTION("--recovery-key-file", "FILE",
+                       "The key that opens it (default: asked for; - for stdin)"),
             CLI_OPTION("--host", "ADDRESS", "IP address at which the other hosts reach this one"),
             CLI_OPTION("--serial", "SERIAL",
                        "Only if this host is an appliance: its serial number"),
@@ -242,6 +272,10 @@ const struct cli_command setup_commands[] = {
             CLI_OPTION("--keep-mail", "DAYS|forever", "Retention of mail records"),
             CLI_OPTION("--keep-web", "DAYS|forever", "Retention of allowed web requests"),
             CLI_LIST("--notify", "ADDRESS|off", "Mail notices there; separate several by commas"),
+            CLI_OPTION("--smtp", "HOST[:PORT]|off",
+                       "Mail them through this relay, not through sendmail"),
+            CLI_OPTION("--copy-to", "DESTINATION|off",
+                       "Copy each backup by SFTP to USER@HOST:FOLDER"),
             CLI_OPTION("--recovery-key", "FILE",
                        "Write the first recovery key here (default /root/muster-recovery.key)"),
             CLI_OPTION_CHECK, CLI_OPTION_YES),

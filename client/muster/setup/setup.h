@@ -15,6 +15,7 @@
 
 #include "cli/cli.h"
 #include "protocol/setup_messages.h"
+#include "protocol/snapshot.h"
 
 #define SETUP_FOLDER "/etc/muster"
 #define SETUP_OFF "off"
@@ -40,6 +41,13 @@ struct setup {
     bool has_ignored;
     struct secret token; /* Empty without --join. */
     struct secret password;
+    /* Empty without --restore. */
+    struct secret recovery_key;
+    struct snapshot_header backup;
+    /* This run has restored that backup. */
+    bool has_restored;
+    /* Where this run failed to copy a backup; NULL if it did not. */
+    const char *failed_copy;
     /* Of the token. */
     char token_cluster[2 * RPC_CLUSTER_ID_SIZE + 1];
     char token_address[128];
@@ -52,7 +60,7 @@ struct setup {
     struct setup_cluster cluster;
     /* This host's IP address; NULL if none was found. */
     const char *host;
-    /* The recovery key that this run has written; NULL if there is none. */
+    /* The recovery key that this run has written or read; NULL if there is none. */
     const char *key_path;
     /* Where the page is served; NULL if it is not. */
     const char *page_url;
@@ -60,6 +68,9 @@ struct setup {
 
 /* A step. The exit code; a failure has been explained. */
 typedef int setup_step(struct setup *setup);
+
+/* Whether an answer can work on this host and in this cluster. */
+typedef struct status setup_check(struct setup *setup);
 
 /* ---- setup.c ---- */
 
@@ -87,6 +98,12 @@ bool setup_next_item(struct slice *list, struct slice *item);
 int setup_check_options(struct setup *setup);
 int setup_ask(struct setup *setup); /* At a terminal, for what is not known. */
 
+int setup_confirm(struct setup *setup); /* The exit code; 0 to go on. */
+
+/* Read a secret from the option's file, or ask for it until `check` accepts it. The exit code. */
+int setup_ask_secret(struct setup *setup, const char *option, const char *prompt,
+                     struct secret *out, setup_check *check);
+
 /* What is alike on all hosts: the options on top of what the cluster has. The exit code. */
 int setup_shared(struct setup *setup, struct rpc_setup *out);
 
@@ -97,8 +114,15 @@ bool setup_is_joining(const struct setup *setup);
 bool setup_has_cluster(const struct setup *setup);
 bool setup_has_data(void);
 bool setup_wrote_config(struct setup *setup);
+MUST_USE struct status setup_await_node(struct setup *setup);
+setup_check setup_check_serial;
 setup_step setup_node;
 setup_step setup_membership;
+
+/* ---- setup_restore.c ---- */
+
+int setup_open_backup(struct setup *setup); /* Fills `backup` and `recovery_key`. */
+setup_step setup_restore;
 
 /* ---- setup_cluster.c ---- */
 
@@ -106,6 +130,13 @@ MUST_USE struct status setup_look_at_cluster(struct setup *setup, struct connect
 bool setup_has_admin(const struct setup *setup);
 bool setup_has_retention(const struct setup *setup, const char *kind);
 int setup_read_password(struct setup *setup);
+MUST_USE struct status setup_check_zones(const struct setup *setup, struct slice gateways);
+setup_check setup_check_retention;
+setup_check setup_check_admin;
+
+/* Remember where a recovery key lies, so that `muster status` can warn until it is gone. The exit code. */
+int setup_note_key(struct setup *setup, const char *path);
+
 setup_step setup_store_answers;
 setup_step setup_retention;
 setup_step setup_recovery_key;
@@ -116,9 +147,18 @@ setup_step setup_admin;
 /* Whether setup manages this host's syslog, and the cluster's answers have changed since it ran. */
 bool setup_is_syslog_outdated(struct cli *cli);
 
+setup_check setup_check_gateways;
 setup_step setup_syslog;
 setup_step setup_page;
 setup_step setup_notices;
+
+/* ---- setup_backup.c ---- */
+
+#define SETUP_COPY_PATH SETUP_FOLDER "/copy.conf"
+
+/* The text of that file; NULL if backups are not to be copied. */
+const char *setup_compose_copy(struct setup *setup, const struct rpc_setup *answers);
 setup_step setup_backup;
+void setup_explain_failed_copy(struct setup *setup);
 
 #endif

@@ -12,9 +12,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "catalogue/setup.h"
+#include "cli/cli_output.h"
+#include "cluster/cmd_snapshot_copy.h"
 #include "protocol/retention_messages.h"
 #include "setup.h"
 #include "setup_address.h"
+#include "setup_unit.h"
 
 #define NAME "[A-Za-z0-9._-]{1,64}"
 #define PORT                                                                                       \
@@ -23,6 +27,7 @@
 #define HOST "[A-Za-z0-9][A-Za-z0-9._:-]*"
 #define ZONE "[A-Za-z0-9+-][A-Za-z0-9/_:+-]*"
 #define DAYS "forever|[1-9][0-9]{0,4}"
+#define EMPTY_SECRETS_MAX 3 /* A terminal that was closed gives nothing else. */
 
 static bool is_days(const char *text)
 {
@@ -38,6 +43,43 @@ static bool is_page_port(const char *text)
     return strcmp(text, SETUP_OFF) == 0 || (strtoul(text, NULL, 10) > 1023 && !is_of_node);
 }
 
+static bool is_destination(const char *text)
+{
+    return strcmp(text, SETUP_OFF) == 0 || snapshot_copy_is_destination(text);
+}
+
+/* The ports of a unit that runs may be its own, which only the plan can tell. */
+static struct status check_ports(struct setup *setup, const char *unit, const char *ports,
+                                 const char *reserved)
+{
+    struct slice list = slice_of(ports);
+    struct slice port;
+    if (strstr(ports, SETUP_OFF) != NULL || !failed(setup_unit_control(setup, "is-active", unit))) {
+        return OK;
+    }
+    while (setup_next_item(&list, &port)) {
+        if (strstr(reserved, setup_text(setup, "%.*s,", SLICE_ARG(port))) != NULL ||
+            setup_address_is_taken(port)) {
+            return fail_as(STATUS_REFUSED, CODED_SETUP_PORT_TAKEN(port));
+        }
+    }
+    return OK;
+}
+
+static struct status check_syslog_ports(struct setup *setup)
+{
+    return check_ports(setup, SETUP_SYSLOG_UNIT, cli_text(setup->cli, "--syslog"),
+                       "tcp:" SETUP_RPC_PORT ",tcp:" SETUP_PEER_PORT ",");
+}
+
+static struct status check_page_port(struct setup *setup)
+{
+    const char *syslog = cli_text(setup->cli, "--syslog");
+    return check_ports(setup, SETUP_PAGE_UNIT,
+                       setup_text(setup, "tcp:%s", cli_text(setup->cli, "--page")),
+                       syslog != NULL ? setup_text(setup, "%s,", syslog) : "");
+}
+
 /* In the order of the questions. */
 static const struct answer {
     const char *option;
@@ -46,31 +88,41 @@ static const struct answer {
     bool (*is_valid)(const char *text);
     const char *form;
     const char *question;
+    /* What the plan would refuse, so that the question is repeated at once; may be NULL. */
+    setup_check *check;
 } answers[] = {
     {"--host", "[0-9A-Fa-f.:]+", setup_address_is_own, "an IP address of this host",
-     "Address at which the other hosts reach this one"},
+     "Address at which the other hosts reach this one", NULL},
     {"--serial", NAME, NULL, "a serial number, such as 564D0A1B2C3D-FFFF",
-     "Only if this host is an appliance itself: its serial number"},
+     "Only if this host is an appliance itself: its serial number", setup_check_serial},
     {"--cluster", NAME, NULL, "a name of letters, digits, '.', '_' and '-'",
-     "Name of the new cluster (to join one instead: muster setup --join -)"},
+     "Name of the new cluster", NULL},
     {"--gateway", LIST(HOST "=(" NAME ")?"), NULL,
      "HOST=SERIAL, such as esa1=564D0A1B2C3D-FFFF; separate several by commas",
-     "Gateways that send syslog, as HOST=SERIAL,HOST=SERIAL"},
+     "Gateways that send syslog, as HOST=SERIAL,HOST=SERIAL", setup_check_gateways},
     {"--syslog", SETUP_OFF "|" LIST("(tcp|udp):" PORT), NULL,
-     "tcp:PORT or udp:PORT, several with commas, or off", "Ports for their syslog"},
+     "tcp:PORT or udp:PORT, several with commas, or off", "Ports for their syslog",
+     check_syslog_ports},
     {"--timezone", LIST("(" ZONE "|" HOST "=(" ZONE ")?)"), NULL,
      "a zone, such as Europe/Berlin or esa1=+09:00",
-     "Their time zone, such as Europe/Berlin, if it is not this host's"},
+     "Their time zone, such as Europe/Berlin, if it is not this host's", setup_check_gateways},
     {"--page", SETUP_OFF "|" PORT, is_page_port, "a port above 1023 that is not the node's, or off",
-     "Port of the web page, or off"},
+     "Port of the web page, or off", check_page_port},
     {"--keep-mail", DAYS, is_days, "1 to 36500 days, or forever",
-     "Days to keep mail records, or forever"},
+     "Days to keep mail records, or forever", setup_check_retention},
     {"--keep-web", DAYS, is_days, "1 to 36500 days, or forever",
-     "Days to keep allowed web requests, or forever"},
+     "Days to keep allowed web requests, or forever", setup_check_retention},
     {"--notify", SETUP_OFF "|" LIST("[A-Za-z0-9_][A-Za-z0-9._+=-]*(@[A-Za-z0-9.-]+)?"), NULL,
-     "mail addresses with commas between them, or off", "Mail address for notices of problems"},
+     "mail addresses with commas between them, or off", "Mail address for notices of problems",
+     NULL},
+    {"--smtp", "((starttls|smtps)://)?([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+])(:" PORT ")?",
+     NULL, "HOST or HOST:PORT, perhaps after starttls:// or smtps://, or off",
+     "SMTP relay for them, if this host's sendmail is not to be used", NULL},
+    {"--copy-to", ".+", is_destination,
+     "USER@HOST:FOLDER, such as backup@vault:/srv/muster, or off",
+     "Where to copy the backups by SFTP, as USER@HOST:FOLDER", NULL},
     {"--admin", "[^[:space:][:cntrl:]]{1,64}", NULL, "a user's name",
-     "Name of the first administrator"},
+     "Name of the first administrator", setup_check_admin},
 };
 
 #define ANSWER_COUNT (sizeof answers / sizeof answers[0])
@@ -115,8 +167,15 @@ int setup_check_options(struct setup *setup)
             return cli_usage(cli, "%s takes %s", answer->option, answer->form);
         }
     }
-    if (cli_has(cli, "--join") && cli_has(cli, "--cluster")) {
-        return cli_usage(cli, "--cluster forms a cluster, and --join joins one: give one of them");
+    if (cli_has(cli, "--join") + cli_has(cli, "--cluster") + cli_has(cli, "--restore") > 1) {
+        return cli_usage(cli, "--cluster forms a cluster, --join joins one, and --restore brings "
+                              "one back: give one of them");
+    }
+    if (cli_has(cli, "--recovery-key-file") && !cli_has(cli, "--restore")) {
+        return cli_usage(cli, "--recovery-key-file opens the backup of --restore FILE");
+    }
+    if (cli_has(cli, "--recovery-key") && cli_has(cli, "--restore")) {
+        return cli_usage(cli, "give the key that opens the backup with --recovery-key-file");
     }
     if (cli_has(cli, "--page-certificate") != cli_has(cli, "--page-key")) {
         return cli_usage(cli, "--page-certificate and --page-key must be given together");
@@ -124,8 +183,9 @@ int setup_check_options(struct setup *setup)
     if (cli_has(cli, "--recovery-key") && !names_file(setup, cli_text(cli, "--recovery-key"))) {
         return cli_usage(cli, "--recovery-key takes the name of a file, in a folder that exists");
     }
-    if (is_stdin(cli, "--join") && is_stdin(cli, "--password-file")) {
-        return cli_usage(cli, "only one of the token and the password can come from stdin");
+    if ((is_stdin(cli, "--join") || is_stdin(cli, "--recovery-key-file")) &&
+        is_stdin(cli, "--password-file")) {
+        return cli_usage(cli, "only one of token, key and password can come from stdin");
     }
     /* Without --socket, the path is the environment's own string, which setup ignores. */
     const bool has_socket = cli->connect.socket_path != getenv("MUSTER_SOCKET");
@@ -145,6 +205,8 @@ static const char *suggest(const struct setup *setup, const char *option)
     const bool is_new_host = access(SETUP_FOLDER "/musterd.conf", F_OK) != 0;
     /* The administrator is the last answer that takes effect. */
     const bool is_new = !setup->is_blind && !setup_has_admin(setup);
+    const char *notify = cli_text(setup->cli, "--notify");
+    const bool has_recipients = notify != NULL && strcmp(notify, SETUP_OFF) != 0;
     const bool has_gateways = cli_has(setup->cli, "--gateway");
     const struct {
         const char *option;
@@ -161,6 +223,8 @@ static const char *suggest(const struct setup *setup, const char *option)
         {"--keep-mail", is_new && !setup_has_retention(setup, "mail"), "90"},
         {"--keep-web", is_new && !setup_has_retention(setup, "web"), "7"},
         {"--notify", is_new && stored->notify.size == 0, ""},
+        {"--smtp", is_new && has_recipients && stored->smtp.size == 0, ""},
+        {"--copy-to", is_new && stored->copy_to.size == 0, ""},
         {"--admin", is_new, "admin"},
     };
     _Static_assert(sizeof rows / sizeof rows[0] == ANSWER_COUNT, "each answer has a row");
@@ -190,6 +254,34 @@ static const char *read_answer(struct setup *setup)
     return text == NULL ? NULL : setup_text(setup, "%.*s", (int)size, text);
 }
 
+static bool passes(struct setup *setup, setup_check *check)
+{
+    const struct status status = check != NULL ? check(setup) : OK;
+    if (failed(status)) {
+        const struct slice line = {status.message, strcspn(status.message, "\n")};
+        (void)fprintf(stderr, "  %s\n", output_safe(&setup->cli->arena, line));
+    }
+    return !failed(status);
+}
+
+/* Every answer but the host's address may be left out. */
+static bool take_answer(struct setup *setup, const struct answer *answer, const char *text)
+{
+    if (text[0] == '\0' && strcmp(answer->option, "--host") != 0) {
+        return true;
+    }
+    if (!fits(answer, text)) {
+        (void)fprintf(stderr, "  Give %s.\n", answer->form);
+        return false;
+    }
+    cli_set(setup->cli, answer->option, text);
+    if (passes(setup, answer->check)) {
+        return true;
+    }
+    cli_set(setup->cli, answer->option, NULL);
+    return false;
+}
+
 static bool ask(struct setup *setup, const struct answer *answer, const char *suggestion)
 {
     for (;;) {
@@ -202,11 +294,9 @@ static bool ask(struct setup *setup, const struct answer *answer, const char *su
         if (text[0] == '\0' || (suggestion[0] == '\0' && strcmp(text, "none") == 0)) {
             text = suggestion;
         }
-        if (text[0] == '\0' || fits(answer, text)) {
-            cli_set(setup->cli, answer->option, text[0] != '\0' ? text : NULL);
+        if (take_answer(setup, answer, text)) {
             return true;
         }
-        (void)fprintf(stderr, "  Give %s.\n", answer->form);
     }
 }
 
@@ -215,6 +305,12 @@ int setup_ask(struct setup *setup)
     struct cli *cli = setup->cli;
     if (cli_has(cli, "--yes") || isatty(STDIN_FILENO) == 0) {
         return 0;
+    }
+    if (!cli_has(cli, "--cluster") && suggest(setup, "--cluster") != NULL) {
+        (void)fputs("This forms a new, empty cluster. For anything else, press Ctrl-C:\n"
+                    "  to join a cluster:    muster setup --join -\n"
+                    "  to restore a backup:  muster setup --restore FILE\n\n",
+                    stderr);
     }
     for (const struct answer *answer = answers; answer < answers + ANSWER_COUNT; answer++) {
         const char *suggestion = suggest(setup, answer->option);
@@ -228,6 +324,46 @@ int setup_ask(struct setup *setup)
         setup->host = cli_text(cli, "--host");
     }
     return 0;
+}
+
+int setup_ask_secret(struct setup *setup, const char *option, const char *prompt,
+                     struct secret *out, setup_check *check)
+{
+    int exit_code = 0;
+    if (cli_has(setup->cli, option) || isatty(STDIN_FILENO) == 0) {
+        return cli_secret(setup->cli, option, prompt, out, &exit_code)
+                   ? setup_result(setup, check(setup))
+                   : exit_code;
+    }
+    for (unsigned empty_count = 0; empty_count < EMPTY_SECRETS_MAX;) {
+        if (!cli_secret(setup->cli, option, prompt, out, &exit_code)) {
+            empty_count++;
+        } else if (passes(setup, check)) {
+            return 0;
+        }
+        secret_release(out);
+    }
+    return exit_code;
+}
+
+/* Unlike cli_confirm(), it does not take a typing error for a no, which would cost all answers. */
+int setup_confirm(struct setup *setup)
+{
+    int exit_code = 0;
+    if (cli_has(setup->cli, "--yes") || isatty(STDIN_FILENO) == 0) {
+        return cli_confirm(setup->cli, &exit_code, "Nothing was changed yet.") ? 0 : exit_code;
+    }
+    for (;;) {
+        (void)fputs("Nothing was changed yet. Continue? [yes/no] ", stderr);
+        const char *text = read_answer(setup);
+        if (text == NULL || strcasecmp(text, "no") == 0 || strcasecmp(text, "n") == 0) {
+            (void)fputs("muster: nothing was changed\n", stderr);
+            return CLI_EXIT_ERROR;
+        }
+        if (strcasecmp(text, "yes") == 0 || strcasecmp(text, "y") == 0) {
+            return 0;
+        }
+    }
 }
 
 /* ---- What is alike on all hosts ---- */
@@ -286,7 +422,8 @@ static struct slice *find_shared(struct rpc_setup *shared, const char *option)
     } rows[] = {
         {"--syslog", &shared->syslog},     {"--gateway", &shared->gateways},
         {"--timezone", &shared->timezone}, {"--page", &shared->page},
-        {"--notify", &shared->notify},
+        {"--notify", &shared->notify},     {"--smtp", &shared->smtp},
+        {"--copy-to", &shared->copy_to},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (strcmp(rows[i].option, option) == 0) {

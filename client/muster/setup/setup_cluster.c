@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -13,6 +14,7 @@
 #include "protocol/password_rule.h"
 #include "protocol/retention_messages.h"
 #include "setup.h"
+#include "setup_file.h"
 
 #define KEY_PATH_DEFAULT "/root/muster-recovery.key"
 
@@ -42,9 +44,9 @@ struct status setup_look_at_cluster(struct setup *setup, struct connection_error
 }
 
 /* A cluster that is yet to be formed will have the newest level. */
-static bool is_being_upgraded(const struct setup *setup)
+static bool is_below(const struct setup *setup, uint64_t level)
 {
-    return setup->cluster.status.level > 0 && setup->cluster.status.level < SETUP_LEVEL;
+    return setup->cluster.status.level > 0 && setup->cluster.status.level < level;
 }
 
 /* By its host name or its serial number, as muster-feed finds a zone. */
@@ -62,20 +64,20 @@ static bool is_gateway(struct slice gateways, struct slice name)
 }
 
 /* A misspelt name would shift that gateway's times. A stored zone may outlast its gateway. */
-static int check_zones(const struct setup *setup, struct slice gateways)
+struct status setup_check_zones(const struct setup *setup, struct slice gateways)
 {
     struct slice zones = cli_value(setup->cli, "--timezone");
     struct slice item;
     struct slice name;
     while (setup_next_item(&zones, &item)) {
         if (scan_until(&item, "=", &name) && item.size > 0 && !is_gateway(gateways, name)) {
-            return cli_usage(setup->cli,
-                             "--timezone names %.*s, which is not a known gateway: correct it, or "
-                             "add --gateway %.*s=SERIAL",
-                             SLICE_ARG(name), SLICE_ARG(name));
+            return fail(STATUS_INVALID,
+                        "--timezone names %.*s, which is not a known gateway: correct it, or "
+                        "add --gateway %.*s=SERIAL",
+                        SLICE_ARG(name), SLICE_ARG(name));
         }
     }
-    return 0;
+    return OK;
 }
 
 /* The first host with this serial number; empty if there is none. */
@@ -114,7 +116,7 @@ int setup_store_answers(struct setup *setup)
     struct rpc_done done;
     int exit_code = setup_shared(setup, &wanted);
     if (exit_code == 0) {
-        exit_code = check_zones(setup, wanted.gateways);
+        exit_code = setup_result(setup, setup_check_zones(setup, wanted.gateways));
     }
     if (exit_code == 0 && (setup->is_plan || setup->is_blind) && cli_has(setup->cli, "--gateway")) {
         warn_of_shared_serials(wanted.gateways);
@@ -123,10 +125,12 @@ int setup_store_answers(struct setup *setup)
         (slice_equal(wanted.syslog, stored->syslog) &&
          slice_equal(wanted.gateways, stored->gateways) &&
          slice_equal(wanted.timezone, stored->timezone) && slice_equal(wanted.page, stored->page) &&
-         slice_equal(wanted.notify, stored->notify))) {
+         slice_equal(wanted.notify, stored->notify) && slice_equal(wanted.smtp, stored->smtp) &&
+         slice_equal(wanted.copy_to, stored->copy_to))) {
         return exit_code;
     }
-    if (is_being_upgraded(setup)) {
+    if (is_below(setup,
+                 wanted.smtp.size + wanted.copy_to.size > 0 ? RPC_SETUP_COPY_LEVEL : SETUP_LEVEL)) {
         return setup_result(setup,
                             fail(STATUS_REFUSED,
                                  "the cluster cannot keep these options until its upgrade is "
@@ -158,57 +162,88 @@ bool setup_has_retention(const struct setup *setup, const char *kind)
     return find_retention(setup, kind) != NULL;
 }
 
-/* Setup deletes no records: a --yes for a host is none for that. */
-static int check_deletion(struct setup *setup, struct rpc_retention_set set, const char *days)
+static const struct retention_option {
+    const char *option;
+    const char *kind;
+} retention_options[] = {{"--keep-mail", "mail"}, {"--keep-web", "web"}, {0}};
+
+/* False if the option changes nothing. */
+static bool find_change(const struct setup *setup, const struct retention_option *row,
+                        struct rpc_retention_set *out)
 {
-    struct rpc_retention trial = {0};
-    set.trial = true;
-    const int exit_code = cli_call(setup->cli, RPC_RETENTION_SET, &set, &trial);
-    if (exit_code != 0 || trial.plans.count == 0) {
-        return exit_code;
+    const char *text = cli_text(setup->cli, row->option);
+    if (text == NULL) {
+        return false;
     }
-    return setup_result(setup, fail(STATUS_REFUSED,
-                                    "this retention would delete stored records, which setup never "
-                                    "does\nRun `muster retention set %.*s %s`, which shows them.",
-                                    SLICE_ARG(set.kind), days));
+    const struct rpc_retention_kind *present = find_retention(setup, row->kind);
+    const uint64_t days = strtoull(text, NULL, 10);
+    *out =
+        (struct rpc_retention_set){.kind = slice_of(row->kind), .days = days, .forever = days == 0};
+    return present == NULL || present->days != days;
 }
 
-static int set_retention(struct setup *setup, const char *option, const char *kind)
+/* Setup deletes no records: a --yes for a host is none for that. */
+struct status setup_check_retention(struct setup *setup)
 {
-    const char *days = cli_text(setup->cli, option);
-    if (days == NULL) {
-        return 0;
+    for (const struct retention_option *row = retention_options; row->kind != NULL; row++) {
+        struct rpc_retention_set set;
+        struct rpc_retention trial = {0};
+        struct connection_error error;
+        if (setup->cluster.status.level == 0 || !find_change(setup, row, &set)) {
+            continue;
+        }
+        set.trial = true;
+        const struct status status =
+            cli_try_patiently(setup->cli, RPC_RETENTION_SET, &set, &trial, &error);
+        if (failed(status)) {
+            return status;
+        }
+        if (trial.plans.count > 0) {
+            return fail(STATUS_REFUSED,
+                        "this retention would delete stored records, which setup never "
+                        "does\nRun `muster retention set %s %s`, which shows them.",
+                        row->kind, cli_text(setup->cli, row->option));
+        }
     }
-    const struct rpc_retention_kind *present = find_retention(setup, kind);
-    struct rpc_retention_set set = {.kind = slice_of(kind), .days = strtoull(days, NULL, 10)};
-    struct rpc_retention result = {0};
-    set.forever = set.days == 0;
-    if (present != NULL && present->days == set.days) {
-        return 0;
-    }
-    const int exit_code = setup->cluster.status.level > 0 ? check_deletion(setup, set, days) : 0;
-    if (exit_code != 0 ||
-        !setup_will(setup, "keep %s records %s%s%s, in the whole cluster", kind,
-                    set.forever ? "" : "for ", days, set.forever ? "" : " days")) {
-        return exit_code;
-    }
-    return cli_call(setup->cli, RPC_RETENTION_SET, &set, &result);
+    return OK;
 }
 
 int setup_retention(struct setup *setup)
 {
-    const int exit_code = set_retention(setup, "--keep-mail", "mail");
-    return exit_code != 0 ? exit_code : set_retention(setup, "--keep-web", "web");
+    int exit_code = setup_result(setup, setup_check_retention(setup));
+    for (const struct retention_option *row = retention_options; row->kind != NULL; row++) {
+        struct rpc_retention_set set;
+        struct rpc_retention result = {0};
+        if (exit_code == 0 && find_change(setup, row, &set) &&
+            setup_will(setup, "keep %s records %s%s%s, in the whole cluster", row->kind,
+                       set.forever ? "" : "for ", cli_text(setup->cli, row->option),
+                       set.forever ? "" : " days")) {
+            exit_code = cli_call(setup->cli, RPC_RETENTION_SET, &set, &result);
+        }
+    }
+    return exit_code;
 }
 
 /* ---- The recovery key ---- */
+
+int setup_note_key(struct setup *setup, const char *path)
+{
+    char whole[PATH_MAX];
+    struct stat facts;
+    if (realpath(path, whole) == NULL || stat(whole, &facts) != 0 || !S_ISREG(facts.st_mode)) {
+        return 0;
+    }
+    setup->key_path = path;
+    return setup_result(setup, setup_file_write(setup, SETUP_FOLDER "/recovery-key.path", "muster",
+                                                setup_text(setup, "%s\n", whole)));
+}
 
 int setup_recovery_key(struct setup *setup)
 {
     const char *named = cli_text(setup->cli, "--recovery-key");
     const char *first = named != NULL ? named : KEY_PATH_DEFAULT;
     if (slice_equal(setup->cluster.status.backup.key, slice_of("lasting")) ||
-        is_being_upgraded(setup) || (named == NULL && setup->token.size > 0)) {
+        is_below(setup, SETUP_LEVEL) || (named == NULL && setup->token.size > 0)) {
         if (named != NULL && (setup->is_plan || setup->is_blind)) {
             (void)fprintf(stderr,
                           "note: setup writes only a cluster's first lasting key, so none to %s.\n"
@@ -226,8 +261,8 @@ int setup_recovery_key(struct setup *setup)
     if (!setup_will(setup, "write the recovery key to %s", path)) {
         return 0;
     }
-    setup->key_path = path;
-    return setup_run(setup, "cluster recovery-key", path);
+    const int exit_code = setup_run(setup, "cluster recovery-key", path);
+    return exit_code != 0 ? exit_code : setup_note_key(setup, path);
 }
 
 /* ---- The administrator ---- */
@@ -260,63 +295,51 @@ static bool needs_admin(const struct setup *setup)
     return cli_has(setup->cli, "--admin") && find_user(setup) == NULL;
 }
 
-/* The exit code; the password stays empty if the two differ. */
-static int ask_password_twice(struct setup *setup, const char *prompt)
+/* One that was typed is asked for a second time. */
+static struct status check_password(struct setup *setup)
 {
+    const struct slice password = secret_slice(&setup->password);
+    const struct status status = password_judge(password, cli_value(setup->cli, "--admin"));
+    if (failed(status) || cli_has(setup->cli, "--password-file")) {
+        return status;
+    }
     struct secret again = {0};
     int exit_code = 0;
-    if (cli_secret(setup->cli, "--password-file", prompt, &setup->password, &exit_code) &&
+    const bool is_same =
         cli_secret(setup->cli, "--password-file", "The same again", &again, &exit_code) &&
-        !secret_equal(secret_slice(&again), secret_slice(&setup->password))) {
-        (void)fprintf(stderr, "  They differ.\n");
-        secret_release(&setup->password);
-    }
+        secret_equal(secret_slice(&again), password);
     secret_release(&again);
-    return exit_code;
-}
-
-/* The exit code; a refused password is released. */
-static int check_password(struct setup *setup)
-{
-    const struct status status =
-        password_judge(secret_slice(&setup->password), cli_value(setup->cli, "--admin"));
-    if (failed(status)) {
-        secret_release(&setup->password);
-    }
-    return setup_result(setup, status);
+    return is_same ? OK : fail(STATUS_INVALID, "They differ.");
 }
 
 int setup_read_password(struct setup *setup)
 {
-    int exit_code = 0;
     if (!needs_admin(setup) || cli_has(setup->cli, "--check")) {
         return 0;
     }
     const char *prompt = setup_text(setup, "Password of %s, at least %d characters",
                                     cli_text(setup->cli, "--admin"), PASSWORD_LENGTH_MIN);
-    if (cli_has(setup->cli, "--password-file")) {
-        (void)cli_secret(setup->cli, "--password-file", prompt, &setup->password, &exit_code);
-        return exit_code != 0 ? exit_code : check_password(setup);
+    return setup_ask_secret(setup, "--password-file", prompt, &setup->password, check_password);
+}
+
+struct status setup_check_admin(struct setup *setup)
+{
+    const struct rpc_operator *user = find_user(setup);
+    if (user == NULL || slice_equal(user->role, slice_of("admin"))) {
+        return OK;
     }
-    while (exit_code == 0 && setup->password.size == 0) {
-        exit_code = ask_password_twice(setup, prompt);
-        if (exit_code == 0 && setup->password.size > 0) {
-            (void)check_password(setup);
-        }
-    }
-    return exit_code;
+    return fail(STATUS_REFUSED,
+                "the user %s exists, and is not an administrator\nChoose another name.",
+                cli_text(setup->cli, "--admin"));
 }
 
 int setup_admin(struct setup *setup)
 {
     struct cli *cli = setup->cli;
     const struct rpc_operator *user = find_user(setup);
-    if (user != NULL && !slice_equal(user->role, slice_of("admin"))) {
-        return setup_result(
-            setup,
-            fail(STATUS_REFUSED,
-                 "the user %s exists, and is not an administrator\nGive --admin another name.",
-                 cli_text(cli, "--admin")));
+    const struct status status = setup_check_admin(setup);
+    if (failed(status)) {
+        return setup_result(setup, status);
     }
     if (user != NULL && (setup->is_plan || setup->is_blind) && cli_has(cli, "--password-file")) {
         (void)fprintf(stderr,

@@ -180,7 +180,7 @@ static const struct rpc_member *find_self(const struct setup *setup)
 }
 
 /* Only a join takes a node's serial number from its configuration again. */
-static struct status check_serial(const struct setup *setup)
+struct status setup_check_serial(struct setup *setup)
 {
     const struct slice serial = cli_value(setup->cli, "--serial");
     const struct rpc_member *self = find_self(setup);
@@ -200,7 +200,7 @@ static bool is_settled(const struct setup *setup)
             (!stands(setup, "standalone") || setup->node.leader.size > 0));
 }
 
-static struct status await_node(struct setup *setup)
+struct status setup_await_node(struct setup *setup)
 {
     const uint64_t deadline_ms = clock_monotonic_ms() + START_PATIENCE_MS;
     while (failed(look_at_node(setup)) || !is_settled(setup)) {
@@ -220,7 +220,7 @@ int setup_node(struct setup *setup)
     if (setup->host == NULL) {
         return cli_usage(setup->cli, "this host has no address, or several: name one with --host");
     }
-    struct status status = check_serial(setup);
+    struct status status = setup_check_serial(setup);
     if (!failed(status)) {
         status = setup_file_read(setup, CONFIG_PATH, &file);
     }
@@ -239,11 +239,11 @@ int setup_node(struct setup *setup)
         return exit_code;
     }
     const bool is_join_planned = setup_is_joining(setup);
-    status = await_node(setup);
+    status = setup_await_node(setup);
     if (!failed(status) && is_join_planned) {
         check_membership(setup);
     }
-    return setup_result(setup, failed(status) ? status : check_serial(setup));
+    return setup_result(setup, failed(status) ? status : setup_check_serial(setup));
 }
 
 /* ---- The cluster ---- */
@@ -289,12 +289,15 @@ static int join(struct setup *setup)
     }
     struct cli call = setup_begin_call(setup, "cluster join", NULL);
     const int exit_code = setup_end_call(&call, cmd_join(&call, secret_slice(&setup->token)));
-    return exit_code != 0 ? exit_code : setup_result(setup, await_node(setup));
+    return exit_code != 0 ? exit_code : setup_result(setup, setup_await_node(setup));
 }
 
 int setup_membership(struct setup *setup)
 {
     const char *name = cli_text(setup->cli, "--cluster");
+    if (cli_has(setup->cli, "--restore")) {
+        return setup_restore(setup);
+    }
     if (setup_is_joining(setup)) {
         return join(setup);
     }
@@ -310,8 +313,8 @@ int setup_membership(struct setup *setup)
         return 0;
     }
     if (name == NULL) {
-        return cli_usage(setup->cli,
-                         "give --cluster NAME on the first host, and --join on the others");
+        return cli_usage(setup->cli, "give --cluster NAME on the first host, --join on the others, "
+                                     "or --restore FILE to bring back a lost cluster");
     }
     if (!setup_will(setup, "form the cluster %s%s", name,
                     is_unknown ? ", unless this node has one" : "")) {

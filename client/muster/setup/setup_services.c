@@ -1,5 +1,5 @@
 /*
- * The steps of `muster setup` for the services around the node: syslog, the page, notices and the nightly backup.
+ * The steps of `muster setup` for the services around the node: syslog, the page and notices.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -38,7 +38,7 @@ static const char *repeat(struct setup *setup, const char *option, struct slice 
 }
 
 /* Only muster-feed knows the zones, and which gateways contradict each other. */
-static int check_with_feed(struct setup *setup, const char *options)
+static struct status check_with_feed(struct setup *setup, const char *options)
 {
     char program[PATH_MAX];
     char said[SETUP_OUTPUT_SIZE];
@@ -52,9 +52,13 @@ static int check_with_feed(struct setup *setup, const char *options)
     }
     const struct status status = try_find_program("muster-feed", program);
     if (failed(status)) {
-        return setup_result(setup, status);
+        return status;
     }
-    return setup_unit_spawn(argv, said) == CLI_EXIT_USAGE ? cli_usage(setup->cli, "%s", said) : 0;
+    if (setup_unit_spawn(argv, said) != CLI_EXIT_USAGE) {
+        return OK;
+    }
+    const char *after_name = strstr(said, ": ");
+    return fail(STATUS_INVALID, "%s", after_name != NULL ? after_name + 2 : said);
 }
 
 static const char *syslog_ports(const struct rpc_setup *answers)
@@ -66,6 +70,17 @@ static const char *gateway_options(struct setup *setup, const struct rpc_setup *
 {
     return setup_text(setup, "%s%s", repeat(setup, "--timezone", answers->timezone),
                       repeat(setup, "--serial", answers->gateways));
+}
+
+struct status setup_check_gateways(struct setup *setup)
+{
+    struct rpc_setup wanted;
+    /* No answer mends what the cluster keeps; the plan stops at it. */
+    if (setup_shared(setup, &wanted) != 0) {
+        return OK;
+    }
+    const struct status status = setup_check_zones(setup, wanted.gateways);
+    return failed(status) ? status : check_with_feed(setup, gateway_options(setup, &wanted));
 }
 
 /* The text of its file; NULL if no syslog is to be received. */
@@ -127,7 +142,7 @@ int setup_syslog(struct setup *setup)
         return setup_unit_withdraw(setup, &unit);
     }
     unit.ports = syslog_ports(&wanted);
-    exit_code = check_with_feed(setup, gateway_options(setup, &wanted));
+    exit_code = setup_result(setup, check_with_feed(setup, gateway_options(setup, &wanted)));
     return exit_code != 0 ? exit_code : setup_unit_provide(setup, &unit);
 }
 
@@ -202,7 +217,7 @@ int setup_page(struct setup *setup)
     return exit_code != 0 ? exit_code : setup_result(setup, await_page(setup, unit.path));
 }
 
-/* ---- Notices and the backup ---- */
+/* ---- Notices ---- */
 
 /* Without recipients the service still writes to syslog. */
 int setup_notices(struct setup *setup)
@@ -217,18 +232,4 @@ int setup_notices(struct setup *setup)
         unit.text = setup_text(setup, "MAIL_TO=%.*s\n", SLICE_ARG(wanted.notify));
     }
     return exit_code != 0 ? exit_code : setup_unit_provide(setup, &unit);
-}
-
-/* The first snapshot shows today whether the night's will work. */
-int setup_backup(struct setup *setup)
-{
-    const int exit_code =
-        setup_unit_provide(setup, &(struct setup_unit){.name = SETUP_BACKUP_UNIT});
-    const struct rpc_cluster_status *status = &setup->cluster.status;
-    const bool is_recorded = status->level == 0 || status->level >= SETUP_LEVEL;
-    if (exit_code != 0 || !is_recorded || status->backup.saved_at_ms != 0 ||
-        !setup_will(setup, "save a first snapshot")) {
-        return exit_code;
-    }
-    return setup_result(setup, setup_unit_control(setup, "start", "muster-snapshot"));
 }

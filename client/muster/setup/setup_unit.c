@@ -69,7 +69,7 @@ static struct status check_ports(struct setup *setup, const struct setup_unit *u
             return fail(
                 STATUS_REFUSED,
                 "%s cannot listen on %.*s: another program does\nStop that one (`ss -ltunp` "
-                "names it), or choose another port.",
+                "names it), or choose another port for all hosts.",
                 unit->name, SLICE_ARG(port));
         }
     }
@@ -138,6 +138,23 @@ int setup_unit_provide(struct setup *setup, const struct setup_unit *unit)
     }
     return setup_result(
         setup, failed(status) ? status : start(setup, unit, is_running && !unit->is_stopped));
+}
+
+int setup_unit_configure(struct setup *setup, const struct setup_unit *unit)
+{
+    struct setup_file file;
+    const char *text = unit->text != NULL ? unit->text : "";
+    struct status status = setup_file_read(setup, unit->path, &file);
+    if (!failed(status) && file.origin == SETUP_FOREIGN) {
+        setup_file_leave(setup, &file, text, unit->former, unit->is_asked);
+    } else if (!failed(status) && strcmp(file.text, text) != 0) {
+        status = change_file(setup, unit);
+        /* A failure with the former file no longer counts. */
+        if (!setup->is_plan) {
+            (void)is(setup, "reset-failed", unit);
+        }
+    }
+    return setup_result(setup, status);
 }
 
 int setup_unit_withdraw(struct setup *setup, const struct setup_unit *unit)

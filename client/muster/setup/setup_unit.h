@@ -35,6 +35,9 @@ struct setup_unit {
 /* Write its file, unless somebody else did, and have it enabled and running. The exit code. */
 int setup_unit_provide(struct setup *setup, const struct setup_unit *unit);
 
+/* Only write or remove the file, of a unit that another one starts. The exit code. */
+int setup_unit_configure(struct setup *setup, const struct setup_unit *unit);
+
 /* If setup wrote its file: disable and stop it, and remove the file. The exit code. */
 int setup_unit_withdraw(struct setup *setup, const struct setup_unit *unit);
 

@@ -1,0 +1,219 @@
+/*
+ * `muster snapshot copy`: takes the newest snapshot of a folder to another machine, with OpenSSH's sftp.
+ * `muster snapshot copied` records that other software has done so.
+ *
+ * A copy is named after its cluster, lineage, node and weekday, such as hq-bd79c0de-1-mx1-mon.snapshot. So the destination
+ * holds a week of each host although nothing is ever deleted there, and a new or restored cluster replaces no older copy.
+ * The file gets that name only when it is complete.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cmd_snapshot_copy.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <regex.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "catalogue/setup.h"
+#include "cli/cmd.h"
+#include "protocol/recovery.h"
+#include "snapshot_folder.h"
+
+#define DESTINATION                                                                                \
+    "^[A-Za-z0-9_][A-Za-z0-9._-]*@([A-Za-z0-9][A-Za-z0-9._-]*|\\[[0-9A-Fa-f:]+]):[A-Za-z0-9._/"    \
+    "][A-Za-z0-9._/-]*$"
+#define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
+#define NAME_SIZE 200
+#define DAY_MS UINT64_C(86400000)
+
+static const char key_path[] = SNAPSHOT_COPY_KEYS "/key";
+
+bool snapshot_copy_is_destination(const char *text)
+{
+    regex_t compiled;
+    if (strlen(text) > RPC_BACKUP_PLACE_SIZE_MAX ||
+        regcomp(&compiled, DESTINATION, REG_EXTENDED | REG_NOSUB) != 0) {
+        return false;
+    }
+    const bool matches = regexec(&compiled, text, 0, NULL, 0) == 0;
+    regfree(&compiled);
+    return matches;
+}
+
+/* The program explains its failure itself, on stderr. */
+static struct status run_program(const char *const argv[], int input, const char *destination)
+{
+    posix_spawn_file_actions_t actions;
+    pid_t pid = 0;
+    int ending = 0;
+    (void)posix_spawn_file_actions_init(&actions);
+    int error = posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
+    if (error == 0) {
+        error =
+            posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)(uintptr_t)argv, environ);
+    }
+    (void)posix_spawn_file_actions_destroy(&actions);
+    if (error != 0) {
+        return fail_errno(error, "start %s, of the package openssh-client", argv[0]);
+    }
+    return waitpid(pid, &ending, 0) == pid && ending == 0
+               ? OK
+               : fail_as(STATUS_IO, CODED_BACKUP_COPY_FAILED(destination));
+}
+
+static struct status provide_key(const char *destination)
+{
+    const char *const argv[] = {"ssh-keygen", "-q", "-t",     "ed25519", "-N",
+                                "",           "-f", key_path, NULL};
+    return access(key_path, F_OK) == 0 ? OK : run_program(argv, STDIN_FILENO, destination);
+}
+
+/* Without the weekday. */
+static void name_copy(const struct snapshot_header *header, char out[NAME_SIZE])
+{
+    const struct slice cluster = header->cluster.size > 0 ? header->cluster : slice_of("muster");
+    (void)snprintf(out, NAME_SIZE, "%.*s-%.*s-%llu-%.*s", SLICE_ARG(cluster),
+                   SLICE_ARG(slice_cut(header->cluster_id, 8)), (unsigned long long)header->lineage,
+                   SLICE_ARG(header->node));
+    for (char *at = out; *at != '\0'; at++) {
+        if (strchr(at == out ? PLAIN : PLAIN ".-", *at) == NULL) {
+            *at = '_';
+        }
+    }
+}
+
+static struct status upload(const char *path, const struct snapshot_header *header,
+                            const char *destination)
+{
+    /* 1 January 1970 was a Thursday. */
+    static const char *const days[] = {"thu", "fri", "sat", "sun", "mon", "tue", "wed"};
+    static const char known_hosts[] = "-oUserKnownHostsFile=" SNAPSHOT_COPY_KEYS "/known_hosts";
+    const char *day = days[header->taken_at_ms / DAY_MS % 7];
+    const char *colon = strrchr(destination, ':');
+    char name[NAME_SIZE];
+    char login[PATH_MAX];
+    if (strpbrk(path, "\"\\\r\n") != NULL) {
+        return fail_errno(EINVAL, "give %s to sftp", path);
+    }
+    name_copy(header, name);
+    (void)snprintf(login, sizeof login, "%.*s", (int)(colon - destination), destination);
+    const char *const argv[] = {"sftp",
+                                "-b",
+                                "-",
+                                "-i",
+                                key_path,
+                                known_hosts,
+                                "-oStrictHostKeyChecking=accept-new",
+                                "-oConnectTimeout=20",
+                                "-oServerAliveInterval=60",
+                                login,
+                                NULL};
+    const int batch = memfd_create("batch", MFD_CLOEXEC);
+    if (batch < 0) {
+        return fail_errno(errno, "prepare the copy");
+    }
+    const bool is_ready =
+        dprintf(batch, "@cd %s\n@put -f \"%s\" .%s.part\n@rename .%s.part %s-%s.snapshot\n",
+                colon + 1, path, name, name, name, day) > 0 &&
+        lseek(batch, 0, SEEK_SET) == 0;
+    const struct status status =
+        is_ready ? run_program(argv, batch, destination) : fail_errno(errno, "prepare the copy");
+    (void)close(batch);
+    if (!failed(status)) {
+        (void)fprintf(stderr, "Copied to %s/%s-%s.snapshot.\n", destination, name, day);
+    }
+    return status;
+}
+
+/* A damaged file must not replace a good copy. */
+static struct status check_file(const char *path, struct arena *arena, struct snapshot_header *out)
+{
+    const int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return fail_errno(errno, "open %s", path);
+    }
+    const struct status status = snapshot_check(fd, arena, out);
+    (void)close(fd);
+    return failed(status) ? wrap(status, "%s", path) : OK;
+}
+
+static int record_copy(struct cli *cli, const struct snapshot_header *header, const char *place)
+{
+    const struct rpc_snapshot_copied copied = {header->cluster_id, header->taken_at_ms,
+                                               slice_of(place)};
+    return cli_call(cli, RPC_SNAPSHOT_COPIED, &copied, NULL);
+}
+
+static int run_snapshot_copy(struct cli *cli)
+{
+    const char *folder = cli->arguments[0];
+    const char *destination = cli->arguments[1];
+    char path[PATH_MAX];
+    struct snapshot_header header = {0};
+    if (!snapshot_copy_is_destination(destination)) {
+        return cli_usage(cli, "give the destination as USER@HOST:FOLDER");
+    }
+    struct status status = snapshot_folder_newest(folder, path);
+    if (!failed(status)) {
+        status = check_file(path, &cli->arena, &header);
+    }
+    if (!failed(status)) {
+        status = provide_key(destination);
+    }
+    if (!failed(status)) {
+        status = upload(path, &header, destination);
+    }
+    if (!failed(status)) {
+        (void)snprintf(path, sizeof path, "%s/" SNAPSHOT_COPIED_NAME, folder);
+        status = cmd_replace_file(path, slice_of(destination));
+    }
+    return failed(status) ? cli_explain_status(cli, status)
+                          : record_copy(cli, &header, destination);
+}
+
+static int run_snapshot_copied(struct cli *cli)
+{
+    char newest[PATH_MAX];
+    struct stat facts;
+    struct snapshot_header header = {0};
+    struct status status = OK;
+    const char *path = cli->arguments[0];
+    if (cli_value(cli, "--to").size == 0) {
+        return cli_usage(cli, "say with --to where the copy is");
+    }
+    if (stat(path, &facts) == 0 && S_ISDIR(facts.st_mode)) {
+        status = snapshot_folder_newest(path, newest);
+        path = newest;
+    }
+    if (!failed(status)) {
+        status = check_file(path, &cli->arena, &header);
+    }
+    return failed(status) ? cli_explain_status(cli, status)
+                          : record_copy(cli, &header, cli_text(cli, "--to"));
+}
+
+const struct cli_command snapshot_copy_commands[] = {
+    {
+        .words = "snapshot copy",
+        .arguments = {"FOLDER DESTINATION", 2, 2},
+        .summary = "Copy the newest snapshot in FOLDER off this host by SFTP",
+        .example = "muster snapshot copy /var/backups/muster backup@vault:/srv/muster",
+        .run = run_snapshot_copy,
+    },
+    {
+        .words = "snapshot copied",
+        .arguments = {"FILE|FOLDER", 1, 1},
+        .summary = "Record that your backup software has copied a snapshot off this host",
+        .example = "muster snapshot copied /var/backups/muster --to tape",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--to", "NAME", "Where the copy is, for `muster status`")),
+        .run = run_snapshot_copied,
+    },
+    {0},
+};
