@@ -64,6 +64,10 @@ add_fuzzer(protocol roster_fuzz)
 add_fuzzer(client syslog_fuzz)
 add_fuzzer(client siem_fuzz NEEDS PkgConfig::JANSSON)
 add_fuzzer(client log_stage_fuzz)
+set(notice ${PROJECT_SOURCE_DIR}/client/muster/notify/notice)
+add_fuzzer(client notice_fuzz
+    SOURCES ${notice}_curl.c ${notice}_defang.c ${notice}_smtp.c
+    NEEDS PkgConfig::CURL)
 add_fuzzer(client relay_fuzz
     SOURCES ${PROJECT_SOURCE_DIR}/client/web/web_relay.c
     NEEDS PkgConfig::JANSSON Threads::Threads)

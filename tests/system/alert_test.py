@@ -92,7 +92,7 @@ def check_malware(cluster: Cluster) -> None:
     wait_for("programs still find the problem", lambda: f"malware:{DIGEST}" in str(cluster.call("cluster.status")))
     shown = node.muster("status")
     check("1 alert is open" in shown and "malware" not in shown, f"people see an alert, and no problem:\n{shown}")
-    told = node.muster("notify", "once", "--alone", "--delay=0", f"--state-file={node.directory}/notices")
+    told = node.muster("notify", "once", "--alone", "--delay=0", "--no-defang", f"--state-file={node.directory}/told")
     check_equal(f"one notice of it: {told}", (told.count("malware"), told.count(alert["what"])), (1, 1))
     (command,) = (line for line in node.muster("alert", "show", "1").splitlines() if line.startswith("affected"))
     check("ann@example.com" in node.muster(*shlex.split(command)[2:]), f"{command} names the recipient")

@@ -214,7 +214,8 @@ def restore(world, cluster, safe):
     cluster.nodes = [fresh]
     wait_rotated(cluster)
     backup, header = cluster.leader().status(stale=False)["backup"], safe.header("recovered")
-    check_equal("the last snapshot", (iso(backup["saved_at_ms"]), backup["node"]), (header["taken_at"], header["node"]))
+    check_equal("the last snapshot", (iso(backup["saved_at_ms"]), backup.get("node")), (header["taken_at"], None))
+    check("on a former member" in fresh.muster("status"), "the status names a host that is gone")
     check_equal("its problems", wait_backup(cluster, state="recent", key="lasting"), {})
     check_equal("records restored", cluster.export()["produced"], RECORDS)
     fresh.muster("credentials", "verify", "main")

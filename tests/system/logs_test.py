@@ -298,7 +298,7 @@ def late_verdict(cluster: Cluster, node: Node) -> None:
             state = pathlib.Path(cluster.world.directory, "notices")
             state.unlink(missing_ok=True)
             return node.muster("notify", "once", "--alone", "--delay", "0", "--state-file", str(state))
-        text = f"WARNING: malware W32.Late-1 in terms.doc was delivered to {ending}"
+        text = f"WARNING: malware W32[.]Late-1 in terms[.]doc was delivered to {ending}"
         wait_for(text, lambda: text in notice(), DEADLINE_S)
 
     def exported() -> bool:

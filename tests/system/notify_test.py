@@ -126,6 +126,29 @@ def test_a_flood_is_gathered(c: Checker) -> None:
     a.look("the rest together", 3, problems, ["WARNING: 6", "WARNING: 7"])
 
 
+def test_links_are_defanged_whatever_the_topic(c: Checker) -> None:
+    for what, expected in (("[click](https://bait.example/x)", "[click](https[:]//bait[.]example/x)"),
+                           ("`bait.example` 192.0.2.7/a", "`bait[.]example` 192[.]0[.]2[.]7/a"),
+                           ("bait.example?@a.test a@bait.example/x", "bait[.]example?@a[.]test a@bait[.]example/x"),
+                           ("www.bait.example+@a.test", "www[.]bait[.]example+@a[.]test"),
+                           ("to ann.lee@example.com, by 0.5.0.", "to ann.lee@example.com, by 0.5.0.")):
+        problem = {"what": what, "remedy": "Edit notify.conf.", "topic": "new:1"}
+        Notifier(c, "a", "--delay=0").look("printed", 0, [problem], [f"WARNING: {expected}"], out=["notify.conf."])
+        Notifier(c, "a", "--delay=0", '--run=echo "$MUSTER_SUBJECT"').look(
+            "in the subject", 0, [problem], [f"[muster a] WARNING: {expected}"])
+        Notifier(c, "a", "--delay=0", "--no-defang").look("for a program", 0, [problem], [f"WARNING: {what}"])
+
+
+def test_an_event_of_the_status_is_sent_once(c: Checker) -> None:
+    a = Notifier(c, "a")
+    event = {"what": "ann widened the export", "remedy": "", "about": "event", "topic": "widened:1"}
+    for events, expected in (([event], ["WARNING"]), ([event], []), ([], []), ([], [])):
+        a.pass_time(25)
+        ran = c.run("an event", ["notify", "once", "--delay=0", "--alone", f"--state-file={a.state}"],
+                    answers={"cluster.status": {**STATUS, "problems": [], "events": events}})
+        check_equal("what is sent", re.findall(r"^[A-Z]+", ran.stdout, re.M), expected)
+
+
 def test_mail_and_commands(c: Checker, folder: pathlib.Path) -> None:
     sendmail, mail = folder / "sendmail", folder / "mail"
     sendmail.write_text("#!/bin/sh\nexit 75\n")
@@ -163,7 +186,7 @@ def test_alerts_replace_the_problem_of_malware(c: Checker) -> None:
                "search": "class:web", "since_ms": at_ms, "until_ms": at_ms}
               for number, what, at_ms in ((8, "ann opened evil.example", now_ms), (7, "an old one", now_ms - 10**9))]
     listed = {"alerts": alerts, "open": 2, "freshness": STATUS["freshness"]}
-    for level, count, expected in ((3, 0, old["what"]), (4, 2, "ann opened evil.example")):
+    for level, count, expected in ((3, 0, old["what"]), (4, 2, "ann opened evil[.]example")):
         status = {**STATUS, "level": level, "problems": [old], "open_alerts": count, "alert_changes": count}
         ran = c.run(f"level {level}", ["notify", "once", "--delay=0", "--alone",
                                        f"--state-file={Notifier(c, 'a').state}"],
@@ -181,6 +204,9 @@ class Webhook(http.server.BaseHTTPRequestHandler):
         self.send_response(int(self.path[-3:]))
         self.send_header("Location", "/hunter2/200")
         self.end_headers()
+        self.wfile.write({"410": b"channel_is_archived\n",
+                          "404": f"<h1>Error</h1>\n<pre>Cannot POST {self.path}</pre>".encode() + b"\xff" * 9000
+                          }.get(self.path[-3:], b""))
 
     def log_message(self, *_arguments: Any) -> None:
         pass
@@ -220,8 +246,12 @@ def test_a_webhook(c: Checker, folder: pathlib.Path) -> None:
           answers={"cluster.status": {**STATUS, "level": 4, "problems": [], "open_alerts": 1, "alert_changes": 1},
                    "alert.list": {"alerts": [alert], "open": 1, "freshness": STATUS["freshness"]}})
     body = Webhook.posts[-1][1]
-    check_equal("is defanged in the text only", (body["text"].splitlines()[0], body["notices"][0]["what"]),
-                ('WARNING: mail "See https[:]//evil[.]example/a or 悪[.]example." came', alert["what"]))
+    defanged = 'mail "See https[:]//evil[.]example/a or 悪[.]example." came'
+    check_equal("is defanged", (body["text"].splitlines()[0], body["notices"][0]["what"], "evil.ex" in str(body)),
+                (f"WARNING: {defanged}", defanged, False))
+    for status, words in ((410, "410: channel_is_archived"), (404, "404: Error Cannot POST ***")):
+        file.write_text(f"{url}/{status}")
+        c.run("a refusal", ["notify", "send", "x", *a.options], code=1, err=[words], not_out=["hunter2"])
     server.shutdown()
 
 

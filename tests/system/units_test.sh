@@ -49,6 +49,10 @@ copy muster-copy.service "$2" "$3" "$4"
 verify "$folder/muster-copy.service"
 hardened "$folder/muster-copy.service"
 
+copy muster-duties.service "$2" "$3" "$4"
+verify "$folder/muster-duties.service"
+(exposure_max=25 && hardened "$folder/muster-duties.service") # It runs as root.
+
 # store/verify.c ignores a refusal, and would then check the store at full priority.
 if ! SYSTEMD_LOG_LEVEL=debug systemd-analyze verify --man=no --recursive-errors=no "$folder/musterd.service" 2>/dev/null |
     grep -qE 'SystemCallFilter: [^~]*\<setpriority\>'; then

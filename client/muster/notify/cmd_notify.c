@@ -468,7 +468,7 @@ static struct status report(struct notifier *notifier, enum notice_channel chann
                     .topic = slice_of("notices-test")},
         .since_ms = look.now_ms,
         .gone_ms = look.now_ms};
-    if (due.count == 0 && notices_is_retry_due(notices, &look)) {
+    if (notices_is_retry_due(notices, &look)) {
         due = (struct codec_list){&test, 1};
     }
     if (!failed(status) && due.count > 0) {

@@ -219,6 +219,12 @@ struct status notices_update(struct notices *notices, const struct notices_look 
 
 bool notices_is_retry_due(const struct notices *notices, const struct notices_look *look)
 {
+    const struct notice *items = notices->list.items;
+    for (size_t i = 0; i < notices->list.count; i++) {
+        if (is_to_send(&items[i])) {
+            return false;
+        }
+    }
     return notices->failed_ms != 0 && has_passed(look, notices->failed_ms, look->delay_ms);
 }
 

@@ -63,7 +63,7 @@ struct notices_look {
 MUST_USE struct status notices_update(struct notices *notices, const struct notices_look *look,
                                       struct arena *arena, struct codec_list *due);
 
-/* Whether the last attempt failed, and it is time for another. */
+/* Whether the last attempt failed, it is time for another, and this node has no notice to make it with. */
 bool notices_is_retry_due(const struct notices *notices, const struct notices_look *look);
 
 /* Whether a notice is due, and is not known to have been sent. */

@@ -1,0 +1,117 @@
+"""The duties of hosts: what fails on one member is a problem of the cluster, and another member sends its notices.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import pathlib
+
+from testenv.cluster import Cluster, Node, World
+from testenv.hosts import Host
+from testenv.network import Network
+from testenv.wait import check, check_equal, contains, wait_for
+
+UNITS = ["muster-syslog@mail", "muster-web", "muster-notify", "muster-snapshot.timer"]
+
+
+def wait_problems(host: Host, *topics: str) -> dict[str, str]:
+    """Until `muster status` has just these problems of hosts and copies. Their sentences, by topic."""
+    found: dict[str, str] = {}
+
+    def has_them() -> bool:
+        problems = json.loads(host.attempt("muster status --stale -o json").stdout)["problems"]
+        found.clear()
+        found.update({one["topic"]: one["what"] for one in problems
+                      if one["about"] == "host" or one["topic"] == "backup-copy"})
+        if sorted(found) != sorted(topics):
+            raise ValueError(found)
+        return True
+    wait_for(f"the problems {topics}", has_them, 90, (ValueError,), poll_s=0.5)
+    return found
+
+
+def test_a_member_knows_what_fails_on_another_host(world: World) -> None:
+    network = Network(world, ["a", "b"])
+    first, second = Host(world, network, "a", "mx1"), Host(world, network, "b", "mx2")
+    first.run("muster setup --cluster hq --gateway esa1=SERIAL-1 --timezone UTC --yes")
+    wait_problems(first, "key-file:mx1", "backup-copy")
+    first.run("rm /root/muster-recovery.key; muster snapshot copied /var/backups/muster --to vault")
+
+    token = json.loads(first.run("muster cluster token create -o json 2>/dev/null"))["token"]
+    second.run("python3 -c 'import os, signal, socket; s = socket.create_server((\"\", 514)); "
+               "print(os.fork() or signal.pause())' >/run/squatter 2>&1")
+    contains(second.attempt("muster setup --join - --yes", token).stderr, "another program does")
+    contains(wait_problems(first, "setup:mx2")["setup:mx2"], *UNITS)
+
+    second.run("kill $(cat /run/squatter); muster setup --yes")
+    second.run("; ".join(f"systemctl stop {unit}" for unit in [*UNITS, "musterd", "muster-duties"]))
+    second.run("systemctl start musterd; echo FOLDER=/nowhere/x >/etc/muster/snapshot.conf; "
+               "! systemctl start muster-snapshot")
+    found = wait_problems(first, "services:mx2", "host-backup:mx2")
+    contains(found["services:mx2"], *UNITS)
+    contains(first.attempt("muster doctor -o json").stdout, *found.values())
+
+    second.run("rm /etc/muster/snapshot.conf; muster setup --yes; systemctl start muster-snapshot")
+    first.run("muster setup --gateway esa2=SERIAL-2 --page 9443 --yes")
+    contains(wait_problems(first, "settings:mx2")["settings:mx2"], "muster-syslog@mail", "muster-web")
+    second.run("muster setup --yes")
+    wait_problems(second)
+    contains(first.run("muster status"), "the copy on vault")
+
+
+def test_a_node_without_setup_or_cloud_has_nothing_to_say_of_them(node: Node) -> None:
+    node.muster("cluster", "recovery-key", f"{node.directory}/key")
+    node.muster("snapshot", "save", f"{node.directory}/backup")
+    shown = node.muster("status", "--exit-code")
+    check("not enabled" in shown and "pending" not in shown, shown)
+
+
+class Notifiers:
+    """Each member's command appends to a file of its own, unless it is broken."""
+
+    def __init__(self, world: World) -> None:
+        self.cluster = Cluster(world, 3, election_timeout_ms=5000)
+        self.cluster.form()
+        self.leader, self.followers = self.cluster.leader(), self.cluster.followers()
+
+    def look(self, *nodes: Node) -> None:
+        for node in nodes:
+            node.world.muster(node, "notify", "once", "--delay=0", f"--state-file={node.directory}/state",
+                              f"--run=cd {node.directory} && test ! -e broken && cat >>sent")
+
+    def senders(self, words: str) -> list[Node]:
+        files = {node: pathlib.Path(node.directory, "sent") for node in self.cluster.nodes}
+        return [node for node, file in files.items() if file.exists() for _ in range(file.read_text().count(words))]
+
+    def wait_sent(self, words: str, *nodes: Node) -> list[Node]:
+        wait_for(words, lambda: self.look(*nodes) or self.senders(words), 90, poll_s=0.5)
+        self.look(*nodes, *nodes)
+        return self.senders(words)
+
+
+def test_one_other_member_sends_what_the_leader_cannot(world: World) -> None:
+    site = Notifiers(world)
+    leader, everybody = site.leader, [*site.followers, site.leader]
+    site.look(*site.followers)
+    wait_for("the leader knows both notifiers",
+             lambda: sum("channels" in one.get("host", {}) for one in leader.status()["members"]) == 2, 60)
+    leader.muster("export", "pause")
+    (deputy,) = site.wait_sent("paused", *site.followers)
+
+    site.look(leader)
+    for node in (leader, deputy):
+        pathlib.Path(node.directory, "broken").touch()
+    leader.muster("snapshot", "save", f"{world.directory}/backup")
+    last = [node for node in site.followers if node is not deputy]
+    check_equal("who sends when two cannot", site.wait_sent("WARNING: no recovery key", *everybody), last)
+    failure = f"{leader.name} cannot send notices by its command: it ended with exit code 1"
+    check_equal("who tells of that", site.wait_sent(f"WARNING: {failure}", *everybody), last)
+    contains(leader.muster("status"), failure)
+
+    def has_settled() -> bool:
+        site.look(*everybody)
+        return all(notice["reported"] for channel in json.loads(pathlib.Path(leader.directory, "state").read_text())[
+            "channels"] for notice in channel["list"])
+    wait_for("the leader learns what was sent", has_settled, 90, poll_s=0.5)
+    pathlib.Path(leader.directory, "broken").unlink()
+    site.wait_sent(f"RESOLVED: {failure}", *everybody)
+    check_equal("nothing is repeated", site.senders("WARNING: no recovery key"), last)

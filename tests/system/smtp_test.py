@@ -1,0 +1,135 @@
+"""Notices through a mail relay, which is Debian's aiosmtpd on the loopback address.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import email
+import email.policy
+import pathlib
+import ssl
+import subprocess
+from typing import Any
+
+import pytest
+from aiosmtpd.controller import Controller
+from aiosmtpd.smtp import SMTP, AuthResult, Envelope, LoginPassword, Session
+
+from testenv.cluster import Node, World
+from testenv.fake_node import Checker
+from testenv.wait import PATIENCE, check_equal, contains
+
+PASSWORD = "p@ss: wörd"
+
+
+class Relay:
+    """It knows nobody called `gone`, and takes no mail with SPAM in it."""
+
+    def __init__(self, world: World, **options: Any) -> None:
+        self.mails: list[tuple[Envelope, bool]] = []  # And whether it came over TLS.
+        self.logins: list[LoginPassword] = []
+        port = world.free_port()
+        self.address = f"127.0.0.1:{port}"
+        server = Controller(self, "127.0.0.1", port, server_hostname="relay.test", ready_timeout=30 * PATIENCE,
+                            authenticator=self.authenticate, **options)
+        server.start()
+        world.cleanups.append(server.stop)
+
+    def authenticate(self, *call: Any) -> AuthResult:
+        self.logins.append(call[-1])
+        return AuthResult(success=call[-1] == (b"ann", PASSWORD.encode()), handled=False)
+
+    async def handle_RCPT(self, _server: SMTP, _session: Session, envelope: Envelope, address: str, _: list) -> str:
+        if address.startswith("gone@"):
+            return "550 5.1.1 User unknown"
+        envelope.rcpt_tos.append(address)
+        return "250 OK"
+
+    async def handle_DATA(self, server: SMTP, _session: Session, envelope: Envelope) -> str:
+        if b"SPAM" in envelope.content:
+            return "554 5.7.1 Looks like spam"
+        self.mails.append((envelope, server.transport.get_extra_info("ssl_object") is not None))
+        return "250 OK"
+
+
+@pytest.fixture
+def tls(world: World) -> ssl.SSLContext:
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                    "-subj", "/CN=relay", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "relay.key", "-out",
+                    "relay.pem"], cwd=world.directory, check=True, capture_output=True)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(f"{world.directory}/relay.pem", f"{world.directory}/relay.key")
+    return context
+
+
+def sending(relay: str, *options: str, text: str = "x", to: str = "ops@example.com") -> list[str]:
+    return ["notify", "send", text, f"--mail={to}", f"--smtp={relay}", *options]
+
+
+def test_a_notice_arrives_as_it_was_written(world: World) -> None:
+    c, relay = Checker(world), Relay(world)
+    text = "給与明細のお知らせ =41\r\nBcc: eve@example.net\r\n.\r\n" + "." * 1200 + " "
+    c.run("Japanese", sending(relay.address, text=text, to="ops@example.com, Bob <bob@example.org>"))
+    ((envelope, _),) = relay.mails
+    check_equal("the envelope", (envelope.mail_from, envelope.rcpt_tos),
+                ("muster@example.com", ["ops@example.com", "bob@example.org"]))
+    mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
+    contains(mail["Subject"], "WARNING: 給与明細のお知らせ =41??Bcc")
+    check_equal("its headers", (mail["From"], mail["Bcc"], mail["Date"].defects, mail["Message-ID"].defects),
+                ("muster@example.com", None, (), ()))
+    check_equal("its text", mail.get_content().splitlines()[0], "WARNING: " + text.replace("\r\n", "??"))
+    check_equal("lines that a relay could refuse", [line for line in envelope.content.split(b"\r\n")
+                                                    if len(line) > 76 or b"\n" in line or not line.isascii()], [])
+    c.run("a sender", sending(relay.address, "--mail-from=Logs <logs@example.org>"))
+    check_equal("the sender", relay.mails[-1][0].mail_from, "logs@example.org")
+
+
+def test_refusals_have_their_reason(world: World) -> None:
+    c, relay = Checker(world), Relay(world)
+    c.run("the text", sending(relay.address, text="SPAM"), code=1, err=["554 5.7.1 Looks like spam"])
+    c.run("the recipient", sending(relay.address, to="gone@example.com"), code=1, err=["550 5.1.1 User unknown"])
+    c.run("no TLS", sending(f"starttls://{relay.address}"), code=1, err=["does not offer STARTTLS"])
+    for wrong in (f"http://{relay.address}", f"ann:hunter2@{relay.address}", f"{relay.address}/x", "[", "smtps://"):
+        c.run(wrong, sending(wrong), code=2, err=["--smtp takes"], not_out=["hunter2"])
+    for wrong in ("root", "a@example.com\r\nDATA", "a@example.com> NOTIFY=NEVER", "a@", "a@example.com,,"):
+        c.run(wrong, sending(relay.address, to=wrong), code=2)
+        c.run(wrong, sending(relay.address, f"--mail-from={wrong}"), code=2)
+    check_equal("mails", relay.mails, [])
+
+
+def test_a_refused_recipient_costs_the_others_nothing(world: World, node: Node) -> None:
+    relay = Relay(world)
+    node.muster("export", "pause")
+    look = ["notify", "once", "--delay=0", f"--state-file={world.directory}/state", f"--smtp={relay.address}",
+            "--mail=gone@example.com,ops@example.com"]
+    for _ in range(4):
+        world.muster(node, *look)
+    check_equal("notices of the pause", [mail.rcpt_tos for mail, _ in relay.mails if b"paused" in mail.content],
+                [["ops@example.com"]])
+    contains(node.muster("status"), "did not reach all its recipients", "550 5.1.1 User unknown")
+
+
+def test_tls(world: World, tls: ssl.SSLContext) -> None:
+    c, starting, wrapped = Checker(world), Relay(world, tls_context=tls), Relay(world, ssl_context=tls)
+    trusting = {"SSL_CERT_FILE": f"{world.directory}/relay.pem"}
+    c.run("any certificate", sending(starting.address))
+    for url in (f"starttls://{starting.address}", f"smtps://{wrapped.address}"):
+        c.run("an unknown CA", sending(url), code=1, err=["certificate"])
+        c.run("a trusted one", sending(url), environment=trusting)
+    check_equal("over TLS", [is_secure for _, is_secure in starting.mails + wrapped.mails], [True] * 3)
+
+
+def test_a_password_goes_only_to_a_trusted_relay(world: World, tls: ssl.SSLContext) -> None:
+    c, file = Checker(world), pathlib.Path(world.directory, "login")
+    plain, relay = Relay(world, auth_require_tls=False), Relay(world, tls_context=tls, auth_required=True)
+    exchange = Relay(world, tls_context=tls, auth_required=True, auth_exclude_mechanism=["PLAIN"])
+    trusting, login = {"SSL_CERT_FILE": f"{world.directory}/relay.pem"}, f"--smtp-login-file={file}"
+    file.write_text(f"ann\r\n{PASSWORD}\r\n", encoding="utf-8")
+    c.run("no TLS", sending(plain.address, login), code=1, err=["STARTTLS"])
+    c.run("an unknown CA", sending(relay.address, login), code=1, err=["certificate"])
+    c.run("no login", sending(relay.address), code=1, err=["530"])
+    check_equal("logins", plain.logins + relay.logins, [])
+    for one in (relay, exchange):
+        ran = c.run("a login", sending(one.address, login), environment=trusting)
+        check_equal("mails and output", (len(one.mails), ran.stdout + ran.stderr), (1, ""))
+    for text, code, words in (("ann\nhunter2", 1, "refused the login: 535"), ("ann:hunter2\n", 2, "two lines")):
+        file.write_text(text)
+        c.run(words, sending(relay.address, login), code=code, err=[words], not_out=["hunter2"], environment=trusting)
