@@ -164,6 +164,7 @@ def upgrade(machines: list[Machine], cloud: Cloud) -> None:
                 (first.status()["export"]["produced"], summary["distinct_external_ids"], summary["doubled"]),
                 (total, total, 0))
     wait_for("nothing is wrong", lambda: not first.status()["problems"])
+    first.run("systemctl is-active muster-duties")
     first.run("muster audit verify; systemctl enable --now muster-web")
     first.wait(r"printf 'GET /readyz HTTP/1.0\r\nHost: localhost\r\n\r\n' | "
                "openssl s_client -quiet -connect 127.0.0.1:8443 | grep ' 200 '")
@@ -202,7 +203,7 @@ def snapshots(machine: Machine) -> None:
     check_equal("intact snapshots", checked.count("checksum matches"), 2)
     machine.write("/etc/muster/snapshot.conf", "FOLDER=/nowhere\n")
     machine.run("! systemctl start muster-snapshot")
-    machine.wait(f"grep 'Subject:.*muster-snapshot failed' {MAILBOX}")
+    machine.wait(f"grep 'Subject:.*last backup on {machine.name} failed' {MAILBOX}")
     print("the timer keeps two snapshots, and a failure is mailed", flush=True)
 
 

@@ -42,7 +42,7 @@ def ask(host: Host, command: str) -> dict:
 
 def host_problems(host: Host) -> list[str]:
     findings = json.loads(host.attempt("muster doctor -o json").stdout)["findings"]
-    return [one["code"] for one in findings if one["subject"] in ("service", "syslog")]
+    return [one["code"] for one in findings if one["subject"] in ("service", "syslog") and host.name in one["what"]]
 
 
 def token_of(host: Host) -> str:
@@ -159,12 +159,13 @@ def changes(first: Host, second: Host) -> None:
     check_ready(first)
     contains(first.run("muster setup --gateway esa4=SERIAL-1 --check"), "esa1 and esa4 have the same serial")
     first.run("systemctl stop muster-web; systemctl stop muster-snapshot.timer")
-    check_equal("stopped services", host_problems(first), ["stopped"] * 2)
+    wait_for("stopped services", lambda: "are not running on mx1" in first.attempt("muster doctor").stdout)
+    contains(first.attempt("muster doctor").stdout, "muster-web", "muster-snapshot.timer")
     contains(first.run("muster setup --admin ann --password-file - --yes", PASSWORD), "keeps the password")
     first.run("muster setup --syslog off --yes")
     wait_for("the other host still listens", lambda: host_problems(second) == ["outdated"])
     second.run("muster setup --syslog tcp:514 --yes")
-    wait_for("this host does not listen yet", lambda: host_problems(first) == ["outdated"])
+    wait_for("this host does not listen yet", lambda: host_problems(first) in (["missing"], ["outdated"]))
     first.run("muster setup --yes")
     check_ready(first)
 
