@@ -118,7 +118,7 @@ static struct status look_at_services(struct setup *setup, struct rpc_host *host
 {
     static const char *const argv[] = {"systemctl",
                                        "show",
-                                       "--all",
+                                       "-a",
                                        "--property=Id,ActiveState,SubState,UnitFileState",
                                        SETUP_SYSLOG_UNIT,
                                        SETUP_PAGE_UNIT,
