@@ -160,25 +160,33 @@ add_library(tool STATIC
     muster/cluster/cmd_node.c
     muster/cluster/cmd_node_saved.c
     muster/cluster/cmd_snapshot.c
+    muster/cluster/cmd_snapshot_copy.c
     muster/cluster/cmd_status.c
     muster/cluster/cmd_version.c
     muster/cluster/snapshot_folder.c
     muster/cluster/stranded.c
     muster/notify/cmd_notify.c
     muster/notify/notice_channel.c
+    muster/notify/notice_curl.c
+    muster/notify/notice_defang.c
+    muster/notify/notice_sender.c
+    muster/notify/notice_smtp.c
     muster/notify/notice_webhook.c
     muster/notify/notices.c
     muster/setup/cmd_setup.c
     muster/setup/setup.c
     muster/setup/setup_address.c
     muster/setup/setup_answers.c
+    muster/setup/setup_backup.c
     muster/setup/setup_certificate.c
     muster/setup/setup_cluster.c
     muster/setup/setup_file.c
     muster/setup/setup_node.c
+    muster/setup/setup_restore.c
     muster/setup/setup_services.c
     muster/setup/setup_unit.c
     muster/doctor/cmd_doctor.c
+    muster/doctor/cmd_node_report.c
     muster/doctor/doctor_cluster.c
     muster/doctor/doctor_host.c
     muster/doctor/doctor_outside.c)
