@@ -411,24 +411,11 @@ function ApplianceCell({ serial }: { serial: string }) {
   );
 }
 
-/* Beside an open message, the columns that tell the rows apart least give up their room first. Recipients that
- * differ always stay. */
-function spareColumns(records: StoredRecord[]): string {
-  const kinds = (text: (record: MessageRecord) => string | undefined) =>
-    new Set(records.map(one => text(one.record))).size;
-  const columns = Object.entries({
-    subject: kinds(one => one.subject),
-    from: kinds(senderOf),
-    to: kinds(firstRecipient) > 1 ? Number.POSITIVE_INFINITY : 1,
-  }).sort((a, b) => a[1] - b[1]);
-  return `first-${columns[0]?.[0]} second-${columns[1]?.[0]}`;
-}
-
 function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord | undefined }) {
   const link = (one: StoredRecord) => address('messages', '', { ...route.value.query, open: String(one.sequence) });
   const show = (one: StoredRecord) => go(link(one), { replace: Boolean(open) });
   return (
-    <table class={`fixed slim ${spareColumns(records)}`}>
+    <table class="fixed slim">
       <thead>
         <tr>
           <th class="w-l zone" title={t('zone', { zone })}>
@@ -465,14 +452,14 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
               <Foreign text={firstRecipient(one.record)} />
               {to(one.record) > 0 && <span class="dim"> +{number(to(one.record))}</span>}
             </td>
-            <td class="cut">
+            <td class="cut lead">
               {isWeb(one.record) && <span class="tag">{t('tab_web')}</span>} <Foreign text={one.record.subject} />
             </td>
             <ApplianceCell serial={one.record.serial} />
             <td class="cut">
               <Findings of={one} />
             </td>
-            <td>
+            <td class="trail">
               <div class="obs">
                 <Outcome of={one} />
                 {(holdsOf(one).length > 0 || hasLeftQuarantine(one)) && <MessageButton of={one} />}
