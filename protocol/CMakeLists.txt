@@ -4,6 +4,7 @@ add_room(protocol
         record/header_address.c
         record/key_table.c
         record/link.c
+        record/message_size.c
         record/network.c
         record/observables.c
         record/record.c

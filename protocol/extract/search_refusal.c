@@ -59,6 +59,7 @@ static size_t find_words(const char *list, struct slice typed, struct slice out[
 static const char *const synonyms[][2] = {
     {"result", "status action state"},
     {"extension", "ext type filetype has"},
+    {"size", "larger bigger bytes"},
     {"sha256", "hash md5 sha1"},
     {"serial", "host hostname gateway device esa"},
     {"verdict", "spf dkim dmarc spam virus"},

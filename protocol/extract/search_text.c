@@ -136,7 +136,8 @@ static const char until_key[] = "until";
 static const char *find_key(struct slice name, bool has_value)
 {
     const char *const words[] = {since_key, until_key, key_row_get(RECORD_KEY_REASON)->text_name,
-                                 key_row_get(RECORD_KEY_EXTENSION)->text_name};
+                                 key_row_get(RECORD_KEY_EXTENSION)->text_name,
+                                 key_row_get(RECORD_KEY_SIZE)->text_name};
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         if (says(name, words[i])) {
             return has_value && slice_equal(name, slice_of(words[i])) ? words[i] : NULL;
@@ -217,6 +218,18 @@ static bool is_list_value(const struct reader *reader, struct slice value)
            (reader->takes_words || (strcmp(key, "subject") != 0 && strcmp(key, "mid") != 0));
 }
 
+/* Whether an address in angle brackets may follow. The sign in size:<1MB begins none. */
+static bool has_bracket(const char *at, const char *end)
+{
+    const char *sign = memchr(at, '<', (size_t)(end - at));
+    const size_t size = strlen("size:");
+    while (sign != NULL && (size_t)(sign - at) >= size &&
+           says(between(sign - size, sign), "size:")) {
+        sign = memchr(sign + 1, '<', (size_t)(end - sign - 1));
+    }
+    return sign != NULL;
+}
+
 /* Where the first value of a list ends, in the word up to `end`; `end` if there is no list. A link
  * may have commas, and ends with its word. */
 static const char *end_of_list_value(const struct reader *reader, const char *end)
@@ -233,16 +246,16 @@ static const char *end_of_list_value(const struct reader *reader, const char *en
     const struct slice second = between(next, find_comma(next, end_of_word(next, reader->end)));
     const bool is_link = strcmp(guess_key(between(reader->at, comma), reader->arena), "url") == 0;
     const bool has_person_next = memchr(reader->at, '@', (size_t)(comma - reader->at)) != NULL &&
-                                 memchr(next, '<', (size_t)(reader->end - next)) != NULL;
+                                 has_bracket(next, reader->end);
     return ((next == reader->end || has_person_next) && !is_link) || is_list_value(reader, second)
                ? comma
                : end;
 }
 
-/* Names, subjects and files may have commas; so has "To: Lee, Ann <ann@example.com>". */
+/* Names, subjects, files and sizes may have commas; so has "To: Lee, Ann <ann@example.com>". */
 static bool takes_words(const struct reader *reader, const char *key)
 {
-    return key != NULL && memchr(reader->at, '<', (size_t)(reader->end - reader->at)) == NULL &&
+    return key != NULL && !has_bracket(reader->at, reader->end) && strcmp(key, "size") != 0 &&
            strcmp(key, "subject") != 0 && strcmp(key, "file") != 0 &&
            strcmp(key, "header_from") != 0 && key != since_key && key != until_key;
 }
@@ -278,6 +291,20 @@ static struct slice clean_address(struct slice value, struct arena *arena)
     return is_quoted ? between(out + 1, out + size - 1) : between(out, out + size);
 }
 
+/* The unit in "size:>5 MB" belongs to the value, and is no word of a subject. */
+static const char *end_of_value(const struct reader *reader, const char *key)
+{
+    const char *end = end_of_word(reader->at, reader->end);
+    if (key == NULL || strcmp(key, "size") != 0) {
+        return end;
+    }
+    const char *next = after_blanks(end, reader->end);
+    const char *longer = end_of_word(next, reader->end);
+    return next < longer && search_is_question(RECORD_KEY_SIZE, between(reader->at, longer))
+               ? longer
+               : end;
+}
+
 static void read_value(struct reader *reader, struct token *token)
 {
     const char *first = reader->at;
@@ -285,7 +312,7 @@ static void read_value(struct reader *reader, struct token *token)
     if (token->is_quoted) {
         token->value = read_quoted(reader);
     } else {
-        const char *end = end_of_word(reader->at, reader->end);
+        const char *end = end_of_value(reader, token->key);
         end -= reader->is_in_group && end > reader->at && end[-1] == ')';
         const bool is_subject = token->key != NULL && strcmp(token->key, "subject") == 0;
         const char *comma = is_subject ? end : end_of_list_value(reader, end);

@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "message_size.h"
 #include "network.h"
 #include "protocol/header_address.h"
 #include "protocol/record_action.h"
@@ -142,6 +143,13 @@ static bool answers_result(const struct message_record *record, struct slice tex
     return !slice_equal(text, slice_of("rewritten")) || message_was_rewritten(record);
 }
 
+static bool answers_size(const struct message_record *record, struct slice text)
+{
+    struct message_size_range range;
+    return message_size_parse(text, &range) && record->size >= range.min &&
+           record->size <= range.max;
+}
+
 bool record_answers(const struct message_record *record, enum record_key_kind kind,
                     struct slice text)
 {
@@ -154,6 +162,9 @@ bool record_answers(const struct message_record *record, enum record_key_kind ki
     }
     if (kind == RECORD_KEY_DISPOSITION) {
         return answers_result(record, text);
+    }
+    if (kind == RECORD_KEY_SIZE) {
+        return answers_size(record, text);
     }
     if (kind == RECORD_KEY_EXTENSION) {
         return answers_extension(record, text);

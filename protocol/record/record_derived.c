@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "message_size.h"
 #include "network.h"
 #include "protocol/header_address.h"
 #include "protocol/link.h"
@@ -693,6 +694,16 @@ static void collect_extensions(struct collector *to, const struct message_record
     }
 }
 
+static void collect_sizes(struct collector *to, const struct message_record *record)
+{
+    if (to->level < RECORD_ANSWERS_LEVEL || record_form_of(record)->kind != RECORD_MESSAGE) {
+        return;
+    }
+    for (size_t i = 0; message_size_key(record->size, i).size > 0; i++) {
+        collect(to, RECORD_KEY_SIZE, message_size_key(record->size, i));
+    }
+}
+
 /* A record is found by what a list shows of it. What comes last is the first to overflow. */
 static void derive(struct collector *to, const struct message_record *stored,
                    const struct codec_list *targets)
@@ -719,6 +730,7 @@ static void derive(struct collector *to, const struct message_record *stored,
     }
     collect_origins(to, record);
     collect_extensions(to, record);
+    collect_sizes(to, stored);
     for (size_t i = 0; i < record->observables.count; i++) {
         if (slice_equal(observables[i].type, slice_of("domain"))) {
             collect_parents(to, RECORD_KEY_PARENT_DOMAIN, observables[i].value);
@@ -912,6 +924,28 @@ static void collect_class_asked(struct collector *to, struct slice text)
     }
 }
 
+static void collect_size_asked(struct collector *to, struct slice text)
+{
+    struct message_size_range range;
+    if (message_size_parse(text, &range)) {
+        collect(to, RECORD_KEY_SIZE, message_size_key(range.min, 0));
+    }
+}
+
+/* A whole address, a domain, or the beginning of an address. */
+static void collect_person_asked(struct collector *to, enum record_key_kind kind, struct slice text)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice value;
+    if (record_key_normalise(kind, text, room, &value)) {
+        collect(to, kind, value);
+    } else if (record_domain_asked(text, room).size > 0) {
+        collect(to, RECORD_KEY_PARENT_DOMAIN, record_domain_asked(text, room));
+    } else {
+        collect_beginning(to, text);
+    }
+}
+
 static void collect_question(struct collector *to, enum record_key_kind kind, struct slice text)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
@@ -933,12 +967,14 @@ static void collect_question(struct collector *to, enum record_key_kind kind, st
         collect_extension(to, text, false);
     } else if (kind == RECORD_KEY_NETWORK) {
         collect(to, kind, network_of_question(text, room));
-    } else if (kind != RECORD_KEY_MAILBOX && record_key_normalise(kind, text, room, &value)) {
-        collect(to, kind, value);
-    } else if (record_key_is_person(kind) && record_domain_asked(text, room).size > 0) {
-        collect(to, RECORD_KEY_PARENT_DOMAIN, record_domain_asked(text, room));
-    } else if (record_key_is_person(kind) || kind == RECORD_KEY_MAILBOX) {
+    } else if (kind == RECORD_KEY_SIZE) {
+        collect_size_asked(to, text);
+    } else if (kind == RECORD_KEY_MAILBOX) {
         collect_beginning(to, text);
+    } else if (record_key_is_person(kind)) {
+        collect_person_asked(to, kind, text);
+    } else if (record_key_normalise(kind, text, room, &value)) {
+        collect(to, kind, value);
     }
 }
 

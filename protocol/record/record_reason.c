@@ -118,6 +118,28 @@ const char *record_reason(struct slice disposition, struct slice response)
     return by_code != NULL ? by_code : "other";
 }
 
+/* The gateway logs its own status code, and then the other side's reply code, or '000' if there was no reply. */
+static const char *reason_of_delay(struct slice response)
+{
+    if (slice_equal(slice_of(reason_of_first_code(response)), slice_of("full"))) {
+        return "full";
+    }
+    if (contains(response, "('4")) {
+        return "deferred";
+    }
+    return slice_equal(slice_cut(response, strlen("4.4.")), slice_of("4.4.")) ? "unreachable"
+                                                                              : NULL;
+}
+
+const char *record_reason_told(struct slice disposition, struct slice response)
+{
+    if (message_disposition_is(disposition, MESSAGE_PENDING)) {
+        return reason_of_delay(response);
+    }
+    const char *reason = record_reason(disposition, response);
+    return reason != NULL && strcmp(reason, "other") != 0 ? reason : NULL;
+}
+
 bool record_reason_is_lost(const struct message_record *record, struct slice disposition,
                            struct slice response)
 {

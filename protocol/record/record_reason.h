@@ -15,6 +15,9 @@
 /* One of the terms of the key `reason`; NULL if the outcome is neither a bounce nor a rejection. */
 const char *record_reason(struct slice disposition, struct slice response);
 
+/* The `reason` of struct record_result, which also explains a delay; NULL if there is none. */
+const char *record_reason_told(struct slice disposition, struct slice response);
+
 /* A roster keeps no answers, so the reason of a bounce that only the roster has is not known. */
 bool record_reason_is_lost(const struct message_record *record, struct slice disposition,
                            struct slice response);

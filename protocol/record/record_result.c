@@ -11,6 +11,7 @@
 #include "protocol/record_action.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
+#include "record_reason.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define HTTP_PROXY_LOGIN 407
@@ -29,6 +30,7 @@ static const struct codec_field result_fields[] = {
     CODEC_NESTED_OPTIONAL(struct record_result, 10, action, CODEC_MESSAGE, 0,
                           &message_action_codec),
     CODEC_OPTIONAL(struct record_result, 11, central, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct record_result, 12, reason, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
 };
 const struct codec record_result_codec = CODEC(struct record_result, "result", result_fields);
 
@@ -317,6 +319,9 @@ static struct record_result result_of(const struct message_record *record,
         explain_deletion(record, &result);
     } else if (!is(result.disposition, "pending") && !is(result.disposition, "finished")) {
         explain_stop(record, &result);
+    }
+    if (result.cause.size == 0) {
+        result.reason = slice_of(record_reason_told(result.disposition, result.response));
     }
     result.response = remote_answer(result.response);
     return result;

@@ -88,6 +88,17 @@ def check_searches(node: Node) -> None:
     check_equal("links", top(node, "url"), {LINK: 1})
 
 
+def test_sizes(world: World, node: Node) -> None:
+    """At and beside the steps that are stored. The size of message 6 is not logged."""
+    sizes = {1: 900, 2: 2**20, 3: 2**20 + 1, 4: 3 * 2**20, 5: 30 * 2**20}
+    feed(world, node, [cef(mid, f"ESAMsgSize={size}") for mid, size in sizes.items()] + [cef(6)])
+    for text, mids in {"size:>1MB": (3, 4, 5), "size:>=1m": (2, 3, 4, 5), "size:1MB": (2, 3, 4, 5),
+                       "size:<1MB": (1,), "size:<=1024KB": (1, 2), "size:>2.5 MB": (4, 5), "size:>1GB": (),
+                       "size:>1MB size:<10MB": (3, 4), "-size:>2MB": (1, 2, 3, 6), "size:<1k or >20M": (1, 5),
+                       "mid:1, 4 size:<5MB": (1, 4), "Size: large": ()}.items():
+        finds(node, text, *mids)
+
+
 def check_lists(node: Node) -> None:
     check_equal("on arrival", top(node, "tls_in"), {"none": 2, "1.3": 1, "not_logged": 2})
     check_equal("on delivery", top(node, "tls_out"), {"none": 3, "not_logged": 2})

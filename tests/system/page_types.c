@@ -175,6 +175,34 @@ static void print_errors(void)
     (void)printf("} as const;\n");
 }
 
+/* The example of a key with fixed values lists them, before any combination in quotes. */
+static void print_terms(const struct key_row *row)
+{
+    const char *list = row->form == FORM_TERM ? row->example : "";
+    const char *separator = "";
+    struct slice term;
+    while (key_terms_next(&list, &term) && *(const char *)term.data != '"') {
+        (void)printf("%s%.*s", separator, SLICE_ARG(term));
+        separator = " ";
+    }
+}
+
+static void print_keys(void)
+{
+    (void)printf("\n/* The keys of a search: the name in a text, whether a top list has it, "
+                 "whether only mail does, its fixed values. */\n"
+                 "export const keyTable = {\n");
+    for (const struct key_row *row = key_rows; row < key_rows + KEY_ROW_COUNT; row++) {
+        (void)printf("  %s: {\n    text: '%s',\n    isRanked: %s,\n    isMail: %s,\n    terms: '",
+                     row->name, row->text_name,
+                     key_row_find_ranked(slice_of(row->name)) == row ? "true" : "false",
+                     row->is_mail ? "true" : "false");
+        print_terms(row);
+        (void)printf("',\n  },\n");
+    }
+    (void)printf("};\n");
+}
+
 int main(void)
 {
     (void)printf(
@@ -191,5 +219,6 @@ int main(void)
     print_methods();
     print_roles();
     print_errors();
+    print_keys();
     return fflush(stdout) == 0 ? 0 : 1;
 }

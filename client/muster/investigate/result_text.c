@@ -6,6 +6,7 @@
 #include "result_text.h"
 
 #include "catalogue/message_actions.h"
+#include "catalogue/undelivered.h"
 #include "cli/cli_notes.h"
 #include "cli/cli_terms.h"
 #include "cmd_records_search.h"
@@ -107,6 +108,10 @@ static struct slice what_text(struct cli *cli, const struct message_record *reco
         const struct slice to = recipients_text(cli, " to", result);
         return record_text(cli, "Released%.*s", SLICE_ARG(to));
     }
+    if (disposition == MESSAGE_PENDING && result->reason.size > 0) {
+        const struct slice waiting = recipients_text(cli, " for", result);
+        return record_text(cli, "Delayed%.*s", SLICE_ARG(waiting));
+    }
     if (slice_equal(result->cause, slice_of("removed"))) {
         return record_text(cli, "Delivered%.*s, then removed from the mailbox", SLICE_ARG(whom));
     }
@@ -119,6 +124,12 @@ static struct slice what_text(struct cli *cli, const struct message_record *reco
     return record_text(cli, "%s%.*s%s%.*s", rows[disposition].mail, SLICE_ARG(whom),
                        is_in ? " in the quarantine " : "",
                        SLICE_ARG(is_in ? result->quarantine : slice_of("")));
+}
+
+static struct slice draft_text(struct cli *cli, const struct coded_draft *draft)
+{
+    const struct coded coded = coded_make(&cli->arena, draft);
+    return coded_word(&cli->arena, &coded, &cli_notes_style).what;
 }
 
 static struct slice outcome_text(struct cli *cli, const struct message_record *record,
@@ -134,7 +145,10 @@ static struct slice outcome_text(struct cli *cli, const struct message_record *r
     }
     struct slice why =
         result_cause_text(cli, result->cause, has_left ? result->quarantine : result->name);
-    if (why.size == 0 && result->response.size > 0 && !is_web) {
+    if (result->reason.size > 0) {
+        why = draft_text(cli, CODED_UNDELIVERED_BECAUSE(result->reason));
+        why = record_text(cli, "%.*s (\"%.*s\")", SLICE_ARG(why), SLICE_ARG(result->response));
+    } else if (why.size == 0 && result->response.size > 0 && !is_web) {
         why = record_text(cli, "\"%.*s\"", SLICE_ARG(result->response));
     }
     return why.size == 0 ? record_text(cli, "%.*s.", SLICE_ARG(what))
@@ -144,8 +158,7 @@ static struct slice outcome_text(struct cli *cli, const struct message_record *r
 static struct slice add_sentence(struct cli *cli, struct slice text,
                                  const struct coded_draft *draft)
 {
-    const struct coded coded = coded_make(&cli->arena, draft);
-    const struct slice more = coded_word(&cli->arena, &coded, &cli_notes_style).what;
+    const struct slice more = draft_text(cli, draft);
     return record_text(cli, "%.*s %.*s", SLICE_ARG(text), SLICE_ARG(more));
 }
 

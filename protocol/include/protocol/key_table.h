@@ -2,8 +2,8 @@
  * The keys by which records are found and grouped: one row for each. Parsing, help, errors,
  * completion, top lists and the archive's mappings follow from it.
  *
- * A new key needs its row, the lines that collect its values (record_derived.c), and on the page a
- * row (pages/search_key.ts) and its words. A test compares that row and docs/search.md with this table.
+ * A new key needs its row, the lines that collect its values (record_derived.c), and its words on
+ * the page, whose wire/types.ts is printed from this table. A test compares docs/search.md with it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -72,6 +72,8 @@ enum key_form {
     ROW(FILE, 21, "file", "file", FORM_NAME, 3,                                                    \
         "invoice.pdf, or *.docm", .text_alias = "attachment")                                      \
     ROW(EXTENSION, 35, "extension", "extension", FORM_PARTS, 5, "docm", )                          \
+    ROW(SIZE, 36, "size", "size", FORM_PARTS, 5, ">5MB, or <100KB",                                \
+        .is_mail = true, .is_broad = true, .may_change = true, .is_unranked = true)                \
     ROW(SHA256, 4, "sha256", "sha256", FORM_SHA256, 1,                                             \
         "64 hexadecimal digits", .has_labels = true)                                               \
     ROW(PARENT_DOMAIN, 9, "parent_domain", "domain", FORM_DOMAIN, 2, "example.com",                \

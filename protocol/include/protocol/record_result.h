@@ -35,6 +35,9 @@ struct record_result {
     struct message_action action;
     /* It is held on another appliance, so the gateway's log does not tell if it is deleted or expires. */
     bool central;
+    /* What `response` means, if there is no cause: a term of the key `reason`, or for a delay "deferred",
+     * "unreachable" or "full". Empty if muster cannot tell. */
+    struct slice reason;
 };
 extern const struct codec record_result_codec;
 

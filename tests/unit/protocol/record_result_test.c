@@ -73,6 +73,32 @@ static void test_mail(void **state)
     }
 }
 
+static void test_reasons(void **state)
+{
+    static const char *const rows[][3] = {
+        {"pending", "4.1.0 - Unknown address error ('451', ['4.7.1 Greylisted']) []", "deferred"},
+        {"pending", "4.1.0 - Unknown address error ('452', ['4.2.2 Over quota'])", "full"},
+        {"pending", "4.4.0 - Other network problem ('000', ['timeout'])", "unreachable"},
+        {"pending", "4.7.0 - TLS was required ('000', [])", ""},
+        {"pending", "", ""},
+        {"bounced", "5.1.0 - Unknown address error ('550', ['5.1.1 Who?'])", "recipient"},
+        {"bounced", "5.1.0 - Unknown address error ('550', ['Go away'])", ""},
+        {"rejected", "Rejected by RAT", ""},
+        {"delivered", "4.2.2", ""},
+    };
+    (void)state;
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct arena arena = {0};
+        struct codec_list results;
+        check_row(rows[i][1]);
+        record_results(&(struct message_record){.disposition = slice_of(rows[i][0]),
+                                                .response = slice_of(rows[i][1])},
+                       &arena, &results);
+        CHECK_SLICE(((const struct record_result *)results.items)->reason, slice_of(rows[i][2]));
+        arena_release(&arena);
+    }
+}
+
 static void test_recipients_share_a_result(void **state)
 {
     struct quarantine_event release = {5, slice_of("released"),
@@ -118,6 +144,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_mail),
+        cmocka_unit_test(test_reasons),
         cmocka_unit_test(test_recipients_share_a_result),
         cmocka_unit_test(test_requests),
     };

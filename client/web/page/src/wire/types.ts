@@ -490,6 +490,7 @@ export interface Tables {
     unlisted: number;
     action: MessageAction;
     central: boolean;
+    reason: string;
   };
   explanation: {
     terms: Term[];
@@ -2238,3 +2239,223 @@ export const code = {
   suspended: 12,
   refused: 1000,
 } as const;
+
+/* The keys of a search: the name in a text, whether a top list has it, whether only mail does, its fixed values. */
+export const keyTable = {
+  recipient: {
+    text: 'to',
+    isRanked: true,
+    isMail: true,
+    terms: '',
+  },
+  sender: {
+    text: 'sender',
+    isRanked: true,
+    isMail: true,
+    terms: '',
+  },
+  from: {
+    text: 'header_from',
+    isRanked: true,
+    isMail: true,
+    terms: '',
+  },
+  reply_to: {
+    text: 'reply_to',
+    isRanked: true,
+    isMail: true,
+    terms: '',
+  },
+  mailbox: {
+    text: 'mailbox',
+    isRanked: false,
+    isMail: true,
+    terms: '',
+  },
+  word: {
+    text: 'subject',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  file: {
+    text: 'file',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  extension: {
+    text: 'extension',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  size: {
+    text: 'size',
+    isRanked: false,
+    isMail: true,
+    terms: '',
+  },
+  sha256: {
+    text: 'sha256',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  parent_domain: {
+    text: 'domain',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  domain: {
+    text: 'exact_domain',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  sender_domain: {
+    text: 'sender_domain',
+    isRanked: true,
+    isMail: true,
+    terms: '',
+  },
+  from_domain: {
+    text: 'from_domain',
+    isRanked: true,
+    isMail: true,
+    terms: '',
+  },
+  recipient_domain: {
+    text: 'recipient_domain',
+    isRanked: true,
+    isMail: true,
+    terms: '',
+  },
+  url: {
+    text: 'url',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  ip: {
+    text: 'ip',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  network: {
+    text: 'network',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  disposition: {
+    text: 'result',
+    isRanked: true,
+    isMail: false,
+    terms: 'delivered partial pending quarantined dropped bounced rejected aborted allowed blocked denied',
+  },
+  reason: {
+    text: 'reason',
+    isRanked: true,
+    isMail: true,
+    terms: 'recipient domain full size expired policy sender sender_group filter limit tls login other',
+  },
+  tls_in: {
+    text: 'tls_in',
+    isRanked: true,
+    isMail: true,
+    terms: 'none ssl 1.0 1.1 1.2 1.3 other not_logged',
+  },
+  tls_out: {
+    text: 'tls_out',
+    isRanked: true,
+    isMail: true,
+    terms: 'none ssl 1.0 1.1 1.2 1.3 other not_logged',
+  },
+  not_stored: {
+    text: 'not_stored',
+    isRanked: true,
+    isMail: true,
+    terms: 'tls_in tls_out from_domain reply_to reply_address links files message',
+  },
+  verdict: {
+    text: 'verdict',
+    isRanked: true,
+    isMail: false,
+    terms: 'spam suspect marketing virus malware phishing outbreak forged unscanned link spf dkim dmarc dlp sender',
+  },
+  class: {
+    text: 'class',
+    isRanked: true,
+    isMail: false,
+    terms: 'clean graymail spam threat rejected mail web incoming outgoing',
+  },
+  threat: {
+    text: 'threat',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  policy: {
+    text: 'policy',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  filter: {
+    text: 'filter',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  quarantine: {
+    text: 'quarantine',
+    isRanked: true,
+    isMail: true,
+    terms: '',
+  },
+  mid: {
+    text: 'mid',
+    isRanked: true,
+    isMail: true,
+    terms: '',
+  },
+  message_id: {
+    text: 'message_id',
+    isRanked: true,
+    isMail: true,
+    terms: '',
+  },
+  origin: {
+    text: 'origin',
+    isRanked: true,
+    isMail: true,
+    terms: '',
+  },
+  user: {
+    text: 'user',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  user_name: {
+    text: 'user_name',
+    isRanked: false,
+    isMail: false,
+    terms: '',
+  },
+  category: {
+    text: 'category',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+  serial: {
+    text: 'serial',
+    isRanked: true,
+    isMail: false,
+    terms: '',
+  },
+};
