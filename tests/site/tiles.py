@@ -66,7 +66,7 @@ def differs(comparison: Comparison, tile: str, period: str, now: int) -> str:
     def answered() -> dict[str, Any] | None:
         """A busy machine may miss the relay's time limit, and the tile then says so."""
         content = ask(comparison.answers.installation, "/tiles/tile-data", {"tile_id": tile, "period": period})
-        return None if "data" not in content or "not proven" in str(content) else content["data"]
+        return None if "data" not in content or "is approximate" in str(content) else content["data"]
     content, edges = wait_for(f"the relay serves {tile}", answered, 120), edges_ms(PERIODS[period], now)
     observed = [parse_ms(content["observed_time"][name]) for name in ("start_time", "end_time")]
     check(observed == [edges[0], edges[-1]], f"{tile}, {period}: the period is {content['observed_time']}")

@@ -129,7 +129,7 @@ class Check:
         """A message with more threats than the index takes."""
         verdicts = [f"antivirus positive '{n}{'x' * 100}'" for n in range(32)]
         self.cluster.call("records.submit", {"feed": "test", "records": [mail(7, 1, "a@b.example", verdicts=verdicts)]})
-        check("not proven" in self.tile("top-threats")[0], self.tile("top-threats"))
+        check("is approximate" in self.tile("top-threats")[0], self.tile("top-threats"))
 
     # ---- muster cloud check ----
 

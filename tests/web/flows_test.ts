@@ -277,9 +277,9 @@ test('web requests have a report of their own, and are not shown as mail', async
 test('a ranking that is not proven says so', async () => {
   await stage.visit({ who: 'analyst', at: 'reports/senders' }, async page => {
     await page.getByRole('columnheader', { name: 'sender domain' }).waitFor();
-    assert.equal(await page.getByText('This ranking is not proven').count(), 0);
+    assert.equal(await page.getByText('This ranking is approximate').count(), 0);
     await page.getByRole('button', { name: 'IP address' }).click();
-    await page.getByText('This ranking is not proven').waitFor();
+    await page.getByText('This ranking is approximate').waitFor();
   });
 });
 

@@ -118,7 +118,7 @@ test('a held message that only looks the same must be ticked', async () => {
 
 test('the menu of a message says why it cannot be released as a held one', async () => {
   const rows = [
-    { subject: 'Without REST', says: /no REST access to wsa1.corp.test/ },
+    { subject: 'Without REST', says: /no login for the quarantines of wsa1.corp.test/ },
     { subject: 'Released', says: /no longer held/ },
     { subject: 'Nowhere', says: /do not name its quarantine/ },
     { subject: 'Wanted', says: /needs the role Operator/, who: 'helpdesk' },

@@ -1,19 +1,21 @@
 /*
- * The pivot menu of a message: releasing or deleting it, or why that cannot be done. Opening it asks no gateway.
+ * A message's pivot menu and buttons: releasing or deleting it, or why that cannot be done. They ask no gateway.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+
+import { useState } from 'preact/hooks';
 import { applianceName, blocked } from '../live/cluster';
 import { useReply } from '../live/reply';
-import { Popup } from '../show/controls';
+import { Button, Popup } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { address, go } from '../show/route';
 import { exists, mayCall } from '../wire/session';
 import type { MessageRecord, StoredRecord } from '../wire/types';
 import { errorWords } from '../words/trouble';
 import { t, word } from '../words/words';
-import { acts, messageName, type RecordAct } from './held_act';
-import { hasLeftQuarantine, holdersOf, holdsOf } from './holds';
+import { ActOnRecord, acts, messageName, type RecordAct } from './held_act';
+import { type Hold, hasLeftQuarantine, holdersOf, holdsOf } from './holds';
 import { Item } from './menu_item';
 import { MenuButton, pivot } from './observable';
 
@@ -26,7 +28,8 @@ interface ActionsProps {
   next: (chosen: RecordAct) => void;
 }
 
-function Actions({ of, next }: ActionsProps) {
+/* `why` is empty if the user can act. */
+function useHolds(of: StoredRecord) {
   const { record } = of;
   const access = useReply('appliance.access', {});
   const appliances = holdersOf(record, access.value?.entries);
@@ -35,9 +38,47 @@ function Actions({ of, next }: ActionsProps) {
     (holds.length === 0 && t(hasLeftQuarantine(of) ? 'held_no_longer' : 'held_never')) ||
     (!mayCall('quarantine.release') && t('held_needs_role')) ||
     blocked.value ||
-    (!access.value && (access.error ? errorWords(access.error).text : '…'));
-  if (why || appliances.length === 0) {
-    return <p>{why || t('held_no_rest', { appliance: applianceName(record.serial) })}</p>;
+    (!access.value && (access.error ? errorWords(access.error).text : '…')) ||
+    (appliances.length === 0 ? t('held_no_rest', { appliance: applianceName(record.serial) }) : '');
+  return { holds, appliances, why };
+}
+
+/* For a message that is held. */
+export function HeldActions({ of }: { of: StoredRecord }) {
+  const { holds, appliances, why } = useHolds(of);
+  const [chosen, choose] = useState<RecordAct | null>(null);
+  const buttons = (hold: Hold) =>
+    acts.map(act => (
+      <Button
+        kind={act === 'release' ? 'primary' : ''}
+        onPress={() => choose({ act, record: of.record, hold, appliances })}
+      >
+        {word('held', act)}
+        {holds.length > 1 && `: ${plain(hold.quarantine, 24)}`}
+      </Button>
+    ));
+  const byHand = ({ recipient }: Hold) => (
+    <a class="btn" href={address('quarantines', '', { recipient })}>
+      {t('held_by_hand')}
+    </a>
+  );
+  return (
+    <>
+      {why ? (
+        <div class="dim">{why}</div>
+      ) : (
+        holds.map(hold => <div class="row wrap">{hold.quarantine ? buttons(hold) : byHand(hold)}</div>)
+      )}
+      {chosen && <ActOnRecord of={chosen} onClose={() => choose(null)} />}
+    </>
+  );
+}
+
+function Actions({ of, next }: ActionsProps) {
+  const { record } = of;
+  const { holds, appliances, why } = useHolds(of);
+  if (why) {
+    return <p>{why}</p>;
   }
   const items = holds.map(hold =>
     hold.quarantine ? (

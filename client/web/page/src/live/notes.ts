@@ -9,11 +9,13 @@ import type { AnswerNote, CodedValue, Freshness } from '../wire/types';
 /* By question, if its last answer had a note. Another address asks its own. */
 export const noted = signal<Record<string, Freshness>>({});
 
-export function takeNotes(question: string, answer: unknown): void {
+/* `unneeded` has the codes of notes about a part of the answer that is not shown. */
+export function takeNotes(question: string, answer: unknown, unneeded: string[] = []): void {
   const freshness = (answer as { freshness?: Freshness } | null)?.freshness;
+  const notes = freshness?.notes?.filter(note => !unneeded.includes(note.code));
   const { [question]: before, ...others } = noted.value;
-  if (freshness?.notes?.length) {
-    noted.value = { ...noted.value, [question]: freshness };
+  if (freshness && notes?.length) {
+    noted.value = { ...noted.value, [question]: { ...freshness, notes } };
   } else if (before) {
     noted.value = others;
   }

@@ -18,7 +18,7 @@ import { ago, moment } from '../show/time';
 import { code } from '../wire/types';
 import { errorWords, outcomeText } from '../words/trouble';
 import { t } from '../words/words';
-import { MeantLinks } from './search_meant';
+import { noteLinks, refusalLinks } from './search_meant';
 
 type Asked = Pick<Reply<unknown>, 'at' | 'error' | 'again'>;
 
@@ -46,11 +46,9 @@ export function Failed({ reply }: { reply: Asked }) {
   return error ? (
     <div class="note bad" role="alert">
       <Icon name="warn" />
-      <Reason {...errorWords(error)} />
+      <Reason {...errorWords(error)} links={refusalLinks(error)} />
       <span class="sp" />
-      {error.code === code.invalid ? (
-        <MeantLinks error={error} />
-      ) : (
+      {error.code !== code.invalid && (
         <button type="button" class="link" onClick={() => reply.again()}>
           {t('try_again')}
         </button>
@@ -70,7 +68,7 @@ export function Incomplete() {
   const answers = Object.values(noted.value);
   const missing = answers.find(one => one.missing?.until)?.missing;
   return (
-    <NoteList notes={joinNotes(answers.flatMap(one => one.notes))}>
+    <NoteList notes={joinNotes(answers.flatMap(one => one.notes))} linksOf={noteLinks}>
       {missing && (
         <>
           <span class="dim">

@@ -54,10 +54,10 @@ function Messages({ messages, pick }: { messages: QuarantineMessage[]; pick: (pi
             <td>
               <Moment at={message.at} />
             </td>
-            <td class="cut">
+            <td class="cut lead">
               <Foreign text={message.subject} />
             </td>
-            <td>
+            <td class="cut">
               <div class="obs">
                 <span class="val">
                   <Foreign text={message.sender} />
@@ -65,14 +65,14 @@ function Messages({ messages, pick }: { messages: QuarantineMessage[]; pick: (pi
                 {message.sender?.includes('@') && <PivotButton of={{ type: 'email', value: message.sender }} />}
               </div>
             </td>
-            <td class="cut">
+            <td class="cut" data-label="→">
               <Recipients of={message} />
             </td>
             <td class="cut">
               {plain(message.appliance)}
               {message.gateway && <span class="dim"> ({plain(message.gateway)})</span>}
             </td>
-            <td class="num">
+            <td class="num trail">
               {acts.map(act => (
                 <Button kind="quiet" does={`quarantine.${act}`} onPress={() => pick({ act, message })}>
                   {word('held', act)} …
@@ -160,7 +160,7 @@ export function HeldNow({ known }: { known: string[] }) {
         </Button>
       </form>
       {shown && <Found found={shown.found} pick={pick} />}
-      {shown && !shown.search.since && <p class="foot dim">{t('held_30_days')}</p>}
+      {shown && !shown.search.since && !shown.found.more && <p class="foot dim">{t('held_30_days')}</p>}
       {shown && picked && (
         <ConfirmHeld
           act={picked.act}

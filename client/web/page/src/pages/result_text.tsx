@@ -7,16 +7,25 @@ import { Foreign, plain } from '../show/foreign';
 import { address } from '../show/route';
 import type { DeliveryAction, MessageRecord, RecordResult, StoredRecord } from '../wire/types';
 import { actorName } from '../words/audit_text';
-import { codedText } from '../words/coded';
+import { codedText, isJapanese } from '../words/coded';
 import { parts, sentenceFor, t, word } from '../words/words';
 
 const RECIPIENTS_SHOWN = 3;
 const ADDRESS_SIZE_MAX = 330;
 
 /* The cause in words, else the log's own; empty if there are none. */
-export function whyOf({ cause = '', name = '', quarantine = '', response = '' }: Partial<RecordResult>): string {
+export function whyOf({
+  cause = '',
+  name = '',
+  quarantine = '',
+  reason = '',
+  response = '',
+}: Partial<RecordResult>): string {
   if (cause === 'filter') {
     return t('why_filter', { name: plain(name, 80) });
+  }
+  if (reason) {
+    return codedText({ code: 'undelivered_because', values: [{ name: 'reason', text: reason }] });
   }
   if (!sentenceFor('cause', cause)) {
     return response && t('why_logged', { text: plain(response, 300) });
@@ -29,6 +38,7 @@ export function whyOf({ cause = '', name = '', quarantine = '', response = '' }:
 type Told = Pick<RecordResult, 'disposition' | 'recipients' | 'unlisted' | 'cause' | 'quarantine'> & {
   action?: DeliveryAction | null;
   central?: boolean;
+  reason?: string;
 };
 
 /* Who has released or deleted the message with muster, and when. */
@@ -86,6 +96,9 @@ function outcomeSentence(result: Told, why: string, max: number, kind: 'web' | '
   if (known === 'quarantined' && quarantine) {
     what = parts('result_held_in', { who, quarantine });
   }
+  if (known === 'pending' && result.reason) {
+    what = parts('result_delayed', { who });
+  }
   return why ? parts('result_why', { what, why }) : parts('result_alone', { what });
 }
 
@@ -111,17 +124,42 @@ function Copies({ record }: { record: MessageRecord }) {
   );
 }
 
-export function Results({ of: { record, results = [] } }: { of: StoredRecord }) {
-  if (record.direction === 'file' || results.length === 0) {
+const threats = ['virus', 'malware', 'phishing', 'outbreak', 'link'];
+
+/* Verdicts quote what a sender chooses, so these match a whole verdict or its beginning. */
+const NO_SPAM = /^(\w+ spam|anti-spam:|Brightmail) negative\s*$/i;
+const NO_VIRUS = /^(antivirus|anti-virus:) negative\s*$/i;
+const UNKNOWN_FILE = /^(AMP: |AMP file reputation verdict ?: )?(FILE |VERDICT )?UNKNOWN\b/;
+
+/* "None found" needs a scanner that has said so, and no finding that speaks against it. */
+export function scanText(verdicts: string[], findings: string[], files: number): string {
+  const says = (pattern: RegExp) => verdicts.some(one => pattern.test(one));
+  const isHarmless = !findings.some(one => [...threats, 'spam', 'suspect', 'unscanned'].includes(one));
+  const absent = [says(NO_SPAM) && 'spam', says(NO_VIRUS) && 'virus'].filter(Boolean).join('_');
+  return [
+    isHarmless && absent && word('scan_no', absent),
+    findings.length > 0 &&
+      t('scan_found', { what: findings.map(one => word('finding', one)).join(isJapanese() ? '、' : ', ') }),
+    isHarmless && says(UNKNOWN_FILE) && t('scan_unknown_file', { n: files }),
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+export function Results({ of, children }: { of: StoredRecord; children?: preact.ComponentChildren }) {
+  const { record, results = [], findings = [] } = of;
+  const scanned = scanText(record.verdicts ?? [], findings, record.attachments?.length ?? 0);
+  const outcomes = record.direction === 'file' ? [] : results;
+  if (!scanned && outcomes.length === 0) {
     return null;
   }
   return (
     <div class="answer">
-      {results.map(result => {
-        const needsReason = record.direction !== 'web' && ['quarantined', 'dropped'].includes(result.disposition);
-        const why =
-          whyOf(record.direction === 'web' ? { ...result, response: '' } : result) ||
-          (needsReason ? t('held_no_reason') : '');
+      {scanned && <p>{scanned}</p>}
+      {outcomes.map(result => {
+        /* The log's words for a hold or a proxy's decision only repeat the outcome. */
+        const isRepeated = record.direction === 'web' || /^quarantined to "[^"]*"$/.test(result.response);
+        const why = whyOf(isRepeated ? { ...result, response: '' } : result);
         return (
           <p>
             {sentenceOf(result, why, RECIPIENTS_SHOWN, record.direction === 'web' ? 'web' : 'outcome')}
@@ -129,11 +167,10 @@ export function Results({ of: { record, results = [] } }: { of: StoredRecord }) 
           </p>
         );
       })}
+      {children}
     </div>
   );
 }
-
-const threats = ['virus', 'malware', 'phishing', 'outbreak', 'link'];
 
 /* What the scanners found, threats first. */
 export function Findings({ of: { findings = [] } }: { of: StoredRecord }) {

@@ -16,8 +16,10 @@ import { exists } from '../wire/session';
 import type { Offer, Term } from '../wire/types';
 import { mailAndWeb } from '../words/counts';
 import { valueName } from '../words/values';
-import { parts, t, word } from '../words/words';
-import { addressKeyOfText, anyOfLines, criterion, queryOfText, textKeys } from './search_key';
+import { parts, t } from '../words/words';
+import { SearchInput } from './search_input';
+import { addressKeyOfText, commonFields, criterion, queryOfText, textKeys } from './search_key';
+import { fieldName, knownValues } from './search_suggest';
 
 /* A new search keeps the period of the one before it, unless its text names another. */
 function queryOf(text: string) {
@@ -31,6 +33,13 @@ export function SearchBox() {
   const [text, setText] = useState(shown);
   useEffect(() => setText(shown), [shown]);
   const q = text.trim();
+  const search = (typed: string) => {
+    if (typed.trim() || shown) {
+      const query = queryOf(typed.trim());
+      setText(query.q ?? '');
+      go(address('messages', '', query));
+    }
+  };
   const showPeople = () => {
     go(address('messages', '', { ...queryOf(q), view: 'affected' }));
     document.getElementById('main')?.focus(); /* The button is about to go. */
@@ -41,40 +50,11 @@ export function SearchBox() {
         <form
           onSubmit={event => {
             event.preventDefault();
-            if (q) {
-              const query = queryOf(q);
-              setText(query.q ?? '');
-              go(address('messages', '', query));
-            }
+            search(text);
           }}
         >
           <Icon name="search" />
-          <input
-            id="find"
-            placeholder={t('search_hint')}
-            aria-label={t('search')}
-            aria-keyshortcuts="/"
-            value={text}
-            onInput={event => setText(event.currentTarget.value)}
-            onPaste={event => {
-              const input = event.currentTarget;
-              const list = anyOfLines(event.clipboardData?.getData('text') ?? '');
-              if (list) {
-                event.preventDefault();
-                input.setRangeText(list, input.selectionStart ?? 0, input.selectionEnd ?? 0, 'end');
-                setText(input.value);
-              }
-            }}
-            onKeyDown={event => {
-              if (event.key === 'ArrowDown') {
-                event.preventDefault();
-                document.querySelector<HTMLElement>('main :is(a.row-link, .none a)')?.focus();
-              }
-            }}
-            onFocus={event => event.currentTarget.select()}
-            spellcheck={false}
-            autocomplete="off"
-          />
+          <SearchInput text={text} onText={setText} onSearch={search} />
           <kbd>/</kbd>
         </form>
       </search>
@@ -89,8 +69,6 @@ export function SearchBox() {
   );
 }
 
-const nameOf = (key: string) => word('key', addressKeyOfText(key));
-
 export function TermChip({ term: { values, excludes, without } }: { term: Term }) {
   const first = values[0]?.key ?? '';
   return (
@@ -98,7 +76,7 @@ export function TermChip({ term: { values, excludes, without } }: { term: Term }
       {excludes && <span class="tag">{t('search_not')}</span>}
       {values.map(({ key, value }, at) => [
         at > 0 && <span class="dim">{t('search_or')}</span>,
-        key !== values[at - 1]?.key && <span class="dim">{nameOf(key)}</span>,
+        key !== values[at - 1]?.key && <span class="dim">{fieldName(key)}</span>,
         <b>
           <Foreign text={valueName(addressKeyOfText(key), value)} max={100} short />
         </b>,
@@ -106,7 +84,7 @@ export function TermChip({ term: { values, excludes, without } }: { term: Term }
       <Button
         kind="quiet"
         icon="x"
-        label={t('remove_filter', { name: nameOf(first) })}
+        label={t('remove_filter', { name: fieldName(first) })}
         onPress={() => refine({ q: without || undefined, open: undefined })}
       />
     </span>
@@ -129,7 +107,7 @@ function offerText({ change, key, value: text, count }: Offer) {
       return value;
     default:
       return [
-        <span class="dim">{nameOf(key)} </span>,
+        <span class="dim">{fieldName(key)} </span>,
         <Foreign text={valueName(addressKeyOfText(key), text)} max={80} short />,
       ];
   }
@@ -171,9 +149,6 @@ export function Offers({ offers = [], instead }: { offers: Offer[] | undefined; 
   );
 }
 
-const fields = ['from', 'to', 'subject', 'file', 'domain', 'url'];
-const others = [...textKeys.filter(key => !fields.includes(key)), ...fields];
-
 const textSearch = (q: string) => ({ key: 'query', value: q });
 
 /* The criterion that a field shows: one value of its key. */
@@ -192,13 +167,20 @@ async function textWithout(q: string, keys: string[]): Promise<string> {
 /* A field's name in the address. There, `from` is the start of the period. */
 const inAddress = (key: string) => (key === 'from' ? '' : addressKeyOfText(key));
 
+function offersOf(key: string) {
+  const offers = key === 'extension' ? ['pdf', 'docx', 'docm', 'xlsx', 'zip', 'html', 'exe'] : knownValues(key);
+  return offers.length > 0 ? { offers, placeholder: `${offers.slice(0, 2).join(', ')} …` } : {};
+}
+
 /* The form changes the text of the search box, so that its users learn the keys. */
-export function SearchForm({ onClose }: { onClose: () => void }) {
+export function SearchForm({ onClose, web }: { onClose: () => void; web?: boolean }) {
   const { query } = route.value;
+  const fields = commonFields[web || query.direction === 'web' ? 'web' : 'mail'];
+  const all = [...textKeys].sort((a, b) => fieldName(a).localeCompare(fieldName(b)));
   const terms = useReply('records.explain', query.q ? textSearch(query.q) : null).value?.terms;
   const active = (key: string) => query[inAddress(key)] ?? termOf(key, terms)?.values[0]?.value ?? '';
   const [values, setValues] = useState<Record<string, string>>({});
-  const [other, setOther] = useState({ key: 'ip', value: '', excludes: false });
+  const [other, setOther] = useState({ key: 'address', value: '', excludes: false });
   const search = async () => {
     const changed = fields.filter(key => key in values);
     const named = changed.flatMap(key => (values[key]?.trim() ? [criterion(key, values[key].trim())] : []));
@@ -216,34 +198,41 @@ export function SearchForm({ onClose }: { onClose: () => void }) {
       <div class="pairs">
         {fields.map(key => (
           <Field
-            name={nameOf(key)}
+            name={fieldName(key)}
             value={values[key] ?? active(key)}
             onValue={value => setValues(before => ({ ...before, [key]: value }))}
-            autofocus={key === 'from'}
+            autofocus={key === fields[0]}
+            {...offersOf(key)}
             spellcheck={false}
           />
         ))}
-        <Select
-          name={t('search_other')}
-          value={other.key}
-          onValue={key => setOther({ ...other, key })}
-          choices={others.map(key => [key, nameOf(key)])}
-        />
-        <Field
-          name={t('value')}
-          value={other.value}
-          onValue={value => setOther({ ...other, value })}
-          spellcheck={false}
-        />
       </div>
-      <label class="tick">
-        <input
-          type="checkbox"
-          checked={other.excludes}
-          onChange={event => setOther({ ...other, excludes: event.currentTarget.checked })}
-        />
-        {t('search_exclude')}
-      </label>
+      <details class="further">
+        <summary>{t('search_more')}</summary>
+        <div class="pairs under">
+          <Select
+            name={t('search_other')}
+            value={other.key}
+            onValue={key => setOther({ ...other, key })}
+            choices={all.map(key => [key, fieldName(key)])}
+          />
+          <Field
+            name={t('value')}
+            value={other.value}
+            {...offersOf(other.key)}
+            onValue={value => setOther({ ...other, value })}
+            spellcheck={false}
+          />
+        </div>
+        <label class="tick">
+          <input
+            type="checkbox"
+            checked={other.excludes}
+            onChange={event => setOther({ ...other, excludes: event.currentTarget.checked })}
+          />
+          {t('search_exclude')}
+        </label>
+      </details>
     </Dialog>
   );
 }

@@ -5,57 +5,20 @@
  */
 import type { Range } from '../show/range';
 import type { Query } from '../show/route';
-import type { Search } from '../wire/types';
+import { keyTable, type Search } from '../wire/types';
 
-/* The node's keys (protocol/key_table.h, with which a test compares them): the name in pairs, and that in a text. */
-const textNames = {
-  recipient: 'to',
-  sender: 'sender',
-  from: 'header_from',
-  reply_to: 'reply_to',
-  mailbox: 'mailbox',
-  word: 'subject',
-  file: 'file',
-  extension: 'extension',
-  sha256: 'sha256',
-  parent_domain: 'domain',
-  domain: 'exact_domain',
-  sender_domain: 'sender_domain',
-  from_domain: 'from_domain',
-  recipient_domain: 'recipient_domain',
-  url: 'url',
-  ip: 'ip',
-  network: 'network',
-  disposition: 'result',
-  reason: 'reason',
-  tls_in: 'tls_in',
-  tls_out: 'tls_out',
-  not_stored: 'not_stored',
-  verdict: 'verdict',
-  class: 'class',
-  threat: 'threat',
-  policy: 'policy',
-  filter: 'filter',
-  quarantine: 'quarantine',
-  mid: 'mid',
-  message_id: 'message_id',
-  origin: 'origin',
-  user: 'user',
-  user_name: 'user_name',
-  category: 'category',
-  serial: 'serial',
-} as const;
-export type Key = keyof typeof textNames;
-const keys = Object.keys(textNames) as Key[];
+export type Key = keyof typeof keyTable;
+const keys = Object.keys(keyTable) as Key[];
 
 /* What the page's address calls a key, and a node the address's. There, `from` is the start of the period. */
 export const addressKey = (key: string) => ({ word: 'subject', from: 'header_from' })[key] ?? key;
 const nodeKey = (name: string) => (name === 'q' ? 'query' : (keys.find(key => addressKey(key) === name) ?? name));
 
 /* The keys of a text; and for one of them, its name in the address. */
-export const textKeys: string[] = ['from', 'address', ...Object.values(textNames)];
+export const textKeys: string[] = ['from', 'address', ...keys.map(key => keyTable[key].text)];
+export const keyOfText = (name: string) => keys.find(key => keyTable[key].text === name);
 export const addressKeyOfText = (name: string) => {
-  const key = keys.find(one => textNames[one] === name);
+  const key = keyOfText(name);
   return key ? addressKey(key) : name;
 };
 
@@ -65,8 +28,29 @@ const chosenKeys: string[] = ['disposition', 'class', 'serial'];
 /* What an address may name beside `q`; an address is looked for as sender, recipient and From header. */
 export const searchKeys = ['address', ...keys.filter(key => !chosenKeys.includes(key)).map(addressKey)];
 
-/* The flow is by class already, and parts of addresses and user names have no top list. */
-export const groupKeys = keys.filter(key => !/class|mailbox|user_/.test(key));
+/* The flow is by class already. */
+export const groupKeys = keys.filter(key => keyTable[key].isRanked && key !== 'class');
+
+/* What is offered first. The others are behind "More". */
+export const commonFields = {
+  mail: ['from', 'to', 'subject', 'verdict', 'file', 'extension', 'size', 'url', 'domain', 'ip'],
+  web: ['user', 'ip', 'domain', 'url', 'category', 'verdict'],
+};
+export const commonGroups: Record<'mail' | 'web', Key[]> = {
+  mail: [
+    'sender',
+    'sender_domain',
+    'recipient',
+    'recipient_domain',
+    'disposition',
+    'verdict',
+    'extension',
+    'url',
+    'ip',
+    'serial',
+  ],
+  web: ['user', 'domain', 'url', 'category', 'disposition', 'verdict', 'ip', 'serial'],
+};
 
 /* The part of an address that a report takes as its search. Appliance and direction are the report's own. */
 export const criteriaOf = (query: Query): Query =>
@@ -79,7 +63,7 @@ export function narrowed(query: Query, more: Query): Query {
   const both = { ...query };
   for (const [name, value] of Object.entries(more)) {
     if (both[name] && both[name] !== value) {
-      both.q = [criterion(textNames[nodeKey(name) as Key], value), both.q].filter(Boolean).join(' ');
+      both.q = [criterion(keyTable[nodeKey(name) as Key]?.text ?? name, value), both.q].filter(Boolean).join(' ');
     } else {
       both[name] = value;
     }

@@ -171,6 +171,45 @@ export interface Choice {
   name: ComponentChildren;
   act: () => unknown;
   chosen?: boolean;
+  rare?: boolean /* It is behind "More", unless it is chosen. */;
+}
+
+function Choices({ choices }: { choices: Choice[] }) {
+  const [showsAll, setShowsAll] = useState(false);
+  const firstRare = useRef<HTMLButtonElement>(null);
+  useLayoutEffect(() => firstRare.current?.focus(), [showsAll]);
+  const radio = choices.some(choice => choice.chosen !== undefined);
+  const rare = choices.filter(choice => choice.rare && !choice.chosen);
+  const item = (choice: Choice) => (
+    <button
+      ref={choice === rare[0] ? firstRare : null}
+      type="button"
+      class="it"
+      data-item
+      role={choice.chosen === undefined ? 'menuitem' : 'menuitemradio'}
+      aria-checked={choice.chosen}
+      onClick={event => {
+        closePopup(event.currentTarget);
+        void choice.act();
+      }}
+    >
+      {radio && <Icon name={choice.chosen ? 'check' : 'none'} />}
+      {choice.name}
+    </button>
+  );
+  return (
+    <>
+      {choices.filter(choice => !rare.includes(choice)).map(item)}
+      {rare.length > 0 && <hr />}
+      {showsAll && rare.map(item)}
+      {rare.length > 0 && !showsAll && (
+        <button type="button" class="it" data-item role="menuitem" onClick={() => setShowsAll(true)}>
+          {radio && <Icon name="none" />}
+          {t('more')} …
+        </button>
+      )}
+    </>
+  );
 }
 
 /* A button that opens a list of choices. */
@@ -182,7 +221,6 @@ export function Menu(props: {
   children?: ComponentChildren;
 }) {
   const { anchor, close, button } = usePopup();
-  const radio = props.choices.some(choice => choice.chosen !== undefined);
   return (
     <>
       <button type="button" class={props.kind} aria-haspopup="menu" {...button}>
@@ -193,22 +231,7 @@ export function Menu(props: {
       </button>
       {anchor && (
         <Popup anchor={anchor} role="menu" kind="small" label={props.label} onClose={close}>
-          {props.choices.map(choice => (
-            <button
-              type="button"
-              class="it"
-              data-item
-              role={choice.chosen === undefined ? 'menuitem' : 'menuitemradio'}
-              aria-checked={choice.chosen}
-              onClick={event => {
-                closePopup(event.currentTarget);
-                void choice.act();
-              }}
-            >
-              {radio && <Icon name={choice.chosen ? 'check' : 'none'} />}
-              {choice.name}
-            </button>
-          ))}
+          <Choices choices={props.choices} />
         </Popup>
       )}
     </>
@@ -347,6 +370,7 @@ interface FieldProps {
   autocomplete?: string;
   spellcheck?: boolean;
   autofocus?: boolean;
+  placeholder?: string;
   offers?: string[] /* Values to choose from; others can be typed. */;
 }
 

@@ -7,10 +7,16 @@ import type { ComponentChildren } from 'preact';
 import type { AnswerNote } from '../wire/types';
 import { asSentence, codedWords } from '../words/coded';
 import { Icon } from './icon';
-import { Reason } from './reason';
+import { type Links, Reason } from './reason';
+
+interface NoteListProps {
+  notes: AnswerNote[] | undefined;
+  linksOf?: (note: AnswerNote) => Links;
+  children?: ComponentChildren;
+}
 
 /* One box for all. `children` follow the notes. */
-export function NoteList({ notes = [], children }: { notes: AnswerNote[] | undefined; children?: ComponentChildren }) {
+export function NoteList({ notes = [], linksOf, children }: NoteListProps) {
   const isIncomplete = notes.some(note => note.incomplete);
   return notes.length > 0 ? (
     <div class={isIncomplete ? 'note bad' : 'note'} role={isIncomplete ? 'alert' : 'status'}>
@@ -18,7 +24,7 @@ export function NoteList({ notes = [], children }: { notes: AnswerNote[] | undef
       <div>
         {notes.map(note => (
           <div>
-            <Reason {...asSentence(codedWords(note), note)} even />
+            <Reason {...asSentence(codedWords(note), note)} even links={linksOf?.(note) ?? []} />
           </div>
         ))}
       </div>

@@ -20,11 +20,37 @@ export function Detail({ text }: { text: string | undefined }) {
   ) : null;
 }
 
+/* Addresses, by the words of a sentence that lead to them. */
+export type Links = [string, string][];
+
+function linked(text: string, [link, ...others]: Links): preact.ComponentChildren {
+  if (!link) {
+    return text;
+  }
+  const [words, href] = link;
+  return text.split(words).map((part, at) => [
+    at > 0 && (
+      <a class="meant" href={href}>
+        {words}
+      </a>
+    ),
+    linked(part, others),
+  ]);
+}
+
 /* `even`: the remedy is not dimmed. */
-export function Reason({ text, helps, detail, even }: Words & { even?: boolean }) {
+export function Reason({ text, helps, detail, even, links = [] }: Words & { even?: boolean; links?: Links }) {
   return (
     <span>
-      {beforeAdvice(text, helps)} {helps && <span class={even ? '' : 'dim'}>{helps}</span>}
+      {beforeAdvice(text, helps)}{' '}
+      {helps && (
+        <span class={even ? '' : 'dim'}>
+          {linked(
+            helps,
+            [...links].sort(([a], [b]) => b.length - a.length),
+          )}
+        </span>
+      )}
       <Detail text={detail} />
     </span>
   );

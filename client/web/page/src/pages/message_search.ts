@@ -1,0 +1,104 @@
+import { takeNotes } from '../live/notes';
+import { type Reply, readAnywhere, useAnswer, useSideReply } from '../live/reply';
+import type { Range } from '../show/range';
+import type { Query } from '../show/route';
+import { exists } from '../wire/session';
+import type { Count, Records, Search, StoredRecord } from '../wire/types';
+import { messagesIn } from '../words/counts';
+import { isWeb } from './message_facts';
+import { searchOf } from './search_key';
+
+const PAGES_MAX = 20;
+
+/* A rewritten or split original is shown as its copies, unless a scanner found something in it that they lack. */
+function folded(records: StoredRecord[]): StoredRecord[] {
+  const byNumber = new Map(records.map(one => [`${one.record.mid} ${one.record.serial}`, one]));
+  return records.filter(({ record, findings = [] }) => {
+    const copies = (record.relations ?? [])
+      .filter(one => one.relation === 'rewritten_as' || one.relation === 'split_into')
+      .flatMap(one => byNumber.get(`${one.mid} ${record.serial}`) ?? [])
+      .filter(copy => copy.record.relations?.some(one => one.relation?.endsWith('_from') && one.mid === record.mid));
+    return (
+      copies.length === 0 ||
+      record.disposition !== 'split' ||
+      findings.some(one => !copies.some(copy => copy.findings?.includes(one)))
+    );
+  });
+}
+
+/* Each answer has its own notes. */
+type Pages = Records & { answers: Records[] };
+
+/* The node answers with a short page, even an empty one, when it has looked at much. */
+async function readOn(search: Search, limit: number): Promise<Pages> {
+  let page = await readAnywhere('records.search', { ...search, limit });
+  const records = page.records ?? [];
+  const answers = [page];
+  const missing = () => limit - records.length;
+  for (let i = 1; i < PAGES_MAX && page.next && missing() > 0; i++) {
+    const after = { before_sequence: page.next, before_time: page.next_time ?? null };
+    page = await readAnywhere('records.search', { ...search, ...after, limit: missing() });
+    answers.push(page);
+    records.push(...(page.records ?? []));
+  }
+  return { ...page, records, answers };
+}
+
+export interface Found extends Records {
+  tab: 'mail' | 'web';
+}
+
+/* The class `mail` lacks what reports do not count, such as an original that is asked for by its MID. So it is added
+ * only where web requests would crowd the mail out. */
+async function readMailFirst(query: Query, range: Range | undefined, limit: number): Promise<Pages> {
+  const both = await readOn(searchOf(query, range), limit);
+  const mail = both.records.filter(one => !isWeb(one.record));
+  if (query.direction || mail.length === both.records.length) {
+    return both;
+  }
+  if (!both.more) {
+    return mail.length > 0 ? { ...both, records: mail } : both;
+  }
+  const counted = await readOn(searchOf({ ...query, direction: 'mail' }, range), limit);
+  const records = [...new Map([...counted.records, ...mail].map(one => [one.sequence, one])).values()];
+  records.sort((a, b) => Date.parse(b.record.start ?? '') - Date.parse(a.record.start ?? ''));
+  return { ...(records.length > 0 ? { ...counted, records } : both), answers: [...both.answers, ...counted.answers] };
+}
+
+export function useFound(query: Query, range: Range | undefined, limit: number): Reply<Found> {
+  const key = `messages ${JSON.stringify(searchOf(query, range))} ${limit}`;
+  return useAnswer(key, async () => {
+    const { answers, records, ...last } = await readMailFirst(query, range, limit);
+    const tab = isWeb(records[0]?.record ?? query) ? 'web' : 'mail';
+    /* Rows of mail need no web requests. If no mail is found, the reason may be that it was deleted. */
+    const unneeded = tab === 'mail' && records.length > 0 ? ['web_deleted'] : [];
+    for (const [at, answer] of answers.entries()) {
+      takeNotes(`${key} ${at}`, answer, unneeded);
+    }
+    return { ...last, records: folded(records), tab };
+  });
+}
+
+/* null if the node cannot tell; undefined until it has answered. */
+type Counted = { mail: number; web: number } | null | undefined;
+
+function countedOf(search: Search | null, { value, error }: Reply<Count>): Counted {
+  if (!search || !value || error) {
+    return error && null;
+  }
+  const web = value.requests ?? 0;
+  return typeof value.count === 'number' ? { mail: messagesIn(value.count, web, value.uncounted), web } : null;
+}
+
+export const useSideCount = (search: Search | null) => countedOf(search, useSideReply('report.count', search));
+
+/* The list says which deleted records it needs. */
+export function useCount(search: Search | null): Counted {
+  const key = `count ${JSON.stringify(search)}`;
+  const reply = useAnswer(search && exists('report.count') ? key : null, async () => {
+    const answer = await readAnywhere('report.count', search ?? {});
+    takeNotes(key, answer, ['mail_deleted', 'web_deleted']);
+    return answer;
+  });
+  return countedOf(search, reply);
+}
