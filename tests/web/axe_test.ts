@@ -46,7 +46,6 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
     waits: 'a.row-link',
     act: page => page.locator('a.row-link').first().click(),
   },
-  { at: 'messages?q=4002 -to:hr@example.com', waits: '.offers', act: page => page.locator('.bar > .quiet').click() },
   { at: 'messages?q=invoice-portal.example&view=affected', waits: '.halves table' },
   { at: 'triage?q=invoice-portal.example', who: 'analyst', waits: '.features' },
   { at: 'alerts', who: 'analyst', waits: 'table' },

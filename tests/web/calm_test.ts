@@ -5,17 +5,9 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Locator } from 'playwright-core';
-import { until } from './browser';
 import { atRest, hands } from './hands';
 import { stage } from './harness';
 import { wave } from './mock/mail';
-
-async function edges(target: Locator): Promise<[number, number]> {
-  const box = await target.boundingBox();
-  assert.ok(box);
-  return [box.x, box.x + box.width];
-}
 
 test('only an administrator is told that all voters are up', async () => {
   for (const [who, state, count] of [
@@ -27,60 +19,6 @@ test('only an administrator is told that all voters are up', async () => {
       assert.equal(await page.locator('.health').count(), count, `${who}, ${state}`);
     });
   }
-});
-
-test('a new search keeps the period, and Down leads to its first row', async () => {
-  await stage.visit({ who: 'analyst', at: 'messages?last=168' }, async page => {
-    await page.getByLabel('Search messages').fill(wave.domain);
-    await page.keyboard.press('Enter');
-    await page.locator('.chip').waitFor();
-    await atRest(page);
-    await page.getByRole('button', { name: 'Time Last 7 days' }).waitFor();
-    await page.keyboard.press('ArrowDown');
-    assert.ok(
-      await page
-        .locator('a.row-link')
-        .first()
-        .evaluate(link => link === document.activeElement),
-    );
-  });
-});
-
-test('the form shows the filters in force, and replaces those that are changed', async () => {
-  const at = 'messages?q=to:hr@example.com from:billing&subject=invoice';
-  await stage.visit({ who: 'analyst', at }, async page => {
-    await page.getByRole('button', { name: 'Filter', exact: true }).click();
-    const [to, subject] = ['recipient', 'subject'].map(name => page.getByLabel(name, { exact: true }));
-    await until('the recipient is shown', async () => (await to?.inputValue()) === 'hr@example.com');
-    assert.equal(await subject?.inputValue(), 'invoice');
-    await to?.fill('info@example.com');
-    await subject?.fill('');
-    await page.keyboard.press('Enter');
-    await page.locator('dialog').waitFor({ state: 'detached' });
-    const query = Object.fromEntries(new URLSearchParams(page.url().split('?')[1]));
-    assert.deepEqual(query, { q: 'from:billing to:info@example.com' });
-  });
-});
-
-test('neither the casebook nor a pivot menu covers the open message', async () => {
-  await stage.visit({ who: 'analyst', at: `messages?domain=${wave.domain}`, width: 1366 }, async page => {
-    await page.locator('a.row-link').first().click();
-    await page.locator('.launch').click();
-    await page
-      .locator('.one')
-      .getByRole('button', { name: `Pivot menu for ${wave.domain}`, exact: true })
-      .click();
-    const [menu, message, casebook] = await Promise.all(
-      ['.menu', '.one', '.casebook'].map(one => edges(page.locator(one))),
-    );
-    const all = [menu, message, casebook].flat() as number[];
-    assert.deepEqual(
-      all,
-      [...all].sort((a, b) => a - b),
-    );
-    await page.setViewportSize({ width: 1200, height: 900 });
-    assert.equal((await page.locator('main h1').boundingBox())?.height, 28, 'the heading has one line');
-  });
 });
 
 test('an observable goes into a new case by N and Enter', async () => {

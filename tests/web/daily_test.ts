@@ -148,7 +148,8 @@ test('a case and the pivot menu count mail and web requests apart, and the list 
     await page.keyboard.press('Escape');
     await row.getByRole('link', { name: 'Web 3' }).click();
     await page.getByText('3 found, newest first').waitFor();
-    await page.getByRole('cell', { name: 'wsa1.corp.test' }).first().waitFor();
+    await page.locator('a.row-link').first().click();
+    await page.getByRole('heading', { name: 'wsa1.corp.test' }).waitFor();
   });
 });
 
@@ -243,38 +244,6 @@ test('a report whose search the node ignores shows no numbers', async () => {
       assert.equal(await page.getByRole('row').count(), 0);
     },
   );
-});
-
-test('a refused search leads to what was meant, and is not tried again', async () => {
-  await stage.visit({ who: 'analyst' }, async page => {
-    const guess = 'Did you mean tls_in: or tls_out:?';
-    const values = ['tls', guess, '', 'search_meant_either', 'tls_in:', 'tls_out:'];
-    const json = { code: 1, message: `there is no field "tls"\n${guess}`, name: 'search_key', values };
-    await page.route('**/call/records.search', route => route.fulfill({ status: 400, json }));
-    const box = page.getByLabel('Search messages');
-    await box.fill('to:ann -tls:none');
-    await box.press('Enter');
-    await page.getByText(guess).waitFor();
-    assert.equal(await page.getByRole('button', { name: 'Try again' }).count(), 0);
-    await page.getByRole('link', { name: 'to:ann -tls_out:none' }).click();
-    await page.waitForURL(/tls_out/);
-  });
-});
-
-test('mail that did not arrive: a name, a near miss and a rejected connection lead on', async () => {
-  for (const [q, name, next] of [
-    ['Hanna Roth', 'hr@example.com 1 message', 'address:hr@example.com'],
-    ['Hanna Roth', 'Web requests with these words 3 web requests', 'user:ann'],
-    ['from:bulk', 'bulk.example.net 1 message', 'from:office@bulk.example.net'],
-    ['from:bulk', '1 connection from bulk.example.net was rejected', 'result:rejected'],
-  ] as const) {
-    await stage.visit({ who: 'helpdesk', state: 'web requests', at: `messages?q=${q}` }, async page => {
-      await page.getByText('Did you mean').waitFor();
-      await page.getByRole('link', { name, exact: true }).click();
-      await page.locator('a.row-link').first().waitFor();
-      assert.equal(await page.getByLabel('Search messages').inputValue(), next);
-    });
-  }
 });
 
 test('the first sentence says that a message was removed later, or expired', async () => {

@@ -116,30 +116,6 @@ for (const { name: by, press, write } of hands) {
     });
   });
 
-  test(`a number that is no MID is offered as a subject, by ${by}`, async () => {
-    await stage.visit({ who: 'helpdesk' }, async page => {
-      await write(page.getByLabel('Search messages'), '4002');
-      await page.keyboard.press('Enter');
-      await page.getByText('No matching messages.').waitFor();
-      await press(page.getByRole('link', { name: 'subject 4002 1' }));
-      await page.getByRole('cell', { name: 'Overdue: invoice 4002' }).waitFor();
-    });
-  });
-
-  test(`the form writes the search text, and a chip takes its part away, by ${by}`, async () => {
-    await stage.visit({ who: 'helpdesk' }, async page => {
-      const box = page.getByLabel('Search messages');
-      await press(page.getByRole('button', { name: 'Filter' }));
-      await write(page.getByLabel('recipient', { exact: true }), 'hr@example.com');
-      await write(page.getByLabel('subject', { exact: true }), 'Order confirmation');
-      await press(page.getByRole('button', { name: 'Show', exact: true }));
-      await page.getByRole('button', { name: 'Remove the filter subject' }).waitFor();
-      assert.equal(await box.inputValue(), 'to:hr@example.com subject:"Order confirmation"');
-      await press(page.getByRole('button', { name: 'Remove the filter subject' }));
-      await until('the box follows', async () => (await box.inputValue()) === 'to:hr@example.com');
-    });
-  });
-
   test(`an analyst stops a threat, by ${by}`, async () => {
     await stage.visit({ who: 'analyst' }, async page => {
       await press(page.getByRole('button', { name: `Pivot menu for ${wave.domain}` }).first());
@@ -230,23 +206,6 @@ test('an observable is dragged onto the closed casebook', async () => {
   });
 });
 
-test('a refused connection shows its address, also beside its details', async () => {
-  await stage.visit({ who: 'analyst', at: 'messages?class=refused', width: 1300 }, async page => {
-    const row = page.getByRole('row').filter({ has: page.getByRole('cell', { name: /^(\d+\.){3}\d+$/ }) });
-    await row.first().getByRole('link').click();
-    await page.locator('.split > .one').waitFor();
-    const headers = await page.getByRole('columnheader').allInnerTexts();
-    assert.deepEqual(headers, ['Time (Berlin)', 'From', 'To', 'Outcome'], 'the subjects are all the same');
-  });
-});
-
-test('a message tells of its release from a quarantine', async () => {
-  await stage.visit({ who: 'analyst', at: 'messages?class=spam' }, async page => {
-    await page.getByRole('row').getByRole('link').first().click();
-    await page.getByText('released from "Bulk" (manual)').waitFor();
-  });
-});
-
 test('a number is the count of the search that it opens', async () => {
   await stage.visit({ who: 'analyst' }, async page => {
     assert.equal(await page.getByRole('link', { name: 'Web', exact: true }).count(), 0, 'there are no web requests');
@@ -267,7 +226,7 @@ test('web requests have a report of their own, and are not shown as mail', async
       .click();
     await page.getByText('2 found, newest first').waitFor();
     await page
-      .getByRole('row', { name: /ann games.example Web GET .* blocked/ })
+      .getByRole('row', { name: /ann .*games.example.* blocked/ })
       .first()
       .getByRole('link')
       .click();

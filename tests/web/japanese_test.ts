@@ -342,13 +342,13 @@ test('Japanese: a message’s verdicts are worded, and its labels fit', async ()
   await stage.visit({ at: 'messages', ...ja }, async page => {
     await page.setViewportSize({ width: 1280, height: 800 });
     for (const { record } of stage.mock.world.mail) {
+      record.from = 'ann@example.com';
       record.verdicts = ['anti-virus: NEGATIVE', 'URL https://a.example/ has reputation -7.5'];
     }
     await page.reload();
     await page.getByRole('columnheader', { name: '時刻 (ドイツ時間)' }).waitFor();
-    const column = page.getByRole('columnheader', { name: 'アプライアンス' });
-    assert.ok(await column.evaluate(cell => cell.scrollWidth <= cell.clientWidth));
     await page.locator('a.row-link').first().click();
+    await page.getByText('ログの詳細').click();
     await page.getByText('ウイルス対策: 検出なし').waitFor();
     await page.getByText('URL https://a.example/ のレピュテーション: -7.5').waitFor();
     const lines = await page.getByText('エンベロープ送信者').evaluate(label => {

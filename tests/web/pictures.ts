@@ -84,7 +84,7 @@ const pictures: Record<string, Picture> = {
     act: page => page.locator('a.row-link').first().click(),
   },
   alerts: { at: 'alerts', who: 'analyst' },
-  offers: { at: 'messages?q=from:bulk', who: 'analyst' },
+  offers: { at: 'messages?q=4002', who: 'analyst' },
   'triage-empty': { at: 'triage', who: 'analyst' },
   triage: { at: 'triage', who: 'analyst', width: 1366, height: 1400, act: dropMail },
   'triage-ja': { at: 'triage', who: 'analyst', language: 'ja', theme: 'dark', act: dropMail },

@@ -106,7 +106,7 @@ test('retention: a shorter one shows what it deletes, and asks, before it is sav
     await givePassword(page);
     await page.getByRole('row', { name: /^Mail 30 days/ }).waitFor();
   });
-  await stage.visit({ at: 'messages' }, page => page.getByText(/^In the cluster: Mail since/).waitFor());
+  await stage.visit({ at: 'messages?mid=1' }, page => page.getByText(/^In the cluster: Mail since/).waitFor());
 });
 
 test('retention: Enter pressed twice deletes nothing', async () => {

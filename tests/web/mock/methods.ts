@@ -31,7 +31,7 @@ import { note } from './notes';
 import { accesses, directory } from './organisation';
 import { remedyMethods } from './remedies';
 import { confirmPlans, deletionLog, retentionOf } from './retention';
-import { kindsOf, similarTo, termsOf } from './search_text';
+import { kindsOf, termsOf } from './search_text';
 import { type Sketch, sketch } from './sketch';
 import { triage } from './triage';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
@@ -650,7 +650,7 @@ function mailMethods(world: World) {
         const count = first?.key === 'mid' ? search(world, { ...params, value: query }).length : 0;
         return count ? [{ change: 'reading' as const, key: 'subject', value: first?.value ?? '', query, count }] : [];
       });
-      return { terms, offers: [...offers, ...similarTo(params.value ?? '')] };
+      return { terms, offers };
     },
     'report.affected': ({ search: asked = {}, case_id }) => {
       const wanted = world.cases.find(one => one.id === case_id)?.observables;

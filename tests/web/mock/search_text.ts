@@ -4,8 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { Offer, Term } from '../../../client/web/page/src/wire/types';
-import { sketch } from './sketch';
+import type { Term } from '../../../client/web/page/src/wire/types';
 
 /* The kinds that a key of a text stands for, if not only its own. */
 export const kindsOf: Record<string, string[]> = {
@@ -36,27 +35,4 @@ export function termsOf(text: string): Term[] {
       without: tokens.flatMap(other => (other === token ? [] : [other[0]])).join(' '),
     };
   });
-}
-
-/* What a node offers for mail that did not arrive, for two texts. */
-export function similarTo(text: string): Offer[] {
-  const offer = (change: Offer['change'], value: string, query: string): Offer =>
-    sketch({
-      change,
-      key: 'from',
-      value,
-      query,
-      count: 1,
-    });
-  const offers: Record<string, Offer[]> = {
-    'Hanna Roth': [
-      offer('person', 'hr@example.com', 'address:hr@example.com'),
-      { ...offer('browsing', text, 'user:ann'), count: 3, requests: 3 },
-    ],
-    'from:bulk': [
-      offer('near_miss', 'bulk.example.net', 'from:office@bulk.example.net'),
-      offer('connections', 'bulk.example.net', 'result:rejected'),
-    ],
-  };
-  return offers[text] ?? [];
 }

@@ -9,5 +9,7 @@ import { site } from './site';
 describe('on a real node', () => {
   beforeEach(() => site.prepare());
   after(() => site.close());
+  require('./messages_test');
+  require('./search_box_test');
   require('./views_test');
 });

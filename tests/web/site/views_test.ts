@@ -39,6 +39,10 @@ const views: Record<string, View> = {
   access: { at: 'audit/access', waits: 'main input' },
 
   messages: { at: 'messages', waits: 'table' },
+  requests: { at: 'messages?direction=web', waits: 'table' },
+  attachments: { at: 'messages?q=extension:docm size:>10KB', waits: 'table' },
+  suggestions: { at: 'messages?q=tls:none', waits: '.note', act: page => page.locator('#find').fill('re') },
+  filter: { at: 'messages?q=4002 -to:ann', waits: '.offers', act: page => page.locator('.bar > .quiet').click() },
   message: { at: 'messages?q=pay-roll.example result:quarantined', waits: 'table', act: openFirstRow },
   affected: { at: 'messages?q=pay-roll.example&view=affected', waits: 'table' },
 

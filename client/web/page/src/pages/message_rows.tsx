@@ -107,13 +107,20 @@ function releaseOf(of: StoredRecord, entries: Entry[]): RecordAct | undefined {
     : undefined;
 }
 
-function FileCells({ record: { attachments = [], size = 0 } }: { record: MessageRecord }) {
+function Title({ record, showsFiles }: { record: MessageRecord; showsFiles: boolean }) {
+  const files = showsFiles && record.attachments?.flatMap(one => one.name || []).join(', ');
   return (
     <>
-      <td class="cut">
-        <Foreign text={attachments.flatMap(one => one.name || []).join(', ')} />
-      </td>
-      <td class="num nowrap">{sizeText(size)}</td>
+      {files && (
+        <b>
+          <Foreign text={files} />{' '}
+        </b>
+      )}
+      {record.subject ? (
+        <Foreign text={record.subject} />
+      ) : (
+        <span class="dim">{t(record.mid ? 'subject_none' : 'connection_only')}</span>
+      )}
     </>
   );
 }
@@ -138,13 +145,13 @@ export function MailRows({ records, open, showsFiles }: RowsProps & { showsFiles
         </td>
         <td class="cut lead">
           <Findings of={of} />
-          {record.subject ? (
-            <Foreign text={record.subject} />
-          ) : (
-            <span class="dim">{t(record.mid ? 'subject_none' : 'connection_only')}</span>
-          )}
+          <Title record={record} showsFiles={showsFiles} />
         </td>
-        {showsFiles ? <FileCells record={record} /> : <ApplianceCell serial={record.serial} />}
+        {showsFiles ? (
+          <td class="num nowrap">{sizeText(record.size ?? 0)}</td>
+        ) : (
+          <ApplianceCell serial={record.serial} />
+        )}
         <td class="trail">
           <div class="row nowrap">
             <div class="obs">
@@ -166,12 +173,8 @@ export function MailRows({ records, open, showsFiles }: RowsProps & { showsFiles
       <Table records={records} open={open} cells={cells}>
         <th>{t('from')}</th>
         <th>{t('to')}</th>
-        <th class={showsFiles ? '' : 'w-30'}>{t('subject')}</th>
-        {showsFiles ? (
-          [<th>{t('file')}</th>, <th class="num w-m">{t('message_size')}</th>]
-        ) : (
-          <th class="w-appliance spare">{t('on')}</th>
-        )}
+        <th class="w-30">{t(showsFiles ? 'files_and_subject' : 'subject')}</th>
+        {showsFiles ? <th class="num w-m">{t('message_size')}</th> : <th class="w-appliance spare">{t('on')}</th>}
         <th class={hasButtons ? 'w-release' : 'w-outcome'}>{t('outcome')}</th>
       </Table>
       {chosen && <ActOnRecord of={chosen} onClose={() => choose(null)} />}

@@ -132,7 +132,7 @@ const NO_VIRUS = /^(antivirus|anti-virus:) negative\s*$/i;
 const UNKNOWN_FILE = /^(AMP: |AMP file reputation verdict ?: )?(FILE |VERDICT )?UNKNOWN\b/;
 
 /* "None found" needs a scanner that has said so, and no finding that speaks against it. */
-export function scanText(verdicts: string[], findings: string[], files: number): string {
+function scanText(verdicts: string[], findings: string[], files: number): string {
   const says = (pattern: RegExp) => verdicts.some(one => pattern.test(one));
   const isHarmless = !findings.some(one => [...threats, 'spam', 'suspect', 'unscanned'].includes(one));
   const absent = [says(NO_SPAM) && 'spam', says(NO_VIRUS) && 'virus'].filter(Boolean).join('_');
@@ -172,15 +172,17 @@ export function Results({ of, children }: { of: StoredRecord; children?: preact.
   );
 }
 
-/* What the scanners found, threats first. */
+/* The worst that the scanners found. More would leave no room for the subject beside it. */
 export function Findings({ of: { findings = [] } }: { of: StoredRecord }) {
-  const sorted = [...findings].sort((a, b) => Number(threats.includes(b)) - Number(threats.includes(a)));
-  return (
-    <span title={sorted.map(one => word('finding', one)).join(', ')}>
-      {sorted.map(one => [
-        <span class={`tag ${threats.includes(one) ? 'warn' : ''}`}>{word('finding', one)}</span>,
-        ' ',
-      ])}
-    </span>
-  );
+  const worst = [...threats, 'spam', 'suspect', ...findings].find(one => findings.includes(one));
+  return worst ? (
+    <>
+      <span
+        class={`tag ${threats.includes(worst) ? 'warn' : ''}`}
+        title={findings.map(one => word('finding', one)).join(', ')}
+      >
+        {word('finding', worst)}
+      </span>{' '}
+    </>
+  ) : null;
 }

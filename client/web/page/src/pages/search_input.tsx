@@ -18,7 +18,7 @@ interface ListProps {
 
 function SuggestionList({ suggestions, active, take }: ListProps) {
   return (
-    <div id="suggestions" class="menu" role="listbox" aria-label={t('suggestions')} hidden={suggestions.length === 0}>
+    <div id="suggestions" class="menu" role="listbox" aria-label={t('suggestions')}>
       {suggestions.map((one, at) => (
         <button
           type="button"
@@ -123,7 +123,7 @@ export function SearchInput({ text, onText, onSearch }: InputProps) {
         autocapitalize="off"
         autocomplete="off"
       />
-      <SuggestionList suggestions={suggestions} active={active} take={take} />
+      {suggestions.length > 0 && <SuggestionList suggestions={suggestions} active={active} take={take} />}
     </>
   );
 }

@@ -72,10 +72,12 @@ export function narrowed(query: Query, more: Query): Query {
 }
 
 export function searchOf(query: Query, range: Range | undefined): Search {
-  const direction = query.direction === 'mail' && query.class ? '' : query.direction; /* A bare class is mail's. */
-  const all: Query = { ...query, class: [direction, query.class].filter(Boolean).join(' ') };
+  /* A bare class is mail's, and the others are one value with their direction. A link may name that as its class. */
+  const { direction, class: kind } = query;
+  const isApart = direction === 'mail' || /^(mail|web|incoming|outgoing|file)/.test(kind ?? '');
+  const classes = isApart ? [direction, kind] : [[direction, kind].filter(Boolean).join(' ')];
   const named = ['q', ...searchKeys, ...chosenKeys].flatMap(key =>
-    all[key] ? [{ key: nodeKey(key), value: all[key] }] : [],
+    (key === 'class' ? classes : [query[key]]).flatMap(value => (value ? [{ key: nodeKey(key), value }] : [])),
   );
   const last = range && new Date(Date.parse(range.until) - 1).toISOString();
   return {

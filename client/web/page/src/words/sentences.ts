@@ -1105,6 +1105,7 @@ export const sentences = {
   list_mail: ['Mail', 'メール'],
   list_web: ['Web requests', 'Web リクエスト'],
   web_site: ['Website', 'Web サイト'],
+  files_and_subject: ['Attachments and subject', '添付ファイルと件名'],
   subject_none: ['(no subject logged)', '（件名の記録なし）'],
   connection_only: ['(connection only)', '（接続のみ）'],
   no_requests_found: ['No matching web requests.', '該当する Web リクエストはありません。'],
