@@ -97,6 +97,9 @@ def test_sizes(world: World, node: Node) -> None:
                        "size:>1MB size:<10MB": (3, 4), "-size:>2MB": (1, 2, 3, 6), "size:<1k or >20M": (1, 5),
                        "mid:1, 4 size:<5MB": (1, 4), "Size: large": ()}.items():
         finds(node, text, *mids)
+    for value in "big", ">", "<0", "<1", ">1.2.3M", ">5TB", ">-1", ">1,000", ">99999999999G":
+        with pytest.raises(RpcError, match="not a valid size"):
+            node.call("records.search", query(f"size:{value}"))
 
 
 def check_lists(node: Node) -> None:
