@@ -60,6 +60,7 @@ add_room(protocol
         rpc/triage_guess.c
         rpc/protocol_resume.c
         rpc/protocol_retention.c
+        rpc/protocol_imports.c
         rpc/protocol_service.c
         rpc/recovery_key.c
         rpc/rpc_error.c
@@ -144,6 +145,7 @@ add_room(protocol
         relay.h
         resume_messages.h
         retention_messages.h
+        import_messages.h
         roster.h
         rpc_failure.h
         rpc_frame.h

@@ -172,6 +172,7 @@ add_room(server
         retention/deletion_plan.c
         retention/deletion_rules.c
         retention/intake.c
+        retention/undo_choice.c
         upkeep/compressor.c
         upkeep/action_recorder.c
         upkeep/action_target.c
@@ -229,6 +230,7 @@ add_room(server
         reports/search_similar.c
         reports/search_tls.c
         reports/search_unkeyed.c
+        reports/search_refused.c
         reports/search_reply_to.c
         reports/search_select.c
         alerts/account_habit.c
@@ -317,6 +319,7 @@ add_room(server
         handlers/contained.c
         handlers/handle_resume.c
         handlers/handle_retention.c
+        handlers/handle_imports.c
         handlers/handle_saved.c
         handlers/handle_search.c
         handlers/handle_session.c

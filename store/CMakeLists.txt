@@ -15,6 +15,8 @@ add_room(store
         rows/backup_row.c
         rows/deletion_row.c
         rows/misdated_row.c
+        rows/import_row.c
+        rows/refused_row.c
         rows/directory_row.c
         rows/web_access_row.c
         rows/block_cache.c
@@ -71,6 +73,7 @@ add_room(store
         apply/leftovers.c
         apply/organisation.c
         apply/apply_deletion.c
+        apply/apply_import.c
         apply/apply_deregistration.c
         apply/apply_entry.c
         apply/apply_export.c
@@ -99,6 +102,7 @@ add_room(store
         query_archive.c
         query_backup.c
         query_deletion.c
+        query_import.c
         query_directory.c
         query_web_access.c
         query_entry.c
@@ -132,7 +136,7 @@ add_room(store
         verify_child.c
     DOOR    alert_commands.h alerts.h block_expiry.h
             appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
-            deletion_view.h directory.h domain_list.h entry.h habit.h retention_view.h
+            deletion_view.h directory.h domain_list.h entry.h habit.h imports.h retention_view.h
             retention_class.h seal.h selection.h setup_view.h store.h web_access.h
     USES    base
     NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

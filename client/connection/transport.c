@@ -24,6 +24,7 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/typed_text.h"
+#include "catalogue/imports.h"
 
 #define HOST_SIZE 256 /* A DNS name and its zero byte (RFC 1035). */
 #define PORT_SIZE 8
@@ -128,6 +129,16 @@ struct status transport_peer_key(const struct transport *transport, uint8_t out[
 
 /* ---- Sending and receiving ---- */
 
+/* OpenSSL sends the second alert for a certificate that is not valid yet. */
+static bool is_clock_dispute(const struct transport *transport, int reason)
+{
+    const X509 *own = SSL_get_certificate(transport->tls);
+    return (reason == SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED ||
+            reason == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE) &&
+           own != NULL && X509_cmp_current_time(X509_get0_notBefore(own)) < 0 &&
+           X509_cmp_current_time(X509_get0_notAfter(own)) > 0;
+}
+
 /* A TLS call that did not do all: what it waits for, or why it never will. */
 static struct status tls_outcome(struct transport *transport, int outcome, short *needs)
 {
@@ -139,6 +150,10 @@ static struct status tls_outcome(struct transport *transport, int outcome, short
     case SSL_ERROR_SSL: {
         unsigned long error = ERR_peek_error();
         int reason = ERR_GET_REASON(error);
+        if (is_clock_dispute(transport, reason)) {
+            ERR_clear_error();
+            return fail_as(STATUS_UNREACHABLE, CODED_NODE_CLOCK_DIFFERS());
+        }
         bool refused = reason == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED ||
                        (reason >= SSL_R_SSLV3_ALERT_BAD_CERTIFICATE &&
                         reason <= SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN) ||
@@ -397,10 +412,16 @@ static struct status connect_address(const char *address, uint64_t deadline_ms, 
 }
 
 /* Not one of ours, or we none of theirs: both must be said, and neither may look like a network
- * problem. */
+ * problem. Wrong dates are another matter: they pass with a renewal, or when a clock is set. */
 static struct status explain_handshake(struct transport *transport, struct status status)
 {
     long verified = SSL_get_verify_result(transport->tls);
+    if (verified == X509_V_ERR_CERT_HAS_EXPIRED) {
+        return fail_as(STATUS_UNREACHABLE, CODED_NODE_CERTIFICATE_EXPIRED());
+    }
+    if (verified == X509_V_ERR_CERT_NOT_YET_VALID) {
+        return fail_as(STATUS_UNREACHABLE, CODED_NODE_CERTIFICATE_EARLY());
+    }
     if (verified != X509_V_OK) {
         return fail(STATUS_UNAUTHORIZED,
                     "the node's certificate does not belong to this cluster: %s",

@@ -71,7 +71,9 @@ static struct status send_records(struct feed_link *link, const struct feed_batc
 {
     struct rpc_submit submit = {.feed = link->feed,
                                 .records = {.items = batch->records + from, .count = to - from},
-                                .inexact_times = link->inexact_times};
+                                .inexact_times = link->inexact_times,
+                                .run = link->run,
+                                .is_import = link->is_import};
     struct connection_request request = {.method = RPC_RECORDS_SUBMIT, .params = &submit};
     struct status status = connect_again(link);
     return failed(status) ? status : connection_call_begin(link->connection, &request);
@@ -89,7 +91,8 @@ static void note_shifted(struct feed_link *link, uint64_t count)
     if (count > 0 && link->shifted == 0) {
         (void)fputs("muster-feed: warning: messages of this log are already stored in another time "
                     "zone. They count once, and keep their stored times. Check --timezone for "
-                    "each log of this appliance\n",
+                    "each log of this appliance. If the stored times are wrong, see `muster "
+                    "records imports` and `muster records undo`\n",
                     stderr);
     }
     link->shifted += count;
@@ -100,7 +103,7 @@ static void note_other_year(struct feed_link *link, uint64_t count)
     if (count > 0 && link->in_other_year == 0) {
         (void)fputs("muster-feed: warning: messages of this log are already stored in another "
                     "year. They now count in both years. Check --year; to remove the wrong ones, "
-                    "see \"Correcting stored times\" in logs.md\n",
+                    "see `muster records imports` and `muster records undo`\n",
                     stderr);
     }
     link->in_other_year += count;
@@ -134,7 +137,7 @@ static struct status try_once(struct feed_link *link, const struct feed_batch *b
         note_shifted(link, submitted.shifted);
         note_other_year(link, submitted.in_other_year);
         note_mixed(link, submitted.mixed);
-        feed_old_note_answer(&link->old, &submitted, &batch->records[from], to - from);
+        feed_old_note_answer(&link->old, &submitted, to - from);
     }
     if (submitted.at_limit && submitted.accepted > 0 && !link->has_told_limit) {
         link->has_told_limit = true;
@@ -153,6 +156,8 @@ static bool may_pass(const struct feed_link *link, enum status_code code)
 {
     switch (code) {
     case STATUS_REFUSED: return link->give_up_after_ms == 0;
+    case STATUS_UNAUTHORIZED:
+        return link->give_up_after_ms == 0 && link->accepted + link->duplicates > 0;
     case STATUS_NOT_LEADER:
     case STATUS_NO_QUORUM:
     case STATUS_UNREACHABLE:
@@ -165,7 +170,6 @@ static bool may_pass(const struct feed_link *link, enum status_code code)
     case STATUS_OK:
     case STATUS_INVALID:
     case STATUS_NOT_FOUND:
-    case STATUS_UNAUTHORIZED:
     case STATUS_NO_MEMORY:
     case STATUS_CODE_COUNT: break;
     }
@@ -265,7 +269,9 @@ struct status feed_link_submit(struct feed_link *link, const struct feed_batch *
     }
     /* One of them is; the others must not suffer for it. */
     for (size_t i = 0; i < batch->count; i++) {
-        status = try_until_safe(link, batch, i, i + 1);
+        if (batch->count > 1) {
+            status = try_until_safe(link, batch, i, i + 1);
+        }
         if (status.code == STATUS_INVALID) {
             count_refusal(link, &batch->records[i], status);
         } else if (failed(status)) {

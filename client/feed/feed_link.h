@@ -3,8 +3,9 @@
  *
  * Records have an identity of their own, so a batch whose outcome is not known is simply sent again.
  * What may pass by itself (no leader, no quorum, outbox full, node restarting) is waited for, with
- * longer and longer pauses, and so is a refusal by whoever waits for ever; what cannot pass (not
- * authorised) is returned. A record that the node calls invalid or too old is left out, counted, and does
+ * longer and longer pauses, and so is a refusal by whoever waits for ever; so is a loss of the
+ * authorisation, as while a node is reset and joins again. A feed that was never authorised gets that failure.
+ * A record that the node calls invalid or too old is left out, counted, and does
  * not hold up the others.
  *
  * A feed may know several nodes. It stays with one until a call fails, and then tries the next at
@@ -28,10 +29,12 @@
 struct feed_link {
     const struct connection_options *nodes;
     size_t node_count;
-    size_t node;                       /* The one in use. */
-    size_t accepting_node;             /* The one that accepted records last. */
-    struct connection *connection;     /* NULL: not yet connected. */
-    bool inexact_times;                /* As in records.submit. */
+    size_t node;                   /* The one in use. */
+    size_t accepting_node;         /* The one that accepted records last. */
+    struct connection *connection; /* NULL: not yet connected. */
+    bool inexact_times;            /* These three as in records.submit. */
+    bool is_import;
+    struct slice run;
     struct slice feed;                 /* What the records come from. */
     uint64_t give_up_after_ms;         /* Of fruitless tries, one after the other; 0: never. */
     const volatile sig_atomic_t *stop; /* Non-zero: give up at once. */

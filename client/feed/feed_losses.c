@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-static const char *explain(enum log_keep reason)
+static const char *explain(const struct feed_losses *losses, enum log_keep reason)
 {
     switch (reason) {
     case LOG_KEEP_EARLIER:
@@ -21,7 +21,10 @@ static const char *explain(enum log_keep reason)
     case LOG_KEEP_REJECTED: return "the cluster refused a record that may come from it";
     case LOG_KEEP_TOO_OLD:
         return "records that may come from it are too old for the cluster, which is at a limit";
-    case LOG_KEEP_CUT: return "it is compressed, and truncated, damaged or too large when unpacked";
+    case LOG_KEEP_CUT: return losses->last_cut->message;
+    case LOG_KEEP_OLD:
+        return "it is stored, but over a week old; delete it when the import is complete and its "
+               "times are right";
     case LOG_KEEP_WRAPPED:
         return "its lines are wrapped in quotes, XML or unknown columns" FEED_WRAPPED_ADVICE;
     case LOG_KEEP_MIXED: return "it seems to have lines of several gateways under one host";
@@ -48,9 +51,12 @@ void feed_losses_report(void *context, const char *name, enum log_keep reason)
     losses->no_logs += reason == LOG_KEEP_NO_LOG || reason == LOG_KEEP_WRAPPED;
     losses->ambiguous += reason == LOG_KEEP_AMBIGUOUS;
     losses->unreadable += reason == LOG_KEEP_UNREADABLE;
-    if (removes || (reason & only_for_removal) == 0) {
+    if (reason == LOG_KEEP_OLD) {
+        (void)fprintf(stderr, "muster-feed: %s/%s is moved to " LOG_FOLDER_KEPT_NAME "/: %s\n",
+                      losses->options->path, name, explain(losses, reason));
+    } else if (removes || (reason & only_for_removal) == 0) {
         (void)fprintf(stderr, "muster-feed: %s/%s%s: %s\n", losses->options->path, name,
-                      removes ? " is not removed" : "", explain(reason));
+                      removes ? " is not removed" : "", explain(losses, reason));
     }
 }
 
@@ -207,10 +213,8 @@ struct status feed_losses_check(const struct feed_losses *losses,
     const char *name = feed_options_input_name(losses->options);
     uint64_t unknown = counts->lines_bad + counts->lines_unknown;
     if (files != NULL && files->cuts > 0) {
-        return fail(STATUS_INVALID,
-                    "%.80s: compressed data is truncated, damaged, followed by other data, or more "
-                    "than %u times as large when unpacked; the rest was not read",
-                    name, LOG_LAYERS_RATIO_MAX);
+        return fail(STATUS_INVALID, "%.80s: a compressed file was not read to its end: %.120s",
+                    name, files->last_cut.message);
     }
     struct status status = check_lines(counts);
     if (!failed(status)) {

@@ -18,6 +18,8 @@
 
 /* Zero-initialised but for `options`. */
 struct feed_losses {
+    /* That of struct log_follow_counts. A file is reported before the next one is read. */
+    const struct status *last_cut;
     const struct feed_options *options;
     /* The reader's counts at the last call of feed_losses_note(). */
     uint64_t lines_unknown;

@@ -140,24 +140,17 @@ static uint64_t count_too_old(const struct feed *feed)
     return feed->link.old.refused.count + feed->link.old.crowded_count;
 }
 
-/* The cluster has the batch when this succeeds. An import that meets a limit pushes out its own first records, so
- * its files are removed only when all of them are read. */
+/* The cluster has the batch when this succeeds. */
 static struct status settle(struct feed *feed, struct feed_batch *batch)
 {
     const uint64_t rejected = feed->link.rejected;
     const uint64_t too_old = count_too_old(feed);
-    const bool has_records = batch->count > 0;
     struct status status = feed->options.dry_run ? OK : feed_link_submit(&feed->link, batch);
     if (!failed(status) && feed->link.rejected > rejected && feed->follow != NULL) {
         status = log_follow_keep(feed->follow, batch->position, batch->last, LOG_KEEP_REJECTED);
     }
     if (!failed(status) && count_too_old(feed) > too_old && feed->follow != NULL) {
-        log_follow_keep_deferred(feed->follow, LOG_KEEP_TOO_OLD);
         status = log_follow_keep(feed->follow, batch->position, batch->last, LOG_KEEP_TOO_OLD);
-    }
-    if (!failed(status) && has_records) {
-        log_follow_defer_removal(feed->follow,
-                                 feed->link.old.is_import ? LOG_DEFER_IMPORT : LOG_DEFER_NONE);
     }
     if (!failed(status)) {
         feed_batch_clear(batch);
@@ -247,7 +240,12 @@ static struct status on_record(void *context, const struct message_record *recor
         status = failed(status) ? status : feed_batch_add(&feed->batch, record, position);
     }
     feed->batch.last = feed->follow == NULL ? 0 : log_follow_position(feed->follow) - 1;
-    return status;
+    if (failed(status) || !feed->options.remove || feed->follow == NULL ||
+        record->last_ms + FEED_OLD_MS >= clock_now_ms()) {
+        return status;
+    }
+    feed->link.old.is_import = !feed->options.follow;
+    return log_follow_keep(feed->follow, position, feed->batch.last, LOG_KEEP_OLD);
 }
 
 /* -------------------------------------------------------------------------------- checkpoints */
@@ -525,10 +523,6 @@ static struct status unblock_spool(struct feed *feed)
 static struct status catch_up(struct feed *feed)
 {
     struct status status = submit(feed);
-    if (!failed(status) && !log_follow_waits(feed->follow)) {
-        feed->link.old.is_import = false;
-        log_follow_defer_removal(feed->follow, LOG_DEFER_NONE);
-    }
     status = failed(status) ? status : unblock_spool(feed);
     status = failed(status) ? status : save(feed);
     if (!failed(status)) {
@@ -572,7 +566,6 @@ static struct status read_file(struct feed *feed)
 /* A run is a success only if all of its input was a log, and is stored. */
 static struct status check_complete(struct feed *feed)
 {
-    log_follow_defer_removal(feed->follow, LOG_DEFER_NONE);
     struct status status = feed->follow == NULL ? OK : log_follow_sweep(feed->follow);
     if (failed(status)) {
         return status;
@@ -685,8 +678,6 @@ static struct status choose_files(struct feed *feed)
     };
     bool is_folder = log_follow_is_folder(feed->follow);
     struct status status = log_follow_choose(feed->follow, &options);
-    /* The last run may have ended within an import. */
-    log_follow_defer_removal(feed->follow, LOG_DEFER_UNSURE);
     feed->losses.is_staged = !is_folder && log_follow_is_staged(feed->follow);
     feed->options.mail_logs.in_turns = (is_folder && !is_spool) || feed->losses.is_staged;
     feed->options.mail_logs.is_open = is_spool;
@@ -702,6 +693,7 @@ static struct status open_file(struct feed *feed, const char *path, struct buffe
     if (failed(status)) {
         return status;
     }
+    feed->losses.last_cut = &log_follow_counts(feed->follow)->last_cut;
     if (feed->options.follow) {
         log_follow_series(feed->follow);
         watch_folder(feed);
@@ -796,6 +788,8 @@ int main(int argc, char **argv)
         .feed = slice_of(input_format_name(feed.options.format)),
         .inexact_times =
             feed.options.syslog.door_count > 0 && feed.options.format == INPUT_MAIL_LOGS,
+        .is_import = !feed.options.follow,
+        .run = slice_of(feed.options.run),
         .give_up_after_ms = feed.options.give_up_after_s * 1000,
         .stop = &stop,
     };

@@ -13,9 +13,6 @@
 
 #define TELL_EVERY_MS 600000
 
-/* Older lines are an import. Newer ones are current traffic, for which a limit makes room as a matter of course. */
-#define IMPORT_AGE_MS (7 * UINT64_C(86400000))
-
 bool feed_old_note_refusal(struct feed_old *old, const struct message_record *record,
                            struct status refusal)
 {
@@ -34,13 +31,8 @@ bool feed_old_note_refusal(struct feed_old *old, const struct message_record *re
     return true;
 }
 
-void feed_old_note_answer(struct feed_old *old, const struct rpc_submitted *answer,
-                          const struct message_record *records, size_t count)
+void feed_old_note_answer(struct feed_old *old, const struct rpc_submitted *answer, size_t count)
 {
-    const uint64_t now_ms = clock_now_ms();
-    for (size_t i = 0; i < count && !old->is_import; i++) {
-        old->is_import = records[i].last_ms + IMPORT_AGE_MS < now_ms;
-    }
     if (answer->at_limit && old->is_import) {
         old->crowded_count += count;
     }

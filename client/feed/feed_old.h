@@ -12,6 +12,9 @@
 
 #include "protocol/protocol.h"
 
+/* Newer lines are current traffic, for which a limit makes room as a matter of course. */
+#define FEED_OLD_MS (7 * UINT64_C(86400000))
+
 struct feed_old_tally {
     uint64_t count;
     uint64_t told_count;
@@ -26,7 +29,7 @@ struct feed_old {
     /* The cluster's words for the last one. */
     char reason[STATUS_MESSAGE_SIZE];
 
-    /* A record was more than a week old. The feed clears it when it has caught up. */
+    /* This is a single run, and a record was older than FEED_OLD_MS. */
     bool is_import;
     /* Records of an import that the cluster took at a limit. They, or others of this input, are the next to go. */
     uint64_t crowded_count;
@@ -43,9 +46,8 @@ struct feed_old {
 bool feed_old_note_refusal(struct feed_old *old, const struct message_record *record,
                            struct status refusal);
 
-/* `records` are those of the submission. */
-void feed_old_note_answer(struct feed_old *old, const struct rpc_submitted *answer,
-                          const struct message_record *records, size_t count);
+/* `count` records were submitted. */
+void feed_old_note_answer(struct feed_old *old, const struct rpc_submitted *answer, size_t count);
 
 /* Print the figures that have grown, if the run ends or it is time. */
 void feed_old_tell(struct feed_old *old, bool is_final);

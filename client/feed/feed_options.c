@@ -33,6 +33,7 @@ enum option_key {
     OPTION_KEY,
     OPTION_BATCH,
     OPTION_STATE,
+    OPTION_RUN,
     OPTION_SERIAL,
     OPTION_FLUSH_AFTER,
     OPTION_YEAR,
@@ -70,9 +71,13 @@ static const struct argp_option options[] = {
      0},
     {"follow", 'f', NULL, 0, "Keep reading as the log grows and is rotated", 0},
     {"remove", OPTION_REMOVE, NULL, 0,
-     "With a folder: remove each file once everything in it is stored", 0},
+     "With a folder: remove each file once everything in it is stored. Logs that are over a week "
+     "old are moved to the subfolder \"kept\" instead",
+     0},
     {"remove-unknown", OPTION_REMOVE_UNKNOWN, NULL, 0,
      "Like --remove, but also remove logs in which some lines were not understood", 0},
+    /* The feeds of one `muster records import` are one import. */
+    {"run", OPTION_RUN, "NAME", OPTION_HIDDEN, NULL, 0},
     {"state", OPTION_STATE, "FILE", 0, "Keep the position in this file, and resume from it", 0},
     {"serial", OPTION_SERIAL, "[HOST=]TEXT", 0,
      "Serial number of the appliance, overriding the log. Add HOST= if several appliances share "
@@ -424,6 +429,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
         out->mail_logs.year = number_of(state, text, "--year", 1971, 9998);
         out->mail_logs.now_ms = 0;
         return 0;
+    case OPTION_RUN: (void)snprintf(out->run, sizeof out->run, "%s", text); return 0;
     case OPTION_BATCH: out->batch = number_of(state, text, "--batch", 1, RPC_RECORDS_MAX); return 0;
     case OPTION_GIVE_UP_AFTER:
         out->give_up_after_s = number_of(state, text, "--give-up-after", 0, FEED_SECONDS_MAX);
@@ -479,6 +485,9 @@ void feed_options_parse(int argc, char **argv, struct feed_options *out)
     if (out->syslog.door_count > 0 && out->checkpoint_path == NULL) {
         (void)snprintf(out->spool_state, sizeof(out->spool_state), "%s/state", out->path);
         out->checkpoint_path = out->spool_state;
+    }
+    if (out->run[0] == '\0') {
+        rpc_run_make(out->run);
     }
     if (!out->give_up_is_given) {
         out->give_up_after_s = out->follow ? 0 : FEED_GIVE_UP_DEFAULT_S;

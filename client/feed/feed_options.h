@@ -12,6 +12,7 @@
 #include "assemble/input.h"
 #include "client/connection.h"
 #include "parse/siem_time.h"
+#include "protocol/import_messages.h"
 #include "syslog_server.h"
 
 #define FEED_BATCH_DEFAULT 500
@@ -24,6 +25,7 @@
 enum feed_ignore { FEED_IGNORE_NOTHING, FEED_IGNORE_FORMATS, FEED_IGNORE_FILES };
 
 struct feed_options {
+    char run[RPC_RUN_SIZE_MAX + 1];
     const char *path; /* "-": standard input. */
     const char *checkpoint_path;
     const char *subfolder; /* Of archives; NULL: all. */

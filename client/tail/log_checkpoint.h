@@ -43,6 +43,8 @@ struct log_read_file {
     uint64_t offset;
     /* Not all of it is stored: it must not be removed. */
     bool stays;
+    /* See LOG_KEEP_OLD. */
+    bool is_old;
 
     /* Not saved: sets of enum log_keep (log_folder.h). */
     unsigned reasons;

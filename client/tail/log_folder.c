@@ -20,6 +20,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/random.h"
 #include "log_survey.h"
 #include "parse/line_reader.h"
 
@@ -138,6 +139,12 @@ static bool move_kept(int folder, const char *name)
         return false;
     }
     bool is_moved = renameat2(folder, name, kept, name, RENAME_NOREPLACE) == 0;
+    /* The name is taken, or the file system lacks that flag, as NFS does. */
+    if (!is_moved && (errno == EEXIST || errno == EINVAL)) {
+        char other[NAME_MAX + 1];
+        (void)snprintf(other, sizeof other, "%.230s.%llx", name, (unsigned long long)random_u64());
+        is_moved = renameat(folder, name, kept, other) == 0;
+    }
     close(kept);
     return is_moved;
 }
@@ -180,15 +187,16 @@ static void remove_read(const struct look *look, int folder, const char *name,
                         struct log_read_file *known, const struct stat *info)
 {
     const struct log_folder_options *options = &look->folder->options;
-    const enum log_deferral deferral = look->folder->deferral;
     if (!options->removes || is_needed(look, info) ||
-        ((known->stays || deferral != LOG_DEFER_NONE) &&
-         look->folder->count <= LOG_FOLDER_KEPT_MAX) ||
+        (known->stays && look->folder->count <= LOG_FOLDER_KEPT_MAX) ||
         (!options->is_live && may_grow(folder, name, info))) {
         return;
     }
-    const bool is_kept = known->stays || deferral == LOG_DEFER_IMPORT;
+    const bool is_kept = known->stays || known->is_old;
     bool is_gone = is_kept ? move_kept(folder, name) : unlinkat(folder, name, 0) == 0;
+    if (is_gone && !known->stays && known->is_old && options->on_kept != NULL) {
+        options->on_kept(options->context, name, LOG_KEEP_OLD);
+    }
     if (is_gone) {
         *known = (struct log_read_file){.identity = known->identity};
     }

@@ -11,6 +11,9 @@
  * must not use up LOG_FOLDER_FILES_MAX: beyond LOG_FOLDER_KEPT_MAX files they are moved into the
  * subfolder LOG_FOLDER_KEPT_NAME, which is not read.
  *
+ * A file with old lines is moved there in place of its removal. Its records are the first that a limit deletes, perhaps
+ * for the next file of the same import, and nobody can tell whether one is still to come.
+ *
  * An upload may stall at the end of a line, and then looks whole. So no file is removed or moved while
  * it is open for writing. The system tells that only to the file's owner and to root, and only on a
  * local disk. Otherwise the file stays until it has not changed for LOG_FOLDER_STALL_MAX_MS.
@@ -31,7 +34,7 @@
 #define LOG_FOLDER_KEPT_MAX (LOG_FOLDER_FILES_MAX / 2)
 #define LOG_FOLDER_KEPT_NAME "kept"
 
-/* Why not all of a file is stored. */
+/* Why a file is not removed. */
 enum log_keep {
     LOG_KEEP_EARLIER = 1 << 0, /* An earlier run found a reason. */
     LOG_KEEP_OTHER_FORMAT = 1 << 1,
@@ -51,15 +54,7 @@ enum log_keep {
     LOG_KEEP_PART = 1 << 11,
     LOG_KEEP_TOO_OLD = 1 << 12, /* For a cluster at a limit. */
     LOG_KEEP_MIXED = 1 << 13,   /* Lines of several gateways seem to go by one host. */
-};
-
-/* Whether files that were read stay for the present. The folder has room for LOG_FOLDER_KEPT_MAX of them. */
-enum log_deferral {
-    LOG_DEFER_NONE,
-    /* They may be of an import. More are removed. */
-    LOG_DEFER_UNSURE,
-    /* More are moved like kept files. */
-    LOG_DEFER_IMPORT,
+    LOG_KEEP_OLD = 1 << 14,     /* It is stored, but is moved instead of removed. */
 };
 
 struct log_folder_options {
@@ -100,8 +95,7 @@ struct log_folder_begin {
 
 struct log_folder {
     struct log_folder_options options;
-    bool waits; /* A file is still being written. */
-    enum log_deferral deferral;
+    bool waits;      /* A file is still being written. */
     uint64_t others; /* Files of other kinds, left out. */
     /* Hash of the first serial number in a header that this run saw; 0: none. */
     uint64_t serial_hash;

@@ -92,10 +92,19 @@ bool log_follow_begins_file(const struct log_follow *follow, struct slice chunk)
     return follow->offset == chunk.size;
 }
 
+/* Whether the present file could not be unpacked to its end. */
+static bool note_cut(struct log_follow *follow)
+{
+    const bool is_cut = follow->unpack != NULL && failed(log_unpack_problem(follow->unpack));
+    if (is_cut) {
+        follow->counts.last_cut = log_unpack_problem(follow->unpack);
+    }
+    return is_cut;
+}
+
 const struct log_follow_counts *log_follow_counts(struct log_follow *follow)
 {
-    follow->counts.cuts =
-        follow->cuts + (follow->unpack != NULL && log_unpack_is_cut(follow->unpack));
+    follow->counts.cuts = follow->cuts + note_cut(follow);
     follow->counts.others =
         follow->other_parts + (follow->folder == NULL ? 0 : follow->folder->others);
     follow->counts.unread = follow->folder == NULL ? 0 : follow->folder->unread;
@@ -331,7 +340,7 @@ static struct status leave_file(struct log_follow *follow, const struct stat *be
 {
     const unsigned of_the_end = LOG_KEEP_CUT | LOG_KEEP_UNFINISHED;
     struct log_read_file *file = NULL;
-    bool is_cut = follow->unpack != NULL && log_unpack_is_cut(follow->unpack);
+    bool is_cut = note_cut(follow);
     follow->cuts += is_cut;
     if (follow->folder == NULL || !S_ISREG(before->st_mode)) {
         return OK;
@@ -368,6 +377,10 @@ static struct status keep_file(struct log_folder *folder, const struct segment *
     if (failed(status)) {
         return status;
     }
+    if (reason == LOG_KEEP_OLD) {
+        file->is_old = true;
+        return OK;
+    }
     if (reason == LOG_KEEP_NO_SERIAL) {
         file->offset = 0;
     } else if (!file->stays && file->offset == 0) {
@@ -396,26 +409,6 @@ struct status log_follow_keep(struct log_follow *follow, uint64_t first, uint64_
         }
     }
     return status;
-}
-
-void log_follow_defer_removal(struct log_follow *follow, enum log_deferral deferral)
-{
-    if (follow != NULL && follow->folder != NULL && !follow->folder->options.is_live) {
-        follow->folder->deferral = deferral;
-    }
-}
-
-void log_follow_keep_deferred(struct log_follow *follow, enum log_keep reason)
-{
-    struct log_folder *folder = follow->folder;
-    for (size_t i = 0; folder != NULL && folder->deferral != LOG_DEFER_NONE && i < folder->count;
-         i++) {
-        struct log_read_file *file = &folder->files[i];
-        if (file->size > 0 && file->offset > 0) {
-            file->stays = true;
-            file->reasons |= reason;
-        }
-    }
 }
 
 struct status log_follow_sweep(struct log_follow *follow)
@@ -486,7 +479,7 @@ static struct status keep_if_cut(struct log_follow *follow)
     if (follow->folder != NULL && follow->has_lost_part) {
         return keep_file(follow->folder, last_segment(follow), LOG_KEEP_PART);
     }
-    return follow->folder != NULL && follow->unpack != NULL && log_unpack_is_cut(follow->unpack)
+    return follow->folder != NULL && note_cut(follow)
                ? keep_file(follow->folder, last_segment(follow), LOG_KEEP_CUT)
                : OK;
 }

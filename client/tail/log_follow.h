@@ -38,8 +38,9 @@ struct log_follow_counts {
     uint64_t truncations; /* Each may have lost lines. */
     uint64_t gaps;        /* The file of the checkpoint was gone: lines may be missing. */
     uint64_t cuts;        /* Compressed files that are cut, damaged, or too large when unpacked. */
-    uint64_t others;      /* Files of a folder that are of another kind, and were left out. */
-    uint64_t unread;      /* See log_folder.unread. */
+    struct status last_cut; /* Why the last of them was. */
+    uint64_t others;        /* Files of a folder that are of another kind, and were left out. */
+    uint64_t unread;        /* See log_folder.unread. */
 };
 
 struct log_follow;
@@ -84,12 +85,6 @@ MUST_USE struct status log_follow_choose(struct log_follow *follow,
  * hold them must stay. `first` must not lie before the checkpoint. Fails as log_folder_entry(). */
 MUST_USE struct status log_follow_keep(struct log_follow *follow, uint64_t first, uint64_t last,
                                        enum log_keep reason);
-
-/* Whether the files of a folder that were read stay for the present. A spool does not defer. */
-void log_follow_defer_removal(struct log_follow *follow, enum log_deferral deferral);
-
-/* The files whose removal was deferred must stay. */
-void log_follow_keep_deferred(struct log_follow *follow, enum log_keep reason);
 
 /* Report and remove files of a folder as a read does, without reading. */
 MUST_USE struct status log_follow_sweep(struct log_follow *follow);

@@ -22,7 +22,7 @@ struct log_unpack {
     struct slice chunk;
     uint64_t chunk_offset;
     bool is_over;
-    bool is_cut;
+    struct status problem;
 };
 
 bool log_unpack_is_packed(int file)
@@ -101,9 +101,10 @@ static struct status read_chunk(struct log_unpack *unpack)
         return OK;
     }
     const struct status status = log_layers_problem(unpack->layers, &is_truncated);
-    unpack->is_cut = status.code == STATUS_CORRUPT;
-    unpack->is_over = unpack->is_cut || unpack->chunk.size == 0;
-    return unpack->is_cut ? OK : status;
+    const bool is_cut = status.code == STATUS_CORRUPT;
+    unpack->problem = is_cut ? status : OK;
+    unpack->is_over = is_cut || unpack->chunk.size == 0;
+    return is_cut ? OK : status;
 }
 
 struct status log_unpack_read(struct log_unpack *unpack, uint64_t offset, char *out, size_t size,
@@ -125,7 +126,7 @@ struct status log_unpack_read(struct log_unpack *unpack, uint64_t offset, char *
     return status;
 }
 
-bool log_unpack_is_cut(const struct log_unpack *unpack)
+struct status log_unpack_problem(const struct log_unpack *unpack)
 {
-    return unpack->is_cut;
+    return unpack->problem;
 }

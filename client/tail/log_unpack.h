@@ -22,7 +22,7 @@ void log_unpack_close(struct log_unpack *unpack); /* Takes NULL. */
 MUST_USE struct status log_unpack_read(struct log_unpack *unpack, uint64_t offset, char *out,
                                        size_t size, size_t *got);
 
-/* Whether the text that was read to its end is not all: the file is cut, damaged or too large. */
-bool log_unpack_is_cut(const struct log_unpack *unpack);
+/* Why the text that was read to its end is not all; OK if it is. */
+struct status log_unpack_problem(const struct log_unpack *unpack);
 
 #endif

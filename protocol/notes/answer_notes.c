@@ -6,6 +6,7 @@
 #include "protocol/answer_notes.h"
 
 #include "base/clock.h"
+#include "catalogue/imports.h"
 #include "catalogue/message_actions.h"
 #include "catalogue/notes.h"
 #include "catalogue/search_notes.h"
@@ -135,6 +136,10 @@ static void note_top(struct answer *answer)
     /* These two gaps explain it better, and trying again does not help. */
     if (!top->exact && !answer->gaps.recipients_cut && !answer->gaps.reindexing) {
         note_list_add(&answer->gaps.notes, answer->arena, CODED_RANKING_APPROXIMATE());
+    }
+    if (answer->gaps.reindexing && top->values.count == 0) {
+        answer->gaps.reindexing = false;
+        note_list_add(&answer->gaps.notes, answer->arena, CODED_RANKING_AWAITS_UPGRADE());
     }
     if (top->shares_unknown) {
         note_list_add(&answer->gaps.notes, answer->arena, CODED_SHARES_UNKNOWN());

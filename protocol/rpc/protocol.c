@@ -17,6 +17,7 @@
 #include "protocol/deliveries.h"
 #include "protocol/directory_messages.h"
 #include "protocol/entries.h"
+#include "protocol/import_messages.h"
 #include "protocol/indicators.h"
 #include "protocol/mail_report.h"
 #include "protocol/own_domains.h"

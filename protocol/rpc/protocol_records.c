@@ -4,6 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "protocol/import_messages.h"
 #include "protocol/protocol.h"
 #include "protocol/record_result.h"
 
@@ -13,6 +14,8 @@ static const struct codec_field submit_fields[] = {
     CODEC_OPTIONAL(struct rpc_submit, 1, feed, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_NESTED(struct rpc_submit, 2, records, CODEC_LIST, RPC_RECORDS_MAX, &message_record_codec),
     CODEC_OPTIONAL(struct rpc_submit, 3, inexact_times, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_submit, 4, run, CODEC_TEXT, RPC_RUN_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_submit, 5, is_import, CODEC_BOOL, 1),
 };
 const struct codec rpc_submit_codec = CODEC(struct rpc_submit, "submit", submit_fields);
 

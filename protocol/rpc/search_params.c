@@ -9,6 +9,7 @@
 
 #include "protocol/affected.h"
 #include "protocol/alert_messages.h"
+#include "protocol/import_messages.h"
 #include "protocol/mail_report.h"
 #include "protocol/wave.h"
 
@@ -29,6 +30,7 @@ static const struct row {
     {&rpc_top_query_codec, offsetof(struct rpc_top_query, search), NONE,
      offsetof(struct rpc_top_query, serial)},
     {&rpc_message_codec, NONE, NONE, offsetof(struct rpc_message, serial)},
+    {&rpc_undo_codec, NONE, NONE, offsetof(struct rpc_undo, serial)},
     {&rpc_watch_add_codec, NONE, offsetof(struct rpc_watch_add, search), NONE},
 };
 

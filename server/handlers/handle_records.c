@@ -7,11 +7,17 @@
 #include "catalogue/records.h"
 #include "handlers.h"
 #include "health/arrivals.h"
+#include "merge/file_verdicts.h"
 #include "merge/ingest.h"
 #include "merge/second_copy.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "retention/intake.h"
+#include "search/reads.h"
+
+/* The answer to a verdict on a file waits so long for its effect: some thousand messages. */
+#define VERDICT_WAIT_MS 5000U
+#define VERDICT_LOOK_MS 20U
 
 _Static_assert(RPC_RECORDS_MAX <= STORE_RECORDS_MAX, "ingest takes a full request");
 
@@ -20,6 +26,13 @@ struct submission {
     /* First: the call's state is taken as either. */
     struct ingest ingest;
     bool is_at_limit;
+    /* Of the first record that was proposed last, after merging. */
+    uint64_t time_ms;
+    /* The answer, while a refusal is recorded or a verdict takes effect. */
+    struct status refusal;
+    struct rpc_submitted result;
+    uv_timer_t timer;
+    uint64_t answer_at_ms;
 };
 
 /* The call has its answer already: why a proposal failed, or that the deadline passed. */
@@ -71,6 +84,7 @@ static struct status admit(struct call *call, const struct records_put *put)
         intake.in_flight_size += batch->size;
     }
     const struct status status = intake_admit(&intake, put);
+    submission->time_ms = ((const struct record_put *)put->records.items)->observed_at_ms;
     submission->is_at_limit = submission->is_at_limit || intake.is_at_limit;
     return status;
 }
@@ -83,6 +97,11 @@ static struct status propose(void *context, struct command *command)
         return status;
     }
     const struct ingest *ingest = call->state;
+    const struct rpc_submit *in = call->in;
+    if (store_takes(call->daemon->store, COMMAND_RECORDS_UNDO)) {
+        command->body.records_put.run = in->run;
+        command->body.records_put.is_import = in->is_import;
+    }
     arrivals_announce(call->daemon, ingest->request.feed, ingest->request.records);
     call->not_applied = on_not_applied;
     call_propose(call, command, on_applied);
@@ -101,10 +120,49 @@ static struct status yield(void *context)
     return OK;
 }
 
+static void on_timer_closed(uv_handle_t *timer)
+{
+    call_release(timer->data);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct call *call = timer->data;
+    const struct submission *submission = call->state;
+    if (call->daemon->phase != DAEMON_RUNNING || !daemon_leads(call->daemon) ||
+        clock_monotonic_ms() >= submission->answer_at_ms ||
+        file_verdicts_are_idle(call->daemon->file_verdicts)) {
+        call_reply(call, &submission->result);
+        uv_close((uv_handle_t *)timer, on_timer_closed);
+    }
+}
+
+/* A search that follows the answer must not call the messages with a convicted file clean. */
+static void reply_after_verdicts(struct call *call)
+{
+    struct submission *submission = call->state;
+    const struct codec_list records = submission->ingest.request.records;
+    bool has_verdict = false;
+    for (size_t i = 0; i < records.count && !has_verdict; i++) {
+        has_verdict = record_is_file_verdict((const struct message_record *)records.items + i);
+    }
+    if (!has_verdict || call->daemon->file_verdicts == NULL) {
+        call_reply(call, &submission->result);
+        return;
+    }
+    const uint64_t waited_ms = clock_monotonic_ms() + VERDICT_WAIT_MS;
+    const uint64_t latest_ms = reads_end_at_ms(call);
+    submission->answer_at_ms = waited_ms < latest_ms ? waited_ms : latest_ms;
+    (void)uv_timer_init(call->daemon->loop, &submission->timer);
+    submission->timer.data = call;
+    (void)uv_timer_start(&submission->timer, on_timer, VERDICT_LOOK_MS, VERDICT_LOOK_MS);
+    call_hold(call);
+}
+
 static void reply(void *context, struct status status, size_t accepted)
 {
     struct call *call = context;
-    const struct submission *submission = call->state;
+    struct submission *submission = call->state;
     const struct ingest *ingest = &submission->ingest;
     if (failed(status)) {
         call_fail(call, status);
@@ -114,15 +172,43 @@ static void reply(void *context, struct status status, size_t accepted)
                          accepted, clock_now_ms());
     size_t duplicates = ingest->request.records.count - accepted;
     const uint64_t days = ingest->expired.days;
-    call_reply(call, &(struct rpc_submitted){.accepted = accepted,
-                                             .duplicates = duplicates,
-                                             .shifted = ingest->shifted_count,
-                                             .in_other_year = ingest->other_year_count,
-                                             .mixed = ingest->mixed_count,
-                                             .at_limit = submission->is_at_limit,
-                                             .expired = ingest->expired.count,
-                                             .retention_days = days,
-                                             .grace_days = days < GRACE_DAYS ? days : GRACE_DAYS});
+    submission->result =
+        (struct rpc_submitted){.accepted = accepted,
+                               .duplicates = duplicates,
+                               .shifted = ingest->shifted_count,
+                               .in_other_year = ingest->other_year_count,
+                               .mixed = ingest->mixed_count,
+                               .at_limit = submission->is_at_limit,
+                               .expired = ingest->expired.count,
+                               .retention_days = days,
+                               .grace_days = days < GRACE_DAYS ? days : GRACE_DAYS};
+    reply_after_verdicts(call);
+}
+
+static struct status on_refusal_recorded(struct call *call)
+{
+    const struct submission *submission = call->state;
+    return submission->refusal;
+}
+
+/* A feed submits the records of a refused batch one by one, and gives up only those that are refused alone. */
+static struct status record_refusal(struct call *call, struct status refusal)
+{
+    const struct rpc_submit *in = call->in;
+    const struct message_record *record = in->records.items;
+    struct submission *submission = call->state;
+    if (in->records.count != 1 || !store_takes(call->daemon->store, COMMAND_RECORDS_REFUSE)) {
+        return refusal;
+    }
+    struct command command = {
+        .type = COMMAND_RECORDS_REFUSE,
+        .body.records_refuse = {.run = in->run,
+                                .serial = record->serial,
+                                .is_web = record_form_of(record)->kind == RECORD_WEB,
+                                .time_ms = submission->time_ms}};
+    submission->refusal = refusal;
+    call->not_applied = NULL;
+    return call_propose(call, &command, on_refusal_recorded);
 }
 
 struct status handle_records_submit(struct call *call, const struct rpc_submit *in)
@@ -152,5 +238,6 @@ struct status handle_records_submit(struct call *call, const struct rpc_submit *
         .context = call,
     };
     call->state = arena_alloc(&call->arena, 1, sizeof(struct submission));
-    return ingest_start(call->state, &request);
+    status = ingest_start(call->state, &request);
+    return failed_as(status, CODE_RECORD_TOO_OLD) ? record_refusal(call, status) : status;
 }

@@ -5,7 +5,12 @@
  */
 #include "feed_troubles.h"
 
+#include "catalogue/imports.h"
 #include "problem_list.h"
+#include "store/appliance.h"
+
+/* Arrivals are known to the minute, and two feeds report them at different moments. */
+#define ARRIVAL_SLACK_MS 120000U
 
 void feed_troubles_note(struct feed_troubles *troubles, const struct rpc_feed_health *health,
                         uint64_t monotonic_ms)
@@ -49,7 +54,7 @@ static void list_trouble(const struct feed_trouble *one, struct problem_list *li
         add(list, CODE_PROBLEM_FEED_SYNC,
             VALUES(.feed = slice_of(one->source), .count = health->failed_syncs));
     }
-    if (health->messages_lost > 0 || health->connections_cut > 0) {
+    if (health->messages_lost > 0) {
         topic_of(list, "feed-lost", slice_of(one->source));
         add(list, CODE_PROBLEM_FEED_LOST,
             VALUES(.feed = slice_of(one->source), .count = health->messages_lost,
@@ -57,12 +62,75 @@ static void list_trouble(const struct feed_trouble *one, struct problem_list *li
     }
 }
 
-void feed_troubles_list(const struct feed_troubles *troubles, uint64_t monotonic_ms,
-                        struct problem_list *list)
+/* ---- Connections that were cut ---- */
+
+static bool has_losses(const struct feed_troubles *troubles, struct slice feed,
+                       uint64_t monotonic_ms)
 {
     for (size_t i = 0; i < FEED_TROUBLES_MAX; i++) {
-        if (troubles->items[i].until_ms > monotonic_ms) {
-            list_trouble(&troubles->items[i], list);
+        const struct feed_trouble *one = &troubles->items[i];
+        if (one->until_ms > monotonic_ms && is(feed, one->source)) {
+            return one->health.connections_cut > 0 || one->health.messages_lost > 0;
+        }
+    }
+    return false;
+}
+
+/* Whether a feed without losses brings the same log of the appliance. */
+static bool is_covered(const struct feed_troubles *troubles, const struct appliance_view *appliance,
+                       const struct source_view *cut, uint64_t monotonic_ms)
+{
+    const struct source_view *sources = appliance->sources.items;
+    for (size_t i = 0; i < appliance->sources.count; i++) {
+        if (sources[i].log == cut->log && sources[i].feed.size > 0 &&
+            sources[i].last_arrival_ms + ARRIVAL_SLACK_MS >= cut->last_arrival_ms &&
+            !has_losses(troubles, sources[i].feed, monotonic_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Every restart cuts the connections of busy appliances. That costs nothing where a second receiver goes on. */
+static void list_cut(const struct feed_troubles *troubles, const struct feed_trouble *one,
+                     struct codec_list appliances, uint64_t monotonic_ms, struct problem_list *list)
+{
+    const struct appliance_view *views = appliances.items;
+    struct buffer names = {0};
+    bool is_known = false;
+    for (size_t i = 0; i < appliances.count; i++) {
+        const struct source_view *sources = views[i].sources.items;
+        bool is_exposed = false;
+        for (size_t k = 0; k < views[i].sources.count; k++) {
+            if (is(sources[k].feed, one->source)) {
+                is_known = true;
+                is_exposed |= !is_covered(troubles, &views[i], &sources[k], monotonic_ms);
+            }
+        }
+        if (is_exposed) {
+            buffer_print(&names, "%s%.*s", names.size > 0 ? ", " : "", SLICE_ARG(views[i].serial));
+        }
+    }
+    if (names.size > 0 || !is_known) {
+        topic_of(list, "feed-lost", slice_of(one->source));
+        add(list, is_known ? CODE_PROBLEM_FEED_CUT : CODE_PROBLEM_FEED_LOST,
+            VALUES(.feed = slice_of(one->source), .name = buffer_slice(&names),
+                   .total = one->health.connections_cut));
+    }
+    buffer_release(&names);
+}
+
+void feed_troubles_list(const struct feed_troubles *troubles, struct codec_list appliances,
+                        uint64_t monotonic_ms, struct problem_list *list)
+{
+    for (size_t i = 0; i < FEED_TROUBLES_MAX; i++) {
+        const struct feed_trouble *one = &troubles->items[i];
+        if (one->until_ms <= monotonic_ms) {
+            continue;
+        }
+        list_trouble(one, list);
+        if (one->health.connections_cut > 0 && one->health.messages_lost == 0) {
+            list_cut(troubles, one, appliances, monotonic_ms, list);
         }
     }
 }

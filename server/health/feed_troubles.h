@@ -36,7 +36,8 @@ void feed_troubles_note(struct feed_troubles *troubles, const struct rpc_feed_he
 
 struct problem_list;
 
-void feed_troubles_list(const struct feed_troubles *troubles, uint64_t monotonic_ms,
-                        struct problem_list *list);
+/* `appliances`, of struct appliance_view, tell which logs have a second receiver. */
+void feed_troubles_list(const struct feed_troubles *troubles, struct codec_list appliances,
+                        uint64_t monotonic_ms, struct problem_list *list);
 
 #endif

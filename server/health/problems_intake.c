@@ -6,10 +6,14 @@
 #include "problems_intake.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "appliance_list.h"
 #include "arrivals.h"
 #include "base/clock.h"
+#include "catalogue/imports.h"
+#include "store/appliance.h"
+#include "store/imports.h"
 
 /* An appliance that has no habit yet counts as sending for so long after an arrival. */
 #define LEARNING_ACTIVE_MS UINT64_C(3600000)
@@ -20,6 +24,9 @@
 #define NOT_UNDERSTOOD_PROBLEMS_MAX 5
 
 #define SILENT_FEEDS_MAX 5
+
+/* A refusal is a problem for a week. Answers keep their notes. */
+#define REFUSED_TOLD_MS (7 * UINT64_C(86400000))
 
 static struct slice name_of(struct problem_list *list, const struct rpc_appliance *appliance)
 {
@@ -146,10 +153,39 @@ void problems_appliances(struct problem_list *list, struct codec_list appliances
     }
 }
 
+static void add_refused(struct store *store, struct problem_list *list, uint64_t now_ms)
+{
+    struct problem_values sum = {.from = UINT64_MAX};
+    struct codec_list refused;
+    for (unsigned is_web = 0;
+         is_web < 2 && !failed(store_refused(store, list->arena, is_web, &refused)); is_web++) {
+        const struct refused_period *periods = refused.items;
+        for (size_t i = 0; i < refused.count; i++) {
+            if (periods[i].refused_at_ms + REFUSED_TOLD_MS > now_ms) {
+                sum.count += periods[i].count;
+                sum.from = MIN(sum.from, periods[i].oldest_ms);
+                sum.until = MAX(sum.until, periods[i].newest_ms);
+            }
+        }
+    }
+    if (sum.count > 0) {
+        topic(list, "records-refused");
+        add(list, CODE_PROBLEM_RECORDS_REFUSED, &sum);
+    }
+}
+
 void problems_feeds(struct daemon *daemon, struct problem_list *list)
 {
+    const uint64_t now_ms = clock_now_ms();
+    struct codec_list appliances = {0};
+    if (daemon->store != NULL) {
+        add_refused(daemon->store, list, now_ms);
+        if (failed(store_appliances(daemon->store, list->arena, now_ms, &appliances))) {
+            appliances.count = 0;
+        }
+    }
     if (daemon->arrivals != NULL) {
-        feed_troubles_list(&daemon->arrivals->troubles, clock_monotonic_ms(), list);
+        feed_troubles_list(&daemon->arrivals->troubles, appliances, clock_monotonic_ms(), list);
     }
 }
 

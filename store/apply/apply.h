@@ -49,6 +49,10 @@ void registration_see(struct apply *apply, const struct appliance_entry *entry);
 /* In apply_compress.c. */
 extern const struct codec compressed_block_codec;
 
+/* In apply_import.c: these records of a run's put have just got the last sequences. The array is overwritten. */
+void import_note_stored(struct apply *apply, const struct records_put *put,
+                        const struct record_put **records, size_t count);
+
 /* In apply_own_domains.c: what own_domains_set stored. */
 struct slice own_domains_get(struct txn *txn);
 

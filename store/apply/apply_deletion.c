@@ -7,8 +7,10 @@
 #include "removal.h"
 #include "rows/archive_row.h"
 #include "rows/deletion_row.h"
+#include "rows/import_row.h"
 #include "rows/misdated_row.h"
 #include "rows/record_store.h"
+#include "rows/refused_row.h"
 #include "rows/retention_row.h"
 #include "rows/rows.h"
 
@@ -60,7 +62,8 @@ static uint64_t find_sequence_max(struct txn *txn, const struct records_delete *
     struct archive_view archive;
     struct export_row row;
     export_row_get(txn, &row);
-    const bool may_lose = outbox_may_lose(txn, &row, command->reason == DELETION_SPACE);
+    const bool may_lose = command->reason == DELETION_UNDO ||
+                          outbox_may_lose(txn, &row, command->reason == DELETION_SPACE);
     const uint64_t sequence_max = may_lose ? export->last_sequence : export->mark;
     if (!archive_row_get(txn, &archive)) {
         return sequence_max;
@@ -125,7 +128,8 @@ static bool may_delete(struct apply *apply, const struct retention_row *retentio
 static void note_misdated(struct removal *removal, const struct records_delete *command,
                           uint64_t time_ms)
 {
-    if (time_ms > removal->now_ms || command->reason == DELETION_FUTURE) {
+    if (command->reason == DELETION_FUTURE ||
+        (time_ms > removal->now_ms && command->reason != DELETION_UNDO)) {
         misdated_row_add(removal->inventory.txn, command->retention_class != RETENTION_MAIL,
                          time_ms);
     }
@@ -196,6 +200,38 @@ static void account(struct apply *apply, const struct records_delete *command,
     deletion_row_put(txn, &row);
 }
 
+/* Before the records go: a line for each class among them. */
+static void account_undone(struct apply *apply, const struct records_delete *command)
+{
+    const struct deleted_record *records = command->records.items;
+    struct deletion_line lines[RETENTION_CLASS_COUNT] = {0};
+    struct deletion_view view;
+    struct record_row row;
+    for (size_t i = 0;
+         i < command->records.count && record_row_get(apply->txn, records[i].sequence, &row); i++) {
+        struct deletion_line *line = &lines[record_retention_class(&row)];
+        if (line->record_count++ == 0 || row.observed_at_ms < line->oldest_ms) {
+            line->oldest_ms = row.observed_at_ms;
+        }
+        if (row.observed_at_ms > line->newest_ms) {
+            line->newest_ms = row.observed_at_ms;
+        }
+    }
+    deletion_row_get(apply->txn, &view);
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        lines[i].began_ms = lines[i].ended_ms = apply->stamp->at_ms;
+        lines[i].reason = DELETION_UNDO;
+        lines[i].retention_class = i;
+        lines[i].message_count =
+            i == RETENTION_MAIL ? command->message_count : lines[i].record_count;
+        lines[i].confirmed_by = apply->stamp->actor;
+        if (lines[i].record_count > 0) {
+            deletion_line_add(apply->txn, &view, lines[i]);
+        }
+    }
+    deletion_row_put(apply->txn, &view);
+}
+
 enum refusal apply_records_delete(struct apply *apply, const struct records_delete *command)
 {
     struct txn *txn = apply->txn;
@@ -213,11 +249,15 @@ enum refusal apply_records_delete(struct apply *apply, const struct records_dele
     }
     removal_begin(&removal, txn, apply->stamp->at_ms);
     inventory_extend(&removal.inventory, REMOVAL_COUNTED_MAX);
-    if (command->records.count > 0) {
+    if (command->reason == DELETION_UNDO) {
+        account_undone(apply, command);
+        (void)remove_records(&removal, command);
+    } else if (command->records.count > 0) {
         account(apply, command, remove_records(&removal, command),
                 retention.complete_from_ms[command->retention_class]);
     }
-    if (command->records.count > 0 && command->reason != DELETION_FUTURE) {
+    if (command->records.count > 0 && command->reason != DELETION_FUTURE &&
+        command->reason != DELETION_UNDO) {
         retention_row_note_time(&retention, (enum retention_class)command->retention_class,
                                 command->newest_ms);
     }
@@ -227,6 +267,32 @@ enum refusal apply_records_delete(struct apply *apply, const struct records_dele
     retention_row_put(txn, &retention);
     apply->value = (uint32_t)command->records.count;
     return REFUSAL_NONE;
+}
+
+/* ---- Undoing an import ---- */
+
+static const struct codec_field records_undo_fields[] = {
+    CODEC_NESTED(struct records_undo, 1, deletion, CODEC_MESSAGE, 0, &records_delete_codec),
+    CODEC_OPTIONAL(struct records_undo, 2, run, CODEC_TEXT, STORE_RUN_SIZE_MAX),
+    CODEC_OPTIONAL(struct records_undo, 3, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_OPTIONAL(struct records_undo, 4, is_first, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct records_undo, 5, is_last, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(records_undo);
+
+enum refusal apply_records_undo(struct apply *apply, const struct records_undo *undo)
+{
+    struct records_delete command = undo->deletion;
+    command.reason = DELETION_UNDO;
+    apply->is_repetition = !undo->is_first;
+    const enum refusal refusal = apply_records_delete(apply, &command);
+    if (refusal == REFUSAL_NONE && undo->is_last && undo->run.size > 0) {
+        import_row_add(apply->txn, (struct import_span){.run = undo->run,
+                                                        .serial = undo->serial,
+                                                        .stored_at_ms = apply->stamp->at_ms});
+        refused_row_forget(apply->txn, undo->run, undo->serial);
+    }
+    return refusal;
 }
 
 /* ---- Confirmations and limits ---- */

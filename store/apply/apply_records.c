@@ -78,12 +78,16 @@ enum refusal apply_records_put(struct apply *apply, const struct records_put *pu
     struct search_state state = {0};
     (void)search_state_get(apply->txn, &state);
     const unsigned flags = record_key_level_flags(state.level);
+    const struct record_put *stored[STORE_RECORDS_MAX];
     for (size_t i = 0; i < put->records.count; i++) {
         if (take_in(apply, &record[i], flags)) {
-            apply->value++;
+            stored[apply->value++] = &record[i];
         } else {
             apply->txn->head->export.duplicates++;
         }
+    }
+    if (put->run.size > 0) {
+        import_note_stored(apply, put, stored, apply->value);
     }
     return REFUSAL_NONE;
 }

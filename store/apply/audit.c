@@ -117,6 +117,21 @@ static void print_deletion_confirm(struct txn *txn, const struct command *comman
     }
 }
 
+/* The import, the appliance, or both. The deletion log has the figures. */
+static void print_records_undo(struct txn *txn, const struct command *command,
+                               char out[AUDIT_TARGET_SIZE])
+{
+    const struct records_undo *undo = &command->body.records_undo;
+    (void)txn;
+    if (undo->run.size > 0 && undo->serial.size > 0) {
+        (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s (%.*s)", SLICE_ARG(undo->run),
+                       SLICE_ARG(undo->serial));
+    } else {
+        const struct slice name = undo->run.size > 0 ? undo->run : undo->serial;
+        (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s", SLICE_ARG(name));
+    }
+}
+
 static void print_retention_set(struct txn *txn, const struct command *command,
                                 char out[AUDIT_TARGET_SIZE])
 {

@@ -32,6 +32,8 @@ static const struct codec record_put_codec =
 static const struct codec_field records_put_fields[] = {
     CODEC_OPTIONAL(struct records_put, 1, feed, CODEC_TEXT, STORE_ID_SIZE_MAX),
     CODEC_NESTED(struct records_put, 2, records, CODEC_LIST, STORE_RECORDS_MAX, &record_put_codec),
+    CODEC_OPTIONAL(struct records_put, 3, run, CODEC_TEXT, STORE_RUN_SIZE_MAX),
+    CODEC_OPTIONAL(struct records_put, 4, is_import, CODEC_BOOL, 1),
 };
 const struct codec records_put_codec = CODEC(struct records_put, "records_put", records_put_fields);
 

@@ -18,7 +18,7 @@
     CODEC_OPTIONAL(struct type, tag, retention_class, CODEC_U64, RETENTION_CLASS_COUNT - 1)
 
 /* The lines that are looked at for one that goes on: each class and reason, confirmed or not. */
-#define OPEN_LINES_MAX (2 * RETENTION_CLASS_COUNT * DELETION_REASON_COUNT)
+#define OPEN_LINES_MAX (2 * RETENTION_CLASS_COUNT * DELETION_LOGGED_REASON_COUNT)
 
 static const struct codec_field confirm_fields[] = {
     REASON(deletion_confirm, 1),
@@ -71,7 +71,7 @@ static const struct codec_field line_fields[] = {
     NUMBER(deletion_line, 1, number),
     NUMBER(deletion_line, 2, began_ms),
     NUMBER(deletion_line, 3, ended_ms),
-    REASON(deletion_line, 4),
+    CODEC_OPTIONAL(struct deletion_line, 4, reason, CODEC_U64, DELETION_LOGGED_REASON_COUNT - 1),
     CLASS(deletion_line, 5),
     NUMBER(deletion_line, 6, message_count),
     NUMBER(deletion_line, 7, record_count),
@@ -84,10 +84,10 @@ static const struct codec line_codec = CODEC(struct deletion_line, "deletion_lin
 
 const char *deletion_reason_name(enum deletion_reason reason)
 {
-    static const char *const names[DELETION_REASON_COUNT] = {[DELETION_AGE] = "age",
-                                                             [DELETION_RECORDS_MAX] = "records_max",
-                                                             [DELETION_SPACE] = "space",
-                                                             [DELETION_FUTURE] = "future"};
+    static const char *const names[DELETION_LOGGED_REASON_COUNT] = {
+        [DELETION_AGE] = "age",     [DELETION_RECORDS_MAX] = "records_max",
+        [DELETION_SPACE] = "space", [DELETION_FUTURE] = "future",
+        [DELETION_UNDO] = "undo",   [DELETION_REFUSED] = "refused"};
     return names[reason];
 }
 

@@ -25,6 +25,7 @@ add_site_test(tiles tiles_test.py 30)
 add_site_test(life_can_fail life_test.py 40)
 add_site_test(life_registration_days registration_days_test.py 90)
 add_site_test(life_restored life_restored_test.py 40)
+add_site_test(life_imports life_imports_test.py 40)
 add_site_test(life_retried life_retried_test.py 40)
 
 # One for each row of LIVES.

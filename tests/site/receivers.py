@@ -110,7 +110,7 @@ class FolderFeed(Feed):
         """A single run ends well only if everything is stored."""
         super().start()
         check(self.wait() == 0, f"a last run over {self.folder} failed")
-        left = sorted(path.name for path in self.folder.iterdir())
+        left = sorted(path.name for path in self.folder.iterdir() if path.is_file())
         check(len(left) <= 2, f"--remove has left {left}")
 
 

@@ -124,7 +124,7 @@ class Site:
         """Exit code of a run with --remove, the files that are left, and what it says of each."""
         done = subprocess.run(self.command(folder, "--remove", "--state", self.path(folder + ".state"), *args),
                               capture_output=True, text=True, timeout=DEADLINE_S, check=False)
-        return (done.returncode, sorted(os.listdir(self.path(folder))),
+        return (done.returncode, sorted(set(os.listdir(self.path(folder))) - {"kept"}),
                 dict(re.findall(r"/([^/]+) is not removed: (.*)", done.stderr)))
 
 

@@ -118,14 +118,15 @@ def test_outgrowing(world: World, cluster: Cluster) -> None:
     for day in range(3):
         write(folder / f"fits-{day}", messages(1 + 10 * day, 10, 60 - day), 1 + day)
     check_equal("an import that fits",
-                (read(cluster.nodes[0], "--remove", "--state", state, folder)[0], os.listdir(folder)), (0, ["fits-2"]))
+                (read(cluster.nodes[0], "--remove", "--state", state, folder)[0], sorted(os.listdir(folder))),
+                (0, ["fits-2", "kept"]))
     names = {f"large-{day}" for day in range(10)}
     for day, name in enumerate(sorted(names)):
         write(folder / name, messages(1000 * (day + 1), 200, 12 - day), 10 + day)
     for run_name, code in ("the import", 3), ("the next run", 0):
         ended, _, said = read(cluster.nodes[0], "--remove", "--state", state, folder)
-        check_equal(f"exit code and removed files of {run_name} ({said})", (ended, names - set(os.listdir(folder))),
-                    (code, set()))
+        removed = names - {path.name for path in folder.rglob("*")}
+        check_equal(f"exit code and removed files of {run_name} ({said})", (ended, removed), (code, set()))
 
 
 def test_retention(world: World, node: Node) -> None:

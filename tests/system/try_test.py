@@ -90,7 +90,8 @@ def test_a_damaged_log_is_not_ignored(world: World, logs: pathlib.Path) -> None:
     with Trial(world, logs / "mail.current", logs / "cut.gz", logs / "NOTES.txt") as trial:
         trial.link()
         said = trial.said.read_text()
-        check("cut.gz: compressed data is truncated" in said and "not everything could be read" in said, said)
+        check("cut.gz: a compressed file was not read to its end" in said and "and truncated" in said
+              and "not everything could be read" in said, said)
         check("1 message, 0 web requests. Ignored 1 other file." in said, said)
         trial.process.terminate()
         trial.check_end(0)

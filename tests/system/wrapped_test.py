@@ -814,7 +814,8 @@ def test_service(world: World, cluster: Cluster) -> None:
     write(folder / "last", plain(15, "F"), 5)
     done = run(world, "muster-feed", *feed, f"{folder}.state", "--remove", folder)
     check_equal(f"what is left ({done.stderr})", sorted(os.listdir(folder)),
-                ["backwards", "hidden.zip", "last", "lists.json", "mixed.zip", "parsed.json", "part.json", "two"])
+                ["backwards", "hidden.zip", "kept", "last", "lists.json", "mixed.zip", "parsed.json", "part.json",
+                 "two"])
     check_equal("what is stored", stored(cluster, "F"), [1, 2, 11, 12, 13, 14, 15])
 
 

@@ -87,6 +87,7 @@ static const struct {
     {"dead_letter_discard", "record *", "discarded dead letter *"},
     {"retention_set", "*", "set the retention: *"},
     {"deletion_confirm", "*", "confirmed the deletion of *"},
+    {"records_undo", "*", "undid an import: *"},
     {"appliance_forget", "*", "forgot the appliance *"},
     {"entry_put", "*", "saved the access to the appliance *"},
     {"entry_remove", "*", "removed the access to the appliance *"},

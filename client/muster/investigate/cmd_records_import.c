@@ -1,9 +1,13 @@
 /*
- * `muster records import LOG...`: reads logs into a running node.
+ * `muster records import`, `imports` and `undo`: reading logs into a running node, and taking them out again.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <stdio.h>
+
+#include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/import_messages.h"
 #include "try/try_programs.h"
 #include "try/try_read.h"
 
@@ -22,6 +26,154 @@ static int run_import(struct cli *cli)
     return failed(status) ? cli_explain_status(cli, status) : exit_code;
 }
 
+static int run_imports(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"IMPORT", "id", COLUMN_TEXT},        {"STORED", "stored_ms", COLUMN_TIME},
+        {"APPLIANCE", "serial", COLUMN_TEXT}, {"RECORDS", "records", COLUMN_COUNT},
+        {"REFUSED", "refused", COLUMN_COUNT}, {"OLDEST", "oldest_ms", COLUMN_TIME},
+        {"NEWEST", "newest_ms", COLUMN_TIME}, {"UNDONE", "undone", COLUMN_YES_NO},
+    };
+    struct rpc_import_query query = {0};
+    struct rpc_imports found = {0};
+    if (!cli_time_ms(cli, "--until", &query.until_ms)) {
+        return CLI_EXIT_USAGE;
+    }
+    int exit_code = cli_call(cli, RPC_RECORDS_IMPORTS, &query, &found);
+    if (exit_code != 0 || output_json(cli, &rpc_imports_codec, &found, &exit_code)) {
+        return exit_code;
+    }
+    exit_code = output_list(
+        cli, &rpc_import_codec, &found.imports, columns, sizeof columns / sizeof columns[0],
+        "No import is recorded. For what a service has read, see `muster records undo --help`.");
+    if (found.more) {
+        (void)fflush(stdout);
+        (void)fputs("older imports: --until TIME\n", stderr);
+    }
+    return exit_code;
+}
+
+static void add_step(struct rpc_undone *sum, const struct rpc_undone *step)
+{
+    if (step->records > 0 && (sum->records == 0 || step->oldest_ms < sum->oldest_ms)) {
+        sum->oldest_ms = step->oldest_ms;
+    }
+    if (step->newest_ms > sum->newest_ms) {
+        sum->newest_ms = step->newest_ms;
+    }
+    sum->messages += step->messages;
+    sum->requests += step->requests;
+    sum->records += step->records;
+    sum->added += step->added;
+    sum->exported += step->exported;
+    sum->archived += step->archived;
+    sum->live += step->live;
+    sum->merged += step->merged;
+    sum->dead_lettered += step->dead_lettered;
+    sum->refused += step->refused;
+    sum->through = step->through;
+}
+
+static int run_steps(struct cli *cli, struct rpc_undo undo, struct rpc_undone *sum)
+{
+    *sum = (struct rpc_undone){0};
+    do {
+        struct rpc_undone step = {0};
+        struct connection_error error;
+        /* A step is refused if one of its messages has just changed, and can safely be repeated. */
+        const bool is_done =
+            !undo.trial && !failed(cli_try(cli, RPC_RECORDS_UNDO, &undo, &step, &error));
+        const int exit_code = is_done ? 0 : cli_call(cli, RPC_RECORDS_UNDO, &undo, &step);
+        if (exit_code != 0) {
+            return exit_code;
+        }
+        add_step(sum, &step);
+        undo.through = step.through;
+        undo.after = step.next;
+    } while (undo.after != 0);
+    return 0;
+}
+
+static void print_figures(const struct rpc_undone *sum, FILE *out)
+{
+    const struct {
+        const char *title;
+        uint64_t count;
+        const char *remark;
+    } rows[] = {
+        {"Messages to delete", sum->messages, ""},
+        {"Web requests to delete", sum->requests, ""},
+        {"Records that go with them", sum->added,
+         " (later verdicts, deliveries and scans; read their logs again, too)"},
+        {"Records already exported", sum->exported, " (Cisco XDR keeps the sightings that it got)"},
+        {"Records in the archive", sum->archived,
+         " (it keeps them, so they count again for periods that the cluster has deleted)"},
+        {"Live records that stay", sum->live, " (--live deletes them, too)"},
+        {"Records that stay with other messages", sum->merged,
+         " (those were stored in another way)"},
+        {"Records that stay for dead letters", sum->dead_lettered,
+         " (run `muster export dead-letters discard`, then this again)"},
+        {"Refused records to forget", sum->refused,
+         " (answers no longer say that they are missing)"},
+    };
+    char one[OUTPUT_TEXT_SIZE];
+    char other[OUTPUT_TEXT_SIZE];
+    if (sum->records > 0) {
+        (void)fprintf(out, "Dated from %s to %s\n", output_time(sum->oldest_ms, one),
+                      output_time(sum->newest_ms, other));
+    } else {
+        (void)fputs("There is nothing to delete.\n", out);
+    }
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (rows[i].count > 0) {
+            (void)fprintf(out, "%s: %s%s\n", rows[i].title, output_count(rows[i].count, one),
+                          rows[i].remark);
+        }
+    }
+    (void)fflush(out);
+}
+
+static int run_undo(struct cli *cli)
+{
+    struct rpc_undo undo = {.id = cli_argument(cli, 0),
+                            .serial = cli_value(cli, "--serial"),
+                            .live = cli_has(cli, "--live"),
+                            .trial = true};
+    struct rpc_undone sum;
+    char count[OUTPUT_TEXT_SIZE];
+    if (!cli_time_ms(cli, "--stored-since", &undo.since_ms) ||
+        !cli_time_ms(cli, "--stored-until", &undo.until_ms)) {
+        return CLI_EXIT_USAGE;
+    }
+    int exit_code = run_steps(cli, undo, &sum);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    print_figures(&sum, cli->json ? stderr : stdout);
+    if (cli_has(cli, "--check") || sum.records + sum.refused == 0) {
+        (void)output_json(cli, &rpc_undone_codec, &sum, &exit_code);
+        return exit_code;
+    }
+    if (!cli_confirm(cli, &exit_code,
+                     "This deletes %s stored records. Only their logs can bring them back.",
+                     output_count(sum.records, count))) {
+        return exit_code;
+    }
+    undo.trial = false;
+    undo.through = sum.through;
+    exit_code = run_steps(cli, undo, &sum);
+    if (exit_code != 0 && sum.records > 0) {
+        (void)fprintf(stderr, "Records deleted so far: %s. The same command deletes the rest.\n",
+                      output_count(sum.records, count));
+    }
+    if (exit_code == 0 && !output_json(cli, &rpc_undone_codec, &sum, &exit_code)) {
+        (void)printf("Records deleted: %s. To read the logs again, use `muster records import`: a "
+                     "feed with --state skips what it has read.\n",
+                     output_count(sum.records, count));
+    }
+    return exit_code;
+}
+
 const struct cli_command import_commands[] = {
     {
         .words = "records import",
@@ -30,6 +182,29 @@ const struct cli_command import_commands[] = {
         .example = "muster records import --serial 564D0A1B2C3D-FFFF logs.zip",
         .options = CLI_OPTIONS(TRY_READ_OPTIONS),
         .run = run_import,
+    },
+    {
+        .words = "records imports",
+        .summary = "List what each import has stored, and what a limit has refused",
+        .example = "muster records imports",
+        .options = CLI_OPTIONS(CLI_OPTION_UNTIL),
+        .run = run_imports,
+    },
+    {
+        .words = "records undo",
+        .arguments = {"[IMPORT]", 0, 1},
+        .summary = "Delete what an import has stored, as after a wrong time zone or year",
+        .example = "muster records undo 5f0c2a9be417\n"
+                   "muster records undo --serial esa1 --stored-since 3h --check",
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--serial", "SERIAL", "Only of this appliance"),
+            CLI_OPTION("--stored-since", "TIME",
+                       "In place of IMPORT: the appliance's old logs that were stored since TIME"),
+            CLI_OPTION("--stored-until", "TIME", "With --stored-since: and up to TIME"),
+            CLI_FLAG("--live",
+                     "With --stored-since: also what was stored within two days of its time"),
+            CLI_OPTION_CHECK, CLI_OPTION_YES),
+        .run = run_undo,
     },
     {0},
 };

@@ -347,7 +347,7 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
     (void)snprintf(none, sizeof none, "No top entries from %s until %s.",
                    output_time(query->from_ms, from), output_time(query->until_ms, until));
     return output_list(cli, &codec, &(struct codec_list){rows, top->values.count}, columns, count,
-                       none);
+                       top->freshness.reindexing ? "This list is not available yet." : none);
 }
 
 static void explain_shares(const struct cli *cli, const struct rpc_top *top, bool is_web)

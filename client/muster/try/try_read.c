@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "protocol/import_messages.h"
 #include "tail/log_contents.h"
 #include "try_programs.h"
 
@@ -22,8 +23,9 @@ struct status try_read_arguments(struct cli *cli, struct try_sources *out)
     return status;
 }
 
-/* The arguments of muster-feed that name appliances. */
+/* The arguments of muster-feed that name the import and its appliances. */
 struct naming {
+    const char *run;
     char text[MAIL_APPLIANCES_MAX * (MAIL_HOST_SIZE_MAX + RECORD_SERIAL_SIZE_MAX + 2)];
     const char *arguments[2 * MAIL_APPLIANCES_MAX + 3];
     size_t count;
@@ -89,6 +91,7 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
         {"--subfolder", source->subfolder},
         {"--output", out->output != NULL ? "json" : NULL},
         {"--batch", "1000"},
+        {"--run", naming->run},
         {"--", source->path},
     };
     const char *argv[3 + (sizeof options + sizeof naming->arguments) / sizeof(char *)] = {
@@ -140,11 +143,12 @@ static void announce(const struct try_source *source)
 }
 
 static struct status run_feed(const struct cli *cli, const struct try_source *source,
-                              bool ignores_files, struct try_summary *trial, int *exit_code)
+                              const char *run, bool ignores_files, struct try_summary *trial,
+                              int *exit_code)
 {
     FILE *output = trial != NULL ? fdopen(memfd_create("summary", MFD_CLOEXEC), "r") : NULL;
     struct try_program feed = {.output = output};
-    struct naming naming = {0};
+    struct naming naming = {.run = run};
     if (trial != NULL && output == NULL) {
         return fail_errno(errno, "start muster-feed");
     }
@@ -173,13 +177,15 @@ struct status try_read(const struct cli *cli, const struct try_sources *sources,
     const size_t count = order_sources(sources, ordered);
     /* If there is no log at all, the user wants to know why each file is none. */
     const bool ignores_files = trial != NULL && sources->log_count > 0;
+    char run[RPC_RUN_SIZE_MAX + 1];
+    rpc_run_make(run);
     *exit_code = 0;
     for (size_t i = 0; i < count && !failed(status) && !try_is_interrupted(); i++) {
         if (i > 0 && trial == NULL) {
             (void)fputc('\n', stderr);
         }
         if (!ignores_files || !ordered[i]->is_foreign) {
-            status = run_feed(cli, ordered[i], ignores_files, trial, exit_code);
+            status = run_feed(cli, ordered[i], run, ignores_files, trial, exit_code);
         }
     }
     return status;

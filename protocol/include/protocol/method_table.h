@@ -207,6 +207,13 @@
     ROW(RPC_RECORDS_SUBMIT, records_submit, "records.submit",                                      \
         rpc_submit, rpc_submitted, OPERATOR, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                \
         "Store records for search and export. Known ones are ignored; another part of a message gets a higher revision (see records.md).")                            \
+    ROW(RPC_RECORDS_IMPORTS, records_imports, "records.imports",                                   \
+        rpc_import_query, rpc_imports, VIEWER, READ, NO, NO, NONE, STALE, UNLOGGED,                \
+        "What each import has stored, and what a limit has refused; the newest first.")            \
+    ROW(RPC_RECORDS_UNDO, records_undo, "records.undo",                                            \
+        rpc_undo, rpc_undone, ADMIN, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                        \
+        "One step of deleting what an import has stored: repeat it with `next` as `after` until "  \
+        "that is 0. With trial it only counts; without, it needs the trial's `through`.")          \
     ROW(RPC_RECORDS_SEARCH, records_search, "records.search",                                      \
         rpc_search, rpc_records, VIEWER, READ, WEB, NO, NONE, STALE, SEARCH,                       \
         "Find messages that match all the criteria, newest first.")                                \

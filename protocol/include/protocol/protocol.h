@@ -698,6 +698,9 @@ struct rpc_submit {
     struct slice feed;
     struct codec_list records; /* message_record (record.h); 1 to RPC_RECORDS_MAX. */
     bool inexact_times;        /* Another feed may have them with times a few seconds apart. */
+    /* Optional: a random name for this run of the feed, and whether records.undo is to know it. */
+    struct slice run;
+    bool is_import;
 };
 extern const struct codec rpc_submit_codec;
 

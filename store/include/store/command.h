@@ -533,6 +533,9 @@ bool record_put_pack_key(const struct record_put *put, const struct index_key *k
 struct records_put {
     struct slice feed;         /* Who produced them: "mail_logs C100V-1". */
     struct codec_list records; /* Of struct record_put; 1 to STORE_RECORDS_MAX. */
+    /* From level 5 on, and optional: see store/imports.h. */
+    struct slice run;
+    bool is_import;
 };
 
 /* Delivered and discarded records below `sequence` are dropped from the store (retention), with

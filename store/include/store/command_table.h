@@ -158,6 +158,8 @@
     ROW(COMMAND_DELETION_CONFIRM,         131, deletion_confirm,        4, OWN,    -)              \
     ROW(COMMAND_LIMITS_SET,               132, limits_set,              4, NONE,   -)              \
     ROW(COMMAND_CLUSTER_RESUME,           133, cluster_resume,          4, ALONE,  -)              \
+    ROW(COMMAND_RECORDS_REFUSE,       137, records_refuse,          5, NONE,   -)              \
+    ROW(COMMAND_RECORDS_UNDO,         138, records_undo,            5, OWN,    -)              \
     /* 140, 141, 152 and 153: remedies. */                                                         \
     ROW(COMMAND_REMEDY_ASK,               140, remedy_ask,              3, OWN,    -)              \
     ROW(COMMAND_REMEDY_SETTLE,            141, remedy_settle,           3, OWN,    -)              \

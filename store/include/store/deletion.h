@@ -20,11 +20,15 @@ enum deletion_reason {
     DELETION_SPACE = 2,
     /* Dated in the future, and stored before what is still kept. Only an administrator can tell whose clock is wrong. */
     DELETION_FUTURE = 3,
+    /* These two occur only in the deletion log, and have no plans (store/imports.h). */
+    DELETION_UNDO = 4,
+    DELETION_REFUSED = 5,
 };
 
 #define DELETION_REASON_COUNT 4U
+#define DELETION_LOGGED_REASON_COUNT 6U
 
-/* "age", "records_max", "space" or "future". */
+/* "age", "records_max", "space", "future", "undo" or "refused". */
 const char *deletion_reason_name(enum deletion_reason reason);
 
 /* A limit is planned and confirmed for all classes together, any other reason for each class. */
@@ -67,6 +71,30 @@ struct records_delete {
     uint64_t archive_generation;
     /* They are part of what an administrator has confirmed. */
     bool is_confirmed;
+};
+
+/* Of the name of a feed's run (store/imports.h). */
+#define STORE_RUN_SIZE_MAX 16
+
+/* One step of undoing an import. It is checked and refused as records_delete is, but does not wait for the export, and
+ * no period counts as incomplete afterwards. */
+struct records_undo {
+    /* Its records may be of any class, and `message_count` counts only mail. Reason, class and times are not used. */
+    struct records_delete deletion;
+    /* Either may be empty: any. */
+    struct slice run;
+    struct slice serial;
+    /* Only the first step gets a line in the audit log. After the last, the import counts as undone. */
+    bool is_first;
+    bool is_last;
+};
+
+/* The leader has not taken this record, because it is too old for a limit. */
+struct records_refuse {
+    struct slice run;
+    struct slice serial;
+    bool is_web;
+    uint64_t time_ms;
 };
 
 /* An administrator has seen these figures, and lets the records go. */

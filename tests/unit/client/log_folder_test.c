@@ -428,7 +428,7 @@ static int compare_inodes(const void *left, const void *right)
 }
 
 /* Only file 8 is wholly stored. */
-static void check_too_many_kept(enum log_deferral deferral)
+static void check_too_many_kept(bool is_old)
 {
     struct place place;
     struct log_follow *follow = NULL;
@@ -447,18 +447,18 @@ static void check_too_many_kept(enum log_deferral deferral)
                                           .size = 1,
                                           .mtime_ns = UINT64_C(100000000000),
                                           .offset = 1,
-                                          .stays = i != 8};
+                                          .stays = i != 8,
+                                          .is_old = is_old};
     }
     qsort(files, LOG_FOLDER_KEPT_MAX + 1, sizeof(*files), compare_inodes);
     const struct log_checkpoint checkpoint = {.files = {&none, 1},
                                               .read = {files, LOG_FOLDER_KEPT_MAX + 1}};
     CHECK_OK(log_checkpoint_save(place.checkpoint, &checkpoint));
     follow = open_folder(&place, true);
-    log_follow_defer_removal(follow, deferral);
     check_reads(follow, "");
     CHECK(!exists(&place, "7") && exists(&place, LOG_FOLDER_KEPT_NAME "/7"));
     CHECK(!exists(&place, "8"));
-    CHECK(exists(&place, LOG_FOLDER_KEPT_NAME "/8") == (deferral == LOG_DEFER_IMPORT));
+    CHECK(exists(&place, LOG_FOLDER_KEPT_NAME "/8") == is_old);
     log_follow_close(follow);
     close(folder);
     arena_release(&arena);
@@ -468,8 +468,8 @@ static void check_too_many_kept(enum log_deferral deferral)
 static void test_too_many_kept(void **state)
 {
     (void)state;
-    check_too_many_kept(LOG_DEFER_NONE);
-    check_too_many_kept(LOG_DEFER_IMPORT);
+    check_too_many_kept(false);
+    check_too_many_kept(true);
 }
 
 int main(void)

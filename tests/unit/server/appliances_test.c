@@ -355,7 +355,7 @@ static size_t count_troubles(const struct feed_troubles *troubles, uint64_t at_m
     struct arena arena = {0};
     struct rpc_problem problems[RPC_PROBLEMS_MAX];
     struct problem_list list = {.arena = &arena, .items = problems, .about = ""};
-    feed_troubles_list(troubles, at_ms, &list);
+    feed_troubles_list(troubles, (struct codec_list){0}, at_ms, &list);
     arena_release(&arena);
     return list.count;
 }
@@ -377,6 +377,40 @@ static void test_troubles_of_feeds(void **state)
     feed_troubles_note(&troubles, &health, 2);
     CHECK_U64(count_troubles(&troubles, 2), FEED_TROUBLES_MAX);
     CHECK_U64(count_troubles(&troubles, 1 + FEED_TROUBLES_LAST_MS), 1);
+}
+
+static void test_cut_connection_with_a_second_receiver(void **state)
+{
+    const struct {
+        const char *name;
+        struct source_view other;
+        bool is_other_cut;
+        size_t problem_count;
+    } rows[] = {
+        {"covered", {1, slice_of("b:/spool"), 3600000, 0}, false, 0},
+        {"alone", {1, slice_of(""), 3600000, 0}, false, 1},
+        {"another log", {2, slice_of("b:/spool"), 3600000, 0}, false, 1},
+        {"the other is silent", {1, slice_of("b:/spool"), 60000, 0}, false, 1},
+        {"both were cut", {1, slice_of("b:/spool"), 3600000, 0}, true, 2},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct source_view sources[] = {{1, slice_of("a:/spool"), 3600000, 0}, rows[i].other};
+        struct appliance_view appliance = {.serial = slice_of("S"), .sources = {sources, 2}};
+        struct feed_troubles troubles = {0};
+        struct arena arena = {0};
+        struct rpc_problem problems[RPC_PROBLEMS_MAX];
+        struct problem_list list = {.arena = &arena, .items = problems, .about = ""};
+        check_row(rows[i].name);
+        for (size_t k = 0; k < 1U + rows[i].is_other_cut; k++) {
+            feed_troubles_note(
+                &troubles,
+                &(struct rpc_feed_health){.source = sources[k].feed, .connections_cut = 1}, 1);
+        }
+        feed_troubles_list(&troubles, (struct codec_list){&appliance, 1}, 1, &list);
+        CHECK_U64(list.count, rows[i].problem_count);
+        arena_release(&arena);
+    }
 }
 
 static void test_registration_is_doubted_after_recovery_at_level_3(void **state)
@@ -409,6 +443,7 @@ int main(void)
         cmocka_unit_test(test_limits),
         cmocka_unit_test(test_lines_not_understood),
         cmocka_unit_test(test_troubles_of_feeds),
+        cmocka_unit_test(test_cut_connection_with_a_second_receiver),
         cmocka_unit_test(test_only_current_lines_make_a_habit),
         cmocka_unit_test(test_why_mail_is_not_stored),
         cmocka_unit_test(test_registration_is_doubted_after_recovery_at_level_3),

@@ -60,6 +60,7 @@ static const char *const plain_fields[] = {
     "index_rekey.records.packed_keys",
     "records_compress.blocks.frame",
     "records_delete.blocks.frame",
+    "records_undo.deletion.blocks.frame",
     "case_new.request",
     "case_new.key",
     "case_contain.opening.request",
@@ -574,6 +575,9 @@ static void live_deletion(struct life *life)
         CHECK_OK(store_flush(life->fixture.store));
     }
     STEP(life, RECORDS_DELETE, .records_delete = {0});
+    STEP(life, RECORDS_REFUSE, .records_refuse = {.run = slice_of("r"), .serial = slice_of("S")});
+    STEP(life, RECORDS_UNDO,
+         .records_undo = {.run = slice_of("r"), .is_first = true, .is_last = true});
 }
 
 static void live_outside(struct life *life)

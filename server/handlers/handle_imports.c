@@ -1,0 +1,268 @@
+/*
+ * Handlers of records.imports and records.undo. retention/undo_choice.h has the overview.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "base/clock.h"
+#include "catalogue/imports.h"
+#include "handlers.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "retention/undo_choice.h"
+#include "search/reads.h"
+#include "store/archive.h"
+#include "store/deletion_view.h"
+
+/* Then other reads get the thread. */
+#define STEP_MS 1000U
+
+_Static_assert(RPC_RUN_SIZE_MAX == STORE_RUN_SIZE_MAX, "what is accepted can be stored");
+
+/* ---- records.imports ---- */
+
+struct listing {
+    struct read_job read; /* First. */
+    struct rpc_import lines[RPC_IMPORTS_MAX];
+    struct rpc_imports view;
+};
+
+static void add_line(struct listing *listing, struct rpc_import added)
+{
+    const struct rpc_import_query *asked = listing->read.call->in;
+    if (asked->until_ms != 0 && added.stored_ms > asked->until_ms) {
+        return;
+    }
+    for (size_t i = listing->view.imports.count; i-- > 0;) {
+        struct rpc_import *line = &listing->lines[i];
+        if (slice_equal(line->id, added.id) && slice_equal(line->serial, added.serial)) {
+            line->stored_ms = MIN(line->stored_ms, added.stored_ms);
+            line->oldest_ms = MIN(line->oldest_ms, added.oldest_ms);
+            line->newest_ms = MAX(line->newest_ms, added.newest_ms);
+            line->records += added.records;
+            line->refused += added.refused;
+            return;
+        }
+    }
+    if (listing->view.imports.count == RPC_IMPORTS_MAX) {
+        listing->view.more = true;
+    } else {
+        listing->lines[listing->view.imports.count++] = added;
+    }
+}
+
+static struct status add_refused(struct listing *listing, bool is_web)
+{
+    struct codec_list list = {0};
+    const struct status status =
+        store_refused_flushed(listing->read.store, listing->read.arena, is_web, &list);
+    const struct refused_period *periods = list.items;
+    for (size_t i = 0; i < list.count; i++) {
+        add_line(listing, (struct rpc_import){.id = periods[i].run,
+                                              .serial = periods[i].serial,
+                                              .stored_ms = periods[i].refused_at_ms,
+                                              .refused = periods[i].count,
+                                              .oldest_ms = periods[i].oldest_ms,
+                                              .newest_ms = periods[i].newest_ms});
+    }
+    return status;
+}
+
+/* An import that went on after its undoing is not undone. */
+static bool is_undone(const struct rpc_import *line, struct codec_list list)
+{
+    const struct import_span *spans = list.items;
+    for (size_t i = list.count; i-- > 0;) {
+        if (slice_equal(spans[i].run, line->id) &&
+            (spans[i].serial.size == 0 || slice_equal(spans[i].serial, line->serial))) {
+            return spans[i].record_count == 0;
+        }
+    }
+    return false;
+}
+
+static int compare_newest_first(const void *one, const void *other)
+{
+    const struct rpc_import *left = one;
+    const struct rpc_import *right = other;
+    if (left->stored_ms == right->stored_ms) {
+        return slice_compare(left->serial, right->serial);
+    }
+    return left->stored_ms < right->stored_ms ? 1 : -1;
+}
+
+static struct status list_imports(struct read_job *read)
+{
+    struct listing *listing = (struct listing *)read;
+    struct codec_list list = {0};
+    struct status status = add_refused(listing, false);
+    if (!failed(status)) {
+        status = add_refused(listing, true);
+    }
+    if (!failed(status)) {
+        status = store_import_spans(read->store, read->arena, slice_of(""), slice_of(""), &list);
+    }
+    const struct import_span *spans = list.items;
+    for (size_t i = list.count; i-- > 0;) {
+        if (spans[i].record_count > 0) {
+            add_line(listing, (struct rpc_import){.id = spans[i].run,
+                                                  .serial = spans[i].serial,
+                                                  .stored_ms = spans[i].stored_at_ms,
+                                                  .records = spans[i].record_count,
+                                                  .oldest_ms = spans[i].oldest_ms,
+                                                  .newest_ms = spans[i].newest_ms});
+        }
+    }
+    for (size_t i = 0; i < listing->view.imports.count; i++) {
+        listing->lines[i].undone = is_undone(&listing->lines[i], list);
+    }
+    qsort(listing->lines, listing->view.imports.count, sizeof *listing->lines,
+          compare_newest_first);
+    return status;
+}
+
+static struct status on_listed(struct read_job *read)
+{
+    struct listing *listing = (struct listing *)read;
+    listing->view.imports.items = listing->lines;
+    listing->view.freshness = daemon_freshness(read->call->daemon, read->call->options.stale);
+    return call_reply(read->call, &listing->view);
+}
+
+struct status handle_records_imports(struct call *call, const struct rpc_import_query *in)
+{
+    static const struct read_kind kind = {.run = list_imports, .done = on_listed};
+    (void)in;
+    return reads_begin(reads_create(call, &kind, sizeof(struct listing)), OK);
+}
+
+/* ---- records.undo ---- */
+
+struct undoing {
+    struct read_job read; /* First. */
+    struct undo_choice choice;
+    struct records_delete deletion;
+    /* Of the import. */
+    uint64_t refused_count;
+};
+
+static struct status read_import(struct undoing *undoing)
+{
+    struct read_job *read = &undoing->read;
+    const struct rpc_undo *asked = read->call->in;
+    struct status status = store_import_spans(read->store, read->arena, asked->id, asked->serial,
+                                              &undoing->choice.spans);
+    for (unsigned is_web = 0; is_web < 2 && !failed(status); is_web++) {
+        struct codec_list list = {0};
+        status = store_refused_flushed(read->store, read->arena, is_web, &list);
+        const struct refused_period *periods = list.items;
+        for (size_t i = 0; i < list.count; i++) {
+            if (slice_equal(periods[i].run, asked->id) &&
+                (asked->serial.size == 0 || slice_equal(periods[i].serial, asked->serial))) {
+                undoing->refused_count += periods[i].count;
+            }
+        }
+    }
+    if (!failed(status) && undoing->choice.spans.count == 0 && undoing->refused_count == 0) {
+        return fail_as(STATUS_NOT_FOUND, CODED_UNDO_UNKNOWN());
+    }
+    return status;
+}
+
+static struct status choose(struct read_job *read)
+{
+    struct undoing *undoing = (struct undoing *)read;
+    struct undo_choice *choice = &undoing->choice;
+    struct status status = choice->asked.id.size > 0 ? read_import(undoing) : OK;
+    if (!failed(status)) {
+        choice->end_at_ms = clock_monotonic_ms() + STEP_MS;
+        status = undo_choose(choice);
+    }
+    if (failed(status) || choice->asked.trial) {
+        return status;
+    }
+    undoing->deletion.records = (struct codec_list){choice->records.data, choice->figures.records};
+    undoing->deletion.message_count = choice->figures.messages;
+    status = store_delete_blocks(read->store, read->arena, &undoing->deletion);
+    /* The blocks that do not fit are stored plain again. */
+    return status.code == STATUS_FULL ? OK : status;
+}
+
+static struct status on_chosen(struct read_job *read)
+{
+    struct undoing *undoing = (struct undoing *)read;
+    struct call *call = read->call;
+    const struct rpc_undo *asked = call->in;
+    struct rpc_undone *figures = arena_alloc(&call->arena, 1, sizeof *figures);
+    struct archive_view archive;
+    *figures = undoing->choice.figures;
+    if (figures->next == 0) {
+        figures->refused = undoing->refused_count;
+    }
+    if (!failed(store_archive(read->store, &call->arena, &archive))) {
+        if (!asked->trial && undoing->choice.last_sequence > archive.mark) {
+            return fail_as(STATUS_BUSY, CODED_UNDO_UNARCHIVED());
+        }
+        figures->archived = figures->records;
+        undoing->deletion.archive_generation = archive.generation;
+    }
+    if (asked->trial) {
+        return call_reply(call, figures);
+    }
+    if (undoing->choice.last_sequence > undoing->deletion.seen) {
+        return call_refuse(call, REFUSAL_MARK_MOVED);
+    }
+    struct command command = {.type = COMMAND_RECORDS_UNDO,
+                              .body.records_undo = {.deletion = undoing->deletion,
+                                                    .run = asked->id,
+                                                    .serial = asked->serial,
+                                                    .is_first = asked->after == 0,
+                                                    .is_last = figures->next == 0}};
+    return call_change_reply(call, &command, figures);
+}
+
+static void release_undoing(struct read_job *read)
+{
+    buffer_release(&((struct undoing *)read)->choice.records);
+}
+
+static bool is_selection(const struct rpc_undo *in)
+{
+    if (in->id.size > 0) {
+        return in->since_ms == 0 && in->until_ms == 0 && !in->live;
+    }
+    return in->serial.size > 0 && in->since_ms != 0;
+}
+
+struct status handle_records_undo(struct call *call, const struct rpc_undo *in)
+{
+    static const struct read_kind kind = {
+        .run = choose, .done = on_chosen, .release = release_undoing};
+    struct store *store = call->daemon->store;
+    struct export_view export;
+    if (!is_selection(in)) {
+        return fail_as(STATUS_INVALID, CODED_UNDO_UNSELECTED());
+    }
+    if (!store_takes(store, COMMAND_RECORDS_UNDO)) {
+        return call_refuse(call, REFUSAL_LEVEL);
+    }
+    if (store_is_paused(store)) {
+        return fail_as(STATUS_REFUSED, CODED_UNDO_PAUSED());
+    }
+    const struct status status = store_export(store, &call->arena, &export);
+    if (failed(status)) {
+        return status;
+    }
+    if (in->through > export.last_sequence || (in->through == 0 && !in->trial)) {
+        return fail_as(STATUS_INVALID, CODED_UNDO_UNTRIED());
+    }
+    struct undoing *undoing = reads_create(call, &kind, sizeof *undoing);
+    undoing->choice = (struct undo_choice){.store = store, .asked = *in};
+    undoing->deletion.seen = export.last_sequence;
+    if (in->through == 0) {
+        undoing->choice.asked.through = export.last_sequence;
+    }
+    return reads_begin(&undoing->read, OK);
+}

@@ -1,0 +1,82 @@
+/*
+ * Which refused periods bear on a question: those of its kind, period and appliances.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "search_refused.h"
+
+#include <sys/param.h>
+
+#include "catalogue/imports.h"
+#include "protocol/note_list.h"
+#include "search/search_archive.h"
+#include "store/entry.h"
+#include "store/imports.h"
+
+static bool rules_out(const struct search_term *term, struct slice serial)
+{
+    bool is_named = false;
+    bool has_other_key = false;
+    for (size_t i = 0; i < term->count; i++) {
+        if (term->choices[i].kind != RECORD_KEY_SERIAL) {
+            has_other_key = true;
+        } else if (entry_serials_equal(term->choices[i].text, serial)) {
+            is_named = true;
+        }
+    }
+    return term->excludes ? is_named : !is_named && !has_other_key;
+}
+
+static bool bears_on(const struct refused_period *refused, const struct search_plan *plan)
+{
+    if (refused->newest_ms < plan->period.from_ms ||
+        (plan->period.until_ms != 0 && refused->oldest_ms >= plan->period.until_ms)) {
+        return false;
+    }
+    if (refused->serial.size == 0) {
+        return true;
+    }
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        if (rules_out(&plan->terms.items[i], refused->serial)) {
+            return false;
+        }
+    }
+    return plan->serial.size == 0 || slice_equal(plan->serial, refused->serial);
+}
+
+static void note_kind(struct report *report, const struct search_answer *answer,
+                      enum archive_scope kind)
+{
+    /* What would be deleted by now has the note on deletions. */
+    const uint64_t kept_from_ms =
+        answer->reach != NULL ? answer->reach->deleted_before_ms[kind] : 0;
+    struct refused_period sum = {.oldest_ms = UINT64_MAX};
+    struct codec_list list = {0};
+    report->status =
+        store_refused_flushed(report->store, &report->arena, kind == ARCHIVE_WEB, &list);
+    const struct refused_period *periods = list.items;
+    for (size_t i = 0; i < list.count; i++) {
+        if (periods[i].newest_ms >= kept_from_ms && bears_on(&periods[i], answer->plan)) {
+            sum.count += periods[i].count;
+            sum.oldest_ms = MIN(sum.oldest_ms, periods[i].oldest_ms);
+            sum.newest_ms = MAX(sum.newest_ms, periods[i].newest_ms);
+        }
+    }
+    if (sum.count > 0) {
+        note_list_add(&answer->freshness->notes, answer->arena,
+                      kind == ARCHIVE_WEB
+                          ? CODED_WEB_REFUSED(sum.count, sum.oldest_ms, sum.newest_ms)
+                          : CODED_MAIL_REFUSED(sum.count, sum.oldest_ms, sum.newest_ms));
+    }
+}
+
+void search_refused_note(struct report *report, const struct search_answer *answer)
+{
+    const enum archive_scope scope = search_archive_scope(answer->plan);
+    if (scope != ARCHIVE_WEB) {
+        note_kind(report, answer, ARCHIVE_MAIL);
+    }
+    if (scope != ARCHIVE_MAIL && !answer->plan->hides_requests && !failed(report->status)) {
+        note_kind(report, answer, ARCHIVE_WEB);
+    }
+}

@@ -1,0 +1,81 @@
+/*
+ * What each import has stored, and what was refused. From level 5 on.
+ *
+ * A feed gives each of its *runs* a random name. An *import* is a run that ends with its input, unlike that of a service.
+ * The state notes the sequences that an import got, as *spans*. So it can be undone without the live mail that arrived
+ * between its batches (server/retention/undo_choice.h).
+ *
+ * Records that a limit refuses are a *refused period* of their appliance. The state does not know them singly:
+ *   1. A run is refused 600 records of 1 to 6 May. That period lacks 600.
+ *   2. Another run reads the same log, and is refused, too. Its records lie in the period, so they are not counted.
+ *   3. The limit is raised, and a third run stores 600 new records in the period. That ends it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_IMPORTS_H
+#define STORE_IMPORTS_H
+
+#include "store/store.h"
+
+/* Beyond it the oldest span is forgotten. A batch needs a span only if other records were stored since the last. */
+#define IMPORT_SPANS_MAX 65536U
+
+/* Of mail, and of web requests. Beyond it, the two that were noted first become one. */
+#define REFUSED_PERIODS_MAX 64U
+
+/* All records of the appliance among these sequences are the import's. Bounds are included. */
+struct import_span {
+    struct slice run;
+    struct slice serial;
+    uint64_t first_sequence;
+    uint64_t last_sequence;
+    /* 0: no span, but the mark that the import was undone. With an empty serial, all of it was. */
+    uint64_t record_count;
+    uint64_t stored_at_ms;
+    uint64_t oldest_ms;
+    uint64_t newest_ms;
+};
+
+struct refused_period {
+    /* Either is empty if there were several. */
+    struct slice run;
+    struct slice serial;
+    /* Both are included. */
+    uint64_t oldest_ms;
+    uint64_t newest_ms;
+    /* At least so many records are still missing. */
+    uint64_t count;
+    /* Of the last refusal. */
+    uint64_t refused_at_ms;
+};
+
+/* For the thread that applies: a list of struct refused_period. */
+MUST_USE struct status store_refused(struct store *store, struct arena *arena, bool is_web,
+                                     struct codec_list *out);
+
+/* ---- From any thread, of what was flushed last ---- */
+
+MUST_USE struct status store_refused_flushed(struct store *store, struct arena *arena, bool is_web,
+                                             struct codec_list *out);
+
+/* A list of struct import_span, the oldest first. An empty run or serial is any; with a run, marks are left out. */
+MUST_USE struct status store_import_spans(struct store *store, struct arena *arena,
+                                          struct slice run, struct slice serial,
+                                          struct codec_list *out);
+
+/* The records of an appliance that were stored in a period. Bounds are included. */
+struct stored_query {
+    /* Empty: any. */
+    struct slice serial;
+    uint64_t since_ms;
+    uint64_t until_ms;
+    uint64_t last_sequence;
+};
+
+/* Some of them, or none, after the sequence `*after`: a list of struct record_view. `*after` moves on, in the end to
+ * the query's last sequence. */
+MUST_USE struct status store_stored(struct store *store, struct arena *arena,
+                                    const struct stored_query *query, uint64_t *after,
+                                    struct codec_list *out);
+
+#endif

@@ -1,0 +1,57 @@
+"""A wrong import that is undone, and feeds that meet a node whose certificate seems out of date.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import pathlib
+import time
+
+import pytest
+
+from fates import DAY
+from installation import Clock, World, check, wait_for
+from life import LARGE_STORE_MIB, Life, begin
+from life_traffic import GATEWAYS
+from testenv.cluster import Cluster
+from testenv.feed import Feed, Service, write
+from testenv.log_lines import bare_lines, stamped
+from testenv.wait import check_equal
+
+
+def test_wrong_zone_is_undone(world: World) -> None:
+    """The model never hears of the wrong import, so every answer must be as if there had been none."""
+    site, checker = begin(world, Life(1, 3, LARGE_STORE_MIB, []))
+    end = site.imported_from - DAY
+    site.imported_from = end - 10 * DAY
+    log = site.appliances.mail_log(GATEWAYS[0], site.imported_from, end, site.appliances.old_numbers, 300)
+    site.pass_hours(2)
+    wrong = Feed(site.nodes[0]).run(*log.options, "--timezone=-11:00", log.folder)
+    check(wrong.returncode == 0, wrong.stderr)
+    listed = json.loads(site.muster("records", "imports", "-o", "json"))["imports"][0]
+    site.pass_hours(24)
+    site.feed_new(site.live_logs())
+    site.lead(site.cluster.followers()[0].name)
+    site.cluster.followers()[0].muster("records", "undo", listed["id"], "--yes")
+    checker.logged = None  # The deletion log has a line that the model cannot know.
+    checker.check_step()
+    site.pass_hours(2)
+    site.feed_new([log])
+    checker.check_step()
+
+
+@pytest.mark.parametrize(("days", "words"), [(200, "has expired"), (-30, "is not valid yet")])
+def test_feed_outlasts_a_certificate(world: World, days: int, words: str) -> None:
+    """Only the feed's clock is shifted, so the node does not renew its certificate before the feed has seen it."""
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node, folder = cluster.nodes[0], pathlib.Path(world.directory)
+    node.muster("user", "add", "feed1", "feed", "--directory", str(folder))
+    log = write(folder / "mail", stamped(time.time() - 40 * DAY, bare_lines(1)))
+    clock = Clock(world, time.time() + days * DAY)
+    feed = Service(world, "remote", "--follow", "--serial=S", "--address", node.settings["rpc_listen"],
+                   "--certificate", folder / "feed1.crt", "--key", folder / "feed1.key", log)
+    feed.says(f"the node's certificate {words}")
+    clock.set(time.time())
+    wait_for("the message is stored", lambda: node.call("records.search", {}).get("records"))
+    feed.says("accepts records again")
+    check_equal("what the feed has stored", feed.stop()["accepted"], 1)
