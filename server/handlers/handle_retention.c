@@ -20,6 +20,7 @@
 #include "retention/deleter.h"
 #include "search/reads.h"
 #include "store/archive.h"
+#include "store/imports.h"
 
 #define LOG_LINES_DEFAULT 100U
 
@@ -78,6 +79,24 @@ static bool read_id(struct slice id, struct deletion_confirm *out)
 
 /* ---- Reading the plans ---- */
 
+/* A kind is complete only after the last of its refused periods. */
+static struct status allow_for_refused(struct call *call,
+                                       struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT])
+{
+    struct status status = OK;
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT && !failed(status); i++) {
+        struct codec_list list = {0};
+        status = store_refused(call->daemon->store, &call->arena, i != RETENTION_MAIL, &list);
+        const struct refused_period *periods = list.items;
+        for (size_t k = 0; k < list.count; k++) {
+            if (periods[k].newest_ms >= kinds[i].complete_from_ms) {
+                kinds[i].complete_from_ms = periods[k].newest_ms + 1;
+            }
+        }
+    }
+    return status;
+}
+
 static struct status reply_with_plans(struct retention_job *job)
 {
     struct call *call = job->call;
@@ -101,7 +120,8 @@ static struct status reply_with_plans(struct retention_job *job)
     result.plans = (struct codec_list){.items = plans, .count = job->plans.count};
     result.has_archive = job->rules.archive_generation != 0;
     result.freshness = daemon_freshness(call->daemon, call->options.stale);
-    return call_reply(call, &result);
+    const struct status status = allow_for_refused(call, kinds);
+    return failed(status) ? status : call_reply(call, &result);
 }
 
 static struct status make_plans(struct read_job *read)
