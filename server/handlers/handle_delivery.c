@@ -9,6 +9,7 @@
  */
 #include <ctype.h>
 
+#include "catalogue/imports.h"
 #include "catalogue/records.h"
 #include "catalogue/search_notes.h"
 #include "handlers.h"
@@ -157,7 +158,8 @@ static struct status reply(struct call *call, const struct rpc_records *found)
     /* Other notes may tell of links, files or Reply-To. */
     struct rpc_note *notes = found->freshness.notes.items;
     for (size_t i = 0; i < found->freshness.notes.count; i++) {
-        if (slice_equal(notes[i].code, slice_of(CODE_CONNECTIONS_REJECTED))) {
+        if (slice_equal(notes[i].code, slice_of(CODE_CONNECTIONS_REJECTED)) ||
+            slice_equal(notes[i].code, slice_of(CODE_MAIL_REFUSED))) {
             note_list_merge(&view.notes, &call->arena, (struct codec_list){&notes[i], 1});
         }
     }
