@@ -364,7 +364,7 @@ class Checker:
             may_lack_mail = self.site.has_read_again or any(
                 item.kind == "mail" for item in self.model.fed.keys() - view.left)
             yield from check_meanings(AskedNode(view.node, self.run), self.truth.database, remnants_ms,
-                                      self.site.unread_keys, may_lack_mail, chance)
+                                      self.site.unread_keys, may_lack_mail, self.site.was_refused, chance)
 
     def check_waves(self, view: View, chance: random.Random) -> Iterator[str]:
         """The newest is triaged, and one other. 0.3.0 has no triage, reports or alerts."""
@@ -412,6 +412,7 @@ class Checker:
             return
         model, left = self.model, view.left
         lines = view.node.call("retention.log", {"limit": LOG_LINES_MAX}).get("lines", [])
+        lines = [line for line in lines if line["reason"] != "refused"]
         totals = {kind: sum(line["messages"] for line in lines if line["kind"] == kind) for kind in KINDS}
         for kind in KINDS if self.logged is not None and not model.was_disturbed else ():
             gone = [item for item, one in model.of_kind(kind) if item not in left and not one.may_be_refused]

@@ -18,6 +18,7 @@ from true_answers import check_search, text_and_condition
 
 ROWS = 7
 DELETION_NOTES = {"mail_deleted", "misdated_deleted"}
+REFUSAL_NOTES = {"mail_refused", "web_refused"}
 
 
 def term(key: str, value: str, excludes: bool = False) -> Term:
@@ -77,17 +78,17 @@ class Surroundings:
         for key in sorted({"tls_in", "tls_out"} - unread_keys):
             self.search(f"{key}:not_logged", has(key, "not_logged"))
 
-    def check_notes(self, may_lack_mail: bool) -> None:
+    def check_notes(self, may_lack_mail: bool, allowed: set[str]) -> None:
         """A search without a period needs deleted mail only if it finds nothing."""
         text = f"sender:{self.message['sender']}"
         found = self.asked.node.call("records.search", {"key": "query", "value": text, "limit": ROWS})
-        check_equal(f"the notes of {text}", note_codes(found), set())
+        check_equal(f"the notes of {text}", note_codes(found) - allowed, set())
         check_equal(f"the notes of a top list of {text} {self.text}",
-                    note_codes(self.top(text)) - (DELETION_NOTES if may_lack_mail else set()), set())
+                    note_codes(self.top(text)) - allowed - (DELETION_NOTES if may_lack_mail else set()), set())
 
 
 def check_meanings(asked: AskedNode, truth: sqlite3.Connection, remnants_ms: set[int], unread_keys: set[str],
-                   may_lack_mail: bool, chance: random.Random) -> Iterator[str]:
+                   may_lack_mail: bool, was_refused: bool, chance: random.Random) -> Iterator[str]:
     """Around a message that reached only some of its recipients, if one is left."""
     messages = [row for row in truth.execute(
         "SELECT id, serial, at_ms, sender, result FROM records WHERE counts AND sender != '' AND serial != ? "
@@ -100,6 +101,6 @@ def check_meanings(asked: AskedNode, truth: sqlite3.Connection, remnants_ms: set
         around.check_results(chance)
         around.check_extension(chance)
         around.check_tls(unread_keys)
-        around.check_notes(may_lack_mail)
+        around.check_notes(may_lack_mail, REFUSAL_NOTES if was_refused else set())
     except Failure as difference:
         yield str(difference)

@@ -73,7 +73,7 @@ class Site:
         self.appliances = Appliances(seed, pathlib.Path(world.directory, "logs"))
         self.logs: list[Log] = []
         self.waves: list[Wave] = []
-        self.has_read_again = self.had_archive = False
+        self.has_read_again = self.had_archive = self.was_refused = False
         self.logged_until = self.imported_from = START
         self.snapshot: Snapshot | None = None
         self.key_path = ""  # One key opens all snapshots of a cluster.
@@ -235,6 +235,7 @@ class Site:
         if feed.returncode == FEED_REFUSED and "too old to fit" in said:
             check(self.model.limits_met, f"no limit is near, but a record of {log.folder.name} is refused:\n{said}")
             self.model.note_refusal(log)
+            self.was_refused = True
         else:
             check(feed.returncode == 0, f"muster-feed ended with {feed.returncode} on {log.folder.name}:\n{said}")
 
