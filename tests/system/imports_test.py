@@ -138,7 +138,7 @@ def test_refusals_are_told_until_they_are_stored(world: World) -> None:
     wait_for("the limit is in force", lambda: cluster.call("retention.status").get("records_max") == 1000)
     Feed(node).read("S", mail(1, 1000, 1))
     for days in 20, 20, 385:
-        check_equal("the feed", Feed(node).run("--serial=T", "--timezone=UTC", "-", text=mail(1, 9, days)).returncode, 3)
+        check_equal("exit", Feed(node).run("--serial=T", "--timezone=UTC", "-", text=mail(1, 9, days)).returncode, 3)
     check_equal("a wrong year", undo(node, imports(node)[0]["id"], "--yes"), {"refused": 9})
     check_equal("refused twice", told(), (9, ["mail_refused"], True, (NOW_S - 20 * DAY_S + 8) * 1000 + 1))
     for text in "since:10d", "until:25d", "appliance:S", "class:web":

@@ -143,6 +143,7 @@ static const struct {
     {"deregistered", "deregister"},
     {"disabled", "disable"},
     {"discarded", "discard"},
+    {"undid", "undo"},
     {"edited", "edit"},
     {"enabled", "enable"},
     {"forgot", "forget"},
