@@ -139,30 +139,32 @@ static bool is_clock_dispute(const struct transport *transport, int reason)
            X509_cmp_current_time(X509_get0_notAfter(own)) > 0;
 }
 
+static struct status explain_tls_error(const struct transport *transport)
+{
+    char words[120];
+    unsigned long error = ERR_peek_error();
+    int reason = ERR_GET_REASON(error);
+    if (is_clock_dispute(transport, reason)) {
+        ERR_clear_error();
+        return fail_as(STATUS_UNREACHABLE, CODED_NODE_CLOCK_DIFFERS());
+    }
+    bool refused = reason == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED ||
+                   (reason >= SSL_R_SSLV3_ALERT_BAD_CERTIFICATE &&
+                    reason <= SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN) ||
+                   reason == SSL_R_TLSV1_ALERT_UNKNOWN_CA ||
+                   reason == SSL_R_TLSV1_ALERT_ACCESS_DENIED;
+    return fail(refused ? STATUS_UNAUTHORIZED : STATUS_UNREACHABLE, "%s%s",
+                refused ? "the node does not accept our certificate: " : "TLS: ", tls_words(words));
+}
+
 /* A TLS call that did not do all: what it waits for, or why it never will. */
 static struct status tls_outcome(struct transport *transport, int outcome, short *needs)
 {
-    char words[120];
     switch (SSL_get_error(transport->tls, outcome)) {
     case SSL_ERROR_WANT_READ: *needs = POLLIN; return OK;
     case SSL_ERROR_WANT_WRITE: *needs = POLLOUT; return OK;
     case SSL_ERROR_ZERO_RETURN: return fail(STATUS_UNREACHABLE, "the node closed the connection");
-    case SSL_ERROR_SSL: {
-        unsigned long error = ERR_peek_error();
-        int reason = ERR_GET_REASON(error);
-        if (is_clock_dispute(transport, reason)) {
-            ERR_clear_error();
-            return fail_as(STATUS_UNREACHABLE, CODED_NODE_CLOCK_DIFFERS());
-        }
-        bool refused = reason == SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED ||
-                       (reason >= SSL_R_SSLV3_ALERT_BAD_CERTIFICATE &&
-                        reason <= SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN) ||
-                       reason == SSL_R_TLSV1_ALERT_UNKNOWN_CA ||
-                       reason == SSL_R_TLSV1_ALERT_ACCESS_DENIED;
-        return fail(
-            refused ? STATUS_UNAUTHORIZED : STATUS_UNREACHABLE, "%s%s",
-            refused ? "the node does not accept our certificate: " : "TLS: ", tls_words(words));
-    }
+    case SSL_ERROR_SSL: return explain_tls_error(transport);
     default: return fail(STATUS_UNREACHABLE, "the connection to the node broke");
     }
 }

@@ -29,6 +29,15 @@ struct listing {
     struct rpc_imports view;
 };
 
+static void extend_line(struct rpc_import *line, struct rpc_import added)
+{
+    line->stored_ms = MIN(line->stored_ms, added.stored_ms);
+    line->oldest_ms = MIN(line->oldest_ms, added.oldest_ms);
+    line->newest_ms = MAX(line->newest_ms, added.newest_ms);
+    line->records += added.records;
+    line->refused += added.refused;
+}
+
 static void add_line(struct listing *listing, struct rpc_import added)
 {
     const struct rpc_import_query *asked = listing->read.call->in;
@@ -38,11 +47,7 @@ static void add_line(struct listing *listing, struct rpc_import added)
     for (size_t i = listing->view.imports.count; i-- > 0;) {
         struct rpc_import *line = &listing->lines[i];
         if (slice_equal(line->id, added.id) && slice_equal(line->serial, added.serial)) {
-            line->stored_ms = MIN(line->stored_ms, added.stored_ms);
-            line->oldest_ms = MIN(line->oldest_ms, added.oldest_ms);
-            line->newest_ms = MAX(line->newest_ms, added.newest_ms);
-            line->records += added.records;
-            line->refused += added.refused;
+            extend_line(line, added);
             return;
         }
     }
@@ -148,6 +153,19 @@ struct undoing {
     uint64_t refused_count;
 };
 
+static uint64_t count_refused(struct codec_list list, const struct rpc_undo *asked)
+{
+    uint64_t count = 0;
+    const struct refused_period *periods = list.items;
+    for (size_t i = 0; i < list.count; i++) {
+        if (slice_equal(periods[i].run, asked->id) &&
+            (asked->serial.size == 0 || slice_equal(periods[i].serial, asked->serial))) {
+            count += periods[i].count;
+        }
+    }
+    return count;
+}
+
 static struct status read_import(struct undoing *undoing)
 {
     struct read_job *read = &undoing->read;
@@ -157,13 +175,7 @@ static struct status read_import(struct undoing *undoing)
     for (unsigned is_web = 0; is_web < 2 && !failed(status); is_web++) {
         struct codec_list list = {0};
         status = store_refused_flushed(read->store, read->arena, is_web, &list);
-        const struct refused_period *periods = list.items;
-        for (size_t i = 0; i < list.count; i++) {
-            if (slice_equal(periods[i].run, asked->id) &&
-                (asked->serial.size == 0 || slice_equal(periods[i].serial, asked->serial))) {
-                undoing->refused_count += periods[i].count;
-            }
-        }
+        undoing->refused_count += count_refused(list, asked);
     }
     if (!failed(status) && undoing->choice.spans.count == 0 && undoing->refused_count == 0) {
         return fail_as(STATUS_NOT_FOUND, CODED_UNDO_UNKNOWN());

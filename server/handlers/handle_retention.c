@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "catalogue/site.h"
@@ -89,9 +90,7 @@ static struct status allow_for_refused(struct call *call,
         status = store_refused(call->daemon->store, &call->arena, i != RETENTION_MAIL, &list);
         const struct refused_period *periods = list.items;
         for (size_t k = 0; k < list.count; k++) {
-            if (periods[k].newest_ms >= kinds[i].complete_from_ms) {
-                kinds[i].complete_from_ms = periods[k].newest_ms + 1;
-            }
+            kinds[i].complete_from_ms = MAX(kinds[i].complete_from_ms, periods[k].newest_ms + 1);
         }
     }
     return status;

@@ -102,10 +102,9 @@ static void list_cut(const struct feed_troubles *troubles, const struct feed_tro
         const struct source_view *sources = views[i].sources.items;
         bool is_exposed = false;
         for (size_t k = 0; k < views[i].sources.count; k++) {
-            if (is(sources[k].feed, one->source)) {
-                is_known = true;
-                is_exposed |= !is_covered(troubles, &views[i], &sources[k], monotonic_ms);
-            }
+            const bool is_own = is(sources[k].feed, one->source);
+            is_known |= is_own;
+            is_exposed |= is_own && !is_covered(troubles, &views[i], &sources[k], monotonic_ms);
         }
         if (is_exposed) {
             buffer_print(&names, "%s%.*s", names.size > 0 ? ", " : "", SLICE_ARG(views[i].serial));

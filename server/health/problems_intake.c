@@ -153,20 +153,25 @@ void problems_appliances(struct problem_list *list, struct codec_list appliances
     }
 }
 
+static void sum_recent(struct codec_list refused, uint64_t now_ms, struct problem_values *sum)
+{
+    const struct refused_period *periods = refused.items;
+    for (size_t i = 0; i < refused.count; i++) {
+        if (periods[i].refused_at_ms + REFUSED_TOLD_MS > now_ms) {
+            sum->count += periods[i].count;
+            sum->from = MIN(sum->from, periods[i].oldest_ms);
+            sum->until = MAX(sum->until, periods[i].newest_ms);
+        }
+    }
+}
+
 static void add_refused(struct store *store, struct problem_list *list, uint64_t now_ms)
 {
     struct problem_values sum = {.from = UINT64_MAX};
     struct codec_list refused;
     for (unsigned is_web = 0;
          is_web < 2 && !failed(store_refused(store, list->arena, is_web, &refused)); is_web++) {
-        const struct refused_period *periods = refused.items;
-        for (size_t i = 0; i < refused.count; i++) {
-            if (periods[i].refused_at_ms + REFUSED_TOLD_MS > now_ms) {
-                sum.count += periods[i].count;
-                sum.from = MIN(sum.from, periods[i].oldest_ms);
-                sum.until = MAX(sum.until, periods[i].newest_ms);
-            }
-        }
+        sum_recent(refused, now_ms, &sum);
     }
     if (sum.count > 0) {
         topic(list, "records-refused");

@@ -75,6 +75,14 @@ static bool is_selected(const struct undo_choice *choice, const struct record_vi
 
 /* ---- One message ---- */
 
+static bool has_sequence(const struct record_view *views, size_t count, uint64_t sequence)
+{
+    while (count > 0 && views[count - 1].sequence != sequence) {
+        count--;
+    }
+    return count > 0;
+}
+
 /* The records of this record's message, as struct record_view. A MID may stand for several, as in two years. */
 static struct status read_message(struct store *store, struct arena *arena,
                                   struct record_view *record, struct codec_list *out)
@@ -99,10 +107,8 @@ static struct status read_message(struct store *store, struct arena *arena,
     struct record_view *views = revisions.items;
     for (size_t i = 0; !failed(status) && i < stories.count; i++) {
         const size_t count = ((const struct message_story *)stories.items)[i].revision_count;
-        for (size_t k = 0; k < count; k++) {
-            if (views[k].sequence == record->sequence) {
-                *out = (struct codec_list){views, count};
-            }
+        if (has_sequence(views, count, record->sequence)) {
+            *out = (struct codec_list){views, count};
         }
         views += count;
     }

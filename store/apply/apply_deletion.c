@@ -290,7 +290,8 @@ enum refusal apply_records_undo(struct apply *apply, const struct records_undo *
         import_row_add(apply->txn, (struct import_span){.run = undo->run,
                                                         .serial = undo->serial,
                                                         .stored_at_ms = apply->stamp->at_ms});
-        refused_row_forget(apply->txn, undo->run, undo->serial);
+        refused_row_forget(apply->txn, false, undo->run, undo->serial);
+        refused_row_forget(apply->txn, true, undo->run, undo->serial);
     }
     return refusal;
 }

@@ -126,17 +126,15 @@ void refused_row_add(struct txn *txn, const struct records_refuse *refusal, uint
     refused_row_put(txn, refusal->is_web, (struct codec_list){periods, stored.count + 1});
 }
 
-void refused_row_forget(struct txn *txn, struct slice run, struct slice serial)
+void refused_row_forget(struct txn *txn, bool is_web, struct slice run, struct slice serial)
 {
-    for (unsigned is_web = 0; is_web < 2; is_web++) {
-        const struct codec_list periods = refused_row_get(txn, is_web);
-        struct refused_period *items = periods.items;
-        for (size_t i = 0; i < periods.count; i++) {
-            if (slice_equal(items[i].run, run) &&
-                (serial.size == 0 || slice_equal(items[i].serial, serial))) {
-                items[i].count = 0;
-            }
+    const struct codec_list periods = refused_row_get(txn, is_web);
+    struct refused_period *items = periods.items;
+    for (size_t i = 0; i < periods.count; i++) {
+        if (slice_equal(items[i].run, run) &&
+            (serial.size == 0 || slice_equal(items[i].serial, serial))) {
+            items[i].count = 0;
         }
-        refused_row_put(txn, is_web, periods);
     }
+    refused_row_put(txn, is_web, periods);
 }

@@ -22,6 +22,6 @@ struct refused_period *refused_row_find(struct codec_list periods, struct slice 
 void refused_row_add(struct txn *txn, const struct records_refuse *refusal, uint64_t now_ms);
 
 /* End the periods of a run. An empty serial is any. */
-void refused_row_forget(struct txn *txn, struct slice run, struct slice serial);
+void refused_row_forget(struct txn *txn, bool is_web, struct slice run, struct slice serial);
 
 #endif

@@ -11,7 +11,10 @@ import pytest
 from fates import DAY
 from installation import Clock, World, check, wait_for
 from life import LARGE_STORE_MIB, Life, begin
+from life_dead_letters import drain
+from life_site import Site
 from life_traffic import GATEWAYS
+from registration_site import Equipment
 from testenv.cluster import Cluster
 from testenv.feed import Feed, Service, write
 from testenv.log_lines import bare_lines, stamped
@@ -37,6 +40,22 @@ def test_wrong_zone_is_undone(world: World) -> None:
     site.pass_hours(2)
     site.feed_new([log])
     checker.check_step()
+
+
+def test_pending_records_are_not_exported(world: World) -> None:
+    site = Site(world, 1, LARGE_STORE_MIB, Equipment.NONE)
+    site.form(1)
+    site.muster("export", "enable", "--yes")
+    site.muster("export", "pause")
+    for serial in "BEFORE", "WRONG", "AFTER":
+        Feed(site.nodes[0]).mail(serial, bare_lines(1), site.model.now - 9 * DAY)
+    site.muster("records", "undo", "--serial=WRONG", "--stored-since=1h", "--yes")
+    site.muster("export", "resume")
+    drain(site)
+    told = site.cluster.call("export.status")
+    check_equal("exported and discarded", (told["delivered"], told["discarded"]), (2, 1))
+    said = site.muster("records", "undo", "--serial=AFTER", "--stored-since=1h", "--check")
+    check("Records already exported: 1" in said, said)
 
 
 @pytest.mark.parametrize(("days", "words"), [(200, "has expired"), (-30, "is not valid yet")])
