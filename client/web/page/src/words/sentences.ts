@@ -1883,10 +1883,7 @@ export const sentences = {
   retained_mail: ['Mail', 'メール'],
   retained_blocked: ['Blocked or harmful requests', 'ブロック済みまたは悪意のあるリクエスト'],
   retained_web: ['Other web requests', 'その他の Web リクエスト'],
-  retained_mail_about: [
-    'Blocked or harmful requests follow this setting, unless they have their own.',
-    'ブロック済みまたは悪意のあるリクエストも、個別の設定がなければこの設定に従います。',
-  ],
+  retained_mail_about: ['Older mail is deleted automatically.', 'これより古いメールは自動的に削除されます。'],
   retained_blocked_about: [
     'They are kept at least as long as other web requests.',
     '少なくともその他の Web リクエストと同じ期間は保存されます。',
@@ -1895,7 +1892,6 @@ export const sentences = {
   kept_for: ['Kept for', '保存期間'],
   kept_days: ['{n} {n:day|days}', '{n} 日'],
   kept_forever: ['forever', '無期限'],
-  kept_unset: ['no limit', '制限なし'],
   reaches_back_to: ['Reaches back to', '最も古い日付'],
   days_to_keep: ['Days', '日数'],
   days_to_keep_help: ['1 to 36,500. Empty: forever.', '1 から 36,500。空欄の場合は無期限です。'],
@@ -1985,26 +1981,18 @@ export const sentences = {
   deleted_unexported: ['{n} not exported', 'うち未エクスポート {n} 件'],
   deleted_confirmed_by: ['Confirmed by', '承認者'],
   deleted_by_itself: ['automatic', '自動'],
-  holds_store: [
-    'The store holds about {n} {n:day|days} of all kinds.',
-    'ストアには全種類で約 {n} 日分を保存できます。',
-  ],
-  holds_disk: [
-    'The disk holds about {n} {n:day|days} of all kinds.',
-    'ディスクには全種類で約 {n} 日分を保存できます。',
-  ],
-  holds_records_max: [
-    'The limit on records allows about {n} {n:day|days} of all kinds.',
-    'レコード数の上限は全種類で約 {n} 日分です。',
-  ],
+  after_saving: ['After saving', '保存後の設定'],
+  initial_limit_ends: ['The initial limit of {n} records no longer applies.', '初期設定の上限 {n} 件は解除されます。'],
+  room_days: ['Room for about {n} more {n:day|days}.', 'あと約 {n} 日分の空きがあります。'],
+  room_months: ['Room for about {n} more months.', 'あと約 {n} か月分の空きがあります。'],
+  room_years: ['Room for about {n} more years.', 'あと約 {n} 年分の空きがあります。'],
   outlook_converting: ['Older records are still being counted.', '以前のレコードを集計しています。'],
   outlook_unknown: [
     'How many days fit is known after a day of logs.',
     '保存できる日数は、1 日分のログが届くと表示されます。',
   ],
-  outlook_fits: ['With these settings the limit is not reached.', 'この設定では上限に達しません。'],
-  outlook_fills: ['The limit is reached within {n} {n:day|days}.', '{n} 日以内に上限に達します。'],
-  outlook_full: ['The limit is reached.', '上限に達しています。'],
+  outlook_fits: ['Enough room for these settings.', 'この設定なら容量は十分です。'],
+  outlook_full: ['No room is left.', '空きがありません。'],
   cluster_reaches: ['In the cluster: {kinds}.', '保存範囲: {kinds}。'],
   reach_of: ['{kind} since {time}', '{kind}は {time} 以降'],
 
