@@ -168,6 +168,7 @@ add_room(server
         archive/archive_recall.c
         archive/archiver.c
         retention/deleter.c
+        retention/deletion_brake.c
         retention/deletion_choice.c
         retention/deletion_plan.c
         retention/deletion_rules.c

@@ -84,7 +84,8 @@ static struct status reply_with_plans(struct retention_job *job)
     struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT];
     struct rpc_deletion_plan plans[PLANS_MAX];
     struct rpc_retention result;
-    forecast_make(&job->view, forecast_limits_of(call->daemon, &job->view), kinds, &result);
+    forecast_make(&job->view, &job->plans, forecast_limits_of(call->daemon, &job->view), kinds,
+                  &result);
     for (size_t i = 0; i < job->plans.count; i++) {
         const struct deletion_plan *plan = &job->plans.items[i];
         plans[i] = (struct rpc_deletion_plan){
@@ -171,7 +172,7 @@ struct status handle_retention_status(struct call *call, const struct rpc_empty 
 
 /* ---- Setting ---- */
 
-/* Shortening a retention confirms what that makes too old. It does not confirm a plan that was waiting already,
+/* Shortening a retention confirms what that makes too old. It does not confirm a plan that was a problem already,
  * for which a wrong clock may be the reason. NULL if there is nothing to confirm. */
 static struct deletion_plan *find_caused_plan(struct retention_job *job, unsigned retention_class)
 {
@@ -181,7 +182,8 @@ static struct deletion_plan *find_caused_plan(struct retention_job *job, unsigne
         deletion_plans_find(&job->plans, DELETION_AGE, (enum retention_class)retention_class);
     const bool is_shorter =
         job->rules.classes[retention_class].days < job->present_rules.classes[retention_class].days;
-    if (plan == NULL || !is_shorter || (present != NULL && present->waits)) {
+    if (plan == NULL || !is_shorter ||
+        (present != NULL && (present->waits || present->is_behind))) {
         return NULL;
     }
     return &job->plans.items[plan - job->plans.items];

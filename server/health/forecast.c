@@ -5,8 +5,6 @@
  */
 #include "forecast.h"
 
-#include "retention/deletion_rules.h"
-
 #define HORIZON_DAYS 3653U
 
 static uint64_t less(uint64_t size, uint64_t taken)
@@ -26,6 +24,25 @@ struct forecast_limits forecast_limits_of(struct daemon *daemon, const struct re
         .disk_size = disk->space.size == 0 ? UINT64_MAX : less(file_max, others),
         .records_max = retention_records_max(&daemon->config, view),
     };
+}
+
+/* The records that count against a limit, and how long they stay. */
+static struct retention_view counted_view(const struct retention_view *view,
+                                          const struct deletion_plans *plans, bool is_disk)
+{
+    struct retention_view counted = *view;
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        struct retention_class_view *kept = &counted.classes[i];
+        const struct deletion_plan *plan =
+            deletion_plans_find(plans, DELETION_AGE, (enum retention_class)i);
+        if (plan != NULL && plan->waits) {
+            kept->days = RETENTION_FOREVER;
+        } else if (plan != NULL && !is_disk && kept->count > 0) {
+            kept->size = less(kept->size, kept->size / kept->count * plan->count);
+            kept->count = less(kept->count, plan->count);
+        }
+    }
+    return counted;
 }
 
 /* What all classes take after so many days, in records or in bytes. */
@@ -102,14 +119,17 @@ static struct rpc_retention_kind kind_of(const struct retention_view *view,
     };
 }
 
-void forecast_make(const struct retention_view *view, struct forecast_limits limits,
+void forecast_make(const struct retention_view *view, const struct deletion_plans *plans,
+                   struct forecast_limits limits,
                    struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT],
                    struct rpc_retention *out)
 {
     const bool is_disk = limits.disk_size < limits.store_size;
     const uint64_t capacity = is_disk ? limits.disk_size : limits.store_size;
-    const struct reach size = reach_of(view, is_disk ? "disk" : "store", false, capacity);
-    const struct reach count = reach_of(view, "records_max", true, limits.records_max);
+    const struct retention_view by_size = counted_view(view, plans, is_disk);
+    const struct retention_view by_count = counted_view(view, plans, false);
+    const struct reach size = reach_of(&by_size, is_disk ? "disk" : "store", false, capacity);
+    const struct reach count = reach_of(&by_count, "records_max", true, limits.records_max);
     const bool is_count = count.full_in_days != size.full_in_days
                               ? count.full_in_days < size.full_in_days
                               : count.days_held < size.days_held;

@@ -2,7 +2,8 @@
  * The forecast: what is kept of each kind of record, and when a limit is reached at the present rates.
  *
  * Each class grows by its daily rate until it has its retention's days. The store, the disk and records_max
- * are compared with the sum, day by day.
+ * are compared with the sum, day by day. A plan that waits is taken to go on waiting. Other overdue records count only
+ * against the disk, because the two limits delete them first, at no loss.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,7 +12,7 @@
 
 #include "node/daemon.h"
 #include "protocol/retention_messages.h"
-#include "store/retention_view.h"
+#include "retention/deletion_plan.h"
 
 /* What records may take. UINT64_MAX: no limit. */
 struct forecast_limits {
@@ -24,7 +25,8 @@ struct forecast_limits {
 struct forecast_limits forecast_limits_of(struct daemon *daemon, const struct retention_view *view);
 
 /* All of `out` but its freshness. It borrows `kinds`. */
-void forecast_make(const struct retention_view *view, struct forecast_limits limits,
+void forecast_make(const struct retention_view *view, const struct deletion_plans *plans,
+                   struct forecast_limits limits,
                    struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT],
                    struct rpc_retention *out);
 

@@ -1,10 +1,11 @@
 /*
- * Problems of retention: a plan waits for a confirmation, records arrive too old, the store is full, or a limit will
+ * Problems of retention: a plan waits or is far behind, records arrive too old, the store is full, or a limit will
  * soon delete records that should be kept.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "catalogue/retention.h"
 #include "forecast.h"
 #include "problem_list.h"
 #include "retention/intake.h"
@@ -31,7 +32,7 @@ static void look_at_plan(struct problem_list *list, const struct deletion_plan *
                    .until = plan->before_ms - 1, .now = clock_now_ms()));
         return;
     }
-    add(list, CODE_PROBLEM_DELETION_WAITS,
+    add(list, plan->waits ? CODE_PROBLEM_DELETION_WAITS : CODE_PROBLEM_DELETION_BEHIND,
         VALUES(.more = plan->reason == DELETION_SPACE ? CODE_PHRASE_ABOUT : NULL,
                .count = plan->count, .kind = slice_of(kind), .from = plan->from_ms,
                .until = plan->before_ms - 1, .part = cause_of(plan), .days = plan->confirm.days,
@@ -82,7 +83,7 @@ static void look_at_deleter(struct daemon *daemon, struct problem_list *list)
         const struct deletion_plan *plan = &deleter->plans.items[i];
         const bool stops_feeds =
             deleter->refusals.met_future_mail && intake_is_filled_by(plan, daemon->store);
-        if (plan->waits || stops_feeds) {
+        if (plan->waits || plan->is_behind || stops_feeds) {
             look_at_plan(list, plan);
         }
         if (stops_feeds) {
@@ -113,7 +114,8 @@ void problems_retention(struct daemon *daemon, struct problem_list *list, bool i
         return;
     }
     look_at_deleter(daemon, list);
-    forecast_make(&view, forecast_limits_of(daemon, &view), kinds, &forecast);
+    forecast_make(&view, &daemon->deleter->plans, forecast_limits_of(daemon, &view), kinds,
+                  &forecast);
     const bool is_full = is(forecast.outlook, "full");
     if (!is_full && (!is(forecast.outlook, "fills") || forecast.full_in_days > WARNING_DAYS)) {
         return;

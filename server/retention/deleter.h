@@ -3,16 +3,17 @@
  *
  *     rules ──► plans ──► choice ──► records_delete ──► deletion log
  *                 │
- *                 └─ beyond the brake: a problem, until an administrator confirms it
+ *                 └─ in doubt: a problem, until its cause ends or an administrator confirms it
  *
  * Rules (deletion_rules.h). There are three reasons to delete: age, records_max and space. For each, whole messages
  *   go, the oldest by their own time first. Dead letters stay, and so does what the export or the archive still needs.
  *
- * Plans (deletion_plan.h). By itself muster deletes about as much as arrives. No clock is judged: under a wrong one,
- *   much seems too old and little seems to have arrived, so the plan waits as a whole, and vanishes when the clock is
- *   right again. A limit that falls far below what is stored comes into force only down to that amount, so new
+ * Brake (deletion_brake.h). By itself muster deletes two days' worth a day for age, so it catches up without help.
+ *
+ * Plans (deletion_plan.h). Three kinds of plan wait. What is long overdue waits while no log comes near the leader's
+ *   clock. A limit that falls far below what is stored comes into force only down to that amount, so new
  *   records push out as many old ones while the rest waits. Records that are dated in the future are the newest, because
- *   the leader's clock may be behind. Once they outlast those that were stored with them, they are a plan that waits.
+ *   the leader's clock may be behind; they wait once they outlast those that were stored with them.
  *
  * Choice (deletion_choice.h). A round reads the records on a worker thread, and lists them in a command, with a smaller
  *   block for each that is thinned. So deleting needs no space.
@@ -20,7 +21,7 @@
  * Proof (archive/archive_proof.h). With an archive, the chosen messages are looked up there, and sent again if they
  *   differ. If that fails, nothing is deleted.
  *
- * Intake (intake.h). At a limit, feeds wait for room, and a record that would push out a newer one is refused.
+ * Intake (intake.h). At a limit, feeds wait for room, and a record that is too old to displace another is refused.
  *
  * A round that is overtaken:
  *   1. The round chooses message M, whose only record is 7. The last sequence is 20.

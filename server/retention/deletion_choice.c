@@ -40,6 +40,8 @@ struct choice {
     uint64_t size_max;
     /* A message that was first stored within so long before now stays. */
     uint64_t grace_ms;
+    /* NULL if the rate is not limited. */
+    struct brake *brake;
     /* Once a message must stay for the export or the archive, none goes that is newer by more than this. */
     uint64_t passing_ms;
 
@@ -231,6 +233,10 @@ static struct status consider(struct choice *choice, struct arena *arena, struct
         facts.pending_count > released->pending_max || is_in_grace(choice, facts.stored_at_ms)) {
         return OK;
     }
+    if (choice->brake != NULL && !brake_take(choice->brake, due->time_ms, revisions.count)) {
+        choice->count_max = record_count(choice);
+        return OK;
+    }
     take_message(choice, &revisions, &facts, due->time_ms);
     return OK;
 }
@@ -323,8 +329,12 @@ static struct status choose_aged(struct store *store, const struct deletion_rule
     struct choice choice = {.store = store,
                             .query = deletion_plan_query(&bounds, rules),
                             .count_max = BATCH_COUNT,
-                            .size_max = BATCH_SIZE,
-                            .grace_ms = out->is_confirmed ? 0 : grace_days * RETENTION_DAY_MS};
+                            .size_max = BATCH_SIZE};
+    struct brake brake = rules->brakes[bounds.retention_class];
+    if (!out->is_confirmed) {
+        choice.grace_ms = grace_days * RETENTION_DAY_MS;
+        choice.brake = &brake;
+    }
     return choose(&choice, rules, arena, out);
 }
 
@@ -363,16 +373,16 @@ struct status deletion_choose_by_age(struct store *store, const struct deletion_
 
 /* ---- For a limit ---- */
 
-/* How much of the class has to go; nothing if `count_max` is 0. Classes that go earlier have nothing left that can. */
+/* How much of the class has to go; nothing if `count_max` is 0. Records of the classes after `last_counted` do not
+ * count against it. */
 static void size_up(const struct deletion_rules *rules, enum deletion_reason reason,
-                    struct choice *choice)
+                    unsigned last_counted, struct choice *choice)
 {
     const struct class_rules *kept = &rules->classes[choice->query.retention_class];
     uint64_t count = 0;
     choice->size_max = BATCH_SIZE;
     if (reason == DELETION_RECORDS_MAX) {
-        /* Web requests that must stay do not count against mail. */
-        for (unsigned i = 0; i <= choice->query.retention_class; i++) {
+        for (unsigned i = 0; i <= last_counted; i++) {
             count += rules->classes[i].count;
         }
         count = count > rules->records.in_force ? count - rules->records.in_force : 0;
@@ -402,21 +412,44 @@ static struct status has_released(const struct choice *choice, bool *out)
     return status;
 }
 
+static struct status choose_overdue(struct store *store, const struct deletion_rules *rules,
+                                    enum deletion_reason reason, struct arena *arena,
+                                    struct records_delete *out)
+{
+    struct status status = OK;
+    for (unsigned i = RETENTION_CLASS_COUNT;
+         i-- > 0 && !failed(status) && out->records.count == 0;) {
+        struct choice choice = {.store = store, .query.retention_class = (enum retention_class)i};
+        uint64_t agreed_ms;
+        size_up(rules, reason, RETENTION_WEB, &choice);
+        if (choice.count_max == 0 || !rules->classes[i].may_have_expired) {
+            continue;
+        }
+        status = brake_find_agreed_time(store, rules->now_ms, &agreed_ms);
+        if (!failed(status)) {
+            choice.query = deletion_plan_overdue(rules, (enum retention_class)i, agreed_ms);
+            status = choose(&choice, rules, arena, out);
+        }
+    }
+    return status;
+}
+
 struct status deletion_choose_for_limit(struct store *store, const struct deletion_rules *rules,
                                         enum deletion_reason reason, struct arena *arena,
                                         struct records_delete *out)
 {
     const struct limit_rules *limit = reason == DELETION_SPACE ? &rules->space : &rules->records;
-    struct status status = OK;
-    bool is_decided = false;
     *out = (struct records_delete){.reason = reason, .is_confirmed = limit->is_confirmed};
+    struct status status = choose_overdue(store, rules, reason, arena, out);
+    bool is_decided = out->records.count > 0;
     for (unsigned i = RETENTION_CLASS_COUNT; i-- > 0 && !failed(status) && !is_decided;) {
         struct choice choice = {.store = store,
                                 .query = {.retention_class = (enum retention_class)i,
                                           .before_ms = UINT64_MAX,
                                           .sequence_max = rules->last_sequence,
                                           .now_ms = rules->now_ms}};
-        size_up(rules, reason, &choice);
+        /* Web requests that must stay do not count against mail. */
+        size_up(rules, reason, i, &choice);
         status = choose(&choice, rules, arena, out);
         is_decided = out->records.count > 0;
         if (!failed(status) && !is_decided && choice.has_met_unreleased) {

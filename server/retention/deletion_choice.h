@@ -11,14 +11,14 @@
 
 #include "deletion_plan.h"
 
-/* Of what an administrator has confirmed, or else of a plan that does not wait. `plans` may be older than the rules:
- * nothing goes that they have not counted. */
+/* Of what an administrator has confirmed, or else of a plan that does not wait, within the brake.
+ * `plans` may be older than the rules: nothing goes that they have not counted. */
 MUST_USE struct status deletion_choose_by_age(struct store *store,
                                               const struct deletion_rules *rules,
                                               const struct deletion_plans *plans,
                                               struct arena *arena, struct records_delete *out);
 
-/* Of what is beyond the limit in force: `web` first, then `blocked`, then `mail`. */
+/* Of what is beyond the limit in force: first what is past its retention, then `web`, then `blocked`, then `mail`. */
 MUST_USE struct status deletion_choose_for_limit(struct store *store,
                                                  const struct deletion_rules *rules,
                                                  enum deletion_reason reason, struct arena *arena,

@@ -1,5 +1,5 @@
 /*
- * Counting what is due, and applying the brake.
+ * Counting what is due, and deciding what waits.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -42,13 +42,24 @@ struct due_query deletion_plan_query(const struct deletion_confirm *confirm,
     return query;
 }
 
+struct due_query deletion_plan_overdue(const struct deletion_rules *rules,
+                                       enum retention_class retention_class, uint64_t agreed_ms)
+{
+    return (struct due_query){.retention_class = retention_class,
+                              .before_ms =
+                                  retention_cutoff(rules->classes[retention_class].days, agreed_ms),
+                              .sequence_max = rules->released[DELETION_AGE].sequence_max,
+                              .now_ms = rules->now_ms};
+}
+
 /* ---- By age ---- */
 
 static void note_expired(struct deletion_plans *plans, enum retention_class retention_class,
-                         const struct record_view *record)
+                         const struct record_view *record, bool is_long_expired)
 {
     for (size_t i = 0; i < plans->expired_count; i++) {
         if (slice_equal(record->serial, slice_of(plans->expired[i].serial))) {
+            plans->expired[i].has_long_expired |= is_long_expired;
             return;
         }
     }
@@ -56,7 +67,8 @@ static void note_expired(struct deletion_plans *plans, enum retention_class rete
         struct expired_appliance *appliance = &plans->expired[plans->expired_count];
         *appliance = (struct expired_appliance){.retention_class = retention_class,
                                                 .time_ms = record->observed_at_ms,
-                                                .stored_at_ms = record->stored_at_ms};
+                                                .stored_at_ms = record->stored_at_ms,
+                                                .has_long_expired = is_long_expired};
         plans->expired_count +=
             slice_to_text(record->serial, appliance->serial, sizeof appliance->serial);
     }
@@ -74,19 +86,62 @@ static struct status find_expired(struct store *store, const struct due_query *q
     for (size_t i = 0; i < latest.count; i++) {
         const struct record_view *record = &records[i].record;
         const uint64_t cutoff_ms = retention_cutoff(days, record->stored_at_ms);
-        if (record->observed_at_ms < cutoff_ms && record->revision < cutoff_ms) {
-            note_expired(plans, query->retention_class, record);
+        if (record->observed_at_ms < cutoff_ms && record->revision < cutoff_ms &&
+            record->stored_at_ms + GRACE_DAYS * RETENTION_DAY_MS > query->now_ms) {
+            note_expired(plans, query->retention_class, record,
+                         record->observed_at_ms + BRAKE_PAUSE_MS < cutoff_ms);
         }
     }
     arena_release(&arena);
     return status;
 }
 
-static bool is_beyond_brake(const struct class_rules *rules, const struct due_tally *tally)
+/* Nothing is wrong with a backlog or an import that began a little before the retention, and went on into it. */
+static struct status drop_caught_up(struct store *store, const struct deletion_rules *rules,
+                                    struct deletion_plans *plans)
 {
-    const bool is_small = tally->count <= BRAKE_SMALL_COUNT &&
-                          tally->oldest_ms + BRAKE_SMALL_OVERDUE_MS >= rules->cutoff_ms;
-    return tally->count > rules->allowance && !is_small;
+    const size_t count = plans->expired_count;
+    struct arena arena = {0};
+    struct status status = OK;
+    plans->expired_count = 0;
+    for (size_t i = 0; i < count && !failed(status); i++) {
+        const struct expired_appliance appliance = plans->expired[i];
+        const struct record_query query = {.serial = slice_of(appliance.serial)};
+        const uint64_t days = rules->classes[appliance.retention_class].days;
+        struct codec_list found = {0};
+        uint64_t next;
+        status = store_find(store, &arena, &query, 1, &found, &next);
+        const struct record_view *last = found.items;
+        if (appliance.has_long_expired ||
+            (found.count > 0 &&
+             last->observed_at_ms < retention_cutoff(days, last->stored_at_ms))) {
+            plans->expired[plans->expired_count++] = appliance;
+        }
+    }
+    arena_release(&arena);
+    return status;
+}
+
+/* For records that are long overdue. Those that were just imported, or that must stay, are not behind. */
+static struct status judge_backlog(struct store *store, const struct deletion_rules *rules,
+                                   struct due_query query, struct deletion_plan *plan)
+{
+    struct arena arena = {0};
+    struct codec_list found = {0};
+    uint64_t agreed_ms;
+    struct status status = brake_find_agreed_time(store, rules->now_ms, &agreed_ms);
+    plan->waits = agreed_ms + BRAKE_PAUSE_MS < rules->now_ms;
+    if (failed(status) || plan->waits) {
+        return status;
+    }
+    query.sequence_max = rules->released[DELETION_AGE].sequence_max;
+    query.from_ms = rules->classes[query.retention_class].complete_from_ms;
+    status = store_due_oldest(store, &arena, &query, NULL, 1, &found);
+    const struct due_record *oldest = found.items;
+    plan->is_behind = found.count > 0 && oldest->time_ms + BRAKE_BEHIND_MS < query.before_ms &&
+                      oldest->record.stored_at_ms + BRAKE_BEHIND_MS < rules->now_ms;
+    arena_release(&arena);
+    return status;
 }
 
 /* The figures are those of the records that nobody has confirmed; if there are none, of the confirmed ones. */
@@ -100,29 +155,30 @@ static struct status plan_age(struct store *store, const struct deletion_rules *
                                              .sequence = all->last_sequence,
                                              .days = rules->days};
     const struct due_query due = deletion_plan_query(&confirm, all);
+    struct deletion_plan plan = {
+        .reason = DELETION_AGE, .retention_class = retention_class, .confirm = confirm};
     struct due_query unconfirmed = due;
     struct due_tally tally;
     unconfirmed.except_before_ms = rules->confirmed_before_ms;
     unconfirmed.except_sequence = rules->confirmed_sequence;
     struct status status = store_due_count(store, &unconfirmed, &tally);
-    const bool waits = is_beyond_brake(rules, &tally);
+    if (!failed(status) && tally.count > 0 && tally.oldest_ms + BRAKE_PAUSE_MS < rules->cutoff_ms) {
+        status = judge_backlog(store, all, unconfirmed, &plan);
+    }
     if (!failed(status) && tally.count > 0) {
         status = find_expired(store, &unconfirmed, rules->days, 1, plans);
     }
     if (!failed(status) && tally.count > EXPIRED_SAMPLE_COUNT) {
         status = find_expired(store, &unconfirmed, rules->days, EXPIRED_SAMPLE_STRIDE, plans);
     }
-    if (!failed(status) && !waits && rules->confirmed_before_ms > 0) {
+    if (!failed(status) && !plan.waits && rules->confirmed_before_ms > 0) {
         status = store_due_count(store, &due, &tally);
     }
     if (!failed(status) && tally.count > 0) {
-        plans->items[plans->count++] = (struct deletion_plan){.reason = DELETION_AGE,
-                                                              .retention_class = retention_class,
-                                                              .count = tally.count,
-                                                              .from_ms = tally.oldest_ms,
-                                                              .before_ms = tally.newest_ms + 1,
-                                                              .waits = waits,
-                                                              .confirm = confirm};
+        plan.count = tally.count;
+        plan.from_ms = tally.oldest_ms;
+        plan.before_ms = tally.newest_ms + 1;
+        plans->items[plans->count++] = plan;
     }
     return status;
 }
@@ -199,34 +255,68 @@ static struct status find_period(struct store *store, const struct deletion_rule
     return status;
 }
 
+/* Add up to `count_max` records of the class to `*count`, for the surplus that is `*left` of a limit. */
+static void take_share(const struct class_rules *kept, enum deletion_reason reason,
+                       uint64_t count_max, double *left, uint64_t *count)
+{
+    if (*left <= 0 || kept->count == 0) {
+        return;
+    }
+    const double each =
+        reason == DELETION_SPACE ? (double)(kept->size + 1) / (double)kept->count : 1;
+    const uint64_t wanted = (uint64_t)(*left / each + 0.5);
+    *count += wanted < count_max ? wanted : count_max;
+    *left -= (double)count_max * each;
+}
+
+/* How many records of each class a surplus costs, in the order of deletion_choose_for_limit(). `out` begins as zero. */
+static struct status share_surplus(struct store *store, const struct deletion_rules *rules,
+                                   enum deletion_reason reason, double left,
+                                   uint64_t out[RETENTION_CLASS_COUNT])
+{
+    uint64_t agreed_ms;
+    struct status status = brake_find_agreed_time(store, rules->now_ms, &agreed_ms);
+    for (unsigned i = RETENTION_CLASS_COUNT; i-- > 0 && !failed(status);) {
+        const struct due_query query =
+            deletion_plan_overdue(rules, (enum retention_class)i, agreed_ms);
+        struct due_tally overdue;
+        status = store_due_count(store, &query, &overdue);
+        take_share(&rules->classes[i], reason, overdue.count, &left, &out[i]);
+    }
+    for (unsigned i = RETENTION_CLASS_COUNT; i-- > 0;) {
+        if (out[i] < rules->classes[i].count) {
+            take_share(&rules->classes[i], reason, rules->classes[i].count - out[i], &left,
+                       &out[i]);
+        }
+    }
+    return status;
+}
+
 static struct status plan_limit(struct store *store, const struct deletion_rules *rules,
                                 enum deletion_reason reason, struct deletion_plans *plans)
 {
     const struct limit_rules *limit = reason == DELETION_SPACE ? &rules->space : &rules->records;
-    struct status status = OK;
     if (limit->in_force <= limit->configured || limit->amount <= limit->configured) {
         return OK;
     }
     const size_t first = plans->count;
     uint64_t total = 0;
-    uint64_t left = limit->amount - limit->configured;
-    for (unsigned i = RETENTION_CLASS_COUNT; i-- > 0 && left > 0 && !failed(status);) {
-        const struct class_rules *kept = &rules->classes[i];
-        const uint64_t amount = reason == DELETION_SPACE ? kept->size : kept->count;
-        const uint64_t taken = left < amount ? left : amount;
-        if (taken == 0) {
+    uint64_t counts[RETENTION_CLASS_COUNT] = {0};
+    struct status status =
+        share_surplus(store, rules, reason, (double)(limit->amount - limit->configured), counts);
+    for (unsigned i = RETENTION_CLASS_COUNT; i-- > 0 && !failed(status);) {
+        if (counts[i] == 0) {
             continue;
         }
         struct deletion_plan *plan = &plans->items[plans->count++];
         *plan = (struct deletion_plan){
             .reason = reason,
             .retention_class = (enum retention_class)i,
-            .count = (uint64_t)((double)kept->count * (double)taken / (double)amount + 0.5),
+            .count = counts[i],
             .waits = true,
             .confirm = {.reason = reason, .limit = limit->configured},
         };
         status = find_period(store, rules, plan);
-        left -= taken;
         total += plan->count;
     }
     for (size_t i = first; i < plans->count; i++) {
@@ -245,6 +335,9 @@ struct status deletion_plans_make(struct store *store, const struct deletion_rul
     }
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT && !failed(status); i++) {
         status = plan_age(store, rules, (enum retention_class)i, out);
+    }
+    if (!failed(status)) {
+        status = drop_caught_up(store, rules, out);
     }
     for (unsigned i = DELETION_RECORDS_MAX; i <= DELETION_SPACE && !failed(status); i++) {
         status = plan_limit(store, rules, (enum deletion_reason)i, out);

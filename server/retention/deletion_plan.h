@@ -25,17 +25,21 @@ struct deletion_plan {
     uint64_t before_ms;
     /* Nothing of it goes until an administrator confirms it. */
     bool waits;
+    /* It goes at the brake's rate, but is more than BRAKE_BEHIND_MS late, as when all clocks are wrong together. */
+    bool is_behind;
     /* What confirms it. Only that of a limit has a count: of all its plans. */
     struct deletion_confirm confirm;
 };
 
-/* An appliance with records that were too old already when they were stored. */
+/* An appliance with records that were too old already when they were stored, within the last GRACE_DAYS. */
 struct expired_appliance {
     char serial[STORE_SERIAL_SIZE_MAX + 1];
     enum retention_class retention_class;
     /* Of the one that was stored last. */
     uint64_t time_ms;
     uint64_t stored_at_ms;
+    /* One of them was too old by more than BRAKE_PAUSE_MS. */
+    bool has_long_expired;
 };
 
 struct deletion_plans {
@@ -57,5 +61,9 @@ const struct deletion_plan *deletion_plans_find(const struct deletion_plans *pla
 /* The records that a confirmation of a plan lets go, unless that is for a limit. */
 struct due_query deletion_plan_query(const struct deletion_confirm *confirm,
                                      const struct deletion_rules *rules);
+
+/* The records that a limit takes before all others: those past their retention at brake_find_agreed_time(). */
+struct due_query deletion_plan_overdue(const struct deletion_rules *rules,
+                                       enum retention_class retention_class, uint64_t agreed_ms);
 
 #endif

@@ -11,6 +11,9 @@
 /* Of the map. A store that is fuller cannot take new mail, so no plan waits above this. */
 #define HELD_PERCENT_MAX 94U
 
+/* A limit may fall by so many records, beyond the brake's allowance, without a confirmation. */
+#define LIMIT_SLACK_COUNT 500U
+
 _Static_assert(RETENTION_KIND_WEB == RECORD_WEB && RETENTION_KEY_CLASS == RECORD_KEY_CLASS &&
                    RETENTION_KEY_DISPOSITION == RECORD_KEY_DISPOSITION,
                "the store tells the classes by these");
@@ -49,7 +52,7 @@ static struct class_rules read_class(const struct retention_class_view *view,
 {
     struct class_rules rules = {.days = view->days,
                                 .cutoff_ms = retention_cutoff(view->days, now_ms),
-                                .allowance = BRAKE_DAYS * view->busiest_day_count,
+                                .complete_from_ms = view->complete_from_ms,
                                 .count = view->count,
                                 .size = view->size};
     rules.may_have_expired = rules.cutoff_ms > 0 && view->count > 0 &&
@@ -121,9 +124,9 @@ static void find_limits(const struct deletion_view *state, const struct store_si
     const struct limits_set *stored = &state->limits;
     const bool is_new = stored->records_max == 0 || (stored->holds & ~out->limits.holds) != 0 ||
                         out->limits.outbox_max < stored->outbox_max;
-    uint64_t allowance = BRAKE_SMALL_COUNT;
+    uint64_t allowance = LIMIT_SLACK_COUNT;
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
-        allowance += out->classes[i].allowance;
+        allowance += out->brakes[i].allowance;
     }
     const uint64_t record_size = size->used_by_records / (size->record_count + 1);
     out->records.in_force =
@@ -188,6 +191,7 @@ struct status deletion_rules_read(struct store *store, const struct config *conf
         }
         out->limits.holds = find_holds(&export, has_archive, out->is_paused);
         read_released(&export, config->outbox_max, has_archive ? archive.mark : UINT64_MAX, out);
+        status = brake_read(store, view, now_ms, out->brakes);
         find_limits(&state, &size, out);
     }
     arena_release(&arena);

@@ -15,23 +15,14 @@
 #ifndef SERVER_DELETION_RULES_H
 #define SERVER_DELETION_RULES_H
 
+#include "deletion_brake.h"
 #include "node/config.h"
-#include "store/deletion_view.h"
-#include "store/retention_view.h"
 
 /* The rest is for LMDB's free pages, and for records that arrive before the next step. */
 #define RETENTION_FULL_PERCENT 90
 
 /* While neither records_max nor any retention is set. */
 #define RETENTION_RECORDS_DEFAULT 5000000
-
-/* The brake. By itself muster deletes at most so many times the busiest day of the last week: a cluster that was
- * off for a weekend catches up, and a wrong clock costs little. */
-#define BRAKE_DAYS 2U
-
-/* Or so many records, for a class that hardly arrives any more, if none of them is overdue for longer than this. */
-#define BRAKE_SMALL_COUNT 500U
-#define BRAKE_SMALL_OVERDUE_MS (7 * RETENTION_DAY_MS)
 
 /* Unless an administrator confirms it, no message goes for its age so soon after its storing. A shorter retention
  * shortens this, too. */
@@ -51,10 +42,9 @@ struct class_rules {
     /* RETENTION_FOREVER, or days; and the time before which messages are too old, or 0. */
     uint64_t days;
     uint64_t cutoff_ms;
+    uint64_t complete_from_ms;
     /* False spares counting. */
     bool may_have_expired;
-    /* Records that may go without a confirmation. */
-    uint64_t allowance;
     /* What an administrator has let go: before this time, and up to this sequence. 0 if nothing. */
     uint64_t confirmed_before_ms;
     uint64_t confirmed_sequence;
@@ -92,6 +82,7 @@ struct deletion_rules {
     /* Since a restore. Plans are made, and none is carried out. */
     bool is_paused;
     struct class_rules classes[RETENTION_CLASS_COUNT];
+    struct brake brakes[RETENTION_CLASS_COUNT];
     struct limit_rules records;
     struct limit_rules space;
     /* False if something else, such as the audit log, takes most of the store. */

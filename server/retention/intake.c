@@ -24,6 +24,9 @@
 /* Of all records. If more are dated in the future, today's mail is deleted soon after its storing. */
 #define FUTURE_PERCENT_MAX 90U
 
+/* The backlog of a feed that was down. */
+#define LATE_MS (7 * RETENTION_DAY_MS)
+
 /* One submission at a time always fits below the limit, so a large one does not wait for ever. */
 static bool has_room(const struct intake *intake, const struct store_size *size, uint64_t size_max)
 {
@@ -35,33 +38,28 @@ static bool has_room(const struct intake *intake, const struct store_size *size,
 /* Today's traffic, or the backlog of a feed. */
 static bool is_current(const struct record_put *put, uint64_t now_ms)
 {
-    return put->observed_at_ms + INTAKE_LATE_MS >= now_ms &&
+    return put->observed_at_ms + LATE_MS >= now_ms &&
            put->observed_at_ms <= now_ms + RETENTION_DAY_MS;
 }
 
-/* The time from which on this record pushes out nothing newer; 0 if none does. It must be no older than all that
- * could make room for it. Unless it is current, it must not be much older than what goes first either. */
-static uint64_t find_oldest_taken(const uint64_t oldest_ms[RETENTION_CLASS_COUNT],
-                                  const struct record_put *put, uint64_t now_ms)
+/* The time from which on such a record is taken. It displaces an older record. Within its retention it also displaces
+ * what goes first at any age: records past their retention and, if it is mail, allowed requests. */
+static uint64_t find_oldest_taken(const struct deletion_rules *rules,
+                                  const uint64_t oldest_ms[RETENTION_CLASS_COUNT], bool is_mail)
 {
-    const unsigned last = put->kind == RECORD_WEB ? RETENTION_BLOCKED : RETENTION_MAIL;
-    uint64_t first_ms = UINT64_MAX;
-    uint64_t any_ms = UINT64_MAX;
-    for (unsigned i = RETENTION_CLASS_COUNT; i-- > last;) {
-        if (first_ms == UINT64_MAX) {
-            first_ms = oldest_ms[i];
-        }
-        if (oldest_ms[i] < any_ms) {
-            any_ms = oldest_ms[i];
+    const uint64_t cutoff_ms = rules->classes[is_mail ? RETENTION_MAIL : RETENTION_WEB].cutoff_ms;
+    bool outranks = is_mail && oldest_ms[RETENTION_WEB] != UINT64_MAX;
+    uint64_t from_ms = UINT64_MAX;
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        outranks = outranks || oldest_ms[i] < rules->classes[i].cutoff_ms;
+        if ((is_mail || i != RETENTION_MAIL) && oldest_ms[i] < from_ms) {
+            from_ms = oldest_ms[i];
         }
     }
-    if (any_ms == UINT64_MAX) {
+    if (from_ms == UINT64_MAX) {
         return 0;
     }
-    if (first_ms - any_ms <= INTAKE_LATE_MS || is_current(put, now_ms)) {
-        return any_ms;
-    }
-    return first_ms - INTAKE_LATE_MS;
+    return outranks && cutoff_ms < from_ms ? cutoff_ms : from_ms;
 }
 
 /* News of a stored message belongs to it, however old that is; and a duplicate takes no room. */
@@ -81,49 +79,32 @@ static bool is_of_stored_message(struct store *store, const struct record_put *p
     return is_stored;
 }
 
-static bool has_mail_alone(const uint64_t oldest_ms[RETENTION_CLASS_COUNT])
-{
-    for (unsigned i = RETENTION_BLOCKED; i < RETENTION_CLASS_COUNT; i++) {
-        if (oldest_ms[i] != UINT64_MAX) {
-            return false;
-        }
-    }
-    return oldest_ms[RETENTION_MAIL] != UINT64_MAX;
-}
-
 /* What is left of a deleted period, such as a dead letter, makes no room. */
 static uint64_t find_floor(uint64_t complete_from_ms, uint64_t now_ms)
 {
     return complete_from_ms > 0 && complete_from_ms < now_ms ? complete_from_ms - 1 : 0;
 }
 
-/* The oldest time of each class, or UINT64_MAX. The records stored last count only in a store of mail alone:
- * elsewhere an old one would let in a batch that pushes out newer requests. */
-static struct status read_oldest(struct store *store, uint64_t out_ms[RETENTION_CLASS_COUNT])
+/* The oldest time of each class, or UINT64_MAX. The tail, which the inventory lacks, has to be read record by record. */
+static struct status read_oldest(struct store *store, bool with_tail,
+                                 uint64_t out_ms[RETENTION_CLASS_COUNT])
 {
     struct oldest_lot oldest[RETENTION_CLASS_COUNT];
-    uint64_t tail_ms[RETENTION_CLASS_COUNT];
     uint64_t complete_from_ms[RETENTION_CLASS_COUNT];
     const uint64_t now_ms = clock_now_ms();
+    const struct status status = with_tail ? store_oldest_in_tail(store, out_ms) : OK;
     store_oldest(store, oldest);
-    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
-        out_ms[i] = oldest[i].time_ms;
-    }
-    if (has_mail_alone(out_ms)) {
-        const struct status status = store_oldest_in_tail(store, tail_ms);
-        if (failed(status)) {
-            return status;
-        }
-        if (has_mail_alone(tail_ms) && tail_ms[RETENTION_MAIL] < out_ms[RETENTION_MAIL]) {
-            out_ms[RETENTION_MAIL] = tail_ms[RETENTION_MAIL];
-        }
-    }
     store_complete_from(store, now_ms, complete_from_ms);
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
         const uint64_t floor_ms = find_floor(complete_from_ms[i], now_ms);
-        out_ms[i] = out_ms[i] > floor_ms ? out_ms[i] : floor_ms;
+        if (!with_tail || oldest[i].time_ms < out_ms[i]) {
+            out_ms[i] = oldest[i].time_ms;
+        }
+        if (out_ms[i] < floor_ms) {
+            out_ms[i] = floor_ms;
+        }
     }
-    return OK;
+    return status;
 }
 
 bool intake_is_filled_by(const struct deletion_plan *plan, struct store *store)
@@ -168,18 +149,19 @@ static struct status check_future(struct intake *intake, const char *limit)
     return OK;
 }
 
-static struct status check_ages(struct store *store, const struct records_put *put,
-                                const char *limit)
+static struct status check_ages(const struct intake *intake, const struct records_put *put,
+                                const char *limit, bool with_tail)
 {
-    const uint64_t now_ms = clock_now_ms();
+    struct store *store = intake->store;
     const struct record_put *records = put->records.items;
     uint64_t oldest_ms[RETENTION_CLASS_COUNT];
-    const struct status status = read_oldest(store, oldest_ms);
+    const struct status status = read_oldest(store, with_tail, oldest_ms);
     if (failed(status)) {
         return status;
     }
     for (size_t i = 0; i < put->records.count; i++) {
-        const uint64_t from_ms = find_oldest_taken(oldest_ms, &records[i], now_ms);
+        const uint64_t from_ms = find_oldest_taken(&intake->deleter->round.rules, oldest_ms,
+                                                   records[i].kind != RECORD_WEB);
         if (records[i].observed_at_ms < from_ms && !is_of_stored_message(store, &records[i])) {
             /* Feeds of every release leave out an invalid record, and count it. */
             return fail_as(STATUS_INVALID,
@@ -216,5 +198,9 @@ struct status intake_admit(struct intake *intake, const struct records_put *put)
     }
     const char *limit = is_full ? "store_size_max_mib" : "records_max";
     status = has_current_mail(put) ? check_future(intake, limit) : OK;
-    return failed(status) ? status : check_ages(intake->store, put, limit);
+    /* Only a refusal is worth reading the tail. */
+    if (!failed(status) && failed(check_ages(intake, put, limit, false))) {
+        status = check_ages(intake, put, limit, true);
+    }
+    return status;
 }

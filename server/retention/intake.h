@@ -8,9 +8,6 @@
 
 #include "deleter.h"
 
-/* Mail may be so much older than the web request that it pushes out: the backlog of a feed that was down. */
-#define INTAKE_LATE_MS (7 * RETENTION_DAY_MS)
-
 struct intake {
     struct store *store;
     const struct config *config;
@@ -26,7 +23,7 @@ struct intake {
  * On the loop.
  *   STATUS_BUSY     room is being made; submit the records again
  *   STATUS_FULL     the same, but nothing can be deleted at present
- *   STATUS_INVALID  one of them would push out a newer record
+ *   STATUS_INVALID  one of them is too old to displace a stored record
  */
 MUST_USE struct status intake_admit(struct intake *intake, const struct records_put *put);
 

@@ -26,6 +26,7 @@ add_site_test(life_can_fail life_test.py 40)
 add_site_test(life_registration_days registration_days_test.py 90)
 add_site_test(life_restored life_restored_test.py 40)
 add_site_test(life_retried life_retried_test.py 40)
+add_site_test(life_year life_year_test.py 80)
 
 # One for each row of LIVES.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS explorations_test.py)

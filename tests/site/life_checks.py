@@ -32,7 +32,8 @@ from installation import PASSING, Failure, check, wait_for
 from life_alerts import check_alerts
 from life_cases import check_reports
 from life_meanings import check_meanings
-from life_model import KINDS, STEP_S, Outlet, Stored, has_expired_in_quarantine, logged_from, some
+from life_model import (KINDS, PAUSE_S, STEP_S, WEEK, DeletedDay, Outlet, Stored, has_expired_in_quarantine,
+                        logged_from, some)
 from life_pages import Known, pages
 from life_searches import AskedNode, check_random_search
 from life_site import Site
@@ -430,6 +431,12 @@ class Checker:
             yield f"of {produced} records, {records} are kept, and the deletion log has {logged}"
         view.logged = totals
 
+    def deleted_days(self, node: Node) -> list[DeletedDay]:
+        lines = node.call("retention.log", {"limit": LOG_LINES_MAX}).get("lines", []) if self.site.has_gate() else []
+        return [DeletedDay(line["kind"], line["ended_ms"] // 1000, line["records"], line["oldest_ms"] / 1000,
+                           line["newest_ms"] / 1000)
+                for line in lines if line["reason"] == "age" and not line.get("confirmed_by")]
+
     def check_export(self, view: View, _chance: random.Random) -> Iterator[str]:
         told, model = view.node.call("export.status"), self.model
         parts = ("delivered", "pending", "dead_lettered", "discarded", "not_selected")
@@ -445,7 +452,7 @@ class Checker:
         view.discarded = None if model.export is Outlet.OFF else told["discarded"]
 
     def check_problems(self, view: View, _chance: random.Random) -> Iterator[str]:
-        """Somebody is told of a plan that waits, and of records that arrive already expired."""
+        """Somebody is told of a plan that waits, and of records that arrive long expired."""
         model = self.model
         if not self.site.has_gate():
             return
@@ -459,7 +466,8 @@ class Checker:
         if model.was_disturbed or not model.are_clocks_right:
             return
         serials = {item.key[0] for item, one in model.state.stored.items() if item in view.left and one.is_new
-                   and not one.is_confirmed and model.is_due(item, one, min(model.now, *one.stored_at) - DAY)}
+                   and not one.is_confirmed and model.is_due(item, one, min(model.now, *one.stored_at) - PAUSE_S - DAY)
+                   and min(one.stored_at) + WEEK > model.now + STEP_S}
         for serial in serials - {topic.removeprefix("expired:") for topic in topics}:
             yield f"records of {serial} have arrived already expired, and that is no problem"
 
@@ -496,7 +504,10 @@ class Checker:
             view.record_count = sum(kind["records"] for kind in node.call("retention.status")["kinds"])
             require(self.model.judge(view.left))
             require(self.check_archive(view))
-            require(self.model.overdue(view.left, self.topics(node)), NotYet)
+            days = self.deleted_days(node)
+            # What was deleted and is read again counts twice as an arrival.
+            require(self.model.judge_rate([] if self.site.has_read_again else days))
+            require(self.model.overdue(view.left, self.topics(node), days), NotYet)
             require(self.check_rows(view), NotYet)
             require((fault for question in self.questions() for fault in question(view, chance)), NotYet)
         finally:

@@ -25,7 +25,10 @@ from truth import time_ms
 
 KINDS = ("web", "blocked", "mail")  # In the order in which a limit takes them.
 WEEK = 7 * DAY
-SMALL_PLAN_RECORDS = 500
+BRAKE_S = 2 * DAY  # Of logs: what one day deletes by itself.
+PAUSE_S = 10 * DAY  # If the logs are further behind a clock, what is overdue by more than this waits.
+WITNESSES = 20  # The logs have reached a time once so many records are that new.
+LOWERED_SLACK_RECORDS = 500
 AHEAD_S_MAX, BEHIND_S_MAX = DAY, 3653 * DAY  # Beyond these, a date is in the future, or of an unset clock.
 YEAR_2020 = 1577836800
 STEP_S = 50 * 60  # The clocks run on during a step, but never into the next hour.
@@ -52,7 +55,8 @@ class Stored:
     is_new: bool = True  # No check has seen it yet.
     was_fed: bool = True  # Something of it was fed since the last check.
     may_be_refused: bool = False
-    may_be_planned: bool = False  # Since the last check, in a plan within the brake. That outlasts a jump of the clock.
+    may_be_planned: bool = False  # Since the last check, in a plan that did not wait. That outlasts a clock's jump.
+    was_due: bool = False  # It may have been, at some time since the last check.
     may_expire: bool = False
     is_confirmed: bool = False  # An administrator may have agreed to its deletion.
     is_surely_confirmed: bool = False
@@ -72,6 +76,16 @@ class Alert:
     count: int
     people: list[str]
     done_at: int = 0  # By the slowest clock. 0 while it is open.
+
+
+@dataclasses.dataclass(frozen=True)
+class DeletedDay:
+    """What the deletion log says went for its age on one day, without a confirmation."""
+    kind: str
+    at: int  # When the last of it went, by the leader's clock.
+    records: int
+    oldest: float
+    newest: float
 
 
 @dataclasses.dataclass
@@ -149,7 +163,7 @@ class Model:
         self.was_disturbed = False  # By a restore.
         self.dead_letters_ms: set[int] = set()  # When the items began that the cloud refused. No limit deletes them.
         for one in self.state.stored.values():
-            one.is_new = one.was_fed = one.may_be_refused = one.may_expire = False
+            one.is_new = one.was_fed = one.may_be_refused = one.may_expire = one.was_due = False
             one.may_be_pinned = one.was_free = one.may_lack_archive = one.may_be_planned = False
         self.allow()
 
@@ -241,18 +255,40 @@ class Model:
                        if clock - WEEK - DAY <= at <= clock + DAY for _ in range(item.records_max))
         return max((bisect.bisect(times, at + DAY) - place for place, at in enumerate(times)), default=0)
 
+    def agreed_time(self, items: Iterable[Item]) -> float:
+        """With these stored, the logs and a right clock have surely reached it."""
+        times = sorted(item.at for item in items if item.at <= self.now)
+        return times[-WITNESSES] if len(times) >= WITNESSES else 0
+
     def must_wait(self, kind: str, clock: int) -> bool:
-        plan = [self.youngest(one) for item, one in self.old_ones(kind, clock)
-                if self.is_ripe(item, one, clock) and not (one.may_expire or one.is_confirmed)]
-        overdue_s = self.cutoff(kind, clock) - min(plan, default=clock)
-        is_small = len(plan) <= SMALL_PLAN_RECORDS and overdue_s <= WEEK + HOUR
-        return not is_small and not self.limits_met and len(plan) > 2 * self.busiest_day(kind, clock)
+        recent = (item for item in self.state.stored if clock - PAUSE_S <= item.at <= clock + DAY + STEP_S)
+        return (not self.limits_met
+                and any(self.is_ripe(item, one, clock) and not (one.may_expire or one.is_confirmed)
+                        and self.is_due(item, one, clock - PAUSE_S) for item, one in self.old_ones(kind, clock))
+                and self.records_at_most(recent) < WITNESSES)
+
+    def due_times(self, kind: str) -> list[float]:
+        """Of all that may be due by a right clock."""
+        times = [at for _, one in self.old_ones(kind, self.now) for at in one.ages_from]
+        times += [key[2] / 1000 for key in self.state.remnants if kind == "mail"]
+        return [at for at in times if at < self.cutoff(kind, self.now)]
 
     def may_wait(self, kind: str) -> bool:
-        plan = [(item.records_max, min(one.ages_from)) for item, one in self.old_ones(kind, self.now)]
-        plan += [(2, key[2] / 1000) for key in self.state.remnants if kind == "mail"]
-        return (sum(records for records, _ in plan) > SMALL_PLAN_RECORDS
-                or any(at < self.cutoff(kind, self.now) - WEEK + HOUR for _, at in plan))
+        return any(at < self.cutoff(kind, self.now) - PAUSE_S + HOUR for at in self.due_times(kind))
+
+    def may_be_braked(self, kind: str, days: list[DeletedDay]) -> bool:
+        """Something went today, and the rest may not fit into the same two days of logs."""
+        today = [at for day in days if day.kind == kind and day.at // DAY == self.now // DAY
+                 for at in (day.oldest, day.newest)]
+        times = today + self.due_times(kind)
+        return bool(today) and max(times) - min(times) >= BRAKE_S
+
+    def judge_rate(self, days: list[DeletedDay]) -> Iterator[str]:
+        """Under any clock. Only deletions that have just ended are judged, since the model forgets remnants."""
+        for day in days:
+            if (day.newest - day.oldest >= BRAKE_S and any(0 <= day.at - clock <= STEP_S for clock in self.clocks())
+                    and day.records > 2 * (self.busiest_day(day.kind, day.at) + self.records_at_most(()))):
+                yield f"more than two days' worth went on one day: {day}"
 
     # ---- The limits ----
 
@@ -269,7 +305,7 @@ class Model:
                   "space": sum(item.key[0] == BULK.serial for item in stored)
                   - 0.9 * store_size_max / BULK_SIZE_MIN}
         busiest = sum(self.busiest_day(kind, clock) for kind in KINDS for clock in self.clocks())
-        return {limit for limit, count in excess.items() if count > SMALL_PLAN_RECORDS + 2 * busiest}
+        return {limit for limit, count in excess.items() if count > LOWERED_SLACK_RECORDS + 2 * busiest}
 
     def set_limits(self, records_max: float, store_size_max: int) -> None:
         is_lower = {"records_max": records_max < self.records_max, "space": store_size_max < self.store_size_max}
@@ -316,6 +352,7 @@ class Model:
             runs = not self.must_wait(kind, clock)
             for item, one in self.old_ones(kind, clock):
                 if self.may_be_due(item, one, clock) and not self.is_pinned(one):
+                    one.was_due = True
                     one.may_be_planned |= runs
                     one.may_expire |= one.is_confirmed or (
                         one.may_be_planned and self.may_be_past_grace(item, one, clock))
@@ -432,12 +469,14 @@ class Model:
 
     # ---- What must hold ----
 
-    def overdue(self, left: set[Item], waiting: set[str]) -> Iterator[str]:
+    def overdue(self, left: set[Item], waiting: set[str], days: list[DeletedDay]) -> Iterator[str]:
         """What must go and is still there. `waiting` has the topics of muster's problems."""
         if not self.are_clocks_right or self.is_mixed:
             return
+        is_in_doubt = self.agreed_time(left) < self.now + STEP_S - PAUSE_S
         for kind in KINDS:
-            waits = self.may_wait(kind) and f"deletion:age:{kind}" in waiting
+            waits = self.may_be_braked(kind, days) or (
+                is_in_doubt and self.may_wait(kind) and f"deletion:age:{kind}" in waiting)
             late = [item for item, one in self.old_ones(kind, self.now)
                     if item in left and self.is_ripe(item, one, self.now) and (one.is_surely_confirmed or not waits)]
             if late:
@@ -455,8 +494,8 @@ class Model:
         return item.at, *self.state.stored[item].ages_from
 
     def judge_order(self, displaced: list[Item], left: set[Item]) -> Iterator[str]:
-        """A limit takes web before blocked before mail, and of each the oldest. An item that came during the step
-        may have found room that was made before, unless it came first."""
+        """A limit takes what is overdue, then web, blocked and mail, and of each the oldest. An item that came
+        during the step may have found room that was made before, unless it came first."""
         stored = self.state.stored
         first = set(self.first_log.items if self.first_log and not self.was_disturbed else ())
         left = {item for item in left if item.key[2] not in self.dead_letters_ms}
@@ -470,34 +509,33 @@ class Model:
                 if wrong := [item for item in victims
                              if oldest and min(self.times(item)) > max(self.times(oldest))]:
                     yield f"a limit has kept {oldest}, and deleted newer items: {some(wrong)}"
+            gone = [item for item in gone if not stored[item].was_due]
             if gone and (spared := [item for item in settled if item.kind in KINDS[:rank]]):
                 yield f"a limit has deleted {kind} ({some(gone)}) before these: {some(spared)}"
 
     def judge_refusals(self, displaced: list[Item], left: set[Item]) -> Iterator[str]:
-        """A record is refused if it is older than all of its kind, or mail that is over a week older than a request.
+        """A record is refused only if it is older than all of its kind.
         An item of a log with refusals may as well have been stored, and deleted in its turn."""
         stored = self.state.stored
-        newest_request = max((max(self.times(item)) for item in stored if item.kind != "mail"), default=0)
         for kind in KINDS:
             oldest = min((max(self.times(item)) for item, one in self.of_kind(kind)
                           if item in left and not (one.may_be_pinned or one.was_fed)), default=math.inf)
             if wrong := [item for item in displaced if item.kind == kind and stored[item].may_be_refused
-                         and min(self.times(item)) > oldest
-                         and not (kind != "web" and min(self.times(item)) < newest_request - WEEK)]:
+                         and min(self.times(item)) > oldest]:
                 yield f"older {kind} is kept, but these were refused or deleted: {some(wrong)}"
 
-    def judge_import(self, displaced: list[Item]) -> Iterator[str]:
-        """A log that is over a week older than all requests pushes out none of them, although requests go first."""
+    def judge_import(self, displaced: list[Item], left: set[Item]) -> Iterator[str]:
+        """A log that is past its retention pushes out nothing that is within its own."""
         stored = self.state.stored
         fed = {item for item, one in stored.items() if one.was_fed}
-        requests = [item for item in stored if item.kind != "mail" and item not in fed]
         is_only_cause = (self.first_log and fed == set(self.first_log.items) and not self.was_disturbed
                          and all(stored[item].is_new for item in fed) and self.exceeded_max == math.inf
-                         and not any(stored[item].may_be_pinned for item in stored.keys() - fed))
-        victims = set(requests) & set(displaced)
-        if (is_only_cause and victims and
-                max(max(self.times(item)) for item in fed) < min(min(self.times(item)) for item in requests) - WEEK):
-            yield f"an old log has pushed out newer requests: {some(victims)}"
+                         and not any(stored[item].may_be_pinned for item in stored))
+        victims = [item for item in displaced if item not in fed and not stored[item].was_due]
+        if is_only_cause and victims and self.are_clocks_right and "space" not in self.limits_met:
+            agreed = int(self.agreed_time(left - fed))
+            if all(self.is_due(item, stored[item], agreed) for item in fed):
+                yield f"an old log has pushed out newer records: {some(victims)}"
 
     def judge_amount(self, displaced: list[Item]) -> Iterator[str]:
         rest = self.state.stored.keys() - set(displaced)
@@ -523,7 +561,7 @@ class Model:
                 yield f"these are gone before the export or the archive has them: {some(pinned)}"
             yield from self.judge_order(displaced, left)
             yield from self.judge_refusals(displaced, left)
-            yield from self.judge_import(displaced)
+            yield from self.judge_import(displaced, left)
             yield from self.judge_amount(displaced)
 
     def accept(self, left: set[Item], listed_remnants: set[Key], record_count: int) -> None:

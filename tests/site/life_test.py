@@ -15,7 +15,7 @@ from life_cases import check_reports, contain
 from life_checks import Checker, require
 from life_dead_letters import begin_refusal, end_refusal, retry
 from life_failure import expect_failure
-from life_model import Model
+from life_model import DeletedDay, Model
 from life_operations import end_quarantine, switch_export
 from life_pause import check_pause
 from life_site import Site
@@ -122,6 +122,12 @@ def check_rules(model: Model) -> None:
         model.begin_step()
 
 
+def check_rate(model: Model) -> None:
+    for records, days, is_too_fast in ((5000, 1, False), (2, 9, False), (5000, 3, True)):
+        said = list(model.judge_rate([DeletedDay("mail", model.now, records, 0, days * DAY)]))
+        check(bool(said) == is_too_fast, f"{records} records of {days} days: the model says {said}")
+
+
 def check_order_of_an_import(site: Site) -> None:
     """An old log has displaced newer requests. Only dead letters may do that."""
     model = site.model
@@ -208,6 +214,7 @@ def test_each_check_can_fail(world: World) -> None:
     site.muster("retention", "set", "mail", str(MAIL_DAYS), "--yes")
     checker.check()
     check_rules(site.model)
+    check_rate(site.model)
     check_order_of_an_import(site)
     check_questions(checker)
     check_registration(site)

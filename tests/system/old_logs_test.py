@@ -15,6 +15,7 @@ from testenv import log_lines
 from testenv.cluster import Cluster, Node, World
 from testenv.feed import Feed, connect, run, write, zipped
 from testenv.log_lines import bare_lines, stamped
+from testenv.stored import kept
 from testenv.wait import check, check_equal, wait_for
 
 DAY_S = 86400
@@ -86,23 +87,28 @@ def test_old_mail_stored_last(cluster: Cluster) -> None:
     check_equal("mail newer than the last record", stored_and_refused(cluster, messages(2002, 1, 20)), (1, 0))
 
 
-def test_old_mail_stored_after_requests(cluster: Cluster) -> None:
-    fill(cluster, request(0), messages(1, 998, 0), messages(2000, 1, 30))
-    check_equal("mail that would push out the request", stored_and_refused(cluster, messages(2001, 9, 4)), (0, 9))
+@pytest.mark.parametrize("are_requests_last", [False, True])
+def test_mail_displaces_allowed_requests(cluster: Cluster, are_requests_last: bool) -> None:
+    logs = ["".join(map(request, range(12))), messages(1, 988, 0)]
+    fill(cluster, *logs[::-1 if are_requests_last else 1])
+    check_equal("mail that is older than all", stored_and_refused(cluster, messages(2001, 9, 50)), (9, 0))
+    wait_for("requests make room", lambda: kept(cluster.nodes[0]) == {"mail": 997, "blocked": 0, "web": 3})
 
 
-def test_old_request_stored_last(cluster: Cluster) -> None:
-    fill(cluster, request(0), messages(1, 998, 0), request(25))
-    check_equal("mail that would push out both requests", stored_and_refused(cluster, messages(2000, 9, 20)), (0, 9))
-    blocked = "".join(request(days, "TCP_DENIED/403", "BLOCK_WEBCAT_12") for days in (20, 19))
-    check_equal("blocked requests that would do so", stored_and_refused(cluster, blocked), (0, 2))
+def test_expired_mail_displaces_nothing(cluster: Cluster) -> None:
+    cluster.nodes[0].muster("retention", "set", "mail", "30")
+    fill(cluster, "".join(map(request, range(12))), messages(1, 988, 0))
+    # The leader's next round shows that it goes by the setting.
+    stored_and_refused(cluster, messages(2000, 1, 20))
+    wait_for("a request makes room", lambda: kept(cluster.nodes[0])["web"] == 11)
+    check_equal("mail beyond its retention", stored_and_refused(cluster, messages(2001, 9, 40)), (0, 9))
 
 
 def test_old_blocked_request_stored_last(cluster: Cluster) -> None:
     blocked = "TCP_DENIED/403", "BLOCK_WEBCAT_12"
     fill(cluster, request(0), request(1, *blocked), messages(1, 997, 0), request(5, *blocked))
-    check_equal("one that would push out the allowed request", stored_and_refused(cluster, request(4, *blocked)),
-                (0, 1))
+    check_equal("one before all requests", stored_and_refused(cluster, request(6, *blocked)), (0, 1))
+    check_equal("one within their period", stored_and_refused(cluster, request(4, *blocked)), (1, 0))
 
 
 def test_only_request_stored_last(cluster: Cluster) -> None:

@@ -160,8 +160,8 @@ def test_summaries_go_with_their_records(cluster: Cluster) -> None:
     wait_for("their files are gone", lambda: not files(), 60)
 
 
-def test_old_logs_wait_for_their_confirmation(cluster: Cluster) -> None:
-    """Logs that are too old already wait; once confirmed they go, but not the message that has their MID now."""
+def test_a_confirmation_ends_the_grace_of_old_logs(cluster: Cluster) -> None:
+    """Logs that are too old stay a week; once confirmed they go, but not the message that has their MID now."""
     node = cluster.nodes[0]
     node.muster("retention", "set", "mail", "14", "--yes")
     submit_mail(cluster, 1, 100, 1)
@@ -170,8 +170,8 @@ def test_old_logs_wait_for_their_confirmation(cluster: Cluster) -> None:
 
     def topics() -> set[str]:
         return {problem["topic"] for problem in node.call("cluster.status").get("problems", [])}
-    wait_for("the plan waits, and the appliance is named",
-             lambda: {"deletion:age:mail", "expired:S"} <= topics())
+    wait_for("the appliance is named", lambda: "expired:S" in topics())
+    check("deletion:age:mail" not in topics(), "nobody has to confirm")
     node.muster("retention", "set", "mail", "14", "--yes")
     check("900 mail records" in node.muster("retention", "confirm", expect=2), "it asks with the figures")
     check_equal("repeating a setting confirms nothing", kept(node)["mail"], 1000)
@@ -184,11 +184,32 @@ def test_old_logs_wait_for_their_confirmation(cluster: Cluster) -> None:
 
     submit_mail(cluster, 1001, 40, 10)
     shown = node.call("retention.set", {"kind": "mail", "days": 5, "trial": True})["plans"][0]
-    submit_mail(cluster, 2001, 700, 12)
+    submit_mail(cluster, 2001, 700, 17)
     node.call("retention.set", {"kind": "mail", "days": 5, "shown": shown["id"]})
     wait_kept(cluster, mail=800, blocked=50, web=100)
-    wait_for("what came after the question waits", lambda: "deletion:age:mail" in topics())
+    wait_for("what came after the question stays", lambda: "expired:S" in topics())
     check_equal("only what was shown went", kept(node)["mail"], 800)
+
+
+def test_clocks_that_are_all_ahead_cost_two_days(world: World) -> None:
+    """The node jumps first, and its gateway follows."""
+    cluster = Cluster(world, 1)
+    node = cluster.nodes[0]
+    clock = Clock(node)
+    cluster.form()
+    node.muster("retention", "set", "mail", "60")
+    for first, days_ago in [(1, 9), (101, 8), (201, 5), (301, 1)]:
+        submit_mail(cluster, first, 50, days_ago)
+    # To a noon, so that no second day begins.
+    ahead_s = 200 * DAY_S + DAY_S // 2 - int(time.time()) % DAY_S
+    clock.shift(ahead_s)
+    wait_for("the plan waits", lambda: "waits for a confirmation: 200 mail" in node.muster("status"))
+    submit_mail(cluster, 1001, 30, -ahead_s / DAY_S)
+    wait_for("the warning", lambda: re.search("100 mail records .* deletes two days of them",
+                                              " ".join(node.muster("status").split())))
+    node.muster("retention", "set", "mail", "59", "--yes")
+    check("confirmed the deletion" not in node.muster("audit", "list"), "shortening does not confirm such a plan")
+    check_equal("what is kept", kept(node)["mail"], 130)
 
 
 def future_dates(cluster: Cluster) -> None:

@@ -51,24 +51,36 @@ static const char *days_text(uint64_t days, char out[OUTPUT_TEXT_SIZE])
 
 static const char *kept_text(const struct rpc_retention_kind *kind, char out[OUTPUT_TEXT_SIZE])
 {
-    if (kind->days == 0) {
-        return kind->is_set ? "forever" : "no limit";
-    }
-    return days_text(kind->days, out);
+    return kind->days == 0 ? "forever" : days_text(kind->days, out);
 }
 
 static const char *limit_text(const struct rpc_retention *retention)
 {
     if (is(retention->limit, "records_max")) {
-        return "the limit on records";
+        return "under its limit on records, the store";
     }
     return is(retention->limit, "disk") ? "the disk" : "the store";
+}
+
+/* A forecast is no more exact than this. */
+static void print_room(const char *limit, uint64_t days)
+{
+    const char *unit = "day";
+    uint64_t count = days;
+    if (days >= 730) {
+        unit = "year";
+        count = (days + 182) / 365;
+    } else if (days >= 90) {
+        unit = "month";
+        count = (days + 15) / 30;
+    }
+    (void)printf("%s has room for about %llu more %s%s\n", limit, (unsigned long long)count, unit,
+                 count == 1 ? "" : "s");
 }
 
 /* The rest of a line. */
 static void print_outlook(const struct rpc_retention *retention)
 {
-    char days[OUTPUT_TEXT_SIZE];
     if (is(retention->outlook, "converting")) {
         (void)printf("the records of an earlier release are not counted yet\n");
         return;
@@ -77,16 +89,12 @@ static void print_outlook(const struct rpc_retention *retention)
         (void)printf("how many days fit is known after a day of logs\n");
         return;
     }
-    (void)printf("%s", limit_text(retention));
-    if (retention->days_held > 3650) {
-        (void)printf(" holds more than ten years of all kinds, and");
-    } else if (retention->days_held > 0) {
-        (void)printf(" holds about %s of all kinds, and", days_text(retention->days_held, days));
-    }
     if (is(retention->outlook, "fills")) {
-        (void)printf(" is full within %s\n", days_text(retention->full_in_days, days));
+        print_room(limit_text(retention), retention->full_in_days);
+    } else if (is(retention->outlook, "full")) {
+        (void)printf("%s has no more room\n", limit_text(retention));
     } else {
-        (void)printf(is(retention->outlook, "full") ? " is full\n" : " does not fill up\n");
+        (void)printf("there is enough room for these settings\n");
     }
 }
 

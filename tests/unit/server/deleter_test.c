@@ -234,9 +234,10 @@ static void test_brake(void **state)
     } rows[] = {
         {"the next day", 600, 1, 5400, 0},
         {"after a weekend", 600, 2, 4800, 0},
-        {"after three days, nothing of the plan goes", 600, 3, 6000, 1800},
+        {"after three days, two of them go", 600, 3, 4800, 0},
+        {"and after nine", 600, 9, 4800, 0},
         {"a clock that is a year ahead", 600, 365, 6000, 6000},
-        {"a small site after a week without mail", 50, 7, 150, 0},
+        {"a small site after a week without mail", 50, 7, 400, 0},
         {"a small site with a clock that is a year ahead", 5, 365, 50, 50},
     };
     (void)state;
@@ -249,6 +250,61 @@ static void test_brake(void **state)
         CHECK_U64(waiting_count(), rows[i].waiting);
         end();
     }
+}
+
+/* Logs that agree with the clock arrive again. Nothing tells downtime from clocks that are all wrong together. */
+static void test_catching_up(void **state)
+{
+    static const struct {
+        const char *name;
+        uint64_t days_off;
+        size_t daily_count;
+        bool is_behind;
+    } rows[] = {
+        {"a week off", 7, 100, false},
+        {"a month off, and then holidays", 30, 20, false},
+        {"every clock is a year ahead", 365, 100, true},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        check_row(rows[i].name);
+        begin_site(100);
+        fixture.at_ms += rows[i].days_off * DAY_MS;
+        for (uint64_t day = 1; day <= 5; day++, fixture.at_ms += DAY_MS) {
+            add_mail(rows[i].daily_count, fixture.at_ms - 3 * HOUR_MS);
+            keep_up();
+            CHECK_U64(export_now().retained, last_number - 200 * day);
+            CHECK_U64(waiting_count(), 0);
+            CHECK(deleter.plans.items[0].is_behind == (rows[i].is_behind && day < 5));
+        }
+        end();
+    }
+}
+
+static void test_newsletter_goes_on_time(void **state)
+{
+    (void)state;
+    begin((struct config){0});
+    APPLY(RETENTION_SET, .retention_set = {RETENTION_MAIL, 10});
+    add_mail(2500, START_MS - HOUR_MS);
+    fixture.at_ms += 10 * DAY_MS;
+    add_mail(5, fixture.at_ms);
+    keep_up();
+    CHECK_U64(export_now().retained, 5);
+    end();
+}
+
+static void test_backlog_is_no_problem(void **state)
+{
+    (void)state;
+    begin_site(30);
+    add_mail(30, fixture.at_ms - 14 * DAY_MS);
+    keep_up();
+    CHECK_U64(deleter.plans.expired_count, 1);
+    add_mail(1, fixture.at_ms);
+    keep_up();
+    CHECK_U64(deleter.plans.expired_count, 0);
+    end();
 }
 
 static void test_wrong_clock_is_corrected(void **state)
@@ -274,20 +330,20 @@ static void test_only_confirmed_figures_go(void **state)
 {
     (void)state;
     begin_site(600);
-    fixture.at_ms += 4 * DAY_MS;
+    fixture.at_ms += 6 * DAY_MS;
     keep_up();
-    CHECK_U64(deleter.plans.items[0].from_ms, START_MS - 3 * HOUR_MS);
-    CHECK_U64(deleter.plans.items[0].before_ms, START_MS + 3 * DAY_MS - 3 * HOUR_MS + 600);
+    CHECK_U64(deleter.plans.items[0].from_ms, START_MS + 2 * DAY_MS - 3 * HOUR_MS);
+    CHECK_U64(deleter.plans.items[0].before_ms, START_MS + 5 * DAY_MS - 3 * HOUR_MS + 600);
     confirm_first_plan();
     add_mail(2000, START_MS);
     fixture.at_ms += 100 * DAY_MS;
     keep_up();
-    CHECK_U64(export_now().retained, 3600 + 2000);
-    CHECK_U64(waiting_count(), 3600 + 2000);
+    CHECK_U64(export_now().retained, 2400 + 2000);
+    CHECK_U64(waiting_count(), 2400 + 2000);
     const struct deletion_line line = last_line();
-    CHECK_U64(line.number, 1);
+    CHECK_U64(line.number, 2);
     CHECK_U64(line.record_count, 2400);
-    CHECK_U64(line.oldest_ms, START_MS - 3 * HOUR_MS);
+    CHECK_U64(line.oldest_ms, START_MS + 2 * DAY_MS - 3 * HOUR_MS);
     CHECK_U64(line.newest_ms + 1, kept(RETENTION_MAIL).complete_from_ms);
     CHECK_SLICE(line.confirmed_by, slice_of("uid 0"));
     end();
@@ -446,7 +502,7 @@ static void test_future_requests_refuse_no_mail(void **state)
     add_mail(1019, START_MS - 30 * DAY_MS);
     keep_up();
     CHECK_OK(admit((struct arrival){RECORD_MESSAGE, 1, START_MS - HOUR_MS, 0}));
-    CHECK_U64(admit((struct arrival){RECORD_MESSAGE, 1, START_MS - 9 * DAY_MS, 0}).code,
+    CHECK_U64(admit((struct arrival){RECORD_MESSAGE, 1, START_MS - 31 * DAY_MS, 0}).code,
               STATUS_INVALID);
     end();
 }
@@ -575,6 +631,53 @@ static void test_oldest_by_own_time_go_first(void **state)
     CHECK_U64(kept(RETENTION_MAIL).count, 4000);
     CHECK_U64(kept(RETENTION_MAIL).oldest_ms, START_MS - 50 * DAY_MS + 1200000);
     CHECK_U64(kept(RETENTION_MAIL).complete_from_ms, START_MS - 50 * DAY_MS + 1199005);
+    end();
+}
+
+/* Mail is kept for 10 days, and 200 messages are older. Requests are kept for ever. 300 records have to go. */
+static void test_overdue_records_go_first(void **state)
+{
+    static const struct {
+        const char *name;
+        uint64_t clock_ahead_days;
+        uint64_t stray_ahead_days;
+    } rows[] = {
+        {"right clocks", 0, 0},
+        {"the leader is ahead", 400, 0},
+        {"one record is ahead", 0, 400},
+        {"both are", 400, 400},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        check_row(rows[i].name);
+        begin((struct config){.records_max = 1000});
+        APPLY(RETENTION_SET, .retention_set = {RETENTION_MAIL, 10});
+        add_mail(200, START_MS - 11 * DAY_MS);
+        add_mail(599, START_MS - 9 * DAY_MS);
+        add_mail(1, START_MS + rows[i].stray_ahead_days * DAY_MS);
+        add((struct arrival){RECORD_WEB, 500, START_MS - HOUR_MS, 1});
+        fixture.at_ms += rows[i].clock_ahead_days * DAY_MS;
+        keep_up();
+        CHECK_U64(kept(RETENTION_MAIL).count, 600);
+        CHECK_U64(kept(RETENTION_BLOCKED).count, 400);
+        end();
+    }
+}
+
+static void test_fallen_limit_shows_overdue_records(void **state)
+{
+    (void)state;
+    begin((struct config){0});
+    APPLY(RETENTION_SET, .retention_set = {RETENTION_MAIL, 30});
+    add_mail(700, START_MS - 50 * DAY_MS);
+    add((struct arrival){RECORD_WEB, 1100, START_MS - 9 * DAY_MS, 1});
+    node.config.records_max = 1000;
+    keep_up();
+    CHECK_U64(deletion_plans_find(&deleter.plans, DELETION_RECORDS_MAX, RETENTION_MAIL)->count,
+              700);
+    CHECK_U64(waiting_count(), 800);
+    check_row("an older request displaces them, too");
+    CHECK_OK(admit((struct arrival){RECORD_WEB, 1, START_MS - 60 * DAY_MS, 0}));
     end();
 }
 
@@ -728,7 +831,9 @@ static void test_old_records_at_limit(void **state)
         {"mail within what is kept", 0, RECORD_MESSAGE, 29, STATUS_OK},
         {"mail before it", 0, RECORD_MESSAGE, 31, STATUS_INVALID},
         {"a backlog of mail pushes requests out", 512, RECORD_MESSAGE, 7, STATUS_OK},
-        {"an import does not", 512, RECORD_MESSAGE, 9, STATUS_INVALID},
+        {"so does a long one", 512, RECORD_MESSAGE, 29, STATUS_OK},
+        {"mail before all that is kept spares blocked requests", 512, RECORD_MESSAGE, 31,
+         STATUS_INVALID},
         {"a request within what is kept", 512, RECORD_WEB, 0, STATUS_OK},
         {"a request before it", 512, RECORD_WEB, 2, STATUS_INVALID},
     };
@@ -922,6 +1027,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_brake),
+        cmocka_unit_test(test_catching_up),
+        cmocka_unit_test(test_newsletter_goes_on_time),
+        cmocka_unit_test(test_backlog_is_no_problem),
         cmocka_unit_test(test_wrong_clock_is_corrected),
         cmocka_unit_test(test_only_confirmed_figures_go),
         cmocka_unit_test(test_expired_arrivals_stay_a_week),
@@ -935,6 +1043,8 @@ int main(void)
         cmocka_unit_test(test_clock_stays_behind),
         cmocka_unit_test(test_export_and_records_max),
         cmocka_unit_test(test_oldest_by_own_time_go_first),
+        cmocka_unit_test(test_overdue_records_go_first),
+        cmocka_unit_test(test_fallen_limit_shows_overdue_records),
         cmocka_unit_test(test_messages_go_whole),
         cmocka_unit_test(test_wrong_clock_at_limit),
         cmocka_unit_test(test_unexported_import_displaces_nothing),

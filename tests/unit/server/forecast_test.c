@@ -55,7 +55,7 @@ static void test_outlook(void **state)
         check_row(rows[i].name);
         view.classes[RETENTION_MAIL] = class_of(rows[i].mail_days, 10);
         view.classes[RETENTION_WEB] = class_of(rows[i].web_days, 90);
-        forecast_make(&view, rows[i].limits, kinds, &out);
+        forecast_make(&view, &(struct deletion_plans){0}, rows[i].limits, kinds, &out);
         CHECK(slice_equal(out.outlook, slice_of(rows[i].outlook)));
         CHECK(slice_equal(out.limit, slice_of(rows[i].limit)));
         CHECK_U64(out.full_in_days, rows[i].full_in_days);
@@ -63,8 +63,39 @@ static void test_outlook(void **state)
     }
 }
 
+/* Mail is kept for 6 days, so 400 of its 1,000 records are overdue. */
+static void test_overdue_records(void **state)
+{
+    static const struct {
+        const char *name;
+        bool waits;
+        struct forecast_limits limits;
+        const char *outlook;
+        uint64_t full_in_days;
+    } rows[] = {
+        {"the store deletes them first", false, {100000, NONE, NONE}, "fits", 0},
+        {"so does records_max", false, {900000, NONE, 1000}, "fits", 0},
+        {"the disk does not", false, {900000, 100000, NONE}, "full", 0},
+        {"a plan goes on waiting", true, {135000, NONE, NONE}, "fills", 4},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        const struct retention_view view = {.classes = {class_of(6, 100)}, .is_counted = true};
+        const struct deletion_plans plans = {.items = {{.count = 400, .waits = rows[i].waits}},
+                                             .count = 1};
+        struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT];
+        struct rpc_retention out;
+        check_row(rows[i].name);
+        forecast_make(&view, &plans, rows[i].limits, kinds, &out);
+        CHECK(slice_equal(out.outlook, slice_of(rows[i].outlook)));
+        CHECK_U64(out.full_in_days, rows[i].full_in_days);
+        CHECK_U64(kinds[RETENTION_MAIL].records, 1000);
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_outlook)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_outlook),
+                                       cmocka_unit_test(test_overdue_records)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -29,20 +29,24 @@ function reachOf({ oldest, complete_from }: RetentionKind): Date {
   return new Date(Math.max(Date.parse(oldest ?? '') || 0, Date.parse(complete_from ?? '') || 0));
 }
 
-function outlookOf({ outlook, limit, days_held, full_in_days }: Retention): string {
-  if (outlook === 'converting' || outlook === 'unknown') {
-    return t(`outlook_${outlook}`);
+/* A forecast is no more exact than this. */
+function roomFor(days: number): string {
+  if (days >= 730) {
+    return t('room_years', { n: Math.round(days / 365) });
   }
-  const holds = days_held ? `${t(`holds_${limit}`, { n: days_held })} ` : '';
-  return holds + (outlook === 'fills' ? t('outlook_fills', { n: full_in_days ?? 0 }) : t(`outlook_${outlook}`));
+  return days >= 90 ? t('room_months', { n: Math.round(days / 30) }) : t('room_days', { n: days });
+}
+
+function outlookOf({ outlook, full_in_days }: Retention): string {
+  return outlook === 'fills' ? roomFor(full_in_days ?? 0) : t(`outlook_${outlook}`);
 }
 
 function archiveOf({ has_archive }: Retention): string {
   return has_archive ? `${t('archive_continues')} ` : '';
 }
 
-function keptOf({ days, is_set }: RetentionKind): string {
-  return days > 0 ? t('kept_days', { n: days }) : t(is_set ? 'kept_forever' : 'kept_unset');
+function keptOf({ days }: RetentionKind): string {
+  return days > 0 ? t('kept_days', { n: days }) : t('kept_forever');
 }
 
 function sizeOf(bytes: number): string {
@@ -95,8 +99,26 @@ function ConfirmSetting({ setting, trial, plans, uncounted, onClose }: Losses & 
   );
 }
 
+/* What the node would do with a setting. One kind's days can change or override another's. */
+function Outcome({ trial, present }: { trial: Retention; present: Retention }) {
+  return (
+    <>
+      <h3>{t('after_saving')}</h3>
+      {trial.kinds.map(one => (
+        <div key={one.kind}>
+          {t(`retained_${one.kind}`)}: <b>{keptOf(one)}</b>
+        </div>
+      ))}
+      <p class="dim">
+        {present.records_max && !trial.records_max ? `${t('initial_limit_ends', { n: present.records_max })} ` : ''}
+        {outlookOf(trial)}
+      </p>
+    </>
+  );
+}
+
 /* Saving tries the setting first, so that no key is fast enough to delete what was not shown. */
-function SetRetention({ of, onClose }: { of: RetentionKind; onClose: () => void }) {
+function SetRetention({ of, present, onClose }: { of: RetentionKind; present: Retention; onClose: () => void }) {
   const [text, setText] = useState(of.days > 0 ? String(of.days) : '');
   const [losses, setLosses] = useState<Losses | null>(null);
   const days = /^\d+$/.test(text.trim()) ? Number(text) : Number.NaN;
@@ -127,7 +149,7 @@ function SetRetention({ of, onClose }: { of: RetentionKind; onClose: () => void 
       onClose={onClose}
     >
       <Field name={t('days_to_keep')} value={text} onValue={setText} help={t('days_to_keep_help')} />
-      <div role="status">{isValid && trial && <p class="dim">{outlookOf(trial)}</p>}</div>
+      <div role="status">{isValid && trial && <Outcome trial={trial} present={present} />}</div>
     </Dialog>
   );
 }
@@ -201,7 +223,7 @@ export function RetentionPanel() {
         </tbody>
       </table>
       <Plans retention={reply.value} onDone={reply.again} />
-      {changed && <SetRetention of={changed} onClose={() => setChanged(null)} />}
+      {changed && <SetRetention of={changed} present={reply.value} onClose={() => setChanged(null)} />}
       {showsLog && <DeletionLogDialog onClose={() => setShowsLog(false)} />}
     </div>
   );
