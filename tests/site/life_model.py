@@ -503,7 +503,8 @@ class Model:
         imported = [item for item in left & first if stored[item].is_new and item.at < self.now - WEEK]
         for rank, kind in enumerate(KINDS):
             gone = [item for item in displaced if item.kind == kind and not stored[item].may_be_refused]
-            for others, victims in ((settled, gone), (imported, [item for item in gone if not stored[item].was_fed])):
+            earlier = [item for item in gone if not (stored[item].was_fed or stored[item].was_due)]
+            for others, victims in ((settled, gone), (imported, earlier)):
                 oldest = min((item for item in others if item.kind == kind), default=None,
                              key=lambda item: max(self.times(item)))
                 if wrong := [item for item in victims

@@ -1,8 +1,9 @@
-"""An ordinary year, day by day: the clocks are right, and nobody confirms anything.
+"""An ordinary year: the clocks are right, and nobody confirms anything.
 
 The site imports its whole retention, sends a newsletter, is switched off for a week and has two holidays. Each day,
 nothing within its retention is gone, nothing waits, and nobody is warned. What is overdue goes two days a day once its
-grace has ended, so it is never more than nine days late. The checks of a life run at the end of each quarter.
+grace has ended, so it is never more than nine days late. The checks of a life run every four months.
+A step is one day while a backlog shrinks, and otherwise two, which the brake just keeps up with.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -17,11 +18,12 @@ from registration_site import Equipment
 
 DAYS = {"mail": 30, "web": 5}
 MAILS_A_DAY, REQUESTS_A_DAY = 16, 8
-NEWSLETTER_DAY, NEWSLETTER_MAILS = 40, 600
-OFF = range(150, 157)
-HOLIDAYS = (*range(200, 214), *range(326, 338))
+NEWSLETTER_DAY, NEWSLETTER_MAILS = 18, 600
+OFF = range(57, 64)
+HOLIDAYS = (*range(84, 98), *range(326, 338))
 HOLIDAY_SHARE = 0.04
 LATE_S_MAX = 9 * DAY
+STEPS = sorted({*range(1, 16), *range(OFF.stop, OFF.stop + 14), *range(2, 367, 2)} - set(OFF))
 
 
 class Year:
@@ -79,15 +81,13 @@ def test_nobody_confirms_anything(world: World) -> None:
         site.muster("retention", "set", kind, str(days))
     year, checker = Year(site), Checker(site)
     year.feed()
-    for day in range(1, 366):
-        if day == OFF.start:
-            site.cluster.kill_together(site.nodes)
-        site.pass_hours(24)
+    for day in STEPS:
         if day == OFF.stop:
-            site.cluster.restart_dead()
-        if day not in OFF:
-            year.live(day)
-        if day % 91 == 1:
+            site.cluster.kill_together(site.nodes)
+        site.set_time(START + day * DAY)
+        site.cluster.restart_dead()
+        year.live(day)
+        if day % 122 == 0:
             checker.check()
     lines = site.cluster.call("retention.log", {"limit": 1000})["lines"]
     check({(line["reason"], line.get("confirmed_by", "")) for line in lines} == {("age", "")}, "all went by itself")

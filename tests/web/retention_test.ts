@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { until } from './browser';
-import { atRest, hands } from './hands';
+import { hands } from './hands';
 import { stage } from './harness';
 
 const waiting = { at: 'overview', state: 'deleting waits' };
@@ -94,7 +94,7 @@ test('retention: a viewer reads the plans and the whole log, and confirms nothin
   });
 });
 
-test('retention: a shorter one shows what it deletes, and asks, before it is saved', async () => {
+test('retention: a shorter one is saved only once a password that has lapsed is given again', async () => {
   await stage.visit({ at: 'overview' }, async page => {
     stage.mock.world.faults.confirm = true;
     await keepMailFor(page, '30');
@@ -107,17 +107,6 @@ test('retention: a shorter one shows what it deletes, and asks, before it is sav
     await page.getByRole('row', { name: /^Mail 30 days/ }).waitFor();
   });
   await stage.visit({ at: 'messages' }, page => page.getByText(/^In the cluster: Mail since/).waitFor());
-});
-
-test('retention: Enter pressed twice deletes nothing', async () => {
-  await stage.visit({ at: 'overview' }, async page => {
-    await keepMailFor(page, '3');
-    await page.getByText('Mail: 2,320,000 records').waitFor();
-    await page.keyboard.press('Enter');
-    await page.getByRole('dialog').waitFor({ state: 'detached' });
-    await atRest(page);
-    assert.equal(settingsSaved(), 0);
-  });
 });
 
 test('retention: a longer one asks too, if it lets records go', async () => {

@@ -9,5 +9,6 @@ import { site } from './site';
 describe('on a real node', () => {
   beforeEach(() => site.prepare());
   after(() => site.close());
+  require('./retention_test');
   require('./views_test');
 });
