@@ -11,5 +11,6 @@ describe('on a real node', () => {
   after(() => site.close());
   require('./messages_test');
   require('./search_box_test');
+  require('./retention_test');
   require('./views_test');
 });
