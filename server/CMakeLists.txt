@@ -258,11 +258,13 @@ add_room(server
         health/problems_intake.c
         health/problems_mail.c
         health/problems_web.c
+        health/problems_widening.c
         health/problems_retention.c
         health/problems_upgrade.c
         health/views.c
         access/access_files.c
         access/access_log.c
+        access/access_cover.c
         access/access_note.c
         access/access_review.c
         access/directory_jobs.c
@@ -285,6 +287,7 @@ add_room(server
         handlers/handle_damage.c
         handlers/handle_directory.c
         handlers/handle_api_token.c
+        handlers/token_call.c
         handlers/handle_delivery.c
         handlers/handle_proxy.c
         handlers/handle_setup.c

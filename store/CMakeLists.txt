@@ -61,6 +61,7 @@ add_room(store
         apply/apply_archive.c
         apply/apply_directory.c
         apply/apply_web_access.c
+        apply/exposure.c
         apply/apply_audit.c
         apply/apply_backup.c
         apply/apply_case_cloud.c
@@ -101,6 +102,7 @@ add_room(store
         query_deletion.c
         query_directory.c
         query_web_access.c
+        query_widening.c
         query_entry.c
         query_audit.c
         query_case_wave.c
@@ -133,6 +135,6 @@ add_room(store
     DOOR    alert_commands.h alerts.h block_expiry.h
             appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
             deletion_view.h directory.h domain_list.h entry.h habit.h retention_view.h
-            retention_class.h seal.h selection.h setup_view.h store.h web_access.h
+            retention_class.h seal.h selection.h setup_view.h store.h web_access.h widening.h
     USES    base
     NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

@@ -70,6 +70,7 @@ static const struct codec_field cluster_status_fields[] = {
                           &rpc_backup_codec),
     CODEC_OPTIONAL(struct rpc_cluster_status, 40, open_alerts, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_cluster_status, 41, alert_changes, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_cluster_status, 50, open_cases, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_cluster_status_codec =
     CODEC(struct rpc_cluster_status, "cluster_status", cluster_status_fields);

@@ -182,6 +182,7 @@ static const struct codec_field session_fields[] = {
     CODEC_FIELD(struct rpc_session, 7, node, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_session, 8, directory, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_session, 9, proxy, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_session, 10, sign_out, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
 };
 const struct codec rpc_session_codec = CODEC(struct rpc_session, "session", session_fields);
 

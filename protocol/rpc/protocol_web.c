@@ -21,6 +21,7 @@ static const struct codec_field token_fields[] = {
     CODEC_FIELD(struct rpc_api_token, 5, expires_at_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_api_token, 6, expired, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_api_token, 7, token, CODEC_TEXT, RPC_API_TOKEN_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_api_token, 8, used_at_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_api_token_codec = CODEC(struct rpc_api_token, "api_token", token_fields);
 
@@ -35,6 +36,7 @@ static const struct codec_field groups_fields[] = {
     CODEC_OPTIONAL(struct rpc_proxy_groups, 1, operators, CODEC_TEXT, RPC_PROXY_GROUP_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_proxy_groups, 2, viewers, CODEC_TEXT, RPC_PROXY_GROUP_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_proxy_groups, 3, helpdesk, CODEC_TEXT, RPC_PROXY_GROUP_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_proxy_groups, 4, sign_out, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
 };
 const struct codec rpc_proxy_groups_codec =
     CODEC(struct rpc_proxy_groups, "proxy_groups", groups_fields);

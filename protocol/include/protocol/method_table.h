@@ -17,8 +17,7 @@
  *   password PASSWORD or NO: whether, through the gateway, it needs a password that was given lately,
  *            unless the call is a trial. A caller who has no password cannot use it. PASSWORD is for
  *            what a page left open must not do for a passer-by, nor a leaked token for its finder:
- *            to change who has access, to take or discard credentials, to delete, or to let records
- *            be deleted that were kept for the export
+ *            to change who has access, to take or discard credentials, or to delete
  *   secrets  what is never traced, and wiped after use: NONE, PARAMS, RESULT or BOTH
  *   when     a suspended node still answers it (enum rpc_when)
  *   access   what the access log records of a call: a word of server/access/access_note.c. UNLOGGED
@@ -45,7 +44,7 @@
 
 #define RPC_METHODS(ROW) \
     ROW(RPC_CLUSTER_STATUS, cluster_status, "cluster.status",                                      \
-        rpc_empty, rpc_cluster_status, VIEWER, READ, WEB, NO, NONE, ALWAYS, UNLOGGED,              \
+        rpc_empty, rpc_cluster_status, VIEWER, READ, WEB, NO, NONE, ALWAYS, STATUS,                \
         "Leader, quorum, members, registration, export, and all problems with their remedies.")    \
     ROW(RPC_CLUSTER_MEMBERS, cluster_members, "cluster.members",                                   \
         rpc_empty, rpc_members, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                      \
@@ -247,10 +246,10 @@
         rpc_empty, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                        \
         "Enable the export of mail metadata to the cloud.")                                        \
     ROW(RPC_EXPORT_SELECT, export_select, "export.select",                                         \
-        rpc_select, rpc_done, ADMIN, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,                 \
+        rpc_select, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                       \
         "Enable the export for threats only. export.enable selects all records again.")            \
     ROW(RPC_EXPORT_DISABLE, export_disable, "export.disable",                                      \
-        rpc_empty, rpc_done, ADMIN, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,                  \
+        rpc_empty, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                        \
         "Stop sending records, cases and automatic lookups to the cloud.")                         \
     ROW(RPC_EXPORT_OMIT, export_omit, "export.omit",                                               \
         rpc_omit, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                         \
@@ -296,10 +295,10 @@
         rpc_alert_number, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
         "Mark an alert as done, in the caller's name.")                                            \
     ROW(RPC_WATCH_ADD, watch_add, "watch.add",                                                     \
-        rpc_watch_add, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                 \
+        rpc_watch_add, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, WATCH,                    \
         "Raise alerts for what matches a search, a list of indicators or an open case.")           \
     ROW(RPC_WATCH_LIST, watch_list, "watch.list",                                                  \
-        rpc_empty, rpc_watches, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                      \
+        rpc_empty, rpc_watches, VIEWER, READ, WEB, NO, NONE, STALE, WATCHES,                       \
         "The watches.")                                                                            \
     ROW(RPC_WATCH_REMOVE, watch_remove, "watch.remove",                                            \
         rpc_name, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                      \
@@ -314,6 +313,9 @@
     ROW(RPC_API_TOKEN_REVOKE, api_token_revoke, "api.token.revoke",                                \
         rpc_name, rpc_done, ADMIN, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,                   \
         "Revoke a token for the HTTP API.")                                                        \
+    ROW(RPC_API_TOKEN_USE, api_token_use, "api.token.use",                                         \
+        rpc_name, rpc_done, ADMIN, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                          \
+        "Called by a member, about once an hour: record that a token is in use.")                  \
     ROW(RPC_PROXY_ENABLE, proxy_enable, "proxy.enable",                                            \
         rpc_proxy_groups, rpc_proxy, ADMIN, LEADER, NO, NO, RESULT, NEVER, UNLOGGED,               \
         "Trust a reverse proxy, and give its groups roles. Only the first answer has its secret.") \
@@ -364,13 +366,13 @@
         rpc_pivot_one, rpc_pivot_menu, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,               \
         "Links and response actions for one observable, by the organisation's modules.")           \
     ROW(RPC_PIVOT_OBSERVE, pivot_observe, "pivot.observe",                                         \
-        rpc_pivot_one, rpc_pivot_report, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,             \
+        rpc_pivot_one, rpc_pivot_report, VIEWER, READ, WEB, NO, NONE, STALE, OBSERVABLE,           \
         "Judgements, sightings and indicators of one observable. May take 90 seconds.")            \
     ROW(RPC_PIVOT_ACT, pivot_act, "pivot.act",                                                     \
         rpc_pivot_act, rpc_pivot_answer, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,         \
         "Have a module run a response action, at most once. The audit log records the reason.")    \
     ROW(RPC_PIVOT_ACTIONS, pivot_actions, "pivot.actions",                                         \
-        rpc_page, rpc_pivot_answers, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                 \
+        rpc_page, rpc_pivot_answers, VIEWER, READ, WEB, NO, NONE, STALE, ACTIONS,                  \
         "The response actions, newest first, with their outcomes.")                                \
     ROW(RPC_AUDIT_LIST, audit_list, "audit.list",                                                  \
         rpc_audit_query, rpc_audit, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                  \
@@ -408,11 +410,11 @@
         rpc_empty, rpc_description, VIEWER, HERE, NO, NO, NONE, ALWAYS, UNLOGGED,                  \
         "This table: every method with its fields and limits.")                                    \
     ROW(RPC_CASE_LIST, case_list, "case.list",                                                     \
-        rpc_case_query, rpc_cases, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                   \
+        rpc_case_query, rpc_cases, VIEWER, READ, WEB, NO, NONE, STALE, CASES,                      \
         "Cases, most recently changed first: all, or those with a given text in the title or "     \
         "as an observable.")                                                                       \
     ROW(RPC_CASE_SHOW, case_show, "case.show",                                                     \
-        rpc_case_id, rpc_case, VIEWER, READ, WEB, NO, NONE, STALE, CASE_EXPORT,                    \
+        rpc_case_id, rpc_case, VIEWER, READ, WEB, NO, NONE, STALE, CASE_SHOWN,                     \
         "One case, or the caller's current one.")                                                  \
     ROW(RPC_CASE_NEW, case_new, "case.new",                                                        \
         rpc_case_new, rpc_case_change, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,           \
@@ -453,7 +455,7 @@
         rpc_case_assign, rpc_case_change, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,        \
         "Give a case an owner, or none.")                                                          \
     ROW(RPC_PIVOT_HISTORY, pivot_history, "pivot.history",                                         \
-        rpc_pivot_history, rpc_pivot_answers, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,        \
+        rpc_pivot_history, rpc_pivot_answers, VIEWER, READ, WEB, NO, NONE, STALE, ACTIONS,         \
         "The newest response actions on an observable, or on those of a case.")                    \
     ROW(RPC_DOMAIN_LIST, domain_list, "domain.list",                                               \
         rpc_empty, rpc_own_domains, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                  \
@@ -474,7 +476,7 @@
         rpc_case_mirror, rpc_case_change, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,        \
         "Mirror such a casebook as a case of this cluster, and keep the two in sync.")             \
     ROW(RPC_CASE_REFRESH, case_refresh, "case.refresh",                                            \
-        rpc_case_id, rpc_case, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                       \
+        rpc_case_id, rpc_case, VIEWER, READ, WEB, NO, NONE, STALE, CASE_SHOWN,                     \
         "Refresh a case from the cloud now, and show it with the changes that others made "        \
         "there.")                                                                                  \
     ROW(RPC_APPLIANCE_LIST, appliance_list, "appliance.list",                                      \
@@ -552,7 +554,7 @@
         OPERATOR, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,                                    \
         "As remedy.start, for a batch that also deletes held mail.")                               \
     ROW(RPC_REMEDY_PROGRESS, remedy_progress, "remedy.progress",                                   \
-        rpc_remedy_query, rpc_remedy_progress, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,       \
+        rpc_remedy_query, rpc_remedy_progress, VIEWER, READ, WEB, NO, NONE, STALE, BATCH,          \
         "What has become of each item of a batch, or of a case's newest batch.")                   \
     ROW(RPC_ARCHIVE_ENABLE, archive_enable, "archive.enable",                                      \
         rpc_archive_enable, rpc_archive, ADMIN, LEADER, NO, NO, PARAMS, NEVER, UNLOGGED,           \

@@ -107,7 +107,7 @@ struct rpc_options {
     struct slice comment;        /* The operator's words, for the audit. */
     struct slice session;        /* Of session.open: whose call this is. Never traced. */
     bool download;               /* The result goes into a file; for the access log. */
-    struct slice client_address; /* With an API token as `session`: where the request came from. */
+    struct slice client_address; /* Who sent an API token as `session`, or another secret. */
     bool named_errors; /* An error with a name has [name, values...] in place of a nil result. */
 };
 extern const struct codec rpc_options_codec;
@@ -358,6 +358,7 @@ struct rpc_cluster_status {
      * if nothing is known to stop it. */
     struct slice not_storing;
     struct rpc_backup backup;
+    uint64_t open_cases;
     uint64_t open_alerts;
     /* Changes whenever an alert does. */
     uint64_t alert_changes;
@@ -920,6 +921,8 @@ struct rpc_session {
     struct slice node;
     bool directory; /* The user is one of the directory. */
     bool proxy;     /* The user was named by the reverse proxy. */
+    /* Where such a user signs out; empty if the proxy has no address for that. */
+    struct slice sign_out;
 };
 extern const struct codec rpc_session_codec;
 

@@ -31,6 +31,8 @@ struct rpc_api_token {
     uint64_t expires_at_ms;
     bool expired;
     struct slice token; /* A secret: from api.token.create alone, once. */
+    /* Its last use, to within an hour; 0: none is known. */
+    uint64_t used_at_ms;
 };
 extern const struct codec rpc_api_token_codec;
 
@@ -49,6 +51,8 @@ struct rpc_proxy_groups {
     struct slice operators;
     struct slice viewers;
     struct slice helpdesk;
+    /* The address at which users sign out: a path, or an https URL. */
+    struct slice sign_out;
 };
 extern const struct codec rpc_proxy_groups_codec;
 

@@ -868,12 +868,17 @@ struct api_token_revoke {
     struct slice name;
 };
 
+struct api_token_use {
+    struct slice name;
+};
+
 /* The reverse proxy that may name users, and the group that gives each role. A group may be empty. */
 struct proxy_enable {
     struct slice hash; /* SHA-256 of the secret by which the proxy proves itself. */
     struct slice operators;
     struct slice viewers;
     struct slice helpdesk;
+    struct slice sign_out; /* Where its users sign out. From level 5 on. */
 };
 
 struct proxy_disable {

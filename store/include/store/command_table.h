@@ -121,6 +121,7 @@
     /* 180 to 189: access to the web gateway. */                                                   \
     ROW(COMMAND_API_TOKEN_CREATE,         180, api_token_create,        4, TEXT,   name)           \
     ROW(COMMAND_API_TOKEN_REVOKE,         181, api_token_revoke,        4, TEXT,   name)           \
+    ROW(COMMAND_API_TOKEN_USE,            185, api_token_use,           5, NONE,   -)              \
     ROW(COMMAND_WEB_NOTE,                 182, web_note,                4, NONE,   -)              \
     ROW(COMMAND_PROXY_ENABLE,             183, proxy_enable,            4, OWN,    -)              \
     ROW(COMMAND_PROXY_DISABLE,            184, proxy_disable,           4, ALONE,  -)              \

@@ -769,6 +769,8 @@ MUST_USE struct status store_cases(struct store *store, struct arena *arena,
                                    const struct case_filter *filter, struct codec_list *out,
                                    bool *more);
 
+MUST_USE struct status store_open_cases(struct store *store, uint64_t *count);
+
 /* STATUS_NOT_FOUND. */
 MUST_USE struct status store_case(struct store *store, struct arena *arena, uint64_t id,
                                   struct case_view *out);

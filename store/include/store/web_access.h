@@ -11,6 +11,9 @@
 
 #define STORE_API_TOKENS_MAX 200 /* Each call with a token reads them all. */
 
+/* From it on, the state has the last use of tokens, revoked tokens, and the proxy's sign-out. */
+#define STORE_WEB_REVIEW_LEVEL 5
+
 struct api_token_view {
     struct slice name;
     uint64_t role;     /* enum role */
@@ -18,11 +21,16 @@ struct api_token_view {
     uint64_t created_at_ms;
     struct slice created_by;
     uint64_t expires_at_ms;
+    uint64_t used_at_ms;
 };
 
 /* Of struct api_token_view, the oldest first. An expired one stays until it is revoked. */
 MUST_USE struct status store_api_tokens(struct store *store, struct arena *arena,
                                         struct codec_list *out);
+
+/* The last STORE_API_TOKENS_MAX that were revoked, so that the access log can name one that is still tried. */
+MUST_USE struct status store_revoked_tokens(struct store *store, struct arena *arena,
+                                            struct codec_list *out);
 
 #define STORE_PROXY_GROUP_SIZE_MAX 512
 

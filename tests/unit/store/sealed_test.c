@@ -622,6 +622,7 @@ static void live_outside(struct life *life)
     STEP(life, API_TOKEN_CREATE,
          .api_token_create = {slice_of("soar"), ROLE_VIEWER,
                               slice_of("0123456789abcdef0123456789abcdef"), 9});
+    STEP(life, API_TOKEN_USE, .api_token_use = {slice_of("soar")});
     STEP(life, API_TOKEN_REVOKE, .api_token_revoke = {slice_of("soar")});
     STEP(life, WATCH_ADD, .watch_add = {.name = slice_of("w"), .search = slice_of("class:threat")});
     STEP(life, WATCH_REMOVE, .watch_remove = {slice_of("w")});
