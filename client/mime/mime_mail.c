@@ -14,6 +14,7 @@
 #include "mime_container.h"
 #include "mime_header.h"
 #include "mime_html.h"
+#include "mime_parse.h"
 #include "mime_quote.h"
 #include "mime_text.h"
 #include "parse/encoded_words.h"
@@ -26,6 +27,8 @@
 struct walk {
     struct mime_reading reading;
     size_t part_count;
+    /* A parse ended at its limit. */
+    bool is_cut;
 };
 
 /* One mail, while its parts are read. */
@@ -150,25 +153,6 @@ static struct slice find_source(struct slice file)
         }
     }
     return begins_mbox(file) ? file : (struct slice){0};
-}
-
-/* NULL if the bytes are no mail. */
-static GMimeMessage *parse(struct slice bytes)
-{
-    GMimeStream *stream = g_mime_stream_mem_new();
-    (void)g_mime_stream_write(stream, bytes.data, bytes.size);
-    /* The last line may lack its end. GMime takes the line end before a boundary to be like the one after it. */
-    if (bytes.size == 0 || ((const char *)bytes.data)[bytes.size - 1] != '\n') {
-        const char *last = bytes.size > 0 ? memrchr(bytes.data, '\n', bytes.size) : NULL;
-        const bool has_return = last != NULL && last != bytes.data && last[-1] == '\r';
-        (void)g_mime_stream_write_string(stream, has_return ? "\r\n" : "\n");
-    }
-    (void)g_mime_stream_reset(stream);
-    GMimeParser *parser = g_mime_parser_new_with_stream(stream);
-    GMimeMessage *message = g_mime_parser_construct_message(parser, NULL);
-    g_object_unref(parser);
-    g_object_unref(stream);
-    return message;
 }
 
 /* ---- Headers ---- */
@@ -486,6 +470,15 @@ static void read_text(struct body *body, GMimeObject *part, struct slice content
     }
 }
 
+static GMimeMessage *parse_attached(struct body *body, struct slice bytes)
+{
+    if (body->walk->reading.count == TRIAGE_MAILS_MAX) {
+        body->mail->cut = true;
+        return NULL;
+    }
+    return mime_parse(bytes, &body->walk->is_cut);
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by MIME_DEPTH_MAX. */
 static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
 {
@@ -506,7 +499,7 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
     /* Shorter ones are the empty lines after headers. */
     const bool has_content = content.size > strlen("\r\n\r\n");
     const struct slice first = first_of_mbox(content);
-    GMimeMessage *message = is_mail && has_content ? parse(first) : NULL;
+    GMimeMessage *message = is_mail && has_content ? parse_attached(body, first) : NULL;
     body->has_content = body->has_content || has_content;
     if (message == NULL) {
         note_container(body, object, name, content);
@@ -635,7 +628,7 @@ static void read_file(struct walk *walk, struct slice file)
     }
     const struct slice first = first_of_mbox(file);
     const struct slice source = find_source(first);
-    GMimeMessage *message = source.size > 0 ? parse(source) : NULL;
+    GMimeMessage *message = source.size > 0 ? mime_parse(source, &walk->is_cut) : NULL;
     if (message != NULL) {
         read_message(walk, message, NULL, 0);
         g_object_unref(message);
@@ -680,7 +673,7 @@ static bool is_report_of(const struct mime_reading *reading, const char *format)
 
 void mime_mail_init(void)
 {
-    g_mime_init();
+    mime_parse_init();
 }
 
 struct status mime_mail_read(struct slice file, struct arena *arena, struct codec_list *out)
@@ -700,6 +693,7 @@ struct status mime_mail_read(struct slice file, struct arena *arena, struct code
     read_saved_file(walk, file);
     for (size_t i = 0; i < reading->count; i++) {
         mime_text_add_carried_links(reading, &reading->mails[i]);
+        reading->mails[i].cut |= walk->is_cut;
     }
     *out = (struct codec_list){reading->mails, reading->count};
     if (failed(reading->status)) {

@@ -11,7 +11,6 @@
 
 /* Parts within parts, and mails within those. */
 #define MIME_DEPTH_MAX 20
-#define MIME_PARTS_MAX 1000
 /* Of the text of one part. */
 #define MIME_TEXT_SIZE_MAX ((size_t)2 << 20U)
 
