@@ -92,7 +92,7 @@ void problems_credentials(struct daemon *daemon, struct problem_list *list,
                           const struct rpc_cluster_status *view);
 void problems_entries(struct daemon *daemon, struct problem_list *list);
 void problems_key(struct daemon *daemon, struct problem_list *list);
-/* Also fills in the counts of alerts. */
+/* Also fills in the counts of alerts and cases. */
 void problems_mail(struct daemon *daemon, struct problem_list *list,
                    struct rpc_cluster_status *view);
 void problems_registration(struct daemon *daemon, struct problem_list *list,
@@ -103,6 +103,7 @@ void problems_upgrade(struct daemon *daemon, struct problem_list *list,
 /* False, and nothing is added, unless this node refuses a caller that may be its leader. */
 bool problem_unknown_caller(struct daemon *daemon, struct problem_list *list);
 void problems_web(struct daemon *daemon, struct problem_list *list);
+void problems_widenings(struct daemon *daemon, struct problem_list *list);
 
 /* `is_store_named`: another problem says already that the store is filling. */
 void problems_retention(struct daemon *daemon, struct problem_list *list, bool is_store_named);

@@ -427,6 +427,8 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     problems_entries(daemon, &list);
     list.about = "mail";
     problems_mail(daemon, &list, out);
+    list.about = "event";
+    problems_widenings(daemon, &list);
     out->problems = (struct codec_list){.items = list.items, .count = list.count};
     out->not_storing = slice_of(problems_not_storing(out, appliances, clock_now_ms()));
 }
