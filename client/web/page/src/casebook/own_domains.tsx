@@ -5,6 +5,7 @@
  */
 import { useState } from 'preact/hooks';
 import { useReply } from '../live/reply';
+import { Consent } from '../show/consent';
 import { Button, Dialog, Field } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { call } from '../wire/call';
@@ -37,8 +38,10 @@ export function useOwnDomains() {
 
 function SetDomains({ before, done, onClose }: { before: string[]; done: () => unknown; onClose: () => void }) {
   const [text, setText] = useState(before.join(' '));
+  const domains = text.split(/[\s,]+/).filter(Boolean);
+  const removed = before.filter(one => !domains.includes(one));
   const save = async () => {
-    await call('domain.set', { domains: text.split(/[\s,]+/).filter(Boolean) });
+    await call('domain.set', { domains });
     await done();
   };
   return (
@@ -51,6 +54,7 @@ function SetDomains({ before, done, onClose }: { before: string[]; done: () => u
       onClose={onClose}
     >
       <Field name={t('own_field')} value={text} onValue={setText} autofocus spellcheck={false} />
+      {removed.length > 0 && <Consent what={t('own_removed', { names: removed.join(', ') })} />}
     </Dialog>
   );
 }

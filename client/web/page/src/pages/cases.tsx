@@ -13,7 +13,7 @@ import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { address, go, refine, route } from '../show/route';
 import { Moment } from '../show/time';
-import { exists, session } from '../wire/session';
+import { exists, ownActor } from '../wire/session';
 import type { PivotAnswer } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { codedText, type Said } from '../words/coded';
@@ -167,7 +167,7 @@ export function CasesPage() {
                       <a href={address('cases', one.id)}>
                         <Foreign text={one.title} />
                       </a>{' '}
-                      {one.current_of.includes(session.value?.name ?? '') && (
+                      {one.current_of.includes(ownActor.value) && (
                         <span class="tag a">{t('your_current')}</span>
                       )}
                     </td>

@@ -122,7 +122,7 @@ export function Person({ showKeys }: { showKeys?: () => void }) {
           { name: <span lang="ja">日本語</span>, chosen: language.value === 'ja', act: () => choose('language', 'ja') },
           ...(showKeys ? [{ name: t('keys'), act: showKeys }] : []),
           ...(directory || proxy ? [] : [{ name: t('new_password'), act: () => setChanging(true) }]),
-          ...(proxy ? [] : [{ name: t('sign_out'), act: signOut }]),
+          ...(proxy && !session.value?.sign_out ? [] : [{ name: t('sign_out'), act: signOut }]),
         ]}
       >
         {name}

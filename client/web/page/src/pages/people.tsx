@@ -14,7 +14,7 @@ import { session } from '../wire/session';
 import type { Operator } from '../wire/types';
 import { storedText } from '../words/stored';
 import { t, word } from '../words/words';
-import { ApiTokens } from './api_tokens';
+import { ApiTokens, useTokensOf } from './api_tokens';
 import { Directory } from './directory';
 import { Failed, Freshness } from './freshness';
 
@@ -86,6 +86,7 @@ export function NewPassword({ name, onClose }: { name: string; onClose: () => vo
 }
 
 function Remove({ name, onDone, onClose }: { name: string; onDone: () => void; onClose: () => void }) {
+  const tokens = useTokensOf(name);
   return (
     <Dialog
       title={t('remove_title', { name })}
@@ -94,11 +95,14 @@ function Remove({ name, onDone, onClose }: { name: string; onDone: () => void; o
       danger
       does="operator.remove"
       onOk={async () => {
+        await tokens.revoke();
         await call('operator.remove', { name });
         onDone();
       }}
       onClose={onClose}
-    />
+    >
+      {tokens.offer}
+    </Dialog>
   );
 }
 

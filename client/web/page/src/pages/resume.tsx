@@ -9,6 +9,7 @@ import { Button, Dialog } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { call } from '../wire/call';
 import type { Resumed } from '../wire/types';
+import { codedText } from '../words/coded';
 import { t, word } from '../words/words';
 import { Figures } from './deletion';
 
@@ -22,6 +23,9 @@ function Value({ name, value }: Resumed['settings'][number]) {
   const words = value.split(',').map(one => word('restored_value', one));
   return <>{words.join(', ')}</>;
 }
+
+const isWayIn = ({ name, value }: Resumed['settings'][number]) =>
+  name === 'api_tokens' ? Boolean(value) : name === 'proxy' && value === 'enabled';
 
 /* A plan that waits needs a confirmation of its own. */
 function Due() {
@@ -68,6 +72,7 @@ export function Resume() {
               ))}
             </tbody>
           </table>
+          {shown.settings.some(isWayIn) && <p>{codedText({ code: 'restored_access' })}</p>}
           <Due />
         </Dialog>
       )}
