@@ -143,7 +143,7 @@ static struct status add_access(struct settings *settings)
     return OK;
 }
 
-/* They and the proxy's secret work at once, as the users do, even if they were revoked since. */
+/* They and the proxy's secret work again after the pause, even if they were revoked since. */
 static struct status add_tokens(struct settings *settings)
 {
     struct codec_list tokens = {0};

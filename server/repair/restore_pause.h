@@ -9,6 +9,7 @@
  *   the deleter                 makes plans, and deletes nothing; the snapshot's confirmations are void
  *   cases and verdicts          wait, as after `export disable`
  *   the relay, and actions      are refused
+ *   API tokens, proxy users     are refused: their secrets may have been revoked since
  *
  * Logs are stored and searched as ever, and every setting can be changed. The registration is still watched, because
  * the administrator needs to know what became of it.

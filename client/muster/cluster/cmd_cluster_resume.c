@@ -7,18 +7,33 @@
 
 #include <stdio.h>
 
+#include "catalogue/safeguards.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/resume_messages.h"
 #include "protocol/retention_messages.h"
 #include "site/cmd_retention.h"
 
+static bool is_way_in(const struct rpc_resumed_setting *setting)
+{
+    return (slice_equal(setting->name, slice_of("api_tokens")) && setting->value.size > 0) ||
+           (slice_equal(setting->name, slice_of("proxy")) &&
+            slice_equal(setting->value, slice_of("enabled")));
+}
+
 void cmd_print_resumed_settings(struct cli *cli, const struct codec_list *settings, FILE *out)
 {
     const struct rpc_resumed_setting *items = settings->items;
+    bool has_way_in = false;
     for (size_t i = 0; i < settings->count; i++) {
         (void)fprintf(out, "  %-16s%s\n", output_safe(&cli->arena, items[i].name),
                       items[i].value.size == 0 ? "-" : output_safe(&cli->arena, items[i].value));
+        has_way_in |= is_way_in(&items[i]);
+    }
+    if (has_way_in) {
+        const struct coded note = coded_make(&cli->arena, CODED_RESTORED_ACCESS());
+        (void)fprintf(out, "%.*s\n",
+                      SLICE_ARG(coded_word(&cli->arena, &note, &(struct coded_style){0}).what));
     }
 }
 
