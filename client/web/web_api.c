@@ -25,11 +25,9 @@
 #include "web_proxy.h"
 
 #define JSON_TYPE "application/json"
-#define CSV_TYPE "text/csv; charset=utf-8"
 #define ASSETS "/assets/"
 #define API "/api/"
 #define CALL "/api/v1/call/"
-#define FILES "/api/v1/file/"
 
 enum http {
     HTTP_OK = 200,
@@ -227,6 +225,7 @@ struct web_session {
     struct codec_list methods; /* That can be called; the page shows nothing that needs others. */
     bool directory;
     bool proxy;
+    struct slice sign_out;
 };
 static const struct codec_field web_session_fields[] = {
     CODEC_FIELD(struct web_session, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
@@ -236,6 +235,7 @@ static const struct codec_field web_session_fields[] = {
     CODEC_FIELD(struct web_session, 5, methods, CODEC_TEXTS, RPC_METHOD_COUNT),
     CODEC_OPTIONAL(struct web_session, 6, directory, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct web_session, 7, proxy, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct web_session, 8, sign_out, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
 };
 static const struct codec web_session_codec =
     CODEC(struct web_session, "web_session", web_session_fields);
@@ -264,6 +264,7 @@ static void say_session(struct web_answer *answer, const struct rpc_session *ses
         .methods = {.items = methods},
         .directory = session->directory,
         .proxy = session->proxy,
+        .sign_out = session->sign_out,
     };
     for (size_t i = 0; i < RPC_METHOD_COUNT; i++) {
         if (web_api_offers((enum rpc_method)i) &&
@@ -393,26 +394,10 @@ static void handle_events(const struct web_api *api, const struct web_request *r
     }
 }
 
-static const struct {
-    const char *path;
-    const char *name;
-    const char *type;
-    enum rpc_method method;
-} downloads[] = {
-    [WEB_FILE_MESSAGES] = {FILES "messages/messages.csv", "messages.csv", CSV_TYPE,
-                           RPC_RECORDS_SEARCH},
-    [WEB_FILE_REPORT] = {FILES "report/top.csv", "report.csv", CSV_TYPE, RPC_REPORT_TOP},
-    [WEB_FILE_AFFECTED] = {FILES "report/affected.csv", "affected.csv", CSV_TYPE,
-                           RPC_REPORT_AFFECTED},
-    [WEB_FILE_TRIAGE] = {FILES "report/triage.csv", "triage.csv", CSV_TYPE, RPC_REPORT_TRIAGE},
-    [WEB_FILE_CASE_CSV] = {FILES "case/case.csv", "case.csv", CSV_TYPE, RPC_CASE_SHOW},
-    [WEB_FILE_CASE_JSON] = {FILES "case/case.json", "case.json", JSON_TYPE, RPC_CASE_SHOW},
-};
-
 static bool find_download(const char *path, enum web_file *out)
 {
-    for (size_t i = 0; i < sizeof downloads / sizeof downloads[0]; i++) {
-        if (strcmp(path, downloads[i].path) == 0) {
+    for (size_t i = 0; i < WEB_FILE_COUNT; i++) {
+        if (strcmp(path, web_files[i].path) == 0) {
             *out = (enum web_file)i;
             return true;
         }
@@ -429,13 +414,13 @@ static void handle_download(const struct web_api *api, const struct web_request 
         return;
     }
     struct status status =
-        web_params_check(request, rpc_methods[downloads[file].method].params, answer);
+        web_params_check(request, rpc_methods[web_files[file].method].params, answer);
     if (!failed(status)) {
         status = web_file_write(api->node, file, request, answer, &error);
     }
     answer->status = HTTP_OK;
-    answer->type = downloads[file].type;
-    answer->file_name = downloads[file].name;
+    answer->type = web_files[file].type;
+    answer->file_name = web_files[file].name;
     if (failed(status)) {
         buffer_clear(&answer->body);
         answer->file_name = NULL;
@@ -549,20 +534,20 @@ static void route(struct web_api *api, const struct web_request *request, struct
     bool reads = strcmp(request->verb, "GET") == 0 || strcmp(request->verb, "HEAD") == 0;
     const char *word = NULL;
     enum web_file file;
-    if (strcmp(path, "/api/v1/session") == 0) {
+    if (strcmp(path, WEB_SESSION_PATH) == 0) {
         handle_session(api, request, answer);
     } else if (strncmp(path, CALL, strlen(CALL)) == 0) {
         handle_call(api, request, answer);
     } else if (strcmp(path, WEB_UPLOAD_PATH) == 0) {
         handle_triage(api, request, answer);
-    } else if (strcmp(path, downloads[WEB_FILE_TRIAGE].path) == 0 &&
+    } else if (strcmp(path, web_files[WEB_FILE_TRIAGE].path) == 0 &&
                strcmp(request->verb, "POST") == 0) {
         handle_download(api, request, WEB_FILE_TRIAGE, answer);
     } else if (!reads) {
         say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, CODED_WEB_READ_ONLY());
     } else if (strcmp(path, "/api/v1/openapi.json") == 0) {
         answer->status = HTTP_OK;
-        say_json(answer, web_openapi_make(&web_options_codec));
+        say_json(answer, web_openapi_make(&web_options_codec, &web_session_codec));
     } else if (strcmp(path, "/api/v1/events") == 0) {
         handle_events(api, request, answer);
     } else if (find_download(path, &file)) {

@@ -69,6 +69,7 @@ static uint64_t hash_cluster(const struct rpc_cluster_status *status)
     mix_number(&hash, status->quorum);
     mix_number(&hash, status->voters);
     mix_number(&hash, status->can_lose);
+    mix_number(&hash, status->open_cases);
     mix(&hash, status->not_storing);
     mix(&hash, status->backup.key);
     mix_number(&hash, status->backup.saved_at_ms);

@@ -22,6 +22,20 @@
 
 /* The node shortens a page that would not fit into one answer. */
 #define PAGE_ROWS RPC_LIST_MAX
+#define CSV_TYPE "text/csv; charset=utf-8"
+
+const struct web_file_row web_files[WEB_FILE_COUNT] = {
+    [WEB_FILE_MESSAGES] = {WEB_FILES_PATH "messages/messages.csv", "messages.csv", CSV_TYPE,
+                           RPC_RECORDS_SEARCH},
+    [WEB_FILE_REPORT] = {WEB_FILES_PATH "report/top.csv", "report.csv", CSV_TYPE, RPC_REPORT_TOP},
+    [WEB_FILE_AFFECTED] = {WEB_FILES_PATH "report/affected.csv", "affected.csv", CSV_TYPE,
+                           RPC_REPORT_AFFECTED},
+    [WEB_FILE_TRIAGE] = {WEB_FILES_PATH "report/triage.csv", "triage.csv", CSV_TYPE,
+                         RPC_REPORT_TRIAGE},
+    [WEB_FILE_CASE_CSV] = {WEB_FILES_PATH "case/case.csv", "case.csv", CSV_TYPE, RPC_CASE_SHOW},
+    [WEB_FILE_CASE_JSON] = {WEB_FILES_PATH "case/case.json", "case.json", "application/json",
+                            RPC_CASE_SHOW},
+};
 
 static struct rpc_options options_of(const struct web_request *request)
 {

@@ -18,6 +18,15 @@ enum web_file {
     WEB_FILE_CASE_CSV,
     WEB_FILE_CASE_JSON,
 };
+#define WEB_FILE_COUNT (WEB_FILE_CASE_JSON + 1)
+
+struct web_file_row {
+    const char *path;
+    const char *name;
+    const char *type;
+    enum rpc_method method;
+};
+extern const struct web_file_row web_files[WEB_FILE_COUNT];
 
 /* Fill the answer's body, or for messages its stream. The request's `params` are those of
  * records.search, report.top, report.affected, report.triage or case.show, as JSON. Fails as

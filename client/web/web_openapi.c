@@ -11,8 +11,10 @@
 #include <stdio.h>
 
 #include "client/json_view.h"
+#include "protocol/access_messages.h"
 #include "protocol/triage.h"
 #include "protocol/web_messages.h"
+#include "web_file.h"
 #include "web_server.h"
 
 #define NAME_SIZE 96
@@ -23,10 +25,45 @@ struct description {
     bool is_incomplete;
 };
 
+#define ROLES "helpdesk viewer operator admin"
+
+/* The fields of requests that take only these words. Answers have no such lists, because later releases add words. */
+static const struct {
+    enum rpc_method method;
+    const char *field;
+    const char *words;
+} choices[] = {
+    {RPC_API_TOKEN_CREATE, "role", "monitor " ROLES},
+    {RPC_OPERATOR_ADD, "role", ROLES},
+    {RPC_ACCESS_LIST, "action", RPC_ACCESS_ACTIONS},
+    {RPC_EXPORT_SELECT, "only", "threats"},
+    {RPC_RETENTION_SET, "kind", "mail web blocked"},
+    {RPC_CASE_EDIT, "tlp", "white green amber red"},
+    {RPC_CASE_REPORT, "language", "en ja"},
+};
+
 /* Takes `value`. */
 static void put(struct description *description, json_t *object, const char *name, json_t *value)
 {
     description->is_incomplete |= json_object_set_new(object, name, value) != 0;
+}
+
+static void add_choices(struct description *description, const struct codec *codec,
+                        json_t *properties)
+{
+    for (size_t i = 0; i < sizeof choices / sizeof choices[0]; i++) {
+        if (rpc_methods[choices[i].method].params != codec) {
+            continue;
+        }
+        json_t *words = json_array();
+        for (const char *word = choices[i].words; *word != '\0'; word += strspn(word, " ")) {
+            const size_t size = strcspn(word, " ");
+            description->is_incomplete |=
+                json_array_append_new(words, json_stringn(word, size)) != 0;
+            word += size;
+        }
+        put(description, json_object_get(properties, choices[i].field), "enum", words);
+    }
 }
 
 static json_t *number_schema(const struct codec_field *field, bool is_request)
@@ -124,6 +161,7 @@ static json_t *request_reference(struct description *description, const struct c
     (void)snprintf(name, sizeof name, "%s_request", codec->name);
     add_fields(description, codec, true, schema);
     add_fields(description, options, true, schema);
+    add_choices(description, codec, json_object_get(schema, "properties"));
     put(description, description->schemas, name, schema);
     return json_pack("{s:s+}", "$ref", SCHEMAS, name);
 }
@@ -169,6 +207,66 @@ static json_t *triage_operation(struct description *description)
                      "default", "$ref", "#/components/responses/error");
 }
 
+/* Takes `content`, which is that of the answer. */
+static json_t *plain_operation(const char *id, const char *tag, const char *summary,
+                               json_t *content)
+{
+    return json_pack("{s:s,s:[s],s:s,s:{s:{s:s,s:o},s:{s:s}}}", "operationId", id, "tags", tag,
+                     "summary", summary, "responses", "200", "description", "The result.",
+                     "content", content, "default", "$ref", "#/components/responses/error");
+}
+
+static void add_body(struct description *description, json_t *operation, const struct codec *codec)
+{
+    put(description, operation, "requestBody",
+        json_pack("{s:b,s:o}", "required", true, "content",
+                  content_of(message_reference(description, codec, true))));
+}
+
+static json_t *session_path(struct description *description, const struct codec *session)
+{
+    json_t *show = plain_operation("session_show", "session", "The caller's name, role and expiry.",
+                                   content_of(message_reference(description, session, false)));
+    json_t *open =
+        plain_operation("session_open", "session",
+                        "Sign in and get a cookie. The header Origin must name this server.",
+                        content_of(message_reference(description, session, false)));
+    json_t *end = plain_operation("session_close", "session", "End the session of a cookie.",
+                                  content_of(empty_schema(false)));
+    add_body(description, open, &rpc_session_open_codec);
+    put(description, open, "security", json_array());
+    put(description, end, "security", json_array());
+    return json_pack("{s:o,s:o,s:o}", "get", show, "post", open, "delete", end);
+}
+
+static json_t *file_operation(const struct web_file_row *row, const char *verb)
+{
+    char id[NAME_SIZE];
+    char summary[NAME_SIZE];
+    (void)snprintf(id, sizeof id, "%s_%s", verb, row->name);
+    id[strcspn(id, ".")] = '_';
+    (void)snprintf(summary, sizeof summary, "The answer of `%s` as a file.",
+                   rpc_methods[row->method].name);
+    return plain_operation(id, "file", summary,
+                           json_pack("{s%:{}}", row->type, strcspn(row->type, ";")));
+}
+
+static json_t *file_path(struct description *description, const struct web_file_row *row)
+{
+    const struct codec *params = rpc_methods[row->method].params;
+    json_t *get = file_operation(row, "get");
+    put(description, get, "parameters",
+        json_pack("[{s:s,s:s,s:o}]", "name", "params", "in", "query", "content",
+                  content_of(message_reference(description, params, true))));
+    json_t *path = json_pack("{s:o}", "get", get);
+    if (row == &web_files[WEB_FILE_TRIAGE]) {
+        json_t *post = file_operation(row, "post");
+        add_body(description, post, params);
+        put(description, path, "post", post);
+    }
+    return path;
+}
+
 static json_t *error_schema(void)
 {
     return json_pack("{s:s,s:{s:{s:s},s:{s:s},s:{s:s},s:{s:s},s:{s:s,s:{s:s}}},s:[sss]}", "type",
@@ -185,7 +283,7 @@ static json_t *components_of(struct description *description)
                      "securitySchemes", "token", "type", "http", "scheme", "bearer");
 }
 
-json_t *web_openapi_make(const struct codec *options)
+json_t *web_openapi_make(const struct codec *options, const struct codec *session)
 {
     struct description description = {.schemas = json_object()};
     json_t *paths = json_object();
@@ -201,10 +299,15 @@ json_t *web_openapi_make(const struct codec *options)
     }
     put(&description, paths, WEB_UPLOAD_PATH,
         json_pack("{s:o}", "post", triage_operation(&description)));
+    put(&description, paths, WEB_SESSION_PATH, session_path(&description, session));
+    for (size_t i = 0; i < WEB_FILE_COUNT; i++) {
+        put(&description, paths, web_files[i].path, file_path(&description, &web_files[i]));
+    }
     /* The version is that of the routes: strangers get this document, and need not learn the release. */
     json_t *document = json_pack("{s:s,s:{s:s,s:s},s:[{s:[]}],s:o,s:o}", "openapi", "3.1.0", "info",
                                  "title", "muster", "version", "1", "security", "token", "paths",
                                  paths, "components", components_of(&description));
+    put(&description, document, "servers", json_pack("[{s:s}]", "url", "/"));
     json_decref(description.schemas);
     if (description.is_incomplete) {
         json_decref(document);

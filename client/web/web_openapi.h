@@ -10,7 +10,8 @@
 
 #include "base/codec.h"
 
-/* `options` has the fields that every request may hold beside its method's. NULL: memory ran out. */
-json_t *web_openapi_make(const struct codec *options);
+/* `options` has the fields that every request may hold beside its method's, and `session` those of the answer
+ * at WEB_SESSION_PATH. NULL: memory ran out. */
+json_t *web_openapi_make(const struct codec *options, const struct codec *session);
 
 #endif

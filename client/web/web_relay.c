@@ -35,6 +35,7 @@
 struct inquiry {
     struct web_node *node;
     struct slice authorization;
+    struct slice address;
     uint64_t end_at_ms; /* Monotonic. */
     bool refers;        /* The docs are links, not sightings. */
     json_t *docs;
@@ -87,7 +88,10 @@ static struct status call_node(const struct inquiry *inquiry, enum rpc_method me
         return fail(STATUS_TIMEOUT, "timed out");
     }
     const struct connection_request request = {
-        .method = method, .params = params, .options.deadline_ms = inquiry->end_at_ms - now_ms};
+        .method = method,
+        .params = params,
+        .options = {.deadline_ms = inquiry->end_at_ms - now_ms,
+                    .client_address = inquiry->address}};
     return web_node_call(inquiry->node, &request, arena, out, &error);
 }
 
@@ -406,6 +410,7 @@ static struct status serve(struct web_relay *relay, const struct route *route,
 {
     struct inquiry inquiry = {.node = relay->node,
                               .authorization = request->authorization,
+                              .address = slice_of(request->address),
                               .end_at_ms = clock_monotonic_ms() + ANSWER_MS};
     struct arena arena = {0};
     struct rpc_relay_answer nothing = {0};

@@ -315,16 +315,24 @@ static bool is_anonymous_script(struct MHD_Connection *connection)
            MHD_lookup_connection_value(connection, MHD_COOKIE_KIND, COOKIE) == NULL;
 }
 
+/* A reverse proxy's cookie comes along with another site's link, and the download would be logged as the user's. */
+static bool is_foreign_download(struct MHD_Connection *connection, const char *path)
+{
+    const char *site = header_of(connection, "Sec-Fetch-Site");
+    return strncmp(path, WEB_FILES_PATH, strlen(WEB_FILES_PATH)) == 0 && site != NULL &&
+           strcmp(site, "same-origin") != 0 && strcmp(site, "none") != 0;
+}
+
 /* MHD_HTTP_OK: go on. */
 static unsigned check_headers(const struct web_server *server, struct MHD_Connection *connection,
-                              const char *verb, struct status *refusal)
+                              const char *verb, const char *path, struct status *refusal)
 {
     *refusal = OK;
     if (!is_our_host(server, connection)) {
         *refusal = fail_as(STATUS_INVALID, CODED_WEB_HOST_UNKNOWN());
         return MHD_HTTP_MISDIRECTED_REQUEST;
     }
-    if (is_read(verb) || token_of(connection) != NULL ||
+    if ((is_read(verb) && !is_foreign_download(connection, path)) || token_of(connection) != NULL ||
         (is_own_page(connection) && has_own_type(connection, verb))) {
         return MHD_HTTP_OK;
     }
@@ -490,7 +498,7 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
     (void)version;
     if (exchange == NULL) {
         struct status refusal;
-        unsigned status = check_headers(server, connection, verb, &refusal);
+        unsigned status = check_headers(server, connection, verb, path, &refusal);
         if (status != MHD_HTTP_OK && !server->options->for_programs) {
             struct web_answer answer = refusal_of(status, refusal);
             return send_answer(connection, &answer);

@@ -40,6 +40,9 @@
 #define WEB_NAMES_MAX 16
 #define WEB_SESSION_TEXT_SIZE 44 /* 32 bytes as base64url, and a zero byte. */
 
+#define WEB_SESSION_PATH "/api/v1/session"
+#define WEB_FILES_PATH "/api/v1/file/"
+
 /* As they came: see web_proxy.h. */
 struct web_proxy_headers {
     struct slice secret;

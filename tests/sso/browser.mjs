@@ -61,7 +61,7 @@ async function withUtf8() {
 
   const stranger = await signIn('stranger');
   await stranger.waitForURL(`${url}**`);
-  assert.deepEqual(await forge(stranger), [401, undefined, undefined]);
+  assert.deepEqual(await forge(stranger), [401, 'web_sign_in_first', undefined]);
   await stranger.locator('main.sign').waitFor();
   /* Apache drops the headers that Connection names. Without the secret, the request would count as local. */
   const metrics = await stranger.request.get(`${url}metrics`, { headers: { Connection: 'X-Muster-Proxy-Secret' } });
@@ -70,13 +70,16 @@ async function withUtf8() {
   const tanaka = await signIn('田中');
   await tanaka.getByRole('link', { name: 'Reports' }).waitFor();
   assert.deepEqual(await forge(tanaka), [200, '田中', 'viewer']);
-  await tanaka.goto(`${url}oidc/callback?logout=`);
+  await tanaka.getByText('田中').click();
+  await tanaka.getByText('Sign out').click();
+  await tanaka.waitForURL('**/session/end?**');
   const after = await tanaka.request.get(`${url}api/v1/session`, { headers: { Accept: 'application/json' } });
   assert.equal(after.status(), 401);
 }
 
 async function withLatin1() {
-  await (await signIn('otto')).getByRole('link', { name: 'Reports' }).waitFor();
+  await (await signIn('hana')).getByLabel('Sender, recipient or Message-ID').waitFor();
+  await (await signIn('otto')).getByText('OIDCPassClaimsAs environment none').waitFor();
   await (await signIn('田中')).getByText('OIDCPassClaimsAs environment none').waitFor();
 }
 

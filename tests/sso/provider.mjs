@@ -13,12 +13,13 @@ const groups = {
   hana: ['staff', 'service-desk'],
   otto: ['Domänen-Benutzer', 'soc'],
   田中: [...many, 'メール'],
-  stranger: ['fun,soc', 'a,soc,b', 'fun\\,soc', 'fun, soc'],
+  stranger: ['fun,soc', 'a,soc,b', 'fun\\,soc', 'fun, soc', ' soc', 'soc ', '\tsoc', 'a","soc'],
 };
 
 const provider = new Provider(`https://localhost:${port}`, {
   clients: [{ client_id: 'muster', client_secret: 'CLIENT_SECRET', redirect_uris: [callback] }],
   claims: { profile: ['preferred_username'], groups: ['groups'] },
+  conformIdTokenClaims: false,
   cookies: { keys: ['of this test'] },
   findAccount: (_, name) => ({
     accountId: name,

@@ -66,8 +66,8 @@ def main(work: str) -> None:
         cluster.form()
         node = cluster.nodes[0]
         secret = wait_for("the proxy is enabled", lambda: node.muster(
-            "proxy", "enable", "--operators", "soc", "--viewers", "メール", "--helpdesk", "service-desk"),
-            30, (Failure,)).strip()
+            "proxy", "enable", "--operators", "soc", "--viewers", "メール", "--helpdesk", "service-desk",
+            "--sign-out", "/oidc/callback?logout="), 30, (Failure,)).strip()
         node.call("records.submit", {"feed": "test", "records": records(MARK, "7")})
         certificate = make_certificate(world.directory, "localhost", "-addext", "subjectAltName=DNS:localhost")
         key = folder / "localhost.key"
@@ -92,7 +92,8 @@ def main(work: str) -> None:
             provider.kill()
             provider.wait()
         line = node.call("audit.list", {"method": "case_new"})["lines"][0]
-        check_equal("the audit log", (line["actor"], line["origin"]), ("operator otto", "127.0.0.1, web on a"))
+        check_equal("the audit log", (line["actor"], line["origin"]),
+                    ("operator otto (proxy)", "127.0.0.1, web on a"))
         sessions = node.call("session.list")["sessions"]
         check_equal("the sessions", sorted((one["name"], one["origin"]) for one in sessions),
                     [(name, "127.0.0.1") for name in ("hana", "otto", "田中")])
