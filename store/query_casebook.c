@@ -114,6 +114,28 @@ struct status store_cases(struct store *store, struct arena *arena,
     return reader_end(&txn, store, true, "case");
 }
 
+static bool count_if_open(struct txn *txn, struct slice key, struct slice value, void *context)
+{
+    uint64_t *count = context;
+    struct case_brief brief = {0};
+    (void)key;
+    row_decode(txn, value, &case_brief_codec, &brief);
+    *count += brief.closed_ms == 0;
+    return true;
+}
+
+struct status store_open_cases(struct store *store, uint64_t *count)
+{
+    struct txn txn;
+    struct arena arena = {0};
+    reader_begin(&txn, store, &arena);
+    *count = 0;
+    case_scan(&txn, 'h', 0, count_if_open, count);
+    const struct status status = reader_end(&txn, store, true, "case");
+    arena_release(&arena);
+    return status;
+}
+
 /* ---- One case ---- */
 
 struct status store_case(struct store *store, struct arena *arena, uint64_t id,

@@ -14,6 +14,14 @@ struct status store_api_tokens(struct store *store, struct arena *arena, struct 
     return reader_end(&txn, store, true, "API tokens");
 }
 
+struct status store_revoked_tokens(struct store *store, struct arena *arena, struct codec_list *out)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    *out = revoked_tokens_get(&txn);
+    return reader_end(&txn, store, true, "API tokens");
+}
+
 struct status store_proxy(struct store *store, struct arena *arena, struct proxy_enable *out)
 {
     struct txn txn;

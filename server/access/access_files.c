@@ -15,6 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "access_cover.h"
 #include "base/clock.h"
 #include "node/file.h"
 
@@ -343,7 +344,8 @@ static bool matches(const struct scan *scan, const struct rpc_access *entry)
     return (query->until_ms == 0 || entry->at_ms < query->until_ms) &&
            (query->action.size == 0 || slice_equal(query->action, entry->action)) &&
            strcasestr(entry->actor.data, scan->actor) != NULL &&
-           strcasestr(entry->target.data, scan->text) != NULL;
+           (strcasestr(entry->target.data, scan->text) != NULL ||
+            access_covers(entry->target.data, scan->text));
 }
 
 static struct status take_entry(struct scan *scan, struct rpc_access *entry)

@@ -24,13 +24,24 @@ void access_log_init(struct access_log *log, struct daemon *daemon)
                    daemon->config.data_directory);
 }
 
+/* A caller with a certificate has another port for each connection. */
+static struct slice without_port(struct slice origin)
+{
+    const char *first = origin.data;
+    const char *colon = origin.size > 0 ? memrchr(first, ':', origin.size) : NULL;
+    const bool has_port =
+        colon != NULL && (first[0] == '[' || memchr(first, ':', origin.size) == colon);
+    return has_port ? (struct slice){first, (size_t)(colon - first)} : origin;
+}
+
 /* "The last hour" moves on between two calls, so the period counts in minutes. */
-static bool is_repeat(struct access_log *log, struct rpc_access entry)
+static bool is_repeat(struct access_log *log, struct rpc_access entry, uint64_t quiet_ms)
 {
     struct buffer bytes = {0};
     uint8_t hash[SHA256_DIGEST_LENGTH];
     const uint64_t now_ms = clock_monotonic_ms();
     entry.method = (struct slice){0};
+    entry.origin = without_port(entry.origin);
     entry.since_ms /= ACCESS_REPEAT_MS;
     entry.until_ms /= ACCESS_REPEAT_MS;
     const bool is_hashed = !failed(codec_encode(&rpc_access_codec, CODEC_TAGS, &entry, &bytes)) &&
@@ -40,27 +51,43 @@ static bool is_repeat(struct access_log *log, struct rpc_access entry)
     for (size_t i = 0; is_hashed && i < ACCESS_RECENT_MAX; i++) {
         if (now_ms < log->recent[i].until_ms &&
             memcmp(log->recent[i].hash, hash, sizeof log->recent[i].hash) == 0) {
+            log->recent[i].seen_at_ms = now_ms;
             return true;
         }
-        oldest = log->recent[i].until_ms < log->recent[oldest].until_ms ? i : oldest;
+        oldest = log->recent[i].seen_at_ms < log->recent[oldest].seen_at_ms ? i : oldest;
     }
     if (is_hashed) {
         memcpy(log->recent[oldest].hash, hash, sizeof log->recent[oldest].hash);
-        log->recent[oldest].until_ms = now_ms + ACCESS_REPEAT_MS;
+        log->recent[oldest].until_ms = now_ms + quiet_ms;
+        log->recent[oldest].seen_at_ms = now_ms;
     }
     return false;
 }
 
-void access_log_add(struct access_log *log, struct rpc_access entry, bool may_repeat)
+bool access_log_add(struct access_log *log, struct rpc_access entry, uint64_t quiet_ms)
 {
-    if (log->files.size_max == 0 || (may_repeat && is_repeat(log, entry))) {
-        return;
+    if (log->files.size_max == 0 || (quiet_ms > 0 && is_repeat(log, entry, quiet_ms))) {
+        return false;
     }
     entry.at_ms = clock_now_ms();
     if (log->pending.size > ACCESS_PENDING_SIZE_MAX ||
         failed(codec_encode(&rpc_access_codec, CODEC_TAGS, &entry, &log->pending))) {
         log->lost++;
     }
+    return true;
+}
+
+void access_log_add_stranger(struct access_log *log, struct rpc_access entry)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    if (now_ms >= log->refusals_until_ms) {
+        log->refusals_until_ms = now_ms + ACCESS_REPEAT_MS;
+        log->refusal_count = 0;
+    }
+    if (log->refusal_count >= ACCESS_REFUSALS_MAX) {
+        entry = (struct rpc_access){.action = entry.action, .target = slice_of("reason:flood")};
+    }
+    log->refusal_count += access_log_add(log, entry, ACCESS_REPEAT_MS);
 }
 
 static void hand_to_worker(struct access_log *log)

@@ -18,8 +18,10 @@
 
 #define ACCESS_PENDING_SIZE_MAX (4U << 20U) /* Bytes that wait for the disk; more are lost. */
 #define ACCESS_REPEAT_MS 60000U             /* Within it, the same entry is recorded once. */
-#define ACCESS_RECENT_MAX 256
-#define ACCESS_READS_MAX 16 /* That wait. */
+#define ACCESS_POLL_MS 3600000U             /* The same, for what an open page asks by itself. */
+#define ACCESS_RECENT_MAX 1024
+#define ACCESS_REFUSALS_MAX 20 /* Of strangers, within ACCESS_REPEAT_MS. */
+#define ACCESS_READS_MAX 16    /* That wait. */
 
 struct access_review;
 struct daemon;
@@ -44,7 +46,10 @@ struct access_log {
     struct {
         uint8_t hash[16];
         uint64_t until_ms;
+        uint64_t seen_at_ms;
     } recent[ACCESS_RECENT_MAX];
+    unsigned refusal_count;
+    uint64_t refusals_until_ms;
     struct access_read *reads;
     struct access_review *reviews;
 
@@ -64,8 +69,11 @@ void access_log_init(struct access_log *log, struct daemon *daemon);
 /* Write what is left. The loop has ended. */
 void access_log_release(struct access_log *log);
 
-/* Record an entry now; it is copied. With `may_repeat`, not if it was within ACCESS_REPEAT_MS. */
-void access_log_add(struct access_log *log, struct rpc_access entry, bool may_repeat);
+/* Record an entry now; it is copied. The same entry is then left out for `quiet_ms`. False: this one was. */
+bool access_log_add(struct access_log *log, struct rpc_access entry, uint64_t quiet_ms);
+
+/* For an entry that anybody can cause. Beyond ACCESS_REFUSALS_MAX, one entry stands for the rest. */
+void access_log_add_stranger(struct access_log *log, struct rpc_access entry);
 
 void access_log_step(struct access_log *log, uint64_t now_ms);
 

@@ -26,7 +26,11 @@
 
 #define CUT_MARK " ..."
 
+_Static_assert(sizeof((struct caller *)NULL)->actor == ACCESS_ACTOR_SIZE,
+               "a caller has such a name");
+
 struct note {
+    struct access_log *log;
     struct rpc_access entry;
     struct buffer target;
     /* As bytes. */
@@ -34,7 +38,29 @@ struct note {
     struct arena arena;
     bool is_incomplete;
     bool is_harmless;
+    /* An open page repeats the call by itself. */
+    bool is_polled;
 };
+
+static void write_entry(struct note *note)
+{
+    const size_t room = RPC_ACCESS_TARGET_SIZE_MAX - strlen(CUT_MARK);
+    if (note->is_incomplete || note->target.size > room) {
+        note->target.size = slice_cut(buffer_slice(&note->target), room).size;
+        buffer_append(&note->target, CUT_MARK, strlen(CUT_MARK));
+    }
+    note->entry.target = buffer_slice(&note->target);
+    const bool is_polled =
+        note->is_polled && !slice_equal(note->entry.action, slice_of("download"));
+    (void)access_log_add(note->log, note->entry, is_polled ? ACCESS_POLL_MS : ACCESS_REPEAT_MS);
+}
+
+static bool decode_result(struct note *note, const struct codec *codec, void *out)
+{
+    note->is_incomplete |=
+        failed(codec_decode(codec, CODEC_NAMES, note->result, &note->arena, out));
+    return !note->is_incomplete;
+}
 
 /* Add "key:value", as a search is typed. */
 static void add(struct note *note, struct slice key, struct slice value)
@@ -115,8 +141,7 @@ static void describe_triage(struct note *note, const void *params)
     struct rpc_triage triage = {0};
     (void)params;
     add(note, slice_of("report"), slice_of("triage"));
-    if (failed(codec_decode(&rpc_triage_codec, CODEC_NAMES, note->result, &note->arena, &triage))) {
-        note->is_incomplete = true;
+    if (!decode_result(note, &rpc_triage_codec, &triage)) {
         return;
     }
     const struct rpc_triage_feature *features = triage.features.items;
@@ -173,8 +198,7 @@ static void describe_message(struct note *note, const void *params)
     add_number(note, "mid", message->mid);
     add_number(note, "icid", message->icid);
     add(note, slice_of("serial"), message->serial);
-    if (failed(codec_decode(&rpc_records_codec, CODEC_NAMES, note->result, &note->arena, &shown))) {
-        note->is_incomplete = true;
+    if (!decode_result(note, &rpc_records_codec, &shown)) {
         return;
     }
     const struct rpc_record *rows = shown.records.items;
@@ -206,15 +230,144 @@ static void describe_case_report(struct note *note, const void *params)
     describe_case(note, &(struct rpc_case_id){.casebook = query->casebook});
 }
 
+/* For a list that a page keeps current. Without rows there is no entry. */
+static void begin_list(struct note *note, const char *key, struct slice value, size_t row_count)
+{
+    add(note, slice_of(key), value);
+    note->is_polled = true;
+    note->is_harmless = row_count == 0 && !note->is_incomplete;
+}
+
+/* A long list continues in another entry with the same first word, so that nobody is cut off. */
+static void add_listed(struct note *note, const char *key, struct slice value)
+{
+    const char *blank = memchr(note->target.data, ' ', note->target.size);
+    if (blank != NULL && note->target.size + value.size > RPC_ACCESS_TARGET_SIZE_MAX / 2) {
+        const size_t word_size = (size_t)(blank - note->target.data);
+        write_entry(note);
+        note->target.size = word_size;
+    }
+    add_criterion(note, slice_of(key), value);
+}
+
+static void add_people(struct note *note, const struct rpc_alerts *shown)
+{
+    const struct rpc_alert *alerts = shown->alerts.items;
+    for (size_t i = 0; i < shown->alerts.count; i++) {
+        const struct slice *people = alerts[i].people.items;
+        const bool is_web = slice_equal(alerts[i].kind, slice_of("web"));
+        add_listed(note, "about", alerts[i].value);
+        for (size_t k = 0; k < alerts[i].people.count; k++) {
+            add_listed(note, is_web ? "user" : "to", people[k]);
+        }
+        if (alerts[i].watch.size > 0 && alerts[i].value.size == 0) {
+            add_listed(note, "", alerts[i].search);
+        }
+    }
+}
+
 static void describe_alerts(struct note *note, const void *params)
 {
     const struct rpc_alert_query *query = params;
-    add(note, slice_of("alerts"), slice_of(query->done ? "done" : "open"));
+    struct rpc_alerts shown = {0};
+    const bool is_decoded = decode_result(note, &rpc_alerts_codec, &shown);
+    begin_list(note, "alerts", slice_of(query->done ? "done" : "open"), shown.alerts.count);
+    if (is_decoded) {
+        add_people(note, &shown);
+    }
 }
 
 static void describe_alert(struct note *note, const void *params)
 {
+    struct rpc_alerts shown = {0};
     add_number(note, "alert", ((const struct rpc_alert_number *)params)->number);
+    if (decode_result(note, &rpc_alerts_codec, &shown)) {
+        add_people(note, &shown);
+    }
+}
+
+static void describe_watch(struct note *note, const void *params)
+{
+    const struct rpc_watch_add *watch = params;
+    add(note, slice_of("watch"), watch->name);
+    add_number(note, "case", watch->case_id);
+    add_criterion(note, (struct slice){0}, watch->search);
+    add_criterion(note, slice_of("indicators"),
+                  slice_cut(watch->indicators, RPC_ACCESS_TARGET_SIZE_MAX));
+}
+
+static void describe_watches(struct note *note, const void *params)
+{
+    struct rpc_watches shown = {0};
+    const bool is_decoded = decode_result(note, &rpc_watches_codec, &shown);
+    const struct rpc_watch *watches = shown.watches.items;
+    (void)params;
+    begin_list(note, "report", slice_of("watches"), shown.watches.count);
+    for (size_t i = 0; is_decoded && i < shown.watches.count; i++) {
+        add_listed(note, "", watches[i].search);
+    }
+}
+
+/* Of all problems, only delivered malware names people. */
+static void describe_status(struct note *note, const void *params)
+{
+    struct rpc_cluster_status shown = {0};
+    const bool is_decoded = decode_result(note, &rpc_cluster_status_codec, &shown);
+    const struct rpc_problem *problems = shown.problems.items;
+    (void)params;
+    begin_list(note, "report", slice_of("malware"), 0);
+    for (size_t i = 0; is_decoded && i < shown.problems.count; i++) {
+        if (slice_equal(problems[i].code, slice_of("malware"))) {
+            note->is_harmless = false;
+            add_listed(note, "", problems[i].what);
+        }
+    }
+}
+
+static void describe_cases(struct note *note, const void *params)
+{
+    struct rpc_cases shown = {0};
+    (void)decode_result(note, &rpc_cases_codec, &shown);
+    begin_list(note, "report", slice_of("cases"), shown.cases.count);
+    add_listed(note, "text", ((const struct rpc_case_query *)params)->text);
+}
+
+static void describe_case_shown(struct note *note, const void *params)
+{
+    struct rpc_case shown = {0};
+    if (!decode_result(note, &rpc_case_codec, &shown) || shown.id.size == 0) {
+        describe_case(note, params);
+        return;
+    }
+    const struct rpc_case_observable *observables = shown.observables.items;
+    begin_list(note, "case", shown.id, 1);
+    for (size_t i = 0; i < shown.observables.count; i++) {
+        if (slice_equal(observables[i].type, slice_of("email"))) {
+            add_listed(note, "address", observables[i].value);
+        }
+    }
+}
+
+static void describe_actions(struct note *note, const void *params)
+{
+    struct rpc_pivot_answers shown = {0};
+    (void)params;
+    (void)decode_result(note, &rpc_pivot_answers_codec, &shown);
+    begin_list(note, "report", slice_of("actions"), shown.actions.count);
+}
+
+static void describe_batch(struct note *note, const void *params)
+{
+    struct rpc_remedy_progress shown = {0};
+    (void)params;
+    (void)decode_result(note, &rpc_remedy_progress_codec, &shown);
+    begin_list(note, "report", slice_of("actions"), shown.actions.count);
+}
+
+static void describe_observable(struct note *note, const void *params)
+{
+    const struct rpc_pivot_one *asked = params;
+    add_criterion(note, asked->observable.type, asked->observable.value);
 }
 
 static void describe_wave(struct note *note, const void *params)
@@ -248,7 +401,6 @@ static void describe_review(struct note *note, const void *params)
 }
 
 struct access_row {
-    /* NULL: only a download is recorded. */
     const char *action;
     void (*describe)(struct note *note, const void *params);
 };
@@ -265,7 +417,14 @@ struct access_row {
 #define ACCESS_HELD "report", describe_held
 #define ACCESS_FLOW "report", describe_flow
 #define ACCESS_TOP "report", describe_top
-#define ACCESS_CASE_EXPORT NULL, describe_case
+#define ACCESS_STATUS "report", describe_status
+#define ACCESS_WATCHES "report", describe_watches
+#define ACCESS_CASES "report", describe_cases
+#define ACCESS_CASE_SHOWN "report", describe_case_shown
+#define ACCESS_ACTIONS "report", describe_actions
+#define ACCESS_BATCH "report", describe_batch
+#define ACCESS_WATCH "search", describe_watch
+#define ACCESS_OBSERVABLE "search", describe_observable
 #define ACCESS_ALERTS "report", describe_alerts
 #define ACCESS_ALERT "report", describe_alert
 #define ACCESS_WAVE "report", describe_wave
@@ -283,24 +442,12 @@ static const struct access_row rows[RPC_METHOD_COUNT] = {
 #undef ROW
 };
 
-static void finish_target(struct note *note)
-{
-    const size_t room = RPC_ACCESS_TARGET_SIZE_MAX - strlen(CUT_MARK);
-    if (note->is_incomplete || note->target.size > room) {
-        note->target.size = slice_cut(buffer_slice(&note->target), room).size;
-        buffer_append(&note->target, CUT_MARK, strlen(CUT_MARK));
-    }
-    note->entry.target = buffer_slice(&note->target);
-}
-
 static void on_result(struct call *call, struct slice result)
 {
     static const char empty_map = (char)0x80;
     const struct access_row *row = &rows[call->row - rpc_methods];
-    if (row->action == NULL && !call->options.download) {
-        return;
-    }
     struct note note = {
+        .log = call->daemon->access_log,
         .entry = {.actor = slice_of(call->caller.actor),
                   .origin = slice_of(call->caller.origin),
                   .action = slice_of(call->options.download ? "download" : row->action),
@@ -315,10 +462,9 @@ static void on_result(struct call *call, struct slice result)
     } else {
         row->describe(&note, params);
     }
-    finish_target(&note);
     /* Without an observable the cloud only checks its secret. */
     if (!note.is_harmless && (call->row != &rpc_methods[RPC_RELAY_ASK] || note.target.size > 0)) {
-        access_log_add(call->daemon->access_log, note.entry, true);
+        write_entry(&note);
     }
     buffer_release(&note.target);
     arena_release(&note.arena);
@@ -331,16 +477,28 @@ void access_note_call(struct call *call)
     }
 }
 
-void access_print_actor(struct call *call, struct slice name, const char *account, char *out)
+void access_print_actor(struct slice name, const char *account, char *out)
 {
-    struct operator_view namesake;
-    if (strcmp(account, "local") != 0 && call->daemon->store != NULL &&
-        !failed(store_operator(call->daemon->store, &call->arena, name, &namesake))) {
-        (void)snprintf(out, sizeof call->caller.actor, "operator %.*s (%s)", SLICE_ARG(name),
-                       account);
+    if (strcmp(account, "local") != 0) {
+        (void)snprintf(out, ACCESS_ACTOR_SIZE, "operator %.*s (%s)", SLICE_ARG(name), account);
     } else {
-        (void)snprintf(out, sizeof call->caller.actor, "operator %.*s", SLICE_ARG(name));
+        (void)snprintf(out, ACCESS_ACTOR_SIZE, "operator %.*s", SLICE_ARG(name));
     }
+}
+
+void access_note_refusal(struct call *call, const char *actor, const char *account,
+                         const char *reason)
+{
+    char target[64];
+    (void)snprintf(target, sizeof target, "account:%s reason:%s", account, reason);
+    const struct rpc_access entry = {
+        .actor = slice_of(actor),
+        .origin = slice_of(call->caller.origin),
+        .action = slice_of("refused"),
+        .method = slice_of(call->row->name),
+        .target = slice_of(target),
+    };
+    access_log_add_stranger(call->daemon->access_log, entry);
 }
 
 void access_note_sign_in(struct call *call, struct slice name, const char *account,
@@ -349,7 +507,7 @@ void access_note_sign_in(struct call *call, struct slice name, const char *accou
     char actor[sizeof call->caller.actor] = "";
     char target[32];
     if (name.size > 0) {
-        access_print_actor(call, name, account, actor);
+        access_print_actor(name, account, actor);
     }
     (void)snprintf(target, sizeof target, "account:%s", account);
     const struct rpc_access entry = {
@@ -359,5 +517,5 @@ void access_note_sign_in(struct call *call, struct slice name, const char *accou
         .method = slice_of(call->row->name),
         .target = slice_of(target),
     };
-    access_log_add(call->daemon->access_log, entry, false);
+    (void)access_log_add(call->daemon->access_log, entry, 0);
 }

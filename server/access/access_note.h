@@ -15,8 +15,14 @@ struct call;
 void access_note_call(struct call *call);
 
 /* How the logs name a user whose account is "local", "directory" or "proxy". One who is not local is
- * marked if a local user has the same name. `out` is as large as the actor of a struct caller. */
-void access_print_actor(struct call *call, struct slice name, const char *account, char *out);
+ * always marked, because others choose that name. `out` has ACCESS_ACTOR_SIZE bytes. */
+#define ACCESS_ACTOR_SIZE 96
+void access_print_actor(struct slice name, const char *account, char *out);
+
+/* A token, a certificate or a secret was refused, at the caller's origin. `actor` is empty if nobody is known to
+ * have it. The words of `account` and `reason` are listed in docs/access-log.md. */
+void access_note_refusal(struct call *call, const char *actor, const char *account,
+                         const char *reason);
 
 /* A password was checked, or the proxy named a user. `name` is empty if nobody has the one that was given. */
 void access_note_sign_in(struct call *call, struct slice name, const char *account,

@@ -1,5 +1,5 @@
 /*
- * Handlers of api.token.*. The state has only the hash of a token; session.c looks it up at each call.
+ * Handlers of api.token.*. The state has only the hash of a token; token_call.c looks it up at each call.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -129,6 +129,7 @@ struct status handle_api_token_list(struct call *call, const struct rpc_empty *i
             .created_at_ms = all[i].created_at_ms,
             .created_by = all[i].created_by,
             .expires_at_ms = all[i].expires_at_ms,
+            .used_at_ms = all[i].used_at_ms,
             .expired = clock_now_ms() >= all[i].expires_at_ms,
         };
     }
@@ -153,4 +154,10 @@ struct status handle_api_token_revoke(struct call *call, const struct rpc_name *
                               .body.api_token_revoke = {in->name}};
     return call_change(call, &command,
                        "revoked; each member refuses the token as soon as the change reaches it");
+}
+
+struct status handle_api_token_use(struct call *call, const struct rpc_name *in)
+{
+    struct command command = {.type = COMMAND_API_TOKEN_USE, .body.api_token_use = {in->name}};
+    return call_change(call, &command, "noted");
 }

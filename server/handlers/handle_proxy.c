@@ -15,6 +15,8 @@
 #include "base/random.h"
 #include "base/secret.h"
 #include "catalogue/access.h"
+#include "catalogue/refusals.h"
+#include "catalogue/safeguards.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -38,7 +40,7 @@ struct status handle_proxy_status(struct call *call, const struct rpc_empty *in)
     }
     return call_reply(call, &(struct rpc_proxy){
                                 .enabled = !failed(status),
-                                .groups = {row.operators, row.viewers, row.helpdesk},
+                                .groups = {row.operators, row.viewers, row.helpdesk, row.sign_out},
                                 .freshness = daemon_freshness(call->daemon, call->options.stale)});
 }
 
@@ -60,12 +62,26 @@ static struct slice make_secret(struct call *call, uint8_t hash[STORE_HASH_SIZE]
     return slice_of(text);
 }
 
+static bool begins(struct slice text, const char *start)
+{
+    return slice_equal(slice_cut(text, strlen(start)), slice_of(start));
+}
+
 struct status handle_proxy_enable(struct call *call, const struct rpc_proxy_groups *in)
 {
     struct proxy_enable row = {0};
     uint8_t hash[STORE_HASH_SIZE];
     if (has_comma(in->operators) || has_comma(in->viewers) || has_comma(in->helpdesk)) {
         return fail_as(STATUS_INVALID, CODED_PROXY_GROUP_COMMA());
+    }
+    if (in->sign_out.size > 0) {
+        uint64_t level = 0;
+        if (!begins(in->sign_out, "/") && !begins(in->sign_out, "https://")) {
+            return fail_as(STATUS_INVALID, CODED_PROXY_SIGN_OUT_INVALID());
+        }
+        if (failed(store_level(call->daemon->store, &level)) || level < STORE_WEB_REVIEW_LEVEL) {
+            return call_refuse(call, REFUSAL_LEVEL);
+        }
     }
     struct rpc_proxy *answer = arena_alloc(&call->arena, 1, sizeof *answer);
     *answer = (struct rpc_proxy){.enabled = true, .groups = *in};
@@ -78,7 +94,7 @@ struct status handle_proxy_enable(struct call *call, const struct rpc_proxy_grou
     }
     struct command command = {
         .type = COMMAND_PROXY_ENABLE,
-        .body.proxy_enable = {row.hash, in->operators, in->viewers, in->helpdesk}};
+        .body.proxy_enable = {row.hash, in->operators, in->viewers, in->helpdesk, in->sign_out}};
     return call_change_reply(call, &command, answer);
 }
 
@@ -167,7 +183,6 @@ static struct status reply_with_session(struct call *call, const struct operator
     bool is_new = false;
     (void)session_of_proxy(call->daemon->sessions, user, origin, bytes, &is_new);
     if (is_new) {
-        (void)slice_to_text(origin, call->caller.origin, sizeof call->caller.origin);
         access_note_sign_in(call, user->name, "proxy", true);
     }
     call_reply(call, &(struct rpc_session){
@@ -182,21 +197,43 @@ static struct status reply_with_session(struct call *call, const struct operator
     return OK;
 }
 
+static struct status judge_user(struct call *call, const struct rpc_proxy_claim *in,
+                                const struct proxy_enable *proxy)
+{
+    static const struct rpc_session nobody;
+    const struct operator_view user = {
+        .name = in->name, .role = role_of(proxy, in->groups), .password = proxy->hash};
+    char actor[ACCESS_ACTOR_SIZE];
+    /* Such a request goes on with its own password, cookie or token. */
+    if (in->name.size == 0 || session_is_local_name(call->daemon->store, &call->arena, in->name)) {
+        return call_reply(call, &nobody);
+    }
+    const struct status status = check_encoding(in->name);
+    if (failed(status) || !is_plain_name(in->name)) {
+        access_note_refusal(call, "", "proxy", "name");
+        return failed(status) ? status : call_reply(call, &nobody);
+    }
+    access_print_actor(in->name, "proxy", actor);
+    if (user.role == RPC_ROLE_ANYONE) {
+        access_note_refusal(call, actor, "proxy", "role");
+        return call_reply(call, &nobody);
+    }
+    if (store_is_paused(call->daemon->store)) {
+        access_note_refusal(call, actor, "proxy", "paused");
+        return fail_as(STATUS_REFUSED, CODED_REFUSAL_PAUSED());
+    }
+    return reply_with_session(call, &user, in->origin);
+}
+
 struct status handle_session_proxy(struct call *call, const struct rpc_proxy_claim *in)
 {
     struct proxy_enable proxy = {0};
-    struct status status = check_secret(call, in->secret, &proxy);
-    if (!failed(status)) {
-        status = check_encoding(in->name);
+    const struct status status = check_secret(call, in->secret, &proxy);
+    /* Without the secret, the address in the headers proves nothing. */
+    (void)slice_to_text(failed(status) ? call->options.client_address : in->origin,
+                        call->caller.origin, sizeof call->caller.origin);
+    if (status.code == STATUS_REFUSED) {
+        access_note_refusal(call, "", "proxy", "secret");
     }
-    if (failed(status)) {
-        return status;
-    }
-    const struct operator_view user = {
-        .name = in->name, .role = role_of(&proxy, in->groups), .password = proxy.hash};
-    if (user.role == RPC_ROLE_ANYONE || !is_plain_name(in->name) ||
-        session_is_local_name(call->daemon->store, &call->arena, in->name)) {
-        return call_reply(call, &(struct rpc_session){0});
-    }
-    return reply_with_session(call, &user, in->origin);
+    return failed(status) ? status : judge_user(call, in, &proxy);
 }

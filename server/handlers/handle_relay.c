@@ -12,6 +12,7 @@
  */
 #include <assert.h>
 
+#include "access/access_note.h"
 #include "base/clock.h"
 #include "catalogue/requests.h"
 #include "cloud/instance.h"
@@ -280,6 +281,9 @@ static struct status check_caller(struct call *call, struct slice authorization)
     }
     if (!failed(status) &&
         (secret.size == 0 || !secret_equal(secret_slice(&secret), authorization))) {
+        (void)slice_to_text(call->options.client_address, call->caller.origin,
+                            sizeof call->caller.origin);
+        access_note_refusal(call, "", "relay", "secret");
         status = fail_as(STATUS_REFUSED, CODED_RELAY_SECRET_MISMATCH());
     }
     secret_release(&secret);

@@ -18,6 +18,7 @@
 #include "node/daemon.h"
 #include "search/reads.h"
 #include "session.h"
+#include "token_call.h"
 
 static struct rpc_session view_of(const struct call *call, const struct session *session,
                                   struct slice role)
@@ -247,7 +248,7 @@ static struct status fail_without_session(void)
 static struct status show_token(struct call *call)
 {
     struct api_token_view token = {0};
-    const struct status status = session_find_token(call, &token);
+    const struct status status = token_call_find(call, &token);
     const struct rpc_session view = {
         .name = token.name,
         .role = slice_of(rpc_role_name((enum rpc_role)token.role)),
@@ -273,8 +274,12 @@ struct status handle_session_show(struct call *call, const struct rpc_empty *in)
     if (session == NULL) {
         return fail_without_session();
     }
-    const struct rpc_session view =
+    struct rpc_session view =
         view_of(call, session, slice_of(rpc_role_name((enum rpc_role)found.role)));
+    struct proxy_enable proxy;
+    if (session->is_proxied && !failed(store_proxy(call->daemon->store, &call->arena, &proxy))) {
+        view.sign_out = proxy.sign_out;
+    }
     return call_reply(call, &view);
 }
 

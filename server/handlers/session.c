@@ -26,6 +26,7 @@
 #include "protocol/retention_messages.h"
 #include "protocol/web_messages.h"
 #include "store/directory.h"
+#include "token_call.h"
 
 #define WAIT_MAX_S 60U
 #define ORIGIN_ADDRESS_SIZE_MAX 50U      /* In an origin; the longest address has 45 bytes. */
@@ -279,26 +280,6 @@ static void set_origin(struct call *call, struct slice address, const char *way)
                    call->daemon->config.name);
 }
 
-struct status session_find_token(struct call *call, struct api_token_view *out)
-{
-    struct codec_list tokens;
-    uint8_t hash[STORE_HASH_SIZE];
-    const struct status status = store_api_tokens(call->daemon->store, &call->arena, &tokens);
-    if (failed(status)) {
-        return status;
-    }
-    hash_of(call->options.session, hash);
-    for (size_t i = 0; i < tokens.count; i++) {
-        *out = ((const struct api_token_view *)tokens.items)[i];
-        if (secret_equal(out->hash, (struct slice){hash, sizeof hash})) {
-            return clock_now_ms() < out->expires_at_ms
-                       ? OK
-                       : fail_as(STATUS_UNAUTHORIZED, CODED_API_TOKEN_EXPIRED(out->name));
-        }
-    }
-    return fail_as(STATUS_UNAUTHORIZED, CODED_API_TOKEN_INVALID());
-}
-
 /* For callers who have no password to give. */
 static struct status check_without_password(struct call *call, const char *who)
 {
@@ -309,16 +290,9 @@ static struct status check_without_password(struct call *call, const char *who)
 
 static struct status become_token(struct call *call, struct slice address)
 {
-    struct api_token_view token = {0};
-    const struct status status = session_find_token(call, &token);
-    if (failed(status)) {
-        return status;
-    }
-    call->caller.role = (enum rpc_role)token.role;
-    (void)snprintf(call->caller.actor, sizeof call->caller.actor, "token %.*s",
-                   SLICE_ARG(token.name));
     set_origin(call, address, "API");
-    return check_without_password(call, "a token");
+    const struct status status = token_call_admit(call, &call->daemon->sessions->token_uses);
+    return failed(status) ? status : check_without_password(call, "a token");
 }
 
 static struct status become_operator(struct call *call)
@@ -334,7 +308,7 @@ static struct status become_operator(struct call *call)
         session->used_at_ms = now_ms;
     }
     call->caller.role = (enum rpc_role)found.role;
-    access_print_actor(call, found.name, session_account(session), call->caller.actor);
+    access_print_actor(found.name, session_account(session), call->caller.actor);
     set_origin(call, slice_of(session->origin), "web");
     if (session->is_proxied) {
         return check_without_password(call, "a user of the single sign-on");

@@ -5,7 +5,7 @@
  * The browser holds 32 random bytes, this table their SHA-256. Who the operator is, and what he may do, is
  * looked up in the state at each call: a removed operator, another role or another password counts at
  * once. For users of the directory see directory_sessions.h, for those of the reverse proxy
- * handle_proxy.c. A call with an API token has no session: the token is looked up in the state.
+ * handle_proxy.c. A call with an API token has no session: see token_call.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -74,6 +74,7 @@ struct sessions {
     struct passwords passwords;
     uint8_t proxy_key[RPC_SECRET_SIZE]; /* Random, once `has_proxy_key`. */
     bool has_proxy_key;
+    unsigned token_uses; /* Of token_call_admit(). */
 };
 
 /* Begin one for an operator whose password was right; `bytes` are for the browser. For a user of the
@@ -85,9 +86,6 @@ struct session *session_begin(struct sessions *sessions, const struct operator_v
  * origin while it lives; `*is_new` otherwise. */
 struct session *session_of_proxy(struct sessions *sessions, const struct operator_view *found,
                                  struct slice origin, uint8_t bytes[RPC_SECRET_SIZE], bool *is_new);
-
-/* The API token that the call was made with. STATUS_UNAUTHORIZED if it is unknown or has expired. */
-MUST_USE struct status session_find_token(struct call *call, struct api_token_view *out);
 
 /* "local", "directory" or "proxy". */
 const char *session_account(const struct session *session);

@@ -5,14 +5,18 @@
  */
 #include "base/clock.h"
 #include "base/x509.h"
+#include "catalogue/safeguards.h"
 #include "cluster/doubt.h"
 #include "cluster/key_rotation.h"
 #include "cluster/renewal.h"
 #include "https/scopes.h"
 #include "problem_list.h"
+#include "store/web_access.h"
 #include "views.h"
 
 #define KEY_PATIENCE_MS 60000U /* For a rotation of the cluster key. */
+#define DAY_MS UINT64_C(86400000)
+#define TOKENS_LISTED_MAX 10U
 
 static const char *end_of(unsigned days)
 {
@@ -30,6 +34,28 @@ void problem_certificate(struct problem_list *list, const char *code, const char
         list->topic = view_text(list->arena, "certificate:%s %.*s", kind, SLICE_ARG(name));
         add(list, code,
             VALUES(.name = name, .part = end_of(days), .days = days, .until = not_after_ms));
+    }
+}
+
+/* A token that was made for a week is no problem on its first day, nor one that nobody has missed for a week. */
+static void add_ending_tokens(struct daemon *daemon, struct problem_list *list)
+{
+    struct codec_list tokens = {0};
+    const uint64_t now_ms = clock_now_ms();
+    const size_t end = list->count + TOKENS_LISTED_MAX;
+    if (failed(store_api_tokens(daemon->store, list->arena, &tokens))) {
+        return;
+    }
+    for (size_t i = 0; i < tokens.count && list->count < end; i++) {
+        const struct api_token_view *token = (const struct api_token_view *)tokens.items + i;
+        const uint64_t until_ms = token->expires_at_ms;
+        const unsigned days = renewal_warning_days(until_ms, now_ms);
+        const bool is_early = days > 1 && token->created_at_ms + 2 * DAY_MS * days > until_ms;
+        if (days != RENEWAL_FAR && !is_early && now_ms < until_ms + 7 * DAY_MS) {
+            topic_of(list, "api_token", token->name);
+            add(list, CODE_PROBLEM_API_TOKEN_ENDS,
+                VALUES(.name = token->name, .part = end_of(days), .days = days, .until = until_ms));
+        }
     }
 }
 
@@ -54,6 +80,7 @@ void problems_certificates(struct daemon *daemon, struct problem_list *list)
                                 row[i].not_after_ms);
         }
     }
+    add_ending_tokens(daemon, list);
 }
 
 bool problem_unknown_caller(struct daemon *daemon, struct problem_list *list)

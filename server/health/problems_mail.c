@@ -20,6 +20,9 @@ void problems_mail(struct daemon *daemon, struct problem_list *list,
         view->open_alerts = counters.open;
         view->alert_changes = counters.changes;
     }
+    if (daemon->store != NULL && failed(store_open_cases(daemon->store, &view->open_cases))) {
+        view->open_cases = 0;
+    }
     struct file_alert alerts[LISTED_MAX];
     size_t count =
         daemon->file_verdicts == NULL

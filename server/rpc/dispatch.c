@@ -228,6 +228,10 @@ static void tell_denied(struct call *call)
 {
     struct daemon *daemon = call->daemon;
     uint64_t now_ms = clock_monotonic_ms();
+    if (call->caller.role == RPC_ROLE_ANYONE) {
+        const bool is_local = strncmp(call->caller.actor, "uid ", 4) == 0;
+        access_note_refusal(call, call->caller.actor, is_local ? "local" : "certificate", "role");
+    }
     daemon->denied++;
     if (now_ms < daemon->denied_next_ms) {
         return;

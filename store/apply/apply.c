@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "audit.h"
+#include "exposure.h"
 #include "rows/record_store.h"
 #include "rows/rows.h"
 
@@ -57,11 +58,16 @@ void apply_command(struct txn *txn, uint64_t index, uint64_t outbox_max,
         audit_target(txn, command, target);
     }
 
+    struct exposure exposure;
+    const bool may_widen = audited && exposure_get(txn, &exposure);
     size_t written_before = txn->written;
     enum refusal refusal = carry_out(&apply, command);
     record_store_settle(txn);
     assert(refusal == REFUSAL_NONE ||
            txn->written == written_before); /* A refusal changes nothing. */
+    if (may_widen) {
+        exposure_compare(&apply, &exposure);
+    }
     if (audited && !apply.is_repetition && (initialised(txn) || refusal == REFUSAL_NONE)) {
         audit_write(txn, index, command, target, refusal);
     }

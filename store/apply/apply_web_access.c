@@ -64,6 +64,22 @@ enum refusal apply_api_token_create(struct apply *apply, const struct api_token_
     return REFUSAL_NONE;
 }
 
+static void remember_revoked(struct txn *txn, const struct api_token_view *token)
+{
+    struct cluster_view cluster;
+    if (!cluster_row_get(txn, &cluster) || cluster.level < STORE_WEB_REVIEW_LEVEL) {
+        return;
+    }
+    const struct codec_list revoked = revoked_tokens_get(txn);
+    const size_t forgotten = revoked.count == STORE_API_TOKENS_MAX ? 1 : 0;
+    struct api_token_view *all = grow(txn, revoked, sizeof *all);
+    if (all != NULL) {
+        all[revoked.count] = *token;
+        revoked_tokens_put(txn,
+                           (struct codec_list){all + forgotten, revoked.count + 1 - forgotten});
+    }
+}
+
 static const struct codec_field api_token_revoke_fields[] = {
     CODEC_FIELD(struct api_token_revoke, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
 };
@@ -77,8 +93,26 @@ enum refusal apply_api_token_revoke(struct apply *apply, const struct api_token_
     if (at == tokens.count) {
         return REFUSAL_FIELD;
     }
+    remember_revoked(apply->txn, &all[at]);
     tokens.count--;
     memmove(&all[at], &all[at + 1], (tokens.count - at) * sizeof *all);
+    api_tokens_put(apply->txn, tokens);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field api_token_use_fields[] = {
+    CODEC_FIELD(struct api_token_use, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+};
+COMMAND_CODEC(api_token_use);
+
+enum refusal apply_api_token_use(struct apply *apply, const struct api_token_use *use)
+{
+    const struct codec_list tokens = api_tokens_get(apply->txn);
+    const size_t at = find_token(tokens, use->name);
+    if (at == tokens.count) {
+        return REFUSAL_FIELD;
+    }
+    ((struct api_token_view *)tokens.items)[at].used_at_ms = apply->stamp->at_ms;
     api_tokens_put(apply->txn, tokens);
     return REFUSAL_NONE;
 }

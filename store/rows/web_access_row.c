@@ -28,6 +28,7 @@ static const struct codec_field token_fields[] = {
     CODEC_FIELD(struct api_token_view, 4, created_at_ms, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct api_token_view, 5, created_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
     CODEC_FIELD(struct api_token_view, 6, expires_at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct api_token_view, 7, used_at_ms, CODEC_U64, UINT64_MAX),
 };
 static const struct codec token_codec = CODEC(struct api_token_view, "api_token", token_fields);
 
@@ -47,11 +48,24 @@ void api_tokens_put(struct txn *txn, struct codec_list tokens)
     list_put(txn, &tokens_codec, tokens);
 }
 
+static const struct codec revoked_codec = CODEC(struct list_row, "revoked_tokens", tokens_fields);
+
+struct codec_list revoked_tokens_get(struct txn *txn)
+{
+    return list_get(txn, &revoked_codec);
+}
+
+void revoked_tokens_put(struct txn *txn, struct codec_list tokens)
+{
+    list_put(txn, &revoked_codec, tokens);
+}
+
 static const struct codec_field proxy_enable_fields[] = {
     CODEC_FIELD(struct proxy_enable, 1, hash, CODEC_BYTES, STORE_HASH_SIZE),
     CODEC_OPTIONAL(struct proxy_enable, 2, operators, CODEC_TEXT, STORE_PROXY_GROUP_SIZE_MAX),
     CODEC_OPTIONAL(struct proxy_enable, 3, viewers, CODEC_TEXT, STORE_PROXY_GROUP_SIZE_MAX),
     CODEC_OPTIONAL(struct proxy_enable, 4, helpdesk, CODEC_TEXT, STORE_PROXY_GROUP_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_enable, 5, sign_out, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
 };
 COMMAND_CODEC(proxy_enable);
 

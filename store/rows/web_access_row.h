@@ -12,6 +12,8 @@
 /* Of struct api_token_view. */
 struct codec_list api_tokens_get(struct txn *txn);
 void api_tokens_put(struct txn *txn, struct codec_list tokens);
+struct codec_list revoked_tokens_get(struct txn *txn);
+void revoked_tokens_put(struct txn *txn, struct codec_list tokens);
 
 /* False while no reverse proxy is enabled: the row has no hash. */
 bool proxy_row_get(struct txn *txn, struct proxy_enable *out);

@@ -107,7 +107,12 @@ def description(admin: Script) -> None:
              "report.top": {**period, "kind": "sender"}, "delivery.search": {"text": "greta"},
              "report.triage": {"mails": [{"from": "greta@example.org", "subject": "請求書"}]},
              "pivot.find": {"text": "example.org"}, "case.show": {}}
-    methods = [path.removeprefix("/api/v1/call/") for path in document["paths"] if path != "/api/v1/triage"]
+    methods = [path.removeprefix("/api/v1/call/") for path in document["paths"] if "/call/" in path]
+    check_equal("the session", faults(document["paths"]["/api/v1/session"]["get"]["responses"]["200"],
+                                      admin.ask("GET", "/api/v1/session")[2]), [])
+    check_equal("the downloads", sum("/file/" in path for path in document["paths"]), 6)
+    check_equal("the servers", document["servers"], [{"url": "/"}])
+    check(faults(document["paths"]["/api/v1/call/export.select"]["post"]["requestBody"], {"only": "spam"}), "an enum")
     check_equal("the methods", sorted(methods), sorted(admin.ask("GET", "/api/v1/session")[2]["methods"]))
     skipped = ("cluster.transfer", "node.check")  # They would move the leader, and call the cloud.
     for method in [*given, *(one for one in methods if one not in given and one not in skipped)]:

@@ -6,12 +6,13 @@ SPDX-License-Identifier: Apache-2.0
 """
 import contextlib
 import http.client
+import json
 import ssl
 
 import pytest
 
 from testenv.cluster import Node
-from testenv.page import Browser, Proxied, make_people, new_script, password_of
+from testenv.page import Browser, Proxied, download, make_people, new_script, password_of
 from testenv.wait import Failure, check, check_equal, wait_for
 
 
@@ -43,7 +44,7 @@ def test_groups_give_roles(node: Node, address: str, secret: str) -> None:
     status, answer = otto.call("case.remove", {"case": "1"})
     check(status == 403 and "single sign-on" in answer["message"], answer)
     line = node.call("audit.list", {"method": "case_new"})["lines"][0]
-    check_equal("the audit log", (line["actor"], line["origin"]), ("operator otto", "203.0.113.9, web on a"))
+    check_equal("the audit log", (line["actor"], line["origin"]), ("operator otto (proxy)", "203.0.113.9, web on a"))
     check_equal("one sign-in", [one["target"] for one in node.call("access.list", {"actor": "otto"})["entries"]
                                 if one["action"] == "sign-in"], ["account:proxy"])
     node.muster("operator", "add", "otto", "admin", "--directory", node.directory)
@@ -121,3 +122,49 @@ def test_changed_settings_count_at_once(node: Node, address: str, secret: str) -
     check_equal("after it is disabled", ann.role(), 403)
     check(node.muster("proxy", "enable", "--viewers", "soc").strip() != secret, "a new secret")
     check_equal("the old one", ann.role(), 403)
+
+
+def test_groups_in_json_are_compared_exactly(address: str, secret: str) -> None:
+    marked = f"{secret}; claim=teams"
+    for teams, wanted in ((["staff", "soc"], "operator"), ("desk", "helpdesk"), (["a\\", 7, "", "readers"], "viewer"),
+                          ([" soc", "soc ", "\tsoc", "a,soc", ["soc"]], 401), (["soc\0"], 400), (None, 401)):
+        claims = json.dumps({"groups": ["soc"], "teams": teams})
+        check_equal(f"in {teams}", Proxied(address, marked, "ann", claims).role(), wanted)
+    for header in ("soc", "(null)", None):
+        check_equal(f"the header {header}", Proxied(address, marked, "ann", header).role(), 400)
+    check_equal("a group named like JSON", Proxied(address, secret, "ann", '{"groups":"soc"}').role(), 401)
+    check_equal("a wrong secret", Proxied(address, "x; claim=teams", "ann", '{"teams":"soc"}').role(), 403)
+    answer = Proxied(address, marked, "ann", '{"_claim_names":{"teams":"src1"}}').ask("GET", "/api/v1/session")[2]
+    check_equal("too many groups", answer["name"], "proxy_groups_omitted")
+
+
+def test_refusals_are_recorded(node: Node, address: str, secret: str) -> None:
+    def refusals() -> list[tuple[str, ...]]:
+        return [(one.get("actor", ""), one.get("origin", ""), one["target"])
+                for one in node.call("access.list", {"action": "refused"})["entries"]]
+    for _ in range(5):
+        Proxied(address, "wrong", "ann", "soc").role()
+        Proxied(address, secret, "uid 0", "staff").role()
+    check_equal("the entries", set(refusals()),
+                {("", "127.0.0.1", "account:proxy reason:secret"),
+                 ("operator uid 0 (proxy)", "203.0.113.9", "account:proxy reason:role")})
+    check(len(refusals()) <= 4, f"once a minute: {refusals()}")
+    for number in range(60):
+        Proxied(address, secret, f"guest{number}", "staff").role()
+    check(len(refusals()) < 60 and ("", "", "reason:flood") in refusals(), refusals())
+
+
+def test_a_link_of_another_site_downloads_nothing(node: Node, address: str, secret: str) -> None:
+    ann = Proxied(address, secret, "ann", "soc")
+    for site, wanted in (("cross-site", 403), ("same-site", 403), ("same-origin", 200), (None, 200)):
+        path = download("messages/messages.csv", {"key": "query", "value": f"to:x{wanted}@example.com"})
+        check_equal(f"from {site}", ann.ask("GET", path, None, {"Origin": None, "Sec-Fetch-Site": site})[0], wanted)
+    entries = node.call("access.list", {"action": "download"})["entries"]
+    check_equal("the access log", {one["target"] for one in entries}, {"to:x200@example.com"})
+
+
+def test_the_address_for_signing_out(node: Node, address: str, secret: str) -> None:
+    node.muster("proxy", "enable", "--viewers", "soc", "--sign-out", "javascript:void(0)", expect=2)
+    node.muster("proxy", "enable", "--viewers", "soc", "--sign-out", "/bye")
+    session = Proxied(address, secret, "ann", "soc").ask("GET", "/api/v1/session")[2]
+    check_equal("in the session", session["sign_out"], "/bye")

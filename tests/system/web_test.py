@@ -365,8 +365,8 @@ def test_a_page_left_open_asks_for_the_password(world: World) -> None:
              ("retention.confirm", {"id": "0-0-1-1-1-0-0", "trial": True}), ("cluster.resume", {}),
              ("appliance.add", {"name": "esa1"}),
              ("appliance.identify", {"name": "esa1"}), ("appliance.remove", {"name": "esa1"}),
-             ("registration.register", {}), ("case.remove", {"case": "1"}), ("export.disable", {}),
-             ("export.discard", {}), ("export.select", {"only": "threats"}), ("operator.remove", {"name": "vera"}),
+             ("registration.register", {}), ("case.remove", {"case": "1"}),
+             ("export.discard", {}), ("operator.remove", {"name": "vera"}),
              ("remedy.delete", {"items": [{"what": "delete"}], "reason": "a test"}),
              ("quarantine.delete", {"appliance": "esa1", "quarantine": "Policy", "mid": 1, "reason": "a test"})]
     for method, params in calls:

@@ -14,9 +14,13 @@ static int run_enable(struct cli *cli)
 {
     const struct rpc_proxy_groups groups = {.operators = cli_value(cli, "--operators"),
                                             .viewers = cli_value(cli, "--viewers"),
-                                            .helpdesk = cli_value(cli, "--helpdesk")};
+                                            .helpdesk = cli_value(cli, "--helpdesk"),
+                                            .sign_out = cli_value(cli, "--sign-out")};
     struct rpc_proxy proxy = {0};
     int exit_code = cli_call(cli, RPC_PROXY_ENABLE, &groups, &proxy);
+    if (exit_code == 0 && groups.sign_out.size > proxy.groups.sign_out.size) {
+        (void)fprintf(stderr, "--sign-out was ignored. Repeat it when all members run 0.5.0.\n");
+    }
     if (exit_code != 0 || output_json(cli, &rpc_proxy_codec, &proxy, &exit_code)) {
         return exit_code;
     }
@@ -36,6 +40,7 @@ static int show_proxy(struct cli *cli, const void *result, bool compact)
         {"operators", "operators", COLUMN_TEXT},
         {"viewers", "viewers", COLUMN_TEXT},
         {"helpdesk", "helpdesk", COLUMN_TEXT},
+        {"sign-out", "sign_out", COLUMN_TEXT},
     };
     const struct rpc_proxy *proxy = result;
     (void)compact;
@@ -71,7 +76,8 @@ const struct cli_command proxy_commands[] = {
         .options = CLI_OPTIONS(
             CLI_OPTION("--operators", "GROUP", "Group whose members get the role operator"),
             CLI_OPTION("--viewers", "GROUP", "Group whose members get the role viewer"),
-            CLI_OPTION("--helpdesk", "GROUP", "Group whose members get the role helpdesk")),
+            CLI_OPTION("--helpdesk", "GROUP", "Group whose members get the role helpdesk"),
+            CLI_OPTION("--sign-out", "URL", "Where the proxy signs users out")),
         .run = run_enable,
     },
     {

@@ -12,6 +12,7 @@
 #include "base/secret.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/web_messages.h"
 
 #define PATH_SIZE 4096
 
@@ -168,12 +169,69 @@ static int run_operator_list(struct cli *cli)
     return cmd_read(cli, RPC_OPERATOR_LIST, &operators, show_operators);
 }
 
+/* The user's tokens that still work, of struct rpc_api_token. A node before 0.4.0 cannot list any. */
+static int find_tokens(struct cli *cli, struct slice user, struct codec_list *out)
+{
+    struct rpc_api_tokens listed = {0};
+    struct connection_error error;
+    char actor[RPC_ACTOR_SIZE_MAX];
+    if (failed(
+            cli_try_patiently(cli, RPC_API_TOKEN_LIST, &(struct rpc_empty){0}, &listed, &error))) {
+        return cli_has(cli, "--revoke-tokens") ? cli_explain(cli, &error) : 0;
+    }
+    struct rpc_api_token *all = listed.tokens.items;
+    size_t count = 0;
+    (void)snprintf(actor, sizeof actor, "operator %.*s", SLICE_ARG(user));
+    for (size_t i = 0; i < listed.tokens.count; i++) {
+        if (!all[i].expired && slice_equal(all[i].created_by, slice_of(actor))) {
+            all[count++] = all[i];
+        }
+    }
+    *out = (struct codec_list){all, count};
+    return 0;
+}
+
+static bool asks_to_revoke(struct cli *cli, struct codec_list tokens)
+{
+    const struct rpc_api_token *all = tokens.items;
+    char answer[16] = "";
+    (void)fputs("The user has created these API tokens:", stderr);
+    for (size_t i = 0; i < tokens.count; i++) {
+        (void)fprintf(stderr, "%s %s (%s)", i > 0 ? "," : "", output_safe(&cli->arena, all[i].name),
+                      output_safe(&cli->arena, all[i].role));
+    }
+    if (cli_has(cli, "--yes")) {
+        (void)fputs(". Each works until you run `muster api token revoke NAME`.\n", stderr);
+        return false;
+    }
+    (void)fputs(". Revoke them, too? [yes/no] ", stderr);
+    return fgets(answer, sizeof answer, stdin) != NULL && (answer[0] == 'y' || answer[0] == 'Y');
+}
+
+/* The tokens go first, because the caller may be that user. */
 static int run_operator_remove(struct cli *cli)
 {
     struct rpc_name name = {.name = cli_argument(cli, 0)};
     int exit_code = 0;
     if (!cli_confirm(cli, &exit_code, "User %.64s will lose all access.", cli->arguments[0])) {
         return exit_code;
+    }
+    struct codec_list tokens = {0};
+    exit_code = find_tokens(cli, name.name, &tokens);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    const struct rpc_api_token *all = tokens.items;
+    const bool revokes =
+        tokens.count > 0 && (cli_has(cli, "--revoke-tokens") || asks_to_revoke(cli, tokens));
+    for (size_t i = 0; revokes && i < tokens.count; i++) {
+        exit_code = cli_call(cli, RPC_API_TOKEN_REVOKE, &(struct rpc_name){all[i].name},
+                             &(struct rpc_done){0});
+        if (exit_code != 0) {
+            return exit_code;
+        }
+        (void)fprintf(stderr, "The API token %s is revoked.\n",
+                      output_safe(&cli->arena, all[i].name));
     }
     return cli_call(cli, RPC_OPERATOR_REMOVE, &name, NULL);
 }
@@ -217,7 +275,9 @@ const struct cli_command user_commands[] = {
         .arguments = {"NAME", 1, 1},
         .summary = "Remove a user and close their connections",
         .example = "muster user remove eve",
-        .options = CLI_OPTIONS(CLI_OPTION_YES),
+        .options = CLI_OPTIONS(
+            CLI_FLAG("--revoke-tokens", "Also revoke the API tokens that the user created"),
+            CLI_OPTION_YES),
         .run = run_operator_remove,
     },
     {

@@ -39,8 +39,10 @@ function Gap({ node, cause, at, count, detail }: AccessGap) {
 }
 
 /* A search stays as it was typed. Any other target begins with muster's word for what was read. */
-const targetOf = ({ action, target = '' }: Access) =>
-  action === 'search' ? target : target.replace(/^\S+( list:\w+)?/, start => storedText('access', start));
+function targetOf({ action, target = '' }: Access): string {
+  const own = action === 'refused' ? /\S+/g : /^\S+( list:\w+)?/;
+  return action === 'search' ? target : target.replace(own, words => storedText('access', words));
+}
 
 function Entry({ of }: { of: Access }) {
   const target = targetOf(of);
@@ -50,9 +52,9 @@ function Entry({ of }: { of: Access }) {
       <td class="dim nowrap">
         <Moment at={of.at} />
       </td>
-      <td class="nowrap">{actor ? <Foreign text={actor} max={64} /> : t('access_unknown')}</td>
+      <td class="nowrap">{actor ? <Foreign text={actor} max={128} /> : t('access_unknown')}</td>
       <td class="nowrap">{word('access', of.action)}</td>
-      <td>
+      <td class="lead">
         {target ? <Foreign text={target} max={target.length} /> : t('access_everything')}
         {(of.since || of.until) && (
           <span class="dim nowrap">
@@ -61,7 +63,7 @@ function Entry({ of }: { of: Access }) {
           </span>
         )}
       </td>
-      <td class="dim wide">
+      <td class="dim">
         <Foreign text={storedText('origin', of.origin ?? '')} max={64} />
       </td>
       <td class="dim wide">
@@ -125,7 +127,7 @@ export function Accesses() {
                   <th>{t('who')}</th>
                   <th>{t('what')}</th>
                   <th>{t('access_target')}</th>
-                  <th class="wide">{t('from_where')}</th>
+                  <th>{t('from_where')}</th>
                   <th class="wide">{t('access_node')}</th>
                 </tr>
               </thead>

@@ -69,6 +69,26 @@ function Create({ onClose }: { onClose: () => void }) {
   );
 }
 
+/* For the dialog that removes a user. */
+export function useTokensOf(user: string) {
+  const tokens = useReply('api.token.list', {}).value?.tokens ?? [];
+  const names = tokens.filter(one => !one.expired && one.created_by === `operator ${user}`).map(one => one.name);
+  const [revokes, setRevokes] = useState(false);
+  return {
+    offer: names.length > 0 && (
+      <label class="tick">
+        <input type="checkbox" checked={revokes} onChange={event => setRevokes(event.currentTarget.checked)} />
+        {t('api_tokens_revoke', { names: names.join(', ') })}
+      </label>
+    ),
+    revoke: async () => {
+      for (const name of revokes ? names : []) {
+        await call('api.token.revoke', { name });
+      }
+    },
+  };
+}
+
 export function ApiTokens() {
   const reply = useReply('api.token.list', {}, ['cluster']);
   const [isCreating, setCreating] = useState(false);
@@ -95,6 +115,7 @@ export function ApiTokens() {
               <th>{t('name')}</th>
               <th>{t('role')}</th>
               <th>{t('api_token_by')}</th>
+              <th>{t('api_token_used')}</th>
               <th>{t('ends')}</th>
               <th>
                 <span class="unseen">{t('actions')}</span>
@@ -111,13 +132,14 @@ export function ApiTokens() {
                   {one.expired && <span class="tag warn">{t('api_token_expired')}</span>}
                 </td>
                 <td>{word('role', one.role)}</td>
-                <td class="dim">
+                <td class="dim" data-label={t('api_token_by')}>
                   <Foreign text={actorName(one.created_by)} />
                 </td>
-                <td>
+                <td data-label={t('api_token_used')}>{one.used_at && <Moment at={one.used_at} briefly />}</td>
+                <td data-label={t('ends')}>
                   <Moment at={one.expires_at} briefly />
                 </td>
-                <td class="num">
+                <td class="num trail">
                   <Button kind="link danger" does="api.token.revoke" onPress={() => setRevoking(one.name)}>
                     {t('revoke')}
                   </Button>

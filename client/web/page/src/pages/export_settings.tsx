@@ -4,10 +4,11 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useState } from 'preact/hooks';
+import { Consent } from '../show/consent';
 import { Dialog, Select } from '../show/controls';
 import { call } from '../wire/call';
 import type { Export } from '../wire/types';
-import { t } from '../words/words';
+import { t, word } from '../words/words';
 
 const omissions = [
   ['subjects', 'omit_subjects'],
@@ -21,6 +22,11 @@ export function ExportSettings({ balance, onClose }: { balance: Export; onClose:
   const present = off ? 'none' : balance.only ? 'threats' : 'all';
   const [records, setRecords] = useState<string>(off ? 'threats' : present);
   const [omitted, setOmitted] = useState((balance.omitted ?? '').split(','));
+  /* To begin with threats needs no second question: the button says so. */
+  const more = [
+    ...(records === 'all' && present !== 'all' ? ['all'] : []),
+    ...omissions.map(([name]) => name).filter(name => balance.omitted?.includes(name) && !omitted.includes(name)),
+  ].map(name => word('restored_value', name));
 
   /* Whatever narrows the export goes first, so that nothing unwanted leaves between two calls. */
   const save = async () => {
@@ -72,6 +78,7 @@ export function ExportSettings({ balance, onClose }: { balance: Export; onClose:
           {t(sentence)}
         </label>
       ))}
+      {more.length > 0 && <Consent what={t('export_widens', { names: more.join(', ') })} />}
     </Dialog>
   );
 }

@@ -15,6 +15,7 @@ export interface Session {
   node: string;
   directory?: boolean;
   proxy?: boolean /* The reverse proxy signs this user in and out. */;
+  sign_out?: string /* Where it does so; empty if that is not known. */;
   methods: Method[] /* That the cluster has: what needs others is not shown. */;
 }
 
@@ -26,6 +27,12 @@ export const proxyError = signal<CallError | null>(null);
 
 /* The machine that serves this page. What the leader answers has its own name in `node_name` and `self`. */
 export const here = computed(() => session.value?.node ?? '');
+
+/* The user's name in logs and cases. */
+export const ownActor = computed(() => {
+  const { name = '', proxy, directory } = session.value ?? {};
+  return proxy || directory ? `${name} (${proxy ? 'proxy' : 'directory'})` : name;
+});
 
 const ranks: Record<Role, number> = { helpdesk: -1, viewer: 0, operator: 1, admin: 2 };
 
@@ -61,5 +68,9 @@ export async function signIn(name: string, password: string): Promise<void> {
 
 export async function signOut(): Promise<void> {
   await request('DELETE', 'session').catch(() => null);
-  location.reload();
+  if (session.value?.sign_out) {
+    location.assign(session.value.sign_out);
+  } else {
+    location.reload();
+  }
 }
