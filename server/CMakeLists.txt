@@ -245,17 +245,20 @@ add_room(server
         health/deep_read.c
         health/feed_troubles.c
         health/forecast.c
+        health/host_duties.c
         health/made_through.c
         health/problem_list.c
         health/problems.c
         health/problems_access.c
         health/problems_archive.c
         health/problems_backup.c
+        health/problems_hosts.c
         health/problems_entries.c
         health/problems_registration.c
         health/registrants.c
         health/registration_doubts.c
         health/problems_intake.c
+        health/problems_left.c
         health/problems_mail.c
         health/problems_web.c
         health/problems_widening.c

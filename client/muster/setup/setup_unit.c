@@ -15,12 +15,12 @@
 #include "setup_address.h"
 #include "setup_file.h"
 
-int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE])
+int setup_unit_capture(const char *const argv[], char *said, size_t size)
 {
     posix_spawn_file_actions_t actions;
     pid_t pid = 0;
     int how = 0;
-    memset(said, 0, SETUP_OUTPUT_SIZE);
+    memset(said, 0, size);
     const int output = memfd_create("output", MFD_CLOEXEC);
     if (output < 0) {
         return -1;
@@ -33,10 +33,16 @@ int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE])
         posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)(uintptr_t)argv, environ) == 0 &&
         waitpid(pid, &how, 0) == pid && WIFEXITED(how);
     (void)posix_spawn_file_actions_destroy(&actions);
-    (void)!pread(output, said, SETUP_OUTPUT_SIZE - 1, 0);
-    said[strcspn(said, "\n")] = '\0';
+    (void)!pread(output, said, size - 1, 0);
     (void)close(output);
     return has_ended ? WEXITSTATUS(how) : -1;
+}
+
+int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE])
+{
+    const int code = setup_unit_capture(argv, said, SETUP_OUTPUT_SIZE);
+    said[strcspn(said, "\n")] = '\0';
+    return code;
 }
 
 struct status setup_unit_control(struct setup *setup, const char *verb, const char *name)
@@ -69,7 +75,7 @@ static struct status check_ports(struct setup *setup, const struct setup_unit *u
             return fail(
                 STATUS_REFUSED,
                 "%s cannot listen on %.*s: another program does\nStop that one (`ss -ltunp` "
-                "names it), or choose another port.",
+                "names it), or choose another port for all hosts.",
                 unit->name, SLICE_ARG(port));
         }
     }
@@ -138,6 +144,23 @@ int setup_unit_provide(struct setup *setup, const struct setup_unit *unit)
     }
     return setup_result(
         setup, failed(status) ? status : start(setup, unit, is_running && !unit->is_stopped));
+}
+
+int setup_unit_configure(struct setup *setup, const struct setup_unit *unit)
+{
+    struct setup_file file;
+    const char *text = unit->text != NULL ? unit->text : "";
+    struct status status = setup_file_read(setup, unit->path, &file);
+    if (!failed(status) && file.origin == SETUP_FOREIGN) {
+        setup_file_leave(setup, &file, text, unit->former, unit->is_asked);
+    } else if (!failed(status) && strcmp(file.text, text) != 0) {
+        status = change_file(setup, unit);
+        /* A failure with the former file no longer counts. */
+        if (!setup->is_plan) {
+            (void)is(setup, "reset-failed", unit);
+        }
+    }
+    return setup_result(setup, status);
 }
 
 int setup_unit_withdraw(struct setup *setup, const struct setup_unit *unit)

@@ -139,6 +139,9 @@
     ROW(RPC_SNAPSHOT_SAVED, snapshot_saved, "snapshot.saved",                                      \
         rpc_snapshot_saved, rpc_done, ADMIN, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                \
         "Record that a snapshot was saved completely. The status shows it as the last backup.")    \
+    ROW(RPC_SNAPSHOT_COPIED, snapshot_copied, "snapshot.copied",                                   \
+        rpc_snapshot_copied, rpc_done, ADMIN, LEADER, NO, NO, NONE, NEVER, UNLOGGED,               \
+        "Record that a snapshot was copied off its host.")                                         \
     ROW(RPC_SNAPSHOT_UPLOAD, snapshot_upload, "snapshot.upload",                                   \
         rpc_snapshot_upload, rpc_snapshot_stored, ADMIN, HERE, NO, NO, NONE, NEVER, UNLOGGED,      \
         "Upload one part of a snapshot that this node will restore.")                              \
@@ -387,6 +390,12 @@
         rpc_empty, rpc_node_status, VIEWER, HERE, WEB, NO, NONE, ALWAYS, UNLOGGED,                 \
         "Whether this node is in service; otherwise the reason, the remedy and the next attempt. " \
         "Also its free disk space.")                                                               \
+    ROW(RPC_NODE_REPORT, node_report, "node.report",                                               \
+        rpc_host, rpc_done, ADMIN, HERE, NO, NO, NONE, ALWAYS, UNLOGGED,                           \
+        "Tell this node of its host's services and backups. Only at its socket.")                  \
+    ROW(RPC_NOTICE_REPORT, notice_report, "notice.report",                                         \
+        rpc_channel_report, rpc_done, VIEWER, HERE, NO, NO, NONE, ALWAYS, UNLOGGED,                \
+        "Tell this node whether its host can send notices by a channel. Only at its socket.")      \
     ROW(RPC_NODE_RETRY, node_retry, "node.retry",                                                  \
         rpc_empty, rpc_done, ADMIN, HERE, NO, NO, NONE, ALWAYS, UNLOGGED,                          \
         "Make this node check its disk now, if it is suspended.")                                  \
