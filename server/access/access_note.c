@@ -20,6 +20,7 @@
 #include "protocol/pivot.h"
 #include "protocol/relay.h"
 #include "protocol/remedy.h"
+#include "protocol/remedy_batch.h"
 #include "protocol/search_answers.h"
 #include "protocol/triage.h"
 #include "protocol/wave.h"

@@ -46,6 +46,8 @@ export interface Tables {
     backup: Backup;
     open_alerts: number;
     alert_changes: number;
+    events: Problem[];
+    open_cases: number;
   };
   member: {
     node_id: string;
@@ -72,6 +74,30 @@ export interface Tables {
     clock: string;
     clock_skew_s: number;
     since: Time;
+    host: Host;
+  };
+  host: {
+    state: string;
+    set_up: boolean;
+    services: Service[];
+    backup_at: Time;
+    backup_failed: boolean;
+    copy_failed: boolean;
+    backup_remote: boolean;
+    key_file: string;
+    channels: Channel[];
+  };
+  service: {
+    unit: string;
+    state: string;
+    outdated: boolean;
+  };
+  channel: {
+    name: string;
+    sent_at: Time;
+    settled_at: Time;
+    failing: boolean;
+    reason: string;
   };
   registration: {
     state: string;
@@ -203,6 +229,8 @@ export interface Tables {
     saved_at: Time;
     node: string;
     key: string;
+    copied_at: Time;
+    copied_to: string;
   };
   members: {
     members: Member[];
@@ -896,6 +924,7 @@ export interface Tables {
     expires_at: Time;
     expired: boolean;
     token: string;
+    used_at: Time;
   };
   api_tokens: {
     tokens: ApiToken[];
@@ -965,6 +994,7 @@ export interface Tables {
     node: string;
     directory: boolean;
     proxy: boolean;
+    sign_out: string;
   };
   pivot_find: {
     text: string;
@@ -1154,6 +1184,7 @@ export interface Tables {
     standing: string;
     clock: Time;
     store_size_max_mib: number;
+    host: Host;
   };
   check: {
     region?: string;
@@ -1499,6 +1530,7 @@ export interface Tables {
     lines_not_understood: number;
     silent_logs: SilentLog[];
     entry: string;
+    feeds: SilentLog[];
   };
   silent_log: {
     log: string;
@@ -1808,6 +1840,9 @@ export interface Tables {
 export type Empty = Narrowed<'empty'>;
 export type ClusterStatus = Narrowed<'cluster_status'>;
 export type Member = Narrowed<'member'>;
+export type Host = Narrowed<'host'>;
+export type Service = Narrowed<'service'>;
+export type Channel = Narrowed<'channel'>;
 export type Registration = Narrowed<'registration'>;
 export type Freshness = Narrowed<'freshness'>;
 export type Missing = Narrowed<'missing'>;
