@@ -36,7 +36,6 @@ void problems_widenings(struct daemon *daemon, struct problem_list *list)
         list->topic = view_text(list->arena, "widened:%llu", (unsigned long long)one->number);
         add(list, codes[one->kind],
             VALUES(.other = is(one->actor, "uid 0") ? slice_of("root") : one->actor,
-                   .at = one->at_ms,
                    .name = one->omissions != 0
                                ? slice_of(sighting_omitted_words(one->omissions, words))
                                : one->name));

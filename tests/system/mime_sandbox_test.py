@@ -19,7 +19,8 @@ HEAD = b"From: ann@example.org\nMessage-ID: <1@example.org>\n"
 
 def read(world: World, mail: bytes) -> tuple[dict[str, Any], int]:
     """What was read, and how many pages of memory that touched."""
-    with subprocess.Popen([world.program("muster-mime")], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as reader:
+    with subprocess.Popen([world.program("muster-mime")], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                          env={}) as reader:
         assert reader.stdin is not None and reader.stdout is not None
         reader.stdin.write(mail)
         reader.stdin.close()
@@ -37,7 +38,8 @@ def test_character_sets(world: World, charset: str, text: str) -> None:
 
 
 def test_it_is_confined_before_it_reads(world: World) -> None:
-    with subprocess.Popen([world.program("muster-mime")], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as reader:
+    with subprocess.Popen([world.program("muster-mime")], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL,
+                          env={}) as reader:
         def facts(pid: int) -> dict[str, list[str]]:
             lines = pathlib.Path(f"/proc/{pid}/status").read_text().splitlines()
             return {line.split(":")[0]: line.split()[1:] for line in lines}

@@ -40,7 +40,7 @@ def test_only_a_wider_export_is_an_event(node: Node, script: Script) -> None:
         script.call("export.enable")
         script.call("export.disable")
     said = node.muster("notify", "once", "--state-file", f"{node.directory}/notices", "--delay", "0s")
-    check("token soar stopped withholding subjects from" in said and "among them a.example" in said, said)
+    check("token soar stopped withholding subjects from" in said and "among them a[.]example" in said, said)
 
 
 def test_looks_through_a_watch(node: Node, script: Script) -> None:

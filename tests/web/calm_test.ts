@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Locator } from 'playwright-core';
 import { until } from './browser';
-import { atRest, hands } from './hands';
+import { atRest } from './hands';
 import { stage } from './harness';
 import { wave } from './mock/mail';
 
@@ -150,26 +150,9 @@ test('a printed report has its period, and nothing to press', async () => {
   });
 });
 
-for (const { name: by, press, write } of hands) {
-  test(`an API token is created, shown once, and revoked, by ${by}`, async () => {
-    await stage.visit({ at: 'people' }, async page => {
-      const dialog = page.locator('dialog');
-      await page.getByRole('cell', { name: 'prometheus expired' }).waitFor();
-      await press(page.getByRole('button', { name: 'Create a token' }));
-      await write(dialog.getByLabel('Name'), 'soar');
-      await press(dialog.getByRole('button', { name: 'Create a token' }));
-      await dialog.getByText(/^muster_api_/).waitFor();
-      assert.deepEqual(stage.calls('api.token.create'), [{ name: 'soar', role: 'viewer', days: 365 }]);
-      await press(dialog.getByRole('button', { name: 'Close' }));
-      await dialog.waitFor({ state: 'detached' });
-      assert.doesNotMatch(await page.content(), /muster_api_/);
-      const row = page.getByRole('row', { name: /^soar/ });
-      await press(row.getByRole('button', { name: 'Revoke' }));
-      await press(dialog.getByRole('button', { name: 'Revoke' }));
-      await row.waitFor({ state: 'detached' });
-    });
-  });
-}
+test('an API token that has expired is marked', async () => {
+  await stage.visit({ at: 'people' }, page => page.getByRole('cell', { name: 'prometheus expired' }).waitFor());
+});
 
 test('only an administrator sees the figures of a cloud that is not set up', async () => {
   for (const [who, state, count] of [

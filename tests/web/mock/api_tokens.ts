@@ -3,7 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { ApiToken, Params } from '../../../client/web/page/src/wire/types';
+import type { ApiToken } from '../../../client/web/page/src/wire/types';
 import { sketch } from './sketch';
 import { ago } from './world';
 
@@ -19,16 +19,8 @@ export function apiTokenMethods() {
       expires_at: ago(-days * DAY_MS),
       expired: days < 0,
     });
-  let tokens = [token('prometheus', 'monitor', -2)];
+  const tokens = [token('prometheus', 'monitor', -2)];
   return {
     'api.token.list': () => ({ tokens }),
-    'api.token.create': ({ name, role, days = 0 }: Params<'api.token.create'>) => {
-      tokens.push(token(name, role, days));
-      return { ...token(name, role, days), token: `muster_api_${'x'.repeat(43)}` };
-    },
-    'api.token.revoke': ({ name }: Params<'api.token.revoke'>) => {
-      tokens = tokens.filter(one => one.name !== name);
-      return { message: 'done' };
-    },
   };
 }

@@ -10,4 +10,5 @@ describe('on a real node', () => {
   beforeEach(() => site.prepare());
   after(() => site.close());
   require('./views_test');
+  require('./safeguards_test');
 });
