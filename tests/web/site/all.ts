@@ -13,4 +13,5 @@ describe('on a real node', () => {
   require('./search_box_test');
   require('./retention_test');
   require('./views_test');
+  require('./safeguards_test');
 });

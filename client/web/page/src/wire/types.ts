@@ -924,6 +924,7 @@ export interface Tables {
     expires_at: Time;
     expired: boolean;
     token: string;
+    used_at: Time;
   };
   api_tokens: {
     tokens: ApiToken[];
@@ -993,6 +994,7 @@ export interface Tables {
     node: string;
     directory: boolean;
     proxy: boolean;
+    sign_out: string;
   };
   pivot_find: {
     text: string;
