@@ -22,6 +22,7 @@ def upgrade(world: World, machine: Machine) -> None:
     def find(sender: str) -> list[tuple[str, int]]:
         return find_on_page(f"{machine.address}:8443", "ann", PASSWORD, sender)
 
+    machine.run("dpkg --configure muster")
     machine.run("muster setup --yes --cluster hq --gateway esa1=A --admin ann --password-file -", PASSWORD)
     send_message(machine.address, "esa1", 1, "before@example.org")
     check_equal("on Debian 12", find("before@example.org"), [("A", 1)])

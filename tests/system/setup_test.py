@@ -165,7 +165,7 @@ def changes(first: Host, second: Host) -> None:
     first.run("muster setup --syslog off --yes")
     wait_for("the other host still listens", lambda: host_problems(second) == ["outdated"])
     second.run("muster setup --syslog tcp:514 --yes")
-    wait_for("this host does not listen yet", lambda: host_problems(first) in (["missing"], ["outdated"]))
+    wait_for("this host does not listen yet", lambda: host_problems(first) == ["missing"])
     first.run("muster setup --yes")
     check_ready(first)
 
