@@ -118,12 +118,13 @@ interface Found {
 interface ConfirmProps extends Found {
   act: Act;
   about?: preact.ComponentChildren;
+  suggestedReason?: string | undefined;
   done?: () => void;
   onClose: () => void;
 }
 
-export function ConfirmHeld({ act, search, message, isSure, about, done, onClose }: ConfirmProps) {
-  const [reason, setReason] = useState('');
+export function ConfirmHeld({ act, search, message, isSure, about, suggestedReason, done, onClose }: ConfirmProps) {
+  const [reason, setReason] = useState(suggestedReason ?? '');
   return (
     <Dialog
       title={word('remedy', act)}
@@ -155,6 +156,9 @@ export interface RecordAct {
   hold: Hold;
   /* Of holdersOf(). */
   appliances: string[];
+  /* Of a request for a release. Other recipients may have copies of their own. */
+  recipient?: string;
+  reason?: string;
 }
 
 function explainAbsence({ appliances, hold }: RecordAct, copy?: HeldCopy): Notice {
@@ -179,6 +183,9 @@ async function readCopy({ search, id, generation, state, sure }: HeldCopy): Prom
   return more ? { text: t('held_too_many', { appliance, quarantine: plain(search.quarantine) }) } : undefined;
 }
 
+const lacksRecipient = ({ recipients = [], recipient_count = 0 }: QuarantineMessage, recipient?: string) =>
+  Boolean(recipient) && recipient_count <= recipients.length && !recipients.some(one => isSame(one, recipient));
+
 /* The plan for this one message names its held copies. A notice says why there is nothing to confirm. */
 async function lookUp(of: RecordAct): Promise<Found | Notice> {
   const { mid, serial, start, last } = of.record;
@@ -190,9 +197,14 @@ async function lookUp(of: RecordAct): Promise<Found | Notice> {
     return codedWords({ ...no_actions_coded, text: no_actions });
   }
   const own = copies.filter(one => one.mid === mid && isSame(one.quarantine, of.hold.quarantine));
-  const copy = own.find(isLocated);
+  for (const copy of own.filter(isLocated)) {
+    const found = await readCopy(copy);
+    if (found && !('search' in found && lacksRecipient(found.message, of.recipient))) {
+      return found;
+    }
+  }
   const open = own.find(one => !isLocated(one) && one.state !== 'gone');
-  return (copy && (await readCopy(copy))) ?? explainAbsence(of, open);
+  return explainAbsence(of, open);
 }
 
 export function ActOnRecord({ of, onClose }: { of: RecordAct; onClose: () => void }) {
@@ -213,7 +225,7 @@ export function ActOnRecord({ of, onClose }: { of: RecordAct; onClose: () => voi
     </>
   );
   if (found && 'search' in found) {
-    return <ConfirmHeld act={act} {...found} about={about} onClose={onClose} />;
+    return <ConfirmHeld act={act} {...found} about={about} suggestedReason={of.reason} onClose={onClose} />;
   }
   const byHand = address('quarantines', '', { quarantine: hold.quarantine, recipient: hold.recipient });
   return (
