@@ -217,6 +217,17 @@ static void describe_alert(struct note *note, const void *params)
     add_number(note, "alert", ((const struct rpc_alert_number *)params)->number);
 }
 
+static void describe_person(struct note *note, const void *params)
+{
+    add(note, slice_of("address"), ((const struct rpc_person *)params)->name);
+}
+
+static void describe_releases(struct note *note, const void *params)
+{
+    (void)params;
+    add(note, slice_of("alerts"), slice_of("release"));
+}
+
 static void describe_wave(struct note *note, const void *params)
 {
     const struct rpc_wave_query *query = params;
@@ -268,6 +279,8 @@ struct access_row {
 #define ACCESS_CASE_EXPORT NULL, describe_case
 #define ACCESS_ALERTS "report", describe_alerts
 #define ACCESS_ALERT "report", describe_alert
+#define ACCESS_PERSON "search", describe_person
+#define ACCESS_RELEASES "report", describe_releases
 #define ACCESS_WAVE "report", describe_wave
 #define ACCESS_CASE "report", describe_case
 #define ACCESS_CASE_FILE "download", describe_case_report

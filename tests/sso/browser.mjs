@@ -35,7 +35,7 @@ const forge = page =>
 
 async function withUtf8() {
   const hana = await signIn('hana');
-  await hana.getByLabel('Sender, recipient or Message-ID').fill('ann@example.org');
+  await hana.getByLabel('From', { exact: true }).fill('ann@example.org');
   await hana.keyboard.press('Enter');
   await hana.getByText('there is no such mailbox (5.1.1)').waitFor();
   assert.equal(await hana.locator('.desk-message').count(), 4);
@@ -49,7 +49,7 @@ async function withUtf8() {
   await hana.keyboard.press('Enter');
   const again = hana.getByRole('dialog').getByRole('button', { name: 'Sign in' });
   await Promise.all([hana.waitForEvent('load'), again.click()]);
-  await hana.getByLabel('Sender, recipient or Message-ID').waitFor();
+  await hana.getByLabel('From', { exact: true }).waitFor();
 
   const otto = await signIn('otto');
   await otto.getByRole('link', { name: 'Reports' }).waitFor();
