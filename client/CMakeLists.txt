@@ -123,6 +123,7 @@ add_library(tool STATIC
     muster/cloud/way.c
     muster/investigate/appliance_label.c
     muster/investigate/cmd_alert.c
+    muster/investigate/cmd_delivery.c
     muster/investigate/cmd_case.c
     muster/investigate/cmd_case_contain.c
     muster/investigate/cmd_case_progress.c

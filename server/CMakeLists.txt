@@ -201,6 +201,7 @@ add_room(server
         reports/wave_reading.c
         reports/held_mail.c
         reports/ranked_values.c
+        reports/person_addresses.c
         reports/public_suffix.c
         reports/report.c
         reports/report_archive.c
@@ -236,6 +237,7 @@ add_room(server
         alerts/alert_text.c
         alerts/alerter.c
         alerts/convicted_files.c
+        alerts/release_request.c
         alerts/watch_set.c
         health/appliance_list.c
         health/arrivals.c

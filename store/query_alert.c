@@ -44,6 +44,15 @@ struct status store_watches(struct store *store, struct arena *arena, struct cod
     return reader_end(&txn, store, true, "watches");
 }
 
+struct status store_flushed_alerts(struct store *store, struct arena *arena, struct codec_list *out)
+{
+    struct txn txn;
+    struct head head;
+    flushed_begin(&txn, store, arena, &head);
+    *out = alert_rows_all(&txn);
+    return flushed_end(&txn, store);
+}
+
 static struct codec_list observables_of(struct txn *txn, const struct watch_view *watch)
 {
     struct codec_list out = {0};

@@ -4,24 +4,26 @@
  * The grammar of search_text.c does not serve here. It takes whatever it does not know for a subject, which the
  * help desk must not search, and it knows neither pasted headers such as "To: Ruiz [mailto:carla@example.com]" nor
  * their Japanese forms. So this file picks the values out of the text, and writes each in quotes behind one of
- * three keys. Nothing else of the text reaches the search.
+ * three keys.
  *
  *     typed                    From: Lee, Ann <ann@example.org> To: bob, carla
  *     1. make_plain()          the same, with ASCII for the characters of other keyboards
  *     2. read_words()          from:ann@example.org   to:bob   or carla           (the name is dropped)
  *     3. join_lines(),
  *        inherit_keys()        from:ann@example.org   to:bob   or to:carla
- *     4. print_word()          from:"ann@example.org" to:"bob" or to:"carla"
+ *     4. find_names()          none here; "Carla Ruiz" would be one
+ *     5. print_word()          from:"ann@example.org" to:"bob" or to:"carla"
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "protocol/delivery_query.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
 #include "catalogue/search_text.h"
-#include "protocol/deliveries.h"
+#include "protocol/search_terms.h"
 #include "search_pattern.h"
 
 /* A '>' closes an address, or begins a quoted line. */
@@ -43,18 +45,20 @@ enum word_form {
     WORD_BRACKETED, /* An address in <>, [] or (). */
 };
 
-struct word {
+struct delivery_word {
     enum joint joint;
     /* "from", "to" or "message_id"; NULL for any of them. */
     const char *key;
     /* Without its quotes or brackets. */
     struct slice value;
     enum word_form form;
+    /* The name that it is a word of, or NULL. */
+    const struct delivery_name *name;
 };
 
 struct reader {
     const char *at;
-    struct word words[TYPED_WORDS_MAX];
+    struct delivery_word words[TYPED_WORDS_MAX];
     size_t count;
     /* The words from this index on may be a name, as in "Lee, Ann <ann@example.com>". */
     size_t name_index;
@@ -167,7 +171,8 @@ static struct slice read_enclosed(struct reader *reader, char closer, const char
 }
 
 /* Brackets around anything but an address, as in "(Sales)", stay a part of the value. */
-static void read_bracketed(struct reader *reader, char closer, const char *ends, struct word *word)
+static void read_bracketed(struct reader *reader, char closer, const char *ends,
+                           struct delivery_word *word)
 {
     const char *first = reader->at;
     const struct slice inner = read_enclosed(reader, closer, ends);
@@ -179,7 +184,7 @@ static void read_bracketed(struct reader *reader, char closer, const char *ends,
     }
 }
 
-static void read_value(struct reader *reader, struct word *word)
+static void read_value(struct reader *reader, struct delivery_word *word)
 {
     const char *first = reader->at;
     if (*first == '"') {
@@ -199,10 +204,10 @@ static void read_value(struct reader *reader, struct word *word)
 }
 
 /* An address in brackets takes the place of the name before it. A word that only repeats the last one is dropped. */
-static void add_word(struct reader *reader, struct word word)
+static void add_word(struct reader *reader, struct delivery_word word)
 {
     if (word.form == WORD_BRACKETED && reader->name_index < reader->count) {
-        struct word *name = &reader->words[reader->name_index];
+        struct delivery_word *name = &reader->words[reader->name_index];
         name->value = word.value;
         name->form = WORD_BRACKETED;
         reader->count = reader->name_index + 1;
@@ -216,7 +221,7 @@ static void add_word(struct reader *reader, struct word word)
 }
 
 /* "from:ann <1@example.com>" has two criteria, and "From: Ann <ann@example.com>" has one. */
-static bool may_be_name(const struct word *word, bool touches_key)
+static bool may_be_name(const struct delivery_word *word, bool touches_key)
 {
     const bool is_address = has(word->value, '@');
     if (word->form == WORD_QUOTED) {
@@ -237,7 +242,7 @@ static bool continues_list(const struct reader *reader, struct slice gap, const 
 /* Reads "value", "key:value" or "key: value". `gap` is what stood before it. */
 static struct status read_word(struct reader *reader, struct slice gap, bool follows_or)
 {
-    struct word word = {.joint = JOINT_BLANK};
+    struct delivery_word word = {.joint = JOINT_BLANK};
     if (follows_or) {
         word.joint = JOINT_OR;
     } else if (reader->count == 0 || has(gap, '\n')) {
@@ -295,7 +300,7 @@ static struct status read_words(struct reader *reader)
 /* ---- 3. Alternatives ---- */
 
 /* Whether a word has no key, and shares its line only with alternatives. */
-static bool is_list_item(const struct word *words, size_t count, size_t index)
+static bool is_list_item(const struct delivery_word *words, size_t count, size_t index)
 {
     const bool is_last = index + 1 == count;
     return words[index].key == NULL && words[index].joint != JOINT_BLANK &&
@@ -303,7 +308,7 @@ static bool is_list_item(const struct word *words, size_t count, size_t index)
 }
 
 /* Values on lines of their own are a pasted list, of which one must match. */
-static void join_lines(struct word *words, size_t count)
+static void join_lines(struct delivery_word *words, size_t count)
 {
     for (size_t i = 1; i < count; i++) {
         if (is_list_item(words, count, i - 1) && is_list_item(words, count, i)) {
@@ -313,7 +318,7 @@ static void join_lines(struct word *words, size_t count)
 }
 
 /* "to:ann or bob" means "to:ann or to:bob". */
-static void inherit_keys(struct word *words, size_t count)
+static void inherit_keys(struct delivery_word *words, size_t count)
 {
     for (size_t i = 1; i < count; i++) {
         if (words[i].joint == JOINT_OR && words[i].key == NULL) {
@@ -322,10 +327,10 @@ static void inherit_keys(struct word *words, size_t count)
     }
 }
 
-/* ---- 4. The query ---- */
+/* ---- 4. Values and names ---- */
 
 /* Exclusions and groups would find nothing, which reads as "there was no such mail". */
-static bool is_value(const struct word *word)
+static bool is_value(const struct delivery_word *word)
 {
     const struct slice value = word->value;
     if (value.size == 0) {
@@ -337,6 +342,167 @@ static bool is_value(const struct word *word)
     const bool is_operator = word->key == NULL && (says(value, "not") || find_key(value) != NULL);
     return !is_operator && strchr("-([", *(const char *)value.data) == NULL;
 }
+
+/* A pasted address or Message-ID may have a star of its own, as in <a*b@example.com>. */
+static bool has_wildcard(const struct delivery_word *word)
+{
+    const char *first = word->value.data;
+    const char *at = memchr(first, '@', word->value.size);
+    if (word->form == WORD_PLAIN || at == NULL || at == first) {
+        return has(word->value, '*');
+    }
+    const struct slice domain = {at, word->value.size - (size_t)(at - first)};
+    return *first == '*' || at[-1] == '*' || has(domain, '*');
+}
+
+static bool is_message_id(const struct delivery_word *word)
+{
+    return word->key != NULL && strcmp(word->key, "message_id") == 0;
+}
+
+/* A wildcard means what it does in any search for an address. */
+static struct status check_value(struct delivery_word *word, struct arena *arena)
+{
+    if (!is_value(word)) {
+        return refuse_text();
+    }
+    if (has_wildcard(word)) {
+        word->value = is_message_id(word) ? (struct slice){0}
+                                          : search_pattern_rewrite("to", word->value, arena);
+    }
+    return word->value.size > 0 ? OK : fail_as(STATUS_INVALID, CODED_DELIVERY_WILDCARD());
+}
+
+/* "Ann B. Lee" may be a name, and "ann.lee" is none. */
+static bool looks_like_name(struct slice text)
+{
+    return text.size > 0 && !has(text, '@') && !has(text, '*') && !has(text, ':') &&
+           (has(text, ' ') || !has(text, '.'));
+}
+
+static bool is_name_part(const struct delivery_word *word)
+{
+    return word->form == WORD_PLAIN && !is_message_id(word) && looks_like_name(word->value);
+}
+
+/* How many of the words, from the first on, are a name. A single bare word is the beginning of an address. */
+static size_t count_name_words(const struct delivery_word *words, size_t count)
+{
+    if (words->form == WORD_QUOTED) {
+        return !is_message_id(words) && has(words->value, ' ') && looks_like_name(words->value);
+    }
+    size_t taken = 1;
+    while (taken < count && words[taken].joint == JOINT_BLANK && words[taken].key == NULL &&
+           is_name_part(&words[taken])) {
+        taken++;
+    }
+    return is_name_part(words) && taken > 1 ? taken : 0;
+}
+
+static bool is_lower_ascii(struct slice text)
+{
+    const unsigned char *bytes = text.data;
+    for (size_t i = 0; i < text.size; i++) {
+        if (!isascii(bytes[i]) || isupper(bytes[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static struct delivery_name *add_name(struct delivery_query *query, struct delivery_word *words,
+                                      size_t count, struct arena *arena)
+{
+    struct delivery_name *name = &query->names[query->name_count++];
+    struct buffer text = {0};
+    for (size_t i = 0; i < count; i++) {
+        buffer_print(&text, "%s%.*s", i > 0 ? " " : "", SLICE_ARG(words[i].value));
+        words[i].name = name;
+    }
+    *name =
+        (struct delivery_name){.key = words->key, .text = arena_copy(arena, buffer_slice(&text))};
+    buffer_release(&text);
+    return name;
+}
+
+static void find_names(struct delivery_query *query, struct arena *arena)
+{
+    for (size_t i = 0; i < query->word_count; i++) {
+        struct delivery_word *first = &query->words[i];
+        const size_t count =
+            first->name == NULL ? count_name_words(first, query->word_count - i) : 0;
+        if (count > 0) {
+            struct delivery_name *name = add_name(query, first, count, arena);
+            name->is_quoted = first->form == WORD_QUOTED;
+            name->may_split = count > 1 && is_lower_ascii(name->text);
+        }
+    }
+}
+
+/* Adds the words of `text`, for which `key` is NULL, or those of `from` or `to`. */
+static struct status read_field(struct delivery_query *query, const char *key, struct slice typed,
+                                struct arena *arena)
+{
+    char *text = arena_alloc(arena, typed.size + 1, 1);
+    (void)slice_to_text(typed, text, typed.size + 1);
+    make_plain(text);
+
+    struct reader reader = {.at = text};
+    const struct slice whole = trim(text, text + strlen(text), GAPS "\"'", GAPS "\"'");
+    const bool is_name = key != NULL && looks_like_name(whole);
+    struct status status = OK;
+    if (is_name) {
+        reader.words[reader.count++] =
+            (struct delivery_word){.joint = JOINT_LINE, .value = whole, .form = WORD_QUOTED};
+    } else {
+        status = read_words(&reader);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    if (query->word_count + reader.count > RPC_DELIVERY_WORDS_MAX) {
+        return refuse_count();
+    }
+    join_lines(reader.words, reader.count);
+    inherit_keys(reader.words, reader.count);
+    for (size_t i = 0; i < reader.count; i++) {
+        struct delivery_word *word = &query->words[query->word_count++];
+        *word = reader.words[i];
+        /* A further word of a name has no key of its own. */
+        if (word->key == NULL &&
+            !(word->joint == JOINT_BLANK && count_name_words(word - 1, 2) == 2)) {
+            word->key = key;
+        }
+    }
+    if (is_name) {
+        (void)add_name(query, &query->words[query->word_count - 1], 1, arena);
+    }
+    return OK;
+}
+
+struct status delivery_query_read(const struct rpc_delivery_search *search, struct arena *arena,
+                                  struct delivery_query *out)
+{
+    *out = (struct delivery_query){
+        .words = arena_alloc(arena, RPC_DELIVERY_WORDS_MAX, sizeof *out->words)};
+    struct status status = read_field(out, NULL, search->text, arena);
+    if (!failed(status)) {
+        status = read_field(out, "from", search->from, arena);
+    }
+    if (!failed(status)) {
+        status = read_field(out, "to", search->to, arena);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    find_names(out, arena);
+    for (size_t i = 0; i < out->word_count && !failed(status); i++) {
+        status = check_value(&out->words[i], arena);
+    }
+    return out->word_count > 0 ? status : refuse_text();
+}
+
+/* ---- 5. The query ---- */
 
 /* A quote in the value is doubled, so that no value can end its criterion and begin another. */
 static void print_criterion(struct buffer *out, const char *joint, const char *key,
@@ -353,7 +519,7 @@ static void print_criterion(struct buffer *out, const char *joint, const char *k
     buffer_append(out, "\"", 1);
 }
 
-static void print_word(struct buffer *out, const struct word *word)
+static void print_word(struct buffer *out, const struct delivery_word *word)
 {
     const char *joint = word->joint == JOINT_OR ? " or " : " ";
     if (word->key != NULL) {
@@ -368,58 +534,48 @@ static void print_word(struct buffer *out, const struct word *word)
     }
 }
 
-/* A pasted address or Message-ID may have a star of its own, as in <a*b@example.com>. */
-static bool has_wildcard(const struct word *word)
+static void print_name(struct buffer *out, const struct delivery_name *name, enum joint joint)
 {
-    const char *first = word->value.data;
-    const char *at = memchr(first, '@', word->value.size);
-    if (word->form == WORD_PLAIN || at == NULL || at == first) {
-        return has(word->value, '*');
+    if (name->address.size > 0) {
+        print_word(
+            out, &(struct delivery_word){.joint = joint, .key = name->key, .value = name->address});
+        joint = JOINT_OR;
     }
-    const struct slice domain = {at, word->value.size - (size_t)(at - first)};
-    return *first == '*' || at[-1] == '*' || has(domain, '*');
+    if (name->address.size == 0 || name->is_quoted) {
+        print_word(out,
+                   &(struct delivery_word){.joint = joint, .key = name->key, .value = name->text});
+    }
 }
 
-/* A wildcard means what it does in any search for an address. */
-static struct status print_value(struct buffer *out, struct word word)
+void delivery_query_print(const struct delivery_query *query, struct buffer *out)
 {
-    if (!is_value(&word)) {
-        return refuse_text();
+    const struct delivery_word *words = query->words;
+    for (size_t i = 0; i < query->word_count; i++) {
+        if (words[i].name == NULL || words[i].name->is_split) {
+            print_word(out, &words[i]);
+        } else if (i == 0 || words[i - 1].name != words[i].name) {
+            print_name(out, words[i].name, words[i].joint);
+        }
     }
+}
+
+/* ---- The guard ---- */
+
+static bool is_hidden(enum record_key_kind kind)
+{
+    return kind != RECORD_KEY_SENDER && kind != RECORD_KEY_FROM && kind != RECORD_KEY_RECIPIENT &&
+           kind != RECORD_KEY_MESSAGE_ID;
+}
+
+struct status delivery_query_check(struct slice text)
+{
     struct arena arena = {0};
-    if (has_wildcard(&word)) {
-        const bool is_address = word.key == NULL || strcmp(word.key, "message_id") != 0;
-        word.value =
-            is_address ? search_pattern_rewrite("to", word.value, &arena) : (struct slice){0};
-    }
-    if (word.value.size > 0) {
-        print_word(out, &word);
+    struct search_terms terms = {0};
+    const struct status status = search_terms_parse(text, &arena, &terms);
+    bool is_allowed = !failed(status) && terms.count > 0;
+    for (size_t i = 0; i < terms.count && is_allowed; i++) {
+        is_allowed = !terms.items[i].excludes && !search_term_asks_for(&terms.items[i], is_hidden);
     }
     arena_release(&arena);
-    return word.value.size > 0 ? OK : fail_as(STATUS_INVALID, CODED_DELIVERY_WILDCARD());
-}
-
-struct status delivery_query_print(struct slice typed, struct buffer *out)
-{
-    char text[RECORD_KEY_SIZE_MAX + 1] = "";
-    (void)slice_to_text(typed, text, sizeof text);
-    make_plain(text);
-
-    struct reader reader = {.at = text};
-    struct status status = read_words(&reader);
-    if (failed(status)) {
-        return status;
-    }
-    if (reader.count == 0) {
-        return refuse_text();
-    }
-    if (reader.count > RPC_DELIVERY_WORDS_MAX) {
-        return refuse_count();
-    }
-    join_lines(reader.words, reader.count);
-    inherit_keys(reader.words, reader.count);
-    for (size_t i = 0; i < reader.count && !failed(status); i++) {
-        status = print_value(out, reader.words[i]);
-    }
-    return status;
+    return failed(status) || is_allowed ? status : refuse_text();
 }

@@ -124,8 +124,10 @@ bool rpc_role_allows(enum rpc_role caller, enum rpc_method method)
                method == RPC_NODE_VERSION;
     }
     if (caller == RPC_ROLE_HELPDESK) {
-        return method == RPC_DELIVERY_SEARCH || method == RPC_SESSION_SHOW ||
-               method == RPC_SESSION_CONFIRM || method == RPC_SESSION_CLOSE;
+        return method == RPC_DELIVERY_SEARCH || method == RPC_DELIVERY_ADDRESSES ||
+               method == RPC_RELEASE_ASK || method == RPC_RELEASE_LIST ||
+               method == RPC_SESSION_SHOW || method == RPC_SESSION_CONFIRM ||
+               method == RPC_SESSION_CLOSE;
     }
     if (caller == RPC_ROLE_MONITOR) {
         return method == RPC_SESSION_SHOW;

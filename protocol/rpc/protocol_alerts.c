@@ -39,6 +39,8 @@ static const struct codec_field alert_fields[] = {
     CODEC_OPTIONAL(struct rpc_alert, 18, done_by, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_alert, 19, guess, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_alert, 20, indicator_search, CODEC_TEXT, RPC_ALERT_SEARCH_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_alert, 21, release, CODEC_MESSAGE, 0, &rpc_release_codec),
+    CODEC_OPTIONAL(struct rpc_alert, 22, note, CODEC_TEXT, RPC_RELEASE_NOTE_SIZE_MAX),
 };
 const struct codec rpc_alert_codec = CODEC(struct rpc_alert, "alert", alert_fields);
 
@@ -72,10 +74,17 @@ static const struct codec_field watch_fields[] = {
 };
 const struct codec rpc_watch_codec = CODEC(struct rpc_watch, "watch", watch_fields);
 
+static const struct codec_field offer_fields[] = {
+    CODEC_FIELD(struct rpc_watch_offer, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_watch_offer, 2, search, CODEC_TEXT, RPC_WATCH_SEARCH_SIZE_MAX),
+};
+static const struct codec offer_codec = CODEC(struct rpc_watch_offer, "watch_offer", offer_fields);
+
 static const struct codec_field watches_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_watches, 1, watches, CODEC_LIST, RPC_WATCHES_MAX,
                           &rpc_watch_codec),
     CODEC_NESTED(struct rpc_watches, 2, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_watches, 3, offers, CODEC_LIST, RPC_WATCHES_MAX, &offer_codec),
 };
 const struct codec rpc_watches_codec = CODEC(struct rpc_watches, "watches", watches_fields);
 

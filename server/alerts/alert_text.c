@@ -5,6 +5,8 @@
  */
 #include "alert_text.h"
 
+#include "release_request.h"
+
 #define PART_SIZE_MAX 90U
 #define PEOPLE_SIZE_MAX 200U
 
@@ -86,6 +88,15 @@ static void print_account(struct buffer *out, const struct alert_finding *findin
     print_part(out, ": \"", finding->detail, "\"");
 }
 
+static void print_release(struct buffer *out, const struct alert_finding *finding)
+{
+    buffer_print(out, "a release is requested of mail");
+    print_part(out, " \"", finding->detail, "\"");
+    print_part(out, " from ", finding->value, "");
+    buffer_print(out, " to ");
+    print_people(out, finding);
+}
+
 static const struct {
     const char *name;
     void (*print)(struct buffer *out, const struct alert_finding *finding);
@@ -94,6 +105,7 @@ static const struct {
     [ALERT_MAIL] = {"mail", print_mail},
     [ALERT_WEB] = {"web", print_web},
     [ALERT_ACCOUNT] = {"account", print_account},
+    [ALERT_RELEASE] = {"release", print_release},
 };
 
 /* watch_hit_print() ends a search with its class. */
@@ -109,7 +121,7 @@ void alert_describe(const struct alert_view *alert, struct arena *arena, struct 
 {
     struct alert_finding finding = alert->finding;
     struct buffer text = {0};
-    if (finding.kind < ALERT_MALWARE || finding.kind > ALERT_ACCOUNT) {
+    if (finding.kind < ALERT_MALWARE || finding.kind > ALERT_RELEASE) {
         finding.kind = ALERT_MAIL;
     }
     /* It was raised by a known message that has reached more people. */
@@ -117,7 +129,13 @@ void alert_describe(const struct alert_view *alert, struct arena *arena, struct 
         finding.count = 1;
     }
     kinds[finding.kind].print(&text, &finding);
-    print_count(&text, &finding);
+    struct rpc_release release = {0};
+    if (finding.kind == ALERT_RELEASE) {
+        release = release_request_describe(alert);
+        print_part(&text, " (", release.state, ")");
+    } else {
+        print_count(&text, &finding);
+    }
     *out = (struct rpc_alert){
         .number = alert->number,
         .kind = slice_of(kinds[finding.kind].name),
@@ -139,6 +157,8 @@ void alert_describe(const struct alert_view *alert, struct arena *arena, struct 
         .indicator_search = indicator_search_of(&finding),
         .done_ms = alert->done_ms,
         .done_by = alert->done_by,
+        .release = release,
+        .note = alert->release.note,
     };
     buffer_release(&text);
 }

@@ -155,8 +155,13 @@ struct status handle_alert_done(struct call *call, const struct rpc_alert_number
     }
     const unsigned long long number = alert.number;
     if (alert.done_ms != 0) {
-        return call_done(call, "alert %llu was done already, by %.*s", number,
-                         SLICE_ARG(alert.done_by));
+        return call_done(call, "alert %llu was done already%s%.*s", number,
+                         alert.done_by.size > 0 ? ", by " : "", SLICE_ARG(alert.done_by));
+    }
+    if (alert.finding.kind == ALERT_RELEASE) {
+        struct command decline = {.type = COMMAND_RELEASE_DECLINE,
+                                  .body.release_decline = {alert.number}};
+        return call_change(call, &decline, "alert %llu is done: the release is declined", number);
     }
     struct command command = {.type = COMMAND_ALERT_CLOSE, .body.alert_close = {alert.number}};
     return call_change(call, &command, "alert %llu is done", number);
@@ -267,6 +272,28 @@ struct status handle_watch_add(struct call *call, const struct rpc_watch_add *in
     return call_change_reply(call, &command, done);
 }
 
+/* Each is rare where the gateways and proxies work, and needs somebody to act. The web interface words them by name. */
+static const char *const offered[][2] = {
+    {"delivered-phishing", "verdict:phishing result:delivered"},
+    {"harmful-sites", "class:web class:threat result:allowed"},
+    {"outgoing-threats", "class:outgoing class:threat"},
+};
+#define OFFERED_COUNT (sizeof offered / sizeof offered[0])
+
+static struct codec_list list_offers(struct codec_list watches, struct arena *arena)
+{
+    struct rpc_watch_offer *offers = arena_alloc(arena, OFFERED_COUNT, sizeof *offers);
+    size_t count = 0;
+    for (size_t i = 0; i < OFFERED_COUNT; i++) {
+        if (!has_watch(watches, slice_of(offered[i][0]))) {
+            offers[count++] =
+                (struct rpc_watch_offer){slice_of(offered[i][0]), slice_of(offered[i][1])};
+        }
+    }
+    const bool has_own = watches.count + count > OFFERED_COUNT;
+    return (struct codec_list){offers, has_own ? 0 : count};
+}
+
 struct status handle_watch_list(struct call *call, const struct rpc_empty *in)
 {
     (void)in;
@@ -293,7 +320,8 @@ struct status handle_watch_list(struct call *call, const struct rpc_empty *in)
         };
     }
     const struct rpc_watches answer = {{rows, watches.count},
-                                       daemon_freshness(call->daemon, call->options.stale)};
+                                       daemon_freshness(call->daemon, call->options.stale),
+                                       list_offers(watches, &call->arena)};
     return call_reply(call, &answer);
 }
 

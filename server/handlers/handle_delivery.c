@@ -1,14 +1,17 @@
 /*
- * Handler of delivery.search: all that the role helpdesk can learn of mail passes through this file.
+ * Handlers of delivery.* and release.*: all that the role helpdesk can learn of mail passes through this file.
  *
- * The caller's words become quoted values of three keys (protocol/delivery_query.h), and this node asks
- * records.search for them as a viewer. Of the answer only the fields of protocol/deliveries.h are copied. An
+ * A search first looks up the addresses of its names. Its parsed keys are checked (protocol/delivery_query.h), and this
+ * node asks records.search as a viewer. Of the answer only the fields of protocol/deliveries.h are copied. An
  * appliance's or a server's own words may quote a subject, a link or a file name, so only their status code is taken.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <ctype.h>
 
+#include "alerts/release_request.h"
+#include "catalogue/helpdesk.h"
+#include "catalogue/notes.h"
 #include "catalogue/records.h"
 #include "catalogue/search_notes.h"
 #include "handlers.h"
@@ -17,9 +20,40 @@
 #include "protocol/deliveries.h"
 #include "protocol/delivery_query.h"
 #include "protocol/note_list.h"
+#include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "protocol/rpc_frame.h"
-#include "protocol/search_answers.h"
+#include "protocol/search_terms.h"
+#include "reports/person_addresses.h"
+#include "reports/report_read.h"
+
+/* Of a name, in a note. */
+#define NOTED_ADDRESSES_MAX 5
+
+_Static_assert(RPC_RELEASES_MAX > STORE_RELEASES_MAX &&
+                   RPC_RELEASE_NOTE_SIZE_MAX == STORE_ALERT_TEXT_SIZE_MAX &&
+                   MESSAGE_ADDRESS_SIZE_MAX == STORE_RELEASE_ADDRESS_SIZE_MAX,
+               "requests fit the state and an answer");
+
+/* The state of a call that asks other methods. */
+struct inquiry {
+    /* The method that is being asked, and the step that takes its result. */
+    enum rpc_method method;
+    struct status (*next)(struct call *call, const void *result);
+
+    /* Of a search. */
+    struct delivery_query query;
+    struct rpc_delivery_name names[RPC_DELIVERY_WORDS_MAX];
+    size_t name_count;
+    struct codec_list notes;
+    /* A name is not known to mean one person, so no mail is shown. */
+    bool needs_address;
+
+    /* Of a request for a release. */
+    struct release_ask ask;
+};
+
+/* ---- What is shown of a message ---- */
 
 static bool is(struct slice word, const char *name)
 {
@@ -134,8 +168,10 @@ static void copy_message(const struct rpc_record *row, struct arena *arena,
     copy_results(row->results, arena, &out->results);
 }
 
-static struct status reply(struct call *call, const struct rpc_records *found)
+static struct status reply(struct call *call, const void *result)
 {
+    struct inquiry *inquiry = call->state;
+    const struct rpc_records *found = result;
     const struct rpc_record *rows = found->records.items;
     struct rpc_delivery *shown = arena_alloc(&call->arena, found->records.count, sizeof *shown);
     struct rpc_deliveries view = {
@@ -148,6 +184,8 @@ static struct status reply(struct call *call, const struct rpc_records *found)
         .recipients_cut = found->freshness.recipients_cut,
         .deleted_before_ms = found->freshness.deleted.mail_before_ms,
         .misdated = found->freshness.deleted.misdated,
+        .notes = inquiry->notes,
+        .names = {inquiry->names, inquiry->name_count},
     };
     for (size_t i = 0; i < found->records.count; i++) {
         if (record_form_of(&rows[i].record)->direction == NULL) {
@@ -164,27 +202,9 @@ static struct status reply(struct call *call, const struct rpc_records *found)
     return call_reply(call, &view);
 }
 
-static void on_found(struct call *question, struct slice bytes)
-{
-    struct call *call = question->connection;
-    struct rpc_frame frame = {0};
-    struct rpc_records found = {0};
-    bool id_known;
-    struct status status = rpc_frame_parse(bytes, &frame, &id_known);
-    if (!failed(status) && frame.error == 0) {
-        status = codec_decode(&rpc_records_codec, CODEC_NAMES, frame.result, &call->arena, &found);
-    }
-    if (failed(status)) {
-        call_fail(call, status);
-    } else if (frame.error != 0) {
-        call_named_error(call, frame.error, frame.message, frame.failure);
-    } else {
-        call_fail_if(call, reply(call, &found));
-    }
-    call_release(call);
-}
+/* ---- Asking as a viewer ---- */
 
-/* The params of records.search, and the options that the caller gave. */
+/* The params of records.search and of delivery.addresses, and the options that the caller gave. */
 struct question {
     struct slice key;
     struct slice value;
@@ -197,61 +217,310 @@ struct question {
     uint64_t before_time_ms;
     bool named_errors;
     bool ends_at_match;
+    struct slice name;
+    struct codec_list also;
+    struct slice serial;
 };
 static const struct codec_field question_fields[] = {
-    CODEC_FIELD(struct question, 1, key, CODEC_TEXT, RPC_WORD_SIZE_MAX),
-    CODEC_FIELD(struct question, 2, value, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+    CODEC_OPTIONAL(struct question, 1, key, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct question, 2, value, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
     CODEC_OPTIONAL(struct question, 3, since_ms, CODEC_U64, RECORD_TIME_MAX_MS),
     CODEC_OPTIONAL(struct question, 4, until_ms, CODEC_U64, RECORD_TIME_MAX_MS),
-    CODEC_FIELD(struct question, 5, limit, CODEC_U64, RPC_DELIVERIES_MAX),
+    CODEC_OPTIONAL(struct question, 5, limit, CODEC_U64, RPC_DELIVERIES_MAX),
     CODEC_OPTIONAL(struct question, 6, deadline_ms, CODEC_U64, RPC_DEADLINE_MAX_MS),
     CODEC_OPTIONAL(struct question, 7, stale, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct question, 8, before_sequence, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct question, 9, before_time_ms, CODEC_U64, RECORD_TIME_MAX_MS),
     CODEC_OPTIONAL(struct question, 10, named_errors, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct question, 11, ends_at_match, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct question, 12, name, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct question, 13, also, CODEC_LIST, 1, &rpc_search_key_codec),
+    CODEC_OPTIONAL(struct question, 14, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
 };
 static const struct codec question_codec = CODEC(struct question, "search", question_fields);
 
-static struct status encode_question(const struct call *call,
-                                     const struct rpc_delivery_search *params, struct buffer *out)
+static void on_answer(struct call *question, struct slice bytes)
 {
-    /* A sequence alone is looked up, which would tell the time of any record. */
-    if ((params->before_sequence == 0) != (params->before_time_ms == 0)) {
-        return fail_as(STATUS_INVALID, CODED_PAGING_INCOMPLETE());
+    struct call *call = question->connection;
+    const struct inquiry *inquiry = call->state;
+    const struct codec *codec = rpc_methods[inquiry->method].result;
+    void *result = arena_alloc(&call->arena, 1, codec->size);
+    struct rpc_frame frame = {0};
+    bool id_known;
+    struct status status = rpc_frame_parse(arena_copy(&call->arena, bytes), &frame, &id_known);
+    if (!failed(status) && frame.error == 0) {
+        status = codec_decode(codec, CODEC_NAMES, frame.result, &call->arena, result);
     }
-    struct buffer query = {0};
-    struct status status = delivery_query_print(params->text, &query);
-    const struct question question = {
-        .key = slice_of(SEARCH_KEY_QUERY),
-        .value = buffer_slice(&query),
-        .since_ms = params->since_ms,
-        .until_ms = params->until_ms,
-        .limit = RPC_DELIVERIES_MAX,
-        .deadline_ms = call->options.deadline_ms,
-        .stale = call->options.stale,
-        .before_sequence = params->before_sequence,
-        .before_time_ms = params->before_time_ms,
-        .named_errors = call->options.named_errors,
-        .ends_at_match = true,
-    };
-    if (!failed(status)) {
-        status = codec_encode(&question_codec, CODEC_NAMES, &question, out);
+    /* A leader of 0.4.0 has no delivery.addresses, and so finds no address. */
+    if (failed(status)) {
+        call_fail(call, status);
+    } else if (frame.error != 0 && frame.error != RPC_UNKNOWN_METHOD) {
+        call_named_error(call, frame.error, frame.message, frame.failure);
+    } else if (!call->answered) {
+        call_fail_if(call, inquiry->next(call, result));
     }
-    buffer_release(&query);
-    return status;
+    call_release(call);
 }
 
-/* The inner call has the caller's name, so the access log records the search. */
-struct status handle_delivery_search(struct call *call, const struct rpc_delivery_search *in)
+/* The inner call has the caller's name, so the access log records it. */
+static struct status ask(struct call *call, enum rpc_method method, struct question question,
+                         struct status (*next)(struct call *call, const void *result))
 {
-    struct buffer bytes = {0};
+    struct inquiry *inquiry = call->state;
+    inquiry->method = method;
+    inquiry->next = next;
+    question.deadline_ms = call->options.deadline_ms;
+    question.stale = call->options.stale;
+    question.named_errors = call->options.named_errors;
     struct caller viewer = call->caller;
     viewer.role = RPC_ROLE_VIEWER;
-    struct status status = encode_question(call, in, &bytes);
+    struct buffer bytes = {0};
+    struct status status = codec_encode(&question_codec, CODEC_NAMES, &question, &bytes);
     if (!failed(status)) {
-        status = call_ask(call, RPC_RECORDS_SEARCH, buffer_slice(&bytes), &viewer, on_found);
+        status = call_ask(call, method, buffer_slice(&bytes), &viewer, on_answer);
     }
     buffer_release(&bytes);
     return status;
+}
+
+/* ---- delivery.addresses ---- */
+
+struct person_job {
+    struct read_job job; /* First. */
+    struct report report;
+    struct rpc_person_addresses answer;
+};
+
+static struct status find_addresses(struct read_job *job)
+{
+    struct person_job *person = (struct person_job *)job;
+    const struct rpc_person *in = job->call->in;
+    person->answer = person_addresses_find(&person->report, in->name);
+    return person->report.status;
+}
+
+static struct status reply_addresses(struct read_job *job)
+{
+    return call_reply(job->call, &((struct person_job *)job)->answer);
+}
+
+struct status handle_delivery_addresses(struct call *call, const struct rpc_person *in)
+{
+    static const struct read_kind kind = {.run = find_addresses, .done = reply_addresses};
+    (void)in;
+    struct person_job *person = reads_create(call, &kind, sizeof *person);
+    report_read_init(&person->report, &person->job);
+    return reads_begin(&person->job, OK);
+}
+
+/* ---- delivery.search ---- */
+
+static struct status search(struct call *call)
+{
+    const struct rpc_delivery_search *in = call->in;
+    const struct inquiry *inquiry = call->state;
+    struct buffer text = {0};
+    delivery_query_print(&inquiry->query, &text);
+    const struct question question = {
+        .key = slice_of(SEARCH_KEY_QUERY),
+        .value = buffer_slice(&text),
+        .since_ms = in->since_ms,
+        .until_ms = in->until_ms,
+        .limit = RPC_DELIVERIES_MAX,
+        .before_sequence = in->before_sequence,
+        .before_time_ms = in->before_time_ms,
+        .ends_at_match = true,
+    };
+    struct status status = delivery_query_check(question.value);
+    if (!failed(status)) {
+        status = ask(call, RPC_RECORDS_SEARCH, question, reply);
+    }
+    buffer_release(&text);
+    return status;
+}
+
+static void note_unsure(struct call *call, struct codec_list addresses)
+{
+    struct inquiry *inquiry = call->state;
+    struct buffer text = {0};
+    for (size_t i = 0; i < addresses.count && i <= NOTED_ADDRESSES_MAX; i++) {
+        const struct slice address =
+            i < NOTED_ADDRESSES_MAX ? ((const struct slice *)addresses.items)[i] : slice_of("...");
+        buffer_print(&text, "%s%.*s", i > 0 ? ", " : "", SLICE_ARG(address));
+    }
+    note_list_add_incomplete(&inquiry->notes, &call->arena,
+                             CODED_PERSON_UNSURE(buffer_slice(&text)));
+    buffer_release(&text);
+}
+
+static void decide_name(struct call *call, struct delivery_name *name,
+                        const struct rpc_person_addresses *found)
+{
+    struct inquiry *inquiry = call->state;
+    const size_t count = found->addresses.count;
+    if (found->sure && count == 1) {
+        name->address = *(const struct slice *)found->addresses.items;
+        return;
+    }
+    if (count == 0 && name->may_split) {
+        name->is_split = true;
+        note_list_add(&inquiry->notes, &call->arena, CODED_PERSON_SPLIT());
+        return;
+    }
+    if (count == 0) {
+        note_list_add_incomplete(&inquiry->notes, &call->arena, CODED_PERSON_UNKNOWN());
+    } else {
+        note_unsure(call, found->addresses);
+    }
+    /* Mail with the whole name in its From header is that person's, if only one address uses the name. */
+    const bool is_whole = memchr(name->text.data, ' ', name->text.size) != NULL;
+    if (!name->is_quoted && !(count == 1 && is_whole)) {
+        inquiry->needs_address = true;
+    }
+}
+
+static struct status take_addresses(struct call *call, const void *result)
+{
+    const struct rpc_person_addresses *found = result;
+    struct inquiry *inquiry = call->state;
+    struct delivery_name *name = &inquiry->query.names[inquiry->name_count];
+    inquiry->names[inquiry->name_count++] =
+        (struct rpc_delivery_name){slice_of(name->key), found->addresses, found->sure};
+    decide_name(call, name, found);
+    if (inquiry->name_count < inquiry->query.name_count) {
+        return ask(call, RPC_DELIVERY_ADDRESSES, (struct question){.name = name[1].text},
+                   take_addresses);
+    }
+    return inquiry->needs_address ? reply(call, &(struct rpc_records){0}) : search(call);
+}
+
+struct status handle_delivery_search(struct call *call, const struct rpc_delivery_search *in)
+{
+    /* A sequence alone is looked up, which would tell the time of any record. */
+    if ((in->before_sequence == 0) != (in->before_time_ms == 0)) {
+        return fail_as(STATUS_INVALID, CODED_PAGING_INCOMPLETE());
+    }
+    struct inquiry *inquiry = arena_alloc(&call->arena, 1, sizeof *inquiry);
+    call->state = inquiry;
+    const struct status status = delivery_query_read(in, &call->arena, &inquiry->query);
+    if (failed(status)) {
+        return status;
+    }
+    if (inquiry->query.name_count == 0) {
+        return search(call);
+    }
+    return ask(call, RPC_DELIVERY_ADDRESSES,
+               (struct question){.name = inquiry->query.names[0].text}, take_addresses);
+}
+
+/* ---- release.* ---- */
+
+static struct status reply_request(struct call *call)
+{
+    const struct inquiry *inquiry = call->state;
+    struct codec_list alerts;
+    const struct status status = store_alerts(call->daemon->store, &call->arena, &alerts);
+    if (failed(status)) {
+        return status;
+    }
+    const struct alert_view *alert = alert_release_find(alerts, &inquiry->ask);
+    if (alert == NULL) {
+        return fail_as(STATUS_REFUSED, CODED_RELEASE_NOT_HELD());
+    }
+    const struct rpc_release answer = release_request_describe(alert);
+    return call_reply(call, &answer);
+}
+
+static struct status propose_request(struct call *call, const struct message_record *record,
+                                     struct slice quarantine)
+{
+    struct release_ask *request = &((struct inquiry *)call->state)->ask;
+    request->serial = record->serial;
+    request->start_ms = record->start_ms;
+    request->sender = slice_cut(record->sender, STORE_ALERT_TEXT_SIZE_MAX);
+    request->subject = slice_cut(record->subject, STORE_ALERT_TEXT_SIZE_MAX);
+    request->quarantine = slice_cut(quarantine, STORE_ALERT_TEXT_SIZE_MAX);
+    struct codec_list alerts;
+    const struct status status = store_alerts(call->daemon->store, &call->arena, &alerts);
+    if (failed(status)) {
+        return status;
+    }
+    if (alert_release_find(alerts, request) != NULL) {
+        return reply_request(call);
+    }
+    if (alert_releases_are_full(alerts)) {
+        return fail_as(STATUS_REFUSED, CODED_RELEASES_FULL(STORE_RELEASES_MAX));
+    }
+    struct command command = {.type = COMMAND_RELEASE_ASK, .body.release_ask = *request};
+    return call_propose(call, &command, reply_request);
+}
+
+static struct status take_held(struct call *call, const void *result)
+{
+    const struct rpc_release_ask *in = call->in;
+    const struct rpc_records *found = result;
+    const struct rpc_record *rows = found->records.items;
+    for (size_t i = 0; i < found->records.count; i++) {
+        const struct record_result *own =
+            release_request_find_result(rows[i].results, in->recipient);
+        if (own != NULL && message_disposition_is(own->disposition, MESSAGE_QUARANTINED) &&
+            (in->at_ms == 0 || in->at_ms == rows[i].record.start_ms)) {
+            return propose_request(call, &rows[i].record, own->quarantine);
+        }
+    }
+    if (found->freshness.missing.until_ms != 0) {
+        return fail_as(STATUS_BUSY, CODED_DELIVERIES_MISSING());
+    }
+    return fail_as(STATUS_REFUSED, CODED_RELEASE_NOT_HELD());
+}
+
+struct status handle_release_ask(struct call *call, const struct rpc_release_ask *in)
+{
+    if (!store_takes(call->daemon->store, COMMAND_RELEASE_ASK)) {
+        return call_refuse(call, REFUSAL_LEVEL);
+    }
+    struct buffer text = {0};
+    buffer_print(&text, "mid:%llu to:", (unsigned long long)in->mid);
+    search_value_quote(&text, in->recipient);
+    buffer_print(&text, " serial:");
+    search_value_quote(&text, in->serial);
+    struct inquiry *inquiry = arena_alloc(&call->arena, 1, sizeof *inquiry);
+    inquiry->ask = (struct release_ask){.mid = in->mid,
+                                        .recipient = in->recipient,
+                                        .note = in->note,
+                                        .search = arena_copy(&call->arena, buffer_slice(&text))};
+    call->state = inquiry;
+    buffer_release(&text);
+
+    /* The caller's texts are asked as pairs, which no parser reads. */
+    char mid[32];
+    (void)decimal_write(in->mid, mid);
+    struct rpc_search_key recipient = {slice_of(record_key_kind_name(RECORD_KEY_RECIPIENT)),
+                                       in->recipient};
+    const struct question question = {.key = slice_of(record_key_kind_name(RECORD_KEY_MID)),
+                                      .value = slice_of(mid),
+                                      .also = {&recipient, 1},
+                                      .serial = in->serial,
+                                      .limit = RPC_DELIVERIES_MAX};
+    return ask(call, RPC_RECORDS_SEARCH, question, take_held);
+}
+
+struct status handle_release_list(struct call *call, const struct rpc_empty *in)
+{
+    (void)in;
+    struct codec_list alerts;
+    const struct status status = store_alerts(call->daemon->store, &call->arena, &alerts);
+    if (failed(status)) {
+        return status;
+    }
+    struct rpc_release *rows = arena_alloc(&call->arena, RPC_RELEASES_MAX, sizeof *rows);
+    size_t count = 0;
+    for (size_t at = alerts.count; at-- > 0 && count < RPC_RELEASES_MAX;) {
+        const struct alert_view *alert = (const struct alert_view *)alerts.items + at;
+        if (alert->finding.kind == ALERT_RELEASE &&
+            (alert->done_ms == 0 || count < RPC_RELEASES_MAX - STORE_RELEASES_MAX)) {
+            rows[count++] = release_request_describe(alert);
+        }
+    }
+    return call_reply(call, &(struct rpc_releases){{rows, count}});
 }

@@ -519,6 +519,7 @@ static void init_chores(struct life *life)
     archiver_init(&life->archiver, runner);
     action_recorder_init(&life->action_recorder, runner);
     alerter_init(&life->alerter, runner);
+    release_settler_init(&life->release_settler, runner);
     reporter_init(&life->reporter, runner);
     scrubber_init(&life->scrubber, runner);
     filter_maker_init(&life->filter_maker, runner);

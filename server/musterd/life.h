@@ -9,6 +9,7 @@
 
 #include "access/access_log.h"
 #include "alerts/alerter.h"
+#include "alerts/release_request.h"
 #include "appliance/remedies.h"
 #include "appliance/survey.h"
 #include "archive/archiver.h"
@@ -45,6 +46,7 @@ struct life {
     struct upkeep upkeep;
     struct action_recorder action_recorder;
     struct alerter alerter;
+    struct release_settler release_settler;
     struct audit_journal audit_journal;
     struct renewal renewal;
     struct reporter reporter;

@@ -147,15 +147,15 @@ static bool is_letter(char byte)
     return !isascii(byte) || isalpha((unsigned char)byte);
 }
 
-/* As a word of its own: "lee" is none of "kathleen". */
+/* As a word of its own: "lee" is none of "kathleen". Japanese, from U+3000 on, has no blanks between words. */
 static bool has_word(struct slice text, struct slice word)
 {
     const char *bytes = text.data;
     for (size_t at = 0; at + word.size <= text.size; at++) {
         const size_t end = at + word.size;
         if (memcmp(bytes + at, word.data, word.size) == 0 &&
-            (at == 0 || !is_letter(bytes[at - 1])) &&
-            (end == text.size || !is_letter(bytes[end]))) {
+            ((unsigned char)bytes[at] >= 0xE3U || ((at == 0 || !is_letter(bytes[at - 1])) &&
+                                                   (end == text.size || !is_letter(bytes[end]))))) {
             return true;
         }
     }

@@ -1,5 +1,5 @@
 /*
- * Raising and closing alerts; adding and removing watches.
+ * Raising and closing alerts, also those that ask for a release; adding and removing watches.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -36,7 +36,8 @@ static void delete_expired(struct alerts *alerts)
     }
 }
 
-static void raise_alert(struct alerts *alerts, const struct alert_finding *finding)
+static void raise_alert(struct alerts *alerts, const struct alert_finding *finding,
+                        struct release_view release)
 {
     const uint64_t now_ms = alerts->apply->stamp->at_ms;
     if (alerts->count == STORE_ALERTS_MAX) {
@@ -50,7 +51,8 @@ static void raise_alert(struct alerts *alerts, const struct alert_finding *findi
     alerts->all[alerts->count] = (struct alert_view){.number = ++alerts->counters.last_number,
                                                      .finding = *finding,
                                                      .raised_ms = now_ms,
-                                                     .changed_ms = now_ms};
+                                                     .changed_ms = now_ms,
+                                                     .release = release};
     alert_row_put(alerts->apply->txn, &alerts->all[alerts->count++]);
 }
 
@@ -71,7 +73,7 @@ static void enter_finding(struct alerts *alerts, const struct alert_finding *fin
         return;
     }
     if (!finding->only_adds) {
-        raise_alert(alerts, finding);
+        raise_alert(alerts, finding, (struct release_view){0});
     }
 }
 
@@ -108,6 +110,20 @@ enum refusal apply_alerts_raise(struct apply *apply, const struct alerts_raise *
     return REFUSAL_NONE;
 }
 
+static void close_alert(struct apply *apply, struct alert_view *alert, struct slice by)
+{
+    struct alert_counters counters;
+    alert_counters_get(apply->txn, &counters);
+    if (alert->done_ms == 0) {
+        counters.open--;
+    }
+    counters.changes++;
+    alert->done_ms = apply->stamp->at_ms > 0 ? apply->stamp->at_ms : 1;
+    alert->done_by = by;
+    alert_row_put(apply->txn, alert);
+    alert_counters_put(apply->txn, &counters);
+}
+
 static const struct codec_field alert_close_fields[] = {
     CODEC_FIELD(struct alert_close, 1, alert, CODEC_U64, UINT64_MAX),
 };
@@ -115,7 +131,6 @@ COMMAND_CODEC(alert_close);
 
 enum refusal apply_alert_close(struct apply *apply, const struct alert_close *close)
 {
-    struct alert_counters counters;
     struct alert_view alert;
     if (!alert_row_get(apply->txn, close->alert, &alert)) {
         return REFUSAL_FIELD;
@@ -124,13 +139,86 @@ enum refusal apply_alert_close(struct apply *apply, const struct alert_close *cl
         apply->is_repetition = true;
         return REFUSAL_NONE;
     }
-    alert.done_ms = apply->stamp->at_ms > 0 ? apply->stamp->at_ms : 1;
-    alert.done_by = apply->stamp->actor;
-    alert_row_put(apply->txn, &alert);
-    alert_counters_get(apply->txn, &counters);
-    counters.open--;
-    counters.changes++;
-    alert_counters_put(apply->txn, &counters);
+    close_alert(apply, &alert, apply->stamp->actor);
+    return REFUSAL_NONE;
+}
+
+/* ---- Requests for a release ---- */
+
+static const struct codec_field release_ask_fields[] = {
+    CODEC_FIELD(struct release_ask, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct release_ask, 2, mid, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct release_ask, 3, start_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct release_ask, 4, recipient, CODEC_TEXT, STORE_RELEASE_ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct release_ask, 5, sender, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct release_ask, 6, subject, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct release_ask, 7, quarantine, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
+    CODEC_FIELD(struct release_ask, 8, search, CODEC_TEXT, STORE_ALERT_SEARCH_SIZE_MAX),
+    CODEC_OPTIONAL(struct release_ask, 9, note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(release_ask);
+
+enum refusal apply_release_ask(struct apply *apply, const struct release_ask *ask)
+{
+    const struct codec_list rows = alert_rows_all(apply->txn);
+    if (rows.items == NULL || alert_release_find(rows, ask) != NULL) {
+        apply->is_repetition = true;
+        return REFUSAL_NONE;
+    }
+    if (alert_releases_are_full(rows)) {
+        return REFUSAL_FIELD;
+    }
+    struct slice person = ask->recipient;
+    const struct alert_finding finding = {.kind = ALERT_RELEASE,
+                                          .search = ask->search,
+                                          .first_ms = ask->start_ms,
+                                          .last_ms = ask->start_ms,
+                                          .count = 1,
+                                          .people = {&person, 1},
+                                          .value = ask->sender,
+                                          .detail = ask->subject};
+    const struct release_view release = {.serial = ask->serial,
+                                         .mid = ask->mid,
+                                         .recipient = ask->recipient,
+                                         .quarantine = ask->quarantine,
+                                         .note = ask->note,
+                                         .asked_by = apply->stamp->actor};
+    struct alerts alerts = {.apply = apply, .all = rows.items, .count = rows.count};
+    alert_counters_get(apply->txn, &alerts.counters);
+    raise_alert(&alerts, &finding, release);
+    alerts.counters.changes++;
+    alert_counters_put(apply->txn, &alerts.counters);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field release_decline_fields[] = {
+    CODEC_FIELD(struct release_decline, 1, alert, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(release_decline);
+
+enum refusal apply_release_decline(struct apply *apply, const struct release_decline *decline)
+{
+    return apply_alert_close(apply, &(struct alert_close){decline->alert});
+}
+
+static const struct codec_field release_settle_fields[] = {
+    CODEC_FIELD(struct release_settle, 1, alert, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct release_settle, 2, outcome, CODEC_U64, RELEASE_EXPIRED),
+    CODEC_OPTIONAL(struct release_settle, 3, by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
+};
+COMMAND_CODEC(release_settle);
+
+enum refusal apply_release_settle(struct apply *apply, const struct release_settle *settle)
+{
+    struct alert_view alert;
+    if (settle->outcome == RELEASE_HELD || !alert_row_get(apply->txn, settle->alert, &alert) ||
+        alert.finding.kind != ALERT_RELEASE) {
+        return REFUSAL_FIELD;
+    }
+    if (alert.release.outcome == RELEASE_HELD) {
+        alert.release.outcome = settle->outcome;
+        close_alert(apply, &alert, settle->by);
+    }
     return REFUSAL_NONE;
 }
 

@@ -147,6 +147,16 @@ static void print_proxy_enable(struct txn *txn, const struct command *command,
                    SLICE_ARG(slice_cut(proxy->helpdesk, AUDIT_TARGET_SIZE / 4)));
 }
 
+static void print_release_ask(struct txn *txn, const struct command *command,
+                              char out[AUDIT_TARGET_SIZE])
+{
+    const struct release_ask *ask = &command->body.release_ask;
+    (void)txn;
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s (%.*s, MID %llu)",
+                   SLICE_ARG(slice_cut(ask->recipient, AUDIT_TARGET_SIZE / 2)),
+                   SLICE_ARG(ask->serial), (unsigned long long)ask->mid);
+}
+
 static void print_own_domains_set(struct txn *txn, const struct command *command,
                                   char out[AUDIT_TARGET_SIZE])
 {

@@ -113,6 +113,44 @@ bool alert_finding_add(struct alert_finding *sum, const struct alert_finding *mo
     return done;
 }
 
+/* ---- Requests for a release ---- */
+
+static const struct codec_field release_fields[] = {
+    CODEC_OPTIONAL(struct release_view, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_OPTIONAL(struct release_view, 2, mid, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct release_view, 3, recipient, CODEC_TEXT, STORE_RELEASE_ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct release_view, 4, quarantine, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct release_view, 5, note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct release_view, 6, asked_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
+    CODEC_OPTIONAL(struct release_view, 7, outcome, CODEC_U64, RELEASE_EXPIRED),
+};
+static const struct codec release_codec = CODEC(struct release_view, "release", release_fields);
+
+const struct alert_view *alert_release_find(struct codec_list alerts, const struct release_ask *ask)
+{
+    const struct alert_view *all = alerts.items;
+    for (size_t i = 0; i < alerts.count; i++) {
+        const struct release_view *release = &all[i].release;
+        if (all[i].finding.kind == ALERT_RELEASE && release->outcome == RELEASE_HELD &&
+            release->mid == ask->mid && all[i].finding.first_ms == ask->start_ms &&
+            slice_equal(release->serial, ask->serial) &&
+            is_same_person(release->recipient, ask->recipient)) {
+            return &all[i];
+        }
+    }
+    return NULL;
+}
+
+bool alert_releases_are_full(struct codec_list alerts)
+{
+    const struct alert_view *all = alerts.items;
+    size_t count = 0;
+    for (size_t i = 0; i < alerts.count; i++) {
+        count += all[i].finding.kind == ALERT_RELEASE && all[i].done_ms == 0;
+    }
+    return count >= STORE_RELEASES_MAX;
+}
+
 /* ---- Alerts ---- */
 
 static const struct codec_field counters_fields[] = {
@@ -148,6 +186,7 @@ static const struct codec_field alert_fields[] = {
     CODEC_FIELD(struct alert_view, 4, changed_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct alert_view, 5, done_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct alert_view, 6, done_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct alert_view, 7, release, CODEC_MESSAGE, 0, &release_codec),
 };
 static const struct codec alert_codec = CODEC(struct alert_view, "alert", alert_fields);
 

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "fuzz_input.h"
+#include "protocol/delivery_query.h"
 #include "protocol/search_terms.h"
 
 static void check_value(const struct rpc_search_key *value)
@@ -33,6 +34,17 @@ static bool print_serial(void *context, struct slice value, struct buffer *out)
     return true;
 }
 
+static void read_as_help_desk(struct rpc_delivery_search search, struct arena *arena)
+{
+    struct delivery_query query;
+    struct buffer text = {0};
+    if (!failed(delivery_query_read(&search, arena, &query))) {
+        delivery_query_print(&query, &text);
+        fuzz_must(text.size > 0, "the help desk's question has a criterion");
+    }
+    buffer_release(&text);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct arena arena = {0};
@@ -47,6 +59,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const struct slice replaced =
         search_text_replace((struct slice){data, size}, "serial", &arena, NULL, print_serial);
     fuzz_must(!is_search || slice_is_text(replaced), "a text with other values is text");
+    if (size > 0 && size <= RECORD_KEY_SIZE_MAX) {
+        read_as_help_desk((struct rpc_delivery_search){.text = {data, size}}, &arena);
+        read_as_help_desk((struct rpc_delivery_search){.to = {data, size}}, &arena);
+    }
     arena_release(&arena);
     return 0;
 }

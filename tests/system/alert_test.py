@@ -342,3 +342,30 @@ def test_alerts_outlast_leaders_and_a_restore(world: World) -> None:
     for step in (check_malware, check_roles, check_search, check_account, check_account_after_retention,
                  check_leader_change, check_restore):
         step(cluster)
+
+
+def test_each_suggested_watch_finds_its_threat(node: Node) -> None:
+    offers = wait_for("it has alerts", lambda: node.call("watch.list"), 30, PASSING)["offers"]
+    check_equal("the first", offers[0], {"name": "delivered-phishing", "search": "verdict:phishing result:delivered"})
+    for taken, offer in enumerate(offers, 1):
+        node.call("watch.add", offer)
+        check_equal("the others are still offered", node.call("watch.list").get("offers", []), offers[taken:])
+    now_ms = round(1000 * time.time())
+    common = {"serial": "ESA1", "revision": 1, "start_ms": now_ms, "last_ms": now_ms, "complete": True}
+    phishing = ["Threat Level=3 Category=Phish Type=Phish"]
+    node.call("records.submit", {"feed": "test", "records": [
+        {**common, "mid": mid, "direction": direction, "disposition": result, "verdicts": verdicts,
+         "sender": "a@example.org", "recipients": [f"u{mid}@example.com"]}
+        for mid, direction, result, verdicts in (
+            (1, "incoming", "delivered", phishing), (2, "incoming", "quarantined", phishing),
+            (3, "outgoing", "dropped", ["antivirus positive 'Worm'"]), (4, "outgoing", "delivered", []))]})
+    log = pathlib.Path(node.directory, "access.log")
+    visit = request("https://bad.example/", "ann", time.time())
+    log.write_text(visit.replace("ann", "ben") + visit.replace('6.9,-,"-"', '-5.0,13,"Trojan"'))
+    node.muster("records", "import", "--serial", "WSA1", str(log))
+    check_equal("the alerts", sorted((one["watch"], one["people"]) for one in alerts(node)),
+                [("delivered-phishing", ["u1@example.com"]), ("harmful-sites", ["ann"]),
+                 ("outgoing-threats", ["u3@example.com"])])
+    node.call("watch.remove", {"name": "harmful-sites"})
+    node.call("watch.add", {"name": "own", "search": "to:boss"})
+    check_equal("with a watch of one's own", node.call("watch.list").get("offers", []), [])

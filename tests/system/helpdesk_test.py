@@ -17,6 +17,7 @@ from testenv.rpc import RpcError
 from testenv.wait import Failure, check, check_equal, wait_for
 
 SHOWN = {"at", "sender", "from", "recipients", "message_id", "serial", "mid", "results", "findings"}
+OWN_METHODS = {"delivery.search", "delivery.addresses", "release.ask", "release.list"}
 KEYS = ("subject", "word", "file", "url", "domain", "sha256", "threat", "policy", "user", "category", "class",
         "verdict", "ip", "mid", "filter", "address", "query")
 TO_CARLA = ("from:ann@example.org, to:carla", "from:example.org, to:carla", "from:ann and to:carla",
@@ -105,6 +106,38 @@ def test_no_guess_tells_the_sites_apart(cloud: Cloud, site: Site) -> None:
         answer = marked.call("delivery.search", {"text": text})
         check_equal(f"the two sites on {text!r}", answer, plain.call("delivery.search", {"text": text}))
         check(answer[0] == 400 or MARK not in json.dumps(answer), f"{text!r}: {answer}")
+    questions = [(method, {field: value}) for value in (*values, "Ann Lee", f"{MARK} salaries", f'x" subject:"{MARK}')
+                 for method, field in (("delivery.search", "from"), ("delivery.search", "to"),
+                                       ("delivery.addresses", "name"))]
+    for question in questions:
+        check_equal(f"the two sites on {question}", marked.call(*question), plain.call(*question))
+
+
+def test_a_name_finds_one_persons_mail(node: Node) -> None:
+    people = [("petr.novak@a.test", "Petr Novak", "sofia.berg@corp.test"),
+              ("sofia.novak@b.test", "", "ben@corp.test"), ("ben@corp.test", "", "sofia.novak@b.test"),
+              ("c.r@c.test", "Carla Rossi", "ben@corp.test"), ("ben@corp.test", "", "carla.rossi@corp.test"),
+              ("noreply@share.test", "Ida Holm", "ben@corp.test"), ("noreply@share.test", "Uwe Lind", "ben@corp.test"),
+              ("ben@corp.test", "", "joerg.oneil@corp.test"), ("u17@d.test", "山田太郎", "s.weber@corp.test"),
+              ("sofia.novakova@e.test", "", "ben@corp.test")]
+    node.call("records.submit", {"feed": "test", "records": [
+        {**mail(mid, "plain", "3", [(to, "delivered", "")]), "sender": sender, "from": name and f"{name} <{sender}>"}
+        for mid, (sender, name, to) in enumerate(people, 1)]})
+    sofia, carlas = ["sofia.novak@b.test"], ["c.r@c.test", "carla.rossi@corp.test"]
+    for question, mids, addresses in (
+            ({"text": "Sofia Novak"}, [3, 2], sofia), ({"text": "sofia novak"}, [3, 2], sofia),
+            ({"text": 'to:"Sofia Novak"'}, [3], sofia), ({"from": "Novak, Sofia"}, [2], sofia),
+            ({"from": "From: Sofia Novak"}, [2], sofia), ({"from": "corp.test", "to": "SOFIA NOVÁK"}, [3], sofia),
+            ({"from": "Sofia Novak", "since_ms": AT_MS + 3}, [], sofia),
+            ({"text": "Carla Rossi"}, [], carlas), ({"to": "Carla"}, [], carlas),
+            ({"text": "Petr Sofia"}, [], []), ({"from": "petr sofia"}, [], []),
+            ({"from": "Ida Holm"}, [6], ["noreply@share.test"]), ({"to": "Sofia Weber"}, [], ["s.weber@corp.test"]),
+            ({"to": "Jörg O'Neil"}, [8], ["joerg.oneil@corp.test"]), ({"to": "Berg"}, [], ["sofia.berg@corp.test"]),
+            ({"to": "Sofia Be"}, [], ["sofia.berg@corp.test"]), ({"from": "山田　太郎"}, [9], ["u17@d.test"])):
+        answer = node.call("delivery.search", question)
+        check_equal(f"the mail of {question}", [one["mid"] for one in answer.get("messages", [])], mids)
+        check_equal(f"the addresses of {question}", sorted(answer["names"][0].get("addresses", [])), addresses)
+        check(answer["names"][0].get("sure") or answer["notes"][0]["incomplete"], f"{question} has no note")
 
 
 def test_pages_have_each_message_once(site: Site) -> None:
@@ -203,7 +236,7 @@ def test_a_long_list_of_recipients_is_counted(site: Site) -> None:
 def test_everything_else_is_refused(site: Site) -> None:
     node, hana = site
     token = new_script(node, hana.address, "tickets", "helpdesk")
-    allowed = {"delivery.search", "session.show", "session.confirm", "session.close", "cluster.admit",
+    allowed = {*OWN_METHODS, "session.show", "session.confirm", "session.close", "cluster.admit",
                "cluster.standing"}  # The last two are open to strangers.
     session = node.call("session.open", {"name": "hana", "password": password_of("hana"), "origin": "192.0.2.1"})
     methods = [one["method"] for one in node.call("rpc.describe")["methods"]]
@@ -224,5 +257,5 @@ def test_everything_else_is_refused(site: Site) -> None:
         check_equal("the routes", [client.ask("GET", path)[0] for path in paths], [403] * len(paths))
     check_equal("metrics", token.ask("GET", "/metrics")[0], 403)
     check_equal("the page's methods", set(hana.ask("GET", "/api/v1/session")[2]["methods"]),
-                {"delivery.search", "session.confirm"})
+                {*OWN_METHODS, "session.confirm"})
     check_equal("her password", hana.call("operator.password", {"name": "hana", "password": "a new long one"})[0], 200)

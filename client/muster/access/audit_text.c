@@ -66,6 +66,8 @@ static const struct {
     {"operator_password", "*", "set the password for *"},
     {"operator_remove", "*", "removed the user *"},
     {"alert_close", "alert *", "closed alert *"},
+    {"release_ask", "*", "asked for a release to *"},
+    {"release_decline", "alert *", "declined the release of alert *"},
     {"watch_add", "*", "added the watch *"},
     {"watch_remove", "*", "removed the watch *"},
     {"api_token_create", "*", "created the API token *"},

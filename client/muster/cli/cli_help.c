@@ -36,6 +36,7 @@ static const struct group {
     {INVESTIGATE, "report", "Mail volume, top senders and web requests"},
     {INVESTIGATE, "case", "Cases: groups of related observables"},
     {INVESTIGATE, "pivot", "Verdicts on an observable, and response actions"},
+    {INVESTIGATE, "delivery", "For the help desk: find mail, and ask for its release"},
     {INVESTIGATE, "alert", NULL},
     {INVESTIGATE, "watch", NULL},
     {INVESTIGATE, "quarantine", "Search, release and delete mail that the gateways hold"},

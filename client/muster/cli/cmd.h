@@ -14,6 +14,7 @@
 extern const struct cli_command access_commands[];
 extern const struct cli_command affected_commands[];
 extern const struct cli_command alert_commands[];
+extern const struct cli_command delivery_commands[];
 extern const struct cli_command api_token_commands[];
 extern const struct cli_command appliance_commands[];
 extern const struct cli_command archive_commands[];

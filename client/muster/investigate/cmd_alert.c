@@ -9,7 +9,12 @@
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
 #include "cli/cmd.h"
+#include "cmd_quarantine.h"
+#include "cmd_records_search.h"
 #include "protocol/alert_messages.h"
+#include "protocol/search_answers.h"
+#include "protocol/wave.h"
+#include "remedy_call.h"
 
 /* All pages, as one. */
 static int read_alerts(struct cli *cli, struct rpc_alerts *out)
@@ -86,6 +91,20 @@ static void print_command(struct cli *cli, const char *title, const char *comman
     (void)putchar('\n');
 }
 
+static void print_request(struct cli *cli, const struct rpc_alert *alert)
+{
+    const unsigned long long number = alert->number;
+    (void)printf("asked by  %s\n",
+                 output_safe(&cli->arena, terms_on_screen("done_by", alert->release.asked_by)));
+    if (alert->note.size > 0) {
+        (void)printf("note      %s\n", output_safe(&cli->arena, alert->note));
+    }
+    if (alert->done_ms == 0) {
+        (void)printf("release   muster alert release %llu\ndecline   muster alert done %llu\n",
+                     number, number);
+    }
+}
+
 static void print_alert(struct cli *cli, const struct rpc_alert *alert)
 {
     char time[OUTPUT_TEXT_SIZE];
@@ -93,7 +112,8 @@ static void print_alert(struct cli *cli, const struct rpc_alert *alert)
                  output_safe(&cli->arena, alert->what));
     (void)printf("raised    %s\n", output_time(alert->raised_ms, time));
     if (alert->done_ms != 0) {
-        (void)printf("done      %s, by %s\n", output_time(alert->done_ms, time),
+        (void)printf("done      %s%s%s\n", output_time(alert->done_ms, time),
+                     alert->done_by.size > 0 ? ", by " : "",
                      output_safe(&cli->arena, terms_on_screen("done_by", alert->done_by)));
     }
     for (size_t i = 0; i < alert->people.count; i++) {
@@ -105,6 +125,10 @@ static void print_alert(struct cli *cli, const struct rpc_alert *alert)
     }
     const struct rpc_alert wide = {.search = alert->indicator_search};
     print_command(cli, "messages", "records search", alert);
+    if (alert->release.alert != 0) {
+        print_request(cli, alert);
+        return;
+    }
     print_command(cli, "affected", "report affected", wide.search.size > 0 ? &wide : alert);
     if (alert->case_id != 0) {
         (void)printf("case      muster case show %llu\n", (unsigned long long)alert->case_id);
@@ -141,6 +165,94 @@ static int run_alert_done(struct cli *cli)
     return exit_code;
 }
 
+/* The copy as its appliance shows it, if it is for this recipient; else `*out` stays. The exit code. */
+static int read_copy(struct cli *cli, const struct rpc_held_copy *copy, struct slice recipient,
+                     const struct rpc_quarantine_message **out)
+{
+    struct rpc_quarantine_messages found = {0};
+    const int exit_code = remedy_call(cli, RPC_QUARANTINE_SEARCH, &copy->search, &found);
+    const struct rpc_quarantine_message *all = found.messages.items;
+    for (size_t i = 0; i < found.messages.count; i++) {
+        const struct slice *listed = all[i].recipients.items;
+        bool is_theirs = all[i].recipient_count > all[i].recipients.count;
+        for (size_t k = 0; k < all[i].recipients.count; k++) {
+            is_theirs = is_theirs || slice_compare_caseless(listed[k], recipient) == 0;
+        }
+        if (all[i].id == copy->id && is_theirs) {
+            *out = &all[i];
+        }
+    }
+    return remedy_call_explain_faults(cli, &found.faults, exit_code);
+}
+
+static int release_copy(struct cli *cli, const struct rpc_alert *alert,
+                        const struct rpc_held_copy *copy,
+                        const struct rpc_quarantine_message *message)
+{
+    struct rpc_quarantine_act act = {.search = copy->search,
+                                     .id = copy->id,
+                                     .generation = copy->generation,
+                                     .reason = cli_value(cli, "--reason")};
+    if (act.reason.size == 0) {
+        act.reason = record_text(cli, "requested in alert %llu", (unsigned long long)alert->number);
+    }
+    if (!copy->sure) {
+        (void)fputs(
+            "Warning: this is a possible match. The quarantine shows too little to be sure.\n",
+            stderr);
+    }
+    return cmd_quarantine_act(cli, RPC_QUARANTINE_RELEASE, &act, message);
+}
+
+static int release_requested(struct cli *cli, const struct rpc_alert *alert)
+{
+    const struct rpc_wave_query query = {.search = {.key = slice_of(SEARCH_KEY_QUERY),
+                                                    .value = alert->search,
+                                                    .since_ms = alert->since_ms,
+                                                    .until_ms = alert->until_ms}};
+    struct rpc_wave_plan plan = {0};
+    int exit_code = remedy_call(cli, RPC_CASE_PLAN, &query, &plan);
+    const struct rpc_held_copy *copies = plan.copies.items;
+    struct slice why = plan.no_actions.size > 0
+                           ? plan.no_actions
+                           : slice_of("no appliance shows the message as held");
+    for (size_t i = 0; exit_code == 0 && i < plan.copies.count; i++) {
+        const struct rpc_quarantine_message *message = NULL;
+        if (copies[i].error.size > 0) {
+            why = copies[i].error;
+        } else if (copies[i].id != 0 && copies[i].mid == alert->release.mid) {
+            exit_code = read_copy(cli, &copies[i], alert->release.recipient, &message);
+        }
+        if (exit_code == 0 && message != NULL) {
+            return release_copy(cli, alert, &copies[i], message);
+        }
+    }
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    return cli_explain_status(
+        cli,
+        fail(STATUS_REFUSED, "%.*s\nLook for it with `muster quarantine search`.", SLICE_ARG(why)));
+}
+
+static int run_alert_release(struct cli *cli)
+{
+    struct rpc_alert_number params;
+    struct rpc_alerts answer = {0};
+    if (!cli_listed_number(cli, cli->arguments[0], "alert", &params.number)) {
+        return CLI_EXIT_USAGE;
+    }
+    const int exit_code = cli_call(cli, RPC_ALERT_SHOW, &params, &answer);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    const struct rpc_alert *alert = answer.alerts.items;
+    if (answer.alerts.count != 1 || alert->release.alert == 0) {
+        return cli_usage(cli, "this alert does not ask for a release");
+    }
+    return release_requested(cli, alert);
+}
+
 const struct cli_command alert_commands[] = {
     {
         .words = "alert list",
@@ -161,9 +273,18 @@ const struct cli_command alert_commands[] = {
     {
         .words = "alert done",
         .arguments = {"ALERT...", 1, CLI_ARGUMENTS_MAX},
-        .summary = "Mark alerts as done",
+        .summary = "Mark alerts as done; this declines a request for a release",
         .example = "muster alert done 2 3",
         .run = run_alert_done,
+    },
+    {
+        .words = "alert release",
+        .arguments = {"ALERT", 1, 1},
+        .summary = "Release the message that the help desk has asked for",
+        .example = "muster alert release 4",
+        .options =
+            CLI_OPTIONS(CLI_OPTION_YES, CLI_OPTION("--reason", "TEXT", "Reason for the audit log")),
+        .run = run_alert_release,
     },
     {0},
 };

@@ -3,6 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "cmd_quarantine.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -186,6 +188,16 @@ static int run_quarantine_headers(struct cli *cli)
     return exit_code;
 }
 
+int cmd_quarantine_act(struct cli *cli, enum rpc_method method, struct rpc_quarantine_act *act,
+                       const struct rpc_quarantine_message *message)
+{
+    int exit_code = 0;
+    warn_of_other_quarantines(cli, method, act->search.quarantine, message->quarantines);
+    return confirm_message(cli, method, message, &exit_code)
+               ? remedy_call_act(cli, method, act, &act->request_id)
+               : exit_code;
+}
+
 static int act_on_message(struct cli *cli, enum rpc_method method)
 {
     struct rpc_quarantine_act act = {.reason = cli_value(cli, "--reason"),
@@ -208,10 +220,7 @@ static int act_on_message(struct cli *cli, enum rpc_method method)
     if (!cli_has(cli, "--generation")) {
         act.generation = message.generation;
     }
-    warn_of_other_quarantines(cli, method, act.search.quarantine, message.quarantines);
-    return confirm_message(cli, method, &message, &exit_code)
-               ? remedy_call_act(cli, method, &act, &act.request_id)
-               : exit_code;
+    return cmd_quarantine_act(cli, method, &act, &message);
 }
 
 static int run_quarantine_release(struct cli *cli)

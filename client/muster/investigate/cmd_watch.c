@@ -3,6 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <stdio.h>
+
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
@@ -66,6 +68,16 @@ static int run_watch_add(struct cli *cli)
                           : cli_call(cli, RPC_WATCH_ADD, &params, NULL);
 }
 
+static void print_offers(struct cli *cli, struct codec_list list)
+{
+    const struct rpc_watch_offer *offers = list.items;
+    for (size_t i = 0; i < list.count; i++) {
+        (void)printf("%s  muster watch add %s %s\n", i == 0 ? "\nSuggested:\n" : "",
+                     output_safe(&cli->arena, offers[i].name),
+                     output_safe(&cli->arena, offers[i].search));
+    }
+}
+
 static int show_watches(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
@@ -86,8 +98,13 @@ static int show_watches(struct cli *cli, const void *result, bool compact)
             watch->search = record_text(cli, "%llu indicator%s", count, count == 1 ? "" : "s");
         }
     }
-    return output_list(cli, &rpc_watch_codec, list, columns, sizeof columns / sizeof columns[0],
-                       "There are no watches. Delivered malware and unusual sending need none.");
+    const int exit_code =
+        output_list(cli, &rpc_watch_codec, list, columns, sizeof columns / sizeof columns[0],
+                    "There are no watches. Delivered malware and unusual sending need none.");
+    if (list->count == 0 && !cli->csv) {
+        print_offers(cli, ((const struct rpc_watches *)result)->offers);
+    }
+    return exit_code;
 }
 
 static int run_watch_list(struct cli *cli)

@@ -7,6 +7,7 @@
 #ifndef PROTOCOL_ALERT_MESSAGES_H
 #define PROTOCOL_ALERT_MESSAGES_H
 
+#include "protocol/deliveries.h"
 #include "protocol/protocol.h"
 
 /* Of the cluster, from which on it has alerts. */
@@ -35,7 +36,7 @@ extern const struct codec rpc_alert_number_codec;
 
 struct rpc_alert {
     uint64_t number;
-    /* "malware", "mail" or "web" (of a watch), or "account". */
+    /* "malware", "mail" or "web" (of a watch), "account" or "release". */
     struct slice kind;
     /* One sentence, made of the fields below. */
     struct slice what;
@@ -63,6 +64,9 @@ struct rpc_alert {
     struct slice indicator_search;
     uint64_t done_ms;
     struct slice done_by;
+    /* Only of the kind "release". */
+    struct rpc_release release;
+    struct slice note;
 };
 extern const struct codec rpc_alert_codec;
 
@@ -102,9 +106,17 @@ struct rpc_watch {
 };
 extern const struct codec rpc_watch_codec;
 
+/* A watch that suits most organisations, as watch.add takes it. */
+struct rpc_watch_offer {
+    struct slice name;
+    struct slice search;
+};
+
 struct rpc_watches {
     struct codec_list watches; /* struct rpc_watch */
     struct rpc_freshness freshness;
+    /* Of struct rpc_watch_offer, the best first. Empty once there is a watch that was not offered. */
+    struct codec_list offers;
 };
 extern const struct codec rpc_watches_codec;
 

@@ -1,5 +1,5 @@
 /*
- * Messages of delivery.search, the one method by which the role helpdesk learns anything of mail.
+ * Messages of delivery.* and release.*, the only methods by which the role helpdesk learns anything of mail.
  *
  * These structs are the list of what that role is shown. They embed no message of another method, so a
  * field that records gain stays hidden until it is added here.
@@ -13,6 +13,11 @@
 
 #define RPC_DELIVERIES_MAX 50 /* Of one answer. */
 #define RPC_DELIVERY_WORDS_MAX 4
+/* Of one name. */
+#define RPC_PERSON_ADDRESSES_MAX 32
+/* Of one answer: all requests that wait, and the newest of the others. */
+#define RPC_RELEASES_MAX 300
+#define RPC_RELEASE_NOTE_SIZE_MAX 256
 
 struct rpc_delivery_search {
     /* Up to RPC_DELIVERY_WORDS_MAX words that must all match: from:VALUE, to:VALUE, message_id:VALUE,
@@ -23,6 +28,9 @@ struct rpc_delivery_search {
     /* `next` and `next_time_ms` of the last answer; both or neither. */
     uint64_t before_sequence;
     uint64_t before_time_ms;
+    /* Each is a person's name, or else addresses and domains as in `text`. At least one of the three is needed. */
+    struct slice from;
+    struct slice to;
 };
 extern const struct codec rpc_delivery_search_codec;
 
@@ -53,6 +61,13 @@ struct rpc_delivery {
     struct codec_list findings; /* Texts: record_findings(). */
 };
 
+/* A name in the question. */
+struct rpc_delivery_name {
+    struct slice field;          /* "from", "to", or empty for either. */
+    struct codec_list addresses; /* Texts: those that it may stand for. */
+    bool sure;                   /* The one address was searched for in its place. */
+};
+
 struct rpc_deliveries {
     struct codec_list messages; /* rpc_delivery, the newest first. */
     bool more;                  /* Older ones may match: ask again from `next`. */
@@ -65,7 +80,55 @@ struct rpc_deliveries {
     bool misdated;       /* As in struct rpc_deleted. */
     /* Of struct rpc_note. */
     struct codec_list notes;
+    struct codec_list names; /* rpc_delivery_name */
 };
 extern const struct codec rpc_deliveries_codec;
+
+struct rpc_person {
+    struct slice name;
+};
+extern const struct codec rpc_person_codec;
+
+struct rpc_person_addresses {
+    struct codec_list addresses; /* Texts, the most used first. */
+    /* There is one address, and it spells out the name. "s.novak@" may be Stefan's, and "noreply@" anybody's. */
+    bool sure;
+};
+extern const struct codec rpc_person_addresses_codec;
+
+struct rpc_release_ask {
+    /* These three as in struct rpc_delivery. Without the time, the newest held message of that MID is meant. */
+    struct slice serial;
+    uint64_t mid;
+    uint64_t at_ms;
+    struct slice recipient;
+    /* For the operators, such as the number of a ticket. */
+    struct slice note;
+};
+extern const struct codec rpc_release_ask_codec;
+
+/* A request for a release. It has no free text, because whoever wrote that may know the message. */
+struct rpc_release {
+    uint64_t alert;
+    /* "waiting", "declined", "released", "deleted" or "expired". */
+    struct slice state;
+    struct slice serial;
+    uint64_t mid;
+    uint64_t at_ms;
+    struct slice sender;
+    struct slice recipient;
+    struct slice quarantine;
+    uint64_t asked_ms;
+    struct slice asked_by;
+    uint64_t done_ms;
+    /* Empty if only a log has told of it. */
+    struct slice done_by;
+};
+extern const struct codec rpc_release_codec;
+
+struct rpc_releases {
+    struct codec_list requests; /* rpc_release, the newest first. */
+};
+extern const struct codec rpc_releases_codec;
 
 #endif

@@ -294,7 +294,7 @@
         "One alert.")                                                                              \
     ROW(RPC_ALERT_DONE, alert_done, "alert.done",                                                  \
         rpc_alert_number, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
-        "Mark an alert as done, in the caller's name.")                                            \
+        "Mark an alert as done, in the caller's name. This declines a request for a release.")     \
     ROW(RPC_WATCH_ADD, watch_add, "watch.add",                                                     \
         rpc_watch_add, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                 \
         "Raise alerts for what matches a search, a list of indicators or an open case.")           \
@@ -334,6 +334,16 @@
         rpc_delivery_search, rpc_deliveries, VIEWER, HERE, WEB, NO, NONE, NEVER, UNLOGGED,         \
         "Find mail by sender, recipient or Message-ID: what happened to it, and nothing of its "   \
         "content. The role helpdesk may call it, too.")                                            \
+    ROW(RPC_DELIVERY_ADDRESSES, delivery_addresses, "delivery.addresses",                          \
+        rpc_person, rpc_person_addresses, VIEWER, READ, WEB, NO, NONE, STALE, PERSON,              \
+        "The addresses that a person's name may stand for. Also for the role helpdesk.")           \
+    ROW(RPC_RELEASE_ASK, release_ask, "release.ask",                                               \
+        rpc_release_ask, rpc_release, VIEWER, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
+        "Raise an alert that asks the operators to release a held message to a recipient. A "      \
+        "repetition returns the first request. Also for the role helpdesk.")                       \
+    ROW(RPC_RELEASE_LIST, release_list, "release.list",                                            \
+        rpc_empty, rpc_releases, VIEWER, READ, WEB, NO, NONE, STALE, RELEASES,                     \
+        "The requests for a release, and what became of them. Also for the role helpdesk.")        \
     ROW(RPC_SESSION_OPEN, session_open, "session.open",                                            \
         rpc_session_open, rpc_session, GATEWAY, HERE, NO, NO, BOTH, NEVER, UNLOGGED,               \
         "Called by the web gateway: check a user's name and password, and begin a session "   \

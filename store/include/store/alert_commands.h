@@ -24,6 +24,11 @@
 /* An alert is deleted so long after it was done. */
 #define ALERT_KEPT_MS (30 * UINT64_C(86400000))
 
+/* Open requests for a release. The limit keeps them from displacing the other alerts. */
+#define STORE_RELEASES_MAX 100
+/* RFC 5321: 64 + "@" + 255. */
+#define STORE_RELEASE_ADDRESS_SIZE_MAX 320
+
 #define STORE_WATCHES_MAX 50
 #define STORE_WATCH_SEARCH_SIZE_MAX 2048
 /* Of all watches together. */
@@ -36,6 +41,8 @@ enum alert_kind {
     ALERT_MAIL = 2,
     ALERT_WEB = 3,
     ALERT_ACCOUNT = 4,
+    /* A request for a release, from level 5 on: server/alerts/release_request.h. */
+    ALERT_RELEASE = 5,
 };
 
 /* Messages that belong to one thing that happened. `kind`, `watch` and `search` say to which. */
@@ -76,6 +83,44 @@ struct alerts_raise {
 /* Changes nothing if the alert is done already. */
 struct alert_close {
     uint64_t alert;
+};
+
+/* Stored: never renumbered. */
+enum release_outcome {
+    RELEASE_HELD = 0,
+    RELEASE_RELEASED = 1,
+    RELEASE_DELETED = 2,
+    RELEASE_EXPIRED = 3,
+};
+
+/* Raises an alert, unless one asks for the same and its message is still held. */
+struct release_ask {
+    /* These four say what is asked for. A gateway may use a MID again. */
+    struct slice serial;
+    uint64_t mid;
+    uint64_t start_ms;
+    struct slice recipient;
+
+    struct slice sender;
+    struct slice subject;
+    struct slice quarantine;
+    /* The text of a search that finds the message. */
+    struct slice search;
+    /* For the operators. */
+    struct slice note;
+};
+
+/* As alert_close, under its own name in the audit. */
+struct release_decline {
+    uint64_t alert;
+};
+
+/* The message of a request has left the quarantine. This also overrules a refusal to release it. */
+struct release_settle {
+    uint64_t alert;
+    uint64_t outcome;
+    /* Empty unless it was done with muster. */
+    struct slice by;
 };
 
 /* Exactly one of `search`, `indicators` and `casebook`. Refused if the name is taken, or at a limit. */

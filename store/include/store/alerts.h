@@ -8,6 +8,18 @@
 
 #include "store/store.h"
 
+/* What only an ALERT_RELEASE has. The finding has the message's time, sender (`value`) and subject (`detail`). */
+struct release_view {
+    struct slice serial;
+    uint64_t mid;
+    struct slice recipient;
+    struct slice quarantine;
+    struct slice note;
+    struct slice asked_by;
+    /* enum release_outcome. An alert that is done while its message is held was declined. */
+    uint64_t outcome;
+};
+
 struct alert_view {
     uint64_t number;
     /* The sum of its findings. */
@@ -17,6 +29,7 @@ struct alert_view {
     /* 0: it is open. */
     uint64_t done_ms;
     struct slice done_by;
+    struct release_view release;
 };
 
 struct alert_counters {
@@ -52,6 +65,13 @@ bool alert_grows(const struct alert_view *alert, uint64_t now_ms);
 bool alert_finding_add(struct alert_finding *sum, const struct alert_finding *more,
                        struct arena *arena);
 
+/* In a list of struct alert_view: the request that `ask` repeats, or NULL. */
+const struct alert_view *alert_release_find(struct codec_list alerts,
+                                            const struct release_ask *ask);
+
+/* Whether STORE_RELEASES_MAX of them are open requests. */
+bool alert_releases_are_full(struct codec_list alerts);
+
 MUST_USE struct status store_alert_counters(struct store *store, struct alert_counters *out);
 
 /* All of them, the oldest first: a list of struct alert_view. */
@@ -67,6 +87,10 @@ MUST_USE struct status store_watches(struct store *store, struct arena *arena,
                                      struct codec_list *out);
 
 /* ---- Of what was flushed last, from any thread ---- */
+
+/* As store_alerts(). */
+MUST_USE struct status store_flushed_alerts(struct store *store, struct arena *arena,
+                                            struct codec_list *out);
 
 struct watched {
     struct watch_view watch;

@@ -129,6 +129,9 @@
     ROW(COMMAND_ALERT_CLOSE,              191, alert_close,             4, NUMBER, alert)          \
     ROW(COMMAND_WATCH_ADD,                192, watch_add,               4, TEXT,   name)           \
     ROW(COMMAND_WATCH_REMOVE,             193, watch_remove,            4, TEXT,   name)           \
+    ROW(COMMAND_RELEASE_ASK,              194, release_ask,             5, OWN,    -)              \
+    ROW(COMMAND_RELEASE_DECLINE,          195, release_decline,         5, NUMBER, alert)          \
+    ROW(COMMAND_RELEASE_SETTLE,           196, release_settle,          5, NONE,   -)              \
     /* 100 to 109: appliances. */                                                                  \
     ROW(COMMAND_APPLIANCES_NOTE,          100, appliances_note,         3, NONE,   -)              \
     ROW(COMMAND_APPLIANCE_FORGET,         101, appliance_forget,        3, TEXT,   serial)         \

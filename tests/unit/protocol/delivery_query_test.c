@@ -32,6 +32,9 @@ static const struct row {
     {"<ann@exam*>", NULL},
     {"a*n@example.org", NULL},
     {"message_id:*@example.org", NULL},
+    {"To: Carla Ruiz", "to:\"Carla Ruiz\""},
+    {"Ann Lee example.org", "from:\"Ann Lee\" or to:\"Ann Lee\" from:\"example.org\" or "
+                            "to:\"example.org\" or message_id:\"example.org\""},
     {"a b c d e", NULL},
 };
 
@@ -41,15 +44,44 @@ static void test_rows(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct buffer query = {0};
         check_row(rows[i].typed);
-        const struct status status = delivery_query_print(slice_of(rows[i].typed), &query);
+        struct arena arena = {0};
+        struct delivery_query read;
+        const struct rpc_delivery_search search = {.text = slice_of(rows[i].typed)};
+        const struct status status = delivery_query_read(&search, &arena, &read);
+        if (!failed(status)) {
+            delivery_query_print(&read, &query);
+        }
+        arena_release(&arena);
         CHECK_U64(status.code, rows[i].query == NULL ? STATUS_INVALID : STATUS_OK);
         CHECK(rows[i].query == NULL || slice_equal(buffer_slice(&query), slice_of(rows[i].query)));
         buffer_release(&query);
     }
 }
 
+/* Whatever the printer may get wrong, these do not pass. */
+static void test_only_three_keys_pass(void **state)
+{
+    static const char *const refused[] = {"",
+                                          "salaries",
+                                          "example.org",
+                                          "to:ann subject:pay",
+                                          "to:ann or file:a.pdf",
+                                          "to:ann -to:bob",
+                                          "reply_to:a@example.org",
+                                          "to:\"ann\" \"pay day\"",
+                                          "since:today"};
+    (void)state;
+    for (size_t i = 0; i < sizeof refused / sizeof refused[0]; i++) {
+        check_row(refused[i]);
+        CHECK_U64(delivery_query_check(slice_of(refused[i])).code, STATUS_INVALID);
+    }
+    CHECK(
+        !failed(delivery_query_check(slice_of("from:example.org to:ann or message_id:1@a.test"))));
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_rows)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_rows),
+                                       cmocka_unit_test(test_only_three_keys_pass)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -628,6 +628,9 @@ static void live_outside(struct life *life)
     struct alert_finding finding = {.kind = ALERT_MALWARE, .search = slice_of("verdict:malware")};
     STEP(life, ALERTS_RAISE, .alerts_raise = {0, 1, {&finding, 1}});
     STEP(life, ALERT_CLOSE, .alert_close = {1});
+    STEP(life, RELEASE_ASK, .release_ask = {.serial = slice_of("S"), .mid = 1});
+    STEP(life, RELEASE_DECLINE, .release_decline = {2});
+    STEP(life, RELEASE_SETTLE, .release_settle = {.alert = 2, .outcome = RELEASE_RELEASED});
     STEP(life, PROXY_ENABLE,
          .proxy_enable = {.hash = slice_of("0123456789abcdef0123456789abcdef")});
     STEP(life, PROXY_DISABLE, .proxy_disable = {0});

@@ -5,6 +5,7 @@
  */
 import { Fragment } from 'preact';
 import { useId, useState } from 'preact/hooks';
+import { ActOnRecord, type RecordAct } from '../casebook/held_act';
 import { useReply } from '../live/reply';
 import { Button, Dialog, Field, Select } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -12,10 +13,12 @@ import { tell } from '../show/notice';
 import { address, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { call } from '../wire/call';
-import type { Alert, Watch } from '../wire/types';
+import { mayCall } from '../wire/session';
+import type { Alert, Watch, WatchOffer } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { number, parts, sentenceFor, t } from '../words/words';
 import { Failed, Freshness } from './freshness';
+import { ReleaseButton, RequestState, RequestStep } from './release_request';
 
 const PEOPLE_SHOWN = 3;
 const MINUTE_MS = 60_000;
@@ -34,33 +37,69 @@ const affectedOf = (alert: Alert) =>
 
 const triageOf = (alert: Alert) => messagesOf(alert, undefined, 'triage');
 
-function What({ alert }: { alert: Alert }) {
-  const { kind, count: n, watch } = alert;
-  const title = sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : kind);
+/* The watches that the node offers, by their names: what each finds, which is also the title of its alerts. */
+const offered = new Map([
+  ['delivered-phishing', 'watch_phishing'],
+  ['harmful-sites', 'watch_sites'],
+  ['outgoing-threats', 'watch_outgoing'],
+] as const);
+const offeredTitle = (name = '') => offered.get(name as 'delivered-phishing');
+
+export function What({ alert }: { alert: Alert }) {
+  const { kind, count: n, watch, release, note } = alert;
+  const known = alert.reached || watch === 'outgoing-threats' ? offeredTitle(watch) : undefined;
+  const title = known ?? sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : kind);
   const value = kind === 'account' || alert.value === alert.detail ? '' : alert.value;
   const facts = [
-    alert.guess && t('triage_guess'),
+    kind !== 'release' && t(kind === 'web' ? 'n_web_requests' : 'n_messages', { n }),
+    alert.guess && t(kind === 'account' ? 'alert_short_history' : 'alert_possible'),
     value && <Foreign text={value} short />,
     alert.detail && <Foreign text={alert.detail} />,
-    watch && parts('watch_named', { name: <Foreign text={watch} /> }),
-  ];
+    watch && !known && parts('watch_named', { name: <Foreign text={watch} /> }),
+    release?.quarantine && parts('request_held_in', { name: <Foreign text={release.quarantine} /> }),
+    release?.asked_by && parts('request_by', { name: <Foreign text={actorName(release.asked_by)} /> }),
+    note && (
+      <q>
+        <Foreign text={note} max={256} />
+      </q>
+    ),
+  ].filter(Boolean);
   return (
-    <td>
+    <td class="lead">
       <a href={messagesOf(alert)}>{title ? t(title as 'alert_malware') : <Foreign text={alert.what} max={512} />}</a>
-      <div class="dim">
-        {kind === 'web' ? t('n_web_requests', { n }) : t('n_messages', { n })}
-        {facts.filter(Boolean).map(fact => [' · ', fact])}
-        {kind !== 'web' && kind !== 'account' && [' · ', <a href={triageOf(alert)}>{t('triage_this')}</a>]}
-      </div>
+      <div class="dim">{facts.map((fact, at) => [at > 0 && ' · ', fact])}</div>
     </td>
   );
 }
 
-function AlertRow({ alert }: { alert: Alert }) {
+function Links({ alert }: { alert: Alert }) {
+  return (
+    <>
+      {alert.kind !== 'release' && <a href={affectedOf(alert)}>{t('who_affected')}</a>}{' '}
+      {alert.kind !== 'web' && alert.kind !== 'account' && <a href={triageOf(alert)}>{t('triage_this')}</a>}{' '}
+      {alert.case_id ? <a href={address('cases', `${alert.case_id}`)}>{`${t('case')} ${alert.case_id}`}</a> : null}
+    </>
+  );
+}
+
+function Done({ alert }: { alert: Alert }) {
+  return alert.release?.state ? (
+    <>
+      <RequestState of={alert.release} /> <RequestStep of={alert.release} />
+    </>
+  ) : (
+    <span class="dim">
+      <Foreign text={actorName(alert.done_by ?? '')} />, <Moment at={alert.done ?? null} />
+    </span>
+  );
+}
+
+function AlertRow({ alert, confirm }: { alert: Alert; confirm: (act: RecordAct) => void }) {
   const people = alert.people ?? [];
+  const isRequest = alert.kind === 'release';
   const markDone = async () => {
     await call('alert.done', { number: alert.number });
-    tell({ text: t('alert_marked', { n: `${alert.number}` }) });
+    tell({ text: t(isRequest ? 'request_declined' : 'alert_marked') });
   };
   return (
     <tr>
@@ -68,7 +107,7 @@ function AlertRow({ alert }: { alert: Alert }) {
         <Moment at={alert.raised} />
       </td>
       <What alert={alert} />
-      <td>
+      <td class="alert-people">
         {people.slice(0, PEOPLE_SHOWN).map((person, at) => (
           <Fragment key={person}>
             {at > 0 && ', '}
@@ -77,22 +116,17 @@ function AlertRow({ alert }: { alert: Alert }) {
         ))}{' '}
         {(people.length > PEOPLE_SHOWN || alert.more_people) && <span class="dim">{t('alert_others')}</span>}
       </td>
-      <td class="nowrap">
-        <a href={affectedOf(alert)}>{t('who_affected')}</a>
-        {alert.case_id ? (
-          <div>
-            <a href={address('cases', `${alert.case_id}`)}>{`${t('case')} ${alert.case_id}`}</a>
-          </div>
-        ) : null}
+      <td class="alert-links">
+        <Links alert={alert} />
       </td>
-      <td class="num nowrap">
-        {alert.done ? (
-          <span class="dim">
-            <Foreign text={actorName(alert.done_by ?? '')} />, <Moment at={alert.done} />
-          </span>
-        ) : (
+      <td class={alert.done ? 'num' : 'num nowrap trail'}>
+        {alert.done && <Done alert={alert} />}{' '}
+        {['waiting', 'declined'].includes(alert.release?.state ?? '') && (
+          <ReleaseButton alert={alert} confirm={confirm} />
+        )}{' '}
+        {!alert.done && (
           <Button does="alert.done" onPress={markDone}>
-            {t('alert_mark')}
+            {t(isRequest ? 'request_decline' : 'alert_mark')}
           </Button>
         )}
       </td>
@@ -182,23 +216,49 @@ function Watched({ watch: { search, indicators = 0, case_id, idle } }: { watch: 
   );
 }
 
+function Offer({ of }: { of: WatchOffer }) {
+  const title = offeredTitle(of.name);
+  const add = async () => {
+    await call('watch.add', of);
+    tell({ text: t('watch_added') });
+  };
+  return (
+    <tr>
+      <td>{title ? t(title) : <Foreign text={of.name} />}</td>
+      <td class="cut">
+        <a href={address('messages', '', { q: of.search })}>
+          <Foreign text={of.search} />
+        </a>
+      </td>
+      <td>
+        <span class="tag">{t('watch_suggested')}</span>
+      </td>
+      <td class="num nowrap trail">
+        <Button does="watch.add" onPress={add}>
+          {t('watch_take')}
+        </Button>
+      </td>
+    </tr>
+  );
+}
+
 function Watches() {
   const reply = useReply('watch.list', {}, ['cases']);
   const [adding, setAdding] = useState(false);
   const [removing, setRemoving] = useState('');
   const watches = reply.value?.watches ?? [];
+  const offers = (mayCall('watch.add') && reply.value?.offers) || [];
   return (
     <div class="panel gap">
       <header>
         <h2>{t('watches')}</h2>
-        <span class="dim">{t('watches_about')}</span>
         <span class="sp" />
         <Button icon="plus" does="watch.add" onPress={() => setAdding(true)}>
           {t('watch_add')}
         </Button>
       </header>
       <Failed reply={reply} />
-      {watches.length > 0 && (
+      {watches.length + offers.length > 0 && (
         <table class="slim">
           <tbody>
             {watches.map(watch => (
@@ -206,22 +266,26 @@ function Watches() {
                 <td>
                   <Foreign text={watch.name} />
                 </td>
-                <td>
+                <td class="cut">
                   <Watched watch={watch} />
                 </td>
                 <td class="dim">
                   <Foreign text={actorName(watch.created_by)} />, <Moment at={watch.created} />
                 </td>
-                <td class="num">
+                <td class="num nowrap trail">
                   <Button kind="quiet" does="watch.remove" onPress={() => setRemoving(watch.name)}>
                     {t('remove_menu')}
                   </Button>
                 </td>
               </tr>
             ))}
+            {offers.map(offer => (
+              <Offer key={offer.name} of={offer} />
+            ))}
           </tbody>
         </table>
       )}
+      {reply.value && watches.length === 0 && <p class="foot dim">{t('watches_about')}</p>}
       {adding && <AddWatch onClose={() => setAdding(false)} />}
       {removing && (
         <Dialog
@@ -242,6 +306,7 @@ export function Alerts() {
   const { query } = route.value;
   const done = query.state === 'done';
   const reply = useReply('alert.list', { done, before: Number(query.before) || 0 }, ['cases']);
+  const [act, confirm] = useState<RecordAct | null>(null);
   const { alerts = [], next, open = 0, dropped } = reply.value ?? {};
   return (
     <>
@@ -280,7 +345,7 @@ export function Alerts() {
                 </thead>
                 <tbody>
                   {alerts.map(alert => (
-                    <AlertRow key={alert.number} alert={alert} />
+                    <AlertRow key={alert.number} alert={alert} confirm={confirm} />
                   ))}
                 </tbody>
               </table>
@@ -291,6 +356,7 @@ export function Alerts() {
             )}
           </div>
           <Watches />
+          {act && <ActOnRecord of={act} onClose={() => confirm(null)} />}
         </>
       )}
     </>

@@ -1,23 +1,31 @@
 /*
- * The whole page of the role helpdesk: one search box, and what happened to each message.
+ * The whole page of the role helpdesk: what happened to each message, and to the requests for a release.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
+import { isSame } from '../casebook/holds';
 import { useReply } from '../live/reply';
-import { Button, Field } from '../show/controls';
-import { Foreign } from '../show/foreign';
+import { Button } from '../show/controls';
+import { Foreign, plain } from '../show/foreign';
 import { Brand } from '../show/icon';
 import { NoteList } from '../show/note_list';
 import { Moment } from '../show/time';
-import type { Deliveries, DeliveryResult, MailDelivery, Time } from '../wire/types';
+import type { Deliveries, DeliveryResult, DeliverySearch, MailDelivery, Release } from '../wire/types';
 import { t, word } from '../words/words';
 import { NoticeLine, Person } from './frame';
 import { Failed } from './freshness';
+import { Addresses, noQuestion, type Question, QuestionForm, searchOf } from './helpdesk_form';
+import { AskButton, RequestState, RequestStep } from './release_request';
 import { sentenceOf, whyOf } from './result_text';
-import { anyOfLines } from './search_key';
 import { PasswordDialog } from './sign_in';
+
+/* The help desk gets no events, so the page asks again while a request waits. It stops when nobody uses it, so that
+ * the session can end. */
+const POLL_MS = 5000;
+const POLL_COUNT = 120;
+const DONE_SHOWN = 10;
 
 /* Status codes of RFC 3463 that a caller can do something about. */
 const codes = [
@@ -31,7 +39,13 @@ function reasonOf({ cause, name, quarantine, code }: DeliveryResult): string {
   return whyOf({ cause, name, quarantine }) || (code && t(sentence, { code }));
 }
 
-function Message({ message }: { message: MailDelivery }) {
+function Message({ message, requests, wanted }: { message: MailDelivery; requests: Release[]; wanted: string }) {
+  const held = message.results.flatMap(one => (one.disposition === 'quarantined' ? one.recipients : []));
+  const standing = requests.filter(
+    ({ serial, mid, at, state = '' }) =>
+      serial === message.serial && mid === message.mid && at === message.at && ['waiting', 'declined'].includes(state),
+  );
+  const unasked = held.filter(to => !standing.some(one => isSame(one.recipient, to)));
   return (
     <li class="desk-message">
       <p>
@@ -47,7 +61,13 @@ function Message({ message }: { message: MailDelivery }) {
         {message.results.map(result => (
           <p>{sentenceOf(result, reasonOf(result), result.recipients.length)}</p>
         ))}
+        {standing.map(one => (
+          <p role="status">
+            <RequestState of={one} /> {held.length > 1 && <Foreign text={one.recipient} />} <RequestStep of={one} />
+          </p>
+        ))}
       </div>
+      <AskButton message={message} recipients={unasked} wanted={wanted} />
       <p class="dim">
         <Foreign
           text={[message.from, message.message_id, message.serial, message.mid && `MID ${message.mid}`]
@@ -60,50 +80,108 @@ function Message({ message }: { message: MailDelivery }) {
   );
 }
 
-interface Position {
-  before_sequence?: number;
-  before_time?: Time;
+interface FoundProps {
+  found: Deliveries;
+  asked: DeliverySearch;
+  requests: Release[];
+  ask: (search: DeliverySearch) => void;
+  choose: (field: 'from' | 'to', address: string) => void;
 }
 
-function Found({ found, goBack }: { found: Deliveries; goBack: (position: Position) => void }) {
-  const older = { before_sequence: found.next ?? 0, before_time: found.next_time ?? null };
-  const mayLack = found.notes?.some(note => note.incomplete);
+function Found({ found, asked, requests, ask, choose }: FoundProps) {
+  const { names = [], notes = [], messages } = found;
+  const older = { ...asked, before_sequence: found.next ?? 0, before_time: found.next_time ?? null };
+  const wanted = names.find(one => one.field === 'to' && one.sure)?.addresses?.[0] ?? asked.to?.trim() ?? '';
   return (
     <>
-      <NoteList notes={found.notes} />
+      {names.map(({ field, addresses = [], sure }) => {
+        const side = field === 'to' ? 'to' : 'from';
+        return (
+          !sure && (
+            <div role="status">
+              <p>{t(addresses.length > 0 ? 'desk_which' : 'desk_unknown', { name: plain(asked[side] ?? '') })}</p>
+              <Addresses of={addresses} choose={address => choose(side, address)} />
+            </div>
+          )
+        );
+      })}
+      <NoteList notes={notes.filter(note => !['person_unsure', 'person_unknown'].includes(note.code))} />
       <ul>
-        {found.messages.map(message => (
-          <Message message={message} />
+        {messages.map(message => (
+          <Message
+            key={`${message.serial} ${message.mid} ${message.at}`}
+            message={message}
+            requests={requests}
+            wanted={wanted}
+          />
         ))}
       </ul>
-      {found.messages.length === 0 && !mayLack && <p class="none">{t('desk_none')}</p>}
-      {found.more && <Button onPress={() => goBack(older)}>{t('desk_older')}</Button>}
+      {messages.length === 0 && !notes.some(note => note.incomplete) && <p class="none">{t('desk_none')}</p>}
+      {found.more && <Button onPress={() => ask(older)}>{t('desk_older')}</Button>}
     </>
   );
 }
 
-const NAME_BEFORE_ADDRESS = /^[^:：@<\r\n]+(?=<\S+@\S+>)/gm;
+function Requests({ of }: { of: Release[] }) {
+  const shown = [...of.filter(one => !one.done), ...of.filter(one => one.done).slice(0, DONE_SHOWN)];
+  return (
+    <section class="panel" aria-label={t('request_list')}>
+      <header>
+        <h2>{t('request_list')}</h2>
+      </header>
+      <table class="slim">
+        <tbody>
+          {shown.map(one => (
+            <tr key={one.alert}>
+              <td class="lead">
+                <Foreign text={one.recipient} />
+              </td>
+              <td class="cut">
+                <span class="dim">{t('from')}</span> {one.sender ? <Foreign text={one.sender} /> : t('desk_no_sender')}
+              </td>
+              <td class="trail">
+                <RequestState of={one} />
+              </td>
+              <td class="nowrap">
+                <RequestStep of={one} />
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}
 
 export function HelpdeskPage() {
-  const [text, setText] = useState('');
-  const [asked, ask] = useState<({ text: string } & Position) | null>(null);
+  const [question, setQuestion] = useState(noQuestion);
+  const [asked, ask] = useState<DeliverySearch | null>(null);
   const reply = useReply('delivery.search', asked);
-  const submit = (event: Event) => {
-    event.preventDefault();
-    if (asked?.text === text && !asked.before_sequence) {
+  const list = useReply('release.list', {});
+  const { requests = [] } = list.value ?? {};
+  const waiting = requests.flatMap(one => (one.done ? [] : one.alert)).join();
+  useEffect(() => {
+    let count = 0;
+    const timer = setInterval(() => waiting && count++ < POLL_COUNT && list.again(), POLL_MS);
+    addEventListener('focus', list.again);
+    return () => {
+      clearInterval(timer);
+      removeEventListener('focus', list.again);
+    };
+  }, [Boolean(waiting), asked]);
+  useEffect(() => void reply.again(), [waiting]);
+  const search = (next: Question) => {
+    const params = searchOf(next);
+    setQuestion(next);
+    ask(params);
+    void list.again();
+    if (JSON.stringify(params) === JSON.stringify(asked)) {
       void reply.again();
-    } else {
-      ask({ text });
     }
   };
-  const paste = (event: ClipboardEvent) => {
-    const input = event.target;
-    const list = anyOfLines(event.clipboardData?.getData('text').replace(NAME_BEFORE_ADDRESS, '') ?? '');
-    if (list && input instanceof HTMLInputElement) {
-      event.preventDefault();
-      input.setRangeText(list, input.selectionStart ?? 0, input.selectionEnd ?? 0, 'end');
-      setText(input.value);
-    }
+  const choose = (field: 'from' | 'to', address: string) => {
+    search({ ...question, [field]: address });
+    document.querySelector<HTMLElement>(`#desk-${field} input`)?.focus();
   };
   return (
     <>
@@ -117,24 +195,18 @@ export function HelpdeskPage() {
       </header>
       <main class="desk">
         <h1>{t('desk_title')}</h1>
-        <search>
-          <form onSubmit={submit} onPaste={paste}>
-            <Field
-              name={t('desk_box')}
-              help={t('desk_help')}
-              value={text}
-              onValue={setText}
-              required
-              autofocus
-              spellcheck={false}
-            />
-            <Button submit kind="primary">
-              {t('desk_find')}
-            </Button>
-          </form>
-        </search>
+        <QuestionForm
+          question={question}
+          asked={asked}
+          change={part => setQuestion(before => ({ ...before, ...part }))}
+          submit={() => search(question)}
+          choose={choose}
+        />
         <Failed reply={reply} />
-        {asked && reply.value && <Found found={reply.value} goBack={older => ask({ text: asked.text, ...older })} />}
+        {asked && reply.value && (
+          <Found found={reply.value} asked={asked} requests={requests} ask={ask} choose={choose} />
+        )}
+        {requests.length > 0 && <Requests of={requests} />}
       </main>
       <NoticeLine />
       <PasswordDialog />

@@ -860,6 +860,22 @@ export interface Tables {
     done_by: string;
     guess: boolean;
     indicator_search: string;
+    release: Release;
+    note: string;
+  };
+  release: {
+    alert: number;
+    state: string;
+    serial: string;
+    mid: number;
+    at: Time;
+    sender: string;
+    recipient: string;
+    quarantine: string;
+    asked: Time;
+    asked_by: string;
+    done: Time;
+    done_by: string;
   };
   alert_number: {
     number: number;
@@ -873,6 +889,7 @@ export interface Tables {
   watches: {
     watches: Watch[];
     freshness: Freshness;
+    offers: WatchOffer[];
   };
   watch: {
     name: string;
@@ -882,6 +899,10 @@ export interface Tables {
     idle: boolean;
     created: Time;
     created_by: string;
+  };
+  watch_offer: {
+    name: string;
+    search: string;
   };
   api_token_create: {
     name: string;
@@ -902,11 +923,13 @@ export interface Tables {
     freshness: Freshness;
   };
   delivery_search: {
-    text: string;
+    text?: string;
     since?: Time;
     until?: Time;
     before_sequence?: number;
     before_time?: Time;
+    from?: string;
+    to?: string;
   };
   deliveries: {
     messages: MailDelivery[];
@@ -918,6 +941,7 @@ export interface Tables {
     recipients_cut: boolean;
     misdated: boolean;
     notes: AnswerNote[];
+    names: DeliveryName[];
   };
   mail_delivery: {
     at: Time;
@@ -948,6 +972,28 @@ export interface Tables {
     quarantine: string;
     by: string;
     case: string;
+  };
+  delivery_name: {
+    field: string;
+    addresses: string[];
+    sure: boolean;
+  };
+  person_name: {
+    name: string;
+  };
+  person_addresses: {
+    addresses: string[];
+    sure: boolean;
+  };
+  release_ask: {
+    serial: string;
+    mid: number;
+    at?: Time;
+    recipient: string;
+    note?: string;
+  };
+  releases: {
+    requests: Release[];
   };
   password: {
     password: string;
@@ -1907,10 +1953,12 @@ export type OperatorPassword = Narrowed<'operator_password'>;
 export type AlertQuery = Narrowed<'alert_query'>;
 export type Alerts = Narrowed<'alerts'>;
 export type Alert = Narrowed<'alert'>;
+export type Release = Narrowed<'release'>;
 export type AlertNumber = Narrowed<'alert_number'>;
 export type WatchAdd = Narrowed<'watch_add'>;
 export type Watches = Narrowed<'watches'>;
 export type Watch = Narrowed<'watch'>;
+export type WatchOffer = Narrowed<'watch_offer'>;
 export type ApiTokenCreate = Narrowed<'api_token_create'>;
 export type ApiToken = Narrowed<'api_token'>;
 export type ApiTokens = Narrowed<'api_tokens'>;
@@ -1919,6 +1967,11 @@ export type Deliveries = Narrowed<'deliveries'>;
 export type MailDelivery = Narrowed<'mail_delivery'>;
 export type DeliveryResult = Narrowed<'delivery_result'>;
 export type DeliveryAction = Narrowed<'delivery_action'>;
+export type DeliveryName = Narrowed<'delivery_name'>;
+export type PersonName = Narrowed<'person_name'>;
+export type PersonAddresses = Narrowed<'person_addresses'>;
+export type ReleaseAsk = Narrowed<'release_ask'>;
+export type Releases = Narrowed<'releases'>;
 export type Password = Narrowed<'password'>;
 export type Sessions = Narrowed<'sessions'>;
 export type Session = Narrowed<'session'>;
@@ -2086,6 +2139,9 @@ export interface Methods {
   'api.token.list': [Empty, ApiTokens];
   'api.token.revoke': [Name, Done];
   'delivery.search': [DeliverySearch, Deliveries];
+  'delivery.addresses': [PersonName, PersonAddresses];
+  'release.ask': [ReleaseAsk, Release];
+  'release.list': [Empty, Releases];
   'session.confirm': [Password, Done];
   'session.list': [Empty, Sessions];
   'pivot.find': [PivotFind, PivotFound];

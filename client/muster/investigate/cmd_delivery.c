@@ -1,0 +1,164 @@
+/*
+ * `muster delivery`: the help desk's search, and its requests for a release.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/cli_notes.h"
+#include "cli/cli_output.h"
+#include "cli/cmd.h"
+#include "protocol/deliveries.h"
+#include "result_text.h"
+
+struct shown_result {
+    uint64_t at_ms;
+    struct slice serial;
+    uint64_t mid;
+    struct slice sender;
+    struct slice what;
+};
+static const struct codec_field shown_fields[] = {
+    CODEC_FIELD(struct shown_result, 1, at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct shown_result, 2, serial, CODEC_TEXT, 0),
+    CODEC_FIELD(struct shown_result, 3, mid, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct shown_result, 4, sender, CODEC_TEXT, 0),
+    CODEC_FIELD(struct shown_result, 5, what, CODEC_TEXT, 0),
+};
+static const struct codec shown_codec = CODEC(struct shown_result, "result", shown_fields);
+
+static struct shown_result describe_result(struct cli *cli, const struct rpc_delivery *message,
+                                           const struct rpc_delivery_result *one)
+{
+    const struct record_result result = {.disposition = one->disposition,
+                                         .recipients = one->recipients,
+                                         .quarantine = one->quarantine,
+                                         .cause = one->cause,
+                                         .name = one->name,
+                                         .response = one->code,
+                                         .unlisted = one->unlisted,
+                                         .action = one->action,
+                                         .central = one->central};
+    return (struct shown_result){
+        message->at_ms, message->serial, message->mid, message->sender,
+        result_text(cli, &(struct message_record){.mid = message->mid}, &result)};
+}
+
+static int show_deliveries(struct cli *cli, const struct rpc_deliveries *found)
+{
+    static const struct column columns[] = {
+        {"TIME", "at_ms", COLUMN_TIME}, {"SERIAL", "serial", COLUMN_TEXT},
+        {"MID", "mid", COLUMN_TEXT},    {"FROM", "sender", COLUMN_TEXT},
+        {"WHAT", "what", COLUMN_TEXT},
+    };
+    const struct rpc_delivery *messages = found->messages.items;
+    struct shown_result *rows =
+        arena_alloc(&cli->arena, found->messages.count * MESSAGE_OUTCOMES_MAX, sizeof *rows);
+    size_t count = 0;
+    for (size_t i = 0; i < found->messages.count; i++) {
+        const struct rpc_delivery_result *results = messages[i].results.items;
+        for (size_t k = 0; k < messages[i].results.count; k++) {
+            rows[count++] = describe_result(cli, &messages[i], &results[k]);
+        }
+    }
+    return output_list(cli, &shown_codec, &(struct codec_list){rows, count}, columns,
+                       sizeof columns / sizeof columns[0], "No matching messages.");
+}
+
+static int run_delivery_search(struct cli *cli)
+{
+    struct rpc_delivery_search search = {.text = cli_argument(cli, 0),
+                                         .from = cli_value(cli, "--from"),
+                                         .to = cli_value(cli, "--to")};
+    struct rpc_deliveries found = {0};
+    if (!cli_time_ms(cli, "--since", &search.since_ms) ||
+        !cli_time_ms(cli, "--until", &search.until_ms)) {
+        return CLI_EXIT_USAGE;
+    }
+    /* A node of 0.4.0 would answer the text, and ignore the two fields. */
+    if ((search.text.size > 0) == (search.from.size + search.to.size > 0)) {
+        return cli_usage(cli, "give either an address or Message-ID, or --from, --to or both");
+    }
+    int exit_code = cli_call(cli, RPC_DELIVERY_SEARCH, &search, &found);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    cli_notes_take(cli, &(struct rpc_freshness){.notes = found.notes});
+    if (!output_json(cli, &rpc_deliveries_codec, &found, &exit_code)) {
+        exit_code = show_deliveries(cli, &found);
+    }
+    if (found.more) {
+        (void)fputs("There are older messages: narrow the search with --until.\n", stderr);
+    }
+    return exit_code;
+}
+
+static int show_requests(struct cli *cli, const struct codec_list *requests)
+{
+    static const struct column columns[] = {
+        {"ALERT", "alert", COLUMN_TEXT},  {"ASKED", "asked_ms", COLUMN_TIME},
+        {"MID", "mid", COLUMN_TEXT},      {"FROM", "sender", COLUMN_TEXT},
+        {"TO", "recipient", COLUMN_TEXT}, {"STATE", "state", COLUMN_TEXT},
+        {"BY", "done_by", COLUMN_TEXT},
+    };
+    return output_list(cli, &rpc_release_codec, requests, columns,
+                       sizeof columns / sizeof columns[0], "Nobody has asked for a release.");
+}
+
+static int run_delivery_ask(struct cli *cli)
+{
+    struct rpc_release_ask ask = {.serial = cli_argument(cli, 0),
+                                  .recipient = cli_argument(cli, 2),
+                                  .note = cli_value(cli, "--note")};
+    struct rpc_release request = {0};
+    char *end = NULL;
+    ask.mid = strtoull(cli->arguments[1], &end, 10);
+    if (*end != '\0' || ask.mid == 0 || ask.mid > RECORD_NUMBER_MAX) {
+        return cli_usage(cli, "MID must be one that `muster delivery search` shows");
+    }
+    int exit_code = cli_call(cli, RPC_RELEASE_ASK, &ask, &request);
+    if (exit_code != 0 || output_json(cli, &rpc_release_codec, &request, &exit_code)) {
+        return exit_code;
+    }
+    return show_requests(cli, &(struct codec_list){&request, 1});
+}
+
+static int run_delivery_requests(struct cli *cli)
+{
+    struct rpc_releases answer = {0};
+    int exit_code = cli_call(cli, RPC_RELEASE_LIST, &(struct rpc_empty){0}, &answer);
+    if (exit_code != 0 || output_json(cli, &rpc_releases_codec, &answer, &exit_code)) {
+        return exit_code;
+    }
+    return show_requests(cli, &answer.requests);
+}
+
+const struct cli_command delivery_commands[] = {
+    {
+        .words = "delivery search",
+        .arguments = {"[ADDRESS|MESSAGE-ID]", 0, 1},
+        .summary = "Show what happened to mail, and nothing of its content",
+        .example = "muster delivery search --from example.org --to 'Ann Lee'",
+        .options =
+            CLI_OPTIONS(CLI_OPTION("--from", "TEXT", "The sender's name, address or domain"),
+                        CLI_OPTION("--to", "TEXT", "The recipient's name, address or domain"),
+                        CLI_OPTION_SINCE, CLI_OPTION_UNTIL),
+        .run = run_delivery_search,
+    },
+    {
+        .words = "delivery ask",
+        .arguments = {"SERIAL MID RECIPIENT", 3, 3},
+        .summary = "Ask the operators to release a held message",
+        .example = "muster delivery ask ESA1 4711 ann@example.com --note 'ticket 815'",
+        .options = CLI_OPTIONS(CLI_OPTION("--note", "TEXT", "A note for the operators")),
+        .run = run_delivery_ask,
+    },
+    {
+        .words = "delivery requests",
+        .summary = "List the requests for a release, and what became of them",
+        .example = "muster delivery requests",
+        .run = run_delivery_requests,
+    },
+    {0},
+};

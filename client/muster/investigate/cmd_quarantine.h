@@ -1,0 +1,16 @@
+/*
+ * The last step of `muster quarantine release` and `delete`, for commands that find the message in another way.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef CMD_QUARANTINE_H
+#define CMD_QUARANTINE_H
+
+#include "cli/cli.h"
+#include "protocol/remedy.h"
+
+/* Ask the user about the message, as its appliance has just shown it, and then act. The exit code. */
+int cmd_quarantine_act(struct cli *cli, enum rpc_method method, struct rpc_quarantine_act *act,
+                       const struct rpc_quarantine_message *message);
+
+#endif

@@ -1,0 +1,122 @@
+/*
+ * The spellings of a name, each of which search_similar.h looks for: "Jörg O'Neil" is also "jorg oneil" and
+ * "joerg oneil". If none is found, the name may be half typed, and is taken for the beginning of an address.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "person_addresses.h"
+
+#include <string.h>
+
+#include "search_similar.h"
+
+_Static_assert(SEARCH_SIMILAR_MAX <= RPC_PERSON_ADDRESSES_MAX,
+               "an answer takes all that are found");
+
+enum spelling { SPELLING_TYPED, SPELLING_PLAIN, SPELLING_DOUBLED, SPELLING_COUNT };
+
+/* Folded letters, and what an address has in their place in the second and third spelling. */
+static const char *const letters[][SPELLING_COUNT] = {
+    {"ä", "a", "ae"},       {"öø", "o", "oe"},     {"ü", "u", "ue"},     {"å", "a", "aa"},
+    {"æ", "ae", "ae"},      {"àáâãāăą", "a", "a"}, {"çćč", "c", "c"},    {"ďđð", "d", "d"},
+    {"èéêëēėęě", "e", "e"}, {"ğ", "g", "g"},       {"ìíîïīı", "i", "i"}, {"łľ", "l", "l"},
+    {"ñńň", "n", "n"},      {"òóôõōő", "o", "o"},  {"ř", "r", "r"},      {"śšşș", "s", "s"},
+    {"ťţț", "t", "t"},      {"ùúûūůű", "u", "u"},  {"ýÿ", "y", "y"},     {"źżž", "z", "z"},
+    {"'’", "", ""},         {".", " ", " "},
+};
+
+static struct slice spell_letter(struct slice letter, enum spelling spelling)
+{
+    for (size_t i = 0; spelling != SPELLING_TYPED && i < sizeof letters / sizeof letters[0]; i++) {
+        if (memmem(letters[i][0], strlen(letters[i][0]), letter.data, letter.size) != NULL) {
+            return slice_of(letters[i][spelling]);
+        }
+    }
+    return letter;
+}
+
+static struct slice spell(struct report *report, struct slice name, enum spelling spelling)
+{
+    const unsigned char *bytes = name.data;
+    struct buffer text = {0};
+    for (size_t at = 0, end = 1; at < name.size; at = end++) {
+        /* The further bytes of a letter in UTF-8. */
+        while (end < name.size && (bytes[end] & 0xC0U) == 0x80U) {
+            end++;
+        }
+        buffer_print(&text, "%.*s",
+                     SLICE_ARG(spell_letter((struct slice){bytes + at, end - at}, spelling)));
+    }
+    return report_keep_text(report, &text);
+}
+
+/* Whether the part before the "@" has each word of the name. A single word must be all of that part, because people
+ * share first names and surnames. */
+static bool spells_out(struct slice address, struct slice name)
+{
+    const char *sign = memrchr(address.data, '@', address.size);
+    const struct slice mailbox = {address.data, (size_t)(sign - (const char *)address.data)};
+    char words[RECORD_KEY_SIZE_MAX + 1] = "";
+    char *rest = NULL;
+    size_t count = 0;
+    (void)slice_to_text(name, words, sizeof words);
+    for (const char *word = strtok_r(words, " ,", &rest); word != NULL;
+         word = strtok_r(NULL, " ,", &rest)) {
+        if (memmem(mailbox.data, mailbox.size, word, strlen(word)) == NULL) {
+            return false;
+        }
+        count++;
+    }
+    return count > 1 || slice_equal(mailbox, name);
+}
+
+/* The index has only the beginnings of recipients, so a surname alone is looked for in the newest mail. */
+static void find_parts(struct report *report, struct slice name, struct similar_values *out)
+{
+    char dotted[RECORD_KEY_SIZE_MAX + 1] = "";
+    (void)slice_to_text(name, dotted, sizeof dotted);
+    for (char *at = strchr(dotted, ' '); at != NULL; at = strchr(at, ' ')) {
+        *at = '.';
+    }
+    const struct rpc_search beginning = {.key = slice_of(record_key_kind_name(RECORD_KEY_MAILBOX)),
+                                         .value = slice_of(dotted)};
+    const struct rpc_search mail = {.key = slice_of(record_key_kind_name(RECORD_KEY_CLASS)),
+                                    .value = slice_of("mail")};
+    search_similar_to_value(report, &beginning, beginning.value, out);
+    if (out->count == 0) {
+        search_similar_to_value(report, &mail, beginning.value, out);
+    }
+}
+
+struct rpc_person_addresses person_addresses_find(struct report *report, struct slice name)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice folded = {0};
+    struct slice spellings[SPELLING_COUNT];
+    struct similar_values found = {0};
+    if (!record_key_normalise(RECORD_KEY_USER, name, room, &folded)) {
+        return (struct rpc_person_addresses){0};
+    }
+    for (enum spelling at = SPELLING_TYPED; at < SPELLING_COUNT; at++) {
+        spellings[at] = spell(report, folded, at);
+        if (at == SPELLING_TYPED || !slice_equal(spellings[at], spellings[at - 1])) {
+            search_similar_to_name(report, &(struct rpc_search){0}, spellings[at], &found);
+        }
+    }
+    const bool is_only = found.count == 1;
+    if (found.count == 0) {
+        find_parts(report, spellings[SPELLING_PLAIN], &found);
+    }
+    struct slice *addresses = arena_alloc(&report->arena, found.count, sizeof *addresses);
+    struct rpc_person_addresses answer = {.addresses.items = addresses};
+    for (size_t i = 0; i < found.count; i++) {
+        const struct slice value = found.items[i].value;
+        if (memchr(value.data, '@', value.size) != NULL) {
+            addresses[answer.addresses.count++] = value;
+        }
+    }
+    for (size_t i = 0; is_only && answer.addresses.count == 1 && i < SPELLING_COUNT; i++) {
+        answer.sure = answer.sure || spells_out(addresses[0], spellings[i]);
+    }
+    return answer;
+}

@@ -1,0 +1,118 @@
+"""The help desk asks for a release, an operator decides, and the help desk learns the outcome but no content.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import time
+
+import pytest
+
+from testenv.appliance import Appliance
+from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.feed import Feed
+from testenv.log_lines import DELIVERED, HELD, SENDER, START_S, lines
+from testenv.marked_mail import MARK, mail
+from testenv.rpc import RpcError
+from testenv.stored import alerts
+from testenv.wait import Failure, contains, wait_for
+
+RELEASED = ('MID {mid} released from quarantine "Policy" (manual) t=9\nMID {mid} released from all quarantines\n'
+            + DELIVERED + "\nMessage finished MID {mid} done")
+
+
+def wait_for_level(node: Node) -> None:
+    wait_for("the cluster has its level", lambda: node.status()["level"] >= 5, 30, PASSING)
+
+
+def add_help_desk(node: Node, at: Node) -> tuple[str, ...]:
+    """The options with which the tool calls `at` as hana."""
+    wait_for_level(node)
+    node.muster("user", "add", "hana", "helpdesk", "--directory", node.directory)
+    return ("--address", at.settings["rpc_listen"], "--certificate", f"{node.directory}/hana.crt",
+            "--key", f"{node.directory}/hana.key")
+
+
+def ask(node: Node, mid: int, name: str, **more: int | str) -> dict:
+    return node.call("release.ask", {"serial": "MX", "mid": mid, "recipient": f"{name}@corp.example", **more})
+
+
+def wait_for_states(node: Node | Cluster, *states: str) -> None:
+    """Of all requests, the oldest first."""
+    wait_for(f"the requests are {states}",
+             lambda: tuple(one["state"] for one in node.call("release.list")["requests"])[::-1] == states, 30, PASSING)
+
+
+def row(number: int, mid: int, name: str, quarantine: str = "Policy") -> dict:
+    return {"quarantine": quarantine, "mid": number, "esa_mid": mid, "sender": SENDER, "subject": MARK,
+            "recipients": [f"{name}@corp.example"], "received": START_S}
+
+
+def test_an_operator_decides(world: World, node: Node, feed: Feed) -> None:
+    hana = add_help_desk(node, node)
+    gateway = Appliance(world, "mx", "MX")
+    gateway.add_rest(node)
+    names = ("ann", "ben", "cat")
+    feed.mail("MX", "".join(lines(mid, name, HELD, subject=MARK) for mid, name in enumerate(names, 1)))
+    gateway.state(quarantined=[row(mid, mid, name) for mid, name in enumerate(names, 1)])
+    contains(node.muster(*hana, "delivery", "search", "--to", "ann"), "Held for ann@corp.example")
+    for mid, name in (*enumerate(names, 1), (1, "ANN")):
+        node.muster(*hana, "delivery", "ask", "MX", str(mid), f"{name}@corp.example", "--note", "ticket 815")
+    assert [(one["kind"], one["people"]) for one in alerts(node)][::-1] == [
+        ("release", [f"{name}@corp.example"]) for name in names]
+    contains(node.muster("alert", "show", "1"), MARK, "hana", "ticket 815", "muster alert release 1")
+
+    node.muster("alert", "release", "1", "--reason", MARK, "--yes")
+    node.muster("alert", "done", "2")
+    node.muster("quarantine", "delete", "Policy", "mx", "3", "--reason", MARK, "--yes")
+    wait_for_states(node, "released", "declined", "deleted")
+    assert (gateway.state()["released"], ask(node, 2, "ben")["state"], alerts(node)) == ([1], "declined", [])
+    for command in (("requests",), ("search", SENDER)):
+        assert MARK not in node.muster(*hana, "-o", "json", "delivery", *command)
+    audit = node.muster("audit", "list")
+    assert audit.count("asked for a release to ann@corp.example (MX, MID 1)") == 1
+    contains(audit, "declined the release of alert 2")
+    entries = node.call("access.list", {"text": "cat@corp.example", "action": "search"})["entries"]
+    assert "operator hana" in [one["actor"] for one in entries]
+
+    feed.mail("MX", RELEASED.format(mid=2), time.time())
+    wait_for_states(node, "released", "released", "deleted")
+    assert node.call("alert.list")["open"] == 0
+
+
+def test_only_that_recipients_copy_is_released(world: World, node: Node, feed: Feed) -> None:
+    wait_for_level(node)
+    gateway = Appliance(world, "mx", "MX")
+    gateway.add_rest(node)
+    feed.mail("MX", lines(1, "ann", "MID 1 ICID 1 RID 1 To: <ben@corp.example>\nISQ: Quarantined MID 1", subject=MARK))
+    gateway.state(quarantined=[row(11, 0, "ann", ""), row(12, 0, "ben", "")])
+    assert [ask(node, 1, name)["alert"] for name in ("ann", "ben")] == [1, 2]
+    node.muster("alert", "release", "2", "--yes")
+    assert gateway.state()["released"] == [12]
+    wait_for_states(node, "waiting", "released")
+
+
+def test_what_cannot_be_asked_for(node: Node, feed: Feed) -> None:
+    wait_for_level(node)
+    feed.mail("MX", lines(200, "ann", DELIVERED) + "".join(lines(mid, "ann", HELD) for mid in range(1, 102)))
+    for mid, name, more in ((200, "ann", {}), (201, "ann", {}), (1, "ben", {}), (1, "ann", {"at_ms": 5}),
+                            (1, "", {}), (1, "ann", {"recipient": "ann"})):
+        with pytest.raises(RpcError, match="not held for that recipient"):
+            ask(node, mid, name, **more)
+    assert [ask(node, mid, "ann")["alert"] for mid in (*range(1, 101), 1)] == [*range(1, 101), 1]
+    with pytest.raises(RpcError, match="100 requests for a release are already waiting"):
+        ask(node, 101, "ann")
+
+
+def test_a_follower_takes_it_and_the_next_leader_settles_it(cluster: Cluster) -> None:
+    leader = cluster.leader()
+    other = next(one for one in cluster.nodes if one is not leader)
+    hana = add_help_desk(leader, other)
+    held = mail(1, MARK, "7", [("ann.lee@corp.example", "quarantined", 'quarantined to "Policy"')])
+    cluster.call("records.submit", {"feed": "test", "records": [held]})
+    wait_for("she asks", lambda: other.muster(*hana, "delivery", "ask", "ESA1", "1", "ann.lee@corp.example"), 30,
+             (Failure,))
+    leader.stop()
+    later = held["last_ms"] + 60_000
+    outcome = {**held["outcomes"][0], "disposition": "delivered", "response": "", "at_ms": later}
+    cluster.call("records.submit", {"feed": "test", "records": [
+        {**held, "revision": 2, "last_ms": later, "disposition": "delivered", "outcomes": [outcome]}]})
+    wait_for_states(cluster, "released")
