@@ -41,6 +41,7 @@ static const struct codec_field result_fields[] = {
     CODEC_OPTIONAL(struct rpc_delivery_result, 8, unlisted, CODEC_U64, RECORD_NUMBER_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_delivery_result, 9, action, CODEC_MESSAGE, 0, &action_codec),
     CODEC_OPTIONAL(struct rpc_delivery_result, 10, central, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_delivery_result, 11, reason, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
 };
 static const struct codec result_codec =
     CODEC(struct rpc_delivery_result, "delivery_result", result_fields);
@@ -86,6 +87,12 @@ static const struct codec_field deliveries_fields[] = {
 const struct codec rpc_deliveries_codec =
     CODEC(struct rpc_deliveries, "deliveries", deliveries_fields);
 
+static const struct codec_field age_fields[] = {
+    CODEC_FIELD(struct rpc_freshness, 1, stale, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_freshness, 2, age_ms, CODEC_U64, UINT64_MAX),
+};
+static const struct codec age_codec = CODEC(struct rpc_freshness, "delivery_freshness", age_fields);
+
 static const struct codec_field person_fields[] = {
     CODEC_FIELD(struct rpc_person, 1, name, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
 };
@@ -95,6 +102,7 @@ static const struct codec_field person_addresses_fields[] = {
     CODEC_OPTIONAL(struct rpc_person_addresses, 1, addresses, CODEC_TEXTS,
                    RPC_PERSON_ADDRESSES_MAX),
     CODEC_OPTIONAL(struct rpc_person_addresses, 2, sure, CODEC_BOOL, 1),
+    CODEC_NESTED(struct rpc_person_addresses, 3, freshness, CODEC_MESSAGE, 0, &age_codec),
 };
 const struct codec rpc_person_addresses_codec =
     CODEC(struct rpc_person_addresses, "person_addresses", person_addresses_fields);
@@ -128,5 +136,6 @@ const struct codec rpc_release_codec = CODEC(struct rpc_release, "release", rele
 static const struct codec_field releases_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_releases, 1, requests, CODEC_LIST, RPC_RELEASES_MAX,
                           &rpc_release_codec),
+    CODEC_NESTED(struct rpc_releases, 2, freshness, CODEC_MESSAGE, 0, &age_codec),
 };
 const struct codec rpc_releases_codec = CODEC(struct rpc_releases, "releases", releases_fields);

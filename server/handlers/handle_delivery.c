@@ -105,6 +105,7 @@ static struct rpc_delivery_result result_of(const struct record_result *result)
         .unlisted = result->unlisted,
         .action = result->action,
         .central = result->central,
+        .reason = result->reason,
     };
 }
 
@@ -113,7 +114,8 @@ static bool is_same(const struct rpc_delivery_result *one, const struct rpc_deli
     return slice_equal(one->disposition, other->disposition) &&
            slice_equal(one->quarantine, other->quarantine) &&
            slice_equal(one->cause, other->cause) && slice_equal(one->name, other->name) &&
-           slice_equal(one->code, other->code) && one->action.at_ms == other->action.at_ms;
+           slice_equal(one->code, other->code) && slice_equal(one->reason, other->reason) &&
+           one->action.at_ms == other->action.at_ms;
 }
 
 static void join_result(struct rpc_delivery_result *into, const struct rpc_delivery_result *more,
@@ -301,7 +303,9 @@ static struct status find_addresses(struct read_job *job)
 
 static struct status reply_addresses(struct read_job *job)
 {
-    return call_reply(job->call, &((struct person_job *)job)->answer);
+    struct person_job *person = (struct person_job *)job;
+    person->answer.freshness = reads_freshness(job);
+    return call_reply(job->call, &person->answer);
 }
 
 struct status handle_delivery_addresses(struct call *call, const struct rpc_person *in)
@@ -522,5 +526,7 @@ struct status handle_release_list(struct call *call, const struct rpc_empty *in)
             rows[count++] = release_request_describe(alert);
         }
     }
-    return call_reply(call, &(struct rpc_releases){{rows, count}});
+    const struct rpc_releases answer = {{rows, count},
+                                        daemon_freshness(call->daemon, call->options.stale)};
+    return call_reply(call, &answer);
 }

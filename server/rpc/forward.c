@@ -338,9 +338,9 @@ static struct status connect_to_leader(struct forwarder *forwarder)
 
 static enum rpc_role forwarded_role(enum rpc_role role, const struct rpc_method_row *row)
 {
-    /* This node has allowed the call: a change of the user's own password, or the gateway's own. */
+    /* This node has allowed the call: one of the help desk's few, or the gateway's own. */
     if (role == RPC_ROLE_HELPDESK) {
-        return RPC_ROLE_VIEWER;
+        return row == &rpc_methods[RPC_RELEASE_ASK] ? RPC_ROLE_OPERATOR : RPC_ROLE_VIEWER;
     }
     if (role == RPC_ROLE_GATEWAY && row->role == RPC_ROLE_GATEWAY) {
         return RPC_ROLE_ADMIN;

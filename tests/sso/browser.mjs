@@ -37,7 +37,7 @@ async function withUtf8() {
   const hana = await signIn('hana');
   await hana.getByLabel('From', { exact: true }).fill('ann@example.org');
   await hana.keyboard.press('Enter');
-  await hana.getByText('there is no such mailbox (5.1.1)').waitFor();
+  await hana.getByText('accepts no mail (5.1.1)').waitFor();
   assert.equal(await hana.locator('.desk-message').count(), 4);
   assert.doesNotMatch(await hana.content(), /zebra/);
   assert.deepEqual(await forge(hana), [200, 'hana', 'helpdesk']);

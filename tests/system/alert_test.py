@@ -355,7 +355,7 @@ def test_each_suggested_watch_finds_its_threat(node: Node) -> None:
     phishing = ["Threat Level=3 Category=Phish Type=Phish"]
     node.call("records.submit", {"feed": "test", "records": [
         {**common, "mid": mid, "direction": direction, "disposition": result, "verdicts": verdicts,
-         "sender": "a@example.org", "recipients": [f"u{mid}@example.com"]}
+         "sender": "a@example.org", "recipients": [f"u{mid}@example.com"], "recipient_count": 1}
         for mid, direction, result, verdicts in (
             (1, "incoming", "delivered", phishing), (2, "incoming", "quarantined", phishing),
             (3, "outgoing", "dropped", ["antivirus positive 'Worm'"]), (4, "outgoing", "delivered", []))]})

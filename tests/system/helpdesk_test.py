@@ -84,6 +84,7 @@ def test_mail_is_found_as_people_type_it(site: Site) -> None:
                 [[("quarantined", ["bob@example.com"], "", "Policy", "")],
                  [("dropped", ["bob@example.com"], "virus", "", "")],
                  [("bounced", ["carla@example.com", "dora@example.com"], "", "", "5.1.1")]])
+    check_equal("the meaning of 5.1.1", found[2]["results"][0]["reason"], "recipient")
     for text in (" ", '""', "from:", "ann -bob", "Subject: ann", "a\nb\nc\nd\ne", "a*@example.org", "ann not bob",
                  "from ann to bob", "to:(carla or bob)", "from: to:bob", "件名： ann", "subject:x <3@example.org>",
                  "a " * 100, "<", "'.", "mailto:", "to:(carla@example.com or bob@example.com)"):

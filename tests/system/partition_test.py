@@ -100,7 +100,7 @@ def check_stale(alone):
         day = {"from_ms": 1767225600000, "until_ms": 1767312000000}
         params = {"records.search": {"key": "mid", "value": "1"}, "records.show": {"mid": 1}, "report.flow": day,
                   "records.explain": {"key": "query", "value": "mid:1"},
-                  "report.indicators": {"text": "example.org"},
+                  "report.indicators": {"text": "example.org"}, "delivery.addresses": {"name": "Ann Lee"},
                   "report.triage": {"mails": [{"message_id": "1@example.org"}]},
                   "report.affected": {"search": {"key": "mid", "value": "1"}},
                   "report.top": {**day, "kind": "sender"}}.get(method, {})

@@ -17,7 +17,6 @@ describe('the page', () => {
   require('./triage_test');
   require('./retention_test');
   require('./backup_test');
-  require('./helpdesk_test');
   require('./remedy_test');
   require('./held_test');
   require('./contain_test');

@@ -39,7 +39,8 @@ static struct shown_result describe_result(struct cli *cli, const struct rpc_del
                                          .response = one->code,
                                          .unlisted = one->unlisted,
                                          .action = one->action,
-                                         .central = one->central};
+                                         .central = one->central,
+                                         .reason = one->reason};
     return (struct shown_result){
         message->at_ms, message->serial, message->mid, message->sender,
         result_text(cli, &(struct message_record){.mid = message->mid}, &result)};

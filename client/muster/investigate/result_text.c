@@ -147,7 +147,9 @@ static struct slice outcome_text(struct cli *cli, const struct message_record *r
         result_cause_text(cli, result->cause, has_left ? result->quarantine : result->name);
     if (result->reason.size > 0) {
         why = draft_text(cli, CODED_UNDELIVERED_BECAUSE(result->reason));
-        why = record_text(cli, "%.*s (\"%.*s\")", SLICE_ARG(why), SLICE_ARG(result->response));
+        if (result->response.size > 0) {
+            why = record_text(cli, "%.*s (\"%.*s\")", SLICE_ARG(why), SLICE_ARG(result->response));
+        }
     } else if (why.size == 0 && result->response.size > 0 && !is_web) {
         why = record_text(cli, "\"%.*s\"", SLICE_ARG(result->response));
     }

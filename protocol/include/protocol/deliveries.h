@@ -47,6 +47,7 @@ struct rpc_delivery_result {
     /* Only its time, action, quarantine, user and case are sent. */
     struct message_action action;
     bool central;
+    struct slice reason; /* One of muster's own words. */
 };
 
 struct rpc_delivery {
@@ -93,6 +94,7 @@ struct rpc_person_addresses {
     struct codec_list addresses; /* Texts, the most used first. */
     /* There is one address, and it spells out the name. "s.novak@" may be Stefan's, and "noreply@" anybody's. */
     bool sure;
+    struct rpc_freshness freshness; /* Only `stale` and `age_ms` are sent. */
 };
 extern const struct codec rpc_person_addresses_codec;
 
@@ -127,7 +129,8 @@ struct rpc_release {
 extern const struct codec rpc_release_codec;
 
 struct rpc_releases {
-    struct codec_list requests; /* rpc_release, the newest first. */
+    struct codec_list requests;     /* rpc_release, the newest first. */
+    struct rpc_freshness freshness; /* Only `stale` and `age_ms` are sent. */
 };
 extern const struct codec rpc_releases_codec;
 

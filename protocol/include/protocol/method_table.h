@@ -338,7 +338,7 @@
         rpc_person, rpc_person_addresses, VIEWER, READ, WEB, NO, NONE, STALE, PERSON,              \
         "The addresses that a person's name may stand for. Also for the role helpdesk.")           \
     ROW(RPC_RELEASE_ASK, release_ask, "release.ask",                                               \
-        rpc_release_ask, rpc_release, VIEWER, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
+        rpc_release_ask, rpc_release, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,            \
         "Raise an alert that asks the operators to release a held message to a recipient. A "      \
         "repetition returns the first request. Also for the role helpdesk.")                       \
     ROW(RPC_RELEASE_LIST, release_list, "release.list",                                            \

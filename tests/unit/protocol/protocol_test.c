@@ -67,6 +67,7 @@ static void test_roles(void **state)
         {"anyone reads not", RPC_ROLE_ANYONE, RPC_CLUSTER_STATUS, false},
         {"viewer reads", RPC_ROLE_VIEWER, RPC_CLUSTER_STATUS, true},
         {"viewer submits not", RPC_ROLE_VIEWER, RPC_RECORDS_SUBMIT, false},
+        {"viewer asks for no release", RPC_ROLE_VIEWER, RPC_RELEASE_ASK, false},
         {"operator submits", RPC_ROLE_OPERATOR, RPC_RECORDS_SUBMIT, true},
         {"operator registers not", RPC_ROLE_OPERATOR, RPC_REGISTRATION_REGISTER, false},
         {"admin registers", RPC_ROLE_ADMIN, RPC_REGISTRATION_REGISTER, true},

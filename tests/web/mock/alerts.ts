@@ -5,7 +5,7 @@
  */
 import type { Alert, Params, Watch } from '../../../client/web/page/src/wire/types';
 import { sketch } from './sketch';
-import { ago, type Person, type World } from './world';
+import { ago } from './world';
 
 const HOUR_MS = 3_600_000;
 
@@ -64,32 +64,10 @@ function invented(): { alerts: Alert[]; watches: Watch[] } {
   };
 }
 
-const states = new WeakMap<World, ReturnType<typeof invented>>();
-
-export function alertMethods(world: World) {
-  const state = states.get(world) ?? invented();
-  states.set(world, state);
-  const done = { message: 'done' };
+export function alertMethods() {
+  const { alerts, watches } = invented();
   return {
-    'alert.list': (query: Params<'alert.list'>) => ({
-      alerts: state.alerts.filter(one => Boolean(one.done) === Boolean(query.done)),
-      open: state.alerts.filter(one => !one.done).length,
-    }),
-    'alert.done': ({ number }: Params<'alert.done'>, who: Person) => {
-      state.alerts = state.alerts.map(one =>
-        one.number === number ? { ...one, done: ago(0), done_by: `operator ${who.name}` } : one,
-      );
-      return done;
-    },
-    'watch.list': () => ({ watches: state.watches }),
-    'watch.add': ({ indicators, ...watch }: Params<'watch.add'>, who: Person) => {
-      const count = indicators ? { indicators: indicators.split('\n').length } : {};
-      state.watches.push(sketch({ ...watch, ...count, created: ago(0), created_by: `operator ${who.name}` }));
-      return done;
-    },
-    'watch.remove': ({ name }: Params<'watch.remove'>) => {
-      state.watches = state.watches.filter(one => one.name !== name);
-      return done;
-    },
+    'alert.list': ({ done }: Params<'alert.list'>) => ({ alerts: done ? [] : alerts, open: alerts.length }),
+    'watch.list': () => ({ watches }),
   };
 }

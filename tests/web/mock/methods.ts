@@ -25,7 +25,6 @@ import type { MailClass } from '../../../client/web/page/src/wire/unions';
 import { alertMethods } from './alerts';
 import { apiTokenMethods } from './api_tokens';
 import { affected, explained, heldPlaces } from './daily';
-import { deliveries } from './helpdesk';
 import { clock } from './mail';
 import { note } from './notes';
 import { accesses, directory } from './organisation';
@@ -848,8 +847,7 @@ export function makeMethods(world: World): Handlers {
     ...caseMethods(world),
     ...pivotMethods(world),
     ...remedyMethods(world),
-    ...alertMethods(world),
-    'delivery.search': ({ text }) => deliveries(text),
+    ...alertMethods(),
   };
 }
 

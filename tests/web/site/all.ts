@@ -9,5 +9,7 @@ import { site } from './site';
 describe('on a real node', () => {
   beforeEach(() => site.prepare());
   after(() => site.close());
+  require('./alerts_test');
+  require('./helpdesk_test');
   require('./views_test');
 });

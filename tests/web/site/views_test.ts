@@ -9,6 +9,7 @@ import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { findings } from '../axe';
 import { atRest } from '../hands';
+import { askForReleases, searchAtDesk } from './desk';
 import { layoutFaults } from './layout';
 import { site, type Visit } from './site';
 
@@ -42,8 +43,9 @@ const views: Record<string, View> = {
   message: { at: 'messages?q=pay-roll.example result:quarantined', waits: 'table', act: openFirstRow },
   affected: { at: 'messages?q=pay-roll.example&view=affected', waits: 'table' },
 
-  alerts: { at: 'alerts', waits: 'table' },
-  helpdesk: { who: 'helpdesk', waits: 'form' },
+  alerts: { at: 'alerts', waits: 'table', prepare: askForReleases },
+  'alerts-done': { at: 'alerts?state=done', waits: 'table', prepare: askForReleases },
+  helpdesk: { who: 'helpdesk', waits: 'form', prepare: askForReleases, act: searchAtDesk },
 
   triage: { at: 'triage?q=pay-roll.example', waits: 'table' },
   quarantines: { at: 'quarantines', waits: 'table' },

@@ -27,16 +27,13 @@ const POLL_MS = 5000;
 const POLL_COUNT = 120;
 const DONE_SHOWN = 10;
 
-/* Status codes of RFC 3463 that a caller can do something about. */
-const codes = [
-  [/5\.1\.1$/, 'desk_code_unknown'],
-  [/[45]\.2\.2$/, 'desk_code_full'],
-  [/5\.(2\.3|3\.4)$/, 'desk_code_large'],
-] as const;
-
-function reasonOf({ cause, name, quarantine, code }: DeliveryResult): string {
-  const sentence = codes.find(([pattern]) => pattern.test(code))?.[1] ?? 'desk_code';
-  return whyOf({ cause, name, quarantine }) || (code && t(sentence, { code }));
+/* With the status code, which the other side's postmaster will ask for. */
+function reasonOf({ cause, name, quarantine, reason = '', code }: DeliveryResult): string {
+  const why = whyOf({ cause, name, quarantine, reason });
+  if (!code) {
+    return why;
+  }
+  return why ? t('why_named', { why, name: code }) : t('desk_code', { code });
 }
 
 function Message({ message, requests, wanted }: { message: MailDelivery; requests: Release[]; wanted: string }) {

@@ -30,7 +30,7 @@ export const noQuestion: Question = { from: '', to: '', id: '', when: 'any_time'
 
 /* Days are those of the browser's calendar. */
 function periodOf({ when, day }: Question): DeliverySearch {
-  const base = when === 'desk_on_day' && day ? new Date(`${day}T12:00`) : new Date();
+  const base = when === 'desk_on_day' && day ? new Date(`${day}T12:00`) : new Date(Date.now());
   const midnight = (days: number, ms = 0) =>
     new Date(+new Date(base.getFullYear(), base.getMonth(), base.getDate() + days) + ms).toISOString();
   return {

@@ -966,6 +966,7 @@ export interface Tables {
     unlisted: number;
     action: DeliveryAction;
     central: boolean;
+    reason: string;
   };
   delivery_action: {
     at: Time;
@@ -985,6 +986,11 @@ export interface Tables {
   person_addresses: {
     addresses: string[];
     sure: boolean;
+    freshness: DeliveryFreshness;
+  };
+  delivery_freshness: {
+    stale: boolean;
+    age_ms: number;
   };
   release_ask: {
     serial: string;
@@ -995,6 +1001,7 @@ export interface Tables {
   };
   releases: {
     requests: Release[];
+    freshness: DeliveryFreshness;
   };
   password: {
     password: string;
@@ -1971,6 +1978,7 @@ export type DeliveryAction = Narrowed<'delivery_action'>;
 export type DeliveryName = Narrowed<'delivery_name'>;
 export type PersonName = Narrowed<'person_name'>;
 export type PersonAddresses = Narrowed<'person_addresses'>;
+export type DeliveryFreshness = Narrowed<'delivery_freshness'>;
 export type ReleaseAsk = Narrowed<'release_ask'>;
 export type Releases = Narrowed<'releases'>;
 export type Password = Narrowed<'password'>;
@@ -2242,6 +2250,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'watch.remove': 'operator',
   'api.token.create': 'admin',
   'api.token.revoke': 'admin',
+  'release.ask': 'operator',
   'session.list': 'admin',
   'pivot.act': 'operator',
   'node.check': 'operator',

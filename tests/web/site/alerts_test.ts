@@ -1,0 +1,69 @@
+/*
+ * Alerts: from a row to its people and to "done"; and the watches.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { askForReleases, submitMail } from './desk';
+import { site } from './site';
+
+test('alerts: a row leads to its people, and is marked as done with a name', async () => {
+  await site.willChange();
+  const { open } = await site.call<{ open: number }>('alert.list');
+  await site.visit({ at: 'alerts' }, async page => {
+    const row = page.getByRole('row', { name: /Malware was delivered 5 messages · delivery-terms.docm/ });
+    await row.getByRole('link', { name: 'Who is affected?' }).click();
+    await page.waitForURL(/view=affected/);
+    assert.match(new URLSearchParams(page.url().split('?')[1]).get('q') ?? '', /W32.TermsDropper/);
+    await page.goBack();
+    await row.getByRole('button', { name: 'Done' }).click();
+    await row.waitFor({ state: 'detached' });
+    await page.getByRole('button', { name: `Open ${open - 1}` }).waitFor();
+    await page.getByRole('button', { name: 'Done', pressed: false }).first().click();
+    await row.getByText('admin', { exact: true }).waitFor();
+  });
+});
+
+test('alerts: one click watches for delivered phishing', async () => {
+  await site.willChange();
+  await site.visit({ at: 'alerts', who: 'analyst' }, async page => {
+    await page.getByRole('button', { name: 'Watch this' }).first().click();
+    await page.getByRole('row', { name: /delivered-phishing/ }).waitFor();
+    await submitMail(1, { subject: 'Sign in', verdicts: ['Threat Level=3 Category=Phish Type=Phish'] });
+    await page.getByRole('row', { name: /Phishing was delivered 1 message · Sign in ann@example.com/ }).waitFor();
+  });
+});
+
+test('alerts: watches are added and removed, but not by a viewer', async () => {
+  await askForReleases();
+  await site.visit({ at: 'alerts' }, async page => {
+    const dialog = page.getByRole('dialog');
+    await page.getByRole('button', { name: 'Add a watch' }).click();
+    await dialog.getByLabel('Name').fill('Feed');
+    await dialog.getByLabel('What to watch').selectOption('list');
+    await dialog.getByRole('textbox', { name: 'Indicators' }).fill('evil.example\n192.0.2.7');
+    await dialog.getByRole('button', { name: 'Add', exact: true }).click();
+    const row = page.getByRole('row', { name: /Feed 2 indicators/ });
+    await row.waitFor();
+    const observables = [{ type: 'domain', value: 'evil.example' }];
+    const recipients = [1, 2, 3, 4].map(n => `u${n}@example.com`);
+    await submitMail(1, { observables, recipients, disposition: 'quarantined', subject: '給与 <b>now</b>' });
+    const request = { user: 'bob', url: 'https://evil.example/', method: 'GET' };
+    await submitMail(0, { observables, request, icid: 1, direction: 'web', sender: '', recipients: [] });
+    await page.getByRole('row', { name: /not delivered so far 1 message.*給与 <b>now<\/b>.* and others/ }).waitFor();
+    const click = page.getByRole('row', { name: /watched site/ }).getByRole('link', { name: 'Who is affected?' });
+    assert.doesNotMatch((await click.getAttribute('href')) ?? '', /class|from=/);
+    await site.visit({ at: 'alerts', who: 'viewer', language: 'ja' }, async seen => {
+      await seen
+        .getByRole('row', { name: /マルウェアが配信されました/ })
+        .first()
+        .waitFor();
+      await seen.getByRole('row', { name: /インジケーター 2 件/ }).waitFor();
+      assert.equal(await seen.getByRole('button', { name: /対応済みにする|ウォッチ|削除|解放|却下/ }).count(), 0);
+    });
+    await row.getByRole('button', { name: 'Remove' }).click();
+    await dialog.getByRole('button', { name: 'Remove', exact: true }).click();
+    await row.waitFor({ state: 'detached' });
+  });
+});
