@@ -30,7 +30,10 @@ CAMPAIGN_SHARE, REFUSAL_SHARE, CLICK_SHARE = 0.1, 0.15, 0.1
 QUIET_END_S = 60  # Nothing arrives so late that its first step would lie beyond the end.
 
 # All that a site can be made without.
-PARTS = [*FATES, *(answer.value for answer in Answer), *STORIES, "refused-connection", "tls-failed", "convictions"]
+PARTS = [*FATES, *(answer.value for answer in Answer), *STORIES, "refused-connection", "tls-failed", "convictions",
+         "other-phishing"]
+# Without "other-phishing", only the stories deliver any.
+DELIVERED_PHISHING = {"phishing-delivered", "phishing-rewritten", "phishing-remediated"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -60,7 +63,8 @@ class Traffic:
         self.numbers = {gateway: fates.Numbers(self.chance) for gateway in GATEWAYS}
         self.agenda: list[tuple[float, int, Happening | Refusal]] = []
         self.order = itertools.count()
-        self.fates = {name: fate.share for name, fate in FATES.items() if name not in plan.without}
+        unwanted = plan.without | DELIVERED_PHISHING if "other-phishing" in plan.without else plan.without
+        self.fates = {name: fate.share for name, fate in FATES.items() if name not in unwanted}
         self.campaigns = {name: share for name, share in CAMPAIGNS.items() if name not in plan.without}
         self.answers = {answer: share for answer, share in ANSWERS.items() if answer.value not in plan.without}
 
