@@ -12,6 +12,8 @@ describe('on a real node', () => {
   require('./messages_test');
   require('./search_box_test');
   require('./retention_test');
+  require('./alerts_test');
+  require('./helpdesk_test');
   require('./views_test');
   require('./safeguards_test');
 });

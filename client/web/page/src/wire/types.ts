@@ -888,6 +888,22 @@ export interface Tables {
     done_by: string;
     guess: boolean;
     indicator_search: string;
+    release: Release;
+    note: string;
+  };
+  release: {
+    alert: number;
+    state: string;
+    serial: string;
+    mid: number;
+    at: Time;
+    sender: string;
+    recipient: string;
+    quarantine: string;
+    asked: Time;
+    asked_by: string;
+    done: Time;
+    done_by: string;
   };
   alert_number: {
     number: number;
@@ -901,6 +917,7 @@ export interface Tables {
   watches: {
     watches: Watch[];
     freshness: Freshness;
+    offers: WatchOffer[];
   };
   watch: {
     name: string;
@@ -910,6 +927,10 @@ export interface Tables {
     idle: boolean;
     created: Time;
     created_by: string;
+  };
+  watch_offer: {
+    name: string;
+    search: string;
   };
   api_token_create: {
     name: string;
@@ -931,11 +952,13 @@ export interface Tables {
     freshness: Freshness;
   };
   delivery_search: {
-    text: string;
+    text?: string;
     since?: Time;
     until?: Time;
     before_sequence?: number;
     before_time?: Time;
+    from?: string;
+    to?: string;
   };
   deliveries: {
     messages: MailDelivery[];
@@ -947,6 +970,7 @@ export interface Tables {
     recipients_cut: boolean;
     misdated: boolean;
     notes: AnswerNote[];
+    names: DeliveryName[];
   };
   mail_delivery: {
     at: Time;
@@ -970,6 +994,7 @@ export interface Tables {
     unlisted: number;
     action: DeliveryAction;
     central: boolean;
+    reason: string;
   };
   delivery_action: {
     at: Time;
@@ -977,6 +1002,34 @@ export interface Tables {
     quarantine: string;
     by: string;
     case: string;
+  };
+  delivery_name: {
+    field: string;
+    addresses: string[];
+    sure: boolean;
+  };
+  person_name: {
+    name: string;
+  };
+  person_addresses: {
+    addresses: string[];
+    sure: boolean;
+    freshness: DeliveryFreshness;
+  };
+  delivery_freshness: {
+    stale: boolean;
+    age_ms: number;
+  };
+  release_ask: {
+    serial: string;
+    mid: number;
+    at?: Time;
+    recipient: string;
+    note?: string;
+  };
+  releases: {
+    requests: Release[];
+    freshness: DeliveryFreshness;
   };
   password: {
     password: string;
@@ -1942,10 +1995,12 @@ export type OperatorPassword = Narrowed<'operator_password'>;
 export type AlertQuery = Narrowed<'alert_query'>;
 export type Alerts = Narrowed<'alerts'>;
 export type Alert = Narrowed<'alert'>;
+export type Release = Narrowed<'release'>;
 export type AlertNumber = Narrowed<'alert_number'>;
 export type WatchAdd = Narrowed<'watch_add'>;
 export type Watches = Narrowed<'watches'>;
 export type Watch = Narrowed<'watch'>;
+export type WatchOffer = Narrowed<'watch_offer'>;
 export type ApiTokenCreate = Narrowed<'api_token_create'>;
 export type ApiToken = Narrowed<'api_token'>;
 export type ApiTokens = Narrowed<'api_tokens'>;
@@ -1954,6 +2009,12 @@ export type Deliveries = Narrowed<'deliveries'>;
 export type MailDelivery = Narrowed<'mail_delivery'>;
 export type DeliveryResult = Narrowed<'delivery_result'>;
 export type DeliveryAction = Narrowed<'delivery_action'>;
+export type DeliveryName = Narrowed<'delivery_name'>;
+export type PersonName = Narrowed<'person_name'>;
+export type PersonAddresses = Narrowed<'person_addresses'>;
+export type DeliveryFreshness = Narrowed<'delivery_freshness'>;
+export type ReleaseAsk = Narrowed<'release_ask'>;
+export type Releases = Narrowed<'releases'>;
 export type Password = Narrowed<'password'>;
 export type Sessions = Narrowed<'sessions'>;
 export type Session = Narrowed<'session'>;
@@ -2121,6 +2182,9 @@ export interface Methods {
   'api.token.list': [Empty, ApiTokens];
   'api.token.revoke': [Name, Done];
   'delivery.search': [DeliverySearch, Deliveries];
+  'delivery.addresses': [PersonName, PersonAddresses];
+  'release.ask': [ReleaseAsk, Release];
+  'release.list': [Empty, Releases];
   'session.confirm': [Password, Done];
   'session.list': [Empty, Sessions];
   'pivot.find': [PivotFind, PivotFound];
@@ -2220,6 +2284,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'watch.remove': 'operator',
   'api.token.create': 'admin',
   'api.token.revoke': 'admin',
+  'release.ask': 'operator',
   'session.list': 'admin',
   'pivot.act': 'operator',
   'node.check': 'operator',
