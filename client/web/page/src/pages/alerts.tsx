@@ -34,7 +34,7 @@ const affectedOf = (alert: Alert) =>
 
 const triageOf = (alert: Alert) => messagesOf(alert, undefined, 'triage');
 
-function What({ alert }: { alert: Alert }) {
+export function What({ alert }: { alert: Alert }) {
   const { kind, count: n, watch } = alert;
   const title = sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : kind);
   const value = kind === 'account' || alert.value === alert.detail ? '' : alert.value;

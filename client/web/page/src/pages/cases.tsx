@@ -1,12 +1,11 @@
 /*
- * The cases, by last change; the log of response actions below them.
+ * The cases, by last change, and the list of response actions that a case and System show.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useState } from 'preact/hooks';
 import { newCase } from '../casebook/current';
 import { Indicators } from '../casebook/indicators';
-import { OwnDomains } from '../casebook/own_domains';
 import { actionName, isAboutMessage, messageTitle, Outcomes, StateTag } from '../casebook/remedy';
 import { useReply } from '../live/reply';
 import { Button } from '../show/controls';
@@ -95,7 +94,6 @@ export function ActionLog({
 export function CasesPage() {
   const [text, setText] = useState('');
   const reply = useReply('case.list', { ...(text ? { text } : {}), limit: CASES_MAX }, ['cases']);
-  const actions = useReply('pivot.actions', { limit: 20 }, ['actions']).value?.actions;
   const looksUp = route.value.query.view === 'indicators';
   const closed = route.value.query.state === 'closed';
   const all = reply.value?.cases ?? [];
@@ -191,10 +189,6 @@ export function CasesPage() {
           )}
         </div>
       )}
-      <div class="gap">
-        <ActionLog actions={actions} />
-      </div>
-      <OwnDomains />
     </>
   );
 }

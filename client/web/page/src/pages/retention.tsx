@@ -4,10 +4,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { read, useReply } from '../live/reply';
 import { Button, Dialog, Field } from '../show/controls';
-import { address, refine, route } from '../show/route';
 import { fullDay, moment, whole } from '../show/time';
 import { call } from '../wire/call';
 import type { DeletionPlan, Params, Retention, RetentionKind } from '../wire/types';
@@ -19,8 +18,6 @@ const DAYS_MAX = 36_500;
 
 /* The answer changes slowly, and the counters of a busy cluster all the time. */
 const GAP_MS = 15_000;
-
-export const retentionAddress = address('overview', '', { show: 'retention' });
 
 const useRetention = () => useReply('retention.status', {}, ['cluster', 'export'], GAP_MS);
 
@@ -132,32 +129,15 @@ function SetRetention({ of, onClose }: { of: RetentionKind; onClose: () => void 
   );
 }
 
-/* Following retentionAddress brings the panel up to date, and into view. */
-function useArrival(refresh: () => Promise<void>, isDrawn: boolean) {
-  const panel = useRef<HTMLDivElement>(null);
-  const isWanted = isDrawn && route.value.query.show === 'retention';
-  useEffect(() => {
-    if (isWanted) {
-      refine({ show: undefined }, { replace: true });
-      void refresh().then(() => {
-        panel.current?.focus({ preventScroll: true });
-        panel.current?.scrollIntoView({ block: 'center' });
-      });
-    }
-  }, [isWanted]);
-  return panel;
-}
-
 export function RetentionPanel() {
   const reply = useRetention();
   const [changed, setChanged] = useState<RetentionKind | null>(null);
   const [showsLog, setShowsLog] = useState(false);
-  const panel = useArrival(reply.again, Boolean(reply.value));
   if (!reply.value) {
     return null;
   }
   return (
-    <div class="panel retention" ref={panel} tabIndex={-1}>
+    <div class="panel retention">
       <header>
         <h2>{t('retention')}</h2>
         <span class="dim">{archiveOf(reply.value) + outlookOf(reply.value)}</span>
