@@ -60,7 +60,7 @@ export function OwnDomains() {
   const [setting, setSetting] = useState(false);
   const domains = reply.value?.domains ?? [];
   return reply.value ? (
-    <section class="panel gap" aria-label={t('own_domains')}>
+    <section class="panel" aria-label={t('own_domains')}>
       <header>
         <h2>{t('own_domains')}</h2>
         <span class="dim">{t('own_about')}</span>

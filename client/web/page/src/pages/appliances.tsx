@@ -14,7 +14,8 @@ import { ago, moment } from '../show/time';
 import { call } from '../wire/call';
 import type { Appliance } from '../wire/types';
 import { number, t, word } from '../words/words';
-import { Failed } from './freshness';
+import { Failed, feedCommand } from './freshness';
+import { rateText } from './report_figures';
 
 /* Lines that give no record move no counter of the live updates. */
 const REFRESH_MS = 15_000;
@@ -37,15 +38,6 @@ export function NotStoring() {
   );
 }
 
-/* A few lines among many never look like none. */
-function shareNotUnderstood({ lines, lines_not_understood }: Appliance): string {
-  if (lines === 0) {
-    return '–';
-  }
-  const percent = (100 * lines_not_understood) / lines;
-  return percent > 0 && percent < 0.1 ? '< 0.1 %' : `${percent.toFixed(1)} %`;
-}
-
 function Row({ appliance, onForget }: { appliance: Appliance; onForget: () => void }) {
   const { name, serial, state, last_arrival } = appliance;
   return (
@@ -53,18 +45,22 @@ function Row({ appliance, onForget }: { appliance: Appliance; onForget: () => vo
       <td>
         <Foreign text={name} />
       </td>
-      <td class="nowrap" title={state === 'learning' ? t('learning_about') : undefined}>
+      <td class="nowrap trail" title={state === 'learning' ? t('learning_about') : undefined}>
         <span class={dots[state]} /> {word('appliance', state)}
       </td>
-      <td class="mono hide">
+      <td class="mono wide-only">
         <Foreign text={serial} />
       </td>
-      <td class="hide">{appliance.logs.map(log => word('log', log)).join(', ')}</td>
+      <td>{appliance.logs.map(log => word('log', log)).join(', ')}</td>
       <td class="nowrap" title={moment(new Date(last_arrival))}>
         {ago(last_arrival)}
       </td>
-      <td class="num hide">{number(appliance.records_last_hour)}</td>
-      <td class="num hide">{shareNotUnderstood(appliance)}</td>
+      <td class="num" data-label={t('records_last_hour')}>
+        {number(appliance.records_last_hour)}
+      </td>
+      <td class={appliance.lines_not_understood ? 'num' : 'num wide-only'} data-label={t('not_understood')}>
+        {rateText(appliance.lines_not_understood, appliance.lines)}
+      </td>
       <td class="num">
         {state !== 'active' && (
           <Button kind="quiet" does="appliance.forget" onPress={onForget}>
@@ -92,24 +88,31 @@ export function Appliances() {
         a.name.localeCompare(b.name, 'en', { numeric: true }),
     );
   if (appliances.length === 0) {
-    return null;
+    return reply.value ? (
+      <div class="panel none">
+        <p>{t('no_feed')}</p>
+        <p class="mono">{feedCommand}</p>
+      </div>
+    ) : (
+      <Failed reply={reply} />
+    );
   }
   return (
-    <div class="panel appliances">
+    <div class="panel appliances list">
       <header>
-        <h2>{t('appliances')}</h2>
+        <h2>{t('logs_received')}</h2>
       </header>
       <Failed reply={reply} />
-      <table>
+      <table class="slim">
         <thead>
           <tr>
             <th>{t('name')}</th>
             <th>{t('state')}</th>
-            <th class="hide">{t('serial_number')}</th>
-            <th class="hide">{t('logs')}</th>
+            <th>{t('serial_number')}</th>
+            <th>{t('logs')}</th>
             <th>{t('last_arrival')}</th>
-            <th class="num hide">{t('records_last_hour')}</th>
-            <th class="num hide">{t('not_understood')}</th>
+            <th class="num">{t('records_last_hour')}</th>
+            <th class="num">{t('not_understood')}</th>
             <th>
               <span class="unseen">{t('forget_appliance')}</span>
             </th>

@@ -3,9 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-
-import type { Topic } from '../live/events';
-import { type Reply, read, useAnswer } from '../live/reply';
+import { read, useAnswer } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { periodOf, rangeOf } from '../show/range';
 import { address, refine, route } from '../show/route';
@@ -22,7 +20,6 @@ import { TimeMenu } from './time_menu';
 
 const PAGE = 1000;
 const PAGES_MAX = 10;
-const HOUR_MS = 3_600_000;
 
 interface Filter {
   since?: Time;
@@ -43,23 +40,6 @@ async function newestFirst(filter: Filter): Promise<{ lines: AuditLine[]; more: 
     }
   }
   return { lines: lines.reverse(), more: after > 0 };
-}
-
-/* The latest lines: looked for in the last hour, day, month, then everywhere. */
-export function useLatest(count: number): Reply<AuditLine[]> {
-  const find = async () => {
-    let lines: AuditLine[] = [];
-    for (const hours of [1, 24, 30 * 24, 0]) {
-      const since = hours ? { since: new Date(Date.now() - hours * HOUR_MS).toISOString() } : {};
-      lines = (await newestFirst(since)).lines;
-      if (lines.length >= count) {
-        break;
-      }
-    }
-    return lines.slice(0, count);
-  };
-  const topics: Topic[] = ['cluster', 'registration', 'cases', 'actions'];
-  return useAnswer(`latest ${count}`, find, topics);
 }
 
 /* "saved the API client main", or "tried to save ..." if it was refused; a command without a sentence is named as it is. */
@@ -91,32 +71,30 @@ export function Deed({ line }: { line: AuditLine }) {
   );
 }
 
-export function Deeds({ lines, briefly }: { lines: AuditLine[]; briefly?: boolean }) {
+function Deeds({ lines }: { lines: AuditLine[] }) {
   return (
-    <table class={briefly ? '' : 'slim'}>
-      {!briefly && (
-        <thead>
-          <tr>
-            <th>{t('time')}</th>
-            <th>{t('who')}</th>
-            <th>{t('what')}</th>
-            <th class="wide">{t('from_where')}</th>
-          </tr>
-        </thead>
-      )}
+    <table class="slim">
+      <thead>
+        <tr>
+          <th>{t('time')}</th>
+          <th>{t('who')}</th>
+          <th>{t('what')}</th>
+          <th>{t('from_where')}</th>
+        </tr>
+      </thead>
       <tbody>
         {lines.map(line => (
           <tr key={line.sequence}>
             <td class="dim nowrap">
-              <Moment at={line.at} briefly={briefly ?? false} />
+              <Moment at={line.at} />
             </td>
             <td class="nowrap">
               <Foreign text={actorName(line.actor)} max={64} />
             </td>
-            <td>
+            <td class="lead">
               <Deed line={line} />
             </td>
-            <td class="dim wide">
+            <td class="dim origin">
               <Foreign text={storedText('origin', line.origin ?? '')} max={64} />
             </td>
           </tr>

@@ -157,33 +157,6 @@ export function FlowChart({ steps, daily, label, open }: FlowProps) {
   );
 }
 
-export function Spark({ steps }: { steps: FlowStep[] }) {
-  const { box, width } = useWidth();
-  const sums = steps.map(sumOf);
-  const top = Math.max(...sums, 1);
-  const each = width / steps.length;
-  const last = sums.at(-1) ?? 0;
-  return (
-    <svg ref={box} class="chart wide" height={56} role="img" aria-label={t('spark', { n: last })}>
-      {sums.map((sum, i) => (
-        <rect
-          class="f-clean"
-          x={i * each}
-          width={Math.max(each - 1.5, 1)}
-          y={42 - (40 * sum) / top}
-          height={(40 * sum) / top + 1}
-        />
-      ))}
-      <text x={0} y={55}>
-        {clock(steps[0]?.at ?? '')}
-      </text>
-      <text x={width} y={55} text-anchor="end">
-        {t('spark', { n: last })}
-      </text>
-    </svg>
-  );
-}
-
 /* Messages a day in the last seven; red where a malicious observable was not seen before. */
 export function Trend({ days, says, bad }: { days: number[]; says: 'trend' | 'trend_web'; bad: boolean }) {
   const top = Math.max(...days, 1);

@@ -23,6 +23,7 @@ import { Button, Dialog, Field, Menu, Problem, Select } from '../show/controls';
 import { Icon, ShapeMark } from '../show/icon';
 import { attempt, failure, type Notice, tell } from '../show/notice';
 import { Reason } from '../show/reason';
+import { address } from '../show/route';
 import { fullDay, Moment } from '../show/time';
 import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
@@ -30,7 +31,6 @@ import type { Credential, Finding, Registration } from '../wire/types';
 import { errorWords, findingWords, keptWords, registrationWords } from '../words/trouble';
 import { scopeNames } from '../words/values';
 import { t, word } from '../words/words';
-import { Entries } from './entries';
 import { Failed } from './freshness';
 import { explainRefusal, Gone, Misplaced, type Registrant, timeToLook, useRegistrant } from './registrant';
 
@@ -488,16 +488,16 @@ function Clients() {
   return (
     <>
       {clients.length > 0 && (
-        <div class="panel scroll">
-          <table>
+        <div class="panel list">
+          <table class="slim">
             <thead>
               <tr>
                 <th>{t('api_client')}</th>
-                <th class="wide">{t('region_organisation')}</th>
+                <th>{t('region_organisation')}</th>
                 <th>{t('casebook')}</th>
                 <th>{t('pivot_menu')}</th>
-                <th class="wide">{t('export')}</th>
-                <th class="wide">{t('checked_at')}</th>
+                <th>{t('export')}</th>
+                <th>{t('checked_at')}</th>
                 <th>
                   <span class="unseen">{t('actions')}</span>
                 </th>
@@ -509,22 +509,22 @@ function Clients() {
                   <td>
                     <b>{client.name}</b> {client.selected && <span class="tag a">{t('in_use')}</span>}
                   </td>
-                  <td class="wide">
+                  <td>
                     {word('region', client.region)} <span class="dim">{client.organisation}</span>
                   </td>
-                  <td>
+                  <td data-label={t('casebook')}>
                     <Available client={client} feature="casebook" />
                   </td>
-                  <td>
+                  <td data-label={t('pivot_menu')}>
                     <Available client={client} feature="pivot_menu" />
                   </td>
-                  <td class="wide">
+                  <td data-label={t('export')}>
                     <Available client={client} feature="export" />
                   </td>
-                  <td class="dim nowrap wide">
+                  <td class="dim nowrap wide-only">
                     <Moment at={client.verified_at} briefly />
                   </td>
-                  <td class="num">
+                  <td class="num trail">
                     {mayCall('credentials.verify') && (
                       <Menu
                         kind="quiet"
@@ -742,17 +742,24 @@ function Mismatch({ registration: { state, region, through, tenant } }: { regist
 export function CloudPage() {
   const reply: Reply<Registration> = useReply('registration.status', {}, ['registration', 'cluster']);
   const registration = reply.value;
-  const kind = registration?.state === 'registered' ? 'a' : registration?.state === 'failed' ? 'bad' : 'warn';
+  const kind = registration?.state === 'registered' ? 'a' : registration?.state === 'failed' ? 'bad' : '';
   return (
     <>
       <div class="head">
         <h1>{t('cloud_title')}</h1>
         {registration && <span class={`tag ${kind}`}>{word('state', registration.state)}</span>}
         {registration?.verified && (
-          <span class={registration.verified === 'proven' ? 'tag' : 'tag warn'}>
+          <span class={registration.verified === 'gone' ? 'tag warn' : 'tag'}>
             {word('verified', registration.verified)}
           </span>
         )}
+        <span class="sp" />
+        <a class="btn" href={address('system', 'appliances')}>
+          {t('entries')}
+        </a>
+        <a class="btn" href={address('system', 'export')}>
+          {t('export')}
+        </a>
       </div>
       <Failed reply={reply} />
       {registration && <Gone registration={registration} />}
@@ -766,7 +773,6 @@ export function CloudPage() {
         ) : (
           <Steps registration={registration} />
         ))}
-      <Entries />
     </>
   );
 }

@@ -10,6 +10,7 @@ import { useReply } from '../live/reply';
 import { Button, Dialog, Field, Menu, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { attempt, notice, tell } from '../show/notice';
+import { moment } from '../show/time';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
 import type { Entry, EntryChecked, EntryNeed, EntryPins } from '../wire/types';
@@ -69,10 +70,10 @@ function Sight({ entry }: { entry: Entry }) {
   }
   return (
     <>
-      <b>{word('sight', entry.registration)}</b>{' '}
-      {isClear(entry) && <span class="tag">{t(entry.proven ? 'sight_proven' : 'sight_unproven')}</span>}
+      <b>{word(isClear(entry) && !entry.proven ? 'probably' : 'sight', entry.registration)}</b>{' '}
+      {isClear(entry) && entry.since && <span class="dim">{t('sight_since', { time: moment(entry.since) })} </span>}
       {entry.stopped && <span class="tag bad">{t('logins_stopped')}</span>}
-      <Cause text={entry.detail} coded={entry.detail_coded} />
+      {!isClear(entry) && <Cause text={entry.detail} coded={entry.detail_coded} />}
       {entry.accepted && (
         <div class="dim">
           {t('sight_accepted')} <Foreign text={entry.accepted} />
@@ -250,7 +251,7 @@ function Question({ asked, all, onClose }: { asked: Asked; all: Entry[]; onClose
           {asked.entry.rest && (
             <div>
               {t('rest_api')}: <Rest entry={asked.entry} needs={asked.needs ?? []} />
-              {asked.entry.rest === 'ok' && t(asked.rest_serial_seen ? 'rest_serial_seen' : 'rest_serial_unseen')}
+              {asked.entry.rest === 'ok' && asked.rest_serial_seen && t('rest_serial_seen')}
             </div>
           )}
           <Needs needs={asked.needs ?? []} />
@@ -294,62 +295,62 @@ export function Entries() {
   const [asked, ask] = useState<Asked | null>(null);
   const entries = reply.value?.entries ?? [];
   return (
-    <div class="middle entries">
-      <h2 class="gap under">{t('entries')}</h2>
+    <section class="panel entries" aria-label={t('entries')}>
+      <header>
+        <h2>{t('entries')}</h2>
+        <span class="dim">{t('entries_about')}</span>
+        <span class="sp" />
+        <Button icon="plus" does="appliance.add" onPress={() => ask({ what: 'add' })}>
+          {t('add_entry')}
+        </Button>
+      </header>
       <Failed reply={reply} />
-      {reply.value && <p class="dim">{t(entries.length > 0 ? 'entries_about' : 'no_entries')}</p>}
+      {reply.value && entries.length === 0 && <p class="none">{t('no_entries')}</p>}
       {entries.length > 0 && (
-        <div class="panel scroll gap">
-          <table>
-            <thead>
-              <tr>
-                <th>{t('appliance')}</th>
-                <th>{t('registration')}</th>
-                <th>{t('rest_api')}</th>
-                <th>
-                  <span class="unseen">{t('actions')}</span>
-                </th>
+        <table class="slim">
+          <thead>
+            <tr>
+              <th>{t('appliance')}</th>
+              <th>{t('registration')}</th>
+              <th>{t('rest_api')}</th>
+              <th>
+                <span class="unseen">{t('actions')}</span>
+              </th>
+            </tr>
+          </thead>
+          <tbody>
+            {entries.map(entry => (
+              <tr key={entry.name}>
+                <td>
+                  <Foreign text={entry.name} />{' '}
+                  <span class="dim mono">
+                    <Foreign text={entry.serial} />
+                  </span>{' '}
+                  {entry.management && <span class="tag">{t('entry_management')}</span>}
+                  <div class="dim mono">
+                    <Foreign text={entry.ssh || entry.rest_url} />
+                  </div>
+                </td>
+                <td>
+                  <Sight entry={entry} />
+                </td>
+                <td data-label={t('rest_api')}>
+                  <Rest entry={entry} />
+                </td>
+                <td class="num trail">{mayCall('appliance.check') && <Actions entry={entry} ask={ask} />}</td>
               </tr>
-            </thead>
-            <tbody>
-              {entries.map(entry => (
-                <tr key={entry.name}>
-                  <td>
-                    <Foreign text={entry.name} />{' '}
-                    <span class="dim mono">
-                      <Foreign text={entry.serial} />
-                    </span>{' '}
-                    {entry.management && <span class="tag">{t('entry_management')}</span>}
-                    <div class="dim mono">
-                      <Foreign text={entry.ssh || entry.rest_url} />
-                    </div>
-                  </td>
-                  <td>
-                    <Sight entry={entry} />
-                  </td>
-                  <td>
-                    <Rest entry={entry} />
-                  </td>
-                  <td class="num">{mayCall('appliance.check') && <Actions entry={entry} ask={ask} />}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+            ))}
+          </tbody>
+        </table>
       )}
-      {reply.value?.public_key && (
-        <details class="gap" open={entries.some(entry => entry.registration === 'unchecked' || entry.stopped)}>
+      {mayCall('appliance.add') && reply.value?.public_key && (
+        <details class="body" open={entries.some(entry => entry.registration === 'unchecked' || entry.stopped)}>
           <summary>{t('ssh_key')}</summary>
           <p class="dim">{t('ssh_key_about')}</p>
           <Command text={reply.value.public_key} />
         </details>
       )}
-      <p class="gap">
-        <Button icon="plus" does="appliance.add" onPress={() => ask({ what: 'add' })}>
-          {t('add_entry')}
-        </Button>
-      </p>
       {asked && <Question asked={asked} all={entries} onClose={() => ask(null)} />}
-    </div>
+    </section>
   );
 }

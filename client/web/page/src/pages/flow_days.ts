@@ -59,8 +59,10 @@ export function joinParts(parts: Flow[], steps = parts.flatMap(part => part.step
   for (const one of parts.flatMap(part => part.appliances)) {
     appliances.set(one.serial, { ...one, messages: one.messages + (appliances.get(one.serial)?.messages ?? 0) });
   }
+  const last = parts.at(-1) as Flow;
   return {
-    ...(parts.at(-1) as Flow),
+    ...last,
+    freshness: { ...last.freshness, notes: parts.flatMap(part => part.freshness?.notes ?? []) },
     steps,
     appliances: [...appliances.values()],
     other_appliances: parts.reduce((sum, part) => sum + (part.other_appliances ?? 0), 0),

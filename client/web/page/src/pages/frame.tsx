@@ -28,7 +28,7 @@ import { CasePage } from './case';
 import { CasesPage } from './cases';
 import { CloudPage } from './cloud';
 import { Incomplete } from './freshness';
-import { MembersPage } from './members';
+import { TroubleSign } from './health';
 import { MessagesPage } from './messages';
 import { OverviewPage } from './overview';
 import { NewPassword, PeoplePage } from './people';
@@ -37,6 +37,7 @@ import { MailCatcher } from './reported_mail';
 import { ReportsPage } from './reports';
 import { SearchBox } from './search_box';
 import { PasswordDialog } from './sign_in';
+import { SystemPage } from './system';
 import { TriagePage } from './triage';
 
 interface PageView {
@@ -60,8 +61,8 @@ const pages: Record<Page, PageView> = {
     asks: 'case.list',
     casebook: true,
   },
+  system: { icon: 'nodes', show: () => <SystemPage />, asks: 'cluster.status' },
   cloud: { icon: 'cloud', show: () => <CloudPage />, asks: 'registration.status', admin: true },
-  members: { icon: 'nodes', show: () => <MembersPage />, asks: 'cluster.status', admin: true },
   people: { icon: 'user', show: () => <PeoplePage />, asks: 'operator.list', admin: true },
   audit: { icon: 'list', show: () => <AuditPage />, asks: 'audit.list', admin: true },
 };
@@ -80,26 +81,6 @@ effect(() => {
     go(address(pageNow()), { replace: true });
   }
 });
-
-/* Only administrators are told that all is well. */
-function Health() {
-  const status = cluster.value;
-  if (!status) {
-    return null;
-  }
-  const voters = status.members.filter(member => ['voter', 'leader'].includes(member.role));
-  const up = voters.filter(member => member.connected || member.self).length;
-  if (status.quorum && up === voters.length && !atLeast('admin')) {
-    return null;
-  }
-  const sum = { up, of: Math.max(voters.length, 1) };
-  return (
-    <a class="row hide health" href={address('overview')}>
-      <span class={`dot ${status.quorum ? (up < voters.length ? 'w' : '') : 'b'}`} />
-      {status.quorum ? t('health', { ...sum, leader: status.leader }) : t('health_none', sum)}
-    </a>
-  );
-}
 
 const themes: Theme[] = ['auto', 'light', 'dark'];
 
@@ -132,6 +113,9 @@ export function Person({ showKeys }: { showKeys?: () => void }) {
   );
 }
 
+/* The bar of a phone has room for these. A menu has the others. */
+const phonePages: Page[] = ['overview', 'alerts', 'reports', 'messages', 'cases'];
+
 function Pages() {
   const cases = useReply('case.list', { limit: 1000 }, ['cases']).value;
   const open: Partial<Record<Page, number>> = {
@@ -141,7 +125,7 @@ function Pages() {
   const link = (page: Page) => (
     <a
       href={address(page)}
-      class={pages[page].admin ? 'adm' : ''}
+      class={phonePages.includes(page) ? undefined : 'hide'}
       aria-current={route.value.page === page ? 'page' : undefined}
     >
       <Icon name={pages[page].icon} />
@@ -149,12 +133,22 @@ function Pages() {
       {Boolean(open[page]) && <b>{number(open[page] ?? 0)}</b>}
     </a>
   );
-  const names = (Object.keys(pages) as Page[]).filter(page => exists(pages[page].asks));
+  const names = (Object.keys(pages) as Page[]).filter(
+    page => exists(pages[page].asks) && (!pages[page].admin || atLeast('admin')),
+  );
   return (
     <nav class="pages" aria-label={t('pages')}>
-      {names.filter(page => !pages[page].admin).map(link)}
-      {atLeast('admin') && <hr />}
-      {atLeast('admin') && names.filter(page => pages[page].admin).map(link)}
+      {names.map(page => [page === 'system' && <hr />, link(page)])}
+      <Menu
+        kind="quiet"
+        icon="list"
+        label={t('pages')}
+        choices={names
+          .filter(page => !phonePages.includes(page))
+          .map(page => ({ name: t(`page_${page}`), act: () => go(address(page)) }))}
+      >
+        {t('more_pages')}
+      </Menu>
       <small>
         {t('connected_to', { node: here.value })}
         <br />
@@ -304,13 +298,13 @@ export function Frame() {
       </button>
       {slow.value > 0 && <div class="slow" />}
       <header class="top">
-        <a class="brand" href={address('overview')}>
+        <a class="brand" href={address('overview')} aria-label={`muster ${cluster.value?.name ?? ''}`}>
           <Brand />
           <b>muster</b> <span>{cluster.value?.name}</span>
         </a>
         <SearchBox />
         <div class="sp" />
-        <Health />
+        <TroubleSign />
         <Person showKeys={() => setKeys(true)} />
       </header>
       <Pages />

@@ -13,9 +13,6 @@ import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
 import type { ClusterStatus, Member } from '../wire/types';
 import { number, t, word } from '../words/words';
-import { Failed, Freshness } from './freshness';
-
-const HOUR_MS = 3_600_000;
 
 function span(ms: number): string {
   const minutes = Math.floor(ms / 60_000);
@@ -62,24 +59,8 @@ function Disk({ free, size }: { free: number | undefined; size: number | undefin
 
 const hostOf = (at: string) => at.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
 
-/* Messages since midnight, by the serial number of the appliance. */
-function useToday(): Map<string, number> | undefined {
-  const midnight = new Date(Date.now());
-  midnight.setHours(0, 0, 0, 0);
-  const until = new Date(Math.ceil(Date.now() / HOUR_MS) * HOUR_MS).toISOString();
-  const flow = useReply('report.flow', { from: midnight.toISOString(), until, step: 'hour' }).value;
-  return flow?.appliances.length ? new Map(flow.appliances.map(one => [one.serial, one.messages])) : undefined;
-}
-
-export function MembersTable({
-  status,
-  more,
-}: {
-  status: ClusterStatus;
-  more?: (member: Member) => preact.ComponentChildren;
-}) {
+function MembersTable({ status, more }: { status: ClusterStatus; more: (member: Member) => preact.ComponentChildren }) {
   const own = useReply('node.status', {}, ['cluster']).value;
-  const today = useToday();
   const disks = status.members.length === 1; /* A node tells of its own disk only. */
   return (
     <div class="scroll">
@@ -93,30 +74,27 @@ export function MembersTable({
             {disks && <th>{t('disk')}</th>}
             <th>{t('version')}</th>
             <th>{t('address')}</th>
-            {today && <th class="num">{t('messages_today')}</th>}
-            {more && (
-              <th>
-                <span class="unseen">{t('actions')}</span>
-              </th>
-            )}
+            <th>
+              <span class="unseen">{t('actions')}</span>
+            </th>
           </tr>
         </thead>
         <tbody>
           {byName(status.members).map(member => (
             <tr key={member.node_id}>
-              <td class="nowrap">
+              <td>
                 <b>{member.name}</b>{' '}
                 {status.registration.state === 'registered' && status.registration.machine === member.name && (
                   <span class="tag">{t('registered_machine')}</span>
                 )}
               </td>
-              <td class="nowrap">
+              <td class="nowrap trail">
                 <State member={member} />
               </td>
               <td>{member.leader ? t('role_leader') : word('part', member.role)}</td>
-              <td>{member.connected || member.self ? number(member.lag ?? 0) : '–'}</td>
+              <td data-label={t('behind')}>{member.connected || member.self ? number(member.lag ?? 0) : '–'}</td>
               {disks && (
-                <td class="nowrap">
+                <td class="nowrap" data-label={t('disk')}>
                   <Disk
                     free={member.name === own?.name ? own.disk_free : undefined}
                     size={member.name === own?.name ? own.disk_size : undefined}
@@ -125,8 +103,7 @@ export function MembersTable({
               )}
               <td>{member.version}</td>
               <td class="mono">{hostOf(member.peer_address)}</td>
-              {today && <td class="num">{number(today.get(member.serial) ?? 0)}</td>}
-              {more && <td class="num">{more(member)}</td>}
+              <td class="num trail">{more(member)}</td>
             </tr>
           ))}
         </tbody>
@@ -150,7 +127,7 @@ export function Command({ text }: { text: string }) {
 }
 
 /* The one command to type on the new machine, with a token for that name alone. */
-export function AddMachine({ onClose }: { onClose: () => void }) {
+function AddMachine({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState('');
   const [token, setToken] = useState('');
   const [joined, setJoined] = useState(false);
@@ -286,11 +263,19 @@ function Voters() {
   ) : null;
 }
 
-export function MembersPage() {
-  const reply = useReply('cluster.status', {}, ['cluster']);
+function toleranceOf({ quorum, not_storing, can_lose }: ClusterStatus): string {
+  if (!quorum) {
+    return t('lost_quorum');
+  }
+  if (not_storing === 'disk') {
+    return t('cannot_write');
+  }
+  return can_lose > 0 ? t('can_lose', { n: can_lose }) : t('no_redundancy');
+}
+
+export function Members({ status }: { status: ClusterStatus }) {
   const [adding, setAdding] = useState(false);
   const [removing, setRemoving] = useState<Member | null>(null);
-  const status = reply.value;
   const actions = (member: Member) => [
     ...(member.role === 'voter' && !member.leader && member.connected
       ? [{ name: t('let_lead'), act: () => attempt(() => call('cluster.transfer', { name: member.name })) }]
@@ -301,33 +286,28 @@ export function MembersPage() {
   ];
   return (
     <>
-      <div class="head">
-        <h1>{t('page_members')}</h1>
-        <Freshness reply={reply} age={status?.freshness.stale ? status.freshness.age_ms : 0} />
-        <span class="sp" />
-        <Button kind="primary" icon="plus" does="cluster.token.create" onPress={() => setAdding(true)}>
-          {t('add_machine')}
-        </Button>
+      <div class="panel">
+        <header>
+          <h2>{t('page_members')}</h2>
+          <span class="dim">{toleranceOf(status)}</span>
+          <span class="sp" />
+          <Button icon="plus" does="cluster.token.create" onPress={() => setAdding(true)}>
+            {t('add_machine')}
+          </Button>
+        </header>
+        <MembersTable
+          status={status}
+          more={member =>
+            mayCall('cluster.remove') && actions(member).length > 0 ? (
+              <Menu kind="quiet" label={t('actions_for', { name: member.name })} choices={actions(member)} />
+            ) : (
+              <span class="dim">{member.name === here.value ? t('this_machine') : ''}</span>
+            )
+          }
+        />
       </div>
-      <Failed reply={reply} />
-      {status && (
-        <div class="panel">
-          <MembersTable
-            status={status}
-            more={member =>
-              mayCall('cluster.remove') && actions(member).length > 0 ? (
-                <Menu kind="quiet" label={t('actions_for', { name: member.name })} choices={actions(member)} />
-              ) : (
-                <span class="dim">{member.name === here.value ? t('this_machine') : ''}</span>
-              )
-            }
-          />
-        </div>
-      )}
-      <div class="gap">
-        <Tokens />
-        <Voters />
-      </div>
+      {mayCall('cluster.token.revoke') && <Tokens />}
+      {mayCall('cluster.set') && <Voters />}
       {adding && <AddMachine onClose={() => setAdding(false)} />}
       {removing && <Remove member={removing} onClose={() => setRemoving(null)} />}
     </>

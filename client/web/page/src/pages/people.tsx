@@ -128,10 +128,10 @@ function Sessions() {
               <td class="dim">
                 <Foreign text={storedText('origin', one.origin)} />
               </td>
-              <td>
+              <td data-label={t('since')}>
                 <Moment at={one.since} />
               </td>
-              <td>
+              <td data-label={t('ends')}>
                 <Moment at={one.ends} />
               </td>
             </tr>
@@ -183,7 +183,7 @@ export function PeoplePage() {
                   <td>
                     {word('role', one.role)} <span class="dim wide">{word('may', one.role)}</span>
                   </td>
-                  <td class="dim">
+                  <td class="dim" data-label={t('signs_in')}>
                     {one.web && t('with_password')}
                     {one.web && one.not_after && ', '}
                     {one.not_after && (
@@ -192,7 +192,7 @@ export function PeoplePage() {
                       </>
                     )}
                   </td>
-                  <td class="num">
+                  <td class="num trail">
                     <Menu
                       kind="quiet"
                       label={t('actions_for', { name: one.name })}

@@ -28,6 +28,7 @@ const lines = {
   pen: 'm3 13 .7-3L11 2.7 13.3 5 6 12.3z',
   x: 'm4 4 8 8M12 4l-8 8',
   grip: 'M6 4h.01M6 8h.01M6 12h.01M10 4h.01M10 8h.01M10 12h.01',
+  print: 'M4.5 6V2.5h7V6M4.5 11.5h-2V6h11v5.5h-2M4.5 9.5h7v4h-7z',
   refresh: 'M13 8a5 5 0 1 1-1.5-3.6M13 2.5v3h-3',
   none: '',
 } as const;

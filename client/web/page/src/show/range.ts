@@ -25,7 +25,7 @@ export function nextHour(at: number): number {
 }
 
 const endOfHour = computed(() => nextHour(now.value));
-const minute = computed(() => now.value - (now.value % 60_000));
+export const minute = computed(() => now.value - (now.value % 60_000));
 const view = computed(() => `${route.value.page} ${route.value.query.last}`);
 
 /* The last hours are counted back from when they were chosen. A report then moves on each minute. A list does so each
@@ -42,11 +42,6 @@ const text = (at: number) => new Date(at).toISOString().replace(/:00\.000Z$/, 'Z
 /* The rest of the present hour belongs to them, so that new mail appears. */
 function lastHours(hours: number): Range {
   return { from: text(present.value - hours * HOUR_MS), until: text(endOfHour.value), last: hours };
-}
-
-/* For a chart whose steps must be of one length. */
-export function wholeHours(hours: number): Pick<Range, 'from' | 'until'> {
-  return { from: text(endOfHour.value - hours * HOUR_MS), until: text(endOfHour.value) };
 }
 
 /* The part of an address that names its span. */

@@ -14,8 +14,8 @@ export const pages = [
   'triage',
   'quarantines',
   'cases',
+  'system',
   'cloud',
-  'members',
   'people',
   'audit',
 ] as const;
@@ -36,8 +36,15 @@ function decoded(text: string): string {
   }
 }
 
+/* Addresses of earlier releases, which bookmarks still have. */
+const moved = new Map([
+  ['members', 'system/members'],
+  ['overview?show=retention', 'system/retention'],
+]);
+
 function here(): Route {
-  const [path = '', query = ''] = location.hash.replace(/^#\/?/, '').split(/\?(.*)/s);
+  const hash = location.hash.replace(/^#\/?/, '');
+  const [path = '', query = ''] = (moved.get(hash) ?? hash).split(/\?(.*)/s);
   const [page = '', id = ''] = path.split('/').map(decoded);
   return {
     page: pages.find(one => one === page) ?? '',

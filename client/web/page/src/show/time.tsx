@@ -49,6 +49,8 @@ export function day(at: Date | string): string {
 export const fullDay = (at: Date | string) =>
   formatted(new Date(at), { day: 'numeric', month: 'long', year: 'numeric' });
 
+export const monthName = (at: string) => formatted(new Date(at), { month: 'long', year: 'numeric' });
+
 /* A day on the axis of a chart of so many days: "Sat 20", "20 Jul" or "20 Jul 2024". */
 export function axisDay(at: string, days: number): string {
   if (days <= 14) {

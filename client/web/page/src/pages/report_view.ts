@@ -1,0 +1,97 @@
+/*
+ * What a report counts, how the node is asked for it, and the search that each of its figures opens.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { takeNotes } from '../live/notes';
+import { readAnywhere, useAnswer } from '../live/reply';
+import { nextHour } from '../show/range';
+import { address, type Query } from '../show/route';
+import { CallError } from '../wire/call';
+import { exists } from '../wire/session';
+import { code, type Flow } from '../wire/types';
+import { t } from '../words/words';
+import { sumOf } from './charts';
+import { dayRuns, joinDays, joinParts } from './flow_days';
+import { between, endsOf, type Period } from './periods';
+import { narrowed, searchOf } from './search_key';
+
+const DAILY_FROM_MS = 3 * 86_400_000;
+
+/* Mail comes all the time; a report need not follow each message. */
+const GAP_MS = 30_000;
+
+export interface View extends Period {
+  /* Hours, if the period moves with the time. */
+  last?: number | undefined;
+  serial?: string;
+  direction?: string;
+  /* The search whose messages are counted, as an address has it. Empty: all. */
+  criteria: Query;
+}
+
+export const isSearched = (view: View) => Object.keys(view.criteria).length > 0;
+
+/* What the node is asked about. */
+export function scopeOf(view: View) {
+  const { last: _, criteria, ...scope } = view;
+  /* A web request has its class only together with its direction. */
+  const direction = criteria.class && view.direction === 'web' ? 'web' : '';
+  return isSearched(view) ? { ...scope, search: searchOf({ ...criteria, direction }, undefined) } : scope;
+}
+
+/* An older node ignores the search, and so answers another question. */
+export function checked<T extends { searched?: boolean }>(view: View, answer: T): T {
+  if (isSearched(view) && !answer.searched) {
+    throw new CallError(code.invalid, t('report_needs_upgrade'));
+  }
+  return answer;
+}
+
+/* The search that a number of the report opens. */
+export function messages(view: View, more: Query): string {
+  const { from, until, serial, direction = 'mail' } = view;
+  return address('messages', '', { from, until, serial, direction, ...narrowed(view.criteria, more) });
+}
+
+export const isDaily = (view: View) => Date.parse(view.until) - Date.parse(view.from) > DAILY_FROM_MS;
+
+/* The last hours begin at any minute. Their first step is cut, so that the others are hours of the clock. */
+function hourRuns(view: View, from: number, until: number): [number, number][] {
+  const starts = view.last && nextHour(from) < until ? [from, nextHour(from)] : [from];
+  return starts.map((start, i) => [start, starts[i + 1] ?? until]);
+}
+
+export async function readFlow(view: View): Promise<Flow> {
+  const daily = isDaily(view);
+  const parts = await Promise.all(
+    (daily ? dayRuns(...endsOf(view)) : hourRuns(view, ...endsOf(view))).map(run =>
+      readAnywhere('report.flow', { ...scopeOf(view), ...between(...run), step: daily ? 'day' : 'hour' }),
+    ),
+  );
+  return checked(view, daily ? joinDays(parts) : joinParts(parts));
+}
+
+export const totalOf = (flow: Flow) => flow.steps.reduce((sum, step) => sum + sumOf(step), 0);
+export const deliveredOf = (flow: Flow) => flow.steps.reduce((sum, step) => sum + step.threat_delivered, 0);
+
+/* An answer stays on the screen until the next is in. It keeps its view, so that its figures open what they count. */
+export type Counted<T> = T & { view: View };
+
+export function useCounted<T>(name: string, view: View | undefined, question: (view: View) => Promise<T>) {
+  const key = view && exists('report.flow') ? `${name} ${JSON.stringify(view)}` : null;
+  const ask = async (asked: View): Promise<Counted<T>> => ({ ...(await question(asked)), view: asked });
+  const reply = useAnswer(key, () => ask(view as View), ['export'], GAP_MS);
+  const isAwaited = key !== null && !reply.error && JSON.stringify(reply.value?.view) !== JSON.stringify(view);
+  return { ...reply, value: key ? reply.value : undefined, isAwaited };
+}
+
+/* Its notes are shown above the page. `name` tells the flows of a page apart. */
+export const useFlow = (name: string, view: View | undefined) =>
+  useCounted('flow', view, async asked => {
+    const flow = await readFlow(asked);
+    takeNotes(`report.flow ${name}`, flow);
+    return flow;
+  });
+
+export type FlowReply = ReturnType<typeof useFlow>;

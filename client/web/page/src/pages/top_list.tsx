@@ -1,0 +1,259 @@
+/*
+ * A top list: each row with a bar, its figures, and the ranked figure of the period before.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import type { ComponentChildren } from 'preact';
+import { Obs, PivotButton, VerdictMark } from '../casebook/observable';
+import { quotaUntil } from '../casebook/verdicts';
+import { applianceName, has } from '../live/cluster';
+import { takeNotes } from '../live/notes';
+import { readAnywhere } from '../live/reply';
+import { onRowClick } from '../show/controls';
+import { Foreign } from '../show/foreign';
+import { go, type Query } from '../show/route';
+import { clock, Moment, period } from '../show/time';
+import { reportFile } from '../wire/files';
+import type { Observable, Top, TopValue } from '../wire/types';
+import { storedText } from '../words/stored';
+import { valueName } from '../words/values';
+import { parts, t, word } from '../words/words';
+import { type Comparison, useEarlier } from './comparison';
+import { Failed } from './freshness';
+import { Count, deliveredThreats } from './report_figures';
+import { type Counted, checked, messages, scopeOf, useCounted, type View } from './report_view';
+import { addressKey, type Key, narrowed } from './search_key';
+
+const BRIEF = 8;
+const ROWS_MAX = 50;
+
+/* As many as a node gives. */
+const EARLIER_ROWS_MAX = 100;
+
+/* What narrows a row's messages to each of its figures. */
+const queries = {
+  messages: {},
+  threats: { class: 'threat' },
+  delivered: deliveredThreats,
+  blocked: { disposition: 'dropped' },
+};
+type Figure = keyof typeof queries;
+
+export interface Report {
+  view: View;
+  comparison: Comparison;
+}
+
+interface TopProps extends Report {
+  kind: Key;
+  title: string;
+  by?: Exclude<Figure, 'delivered'>;
+  brief?: boolean;
+  /* Leads to the longer list. */
+  all?: { name: string; to: string };
+  /* Makes it a list of rates alone, and says of which mail they are. */
+  ratesOf?: string;
+}
+
+/* null for what has no pivot menu. */
+function observableOf(kind: Key, value: string): Observable | null {
+  const type = /^(sender|from|parent)_domain$/.test(kind) ? 'domain' : kind;
+  return ['domain', 'ip', 'url', 'sha256'].includes(type) ? { type, value } : null;
+}
+
+/* muster's own words are translated, and an appliance has a name. */
+function textOf(kind: Key, { value, label }: TopValue, view: View): string {
+  if (kind === 'disposition') {
+    return word(view.direction === 'web' ? 'web' : 'outcome', value);
+  }
+  if (kind === 'category' && label) {
+    return storedText(kind, label);
+  }
+  return kind === 'serial' ? applianceName(value) : label || valueName(kind, value);
+}
+
+function Name({ kind, one, view }: { kind: Key; one: TopValue; view: View }) {
+  const observable = observableOf(kind, one.value);
+  return observable ? (
+    <Obs of={observable} label={one.label ? `${one.label} (${one.value.slice(0, 12)}…)` : undefined} />
+  ) : (
+    <span class="obs">
+      <span class="val">
+        <Foreign text={textOf(kind, one, view)} />
+      </span>
+      {(kind === 'sender' || kind === 'recipient') && one.value.includes('@') && (
+        <PivotButton of={{ type: kind === 'sender' ? 'email' : kind, value: one.value }} />
+      )}
+    </span>
+  );
+}
+
+const rowMessages = (view: View, kind: Key, { value }: TopValue, more: Query) =>
+  messages({ ...view, criteria: narrowed(view.criteria, { [addressKey(kind)]: value }) }, more);
+
+function figureOf(view: View, kind: Key, one: TopValue, figure: Figure): ComponentChildren {
+  const n = (
+    <Count count={one[figure]} to={rowMessages(view, kind, one, queries[figure])} bad={figure === 'delivered'} />
+  );
+  return figure === 'messages' && one.total ? parts('share_of', { n, total: one.total, percent: one.percent }) : n;
+}
+
+/* A value that a full list lacks had no more than that list's last row. */
+function earlierFigureOf(
+  { values, view }: Counted<Top>,
+  kind: Key,
+  { value }: TopValue,
+  by: Figure,
+): ComponentChildren {
+  const found = values.find(one => one.value === value);
+  const bound = values[EARLIER_ROWS_MAX - 1]?.[by];
+  if (found) {
+    return figureOf(view, kind, found, by);
+  }
+  return bound ? t('at_most', { n: bound }) : '0';
+}
+
+interface RowsProps extends TopProps {
+  top: Counted<Top>;
+  before: Counted<Top> | undefined;
+  verdicts: boolean;
+}
+
+function Rows({ top: { values, view }, before, kind, by = 'threats', ratesOf, verdicts }: RowsProps) {
+  const web = view.direction === 'web';
+  const names = {
+    messages: t(web ? 'requests' : 'messages'),
+    threats: t('threat_count'),
+    delivered: t('threats_delivered'),
+    blocked: t('blocked'),
+  };
+  const figures: Figure[] = web ? ['blocked', 'messages'] : ['threats', 'delivered', 'messages'];
+  const others = ratesOf ? [] : figures.filter(figure => figure !== by);
+  const most = Math.max(...values.map(one => one[by]), 1);
+  return (
+    <table class="slim">
+      <thead>
+        <tr>
+          <th>{word('key', addressKey(kind))}</th>
+          {verdicts && <th class="screen">{t('verdict')}</th>}
+          <th class="num" colSpan={2}>
+            {names[by]}
+          </th>
+          {before && <th class="num">{t('period_before')}</th>}
+          {others.map(figure => (
+            <th class="num">{names[figure]}</th>
+          ))}
+          <th class="num last-seen">{t('last_seen')}</th>
+        </tr>
+      </thead>
+      <tbody>
+        {values.map(one => (
+          <tr key={one.value} onClick={onRowClick(() => go(rowMessages(view, kind, one, {})))}>
+            <td>
+              <Name kind={kind} one={one} view={view} />
+            </td>
+            {verdicts && (
+              <td class="screen">
+                <VerdictMark of={observableOf(kind, one.value) as Observable} />
+              </td>
+            )}
+            <td class="meter">
+              <progress aria-hidden="true" value={one[by]} max={(by === 'messages' && one.total) || most} />
+            </td>
+            <td class="num trail">{figureOf(view, kind, one, by)}</td>
+            {before && (
+              <td class="num earlier" data-label={t('period_before')}>
+                {earlierFigureOf(before, kind, one, by)}
+              </td>
+            )}
+            {others.map(figure => (
+              <td class={one[figure] ? 'num' : 'num wide-only'} data-label={names[figure]}>
+                {figureOf(view, kind, one, figure)}
+              </td>
+            ))}
+            <td class="num dim last-seen">
+              <Moment at={one.last_seen} briefly />
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+export function TopList(props: TopProps) {
+  const { view, comparison, kind, title, all, brief, ratesOf, by = 'threats' } = props;
+  const name = `report.top ${kind} ${by}`;
+  const limit = all || brief ? BRIEF : ROWS_MAX;
+  const paramsOf = (asked: View, rows: number) => ({ kind, by, ...scopeOf(asked), limit: rows });
+  const readTop = async (asked: View, rows: number) =>
+    checked(asked, await readAnywhere('report.top', paramsOf(asked, rows)));
+  const reply = useCounted(`${name} ${limit}`, view, async asked => {
+    const answer = await readTop(asked, limit);
+    /* The heading of a list of rates already says that only logged facts count. */
+    const notes = answer.freshness?.notes?.filter(note => !(ratesOf && note.code.startsWith('lacks_')));
+    takeNotes(name, { freshness: { ...answer.freshness, notes } });
+    return answer;
+  });
+  const top = reply.value?.values?.length ? reply.value : undefined;
+  const before = useEarlier(name, view, top ? comparison : { isAwaited: false }, asked =>
+    readTop(asked, EARLIER_ROWS_MAX),
+  );
+  const verdicts = !ratesOf && observableOf(kind, '') !== null && has('pivot_menu');
+  return (
+    <section class="panel ranking list" aria-label={title} aria-busy={reply.isAwaited || before.isAwaited}>
+      <header>
+        <h2>{title}</h2>
+        {ratesOf && <span class="dim">{ratesOf}</span>}
+        <span class="sp" />
+        {verdicts && quotaUntil.value !== null && (
+          <span class="tag warn">
+            {quotaUntil.value ? t('verdict_quota', { time: clock(quotaUntil.value) }) : t('verdict_quota_used')}
+          </span>
+        )}
+        {all && (
+          <a class="screen" href={all.to}>
+            {all.name}
+          </a>
+        )}
+        {!all && top && (
+          <a class="wide" href={reportFile(paramsOf(view, ROWS_MAX))} download="report.csv">
+            {t('export_csv')}
+          </a>
+        )}
+      </header>
+      <Failed reply={reply} />
+      {top && <Rows {...props} top={top} before={before.value} verdicts={verdicts} />}
+      {reply.value && !top && <p class="none">{t('none_stands_out', { period: period(view.from, view.until) })}</p>}
+      {before.lack && <p class="help foot">{before.lack}</p>}
+      {top?.values.length === ROWS_MAX && <p class="help foot">{t('top_cut', { n: ROWS_MAX })}</p>}
+    </section>
+  );
+}
+
+/* Each partner's rate of mail without TLS, and of mail that fails DMARC. */
+export function PartnerLists({ view, ...rest }: Report & { brief?: boolean }) {
+  const lists = [
+    ['partners_tls_in', 'rates_of_tls', 'sender_domain', 'incoming', { tls_in: 'none' }],
+    ['partners_tls_out', 'rates_of_tls', 'recipient_domain', 'outgoing', { tls_out: 'none' }],
+    ['partners_dmarc', 'rates_of_dmarc', 'from_domain', 'incoming', { verdict: 'dmarc' }],
+  ] as const;
+  return (
+    <>
+      {lists.map(
+        ([title, ratesOf, kind, direction, query]) =>
+          (view.direction ?? direction) === direction && (
+            <TopList
+              key={title}
+              {...rest}
+              view={{ ...view, direction, criteria: narrowed(view.criteria, query) }}
+              kind={kind}
+              by="messages"
+              title={t(title)}
+              ratesOf={t(ratesOf)}
+            />
+          ),
+      )}
+    </>
+  );
+}
