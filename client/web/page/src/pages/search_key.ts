@@ -8,7 +8,7 @@ import type { Query } from '../show/route';
 import type { Search } from '../wire/types';
 
 /* The node's keys (protocol/key_table.h, with which a test compares them): the name in pairs, and that in a text. */
-const textNames = {
+export const textNames = {
   recipient: 'to',
   sender: 'sender',
   from: 'header_from',
