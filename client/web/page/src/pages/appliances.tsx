@@ -48,9 +48,7 @@ function Row({ appliance, onForget }: { appliance: Appliance; onForget: () => vo
       <td class="nowrap trail" title={state === 'learning' ? t('learning_about') : undefined}>
         <span class={dots[state]} /> {word('appliance', state)}
       </td>
-      <td class="mono wide-only">
-        <Foreign text={serial} />
-      </td>
+      <td class="mono wide-only">{serial !== name && <Foreign text={serial} />}</td>
       <td>{appliance.logs.map(log => word('log', log)).join(', ')}</td>
       <td class="nowrap" title={moment(new Date(last_arrival))}>
         {ago(last_arrival)}

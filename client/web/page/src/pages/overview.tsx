@@ -5,6 +5,7 @@
  */
 import type { ComponentChildren } from 'preact';
 import { apiClient, apiClients, cluster } from '../live/cluster';
+import { silent } from '../live/events';
 import { readAnywhere, useAnswer, useReply, useSideReply } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { minute } from '../show/range';
@@ -89,7 +90,7 @@ function Card({ title, count, to, none, bad, reply, children }: CardProps) {
       <header>
         <h2>
           <a href={to}>
-            <b class={bad && count ? 'danger' : undefined}>{count === undefined ? '–' : number(count)}</b> {title}
+            {title} <b class={bad && count ? 'danger' : undefined}>{count === undefined ? '–' : number(count)}</b>
           </a>
         </h2>
       </header>
@@ -229,7 +230,7 @@ export function OverviewPage() {
         <Freshness reply={reply} age={status.freshness.stale ? status.freshness.age_ms : 0} />
       </div>
       <Failed reply={reply} />
-      <Health status={status} isOld={Boolean(reply.error)} />
+      <Health status={status} isOld={Boolean(reply.error) || silent.value} />
       {status.export.produced === 0 && <LeftToDo status={status} />}
       <Mail />
     </div>

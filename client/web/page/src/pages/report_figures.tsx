@@ -5,7 +5,7 @@
  */
 import { applianceName, byName } from '../live/cluster';
 import type { Query } from '../show/route';
-import { period } from '../show/time';
+import { periodName } from '../show/time';
 import type { Flow } from '../wire/types';
 import { number, t, word } from '../words/words';
 import { classes } from './charts';
@@ -37,14 +37,12 @@ export function rateText(count: number, total: number): string {
   return t('percent', { n: rate > 99.9 && rate < 100 ? '>99.9' : rate.toFixed(1) });
 }
 
-/* A percentage of a handful says less than the difference does. */
-const PERCENT_FROM = 20;
-
-export function changeText(count: number, before: number): string {
-  const difference = Math.abs(count - before);
-  const percent = before < PERCENT_FROM ? 0 : Math.round((100 * difference) / before);
-  const sign = ['−', '±', '+'][Math.sign(count - before) + 1];
-  return sign + (percent > 0 ? t('percent', { n: percent }) : number(difference));
+function changeText(count: number, before: number): string {
+  if (before === 0) {
+    return count > 0 ? `+${number(count)}` : '';
+  }
+  const percent = Math.round((100 * (count - before)) / before);
+  return ['−', '±', '+'][Math.sign(percent) + 1] + t('percent', { n: Math.abs(percent) });
 }
 
 interface Figure {
@@ -118,7 +116,7 @@ export function Totals({ title, flow, comparison, earlierName, byAppliance, foot
             </th>
             <th class="num">{t('count_and_rate')}</th>
             {before && (
-              <th class="num" title={period(before.view.from, before.view.until)}>
+              <th class="num" title={periodName(before.view)}>
                 {earlierName}
               </th>
             )}

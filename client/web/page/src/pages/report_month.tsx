@@ -144,7 +144,7 @@ export function MonthReport({ flow, ...report }: Report & { flow: FlowReply }) {
       {exists('case.list') && <ClosedCases {...report} />}
       <TopList {...report} kind="sender_domain" title={t('top_senders')} brief />
       <TopList {...report} kind="recipient" title={t('top_recipients')} brief />
-      <PartnerLists {...report} brief />
+      <PartnerLists {...report} />
     </MailFlow>
   );
 }

@@ -9,7 +9,7 @@ import { useReply } from '../live/reply';
 import { Button, Menu } from '../show/controls';
 import { minute, type Range, rangeOf } from '../show/range';
 import { address, refine, route } from '../show/route';
-import { period, zone } from '../show/time';
+import { periodName, zone } from '../show/time';
 import type { Flow } from '../wire/types';
 import { t, word } from '../words/words';
 import { useComparison } from './comparison';
@@ -136,8 +136,8 @@ function Compared({ view, flow }: { view: View; flow: FlowReply }) {
   const comparison = useComparison(view, periodBefore(view, minute.value));
   const { period: earlier, lack } = comparison;
   return (
-    <div class="rep" aria-busy={flow.isAwaited || comparison.isAwaited}>
-      <p class="dim compared">{earlier ? t('compared_with', { period: period(earlier.from, earlier.until) }) : lack}</p>
+    <div class={route.value.id === 'month' ? 'rep month' : 'rep'} aria-busy={flow.isAwaited || comparison.isAwaited}>
+      <p class="dim compared">{earlier ? t('compared_with', { period: periodName(earlier) }) : lack}</p>
       <Tab view={view} comparison={comparison} flow={flow} />
     </div>
   );
@@ -210,7 +210,7 @@ export function ReportsPage() {
         <PrintButton month={month} />
       </div>
       <p class="paper under">
-        {period(range.from, range.until)} ({zone})
+        {periodName(range)} ({zone})
       </p>
       <nav class={isMonth ? 'tabs screen' : 'tabs'} aria-label={t('page_reports')}>
         {tabs

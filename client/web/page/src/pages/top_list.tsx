@@ -11,10 +11,10 @@ import { takeNotes } from '../live/notes';
 import { readAnywhere } from '../live/reply';
 import { onRowClick } from '../show/controls';
 import { Foreign } from '../show/foreign';
-import { go, type Query } from '../show/route';
-import { clock, Moment, period } from '../show/time';
+import { address, go, type Query, route } from '../show/route';
+import { clock, Moment, periodName } from '../show/time';
 import { reportFile } from '../wire/files';
-import type { Observable, Top, TopValue } from '../wire/types';
+import type { AnswerNote, Observable, Top, TopValue } from '../wire/types';
 import { storedText } from '../words/stored';
 import { valueName } from '../words/values';
 import { parts, t, word } from '../words/words';
@@ -22,13 +22,14 @@ import { type Comparison, useEarlier } from './comparison';
 import { Failed } from './freshness';
 import { Count, deliveredThreats } from './report_figures';
 import { type Counted, checked, messages, scopeOf, useCounted, type View } from './report_view';
-import { addressKey, type Key, narrowed } from './search_key';
+import { addressKey, criterion, type Key, narrowed, textNames } from './search_key';
 
 const BRIEF = 8;
 const ROWS_MAX = 50;
 
-/* As many as a node gives. */
+/* The limits of a node: the rows of a list, and the values that a search joins with "or". */
 const EARLIER_ROWS_MAX = 100;
+const ALTERNATIVES_MAX = 16;
 
 /* What narrows a row's messages to each of its figures. */
 const queries = {
@@ -38,6 +39,7 @@ const queries = {
   blocked: { disposition: 'dropped' },
 };
 type Figure = keyof typeof queries;
+type Ranked = Exclude<Figure, 'delivered'>;
 
 export interface Report {
   view: View;
@@ -47,7 +49,7 @@ export interface Report {
 interface TopProps extends Report {
   kind: Key;
   title: string;
-  by?: Exclude<Figure, 'delivered'>;
+  by?: Ranked;
   brief?: boolean;
   /* Leads to the longer list. */
   all?: { name: string; to: string };
@@ -98,24 +100,50 @@ function figureOf(view: View, kind: Key, one: TopValue, figure: Figure): Compone
   return figure === 'messages' && one.total ? parts('share_of', { n, total: one.total, percent: one.percent }) : n;
 }
 
-/* A value that a full list lacks had no more than that list's last row. */
+const paramsOf = (view: View, kind: Key, by: Ranked, limit: number) => ({ kind, by, ...scopeOf(view), limit });
+
+const readTop = async (...question: Parameters<typeof paramsOf>) =>
+  checked(question[0], await readAnywhere('report.top', paramsOf(...question)));
+
+/* A value that the list lacks had no more than `bound`, or nothing if it is among `absent`. */
+type EarlierTop = Top & { bound: number; absent: string[] };
+
+/* The list of the earlier period. If it is full, a second one is narrowed to the `wanted` values that it lacks. */
+async function readEarlier(view: View, kind: Key, by: Ranked, wanted: string[]): Promise<EarlierTop> {
+  const top = await readTop(view, kind, by, EARLIER_ROWS_MAX);
+  const bound = top.values[EARLIER_ROWS_MAX - 1]?.[by] ?? 0;
+  const lacking = wanted.filter(value => !top.values.some(one => one.value === value)).slice(0, ALTERNATIVES_MAX);
+  if (bound === 0 || lacking.length === 0) {
+    return { ...top, bound, absent: [] };
+  }
+  const q = `${lacking.map(value => criterion(textNames[kind], value)).join(' or ')} ${view.criteria.q ?? ''}`;
+  /* Long values can exceed the size of a search. The bound still holds then. */
+  const rest = await readTop({ ...view, criteria: { ...view.criteria, q } }, kind, by, EARLIER_ROWS_MAX).catch(
+    () => undefined,
+  );
+  const found = rest?.values.filter(one => lacking.includes(one.value)) ?? [];
+  const isWhole = rest?.exact && rest.values.length < EARLIER_ROWS_MAX;
+  return isWhole
+    ? { ...top, values: [...top.values, ...found], bound, absent: lacking }
+    : { ...top, bound, absent: [] };
+}
+
 function earlierFigureOf(
-  { values, view }: Counted<Top>,
+  before: Counted<EarlierTop>,
   kind: Key,
-  { value }: TopValue,
+  { value, total }: TopValue,
   by: Figure,
 ): ComponentChildren {
-  const found = values.find(one => one.value === value);
-  const bound = values[EARLIER_ROWS_MAX - 1]?.[by];
+  const found = before.values.find(one => one.value === value);
   if (found) {
-    return figureOf(view, kind, found, by);
+    return figureOf(before.view, kind, { ...found, total: total && found.total }, by);
   }
-  return bound ? t('at_most', { n: bound }) : '0';
+  return before.bound > 0 && !before.absent.includes(value) ? t('at_most', { n: before.bound }) : '0';
 }
 
 interface RowsProps extends TopProps {
   top: Counted<Top>;
-  before: Counted<Top> | undefined;
+  before: Counted<EarlierTop> | undefined;
   verdicts: boolean;
 }
 
@@ -181,24 +209,27 @@ function Rows({ top: { values, view }, before, kind, by = 'threats', ratesOf, ve
   );
 }
 
+const isUnlogged = (note: AnswerNote) => note.code.startsWith('lacks_');
+
 export function TopList(props: TopProps) {
   const { view, comparison, kind, title, all, brief, ratesOf, by = 'threats' } = props;
   const name = `report.top ${kind} ${by}`;
   const limit = all || brief ? BRIEF : ROWS_MAX;
-  const paramsOf = (asked: View, rows: number) => ({ kind, by, ...scopeOf(asked), limit: rows });
-  const readTop = async (asked: View, rows: number) =>
-    checked(asked, await readAnywhere('report.top', paramsOf(asked, rows)));
   const reply = useCounted(`${name} ${limit}`, view, async asked => {
-    const answer = await readTop(asked, limit);
+    const answer = await readTop(asked, kind, by, limit);
     /* The heading of a list of rates already says that only logged facts count. */
-    const notes = answer.freshness?.notes?.filter(note => !(ratesOf && note.code.startsWith('lacks_')));
+    const notes = answer.freshness.notes?.filter(note => !(ratesOf && isUnlogged(note)));
     takeNotes(name, { freshness: { ...answer.freshness, notes } });
     return answer;
   });
   const top = reply.value?.values?.length ? reply.value : undefined;
+  const wanted = top?.values.map(one => one.value) ?? [];
   const before = useEarlier(name, view, top ? comparison : { isAwaited: false }, asked =>
-    readTop(asked, EARLIER_ROWS_MAX),
+    readEarlier(asked, kind, by, wanted),
   );
+  const none = reply.value?.freshness.notes?.some(isUnlogged)
+    ? t('none_logged')
+    : t('none_stands_out', { period: periodName(view) });
   const verdicts = !ratesOf && observableOf(kind, '') !== null && has('pivot_menu');
   return (
     <section class="panel ranking list" aria-label={title} aria-busy={reply.isAwaited || before.isAwaited}>
@@ -211,20 +242,20 @@ export function TopList(props: TopProps) {
             {quotaUntil.value ? t('verdict_quota', { time: clock(quotaUntil.value) }) : t('verdict_quota_used')}
           </span>
         )}
-        {all && (
+        {all && top && (
           <a class="screen" href={all.to}>
             {all.name}
           </a>
         )}
         {!all && top && (
-          <a class="wide" href={reportFile(paramsOf(view, ROWS_MAX))} download="report.csv">
+          <a class="wide" href={reportFile(paramsOf(view, kind, by, ROWS_MAX))} download="report.csv">
             {t('export_csv')}
           </a>
         )}
       </header>
       <Failed reply={reply} />
       {top && <Rows {...props} top={top} before={before.value} verdicts={verdicts} />}
-      {reply.value && !top && <p class="none">{t('none_stands_out', { period: period(view.from, view.until) })}</p>}
+      {reply.value && !top && <p class="none">{none}</p>}
       {before.lack && <p class="help foot">{before.lack}</p>}
       {top?.values.length === ROWS_MAX && <p class="help foot">{t('top_cut', { n: ROWS_MAX })}</p>}
     </section>
@@ -232,7 +263,7 @@ export function TopList(props: TopProps) {
 }
 
 /* Each partner's rate of mail without TLS, and of mail that fails DMARC. */
-export function PartnerLists({ view, ...rest }: Report & { brief?: boolean }) {
+export function PartnerLists({ view, comparison }: Report) {
   const lists = [
     ['partners_tls_in', 'rates_of_tls', 'sender_domain', 'incoming', { tls_in: 'none' }],
     ['partners_tls_out', 'rates_of_tls', 'recipient_domain', 'outgoing', { tls_out: 'none' }],
@@ -245,7 +276,16 @@ export function PartnerLists({ view, ...rest }: Report & { brief?: boolean }) {
           (view.direction ?? direction) === direction && (
             <TopList
               key={title}
-              {...rest}
+              comparison={comparison}
+              all={{
+                name: t('all_partners'),
+                to: address('reports', 'groups', {
+                  ...route.value.query,
+                  ...narrowed(view.criteria, query),
+                  direction,
+                  key: kind,
+                }),
+              }}
               view={{ ...view, direction, criteria: narrowed(view.criteria, query) }}
               kind={kind}
               by="messages"

@@ -90,6 +90,14 @@ export function period(from: string, until: string): string {
   return Date.parse(from) ? format.formatRange(new Date(from), new Date(until)) : `– ${format.format(new Date(until))}`;
 }
 
+/* Whole days are named without times: "1 – 30 Nov 2026". */
+export function periodName({ from, until }: { from: string; until: string }): string {
+  if (!Date.parse(from) || clock(from) !== '00:00' || clock(until) !== '00:00') {
+    return period(from, until);
+  }
+  return formatOf({ ...dayStyle, year: 'numeric' }).formatRange(Date.parse(from), Date.parse(until) - 1);
+}
+
 export function whole(at: Date | string): string {
   return formatted(new Date(at), { dateStyle: 'full', timeStyle: 'long' });
 }

@@ -159,7 +159,7 @@ export const sentences = {
 
   /* Overview */
   what_helps: ['How to fix', '対処方法'],
-  all_is_well: ['All is well', 'すべて正常です'],
+  all_is_well: ['muster is healthy', 'muster は正常に動作しています'],
   health_unknown: ['The current state is unknown', '現在の状態は不明です'],
   n_problems: ['{n} {n:problem|problems}', '問題 {n} 件'],
   today_until: ['Today until {time}', '今日（{time} まで）'],
@@ -1012,6 +1012,11 @@ export const sentences = {
   rates_of_dmarc: [
     'of each partner’s mail whose From domain is logged',
     'From ドメインがログにあるメールに占める、取引先ごとの割合',
+  ],
+  all_partners: ['All partners', 'すべての取引先'],
+  none_logged: [
+    'None is known. For some mail, the logs do not tell.',
+    '該当するメールは見つかりません。ただし、ログから判断できないメールがあります。',
   ],
   sort_order: ['Order', '並び順'],
   by_threats: ['Most threats first', '脅威の多い順'],
