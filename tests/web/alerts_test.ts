@@ -16,9 +16,15 @@ test('alerts: the Overview has one line for them, and shows malware as a problem
     await page.getByText(what).waitFor();
     Object.assign(stage.mock.world.status, { level: 4, open_alerts: 4 });
     await page.reload();
-    await page.getByRole('main').getByRole('link', { name: '4 alerts are open' }).waitFor();
+    await page
+      .getByRole('main')
+      .getByRole('link', { name: /^Open alerts \d/ })
+      .waitFor();
     assert.equal(await page.getByText(what).count(), 0);
-    await page.getByRole('main').getByRole('link', { name: '4 alerts are open' }).click();
+    await page
+      .getByRole('main')
+      .getByRole('link', { name: /^Open alerts \d/ })
+      .click();
     await page.getByRole('heading', { name: 'Alerts' }).waitFor();
   });
 });

@@ -26,6 +26,7 @@ describe('the page', () => {
   require('./organisation_test');
   require('./japanese_test');
   require('./outcomes_test');
+  require('./periods_test');
   require('./states_test');
   require('./hostile_test');
   require('./axe_test');

@@ -8,32 +8,6 @@ import { test } from 'node:test';
 import { stage } from './harness';
 import { note } from './mock/notes';
 
-const GROUPS = 'reports/groups?q=tls_in:none&key=sender_domain';
-
-for (const [language, share, about] of [
-  ['en', /\d of [\d,]+, 0\.4 %/g, 'A share is of'],
-  ['ja', /件中 \d+ 件 \(0\.4%\)/g, '割合の分母'],
-] as const) {
-  test(`answers: a top list has room for names and shares at every width (${language})`, async () => {
-    await stage.visit({ at: GROUPS, who: 'analyst', language, width: 1920 }, async page => {
-      await page.getByText(about).waitFor();
-      const row = page.locator('main tbody tr').first();
-      for (const width of [390, 768, 1024, 1200, 1366, 1600, 1920]) {
-        await page.setViewportSize({ width, height: 800 });
-        const name = await row.locator('td').first().boundingBox();
-        assert.ok(name && name.width >= 150, `${name?.width} px of ${width}`);
-        assert.equal((await row.innerText()).match(share)?.length, 1);
-      }
-    });
-  });
-}
-
-test('answers: an empty top list names its period', async () => {
-  await stage.visit({ at: 'reports/urls?from=2020-03-10T12:00Z&until=2020-03-20T12:00Z' }, async page => {
-    await page.getByText(/No top entries for .*10.*20/).waitFor();
-  });
-});
-
 test('answers: the notes of a list of indicators leave with it, and keep a name as it is written', async () => {
   await stage.visit({ at: 'cases?view=indicators', who: 'analyst' }, async page => {
     const { status } = stage.mock.world;

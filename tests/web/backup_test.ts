@@ -1,5 +1,5 @@
 /*
- * The Overview says when the last snapshot was saved, and what is missing; it ends the pause after a restore.
+ * System says when the last backup was saved, and what is missing. The Overview ends the pause after a restore.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,12 +10,12 @@ import { stage } from './harness';
 import { sketch } from './mock/sketch';
 
 test('backup: the last snapshot and the key are shown, and so is their lack', async () => {
-  await stage.visit({ at: 'overview' }, async page => {
-    await page.getByText(/^Last snapshot 9 .* ago, on mx1$/).waitFor();
+  await stage.visit({ at: 'system/backups' }, async page => {
+    await page.getByText(/^Last backup 9 .* ago, on mx1$/).waitFor();
     await page.getByText('A recovery key is saved').waitFor();
     stage.mock.world.status.backup = sketch({ state: 'none', key: 'none' });
     await page.reload();
-    await page.getByText('No snapshot is recorded').waitFor();
+    await page.getByText('No backup yet').waitFor();
     await page.getByText('No recovery key is saved').waitFor();
   });
 });

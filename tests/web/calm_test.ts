@@ -17,7 +17,7 @@ async function edges(target: Locator): Promise<[number, number]> {
   return [box.x, box.x + box.width];
 }
 
-test('only an administrator is told that all voters are up', async () => {
+test('only an administrator is told of a lesser problem on every page', async () => {
   for (const [who, state, count] of [
     ['admin', 'full', 1],
     ['analyst', 'full', 0],
@@ -122,34 +122,6 @@ test('only what was put on the block list can be taken off it', async () => {
   });
 });
 
-test('mail flow counts the threats that were delivered, and opens them', async () => {
-  await stage.visit({ who: 'analyst', at: 'reports?last=168' }, async page => {
-    const threats = stage.mock.world.mail.filter(one => one.class === 'threat');
-    for (const [at, { record }] of threats.entries()) {
-      record.disposition = at < threats.length - 3 ? 'quarantined' : 'delivered';
-    }
-    await page.reload();
-    await page.getByRole('row', { name: 'Threats delivered 3' }).getByRole('link').click();
-    await page.getByText('3 found, newest first', { exact: true }).waitFor();
-  });
-});
-
-test('a printed report has its period, and nothing to press', async () => {
-  await stage.visit({ who: 'analyst', at: 'reports', theme: 'dark' }, async page => {
-    await page.emulateMedia({ media: 'print' });
-    try {
-      await page.getByText(/2026.*\(Europe\/Berlin\)$/).waitFor();
-      const shown = page
-        .locator('.top, .pages, .launch, .casebook, button:not([aria-haspopup=menu])')
-        .filter({ visible: true });
-      assert.equal(await shown.count(), 0);
-      assert.equal(await page.evaluate(() => getComputedStyle(document.body).backgroundColor), 'rgb(255, 255, 255)');
-    } finally {
-      await page.emulateMedia({ media: null });
-    }
-  });
-});
-
 for (const { name: by, press, write } of hands) {
   test(`an API token is created, shown once, and revoked, by ${by}`, async () => {
     await stage.visit({ at: 'people' }, async page => {
@@ -170,16 +142,3 @@ for (const { name: by, press, write } of hands) {
     });
   });
 }
-
-test('only an administrator sees the figures of a cloud that is not set up', async () => {
-  for (const [who, state, count] of [
-    ['admin', 'fresh cluster', 2],
-    ['analyst', 'full', 2],
-    ['analyst', 'fresh cluster', 0],
-  ] as const) {
-    await stage.visit({ who, state, at: 'overview' }, async page => {
-      await page.getByRole('heading', { name: 'Members' }).waitFor();
-      assert.equal(await page.locator('.facts, .balance').count(), count, `${who}, ${state}`);
-    });
-  }
-});

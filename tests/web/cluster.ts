@@ -106,7 +106,8 @@ test('a held message is released from its pivot menu, and leaves the list', asyn
     .waitFor();
   await page.getByRole('button', { name: 'Pivot menu for Message 7 ' }).waitFor({ state: 'detached' });
   await page.getByRole('button', { name: 'Pivot menu for Message 8 ' }).waitFor();
-  await open('Cases');
+  await open('System');
+  await page.getByRole('link', { name: 'Response actions' }).click();
   await page.getByText('Release message 8 (MID 7) in the quarantine Policy').waitFor();
   await answered();
 });

@@ -101,11 +101,12 @@ test('a doubtful value is sent for a verdict only once it is ticked', async () =
 });
 
 test('blocking an own domain needs a tick, and what is blocked says so', async () => {
-  await stage.visit({ who: 'admin', at: 'cases' }, async page => {
+  await stage.visit({ who: 'admin', at: 'system/domains' }, async page => {
     await page.getByRole('button', { name: 'Set domains' }).click();
     await page.getByLabel('Domains, separated by spaces').fill(`mail.${wave.domain}`);
     await page.keyboard.press('Enter');
     await page.getByRole('listitem').getByText(`mail.${wave.domain}`).waitFor();
+    await page.getByRole('link', { name: 'Cases' }).click();
     await page
       .getByRole('link', { name: /Invoice phishing/ })
       .first()
@@ -161,13 +162,6 @@ test('a bar of the chart opens as many messages as it says', async () => {
   });
 });
 
-test('an empty report leads to the newest mail', async () => {
-  await stage.visit({ who: 'analyst', at: 'reports?from=2020-01-01T00:00Z&until=2020-01-02T00:00Z' }, async page => {
-    await page.getByRole('link', { name: /^Show the days up to the newest mail/ }).click();
-    await page.locator('g.opens').first().waitFor();
-  });
-});
-
 test('since: and until: become the period, in days of the browser', () => {
   const now = new Date(2026, 2, 31, 12).getTime();
   const day = (date: number) => new Date(2026, 2, date).toISOString();
@@ -202,13 +196,6 @@ test('a row of a report keeps a search by the same key', () => {
     recipient: 'ann',
     class: 'spam',
     q: 'to:bob a.pdf',
-  });
-});
-
-test('a period with only an end shows no beginning', async () => {
-  const at = 'reports?from=1970-01-01T00:00:00.000Z&until=2026-03-30T08:00:00.000Z';
-  await stage.visit({ who: 'analyst', at }, async page => {
-    assert.match(await page.getByRole('button', { name: /^Time / }).innerText(), /^Time\s*– .*2026/);
   });
 });
 

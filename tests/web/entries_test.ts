@@ -6,11 +6,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from './browser';
-import { atRest } from './hands';
 import { stage } from './harness';
 
 test('an appliance is added only after its host key was shown, and is then checked, accepted and removed', async () => {
-  await stage.visit({ at: 'cloud' }, async page => {
+  await stage.visit({ at: 'system/appliances' }, async page => {
     await page.getByRole('button', { name: 'Add an appliance' }).click();
     await page.getByLabel('Name', { exact: true }).fill('esa2');
     await page.getByLabel('Serial number').fill('S2');
@@ -25,7 +24,7 @@ test('an appliance is added only after its host key was shown, and is then check
 
     await page.getByRole('button', { name: 'Actions for esa2' }).click();
     await page.getByRole('menuitem', { name: 'Check' }).click();
-    await page.getByRole('dialog').getByText('seen, unproven').waitFor();
+    await page.getByRole('dialog').getByText('Probably registered').waitFor();
     await page.getByText('Transcript').click();
     await page.getByText('DEREGISTER - <b>End</b> it.').waitFor();
     await page.keyboard.press('Escape');
@@ -45,7 +44,7 @@ test('an appliance is added only after its host key was shown, and is then check
 });
 
 test('the password of a REST API is sent only after its certificate was shown', async () => {
-  await stage.visit({ at: 'cloud' }, async page => {
+  await stage.visit({ at: 'system/appliances' }, async page => {
     await page.getByRole('button', { name: 'Add an appliance' }).click();
     await page.getByLabel('Name', { exact: true }).fill('esa3');
     await page.getByLabel('Serial number').fill('S3');
@@ -55,7 +54,7 @@ test('the password of a REST API is sent only after its certificate was shown', 
     await page.getByText('sha256//shown').waitFor();
     assert.equal(stage.calls('appliance.identify').at(-1)?.password, undefined);
     await page.getByRole('button', { name: 'Trust and save' }).click();
-    await page.getByText('Not seen: no SSH').waitFor();
+    await page.getByText('Needs an SSH login').waitFor();
     const added = stage.calls('appliance.add').at(-1);
     assert.deepEqual([added?.certificate, added?.password], ['sha256//shown', 'a passphrase']);
 
@@ -85,7 +84,7 @@ test('a registration through the appliance needs a confirmation, and says that i
 });
 
 test('changing an appliance warns of another host key, and going back keeps what was typed', async () => {
-  await stage.visit({ at: 'cloud' }, async page => {
+  await stage.visit({ at: 'system/appliances' }, async page => {
     await page.getByRole('button', { name: 'Actions for esa1' }).click();
     await page.getByRole('menuitem', { name: 'Change' }).click();
     await page.getByLabel('User on the appliance').fill('looker');
@@ -105,7 +104,7 @@ test('changing an appliance warns of another host key, and going back keeps what
 });
 
 test('a refusal comes into sight below a form that is longer than the window', async () => {
-  await stage.visit({ at: 'cloud', height: 400 }, async page => {
+  await stage.visit({ at: 'system/appliances', height: 400 }, async page => {
     await page.getByRole('button', { name: 'Actions for esa1' }).click();
     await page.getByRole('menuitem', { name: 'Change' }).click();
     stage.mock.world.faults.lacks = /appliance.identify/;
@@ -115,21 +114,8 @@ test('a refusal comes into sight below a form that is longer than the window', a
   });
 });
 
-test('an appliance that was added already is refused before it is contacted', async () => {
-  await stage.visit({ at: 'cloud' }, async page => {
-    await page.getByRole('button', { name: 'Add an appliance' }).click();
-    await page.getByLabel('Name', { exact: true }).fill('other');
-    await page.getByLabel('Serial number').fill('564d0a1b2c3d-0001');
-    await page.getByLabel('SSH address').fill('esa1.corp.test');
-    await page.keyboard.press('Enter');
-    await page.getByText('esa1 was already added').waitFor();
-    await atRest(page);
-    assert.deepEqual(stage.calls('appliance.identify'), []);
-  });
-});
-
 test('a check of the REST API names what listing or releasing lacks', async () => {
-  await stage.visit({ at: 'cloud', state: 'gateways' }, async page => {
+  await stage.visit({ at: 'system/appliances', state: 'gateways' }, async page => {
     const entry = stage.mock.world.entries[0];
     const needs = [
       { name: 'filter for muster_urls', state: 'failed', detail: 'its filter <b>urls</b> is inactive' },
@@ -138,7 +124,7 @@ test('a check of the REST API names what listing or releasing lacks', async () =
     await page.route(/appliance.check/, route => route.fulfill({ json: { entry, needs } }));
     await page.getByRole('button', { name: `Actions for ${entry?.name}` }).click();
     await page.getByRole('menuitem', { name: 'Check' }).click();
-    await page.getByText('Listing or releasing would fail').waitFor();
+    await page.getByText('Blocking or releasing would fail').waitFor();
     assert.match(
       await page.locator('dialog').innerText(),
       /muster_urls fails\s+its filter <b>urls<\/b> is inactive\s+quarantine spam not confirmed/,

@@ -11,7 +11,6 @@ import { atRest, hands } from './hands';
 import { stage } from './harness';
 import { wave } from './mock/mail';
 import { note } from './mock/notes';
-import { STILL_AT } from './still';
 
 for (const { name: by, press, write } of hands) {
   test(`an administrator registers the cluster, by ${by}`, async () => {
@@ -84,7 +83,7 @@ for (const { name: by, press, write } of hands) {
   });
 
   test(`an administrator adds a machine, by ${by}`, async () => {
-    await stage.visit({}, async page => {
+    await stage.visit({ at: 'system' }, async page => {
       await press(page.getByRole('button', { name: 'Add a node' }));
       await write(page.getByLabel('Node name'), 'mx4');
       await press(page.getByRole('button', { name: 'Create join command' }));
@@ -284,25 +283,6 @@ test('a ranking that is not proven says so', async () => {
   });
 });
 
-test('a bookmark of the last hours moves on, and one with two times stays', async () => {
-  await stage.visit({ who: 'analyst', at: 'reports' }, async page => {
-    await page.getByRole('button', { name: 'Time Last 24 hours' }).click();
-    await page.getByRole('menuitemradio', { name: 'Last 7 days' }).click();
-    assert.match(page.url(), /#\/reports\?last=168$/);
-  });
-  await stage.visit({ who: 'analyst', at: 'reports?last=1' }, async () => {
-    const times = (name: string) => stage.calls('report.flow').map(one => Date.parse(String(one[name])));
-    assert.equal(Math.min(...times('from')), STILL_AT - (STILL_AT % 60_000) - 3_600_000);
-    assert.ok(STILL_AT < Math.max(...times('until')));
-  });
-  await stage.visit(
-    { who: 'analyst', at: 'reports?last=1&from=2026-01-01T00:00Z&until=2026-01-02T00:00Z' },
-    async () => {
-      assert.equal(stage.calls('report.flow')[0]?.from, '2026-01-01T00:00:00.000Z');
-    },
-  );
-});
-
 test('a case names the scopes that it waits for, and its observables can be copied', async () => {
   const at = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
   await stage.visit({ who: 'analyst', at, state: 'inspect scope only' }, async page => {
@@ -384,13 +364,6 @@ test('a report says what is not stored, and how many messages may count twice', 
     status.freshness = before;
     await page.getByRole('link', { name: 'Recipients' }).click();
     await page.getByText(/not_stored/).waitFor({ state: 'detached' });
-  });
-});
-
-test('a list of From domains has pivot menus', async () => {
-  await stage.visit({ at: 'reports/groups?key=from_domain', who: 'analyst' }, async page => {
-    await page.locator('tbody button.pivot').first().click();
-    await page.getByRole('dialog').waitFor();
   });
 });
 

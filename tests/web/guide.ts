@@ -92,6 +92,7 @@ async function picture(name: string, of: Page | Locator, clip?: PageScreenshotOp
 }
 
 async function check(gateway: string): Promise<void> {
+  await main.getByRole('link', { name: label('entries') }).click();
   await page.getByRole('button', { name: text('actions_for', gateway) }).click();
   await page.getByRole('menuitem', { name: label('check'), exact: true }).click();
   await dialog.getByText(text('transcript')).waitFor();
@@ -237,6 +238,7 @@ async function deregister(): Promise<void> {
   await outside('deregister', 'mx1');
   await open('page_cloud');
   await check('mx1');
+  await open('page_cloud');
   const notice = main.getByText(text('appliance_deregistered', 'mx1'));
   await notice.waitFor();
   await outside('check_registered');

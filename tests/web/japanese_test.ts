@@ -152,7 +152,7 @@ test('Japanese: why the archive or the directory fails, with only the library’
 });
 
 test('Japanese: why an appliance cannot be reached or checked', async () => {
-  await stage.visit({ at: 'cloud', ...ja }, async page => {
+  await stage.visit({ at: 'system/appliances', ...ja }, async page => {
     const [entry] = stage.mock.world.entries;
     assert.ok(entry);
     Object.assign(entry, { registration: 'unreachable', detail: 'connect by SSH: no answer in time' });
@@ -253,7 +253,7 @@ test('Japanese: a blocked port is worded, with the host', async () => {
 });
 
 test('Japanese: a failure goes with the next attempt, and does not follow to another page', async () => {
-  await stage.visit({ at: 'overview', ...ja }, async page => {
+  await stage.visit({ at: 'system/export', ...ja }, async page => {
     stage.mock.world.status.export.paused = true;
     await page.reload();
     const failure = page.locator('.notice.wrong');
@@ -266,7 +266,7 @@ test('Japanese: a failure goes with the next attempt, and does not follow to ano
     await fail();
     await page.getByRole('link', { name: 'メンバー', exact: true }).click();
     await failure.waitFor({ state: 'detached' });
-    await page.getByRole('link', { name: '概要', exact: true }).click();
+    await page.getByRole('link', { name: 'エクスポート', exact: true }).click();
     await fail();
     await resume.click();
     await failure.waitFor({ state: 'detached' });

@@ -46,7 +46,7 @@ const rows = [
 
 for (const language of ['en', 'ja'] as const) {
   test(`outcomes: stored errors in ${language}; the words of others stay`, async () => {
-    await stage.visit({ at: 'cases', language }, async page => {
+    await stage.visit({ at: 'system/actions', language }, async page => {
       const { world } = stage.mock;
       const action = { at: '2026-01-05T08:00:00Z', by: 'anna', type: 'domain', value: 'evil.example', reason: '' };
       const outcomes = rows.map(([error], i) => ({ appliance: `mx${i}`, state: 'failed', error }));
@@ -69,7 +69,7 @@ for (const language of ['en', 'ja'] as const) {
 }
 
 test('outcomes: the code decides, whatever the English says', async () => {
-  await stage.visit({ at: 'cases', language: 'ja' }, async page => {
+  await stage.visit({ at: 'system/actions', language: 'ja' }, async page => {
     const lost = [
       { name: 'why', code: 'link_closed', text: 'not reachable: gone' },
       { name: 'why.words', text: 'not reachable: gone' },

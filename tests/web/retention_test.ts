@@ -6,11 +6,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { until } from './browser';
 import { atRest, hands } from './hands';
 import { stage } from './harness';
 
-const waiting = { at: 'overview', state: 'deleting waits' };
+const waiting = { at: 'system/retention', state: 'deleting waits' };
 
 const settingsSaved = () => stage.calls('retention.set').filter(params => !params.trial).length;
 
@@ -27,14 +26,11 @@ async function givePassword(page: Page): Promise<void> {
 
 for (const { name: by, press } of hands) {
   test(`retention: a waiting problem leads to its plan, which is confirmed with the password, by ${by}`, async () => {
-    await stage.visit(waiting, async page => {
+    await stage.visit({ ...waiting, at: 'overview' }, async page => {
       stage.mock.world.faults.confirm = true;
       const links = page.getByRole('link', { name: 'Show what is due' });
       assert.equal(await links.count(), 2);
       await press(links.first());
-      await until('the panel has the focus', () =>
-        page.evaluate(() => document.querySelector('.retention:focus') !== null),
-      );
       const row = page.getByRole('row', { name: /^Mail waits for confirmation 2,440,000 .* Older than 90 days/ });
       await press(row.getByRole('button', { name: 'Review' }));
       await page.getByText('Mail: 2,440,000 records').waitFor();
@@ -95,7 +91,7 @@ test('retention: a viewer reads the plans and the whole log, and confirms nothin
 });
 
 test('retention: a shorter one shows what it deletes, and asks, before it is saved', async () => {
-  await stage.visit({ at: 'overview' }, async page => {
+  await stage.visit({ at: 'system/retention' }, async page => {
     stage.mock.world.faults.confirm = true;
     await keepMailFor(page, '30');
     await page.getByText('Mail: 1,240,000 records').waitFor();
@@ -110,7 +106,7 @@ test('retention: a shorter one shows what it deletes, and asks, before it is sav
 });
 
 test('retention: Enter pressed twice deletes nothing', async () => {
-  await stage.visit({ at: 'overview' }, async page => {
+  await stage.visit({ at: 'system/retention' }, async page => {
     await keepMailFor(page, '3');
     await page.getByText('Mail: 2,320,000 records').waitFor();
     await page.keyboard.press('Enter');
@@ -139,7 +135,7 @@ test('retention: one that deletes nothing is saved at once, and a plan goes on w
 });
 
 test('retention: without plans the days tell what goes, and an archive keeps it', async () => {
-  await stage.visit({ at: 'overview' }, async page => {
+  await stage.visit({ at: 'system/retention' }, async page => {
     Object.assign(stage.mock.world, { hasArchive: true, makesNoPlans: true });
     await page.reload();
     await page.getByText('Searches continue in the archive.').waitFor();

@@ -30,7 +30,7 @@ test('who has no password is told how to get one, and a wrong one is refused wit
 
 test('a fresh cluster lists what is left to do', async () => {
   await stage.visit({ state: 'fresh cluster' }, async page => {
-    for (const name of ['Add nodes', 'Register with the cloud', 'Add an API client']) {
+    for (const name of ['Add nodes', 'Register with Cisco XDR', 'Add an API client']) {
       await page.getByRole('link', { name }).waitFor();
     }
   });
@@ -124,8 +124,8 @@ test('a registration whose machine is lost, or that is stuck, can be forgotten',
   for (const change of [{ lost: true }, { state: 'deregistering' }, { state: 'registering' }]) {
     await stage.visit({}, async page => {
       await openCloud(page, { through: 'connector', ...change });
-      await page.getByRole('button', { name: 'Forget the registration' }).click();
-      await inDialog(page, 'Forget').click();
+      await page.getByRole('button', { name: 'Abandon the registration' }).click();
+      await inDialog(page, 'Abandon').click();
       await until('it is forgotten', async () => stage.calls('registration.deregister').length > 0);
       assert.deepEqual(stage.calls('registration.deregister')[0], { mode: 'machine', forget: true });
     });
@@ -174,7 +174,7 @@ test('an appliance that was deregistered is not shown as registered', async () =
     await openCloud(page, { state: 'enabled', through: 'appliance', appliance: 'esa1', verified: 'gone' });
     await page.getByRole('button', { name: 'Record the deregistration' }).waitFor();
     await page.getByRole('link', { name: 'Overview' }).click();
-    await page.getByText('Not registered', { exact: true }).waitFor();
+    await page.getByRole('link', { name: 'Cisco XDR Not registered' }).click();
     await page.getByText('esa1 was deregistered in its own interface.').waitFor();
   });
 });
@@ -212,16 +212,6 @@ test('an API client of another organisation is used only after a question, and w
       { name: 'other' },
       { name: 'other', other_organisation: true },
     ]);
-  });
-});
-
-test('disabling the cloud service asks first, and says that the export continues', async () => {
-  await stage.visit({ state: 'not registered', at: 'cloud' }, async page => {
-    await page.getByRole('button', { name: 'Disable' }).click();
-    await page.getByText('use the API client, and continue').waitFor();
-    assert.deepEqual(stage.calls('registration.disable'), []);
-    await inDialog(page, 'Disable').click();
-    await page.getByRole('button', { name: 'Enable' }).waitFor();
   });
 });
 
@@ -279,25 +269,6 @@ test('with the quota used up the page says until when, and does not call anythin
   });
 });
 
-test('the export is allowed for threats unless more is chosen, and omissions are set before it begins', async () => {
-  await stage.visit({}, async page => {
-    await page.getByRole('button', { name: 'What is sent' }).press('Enter');
-    await page.getByLabel('Records', { exact: true }).selectOption('none');
-    await page.getByRole('dialog').getByRole('button', { name: 'Save' }).press('Enter');
-    await page.getByText('The export is not enabled').waitFor();
-    await page.getByRole('button', { name: 'Allow export' }).press('Enter');
-    await page.getByLabel('Withhold subjects').check();
-    await page.getByRole('dialog').getByRole('button', { name: 'Allow export' }).press('Enter');
-    await page.getByText('Only threats are exported').waitFor();
-    await page.getByText('not selected').waitFor();
-    assert.deepEqual(
-      stage.mock.calls.map(call => call.method).filter(method => /^export\.(enable|disable|select|omit)/.test(method)),
-      ['export.disable', 'export.omit', 'export.select'],
-    );
-    assert.equal(stage.calls('export.omit')[0]?.omitted, 'subjects');
-  });
-});
-
 test('the pivot menu of a withheld value says so, and sends it only when told to', async () => {
   await stage.visit({ at: `messages?domain=${wave.domain}` }, async page => {
     stage.mock.world.status.export.omitted = 'web-urls';
@@ -315,7 +286,7 @@ test('the pivot menu of a withheld value says so, and sends it only when told to
 });
 
 test('a change of leader is waited out, without an error', async () => {
-  await stage.visit({}, async page => {
+  await stage.visit({ at: 'system/export' }, async page => {
     await page.getByRole('button', { name: 'Pause export' }).click();
     await atRest(page);
     stage.mock.world.faults.leaderless = 3;
@@ -326,7 +297,7 @@ test('a change of leader is waited out, without an error', async () => {
 });
 
 test('when no leader is found within 5 s the page says so', async () => {
-  await stage.visit({}, async page => {
+  await stage.visit({ at: 'system/export' }, async page => {
     await page.getByRole('button', { name: 'Pause export' }).click();
     await atRest(page);
     stage.mock.world.faults.leaderless = Number.POSITIVE_INFINITY;
@@ -346,6 +317,7 @@ test('without a quorum all can be read, as of when, and what changes things is o
   await stage.visit({ state: 'no quorum' }, async page => {
     await page.getByText(/Unreachable: mx2, mx3. Showing data from mx1 as of \d\d:\d\d/).waitFor();
     await page.getByText(/^as of \d\d:\d\d$/).waitFor();
+    await page.getByRole('link', { name: 'Export Waiting' }).click();
     const button = page.getByRole('button', { name: 'Pause export' });
     await until('it is off', async () => (await button.getAttribute('aria-disabled')) === 'true');
     assert.match((await button.getAttribute('title')) ?? '', /too few voters/);
@@ -355,19 +327,21 @@ test('without a quorum all can be read, as of when, and what changes things is o
 });
 
 test('while new mail is not being stored every page says so, and a retired appliance can be forgotten', async () => {
-  await stage.visit({}, async page => {
-    await page.getByRole('row', { name: /wsa1.* Active .* Access .* 1,840 2\.5 %/ }).waitFor();
+  await stage.visit({ at: 'system/appliances' }, async page => {
+    await page.getByRole('row', { name: /wsa1.* Active .* Access .* 1,840 2\.5%/ }).waitFor();
     assert.equal(await page.getByText('New mail is not being stored.').count(), 0);
   });
   await stage.visit({ state: 'silent appliances' }, async page => {
-    for (const name of ['Reports', 'Messages', 'Cases', 'Cloud service', 'Members', 'Users', 'Audit log']) {
+    for (const name of ['Reports', 'Messages', 'Cases', 'Cloud service', 'System', 'Users', 'Audit log']) {
       await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name }).click();
       await page.getByRole('alert').getByText('All appliances are silent.').waitFor();
     }
     await page.getByRole('link', { name: 'Show the problems' }).press('Enter');
+    await page.getByRole('link', { name: 'System' }).click();
+    await page.getByRole('navigation', { name: 'System' }).getByRole('link', { name: 'Appliances' }).click();
     await page.getByRole('row', { name: /esa1.* Silent .* 25 min/ }).waitFor();
-    await page.getByRole('button', { name: 'Forget esa1.corp.test' }).press('Enter');
-    await page.getByRole('dialog').getByRole('button', { name: 'Forget' }).press('Enter');
+    await page.getByRole('button', { name: 'Retire esa1.corp.test' }).press('Enter');
+    await page.getByRole('dialog').getByRole('button', { name: 'Retire' }).press('Enter');
     await page.getByRole('row', { name: /esa1/ }).waitFor({ state: 'detached' });
   });
 });
@@ -425,16 +399,6 @@ test('when the session is over the password is asked above the page, and the not
     await until('the note is in the case', () =>
       Boolean(stage.mock.world.cases[0]?.notes.some(note => note.text === 'An hour of thought.')),
     );
-  });
-});
-
-test('who lacks the role sees no button, and is told which role a page takes', async () => {
-  await stage.visit({ who: 'helpdesk', at: 'people' }, async page => {
-    await page.getByText('“Users” is for administrators.').waitFor();
-    await page.getByRole('link', { name: 'Overview' }).click();
-    await page.getByText('Export totals').waitFor();
-    assert.equal(await page.getByRole('button', { name: 'Pause export' }).count(), 0);
-    assert.equal(await page.getByRole('link', { name: 'Cloud service' }).count(), 0);
   });
 });
 

@@ -31,7 +31,7 @@ const report = (tab: string, tables: number, choices = ''): Task => ({
 });
 
 const tasks: Record<string, Task> = {
-  'first view': { at: 'overview', shows: '.facts', count: 1 },
+  'first view': { at: 'overview', shows: '.health-line', count: 1 },
   '1,000 messages': { at: 'messages', click: 'Show more', shows: 'a.row-link', count: 1000 },
   'a month: mail flow with top senders and URLs': { at: `reports?${month}`, shows: '.rep table', count: 3 },
   'a month: senders': report('senders', 1),
@@ -139,7 +139,7 @@ async function takePictures(into: string): Promise<void> {
     message: click('a.row-link'),
     cases: open('cases'),
     case: click('main table a'),
-    ...Object.fromEntries(['overview', 'cloud', 'members', 'people', 'audit'].map(name => [name, open(name)])),
+    ...Object.fromEntries(['overview', 'cloud', 'system', 'people', 'audit'].map(name => [name, open(name)])),
   };
   for (const [name, step] of Object.entries(steps)) {
     await step();

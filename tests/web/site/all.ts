@@ -9,5 +9,8 @@ import { site } from './site';
 describe('on a real node', () => {
   beforeEach(() => site.prepare());
   after(() => site.close());
+  require('./overview_test');
+  require('./reports_test');
+  require('./system_test');
   require('./views_test');
 });

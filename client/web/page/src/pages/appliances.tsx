@@ -53,7 +53,7 @@ function Row({ appliance, onForget }: { appliance: Appliance; onForget: () => vo
       <td class="nowrap" title={moment(new Date(last_arrival))}>
         {ago(last_arrival)}
       </td>
-      <td class="num" data-label={t('records_last_hour')}>
+      <td class="num lesser" data-label={t('records_last_hour')}>
         {number(appliance.records_last_hour)}
       </td>
       <td class={appliance.lines_not_understood ? 'num' : 'num wide-only'} data-label={t('not_understood')}>

@@ -63,7 +63,7 @@ function MembersTable({ status, more }: { status: ClusterStatus; more: (member: 
   const own = useReply('node.status', {}, ['cluster']).value;
   const disks = status.members.length === 1; /* A node tells of its own disk only. */
   return (
-    <div class="scroll">
+    <div class="list">
       <table class="slim">
         <thead>
           <tr>
@@ -85,14 +85,16 @@ function MembersTable({ status, more }: { status: ClusterStatus; more: (member: 
               <td>
                 <b>{member.name}</b>{' '}
                 {status.registration.state === 'registered' && status.registration.machine === member.name && (
-                  <span class="tag">{t('registered_machine')}</span>
+                  <span class="tag lesser">{t('registered_machine')}</span>
                 )}
               </td>
               <td class="nowrap trail">
                 <State member={member} />
               </td>
               <td>{member.leader ? t('role_leader') : word('part', member.role)}</td>
-              <td data-label={t('behind')}>{member.connected || member.self ? number(member.lag ?? 0) : '–'}</td>
+              <td class={member.lag ? undefined : 'wide-only'} data-label={t('behind')}>
+                {member.connected || member.self ? number(member.lag ?? 0) : '–'}
+              </td>
               {disks && (
                 <td class="nowrap" data-label={t('disk')}>
                   <Disk
@@ -102,7 +104,7 @@ function MembersTable({ status, more }: { status: ClusterStatus; more: (member: 
                 </td>
               )}
               <td>{member.version}</td>
-              <td class="mono">{hostOf(member.peer_address)}</td>
+              <td class="mono lesser">{hostOf(member.peer_address)}</td>
               <td class="num trail">{more(member)}</td>
             </tr>
           ))}

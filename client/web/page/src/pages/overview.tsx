@@ -232,7 +232,9 @@ export function OverviewPage() {
       <Failed reply={reply} />
       <Health status={status} isOld={Boolean(reply.error) || silent.value} />
       {status.export.produced === 0 && <LeftToDo status={status} />}
-      <Mail />
+      <div class="mail">
+        <Mail />
+      </div>
     </div>
   );
 }

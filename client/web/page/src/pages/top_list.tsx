@@ -188,14 +188,14 @@ function Rows({ top: { values, view }, before, kind, by = 'threats', ratesOf, ve
             <td class="meter">
               <progress aria-hidden="true" value={one[by]} max={(by === 'messages' && one.total) || most} />
             </td>
-            <td class="num trail">{figureOf(view, kind, one, by)}</td>
+            <td class={one.total ? 'num trail with-rate' : 'num trail'}>{figureOf(view, kind, one, by)}</td>
             {before && (
               <td class="num earlier" data-label={t('period_before')}>
                 {earlierFigureOf(before, kind, one, by)}
               </td>
             )}
             {others.map(figure => (
-              <td class={one[figure] ? 'num' : 'num wide-only'} data-label={names[figure]}>
+              <td class={one[figure] > 0 && figure === 'delivered' ? 'num' : 'num lesser'} data-label={names[figure]}>
                 {figureOf(view, kind, one, figure)}
               </td>
             ))}
