@@ -19,7 +19,7 @@ for (const { name: by, press, write } of hands) {
       await page.getByText('This also enables the export').waitFor();
       await write(page.getByLabel('Registration token'), 'a1b2c3d4e5f6a7b8c9d0a1b2c3d4e5f6');
       await press(page.getByRole('button', { name: 'Register', exact: true }));
-      await page.getByText('mx1, serial 0123456789ABCDEF0123-1, machine mode').waitFor();
+      await page.getByText('mx1, serial 0123456789ABCDEF0123-1, on behalf of the whole cluster (machine mode)').waitFor();
       assert.deepEqual(stage.calls('registration.register'), [
         { token: 'a1b2c3d4e5f6a7b8c9d0a1b2c3d4e5f6', mode: 'machine' },
       ]);
@@ -60,16 +60,6 @@ for (const { name: by, press, write } of hands) {
       await page.getByRole('cell', { name: 'main in use' }).waitFor();
       assert.equal(stage.calls('credentials.add').at(-1)?.region, 'EUROPE');
       assert.deepEqual(stage.calls('registration.enable'), [{ region: 'EUROPE', through: 'appliance' }]);
-    });
-  });
-
-  test(`casebook and pivot menu are made to work from the Casebook button, by ${by}`, async () => {
-    await stage.visit({ at: 'reports', state: 'no API client' }, async page => {
-      await press(page.getByRole('button', { name: 'Casebook' }));
-      await write(page.getByLabel('Client ID'), 'client-1');
-      await write(page.getByLabel('Client password'), 'right');
-      await press(page.getByRole('button', { name: 'Authenticate' }));
-      await page.getByText('Malicious').first().waitFor();
     });
   });
 

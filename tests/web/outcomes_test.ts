@@ -60,7 +60,7 @@ for (const language of ['en', 'ja'] as const) {
       const [failed] = world.cases;
       assert.ok(failed);
       Object.assign(failed, { cloud: 'failed', error: 'the cloud refused it (400)' });
-      await page.goto(`${page.url()}/${failed.id}`);
+      await page.goto(page.url().replace('system/actions', `cases/${failed.id}`));
       await page
         .getByText(language === 'ja' ? 'クラウドが拒否しました (400)。' : ': the cloud refused it (400)')
         .waitFor();

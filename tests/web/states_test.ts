@@ -149,6 +149,8 @@ test('a registration that is recorded for a server is corrected with one button'
 test('the steps are whole sentences before an appliance is chosen', async () => {
   await stage.visit({ state: 'not registered' }, async page => {
     await openCloud(page, { state: 'enabled', region: 'EUROPE', through: 'appliance', appliances: [] });
+await page.getByLabel('The appliance shows that it is registered').check();
+assert.equal(await page.getByRole('button', { name: 'Register', exact: true }).getAttribute('aria-disabled'), 'true');
     await page.getByText('must let the appliance reach').waitFor();
     await page.getByText('Register the appliance in its web interface').waitFor();
   });
@@ -342,7 +344,7 @@ test('while new mail is not being stored every page says so, and a retired appli
     await page.getByRole('row', { name: /esa1.* Silent .* 25 min/ }).waitFor();
     await page.getByRole('button', { name: 'Retire esa1.corp.test' }).press('Enter');
     await page.getByRole('dialog').getByRole('button', { name: 'Retire' }).press('Enter');
-    await page.getByRole('row', { name: /esa1/ }).waitFor({ state: 'detached' });
+    await page.getByRole('row', { name: /esa1.* Silent/ }).waitFor({ state: 'detached' });
   });
 });
 

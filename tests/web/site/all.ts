@@ -12,5 +12,6 @@ describe('on a real node', () => {
   require('./overview_test');
   require('./reports_test');
   require('./system_test');
+  require('./cloud_test');
   require('./views_test');
 });
