@@ -35,6 +35,9 @@ struct setup_unit {
 /* Write its file, unless somebody else did, and have it enabled and running. The exit code. */
 int setup_unit_provide(struct setup *setup, const struct setup_unit *unit);
 
+/* Only write or remove the file, of a unit that another one starts. The exit code. */
+int setup_unit_configure(struct setup *setup, const struct setup_unit *unit);
+
 /* If setup wrote its file: disable and stop it, and remove the file. The exit code. */
 int setup_unit_withdraw(struct setup *setup, const struct setup_unit *unit);
 
@@ -45,5 +48,8 @@ MUST_USE struct status setup_unit_control(struct setup *setup, const char *verb,
 
 /* Run a program of $PATH to its end. Its exit code, or -1; `said` gets the first line of its output. */
 int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE]);
+
+/* The same, with as much of its output as fits into `size` bytes. */
+int setup_unit_capture(const char *const argv[], char *said, size_t size);
 
 #endif

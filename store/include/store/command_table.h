@@ -121,6 +121,7 @@
     /* 180 to 189: access to the web gateway. */                                                   \
     ROW(COMMAND_API_TOKEN_CREATE,         180, api_token_create,        4, TEXT,   name)           \
     ROW(COMMAND_API_TOKEN_REVOKE,         181, api_token_revoke,        4, TEXT,   name)           \
+    ROW(COMMAND_API_TOKEN_USE,            185, api_token_use,           5, NONE,   -)              \
     ROW(COMMAND_WEB_NOTE,                 182, web_note,                4, NONE,   -)              \
     ROW(COMMAND_PROXY_ENABLE,             183, proxy_enable,            4, OWN,    -)              \
     ROW(COMMAND_PROXY_DISABLE,            184, proxy_disable,           4, ALONE,  -)              \
@@ -167,6 +168,7 @@
     ROW(COMMAND_RECOVERY_KEY_ADD,         142, recovery_key_add,        4, TEXT,   id)             \
     ROW(COMMAND_RECOVERY_KEY_REPLACE,     143, recovery_key_replace,    4, TEXT,   id)             \
     ROW(COMMAND_SNAPSHOT_SAVED,           144, snapshot_saved,          4, NONE,   -)              \
+    ROW(COMMAND_SNAPSHOT_COPIED,          145, snapshot_copied,         5, NONE,   -)              \
     ROW(COMMAND_JOIN_REFUSE,              150, join_refuse,             3, OWN,    -)              \
     COMMANDS_NEXT(ROW)
 /* clang-format on */

@@ -558,6 +558,7 @@ static void live_actions(struct life *life)
     STEP(life, RECOVERY_KEY_REPLACE, .recovery_key_replace = {slice_of("0000000a"), public_key});
     STEP(life, RECOVERY_KEY_ADD, .recovery_key_add = {slice_of("0000000b"), public_key});
     STEP(life, SNAPSHOT_SAVED, .snapshot_saved = {slice_of("A"), 1, true});
+    STEP(life, SNAPSHOT_COPIED, .snapshot_copied = {1, slice_of("tape")});
     STEP(life, DELETION_CONFIRM, .deletion_confirm = {DELETION_RECORDS_MAX, 1000, .limit = 1000});
 }
 
@@ -622,6 +623,7 @@ static void live_outside(struct life *life)
     STEP(life, API_TOKEN_CREATE,
          .api_token_create = {slice_of("soar"), ROLE_VIEWER,
                               slice_of("0123456789abcdef0123456789abcdef"), 9});
+    STEP(life, API_TOKEN_USE, .api_token_use = {slice_of("soar")});
     STEP(life, API_TOKEN_REVOKE, .api_token_revoke = {slice_of("soar")});
     STEP(life, WATCH_ADD, .watch_add = {.name = slice_of("w"), .search = slice_of("class:threat")});
     STEP(life, WATCH_REMOVE, .watch_remove = {slice_of("w")});
