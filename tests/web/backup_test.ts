@@ -11,12 +11,25 @@ import { sketch } from './mock/sketch';
 
 test('backup: the last snapshot and the key are shown, and so is their lack', async () => {
   await stage.visit({ at: 'system/backups' }, async page => {
-    await page.getByText(/^Last backup 9 .* ago, on mx1$/).waitFor();
+    await page.getByText(/^Last backup 9 .* ago \(mx1\)$/).waitFor();
     await page.getByText('A recovery key is saved').waitFor();
     stage.mock.world.status.backup = sketch({ state: 'none', key: 'none' });
     await page.reload();
     await page.getByText('No backup yet').waitFor();
     await page.getByText('No recovery key is saved').waitFor();
+  });
+});
+
+test('backup: a host names its failed backup and its stopped service', async () => {
+  await stage.visit({ at: 'system' }, async page => {
+    const services = [
+      { unit: 'muster-web', state: 'running' },
+      { unit: 'muster-notify', state: 'stopped' },
+    ];
+    const member = stage.mock.world.status.members.find(one => one.name === 'mx2');
+    Object.assign(member ?? {}, { host: { state: 'reported', services, backup_failed: true } });
+    await page.reload();
+    await page.getByRole('row', { name: 'mx2 muster-notify stopped failed' }).waitFor();
   });
 });
 

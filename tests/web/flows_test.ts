@@ -19,7 +19,9 @@ for (const { name: by, press, write } of hands) {
       await page.getByText('This also enables the export').waitFor();
       await write(page.getByLabel('Registration token'), 'a1b2c3d4e5f6a7b8c9d0a1b2c3d4e5f6');
       await press(page.getByRole('button', { name: 'Register', exact: true }));
-      await page.getByText('mx1, serial 0123456789ABCDEF0123-1, on behalf of the whole cluster (machine mode)').waitFor();
+      await page
+        .getByText('mx1, serial 0123456789ABCDEF0123-1, on behalf of the whole cluster (machine mode)')
+        .waitFor();
       assert.deepEqual(stage.calls('registration.register'), [
         { token: 'a1b2c3d4e5f6a7b8c9d0a1b2c3d4e5f6', mode: 'machine' },
       ]);

@@ -452,18 +452,6 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       ...(ssh && { host_key: 'SHA256:shown' }),
       ...(rest_url && !rest_ca && { certificate: 'sha256//shown' }),
     }),
-    'appliance.add': ({ name, serial, ssh, ssh_user, rest_url }) => {
-      world.entries = world.entries.filter(entry => entry.name !== name);
-      world.entries.push(
-        sketch({
-          name,
-          serial,
-          ...(ssh && { ssh: `${ssh_user}@${ssh}`, registration: 'unchecked' as const }),
-          ...(rest_url && { rest_url, rest: 'unchecked' as const }),
-        }),
-      );
-      return { entries: world.entries };
-    },
     'appliance.check': ({ name }) => {
       const entry = world.entries.find(one => one.name === name);
       if (!entry) {
@@ -474,14 +462,6 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       }
       Object.assign(entry, { registration: 'registered', detail: 'the menu offers DEREGISTER' });
       return { entry, transcript: '< - DEREGISTER - <b>End</b> it.\n' };
-    },
-    'appliance.accept': ({ name, reason }) => {
-      world.entries = world.entries.map(entry => (entry.name === name ? { ...entry, accepted: reason } : entry));
-      return { message: 'Accepted.' };
-    },
-    'appliance.remove': ({ name }) => {
-      world.entries = world.entries.filter(entry => entry.name !== name);
-      return { message: 'Removed.' };
     },
     'appliance.forget': ({ serial }) => {
       world.appliances = world.appliances.filter(appliance => appliance.serial !== serial);
@@ -530,22 +510,6 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       return done();
     },
     'retention.log': query => deletionLog(world, query),
-    'export.enable': () => {
-      Object.assign(world.status.export, { enabled: 'yes', only: '' });
-      return done();
-    },
-    'export.select': ({ only }) => {
-      Object.assign(world.status.export, { enabled: 'yes', only });
-      return done();
-    },
-    'export.disable': () => {
-      world.status.export.enabled = 'no';
-      return done();
-    },
-    'export.omit': ({ omitted }) => {
-      world.status.export.omitted = omitted;
-      return done();
-    },
     'export.pause': ({ reason }) => {
       Object.assign(world.status.export, { paused: true, pause_reason: reason ?? '' });
       return done();

@@ -12,22 +12,22 @@ const SERIAL = '564D0A1B2C3E-MX2';
 const SCOPES = 'private-intel casebook inspect:read enrich:read response';
 
 test('cloud: an appliance is added only after its host key was shown, and is then checked, accepted and removed', async () => {
-await site.willChange();
-await site.call('appliance.remove', { name: 'mx2' });
-const hostKey = await site.endpoint('mx2', 'host_key');
+  await site.willChange();
+  await site.call('appliance.remove', { name: 'mx2' });
+  const hostKey = await site.endpoint('mx2', 'host_key');
   await site.visit({ at: 'system/appliances' }, async page => {
     await page.getByRole('button', { name: 'Add an appliance' }).click();
     await page.getByLabel('Name', { exact: true }).fill('esa2');
     await page.getByLabel('Serial number').fill(SERIAL);
     await page.getByLabel('SSH address').fill(await site.endpoint('mx2', 'ssh'));
-await page.getByLabel('Host name in a cluster').fill('esa.example');
+    await page.getByLabel('Host name in a cluster').fill('esa.example');
     await page.getByRole('button', { name: 'Show its keys' }).click();
     await page.getByText(hostKey).waitFor();
     assert.deepEqual(site.calls('appliance.add'), []);
     await page.getByRole('button', { name: 'Trust and save' }).click();
     await page.getByText('Not checked yet').waitFor();
     const user_key = await page.locator('.command code').innerText();
-await site.appliance('mx2', { user_key, registration: 'registered' });
+    await site.appliance('mx2', { user_key, registration: 'registered' });
     assert.equal(site.calls('appliance.add')[0]?.host_key, hostKey);
 
     await page.getByRole('button', { name: 'Actions for esa2' }).click();
@@ -51,11 +51,10 @@ await site.appliance('mx2', { user_key, registration: 'registered' });
   });
 });
 
-
 test('cloud: the password of a REST API is sent only after its certificate was shown', async () => {
-await site.willChange();
-await site.call('appliance.remove', { name: 'mx2' });
-const certificate = await site.endpoint('mx2', 'certificate');
+  await site.willChange();
+  await site.call('appliance.remove', { name: 'mx2' });
+  const certificate = await site.endpoint('mx2', 'certificate');
   await site.visit({ at: 'system/appliances' }, async page => {
     await page.getByRole('button', { name: 'Add an appliance' }).click();
     await page.getByLabel('Name', { exact: true }).fill('esa3');
@@ -70,16 +69,19 @@ const certificate = await site.endpoint('mx2', 'certificate');
     const added = site.calls('appliance.add').at(-1);
     assert.deepEqual([added?.certificate, added?.password], [certificate, 'simulated-passphrase']);
 
-await site.appliance('mx2', { password: 'changed meanwhile' });
+    await site.appliance('mx2', { password: 'changed meanwhile' });
     await page.getByRole('button', { name: 'Actions for esa3' }).click();
     await page.getByRole('menuitem', { name: 'Check' }).click();
-    await page.getByRole('dialog').getByText(/refused.*password/).first().waitFor();
+    await page
+      .getByRole('dialog')
+      .getByText(/refused.*password/)
+      .first()
+      .waitFor();
   });
 });
 
-
 test('cloud: a registration through the appliance needs a confirmation, and says that it is not verified', async () => {
-await site.willChange({ connected: false });
+  await site.willChange({ connected: false });
   await site.visit({ at: 'cloud' }, async page => {
     await page.getByRole('button', { name: 'Enable' }).click();
     const register = page.getByRole('button', { name: 'Register', exact: true });
@@ -97,12 +99,11 @@ await site.willChange({ connected: false });
   });
 });
 
-
 for (const { name: by, press, write } of hands) {
   test(`cloud: casebook and pivot menu are made to work from the Casebook button, by ${by}`, async () => {
-await site.willChange({ connected: false });
-await site.cloud('/clients', { id: 'client-1', password: 'right', region: 'nam', scopes: SCOPES });
-await site.visit({ at: 'reports' }, async page => {
+    await site.willChange({ connected: false });
+    await site.cloud('/clients', { id: 'client-1', password: 'right', region: 'nam', scopes: SCOPES });
+    await site.visit({ at: 'reports' }, async page => {
       await press(page.getByRole('button', { name: 'Casebook' }));
       await write(page.getByLabel('Client ID'), 'client-1');
       await write(page.getByLabel('Client password'), 'right');
@@ -110,6 +111,4 @@ await site.visit({ at: 'reports' }, async page => {
       await page.locator('.ranking .v svg').first().waitFor();
     });
   });
-
-
 }

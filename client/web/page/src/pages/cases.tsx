@@ -165,9 +165,7 @@ export function CasesPage() {
                       <a href={address('cases', one.id)}>
                         <Foreign text={one.title} />
                       </a>{' '}
-                      {one.current_of.includes(ownActor.value) && (
-                        <span class="tag a">{t('your_current')}</span>
-                      )}
+                      {one.current_of.includes(ownActor.value) && <span class="tag a">{t('your_current')}</span>}
                     </td>
                     <td class="num">{number(one.count)}</td>
                     <td>

@@ -117,10 +117,9 @@ export function Person({ showKeys }: { showKeys?: () => void }) {
 const phonePages: Page[] = ['overview', 'alerts', 'reports', 'messages', 'cases'];
 
 function Pages() {
-  const cases = useReply('case.list', { limit: 1000 }, ['cases']).value;
   const open: Partial<Record<Page, number>> = {
     alerts: cluster.value?.open_alerts ?? 0,
-    cases: cases?.cases.filter(one => !one.closed).length ?? 0,
+    cases: cluster.value?.open_cases ?? 0,
   };
   const link = (page: Page) => (
     <a
@@ -269,7 +268,7 @@ export function Frame() {
   const [keys, setKeys] = useState(false);
   const main = useRef<HTMLElement>(null);
   useKeys(() => setKeys(true));
-  const status = useReply('cluster.status', {}, ['cluster', 'registration', 'export']);
+  const status = useReply('cluster.status', {}, ['cluster', 'registration', 'export', 'cases']);
   const clients = useReply('credentials.list', {}, ['registration', 'cluster']);
   const known = useReply('appliance.list', {}, ['cluster']).value;
   useCurrentCase();

@@ -11,7 +11,6 @@ import type { Reply } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { NoteList } from '../show/note_list';
-import { rangeOf } from '../show/range';
 import { Reason } from '../show/reason';
 import { route } from '../show/route';
 import { ago, moment } from '../show/time';
@@ -60,8 +59,8 @@ export function Failed({ reply }: { reply: Asked }) {
 /* One notice for all answers of a page. */
 export function Incomplete() {
   const { page, id, query } = route.value;
-  /* Opening a row asks nothing again. A report whose period has moved on asks everything again. */
-  const asked = JSON.stringify([page, id, { ...query, open: undefined }, page === 'reports' && rangeOf(24)]);
+  /* Opening a row asks nothing again. */
+  const asked = JSON.stringify([page, id, { ...query, open: undefined }]);
   useEffect(() => {
     noted.value = {};
   }, [asked]);

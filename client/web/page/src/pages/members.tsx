@@ -13,6 +13,7 @@ import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
 import type { ClusterStatus, Member } from '../wire/types';
 import { number, t, word } from '../words/words';
+import { Hosts } from './hosts';
 
 function span(ms: number): string {
   const minutes = Math.floor(ms / 60_000);
@@ -308,6 +309,7 @@ export function Members({ status }: { status: ClusterStatus }) {
           }
         />
       </div>
+      <Hosts members={status.members} />
       {mayCall('cluster.token.revoke') && <Tokens />}
       {mayCall('cluster.set') && <Voters />}
       {adding && <AddMachine onClose={() => setAdding(false)} />}

@@ -160,7 +160,13 @@ function OpenCases() {
   const reply = useSideReply('case.list', { limit: 1000 }, ['cases']);
   const open = reply.value?.cases.filter(one => !one.closed);
   return (
-    <Card title={t('open_cases')} count={open?.length} to={address('cases')} none={t('cases_none_open')} reply={reply}>
+    <Card
+      title={t('open_cases')}
+      count={(reply.value?.more && cluster.value?.open_cases) || open?.length}
+      to={address('cases')}
+      none={t('cases_none_open')}
+      reply={reply}
+    >
       {open?.slice(0, ROWS_SHOWN).map(one => (
         <tr key={one.id}>
           <td>

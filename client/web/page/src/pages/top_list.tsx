@@ -14,7 +14,7 @@ import { Foreign } from '../show/foreign';
 import { address, go, type Query, route } from '../show/route';
 import { clock, Moment, periodName } from '../show/time';
 import { reportFile } from '../wire/files';
-import type { AnswerNote, Observable, Top, TopValue } from '../wire/types';
+import { keyTable, type Observable, type Top, type TopValue } from '../wire/types';
 import { storedText } from '../words/stored';
 import { valueName } from '../words/values';
 import { parts, t, word } from '../words/words';
@@ -22,7 +22,7 @@ import { type Comparison, useEarlier } from './comparison';
 import { Failed } from './freshness';
 import { Count, deliveredThreats } from './report_figures';
 import { type Counted, checked, messages, scopeOf, useCounted, type View } from './report_view';
-import { addressKey, criterion, type Key, narrowed, textNames } from './search_key';
+import { addressKey, criterion, type Key, narrowed } from './search_key';
 
 const BRIEF = 8;
 const ROWS_MAX = 50;
@@ -116,7 +116,7 @@ async function readEarlier(view: View, kind: Key, by: Ranked, wanted: string[]):
   if (bound === 0 || lacking.length === 0) {
     return { ...top, bound, absent: [] };
   }
-  const q = `${lacking.map(value => criterion(textNames[kind], value)).join(' or ')} ${view.criteria.q ?? ''}`;
+  const q = `${lacking.map(value => criterion(keyTable[kind].text, value)).join(' or ')} ${view.criteria.q ?? ''}`;
   /* Long values can exceed the size of a search. The bound still holds then. */
   const rest = await readTop({ ...view, criteria: { ...view.criteria, q } }, kind, by, EARLIER_ROWS_MAX).catch(
     () => undefined,
@@ -209,7 +209,7 @@ function Rows({ top: { values, view }, before, kind, by = 'threats', ratesOf, ve
   );
 }
 
-const isUnlogged = (note: AnswerNote) => note.code.startsWith('lacks_');
+const unlogged = ['lacks_tls_in', 'lacks_tls_out', 'lacks_from_domain'];
 
 export function TopList(props: TopProps) {
   const { view, comparison, kind, title, all, brief, ratesOf, by = 'threats' } = props;
@@ -218,8 +218,7 @@ export function TopList(props: TopProps) {
   const reply = useCounted(`${name} ${limit}`, view, async asked => {
     const answer = await readTop(asked, kind, by, limit);
     /* The heading of a list of rates already says that only logged facts count. */
-    const notes = answer.freshness.notes?.filter(note => !(ratesOf && isUnlogged(note)));
-    takeNotes(name, { freshness: { ...answer.freshness, notes } });
+    takeNotes(name, answer, ratesOf ? unlogged : []);
     return answer;
   });
   const top = reply.value?.values?.length ? reply.value : undefined;
@@ -227,7 +226,7 @@ export function TopList(props: TopProps) {
   const before = useEarlier(name, view, top ? comparison : { isAwaited: false }, asked =>
     readEarlier(asked, kind, by, wanted),
   );
-  const none = reply.value?.freshness.notes?.some(isUnlogged)
+  const none = reply.value?.freshness.notes?.some(note => unlogged.includes(note.code))
     ? t('none_logged')
     : t('none_stands_out', { period: periodName(view) });
   const verdicts = !ratesOf && observableOf(kind, '') !== null && has('pivot_menu');

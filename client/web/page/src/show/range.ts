@@ -44,6 +44,11 @@ function lastHours(hours: number): Range {
   return { from: text(present.value - hours * HOUR_MS), until: text(endOfHour.value), last: hours };
 }
 
+/* A period that stays the same for an hour. */
+export function wholeHours(hours: number): Pick<Range, 'from' | 'until'> {
+  return { from: text(endOfHour.value - hours * HOUR_MS), until: text(endOfHour.value) };
+}
+
 /* The part of an address that names its span. */
 export const periodOf = ({ from, until, last }: Query) => ({ from, until, last });
 

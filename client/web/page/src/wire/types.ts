@@ -47,6 +47,7 @@ export interface Tables {
     open_alerts: number;
     alert_changes: number;
     events: Problem[];
+    open_cases: number;
   };
   member: {
     node_id: string;

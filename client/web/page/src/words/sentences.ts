@@ -295,7 +295,7 @@ export const sentences = {
   todo_register: ['Register with Cisco XDR', 'Cisco XDR に登録する'],
   todo_register_about: ['Once, for the whole cluster.', 'クラスタ全体で 1 回だけです。'],
   backup: ['Backups', 'バックアップ'],
-  backup_last: ['Last backup {ago}, on {node}', '最新のバックアップ: {ago}（{node}）'],
+  backup_last: ['Last backup {ago}', '最新のバックアップ: {ago}'],
   backup_none: ['No backup yet', 'バックアップはまだありません'],
   backup_unknown: [
     'Backups are shown once all members are upgraded',
@@ -318,6 +318,15 @@ export const sentences = {
   backup_how: [
     'To save a backup every night, run this on a member:',
     '毎晩バックアップするには、メンバー上で次を実行します。',
+  ],
+  backup_copied: ['The backup of {ago} was copied to {to}', '{ago}のバックアップを {to} にコピー済みです'],
+  backup_not_copied: [
+    'No copy of a backup is known outside its host',
+    'ホスト外へのバックアップのコピーは確認されていません',
+  ],
+  backup_copy_how: [
+    'To copy each backup to another machine, run:',
+    'バックアップを別のマシンにコピーするには、次を実行します。',
   ],
   todo_client: ['Add an API client', 'API クライアントを追加する'],
   todo_client_about: [
@@ -423,6 +432,18 @@ export const sentences = {
     'A change is stored once most of them have it. With this many, the cluster tolerates {n} {n:failure|failures}; further members stand by.',
     '投票ノードの目標数です。この台数がそろった場合、同時に停止できるのは {n} 台です。目標数を超えるメンバーはスタンバイになります。',
   ],
+  hosts: ['Hosts', 'ホスト'],
+  host_services: ['Services', 'サービス'],
+  host_backup: ['Last backup', '最新のバックアップ'],
+  host_notice: ['Last notification', '最新の通知'],
+  host_awaited: ['not reported yet', '報告待ち'],
+  host_silent: ['no longer reported', '報告が途絶えています'],
+  services_running: ['all running', 'すべて稼働中'],
+  service_starting: ['starting', '起動中'],
+  service_stopped: ['stopped', '停止'],
+  service_failed: ['failed', '失敗'],
+  service_missing: ['not set up', '未設定'],
+  service_outdated: ['has old settings', '設定が未反映'],
 
   /* People */
   add_person: ['Add a user', 'ユーザーを追加'],
