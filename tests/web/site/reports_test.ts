@@ -112,6 +112,7 @@ for (const [language, share] of [
   test(`reports: a top list has room for names and rates at every width (${language})`, async () => {
     await site.visit({ at: `reports/groups?q=class:clean&key=sender_domain&${WEEKS}`, language }, async page => {
       const row = page.locator('main tbody tr').first();
+      await row.locator('.earlier').waitFor();
       for (const width of [390, 768, 1024, 1200, 1280, 1366, 1600, 1920]) {
         await page.setViewportSize({ width, height: 800 });
         const name = await row.locator('td').first().boundingBox();

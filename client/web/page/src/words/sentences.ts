@@ -204,7 +204,7 @@ export const sentences = {
   by_node: ['on {node}, {last}', '{node}、{last}'],
   last_delivery: ['last export {ago}', '最後のエクスポートは {ago}'],
   no_delivery: ['nothing exported yet', 'まだエクスポートしていません'],
-  cloud_calls: ['API calls in the last hour', '直近 1 時間のクラウド呼び出し'],
+  cloud_calls: ['API calls in the last hour', '直近 1 時間の API 呼び出し'],
   of_n: ['of {n}', '/ {n}'],
   casebook_and_pivot: ['Casebook and pivot menu', 'ケースブックとピボットメニュー'],
   available: ['Available', '使用可'],
@@ -1052,7 +1052,7 @@ export const sentences = {
   ],
   sort_order: ['Order', '並び順'],
   by_threats: ['Most threats first', '脅威の多い順'],
-  tab_groups: ['By any field', 'キー別'],
+  tab_groups: ['By any field', 'フィールド別'],
   group_by: ['Group by', 'グループ化'],
   grouped_by: ['Grouped by {key}', '{key}別'],
   report_needs_upgrade: [
