@@ -925,6 +925,7 @@ export interface Tables {
     expires_at: Time;
     expired: boolean;
     token: string;
+    used_at: Time;
   };
   api_tokens: {
     tokens: ApiToken[];
@@ -994,6 +995,7 @@ export interface Tables {
     node: string;
     directory: boolean;
     proxy: boolean;
+    sign_out: string;
   };
   pivot_find: {
     text: string;
