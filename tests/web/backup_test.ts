@@ -1,5 +1,5 @@
 /*
- * The Overview says when the last snapshot was saved, and what is missing; it ends the pause after a restore.
+ * System says when the last backup was saved, and what is missing. The Overview ends the pause after a restore.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,13 +10,26 @@ import { stage } from './harness';
 import { sketch } from './mock/sketch';
 
 test('backup: the last snapshot and the key are shown, and so is their lack', async () => {
-  await stage.visit({ at: 'overview' }, async page => {
-    await page.getByText(/^Last snapshot 9 .* ago, on mx1$/).waitFor();
+  await stage.visit({ at: 'system/backups' }, async page => {
+    await page.getByText(/^Last backup 9 .* ago \(mx1\)$/).waitFor();
     await page.getByText('A recovery key is saved').waitFor();
     stage.mock.world.status.backup = sketch({ state: 'none', key: 'none' });
     await page.reload();
-    await page.getByText('No snapshot is recorded').waitFor();
+    await page.getByText('No backup yet').waitFor();
     await page.getByText('No recovery key is saved').waitFor();
+  });
+});
+
+test('backup: a host names its failed backup and its stopped service', async () => {
+  await stage.visit({ at: 'system' }, async page => {
+    const services = [
+      { unit: 'muster-web', state: 'running' },
+      { unit: 'muster-notify', state: 'stopped' },
+    ];
+    const member = stage.mock.world.status.members.find(one => one.name === 'mx2');
+    Object.assign(member ?? {}, { host: { state: 'reported', services, backup_failed: true } });
+    await page.reload();
+    await page.getByRole('row', { name: 'mx2 muster-notify stopped failed' }).waitFor();
   });
 });
 

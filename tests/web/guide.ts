@@ -25,7 +25,7 @@ type Key = keyof typeof sentences;
 
 /* Names that the test has chosen, the words of the simulated cloud's modules, and searches in the access log. */
 const FOREIGN =
-  /\b(sato|office|main|root)\b|山田\.jp|^(Talos Intelligence|Umbrella): .*|^Look it up$|^(result|parent_domain|class):.*/g;
+  /\b(sato|office|main|root)\b|山田\.jp|^(Talos Intelligence|Umbrella): .*|^Look it up$|(^|(?<=\) ))(result|disposition|parent_domain|class|tls_in|tls_out|verdict):.*/g;
 
 const known = JSON.parse(process.env.MUSTER_CLUSTER ?? '{}') as Known;
 const isJapanese = known.language === 'ja';
@@ -92,6 +92,7 @@ async function picture(name: string, of: Page | Locator, clip?: PageScreenshotOp
 }
 
 async function check(gateway: string): Promise<void> {
+  await main.getByRole('link', { name: label('entries') }).click();
   await page.getByRole('button', { name: text('actions_for', gateway) }).click();
   await page.getByRole('menuitem', { name: label('check'), exact: true }).click();
   await dialog.getByText(text('transcript')).waitFor();
@@ -237,6 +238,7 @@ async function deregister(): Promise<void> {
   await outside('deregister', 'mx1');
   await open('page_cloud');
   await check('mx1');
+  await open('page_cloud');
   const notice = main.getByText(text('appliance_deregistered', 'mx1'));
   await notice.waitFor();
   await outside('check_registered');

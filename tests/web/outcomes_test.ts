@@ -46,7 +46,7 @@ const rows = [
 
 for (const language of ['en', 'ja'] as const) {
   test(`outcomes: stored errors in ${language}; the words of others stay`, async () => {
-    await stage.visit({ at: 'cases', language }, async page => {
+    await stage.visit({ at: 'system/actions', language }, async page => {
       const { world } = stage.mock;
       const action = { at: '2026-01-05T08:00:00Z', by: 'anna', type: 'domain', value: 'evil.example', reason: '' };
       const outcomes = rows.map(([error], i) => ({ appliance: `mx${i}`, state: 'failed', error }));
@@ -60,7 +60,7 @@ for (const language of ['en', 'ja'] as const) {
       const [failed] = world.cases;
       assert.ok(failed);
       Object.assign(failed, { cloud: 'failed', error: 'the cloud refused it (400)' });
-      await page.goto(`${page.url()}/${failed.id}`);
+      await page.goto(page.url().replace('system/actions', `cases/${failed.id}`));
       await page
         .getByText(language === 'ja' ? 'クラウドが拒否しました (400)。' : ': the cloud refused it (400)')
         .waitFor();
@@ -69,7 +69,7 @@ for (const language of ['en', 'ja'] as const) {
 }
 
 test('outcomes: the code decides, whatever the English says', async () => {
-  await stage.visit({ at: 'cases', language: 'ja' }, async page => {
+  await stage.visit({ at: 'system/actions', language: 'ja' }, async page => {
     const lost = [
       { name: 'why', code: 'link_closed', text: 'not reachable: gone' },
       { name: 'why.words', text: 'not reachable: gone' },

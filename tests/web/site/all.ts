@@ -14,6 +14,10 @@ describe('on a real node', () => {
   require('./retention_test');
   require('./alerts_test');
   require('./helpdesk_test');
+  require('./overview_test');
+  require('./reports_test');
+  require('./system_test');
+  require('./cloud_test');
   require('./views_test');
   require('./safeguards_test');
 });

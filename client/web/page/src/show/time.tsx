@@ -49,6 +49,8 @@ export function day(at: Date | string): string {
 export const fullDay = (at: Date | string) =>
   formatted(new Date(at), { day: 'numeric', month: 'long', year: 'numeric' });
 
+export const monthName = (at: string) => formatted(new Date(at), { month: 'long', year: 'numeric' });
+
 /* A day on the axis of a chart of so many days: "Sat 20", "20 Jul" or "20 Jul 2024". */
 export function axisDay(at: string, days: number): string {
   if (days <= 14) {
@@ -86,6 +88,14 @@ export function stepName(at: string, daily: boolean): string {
 export function period(from: string, until: string): string {
   const format = formatOf({ ...dayStyle, ...clockStyle, year: 'numeric' });
   return Date.parse(from) ? format.formatRange(new Date(from), new Date(until)) : `– ${format.format(new Date(until))}`;
+}
+
+/* Whole days are named without times: "1 – 30 Nov 2026". */
+export function periodName({ from, until }: { from: string; until: string }): string {
+  if (!Date.parse(from) || clock(from) !== '00:00' || clock(until) !== '00:00') {
+    return period(from, until);
+  }
+  return formatOf({ ...dayStyle, year: 'numeric' }).formatRange(Date.parse(from), Date.parse(until) - 1);
 }
 
 export function whole(at: Date | string): string {
