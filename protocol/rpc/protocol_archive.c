@@ -60,6 +60,7 @@ static const struct codec_field fetch_fields[] = {
     CODEC_FIELD(struct rpc_archive_fetch, 1, since_ms, CODEC_U64, RECORD_TIME_MAX_MS),
     CODEC_OPTIONAL(struct rpc_archive_fetch, 2, before_time_ms, CODEC_U64, RECORD_TIME_MAX_MS),
     CODEC_OPTIONAL(struct rpc_archive_fetch, 3, before_sequence, CODEC_U64, INT64_MAX),
+    CODEC_OPTIONAL(struct rpc_archive_fetch, 4, skips_deleted, CODEC_BOOL, 1),
 };
 const struct codec rpc_archive_fetch_codec =
     CODEC(struct rpc_archive_fetch, "archive_fetch", fetch_fields);

@@ -29,16 +29,19 @@ static json_t *dataset_from(const char *dataset, uint64_t from_ms)
                                        archive_query_period(from_ms, 0)));
 }
 
-/* Before the cluster is complete, the archive answers by itself. */
+json_t *archive_gap_scope(const uint64_t complete_from_ms[ARCHIVE_SCOPE_COUNT])
+{
+    return archive_query_any(json_pack("[o,o]",
+                                       dataset_from("muster.mail", complete_from_ms[ARCHIVE_MAIL]),
+                                       dataset_from("muster.web", complete_from_ms[ARCHIVE_WEB])));
+}
+
 static json_t *query_of(const struct archive_gap_walk *walk, uint64_t until_ms)
 {
     json_t *newer = json_pack("[o,o]", range_of(ARCHIVE_FIELD_STORED, "gt", walk->known.from_ms),
                               range_of("event.end", "gt", walk->known.from_ms));
-    json_t *answered =
-        json_pack("[o,o]", dataset_from("muster.mail", walk->complete_from_ms[ARCHIVE_MAIL]),
-                  dataset_from("muster.web", walk->complete_from_ms[ARCHIVE_WEB]));
     return archive_query_all(json_pack("[o,o,o,o]", archive_query_any(newer),
-                                       archive_query_any(answered),
+                                       archive_gap_scope(walk->complete_from_ms),
                                        range_of(ARCHIVE_FIELD_STORED, "lte", walk->restored_at_ms),
                                        archive_query_period(0, until_ms)));
 }
@@ -128,8 +131,13 @@ static struct status on_walked(struct chore *chore, struct status status)
     struct archive_gap gap = {.lineage = walk->known.lineage, .lacking = walk->rest};
     if (failed(status)) {
         walk->has_met_gap = false;
-        /* Damage in the archive is none of this node. */
-        return fail(STATUS_IO, "%s", status.message);
+        if (walk->known.lacking.newest_ms != 0) {
+            /* Damage in the archive is none of this node. */
+            return fail(STATUS_IO, "%s", status.message);
+        }
+        gap.from_ms = walk->known.from_ms;
+        gap.lacking = (struct archive_difference){0, gap.from_ms, walk->restored_at_ms};
+        return propose(chore, gap);
     }
     if (walk->rest.count == 0) {
         return propose(chore, gap);

@@ -6,6 +6,7 @@
  * stored or has ended since, and before the restore, is then looked up in the store, the newest first. The walk stops
  * at a message that the cluster lacks, and the rest is the gap, which `muster status` and answers report. It goes on
  * when records arrive, whether from `muster archive fetch` or from the logs, and ends the gap at the last document.
+ * Until the archive has answered, the gap is the whole time between backup and restore, with the count 0.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -31,6 +32,9 @@ struct archive_gap_walk {
     struct archive_difference rest;
     bool has_met_gap;
 };
+
+/* The documents that can be lacking: before the cluster is complete, the archive answers by itself. */
+json_t *archive_gap_scope(const uint64_t complete_from_ms[ARCHIVE_SCOPE_COUNT]);
 
 void archive_gap_init(struct archive_gap_walk *walk, struct chore_runner *runner);
 

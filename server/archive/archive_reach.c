@@ -138,7 +138,7 @@ static void note_missing(struct archive_reach *reach)
 static void note_unfetched(struct archive_reach *reach)
 {
     const struct archive_difference gap = reach->unfetched;
-    if (gap.count == 0 || reach->since_ms > gap.newest_ms || reach->until_ms < gap.oldest_ms) {
+    if (gap.newest_ms == 0 || reach->since_ms > gap.newest_ms || reach->until_ms < gap.oldest_ms) {
         return;
     }
     const uint64_t until_ms = reach->until_ms < gap.newest_ms ? reach->until_ms : gap.newest_ms;

@@ -25,6 +25,7 @@ struct fetch {
     /* First. */
     struct read_job job;
     struct rpc_archive_fetch asked;
+    uint64_t complete_from_ms[ARCHIVE_SCOPE_COUNT];
     /* Monotonic. */
     uint64_t end_at_ms;
     struct archive_link *link;
@@ -122,7 +123,9 @@ static struct status read_page(struct read_job *job)
     if (failed(status)) {
         return status;
     }
-    json_t *clauses = json_pack("[o]", ended_since(fetch->asked.since_ms));
+    json_t *wanted = json_pack("[o,o]", ended_since(fetch->asked.since_ms),
+                               archive_gap_scope(fetch->complete_from_ms));
+    json_t *clauses = json_pack("[o]", archive_query_all(wanted));
     status = add_convicted(fetch, &clauses);
     if (failed(status)) {
         json_decref(clauses);
@@ -158,6 +161,9 @@ struct status handle_archive_fetch(struct call *call, const struct rpc_archive_f
     }
     if (status.code == STATUS_NOT_FOUND) {
         status = fail_as(STATUS_REFUSED, CODED_ARCHIVE_NOT_ENABLED());
+    }
+    if (!failed(status) && in->skips_deleted) {
+        archive_complete_from(daemon->store, view.adopted_before_ms, fetch->complete_from_ms);
     }
     fetch->asked = *in;
     fetch->end_at_ms = reads_end_at_ms(call);

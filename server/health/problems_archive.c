@@ -61,9 +61,9 @@ static void add_differences(struct problem_list *list, const struct archive_chec
         severe(list);
     }
     const struct archive_difference gap = view->gap.lacking;
-    if (gap.count > 0) {
+    if (gap.newest_ms != 0) {
         topic(list, "archive_unfetched");
-        add(list, CODE_PROBLEM_ARCHIVE_UNFETCHED,
+        add(list, gap.count > 0 ? CODE_PROBLEM_ARCHIVE_UNFETCHED : CODE_PROBLEM_ARCHIVE_UNCOMPARED,
             VALUES(.count = gap.count, .from = gap.oldest_ms, .until = gap.newest_ms));
     }
     if (view->repaired.count > 0 &&

@@ -423,7 +423,10 @@ def play_convicted(world: World, ports: list[int]) -> None:
         cluster.leader().muster("archive", "verify")
     check("expired:S1" not in problems(cluster), "no clock is blamed")
 
+    archive.front.fault = lambda _: None
     heir = restore(cluster)
+    wait_problem(cluster, "archive_unfetched", "does not answer")
+    archive.front.fault = archive.front.forward
     wait_problem(cluster, "archive_unfetched", "up to 1 record ")
     heir.muster("archive", "fetch")
     wait_problem(cluster, f"malware:{DIGEST}", "(3 messages)")

@@ -215,10 +215,11 @@ static int run_fetch(struct cli *cli)
     }
     if (asked.since_ms == 0) {
         asked.since_ms = archive.unfetched_since_ms;
+        asked.skips_deleted = true;
     }
     if (asked.since_ms == 0) {
         return cli_usage(
-            cli, "the cluster is not known to lack anything; to fetch anyway, give --since");
+            cli, "no restore has left a known gap; give --since, as after `cluster recover`");
     }
     do {
         exit_code = fetch_page(cli, &asked, &sum);

@@ -79,6 +79,8 @@ struct rpc_archive_fetch {
     /* `next_time_ms` and `next_sequence` of the last answer. */
     uint64_t before_time_ms;
     uint64_t before_sequence;
+    /* Leave out what is older than all that the cluster keeps of its kind. */
+    bool skips_deleted;
 };
 extern const struct codec rpc_archive_fetch_codec;
 
