@@ -275,7 +275,7 @@ struct status handle_watch_add(struct call *call, const struct rpc_watch_add *in
 /* Each is rare where the gateways and proxies work, and needs somebody to act. The web interface words them by name. */
 static const char *const offered[][2] = {
     {"delivered-phishing", "verdict:phishing result:delivered"},
-    {"harmful-sites", "class:web class:threat result:allowed"},
+    {"harmful-sites", "class:\"web threat\" result:allowed"},
     {"outgoing-threats", "class:outgoing class:threat"},
 };
 #define OFFERED_COUNT (sizeof offered / sizeof offered[0])

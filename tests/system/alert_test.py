@@ -361,7 +361,7 @@ def test_each_suggested_watch_finds_its_threat(node: Node) -> None:
             (3, "outgoing", "dropped", ["antivirus positive 'Worm'"]), (4, "outgoing", "delivered", []))]})
     log = pathlib.Path(node.directory, "access.log")
     visit = request("https://bad.example/", "ann", time.time())
-    log.write_text(visit.replace("ann", "ben") + visit.replace('6.9,-,"-"', '-5.0,13,"Trojan"'))
+    log.write_text(visit.replace("ann", "ben") + visit.replace("DEFAULT_CASE", "MONITOR_AMW_RESP"))
     node.muster("records", "import", "--serial", "WSA1", str(log))
     check_equal("the alerts", sorted((one["watch"], one["people"]) for one in alerts(node)),
                 [("delivered-phishing", ["u1@example.com"]), ("harmful-sites", ["ann"]),

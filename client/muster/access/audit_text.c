@@ -140,6 +140,7 @@ static const struct {
     {"confirmed", "confirm"},
     {"could not register", "record a failure to register"},
     {"created", "create"},
+    {"declined", "decline"},
     {"deleted", "delete"},
     {"deregistered", "deregister"},
     {"disabled", "disable"},

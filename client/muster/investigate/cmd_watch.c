@@ -72,7 +72,7 @@ static void print_offers(struct cli *cli, struct codec_list list)
 {
     const struct rpc_watch_offer *offers = list.items;
     for (size_t i = 0; i < list.count; i++) {
-        (void)printf("%s  muster watch add %s %s\n", i == 0 ? "\nSuggested:\n" : "",
+        (void)printf("%s  muster watch add %s '%s'\n", i == 0 ? "\nSuggested:\n" : "",
                      output_safe(&cli->arena, offers[i].name),
                      output_safe(&cli->arena, offers[i].search));
     }

@@ -65,9 +65,9 @@ export function What({ alert }: { alert: Alert }) {
     ),
   ].filter(Boolean);
   return (
-    <td class="lead">
+    <td class="lead alert-what">
       <a href={messagesOf(alert)}>{title ? t(title as 'alert_malware') : <Foreign text={alert.what} max={512} />}</a>
-      <div class="dim">{facts.map((fact, at) => [at > 0 && ' · ', fact])}</div>
+      <div class={kind === 'release' ? 'dim request' : 'dim'}>{facts.map((fact, at) => [at > 0 && ' · ', fact])}</div>
     </td>
   );
 }
@@ -225,7 +225,7 @@ function Offer({ of }: { of: WatchOffer }) {
   return (
     <tr>
       <td>{title ? t(title) : <Foreign text={of.name} />}</td>
-      <td class="cut">
+      <td>
         <a href={address('messages', '', { q: of.search })}>
           <Foreign text={of.search} />
         </a>
@@ -266,7 +266,7 @@ function Watches() {
                 <td>
                   <Foreign text={watch.name} />
                 </td>
-                <td class="cut">
+                <td>
                   <Watched watch={watch} />
                 </td>
                 <td class="dim">

@@ -133,7 +133,7 @@ function Requests({ of }: { of: Release[] }) {
               <td class="lead">
                 <Foreign text={one.recipient} />
               </td>
-              <td class="cut">
+              <td>
                 <span class="dim">{t('from')}</span> {one.sender ? <Foreign text={one.sender} /> : t('desk_no_sender')}
               </td>
               <td class="trail">

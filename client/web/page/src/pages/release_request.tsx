@@ -119,7 +119,7 @@ export function ReleaseButton({ alert, confirm }: { alert: Alert; confirm: (act:
     }
   };
   return (
-    <Button kind={alert.done ? '' : 'primary'} does="quarantine.release" onPress={prepare}>
+    <Button does="quarantine.release" onPress={prepare}>
       {t('held_release')}
     </Button>
   );
