@@ -43,6 +43,6 @@ export async function searchAtDesk(page: Page): Promise<void> {
   await page.locator('#desk-from input').fill('pay-roll.example');
   await page.keyboard.press('Enter');
   await page.locator('.desk-message').first().waitFor();
-  await page.locator('#desk-to input').fill('Greta');
+  await page.locator('#desk-to input').fill('Carla Rossi');
   await page.locator('#desk-to .desk-addresses').waitFor();
 }
