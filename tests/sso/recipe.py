@@ -96,7 +96,7 @@ def main(work: str) -> None:
                     ("operator otto (proxy)", "127.0.0.1, web on a"))
         sessions = node.call("session.list")["sessions"]
         check_equal("the sessions", sorted((one["name"], one["origin"]) for one in sessions),
-                    [(name, "127.0.0.1") for name in ("hana", "otto", "田中")])
+                    [(name, "127.0.0.1") for name in ("hana", "otto")])  # The third user has signed out.
         check_equal("headers sent around the proxy", Proxied(address, None, "otto", "soc").role(), 401)
 
 
