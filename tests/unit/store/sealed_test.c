@@ -577,6 +577,15 @@ static void live_deletion(struct life *life)
     STEP(life, RECORDS_DELETE, .records_delete = {0});
 }
 
+static void live_token(struct life *life)
+{
+    STEP(life, API_TOKEN_CREATE,
+         .api_token_create = {slice_of("soar"), ROLE_VIEWER,
+                              slice_of("0123456789abcdef0123456789abcdef"), 9});
+    STEP(life, API_TOKEN_USE, .api_token_use = {slice_of("soar")});
+    STEP(life, API_TOKEN_REVOKE, .api_token_revoke = {slice_of("soar")});
+}
+
 static void live_outside(struct life *life)
 {
     STEP(life, ARCHIVE_ENABLE,
@@ -620,11 +629,7 @@ static void live_outside(struct life *life)
                                .recheck_s = 60},
                               life->epoch});
     STEP(life, DIRECTORY_DISABLE, .directory_disable = {1});
-    STEP(life, API_TOKEN_CREATE,
-         .api_token_create = {slice_of("soar"), ROLE_VIEWER,
-                              slice_of("0123456789abcdef0123456789abcdef"), 9});
-    STEP(life, API_TOKEN_USE, .api_token_use = {slice_of("soar")});
-    STEP(life, API_TOKEN_REVOKE, .api_token_revoke = {slice_of("soar")});
+    live_token(life);
     STEP(life, WATCH_ADD, .watch_add = {.name = slice_of("w"), .search = slice_of("class:threat")});
     STEP(life, WATCH_REMOVE, .watch_remove = {slice_of("w")});
     struct alert_finding finding = {.kind = ALERT_MALWARE, .search = slice_of("verdict:malware")};
