@@ -147,7 +147,8 @@ def upgrade(machines: list[Machine], cloud: Cloud) -> None:
 
     def messages() -> list[Any]:
         """Without refused connections, of which only the new version makes records."""
-        records = [json.loads(line)["record"] for line in first.run("muster records follow --no-wait").splitlines()]
+        text = wait_for("a leader answers", lambda: first.run("muster records follow --no-wait"), 60, (Failure,))
+        records = [json.loads(line)["record"] for line in text.splitlines()]
         return [(record["serial"], record["mid"], record["revision"]) for record in records if record["mid"]]
 
     wait_for("every message is stored", lambda: len({row[:2] for row in messages()}) == MESSAGES * len(machines), 30)

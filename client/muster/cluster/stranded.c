@@ -68,6 +68,25 @@ static bool is_on_host(struct slice feed, const char *host)
            strncasecmp(feed.data, host, size) == 0;
 }
 
+static size_t warn_of_feeds(struct cli *cli, const struct rpc_appliance *appliance,
+                            const char *host)
+{
+    size_t count = 0;
+    const struct rpc_silent_log *feeds = appliance->feeds.items;
+    for (size_t k = 0; k < appliance->feeds.count; k++) {
+        char at[OUTPUT_TEXT_SIZE];
+        if (is_on_host(feeds[k].feed, host)) {
+            (void)fprintf(stderr, "muster: warning: %s sends %s to %s (last: %s)\n",
+                          output_safe(&cli->arena, rpc_appliance_name(appliance)),
+                          output_safe(&cli->arena, feeds[k].log),
+                          output_safe(&cli->arena, feeds[k].feed),
+                          output_time(feeds[k].last_arrival_ms, at));
+            count++;
+        }
+    }
+    return count;
+}
+
 static void warn_of_senders(struct cli *cli, const char *node, bool is_here)
 {
     char host[HOST_NAME_MAX + 1] = "";
@@ -80,18 +99,7 @@ static void warn_of_senders(struct cli *cli, const char *node, bool is_here)
     const struct rpc_appliance *appliances = list.appliances.items;
     size_t count = 0;
     for (size_t i = 0; i < list.appliances.count; i++) {
-        const struct rpc_silent_log *feeds = appliances[i].feeds.items;
-        for (size_t k = 0; k < appliances[i].feeds.count; k++) {
-            char at[OUTPUT_TEXT_SIZE];
-            if (is_on_host(feeds[k].feed, is_here ? host : node)) {
-                (void)fprintf(stderr, "muster: warning: %s sends %s to %s (last: %s)\n",
-                              output_safe(&cli->arena, rpc_appliance_name(&appliances[i])),
-                              output_safe(&cli->arena, feeds[k].log),
-                              output_safe(&cli->arena, feeds[k].feed),
-                              output_time(feeds[k].last_arrival_ms, at));
-                count++;
-            }
-        }
+        count += warn_of_feeds(cli, &appliances[i], is_here ? host : node);
     }
     if (count > 0) {
         (void)fprintf(stderr,

@@ -159,14 +159,9 @@ static bool names_file(struct setup *setup, const char *path)
            (slash == NULL || is_folder(setup_text(setup, "%.*s/", (int)(slash - path), path)));
 }
 
-int setup_check_options(struct setup *setup)
+/* Where the cluster comes from. */
+static int check_origin(const struct cli *cli)
 {
-    const struct cli *cli = setup->cli;
-    for (const struct answer *answer = answers; answer < answers + ANSWER_COUNT; answer++) {
-        if (cli_has(cli, answer->option) && !fits(answer, cli_text(cli, answer->option))) {
-            return cli_usage(cli, "%s takes %s", answer->option, answer->form);
-        }
-    }
     if (cli_has(cli, "--join") + cli_has(cli, "--cluster") + cli_has(cli, "--restore") > 1) {
         return cli_usage(cli, "--cluster forms a cluster, --join joins one, and --restore brings "
                               "one back: give one of them");
@@ -176,6 +171,17 @@ int setup_check_options(struct setup *setup)
     }
     if (cli_has(cli, "--recovery-key") && cli_has(cli, "--restore")) {
         return cli_usage(cli, "give the key that opens the backup with --recovery-key-file");
+    }
+    return 0;
+}
+
+int setup_check_options(struct setup *setup)
+{
+    const struct cli *cli = setup->cli;
+    for (const struct answer *answer = answers; answer < answers + ANSWER_COUNT; answer++) {
+        if (cli_has(cli, answer->option) && !fits(answer, cli_text(cli, answer->option))) {
+            return cli_usage(cli, "%s takes %s", answer->option, answer->form);
+        }
     }
     if (cli_has(cli, "--page-certificate") != cli_has(cli, "--page-key")) {
         return cli_usage(cli, "--page-certificate and --page-key must be given together");
@@ -193,10 +199,16 @@ int setup_check_options(struct setup *setup)
         return cli_usage(cli, "setup works on this host's service, and takes no --socket, "
                               "--address, --stale or -o");
     }
-    return 0;
+    return check_origin(cli);
 }
 
 /* ---- Questions ---- */
+
+static bool has_recipients(const struct cli *cli)
+{
+    const char *notify = cli_text(cli, "--notify");
+    return notify != NULL && strcmp(notify, SETUP_OFF) != 0;
+}
 
 /* The suggestion, which may be empty; NULL if the question is not to be asked. */
 static const char *suggest(const struct setup *setup, const char *option)
@@ -205,8 +217,6 @@ static const char *suggest(const struct setup *setup, const char *option)
     const bool is_new_host = access(SETUP_FOLDER "/musterd.conf", F_OK) != 0;
     /* The administrator is the last answer that takes effect. */
     const bool is_new = !setup->is_blind && !setup_has_admin(setup);
-    const char *notify = cli_text(setup->cli, "--notify");
-    const bool has_recipients = notify != NULL && strcmp(notify, SETUP_OFF) != 0;
     const bool has_gateways = cli_has(setup->cli, "--gateway");
     const struct {
         const char *option;
@@ -223,17 +233,16 @@ static const char *suggest(const struct setup *setup, const char *option)
         {"--keep-mail", is_new && !setup_has_retention(setup, "mail"), "90"},
         {"--keep-web", is_new && !setup_has_retention(setup, "web"), "7"},
         {"--notify", is_new && stored->notify.size == 0, ""},
-        {"--smtp", is_new && has_recipients && stored->smtp.size == 0, ""},
+        {"--smtp", is_new && has_recipients(setup->cli) && stored->smtp.size == 0, ""},
         {"--copy-to", is_new && stored->copy_to.size == 0, ""},
         {"--admin", is_new, "admin"},
     };
     _Static_assert(sizeof rows / sizeof rows[0] == ANSWER_COUNT, "each answer has a row");
-    for (size_t i = 0; i < ANSWER_COUNT; i++) {
-        if (strcmp(rows[i].option, option) == 0 && rows[i].is_open) {
-            return rows[i].suggestion;
-        }
+    size_t at = 0;
+    while (at + 1 < ANSWER_COUNT && strcmp(rows[at].option, option) != 0) {
+        at++;
     }
-    return NULL;
+    return rows[at].is_open ? rows[at].suggestion : NULL;
 }
 
 /* Without blanks at its ends or after commas. NULL at the end of the input. */
