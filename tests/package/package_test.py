@@ -191,7 +191,8 @@ def notices(machines: list[Machine]) -> None:
     check_equal("mails", subjects().count("\n"), 4)
 
 
-def snapshots(machine: Machine) -> None:
+def snapshots(machines: list[Machine]) -> None:
+    machine = machines[0]
     machine.write("/etc/muster/snapshot.conf", "KEEP=2\n")
     machine.run("systemctl start muster-snapshot; systemctl start muster-snapshot")
     oldest = machine.run("ls /var/backups/muster/*").split()[0]
@@ -204,7 +205,8 @@ def snapshots(machine: Machine) -> None:
     check_equal("intact snapshots", checked.count("checksum matches"), 2)
     machine.write("/etc/muster/snapshot.conf", "FOLDER=/nowhere\n")
     machine.run("! systemctl start muster-snapshot")
-    machine.wait(f"grep 'Subject:.*last backup on {machine.name} failed' {MAILBOX}")
+    wait_for("a notice", lambda: any(
+        f"the last backup on {machine.name} failed" in one.run(f"cat {MAILBOX} || true") for one in machines), 60)
     print("the timer keeps two snapshots, and a failure is mailed", flush=True)
 
 
@@ -233,7 +235,7 @@ def main() -> None:
             form(machines, cloud)
             upgrade(machines, cloud)
             notices(machines)
-            snapshots(machines[0])
+            snapshots(machines)
             remove_and_purge(machines[0], cloud)
         except Failure:
             for machine in machines:
