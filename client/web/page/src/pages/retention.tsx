@@ -147,7 +147,7 @@ export function RetentionPanel() {
         </Button>
       </header>
       <Failed reply={reply} />
-      <table>
+      <table class="slim">
         <thead>
           <tr>
             <th>{t('retained_kind')}</th>
