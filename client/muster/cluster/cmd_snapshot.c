@@ -594,7 +594,7 @@ const struct cli_command snapshot_commands[] = {
         .words = "snapshot restore",
         .arguments = {"FILE", 1, 1},
         .secret = "a recovery key",
-        .summary = "Restore on this running node; on a new host, use `muster setup --restore`",
+        .summary = "Restore on a running node (dry run without --yes); else see `setup --restore`",
         .example = "muster snapshot restore FILE --recovery-key-file /root/office.key",
         .options = CLI_OPTIONS(
             CLI_FLAG("--yes", "Carry it out; a terminal still asks for the cluster's name"),
