@@ -47,6 +47,7 @@ export interface Tables {
     open_alerts: number;
     alert_changes: number;
     events: Problem[];
+    open_cases: number;
   };
   member: {
     node_id: string;
@@ -1605,6 +1606,7 @@ export interface Tables {
     freshness: Freshness;
     has_archive: boolean;
     plans: DeletionPlan[];
+    archive_from: Time;
   };
   retention_kind: {
     kind: string;
@@ -1835,6 +1837,8 @@ export interface Tables {
     retention_days: number;
     question: string;
     error_coded: CodedField;
+    unfetched: number;
+    unfetched_since: Time;
   };
   directory: {
     enabled: boolean;
