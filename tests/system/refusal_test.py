@@ -83,10 +83,10 @@ class Refusals:
 
     def checked(self, node, token, word=None):
         """`join --check` tells the same, and changes nothing at all, on either side. The cluster's own checkpoints may
-        fall between two looks, at most twice after a change; what the check itself changed would show each time."""
+        fall between two looks, twice on each side; what the check itself changed would show each time."""
         def whole():
             return (self.trace(node), node.call("node.digest"), self.cluster.leader().call("node.digest"))
-        for _ in range(4):
+        for _ in range(8):
             before = whole()
             text = node.muster("cluster", "join", "--check", "--token-file", "-", secret=token,
                                expect=EXIT_REFUSED if word else 0)
