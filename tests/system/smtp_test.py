@@ -2,8 +2,10 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import datetime
 import email
 import email.policy
+import json
 import pathlib
 import ssl
 import subprocess
@@ -26,6 +28,7 @@ class Relay:
     def __init__(self, world: World, **options: Any) -> None:
         self.mails: list[tuple[Envelope, bool]] = []  # And whether it came over TLS.
         self.logins: list[LoginPassword] = []
+        self.greylisted: set[str] = set()
         port = world.free_port()
         self.address = f"127.0.0.1:{port}"
         server = Controller(self, "127.0.0.1", port, server_hostname="relay.test", ready_timeout=30 * PATIENCE,
@@ -40,6 +43,8 @@ class Relay:
     async def handle_RCPT(self, _server: SMTP, _session: Session, envelope: Envelope, address: str, _: list) -> str:
         if address.startswith("gone@"):
             return "550 5.1.1 User unknown"
+        if address in self.greylisted:
+            return "450 4.2.0 Greylisted"
         envelope.rcpt_tos.append(address)
         return "250 OK"
 
@@ -105,6 +110,42 @@ def test_a_refused_recipient_costs_the_others_nothing(world: World, node: Node) 
     check_equal("notices of the pause", [mail.rcpt_tos for mail, _ in relay.mails if b"paused" in mail.content],
                 [["ops@example.com"]])
     contains(node.muster("status"), "did not reach all its recipients", "550 5.1.1 User unknown")
+
+
+def test_a_deferred_recipient_gets_the_notice_later(world: World, node: Node) -> None:
+    relay, state = Relay(world), pathlib.Path(world.directory, "state")
+    ann, bob, ops = everybody = ["ann@example.com", "bob@example.com", "joann@example.com"]
+
+    def look(*greylisted: str) -> list[list[str]]:
+        relay.greylisted = set(greylisted)
+        for _ in range(3):
+            node.muster("notify", "once", "--delay=0", f"--state-file={state}", f"--smtp={relay.address}",
+                        f"--mail={','.join(everybody)}")
+        return [mail.rcpt_tos for mail, _ in relay.mails if b"paused" in mail.content]
+    node.muster("export", "pause")
+    check_equal("at first", look(ann, bob), [[ops]])
+    check_equal("a warning at once", "recipients" in node.muster("status"), False)
+    books = json.loads(state.read_text())
+    earlier = datetime.datetime.now(datetime.UTC) - datetime.timedelta(hours=2)
+    books["channels"][2]["deferred"][0]["reported"] = f"{earlier:%FT%T}.000Z"
+    state.write_text(json.dumps(books))
+    check_equal("two hours later", look(ann), [[ops], [bob]])
+    contains(node.muster("status"), f"keeps deferring <{ann}>")
+    check_equal("at last", look(), [[ops], [bob], [ann]])
+    check_equal("a warning afterwards", "recipients" in node.muster("status"), False)
+
+
+def test_only_optional_tls_is_given_up(world: World, tls: ssl.SSLContext) -> None:
+    tls.maximum_version = ssl.TLSVersion.TLSv1_2
+    tls.set_ciphers("aRSA")  # Its key is of another kind, so no handshake succeeds.
+    c, relay = Checker(world), Relay(world, tls_context=tls, auth_require_tls=False)
+    file = pathlib.Path(world.directory, "login")
+    file.write_text("ann\nhunter2\n")
+    for arguments in (sending(f"starttls://{relay.address}"), sending(relay.address, f"--smtp-login-file={file}")):
+        c.run("required", arguments, code=1, not_out=["SSL connect error"])
+    check_equal("mails and logins", (relay.mails, relay.logins), ([], []))
+    c.run("optional", sending(relay.address))
+    check_equal("over TLS", [is_secure for _, is_secure in relay.mails], [False])
 
 
 def test_tls(world: World, tls: ssl.SSLContext) -> None:

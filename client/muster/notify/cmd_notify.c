@@ -48,6 +48,9 @@
 /* How long the report of a watching notifier counts: a look, and an attempt that times out. */
 #define REPORT_LASTS_MS 90000U
 
+/* Greylisting has ended by then. */
+#define DEFERRAL_ALARM_MS UINT64_C(3600000)
+
 struct state {
     struct codec_list channels; /* struct notices, by enum notice_channel */
 };
@@ -391,6 +394,7 @@ static struct notices_look look_at_cluster(struct notifier *notifier)
 static struct rpc_channel view_channel(struct cli *cli, enum notice_channel channel,
                                        const struct notices *notices)
 {
+    const struct notice *deferred = notices->deferred.items;
     const struct status obstacle = notice_channel_inspect(cli, channel);
     struct rpc_channel view = {.name = notice_channel_name(channel),
                                .sent_at_ms = notices->sent_ms,
@@ -400,6 +404,12 @@ static struct rpc_channel view_channel(struct cli *cli, enum notice_channel chan
         view.reason = arena_copy(&cli->arena, slice_of(obstacle.message));
     } else if (view.failing && view.reason.size == 0) {
         view.reason = slice_of("the last attempt failed");
+    } else if (view.reason.size == 0 && notices->deferred.count > 0 &&
+               notices->deferred_tried_ms > deferred->reported_ms + DEFERRAL_ALARM_MS) {
+        char text[RPC_HOST_TEXT_SIZE_MAX];
+        (void)snprintf(text, sizeof text, "the relay keeps deferring %.*s",
+                       SLICE_ARG(notices->deferred_to));
+        view.reason = arena_copy(&cli->arena, slice_of(text));
     }
     return view;
 }
@@ -430,6 +440,25 @@ static void tell_node(struct notifier *notifier, enum notice_channel channel,
     }
 }
 
+/* A failure here is not the channel's, which may work for everybody else. */
+static void send_deferred(struct notifier *notifier, struct notices *notices, uint64_t now_ms)
+{
+    struct cli *cli = notifier->cli;
+    struct notice_recipients recipients = {.only = notices->deferred_to};
+    const struct status status = notice_channel_send(cli, NOTICE_MAIL, slice_of(notifier->node),
+                                                     &notices->deferred, &recipients);
+    notices->deferred_tried_ms = now_ms;
+    if (failed(status)) {
+        (void)cli_explain_status(cli, status);
+    }
+    if (!failed(status) || status.code == STATUS_REFUSED) {
+        notices->deferred_to = arena_copy(&cli->arena, slice_of(recipients.deferred));
+    }
+    if (notices->deferred_to.size == 0) {
+        notices->deferred.count = 0;
+    }
+}
+
 /* Any sentence may quote a stranger. A remedy is muster's own, and has commands to copy. */
 static struct status send_due(struct notifier *notifier, enum notice_channel channel,
                               struct notices *notices, const struct notices_look *look,
@@ -440,9 +469,17 @@ static struct status send_due(struct notifier *notifier, enum notice_channel cha
     for (size_t i = 0; i < due.count && !cli_has(cli, "--no-defang"); i++) {
         items[i].problem.what = notice_defang(&cli->arena, items[i].problem.what);
     }
-    const struct status status = notice_channel_send(cli, channel, slice_of(notifier->node), &due);
+    struct notice_recipients recipients = {0};
+    (void)slice_to_text(notices->deferred_to, recipients.deferred, sizeof recipients.deferred);
+    const struct status status =
+        notice_channel_send(cli, channel, slice_of(notifier->node), &due, &recipients);
+    const bool is_sent = !failed(status) || status.code == STATUS_REFUSED;
+    if (is_sent && recipients.deferred[0] != '\0') {
+        notices->deferred_to = arena_copy(&cli->arena, slice_of(recipients.deferred));
+        notices_defer(notices, look, due, &cli->arena);
+    }
     const char *reason = output_safe(&cli->arena, slice_of(status.message + status.wrapped_size));
-    notices_settle(notices, look, !failed(status) || status.code == STATUS_REFUSED);
+    notices_settle(notices, look, is_sent);
     notices->reason = slice_cut(slice_of(reason), RPC_HOST_TEXT_SIZE_MAX);
     return status;
 }
@@ -470,6 +507,10 @@ static struct status report(struct notifier *notifier, enum notice_channel chann
         .gone_ms = look.now_ms};
     if (notices_is_retry_due(notices, &look)) {
         due = (struct codec_list){&test, 1};
+    }
+    /* The end of a problem must not overtake its beginning. */
+    if ((notices_update_deferred(notices, &look) || due.count > 0) && notices->deferred.count > 0) {
+        send_deferred(notifier, notices, look.now_ms);
     }
     if (!failed(status) && due.count > 0) {
         status = send_due(notifier, channel, notices, &look, due);
@@ -578,7 +619,8 @@ static int run_notify_send(struct cli *cli)
     struct codec_list one = {.items = &notice, .count = 1};
     for (enum notice_channel channel = 0; channel < NOTICE_CHANNEL_COUNT; channel++) {
         if (notice_channel_is_chosen(cli, channel)) {
-            struct status status = notice_channel_send(cli, channel, slice_of(notifier.node), &one);
+            struct status status =
+                notice_channel_send(cli, channel, slice_of(notifier.node), &one, NULL);
             exit_code = failed(status) ? cli_explain_status(cli, status) : exit_code;
         }
     }

@@ -251,7 +251,8 @@ static bool has_sendmail(void)
 /* ---- The relay ---- */
 
 static struct status send_by_relay(struct cli *cli, struct slice node,
-                                   const struct codec_list *notices)
+                                   const struct codec_list *notices,
+                                   struct notice_recipients *recipients)
 {
     char subject[SUBJECT_SIZE];
     char *text = NULL;
@@ -271,6 +272,7 @@ static struct status send_by_relay(struct cli *cli, struct slice node,
             .login_path = cli_text(cli, "--smtp-login-file"),
             .from = cli_value(cli, "--mail-from"),
             .to = cli_value(cli, "--mail"),
+            .recipients = recipients,
             .headers = {text, headers_size},
             .body = {text + headers_size, size - headers_size},
             .patience_ms = patience_ms_of(cli),
@@ -506,13 +508,14 @@ struct status notice_channel_inspect(const struct cli *cli, enum notice_channel 
 }
 
 static struct status send_by_mail(struct cli *cli, struct slice node,
-                                  const struct codec_list *notices)
+                                  const struct codec_list *notices,
+                                  struct notice_recipients *recipients)
 {
     const struct status status = notice_channel_inspect(cli, NOTICE_MAIL);
     if (failed(status)) {
         return wrap(status, "send a notice from this host");
     }
-    return cli_value(cli, "--smtp").size > 0 ? send_by_relay(cli, node, notices)
+    return cli_value(cli, "--smtp").size > 0 ? send_by_relay(cli, node, notices, recipients)
                                              : send_by_program(cli, true, node, notices);
 }
 
@@ -533,11 +536,12 @@ bool notice_channel_is_chosen(const struct cli *cli, enum notice_channel channel
 }
 
 struct status notice_channel_send(struct cli *cli, enum notice_channel channel, struct slice node,
-                                  const struct codec_list *notices)
+                                  const struct codec_list *notices,
+                                  struct notice_recipients *recipients)
 {
     switch (channel) {
     case NOTICE_SYSLOG: write_syslog(cli, notices); return OK;
-    case NOTICE_MAIL: return send_by_mail(cli, node, notices);
+    case NOTICE_MAIL: return send_by_mail(cli, node, notices, recipients);
     case NOTICE_COMMAND: return send_by_program(cli, false, node, notices);
     case NOTICE_WEBHOOK: return send_by_webhook(cli, node, notices);
     case NOTICE_STDOUT: break;

@@ -9,6 +9,7 @@
 #define NOTICE_CHANNEL_H
 
 #include "cli/cli.h"
+#include "notice_smtp.h"
 
 enum notice_channel {
     NOTICE_STDOUT, /* If no other one is chosen. */
@@ -33,8 +34,9 @@ struct slice notice_channel_name(enum notice_channel channel);
 MUST_USE struct status notice_channel_inspect(const struct cli *cli, enum notice_channel channel);
 
 /* Send one or more of struct notice as one message from `node`. A program, relay or webhook gets --timeout, or a
- * minute. STATUS_REFUSED: it has reached only some of its recipients. */
+ * minute. STATUS_REFUSED: it has reached only some of its recipients. `recipients` is for a relay, and may be NULL. */
 MUST_USE struct status notice_channel_send(struct cli *cli, enum notice_channel channel,
-                                           struct slice node, const struct codec_list *notices);
+                                           struct slice node, const struct codec_list *notices,
+                                           struct notice_recipients *recipients);
 
 #endif

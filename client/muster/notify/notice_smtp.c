@@ -117,17 +117,52 @@ size_t notice_smtp_count_addresses(struct slice list)
     return read_addresses(list, &addresses);
 }
 
+static bool is_in_set(struct slice set, const char *address)
+{
+    char item[NOTICE_SET_SIZE];
+    (void)snprintf(item, sizeof item, "<%s>", address);
+    return memmem(set.data, set.size, item, strlen(item)) != NULL;
+}
+
+static void add_to_set(char set[NOTICE_SET_SIZE], const char *address)
+{
+    const size_t size = strlen(set);
+    if (!is_in_set((struct slice){set, size}, address)) {
+        (void)snprintf(set + size, NOTICE_SET_SIZE - size, "<%s>", address);
+    }
+}
+
+static struct curl_slist *keep_only(struct curl_slist *list, struct slice only)
+{
+    for (struct curl_slist **link = &list; only.size > 0 && *link != NULL;) {
+        if (is_in_set(only, (*link)->data)) {
+            link = &(*link)->next;
+        } else {
+            *link = (*link)->next;
+        }
+    }
+    return list;
+}
+
 /* ---- The transfer ---- */
 
 struct transfer {
     struct relay relay;
     struct addresses from;
     struct addresses to;
+    struct notice_recipients recipients;
+    struct curl_slist *envelope;
+    /* The recipient of the last RCPT. */
+    const struct curl_slist *asked;
     /* The user and the password, as two C strings; empty for no login. */
     struct buffer login;
     struct buffer message;
     /* The first line of the relay's last negative reply. */
     char reply[REPLY_SIZE];
+    /* That of the last permanent one. */
+    char refusal[REPLY_SIZE];
+    /* From STARTTLS until MAIL. */
+    bool is_starting_tls;
     bool is_in_reply;
     bool has_quit;
 };
@@ -206,6 +241,11 @@ static void keep_reply(struct transfer *transfer, const char *line, size_t size)
         (void)snprintf(transfer->reply, REPLY_SIZE, "%.*s", (int)size, line);
         transfer->reply[strcspn(transfer->reply, "\r\n")] = '\0';
         typed_text_blank(transfer->reply, strlen(transfer->reply));
+        if (transfer->asked != NULL && line[0] == '4') {
+            add_to_set(transfer->recipients.deferred, transfer->asked->data);
+        } else if (transfer->asked != NULL) {
+            memcpy(transfer->refusal, transfer->reply, REPLY_SIZE);
+        }
     }
     transfer->is_in_reply = line[3] == '-';
 }
@@ -217,8 +257,12 @@ static int follow_dialogue(CURL *easy, curl_infotype type, char *line, size_t si
     (void)easy;
     if (type == CURLINFO_HEADER_OUT && size >= 4) {
         transfer->has_quit |= memcmp(line, "QUIT", 4) == 0;
+        transfer->is_starting_tls |= size >= 8 && memcmp(line, "STARTTLS", 8) == 0;
         if (memcmp(line, "MAIL", 4) == 0) {
             transfer->reply[0] = '\0'; /* The relay may have declined EHLO or STARTTLS. */
+            transfer->is_starting_tls = false;
+        } else if (memcmp(line, "RCPT", 4) == 0) {
+            transfer->asked = transfer->asked != NULL ? transfer->asked->next : transfer->envelope;
         }
     } else if (type == CURLINFO_HEADER_IN && size >= 4 && !transfer->has_quit) {
         keep_reply(transfer, line, size);
@@ -226,11 +270,16 @@ static int follow_dialogue(CURL *easy, curl_infotype type, char *line, size_t si
     return 0;
 }
 
+static bool is_tls_optional(const struct transfer *transfer)
+{
+    return transfer->login.data == NULL && !transfer->relay.needs_trust;
+}
+
 static bool set_security(const struct curl_library *curl, CURL *easy,
                          const struct transfer *transfer)
 {
     const char *user = transfer->login.data;
-    if (user == NULL && !transfer->relay.needs_trust) {
+    if (is_tls_optional(transfer)) {
         return curl->easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_TRY) == CURLE_OK &&
                curl->easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L) == CURLE_OK &&
                curl->easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L) == CURLE_OK;
@@ -243,7 +292,7 @@ static bool set_security(const struct curl_library *curl, CURL *easy,
              curl->easy_setopt(easy, CURLOPT_PASSWORD, user + strlen(user) + 1) == CURLE_OK));
 }
 
-static struct status explain(const struct curl_library *curl, CURLcode code, const char *reply)
+static struct status explain(CURLcode code, const char *error, const char *reply)
 {
     if (code == CURLE_LOGIN_DENIED) { /* The reply's words might quote the password. */
         return fail(STATUS_IO, "the relay refused the login%s%.3s", reply[0] != '\0' ? ": " : "",
@@ -256,11 +305,14 @@ static struct status explain(const struct curl_library *curl, CURLcode code, con
         return fail(code == CURLE_OK ? STATUS_REFUSED : STATUS_IO, "the relay %s: %s",
                     code == CURLE_OK ? "refused a recipient" : "answered", reply);
     }
-    return code == CURLE_OK ? OK : fail(STATUS_IO, "%s", curl->easy_strerror(code));
+    return code == CURLE_OK ? OK : fail(STATUS_IO, "%s", error);
 }
 
-static struct status perform(struct transfer *transfer, uint64_t patience_ms)
+static struct status perform(struct transfer *transfer, const struct notice_smtp *mail)
 {
+    const uint64_t patience_ms = mail->patience_ms;
+    const uint64_t deadline_ms = clock_monotonic_ms() + patience_ms;
+    char error[CURL_ERROR_SIZE] = "";
     struct curl_library curl;
     CURL *easy = NULL;
     const struct status status = notice_curl_open(transfer->relay.url, patience_ms, &curl, &easy);
@@ -269,9 +321,10 @@ static struct status perform(struct transfer *transfer, uint64_t patience_ms)
     }
     const bool is_ready =
         set_security(&curl, easy, transfer) &&
+        curl.easy_setopt(easy, CURLOPT_ERRORBUFFER, error) == CURLE_OK &&
         curl.easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK &&
         curl.easy_setopt(easy, CURLOPT_MAIL_FROM, transfer->from.items[0].data) == CURLE_OK &&
-        curl.easy_setopt(easy, CURLOPT_MAIL_RCPT, transfer->to.items) == CURLE_OK &&
+        curl.easy_setopt(easy, CURLOPT_MAIL_RCPT, transfer->envelope) == CURLE_OK &&
         curl.easy_setopt(easy, CURLOPT_MAIL_RCPT_ALLLOWFAILS, 1L) == CURLE_OK &&
         curl.easy_setopt(easy, CURLOPT_SERVER_RESPONSE_TIMEOUT, (long)(patience_ms / 1000 + 1)) ==
             CURLE_OK &&
@@ -281,10 +334,22 @@ static struct status perform(struct transfer *transfer, uint64_t patience_ms)
         curl.easy_setopt(easy, CURLOPT_DEBUGDATA, transfer) == CURLE_OK &&
         curl.easy_setopt(easy, CURLOPT_DEBUGFUNCTION, follow_dialogue) == CURLE_OK &&
         curl.easy_setopt(easy, CURLOPT_VERBOSE, 1L) == CURLE_OK;
-    const CURLcode code = is_ready ? curl.easy_perform(easy) : CURLE_FAILED_INIT;
+    CURLcode code = is_ready ? curl.easy_perform(easy) : CURLE_FAILED_INIT;
+    const uint64_t now_ms = clock_monotonic_ms();
+    if (transfer->is_starting_tls && is_tls_optional(transfer) && now_ms < deadline_ms &&
+        curl.easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_NONE) == CURLE_OK &&
+        curl.easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)(deadline_ms - now_ms)) == CURLE_OK) {
+        transfer->has_quit = false;
+        code = curl.easy_perform(easy);
+    }
     (void)curl.easy_setopt(easy, CURLOPT_VERBOSE, 0L);
     curl.easy_cleanup(easy);
-    return explain(&curl, code, transfer->reply);
+    typed_text_blank(error, strlen(error));
+    if (code == CURLE_OK && mail->recipients != NULL) {
+        *mail->recipients = transfer->recipients;
+        return explain(code, "", transfer->refusal);
+    }
+    return explain(code, error[0] != '\0' ? error : curl.easy_strerror(code), transfer->reply);
 }
 
 /* The URL's path is the name in EHLO. Strict relays want one with a domain, which libcurl would cut off. */
@@ -313,12 +378,19 @@ struct status notice_smtp_send(const struct notice_smtp *mail)
     if (read_addresses(from, &transfer.from) != 1) {
         return fail(STATUS_INVALID, "the sender is not valid");
     }
+    if (mail->recipients != NULL) {
+        transfer.recipients = *mail->recipients;
+    }
+    transfer.envelope = keep_only(transfer.to.items, transfer.recipients.only);
+    if (transfer.envelope == NULL) {
+        return OK;
+    }
     struct status status =
         slice_of(mail->login_path).size > 0 ? read_login(mail->login_path, &transfer.login) : OK;
     if (!failed(status)) {
         name_host(&transfer);
         compose(mail, from, &transfer);
-        status = perform(&transfer, mail->patience_ms);
+        status = perform(&transfer, mail);
     }
     secret_wipe_buffer(&transfer.login);
     buffer_release(&transfer.message);

@@ -1,7 +1,7 @@
 /*
  * Handing a notice to a mail relay.
  *
- *     HOST[:25], smtp://HOST[:25]   STARTTLS if it is offered, with any certificate, as between mail servers (RFC 7435)
+ *     HOST[:25], smtp://HOST[:25]   STARTTLS if it works, with any certificate, as between mail servers (RFC 7435)
  *     starttls://HOST[:587]         STARTTLS, with a trusted certificate for HOST
  *     smtps://HOST[:465]            TLS from the start, with such a certificate
  *
@@ -16,6 +16,15 @@
 
 #define NOTICE_ADDRESSES_SIZE_MAX 900 /* A line of a mail has at most 998 bytes (RFC 5322). */
 
+/* Sets of addresses, each written as "<ann@example.com><bob@example.com>". */
+#define NOTICE_SET_SIZE ((size_t)2 * NOTICE_ADDRESSES_SIZE_MAX)
+struct notice_recipients {
+    /* Unless it is empty, the other recipients are left out. */
+    struct slice only;
+    /* Those for whom the relay asks to try later are added, if it takes the mail for others. */
+    char deferred[NOTICE_SET_SIZE];
+};
+
 struct notice_smtp {
     struct slice relay;
     /* A file with the user and the password on a line each; empty for no login. */
@@ -23,6 +32,8 @@ struct notice_smtp {
     /* Empty: muster, at the domain of the first recipient. */
     struct slice from;
     struct slice to;
+    /* NULL: nobody will try again, so a deferred recipient counts as refused. */
+    struct notice_recipients *recipients;
     /* Lines that end in LF. From, Date, Message-ID and Content-Transfer-Encoding are added to the headers. */
     struct slice headers;
     struct slice body;

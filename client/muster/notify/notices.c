@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#include "notice_smtp.h"
+
 #define REMINDER_MS UINT64_C(86400000)
 #define BURST 6        /* Messages that may follow each other at once. */
 #define PACE_DELAYS 10 /* After a burst, one message in so many delays. */
@@ -48,6 +50,9 @@ static const struct codec_field notices_fields[] = {
     EARLIER_FIELDS,
     CODEC_OPTIONAL(struct notices, 6, sent_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct notices, 7, reason, CODEC_TEXT, RPC_HOST_TEXT_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct notices, 8, deferred, CODEC_LIST, NOTICES_MAX, &notice_codec),
+    CODEC_OPTIONAL(struct notices, 9, deferred_to, CODEC_TEXT, NOTICE_SET_SIZE - 1),
+    CODEC_OPTIONAL(struct notices, 10, deferred_tried_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec notices_codec = CODEC(struct notices, "notices", notices_fields);
 
@@ -257,4 +262,35 @@ void notices_settle(struct notices *notices, const struct notices_look *look, bo
     uint64_t from_ms =
         notices->spent_until_ms > look->now_ms ? notices->spent_until_ms : look->now_ms;
     notices->spent_until_ms = from_ms + PACE_DELAYS * look->delay_ms;
+}
+
+void notices_defer(struct notices *notices, const struct notices_look *look, struct codec_list sent,
+                   struct arena *arena)
+{
+    const struct notice *earlier = notices->deferred.items;
+    const struct notice *added = sent.items;
+    struct notice *items = arena_alloc(arena, notices->deferred.count + sent.count, sizeof *items);
+    size_t count = 0;
+    for (; count < notices->deferred.count; count++) {
+        items[count] = earlier[count];
+    }
+    for (size_t i = 0; i < sent.count; i++, count++) {
+        items[count] = added[i];
+        items[count].reported_ms = look->now_ms;
+    }
+    const size_t lost = count > NOTICES_MAX ? count - NOTICES_MAX : 0;
+    notices->deferred = (struct codec_list){items + lost, count - lost};
+    notices->deferred_tried_ms = look->now_ms;
+}
+
+bool notices_update_deferred(struct notices *notices, const struct notices_look *look)
+{
+    struct notice *oldest = notices->deferred.items;
+    while (notices->deferred.count > 0 && look->now_ms > oldest->reported_ms + REMINDER_MS) {
+        notices->deferred = (struct codec_list){++oldest, notices->deferred.count - 1};
+    }
+    if (notices->deferred.count == 0) {
+        notices->deferred_to = (struct slice){0};
+    }
+    return has_passed(look, notices->deferred_tried_ms, look->delay_ms);
 }

@@ -44,6 +44,10 @@ struct notices {
     /* As in struct rpc_channel. */
     uint64_t sent_ms;
     struct slice reason;
+    /* What a relay took for some recipients and deferred for others: struct notice, oldest first. */
+    struct codec_list deferred;
+    struct slice deferred_to; /* A set, as in struct notice_recipients. */
+    uint64_t deferred_tried_ms;
 };
 extern const struct codec notices_codec;
 extern const struct codec notices_earlier_codec; /* Without what 0.4.0 would refuse. */
@@ -71,5 +75,12 @@ bool notices_is_waiting(const struct notices *notices);
 
 /* After an attempt to send what was due. */
 void notices_settle(struct notices *notices, const struct notices_look *look, bool sent);
+
+/* Keep what was just sent for the deferred recipients. Beyond NOTICES_MAX, the oldest are lost. */
+void notices_defer(struct notices *notices, const struct notices_look *look, struct codec_list sent,
+                   struct arena *arena);
+
+/* Forget what has been deferred for a day. Whether it is time to try the rest. */
+bool notices_update_deferred(struct notices *notices, const struct notices_look *look);
 
 #endif
