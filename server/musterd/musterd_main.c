@@ -128,7 +128,12 @@ static struct status read_config(const struct arguments *arguments, struct confi
 {
     config_init(config);
     const char *file = arguments->file == NULL ? DEFAULT_FILE : arguments->file;
-    struct status status = config_read_file(config, file);
+    /* From musterd.service. MUSTER_HOST_ALARM_S would override the file. */
+    const char *alarm_s = getenv("MUSTER_DEFAULT_HOST_ALARM_S");
+    struct status status = alarm_s != NULL ? config_set(config, "host_alarm_s", alarm_s) : OK;
+    if (!failed(status)) {
+        status = config_read_file(config, file);
+    }
     bool no_file = status.code == STATUS_NOT_FOUND && arguments->file == NULL;
     if (no_file) {
         status = OK;

@@ -151,7 +151,7 @@ const struct config_row config_rows[] = {
            "same value on all nodes."),
     NUMBER(host_alarm_s, "0", 0, 86400, "s",
            "Time for which a service or setting of this host must be wrong before `muster status` "
-           "warns. 0: the host is not watched. musterd.service sets 30."),
+           "warns. 0: the host is not watched. Under musterd.service the default is 30."),
     NUMBER(hold_level, "0", 0, 1, "",
            "1: the cluster keeps its level while this node is a member, so that upgraded nodes can "
            "go back to the older version."),
