@@ -80,15 +80,11 @@ static void look_at_copy(const struct daemon *daemon, struct problem_list *list,
                          struct rpc_cluster_status *view)
 {
     const struct rpc_member *members = view->members.items;
-    struct rpc_backup *backup = &view->backup;
+    const struct rpc_backup *backup = &view->backup;
     bool is_expected = backup->copied_at_ms != 0;
     for (size_t i = 0; i < view->members.count; i++) {
         const struct rpc_host *host = &members[i].host;
-        is_expected |= host->set_up && host->backup_at_ms != 0;
-        if (host->backup_remote && host->backup_at_ms > backup->copied_at_ms) {
-            backup->copied_at_ms = host->backup_at_ms;
-            backup->copied_to = (struct slice){0};
-        }
+        is_expected |= host->set_up && host->backup_at_ms != 0 && !host->backup_remote;
     }
     if (!is_expected || daemon->config.backup_alarm_s == 0) {
         return;

@@ -3,14 +3,27 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import json
+import os
 import pathlib
+import subprocess
+import tempfile
 
 from testenv.cluster import Cluster, Node, World
+from testenv.fake_node import Checker
 from testenv.hosts import Host
 from testenv.network import Network
 from testenv.wait import check, check_equal, contains, wait_for
 
 UNITS = ["muster-syslog@mail", "muster-web", "muster-notify", "muster-snapshot.timer"]
+# Stands in for sftp and a server without posix-rename.
+SFTP = """#!/bin/sh -e
+echo vault >>/var/lib/muster-copy/known_hosts
+test -r /var/lib/muster-copy/key
+put() { test ! -e full; install -m 644 "$2" "$3"; }
+rename() { test ! -e "$2"; mv "$1" "$2"; }
+eval "$(tr -d @)"
+"""
+ALL_IS_NFS = "int statfs(const char *path, long *type) { *type = 0x6969; return 0; }"
 
 
 def wait_problems(host: Host, *topics: str) -> dict[str, str]:
@@ -56,6 +69,40 @@ def test_a_member_knows_what_fails_on_another_host(world: World) -> None:
     second.run("muster setup --yes")
     wait_problems(second)
     contains(first.run("muster status"), "the copy on vault")
+
+
+def test_the_nightly_copy_replaces_one_that_root_made(world: World) -> None:
+    host = Host(world, Network(world, ["a"]), "a", "mx1")
+    host.run("cat >/opt/sftp; chmod 755 /opt/sftp; install -d -o muster /vault", SFTP)
+    host.run("muster setup --cluster hq --gateway esa1=SERIAL-1 --timezone UTC --yes")
+    copy = "muster snapshot copy /var/backups/muster backup@vault:/vault"
+    nightly = f"setpriv --reuid muster --regid muster --init-groups {copy}"
+    host.run(copy)
+    (file,) = host.file("vault").iterdir()
+    file.write_text("last week's")
+    host.run(f"touch /vault/full; {nightly}", expect=1)
+    check_equal("after a failed upload", file.read_text(), "last week's")
+    host.run(f"rm /vault/full; {nightly}; cmp /vault/*.snapshot /var/backups/muster/*.snapshot")
+
+
+def test_a_backup_on_a_file_server_is_a_copy_without_the_hosts_report(world: World, node: Node) -> None:
+    with tempfile.TemporaryDirectory(dir="/tmp") as folder:  # TMPDIR may allow no code to run.
+        subprocess.run(["cc", "-shared", "-fPIC", "-Wl,--defsym=statfs64=statfs", "-xc", "-", "-o", f"{folder}/nfs.so"],
+                       input=ALL_IS_NFS, text=True, check=True)
+        node.muster("snapshot", "save", folder)
+        check("the copy on" not in node.muster("status"), "a local backup counts as a copy")
+        Checker(world).run("on NFS", ["--socket", node.socket, "snapshot", "save", folder], environment={
+            "LD_PRELOAD": f"{folder}/nfs.so",
+            "ASAN_OPTIONS": f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0"})
+        contains(node.muster("status"), f"the copy on {folder}")
+
+
+def test_the_file_overrides_the_alarm_time_of_the_unit(world: World) -> None:
+    host = Host(world, Network(world, ["a"]), "a", "mx1")
+    host.run("muster setup --cluster hq --gateway esa1=SERIAL-1 --timezone UTC --yes")
+    wait_problems(host, "key-file:mx1", "backup-copy")
+    host.run("echo 'host_alarm_s = 0' >>/etc/muster/musterd.conf; systemctl stop musterd; systemctl start musterd")
+    wait_for("it is not watched", lambda: '"unwatched"' in host.attempt("muster status --stale -o json").stdout, 60)
 
 
 def test_a_node_without_setup_or_cloud_has_nothing_to_say_of_them(node: Node) -> None:

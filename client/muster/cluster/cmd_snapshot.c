@@ -126,14 +126,23 @@ static bool fetch(struct cli *cli, uint64_t id, int fd, int *exit_code)
 }
 
 /* For the cluster's status. The file is good whatever comes of this; during an upgrade it is refused. */
-static void report_saved(struct cli *cli, const struct snapshot_header *header)
+static void report_saved(struct cli *cli, const struct snapshot_header *header, const char *path)
 {
     const struct rpc_snapshot_saved saved = {header->node, header->key_epoch,
                                              header->recovery_keys.count > 0};
     struct rpc_done done;
     struct connection_error error;
-    if (failed(cli_try(cli, RPC_SNAPSHOT_SAVED, &saved, &done, &error)) &&
-        error.code != RPC_UNKNOWN_METHOD && strcmp(error.name, CODE_REFUSAL_LEVEL) != 0) {
+    struct status status = cli_try(cli, RPC_SNAPSHOT_SAVED, &saved, &done, &error);
+    /* Nobody else can tell: a file server may hide the folder even from root. */
+    if (!failed(status) && snapshot_folder_is_remote(path)) {
+        const struct rpc_snapshot_copied copied = {
+            header->cluster_id, header->taken_at_ms,
+            slice_cut(slice_of(output_safe(&cli->arena, slice_of(path))),
+                      RPC_BACKUP_PLACE_SIZE_MAX)};
+        status = cli_try(cli, RPC_SNAPSHOT_COPIED, &copied, &done, &error);
+    }
+    if (failed(status) && error.code != RPC_UNKNOWN_METHOD &&
+        strcmp(error.name, CODE_REFUSAL_LEVEL) != 0) {
         error.message[strcspn(error.message, "\n")] = '\0'; /* Its advice is to try again. */
         (void)fprintf(stderr,
                       "muster: warning: `muster status` may not know of this snapshot: %s\n",
@@ -160,7 +169,7 @@ static int finish_save(struct cli *cli, int fd, const char *temporary, const cha
         return cli_explain_status(cli, status);
     }
     if (quorum) {
-        report_saved(cli, &header);
+        report_saved(cli, &header, path);
     }
     int exit_code = show_header(cli, &header);
     if (!cli->json) {

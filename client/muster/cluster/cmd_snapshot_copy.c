@@ -3,7 +3,7 @@
  * `muster snapshot copied` records that other software has done so.
  *
  * A copy is named after its cluster, lineage, node and weekday, such as hq-bd79c0de-1-mx1-mon.snapshot. So the destination
- * holds a week of each host although nothing is ever deleted there, and a new or restored cluster replaces no older copy.
+ * holds a week of each host although nothing is ever pruned there, and a new or restored cluster replaces no older copy.
  * The file gets that name only when it is complete.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -33,6 +33,7 @@
 #define DAY_MS UINT64_C(86400000)
 
 static const char key_path[] = SNAPSHOT_COPY_KEYS "/key";
+#define KNOWN_HOSTS SNAPSHOT_COPY_KEYS "/known_hosts"
 
 bool snapshot_copy_is_destination(const char *text)
 {
@@ -67,11 +68,34 @@ static struct status run_program(const char *const argv[], int input, const char
                : fail_as(STATUS_IO, CODED_BACKUP_COPY_FAILED(destination));
 }
 
+/* What root creates must serve the nightly copy, which runs as the folder's owner. That user could plant links. */
+static struct status hand_over(const char *path)
+{
+    struct stat folder;
+    struct stat file;
+    const int fd = open(path, O_RDONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
+    if (fd < 0) {
+        return errno == ELOOP ? OK : fail_errno(errno, "open %s", path);
+    }
+    const bool is_done = stat(SNAPSHOT_COPY_KEYS, &folder) == 0 && fstat(fd, &file) == 0 &&
+                         (file.st_nlink != 1 || fchown(fd, folder.st_uid, folder.st_gid) == 0);
+    const struct status status = is_done ? OK : fail_errno(errno, "change the owner of %s", path);
+    (void)close(fd);
+    return status;
+}
+
 static struct status provide_key(const char *destination)
 {
     const char *const argv[] = {"ssh-keygen", "-q", "-t",     "ed25519", "-N",
                                 "",           "-f", key_path, NULL};
-    return access(key_path, F_OK) == 0 ? OK : run_program(argv, STDIN_FILENO, destination);
+    const char *const files[] = {key_path, SNAPSHOT_COPY_KEYS "/key.pub", KNOWN_HOSTS};
+    struct status status =
+        access(key_path, F_OK) == 0 ? OK : run_program(argv, STDIN_FILENO, destination);
+    for (size_t i = 0; geteuid() == 0 && !failed(status) && i < sizeof files / sizeof files[0];
+         i++) {
+        status = hand_over(files[i]);
+    }
+    return status;
 }
 
 /* Without the weekday. */
@@ -88,20 +112,12 @@ static void name_copy(const struct snapshot_header *header, char out[NAME_SIZE])
     }
 }
 
-static struct status upload(const char *path, const struct snapshot_header *header,
-                            const char *destination)
+/* In the destination's folder. The first command that fails ends it. */
+static struct status run_sftp(const char *destination, const char *commands)
 {
-    /* 1 January 1970 was a Thursday. */
-    static const char *const days[] = {"thu", "fri", "sat", "sun", "mon", "tue", "wed"};
-    static const char known_hosts[] = "-oUserKnownHostsFile=" SNAPSHOT_COPY_KEYS "/known_hosts";
-    const char *day = days[header->taken_at_ms / DAY_MS % 7];
+    static const char known_hosts[] = "-oUserKnownHostsFile=" KNOWN_HOSTS;
     const char *colon = strrchr(destination, ':');
-    char name[NAME_SIZE];
     char login[PATH_MAX];
-    if (strpbrk(path, "\"\\\r\n") != NULL) {
-        return fail_errno(EINVAL, "give %s to sftp", path);
-    }
-    name_copy(header, name);
     (void)snprintf(login, sizeof login, "%.*s", (int)(colon - destination), destination);
     const char *const argv[] = {"sftp",
                                 "-b",
@@ -119,12 +135,35 @@ static struct status upload(const char *path, const struct snapshot_header *head
         return fail_errno(errno, "prepare the copy");
     }
     const bool is_ready =
-        dprintf(batch, "@cd %s\n@put -f \"%s\" .%s.part\n@rename .%s.part %s-%s.snapshot\n",
-                colon + 1, path, name, name, name, day) > 0 &&
-        lseek(batch, 0, SEEK_SET) == 0;
+        dprintf(batch, "@cd %s\n%s\n", colon + 1, commands) > 0 && lseek(batch, 0, SEEK_SET) == 0;
     const struct status status =
         is_ready ? run_program(argv, batch, destination) : fail_errno(errno, "prepare the copy");
     (void)close(batch);
+    return status;
+}
+
+static struct status upload(const char *path, const struct snapshot_header *header,
+                            const char *destination)
+{
+    /* 1 January 1970 was a Thursday. */
+    static const char *const days[] = {"thu", "fri", "sat", "sun", "mon", "tue", "wed"};
+    const char *day = days[header->taken_at_ms / DAY_MS % 7];
+    char name[NAME_SIZE];
+    char renaming[3 * NAME_SIZE];
+    char commands[2 * PATH_MAX];
+    if (strpbrk(path, "\"\\\r\n") != NULL) {
+        return fail_errno(EINVAL, "give %s to sftp", path);
+    }
+    name_copy(header, name);
+    (void)snprintf(renaming, sizeof renaming, "@rename .%s.part %s-%s.snapshot", name, name, day);
+    (void)snprintf(commands, sizeof commands, "@put -f \"%s\" .%s.part", path, name);
+    struct status status = run_sftp(destination, commands);
+    /* Without OpenSSH's posix-rename, a server replaces no file. `ls` fails if only the answer was lost. */
+    if (!failed(status) && failed(run_sftp(destination, renaming))) {
+        (void)snprintf(commands, sizeof commands, "@ls .%s.part\n@rm %s-%s.snapshot\n%s", name,
+                       name, day, renaming);
+        status = run_sftp(destination, commands);
+    }
     if (!failed(status)) {
         (void)fprintf(stderr, "Copied to %s/%s-%s.snapshot.\n", destination, name, day);
     }

@@ -303,9 +303,7 @@ static void print_backup_line(struct cli *cli, const struct rpc_backup *backup)
                                             : "not recorded during the upgrade");
     }
     if (backup->copied_at_ms != 0) {
-        (void)printf("; the copy on %s is from %s",
-                     backup->copied_to.size > 0 ? output_safe(&cli->arena, backup->copied_to)
-                                                : "a file server",
+        (void)printf("; the copy on %s is from %s", output_safe(&cli->arena, backup->copied_to),
                      output_ago(backup->copied_at_ms, ago));
     }
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {

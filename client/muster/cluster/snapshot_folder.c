@@ -9,10 +9,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -30,6 +32,14 @@ bool snapshot_folder_name(const char *folder, uint64_t at_ms, char out[PATH_MAX]
     (void)strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%S", gmtime_r(&at_s, &tm));
     return snprintf(out, PATH_MAX, "%s/muster-%s.%03uZ.snapshot", folder, stamp,
                     (unsigned)(at_ms % 1000)) < PATH_MAX;
+}
+
+bool snapshot_folder_is_remote(const char *path)
+{
+    struct statfs facts;
+    const uint32_t type = statfs(path, &facts) == 0 ? (uint32_t)facts.f_type : 0;
+    return type == NFS_SUPER_MAGIC || type == CIFS_SUPER_MAGIC || type == SMB2_SUPER_MAGIC ||
+           type == CEPH_SUPER_MAGIC;
 }
 
 bool snapshot_folder_peek(const char *path, struct arena *arena, struct snapshot_header *out)

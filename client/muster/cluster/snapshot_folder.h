@@ -16,6 +16,9 @@
 /* The path of a snapshot taken at this time; false if it is too long. */
 bool snapshot_folder_name(const char *folder, uint64_t at_ms, char out[PATH_MAX]);
 
+/* Whether a file or folder lies on another machine. */
+bool snapshot_folder_is_remote(const char *path);
+
 /* Read a file's header into the arena; false if it has none. The rest of the file is not checked. */
 bool snapshot_folder_peek(const char *path, struct arena *arena, struct snapshot_header *out);
 

@@ -6,12 +6,11 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <glob.h>
-#include <linux/magic.h>
 #include <sys/stat.h>
-#include <sys/vfs.h>
 
 #include "base/typed_text.h"
 #include "cli/cmd.h"
+#include "cluster/snapshot_folder.h"
 #include "setup/setup_file.h"
 #include "setup/setup_unit.h"
 
@@ -161,14 +160,6 @@ static const char *text_of(struct setup *setup, const char *path)
     return failed(setup_file_read(setup, path, &file)) ? "" : file.text;
 }
 
-static bool is_remote(const char *path)
-{
-    struct statfs facts;
-    const uint32_t type = statfs(path, &facts) == 0 ? (uint32_t)facts.f_type : 0;
-    return type == NFS_SUPER_MAGIC || type == CIFS_SUPER_MAGIC || type == SMB2_SUPER_MAGIC ||
-           type == CEPH_SUPER_MAGIC;
-}
-
 struct found_file {
     /* NULL: there is none. */
     const char *path;
@@ -208,7 +199,8 @@ static const char *find_key(struct setup *setup, const char *folder)
     }
     char *lines = setup_text(setup, "%s", text_of(setup, SETUP_FOLDER "/recovery-key.path"));
     for (const char *line = strsep(&lines, "\n"); line != NULL; line = strsep(&lines, "\n")) {
-        if (line[0] == '/' && find_newest(setup, line).path != NULL && !is_remote(line)) {
+        if (line[0] == '/' && find_newest(setup, line).path != NULL &&
+            !snapshot_folder_is_remote(line)) {
             return line;
         }
     }
@@ -222,7 +214,7 @@ static void look_at_backups(struct setup *setup, struct rpc_host *host)
     const char *folder = named != NULL ? named : BACKUP_FOLDER;
     host->backup_at_ms =
         find_newest(setup, setup_text(setup, "%s/muster-*.snapshot", folder)).written_ms;
-    host->backup_remote = is_remote(folder);
+    host->backup_remote = snapshot_folder_is_remote(folder);
     const char *key = find_key(setup, folder);
     if (key != NULL) {
         char *path = setup_text(setup, "%s", key);
