@@ -56,6 +56,9 @@ static struct status run_program(const char *const argv[], int input, const char
     (void)posix_spawn_file_actions_init(&actions);
     int error = posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
     if (error == 0) {
+        error = posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO);
+    }
+    if (error == 0) {
         error =
             posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)(uintptr_t)argv, environ);
     }
