@@ -23,7 +23,7 @@ static const char *explain(const struct feed_losses *losses, enum log_keep reaso
         return "records that may come from it are too old for the cluster, which is at a limit";
     case LOG_KEEP_CUT: return losses->last_cut->message;
     case LOG_KEEP_OLD:
-        return "it is stored, but over a week old; delete it when the import is complete and its "
+        return "it is stored, but over two days old; delete it when the import is complete and its "
                "times are right";
     case LOG_KEEP_WRAPPED:
         return "its lines are wrapped in quotes, XML or unknown columns" FEED_WRAPPED_ADVICE;

@@ -12,8 +12,8 @@
 
 #include "protocol/protocol.h"
 
-/* Newer lines are current traffic, for which a limit makes room as a matter of course. */
-#define FEED_OLD_MS (7 * UINT64_C(86400000))
+/* Newer lines are live traffic, even if it is read once a day: for it, a limit makes room as a matter of course. */
+#define FEED_OLD_MS (2 * UINT64_C(86400000))
 
 struct feed_old_tally {
     uint64_t count;

@@ -135,6 +135,19 @@ def test_outgrowing(world: World, cluster: Cluster) -> None:
         check_equal(f"exit code and removed files of {run_name} ({said})", (ended, removed), (code, set()))
 
 
+def test_outgrowing_within_a_week(world: World, cluster: Cluster) -> None:
+    """The backlog keeps its files. Live mail at the same limit does not."""
+    wait_for("the limit is in force", lambda: cluster.call("retention.status").get("records_max") == 1000)
+    backlog = [messages(1000 * (day + 1), 500, 4 - day) for day in range(3)]
+    live = [messages(9000 + 10 * part, 10, 0) for part in range(3)]
+    for name, logs, expected in ("backlog", backlog, (3, {"0", "1", "2"})), ("live", live, (0, {"2"})):
+        folder = pathlib.Path(world.directory, name)
+        for number, log in enumerate(logs):
+            write(folder / str(number), log, 1 + number)
+        code, _, said = read(cluster.nodes[0], "--remove", "--state", f"{folder}.state", folder)
+        check_equal(f"{name} ({said})", (code, {path.name for path in folder.rglob("[0-9]")}), expected)
+
+
 def test_retention(world: World, node: Node) -> None:
     log = write(pathlib.Path(world.directory, "mail"), messages(1, 700, 40) + messages(701, 9, 10))
     check_equal("without a retention", read(node, log)[2], "")
