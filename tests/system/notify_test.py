@@ -126,11 +126,22 @@ def test_a_flood_is_gathered(c: Checker) -> None:
     a.look("the rest together", 3, problems, ["WARNING: 6", "WARNING: 7"])
 
 
+def test_a_long_subject_ends_after_a_word(c: Checker) -> None:
+    for what, expected in (("a" * 107 + " bait.example@a.test", "a" * 107 + "..."), ("a" * 118 + " b",) * 2,
+                           ("a" * 121, "a" * 120 + "..."), ("on " + "請" * 90, "on " + "請" * 79 + "...")):
+        Notifier(c, "a", "--delay=0", '--run=echo "$MUSTER_SUBJECT"').look(
+            "the subject", 0, [{"what": what, "remedy": ""}], [f"[muster a] WARNING: {expected}"])
+
+
 def test_links_are_defanged_whatever_the_topic(c: Checker) -> None:
     for what, expected in (("[click](https://bait.example/x)", "[click](https[:]//bait[.]example/x)"),
                            ("`bait.example` 192.0.2.7/a", "`bait[.]example` 192[.]0[.]2[.]7/a"),
                            ("bait.example?@a.test a@bait.example/x", "bait[.]example?@a[.]test a@bait[.]example/x"),
                            ("www.bait.example+@a.test", "www[.]bait[.]example+@a[.]test"),
+                           ("at 2025-03-04T05:06:07.089Z, /run/muster/rpc.sock:",) * 2,
+                           ("/run/muster/bait.zip //bait.sock", "/run/muster/bait[.]zip //bait[.]sock"),
+                           ("/bait.example/rpc.sock", "/bait[.]example/rpc[.]sock"),
+                           ("2025-03-04T05:06:07.089Z.example", "2025-03-04T05:06:07[.]089Z[.]example"),
                            ("to ann.lee@example.com, by 0.5.0.", "to ann.lee@example.com, by 0.5.0.")):
         problem = {"what": what, "remedy": "Edit notify.conf.", "topic": "new:1"}
         Notifier(c, "a", "--delay=0").look("printed", 0, [problem], [f"WARNING: {expected}"], out=["notify.conf."])

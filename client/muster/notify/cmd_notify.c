@@ -214,10 +214,10 @@ static struct slice describe_mail(struct cli *cli, const struct rpc_record *row)
         results != NULL ? result_text(cli, record, &results[shown]) : record->disposition;
     const struct slice from = record->sender.size > 0 ? record->sender : record->from;
     const bool is_clean = slice_equal(row->class, slice_of("clean"));
-    return record_text(cli, "%.*s from %.*s, \"%.*s\": %.*s",
+    return record_text(cli, "%.*s from %.*s, \"%.*s%s\": %.*s",
                        SLICE_ARG(is_clean ? slice_of("mail") : row->class),
                        SLICE_ARG(slice_cut(from, 80)), SLICE_ARG(slice_cut(record->subject, 80)),
-                       SLICE_ARG(result));
+                       record->subject.size > 80 ? "..." : "", SLICE_ARG(result));
 }
 
 static struct rpc_problem event_of_match(struct cli *cli, const struct rpc_record *row)

@@ -71,7 +71,13 @@ static struct slice cut_for_subject(struct slice text)
             break;
         }
     }
-    return slice_cut(text, size < SUBJECT_WHAT_SIZE_MAX ? size : SUBJECT_WHAT_SIZE_MAX);
+    size = slice_cut(text, size < SUBJECT_WHAT_SIZE_MAX ? size : SUBJECT_WHAT_SIZE_MAX).size;
+    /* Half an address may be a link. Japanese has no spaces, and is cut anywhere. */
+    size_t end = size;
+    while (end > 0 && end < text.size && bytes[end] != ' ' && bytes[end - 1] < 0x80U) {
+        end--;
+    }
+    return slice_cut(text, end > 0 ? end : size);
 }
 
 /* In UTF-8. */
@@ -81,13 +87,13 @@ static void make_subject(struct cli *cli, struct slice node, const struct codec_
     char more[40] = "";
     const struct notice *worst = worst_of(notices);
     const struct slice name = slice_cut(slice_of(output_safe(&cli->arena, node)), 64);
-    const struct slice what =
-        cut_for_subject(slice_of(output_safe(&cli->arena, worst->problem.what)));
+    const struct slice whole = slice_of(output_safe(&cli->arena, worst->problem.what));
+    const struct slice what = cut_for_subject(whole);
     if (notices->count > 1) {
         (void)snprintf(more, sizeof more, " (and %zu more)", notices->count - 1);
     }
-    (void)snprintf(out, SUBJECT_SIZE, "[muster %.*s] %s: %.*s%s", SLICE_ARG(name), level_of(worst),
-                   SLICE_ARG(what), more);
+    (void)snprintf(out, SUBJECT_SIZE, "[muster %.*s] %s: %.*s%s%s", SLICE_ARG(name),
+                   level_of(worst), SLICE_ARG(what), what.size < whole.size ? "..." : "", more);
 }
 
 /* As it is if a header can hold it so, and no reader would decode it; else in encoded words (RFC 2047). */

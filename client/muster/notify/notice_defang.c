@@ -8,10 +8,15 @@
 #include <ctype.h>
 #include <regex.h>
 
-/* An email address, a number with at most two dots, or one of muster's own files or units; within punctuation. */
-#define HARMLESS                                                                                   \
-    "^[(\"`]?([A-Za-z0-9._+=-]+@[A-Za-z0-9.-]+|[0-9,]+(\\.[0-9]+){1,2}|muster[a-z-]*\\.(conf|"     \
-    "timer))[)\"`,.:;]*$"
+#define ADDRESS "[A-Za-z0-9._+=-]+@[A-Za-z0-9.-]+"
+#define NUMBER "[0-9,]+(\\.[0-9]+){1,2}"
+#define TIME "[0-9-]{10}T[0-9:]{8}\\.[0-9]{3}Z"
+/* A stranger can write a path, too. So it has one dot, and none of these endings is a top-level domain. */
+#define FILE_OR_UNIT                                                                               \
+    "((/[A-Za-z0-9_-]+)+|muster[a-z-]*)\\.(conf|key|log|pem|service|snapshot|sock|state|timer)"
+
+/* A whole word, within punctuation. */
+#define HARMLESS "^[(\"`]?(" ADDRESS "|" NUMBER "|" TIME "|" FILE_OR_UNIT ")[)\"`,.:;]*$"
 
 static void append_defanged(const char *word, struct buffer *out)
 {

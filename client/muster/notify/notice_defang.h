@@ -10,7 +10,8 @@
 #include "base/arena.h"
 #include "base/slice.h"
 
-/* A copy in the arena. Words that lead to no site stay as they are: a plain email address, and a number such as 0.5.0. */
+/* A copy in the arena. Words that lead to no site stay as they are: a plain email address, a number such as 0.5.0,
+ * a time, and a path such as /run/muster/rpc.sock. */
 struct slice notice_defang(struct arena *arena, struct slice text);
 
 #endif
