@@ -253,7 +253,7 @@ const struct cli_command setup_commands[] = {
             CLI_OPTION("--cluster", "NAME", "Form a cluster, with this host as its first member"),
             CLI_OPTION("--restore", "FILE", "Bring a lost cluster back from this backup"),
             CLI_OPTION("--recovery-key-file", "FILE",
-                       "The key that opens it (default: asked for; - for stdin)"),
+                       "Recovery key for --restore (default: asked for; - for stdin)"),
             CLI_OPTION("--host", "ADDRESS", "IP address at which the other hosts reach this one"),
             CLI_OPTION("--serial", "SERIAL",
                        "Only if this host is an appliance: its serial number"),
