@@ -33,7 +33,8 @@ bool feed_old_note_refusal(struct feed_old *old, const struct message_record *re
 
 void feed_old_note_answer(struct feed_old *old, const struct rpc_submitted *answer, size_t count)
 {
-    if (answer->at_limit && old->is_import) {
+    /* Duplicates push nothing out. */
+    if (answer->at_limit && answer->accepted > 0 && old->is_import) {
         old->crowded_count += count;
     }
     if (answer->expired > 0 &&

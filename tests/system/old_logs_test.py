@@ -139,7 +139,7 @@ def test_outgrowing_within_a_week(world: World, cluster: Cluster) -> None:
     """The backlog keeps its files. Live mail at the same limit does not."""
     wait_for("the limit is in force", lambda: cluster.call("retention.status").get("records_max") == 1000)
     backlog = [messages(1000 * (day + 1), 500, 4 - day) for day in range(3)]
-    live = [messages(9000 + 10 * part, 10, 0) for part in range(3)]
+    live = [stamped(NOON_S + 7200 * part, bare_lines(9000 + part)).encode() for part in range(3)]
     for name, logs, expected in ("backlog", backlog, (3, {"0", "1", "2"})), ("live", live, (0, {"2"})):
         folder = pathlib.Path(world.directory, name)
         for number, log in enumerate(logs):
