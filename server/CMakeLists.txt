@@ -167,6 +167,7 @@ add_room(server
         archive/archive_query.c
         archive/archive_reach.c
         archive/archive_recall.c
+        archive/archive_undo.c
         archive/archiver.c
         retention/deleter.c
         retention/deletion_brake.c

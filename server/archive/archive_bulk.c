@@ -5,6 +5,9 @@
  */
 #include "archive_bulk.h"
 
+#include <stdio.h>
+
+#include "base/random.h"
 #include "catalogue/opensearch.h"
 #include "https/json_read.h"
 
@@ -53,6 +56,19 @@ void archive_bulk_vacate(struct archive_bulk *bulk, struct archive_action action
                           (unsigned long long)record->stored_at_ms)) {
         bulk->failed = true;
     }
+}
+
+/* In this order: a census between the two misses a document for a moment, but would remember one too many for ever. */
+void archive_bulk_withdraw(struct archive_bulk *bulk, struct archive_action action,
+                           const struct record_view *record)
+{
+    char id[sizeof "undone-" + 2 * sizeof(uint64_t)];
+    struct record_view substitute = *record;
+    (void)snprintf(id, sizeof id, "undone-%llx", (unsigned long long)random_u64());
+    substitute.id = slice_of(id);
+    add_action(bulk, action, record, record->observed_at_ms);
+    bulk->failed = bulk->failed || !buffer_try_append(&bulk->body, "{}\n", 3);
+    archive_bulk_vacate(bulk, action, &substitute);
 }
 
 static struct status read_item(const json_t *item)

@@ -38,6 +38,11 @@ void archive_bulk_put(struct archive_bulk *bulk, struct archive_action action,
 void archive_bulk_vacate(struct archive_bulk *bulk, struct archive_action action,
                          const struct record_view *record);
 
+/* Free the place of the document that starts with this record. A later import may fill it with a higher sequence, so
+ * the ledger must not count it any more. An empty document with a random id is counted instead. */
+void archive_bulk_withdraw(struct archive_bulk *bulk, struct archive_action action,
+                           const struct record_view *record);
+
 /* Returns the failure of the first action that the answer does not confirm, and lowers `*through`
  * to below its sequence. STATUS_BUSY: send less, and later. */
 MUST_USE struct status archive_bulk_read(const struct archive_bulk *bulk, const json_t *answer,

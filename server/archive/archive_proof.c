@@ -8,6 +8,7 @@
 #include "archive_claim.h"
 #include "archiver.h"
 #include "base/clock.h"
+#include "catalogue/imports.h"
 #include "catalogue/opensearch.h"
 #include "node/daemon.h"
 
@@ -149,6 +150,10 @@ static struct status prove_step(struct comparison *comparison, const struct reco
     size_t differing_count = 0;
     archive_link_set_deadline(proof->link, clock_monotonic_ms() + STEP_MS_MAX);
     struct status status = compare_records(comparison, records, count, &found, &differing_count);
+    if (!failed(status) && (differing_count > 0 || proof->sends_vacated) &&
+        proof->began_ms <= *proof->undoing_until_ms) {
+        return fail_as(STATUS_BUSY, CODED_UNDO_UNDER_WAY());
+    }
     if (!failed(status) && differing_count > 0) {
         status = repair(comparison, differing_count);
         archive_difference_add(failed(status) ? &proof->unrepaired : &proof->repaired, found);
@@ -239,7 +244,9 @@ struct status archive_proof_init(struct archive_proof *proof, struct daemon *dae
     struct arena arena = {0};
     struct archive_view view = {0};
     struct export_view export = {0};
-    *proof = (struct archive_proof){.store = daemon->store};
+    *proof = (struct archive_proof){.store = daemon->store,
+                                    .began_ms = clock_monotonic_ms(),
+                                    .undoing_until_ms = &daemon->archiver->undoing_until_ms};
     struct status status = store_archive(daemon->store, &arena, &view);
     if (!failed(status)) {
         status = store_flush(daemon->store);

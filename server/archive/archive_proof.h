@@ -26,6 +26,9 @@ struct archive_proof {
     uint64_t last_sequence;
     /* Also send the emptied documents, which no search finds, and which the ledger counts. */
     bool sends_vacated;
+    /* Monotonic. A proof that began before the end of an undoing sends nothing, and fails instead. */
+    uint64_t began_ms;
+    const atomic_uint_least64_t *undoing_until_ms;
 
     /* What differed, and is in the archive now; and what differed and is not. */
     struct archive_difference repaired;

@@ -38,6 +38,8 @@ struct archiver {
     struct archive_checker checker;
     struct archive_recall recall;
     struct archive_gap_walk gap_walk;
+    /* Monotonic. Until then an undoing may take documents whose records the cluster still has (archive_undo.h). */
+    atomic_uint_least64_t undoing_until_ms;
     /* Kept between rounds, for its connection. It is of this generation of the archive. */
     struct archive_link *link;
     uint64_t generation;

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "archive/archive_undo.h"
+#include "archive/archiver.h"
 #include "base/clock.h"
 #include "catalogue/imports.h"
 #include "handlers.h"
@@ -149,6 +151,10 @@ struct undoing {
     struct read_job read; /* First. */
     struct undo_choice choice;
     struct records_delete deletion;
+    /* Its link is NULL in a trial, and without an archive. */
+    struct archive_proof proof;
+    /* Monotonic. */
+    uint64_t end_at_ms;
     /* Of the import. */
     uint64_t refused_count;
 };
@@ -183,6 +189,21 @@ static struct status read_import(struct undoing *undoing)
     return status;
 }
 
+static struct status leave_archive(const struct undoing *undoing)
+{
+    const struct undo_choice *choice = &undoing->choice;
+    const struct codec_list messages = {choice->messages.data,
+                                        choice->messages.size / sizeof(struct codec_list)};
+    if (undoing->proof.link == NULL || messages.count == 0) {
+        return OK;
+    }
+    if (choice->last_sequence > undoing->proof.mark) {
+        return fail_as(STATUS_BUSY, CODED_UNDO_UNARCHIVED());
+    }
+    const struct status status = archive_undo(&undoing->proof, messages, undoing->end_at_ms);
+    return failed(status) ? fail_as(STATUS_REFUSED, CODED_UNDO_ARCHIVE_FAILED(&status)) : OK;
+}
+
 static struct status choose(struct read_job *read)
 {
     struct undoing *undoing = (struct undoing *)read;
@@ -199,7 +220,7 @@ static struct status choose(struct read_job *read)
     undoing->deletion.message_count = choice->figures.messages;
     status = store_delete_blocks(read->store, read->arena, &undoing->deletion);
     /* The blocks that do not fit are stored plain again. */
-    return status.code == STATUS_FULL ? OK : status;
+    return failed(status) && status.code != STATUS_FULL ? status : leave_archive(undoing);
 }
 
 static struct status on_chosen(struct read_job *read)
@@ -214,11 +235,7 @@ static struct status on_chosen(struct read_job *read)
         figures->refused = undoing->refused_count;
     }
     if (!failed(store_archive(read->store, &call->arena, &archive))) {
-        if (!asked->trial && undoing->choice.last_sequence > archive.mark) {
-            return fail_as(STATUS_BUSY, CODED_UNDO_UNARCHIVED());
-        }
         figures->archived = figures->records;
-        undoing->deletion.archive_generation = archive.generation;
     }
     if (asked->trial) {
         return call_reply(call, figures);
@@ -237,7 +254,21 @@ static struct status on_chosen(struct read_job *read)
 
 static void release_undoing(struct read_job *read)
 {
-    buffer_release(&((struct undoing *)read)->choice.records);
+    struct undoing *undoing = (struct undoing *)read;
+    buffer_release(&undoing->choice.records);
+    buffer_release(&undoing->choice.messages);
+    archive_link_destroy(undoing->proof.link);
+}
+
+static struct status prepare_archive(struct undoing *undoing)
+{
+    const struct call *call = undoing->read.call;
+    struct archiver *archiver = call->daemon->archiver;
+    const struct status status = archive_proof_init(&undoing->proof, call->daemon);
+    archiver->undoing_until_ms = MAX(archiver->undoing_until_ms, call->deadline_at_ms);
+    undoing->deletion.archive_generation = undoing->proof.generation;
+    undoing->end_at_ms = reads_end_at_ms(call);
+    return status;
 }
 
 static bool is_selection(const struct rpc_undo *in)
@@ -251,7 +282,7 @@ static bool is_selection(const struct rpc_undo *in)
 struct status handle_records_undo(struct call *call, const struct rpc_undo *in)
 {
     static const struct read_kind kind = {
-        .run = choose, .done = on_chosen, .release = release_undoing};
+        .run = choose, .done = on_chosen, .release = release_undoing, .asks_archive = true};
     struct store *store = call->daemon->store;
     struct export_view export;
     if (!is_selection(in)) {
@@ -271,10 +302,13 @@ struct status handle_records_undo(struct call *call, const struct rpc_undo *in)
         return fail_as(STATUS_INVALID, CODED_UNDO_UNTRIED());
     }
     struct undoing *undoing = reads_create(call, &kind, sizeof *undoing);
-    undoing->choice = (struct undo_choice){.store = store, .asked = *in};
+    undoing->choice =
+        (struct undo_choice){.store = store, .arena = undoing->read.arena, .asked = *in};
     undoing->deletion.seen = export.last_sequence;
     if (in->through == 0) {
         undoing->choice.asked.through = export.last_sequence;
     }
-    return reads_begin(&undoing->read, OK);
+    struct archive_view archive;
+    const bool needs_archive = !in->trial && !failed(store_archive(store, &call->arena, &archive));
+    return reads_begin(&undoing->read, needs_archive ? prepare_archive(undoing) : OK);
 }

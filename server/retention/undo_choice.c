@@ -137,6 +137,22 @@ static const struct record_view *find_origin(struct arena *arena, struct codec_l
     return origin;
 }
 
+static void list_message(struct undo_choice *choice, struct codec_list revisions)
+{
+    const struct record_view *views = revisions.items;
+    struct record_view *copies = arena_alloc(choice->arena, revisions.count, sizeof *copies);
+    for (size_t i = 0; i < revisions.count; i++) {
+        copies[i] = views[i];
+        copies[i].serial = arena_copy(choice->arena, views[i].serial);
+        copies[i].id = arena_copy(choice->arena, views[i].id);
+        copies[i].body = (struct slice){0};
+        buffer_append(&choice->records, &(struct deleted_record){views[i].sequence},
+                      sizeof(struct deleted_record));
+    }
+    revisions.items = copies;
+    buffer_append(&choice->messages, &revisions, sizeof revisions);
+}
+
 static void take_message(struct undo_choice *choice, const struct record_view *origin,
                          struct codec_list revisions)
 {
@@ -159,10 +175,9 @@ static void take_message(struct undo_choice *choice, const struct record_view *o
         figures->added += !is_selected(choice, &views[i]);
         figures->exported += views[i].fate == RECORD_DELIVERED || views[i].fate == RECORD_SCREENED;
         choice->last_sequence = MAX(choice->last_sequence, views[i].sequence);
-        if (!choice->asked.trial) {
-            buffer_append(&choice->records, &(struct deleted_record){views[i].sequence},
-                          sizeof(struct deleted_record));
-        }
+    }
+    if (!choice->asked.trial) {
+        list_message(choice, revisions);
     }
 }
 

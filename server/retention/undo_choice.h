@@ -19,9 +19,10 @@
 #include "protocol/import_messages.h"
 #include "store/imports.h"
 
-/* The caller sets the first four members and zeroes the rest. */
+/* The caller sets the first five members and zeroes the rest. */
 struct undo_choice {
     struct store *store;
+    struct arena *arena;
     /* With `through`. */
     struct rpc_undo asked;
     /* Of struct import_span: those of `asked.id`. */
@@ -32,6 +33,8 @@ struct undo_choice {
     struct rpc_undone figures;
     /* Of struct deleted_record, in no order; empty in a trial. The caller releases it. */
     struct buffer records;
+    /* Likewise, a struct codec_list for each message: its struct record_view without bodies, in `arena`. */
+    struct buffer messages;
     /* The highest among the records that are counted. */
     uint64_t last_sequence;
 };

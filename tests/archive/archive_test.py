@@ -16,6 +16,7 @@ import holding
 import invented
 import overlapping
 import reading
+import undoing
 import writing
 from opensearch import OpenSearch, installed_home
 from testenv.cluster import World
@@ -37,6 +38,7 @@ STORIES = {
     "overlapping": overlapping.play_overlapping,
     "reused_mid_and_templates": overlapping.play_reused_mid_and_templates,
     "displacing": overlapping.play_displacing,
+    "undoing": undoing.play,
     "holding": holding.play,
     "deleting": holding.play_deleting,
 }

@@ -107,7 +107,7 @@ static void print_figures(const struct rpc_undone *sum, FILE *out)
          " (later verdicts, deliveries and scans; read their logs again, too)"},
         {"Records already exported", sum->exported, " (Cisco XDR keeps the sightings that it got)"},
         {"Records in the archive", sum->archived,
-         " (it keeps them, so they count again for periods that the cluster has deleted)"},
+         " (they go there, too; messages that it had before stay)"},
         {"Live records that stay", sum->live, " (--live deletes them, too)"},
         {"Records that stay with other messages", sum->merged,
          " (those were stored in another way)"},
@@ -133,6 +133,32 @@ static void print_figures(const struct rpc_undone *sum, FILE *out)
     (void)fflush(out);
 }
 
+/* The steps see only what the cluster still has. */
+static void print_gone(struct cli *cli, const struct rpc_undo *undo, const struct rpc_undone *sum)
+{
+    const uint64_t found = sum->records - sum->added + sum->merged + sum->dead_lettered;
+    struct rpc_imports list = {0};
+    struct connection_error error;
+    char count[OUTPUT_TEXT_SIZE];
+    uint64_t stored = 0;
+    if (failed(cli_try(cli, RPC_RECORDS_IMPORTS, &(struct rpc_import_query){0}, &list, &error))) {
+        return;
+    }
+    const struct rpc_import *lines = list.imports.items;
+    for (size_t i = 0; i < list.imports.count; i++) {
+        if (!lines[i].undone && slice_equal(lines[i].id, undo->id) &&
+            (undo->serial.size == 0 || slice_equal(lines[i].serial, undo->serial))) {
+            stored += lines[i].records;
+        }
+    }
+    if (stored > found) {
+        (void)fprintf(stderr,
+                      "Records that the cluster no longer has: %s (an archive keeps those that "
+                      "retention or a limit has deleted)\n",
+                      output_count(stored - found, count));
+    }
+}
+
 static int run_undo(struct cli *cli)
 {
     struct rpc_undo undo = {.id = cli_argument(cli, 0),
@@ -150,6 +176,7 @@ static int run_undo(struct cli *cli)
         return exit_code;
     }
     print_figures(&sum, cli->json ? stderr : stdout);
+    print_gone(cli, &undo, &sum);
     if (cli_has(cli, "--check") || sum.records + sum.refused == 0) {
         (void)output_json(cli, &rpc_undone_codec, &sum, &exit_code);
         return exit_code;
