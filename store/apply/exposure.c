@@ -95,13 +95,23 @@ static struct slice take_domain(struct slice *list)
     return (struct slice){first, size};
 }
 
+/* An own domain covers its subdomains. */
+static bool is_in_domain(struct slice name, struct slice domain)
+{
+    if (name.size <= domain.size) {
+        return slice_equal(name, domain);
+    }
+    const char *tail = (const char *)name.data + name.size - domain.size;
+    return tail[-1] == '.' && slice_equal((struct slice){tail, domain.size}, domain);
+}
+
 static struct slice find_removed_domain(struct slice before, struct slice now)
 {
     while (before.size > 0) {
         const struct slice domain = take_domain(&before);
         bool is_kept = false;
         for (struct slice rest = now; rest.size > 0 && !is_kept;) {
-            is_kept = slice_equal(domain, take_domain(&rest));
+            is_kept = is_in_domain(domain, take_domain(&rest));
         }
         if (!is_kept) {
             return domain;

@@ -29,6 +29,7 @@ def test_only_a_wider_export_is_an_event(node: Node, script: Script) -> None:
         ("export.omit", {"omitted": "subjects,recipients"}, ""), ("export.select", {"only": "threats"}, "threats"),
         ("export.enable", {}, "all_records"), ("export.enable", {}, ""), ("export.select", {"only": "threats"}, ""),
         ("export.omit", {"omitted": "recipients,internal"}, "omissions"), ("export.disable", {}, ""),
+        ("domain.set", {"domains": ["sub.a.example"]}, ""),
         ("domain.set", {"domains": ["a.example", "ba.example"]}, ""),
         ("domain.set", {"domains": ["ba.example", "c.example"]}, "own_domain")]
     for method, params, kind in steps:
