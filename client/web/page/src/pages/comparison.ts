@@ -78,10 +78,8 @@ function gapText(gap: Gap): string | undefined {
 export function useComparison(view: View, earlier: Period | undefined): Comparison {
   const { direction, ...rest } = view;
   const all = { ...rest, criteria: {}, ...(direction === 'web' ? { direction } : {}) };
-  const { value, error, isAwaited } = useCounted(`gap ${JSON.stringify(earlier)}`, earlier && all, async asked => ({
-    gap: await findGap(asked, earlier as Period),
-    earlier,
-  }));
+  const question = async (asked: View) => ({ gap: await findGap(asked, earlier as Period), earlier });
+  const { value, error, isAwaited } = useCounted(`gap ${JSON.stringify(earlier)}`, earlier && all, question, []);
   const lack = error ? t('uncompared_failed') : value && gapText(value.gap);
   return { period: lack ? undefined : value?.earlier, lack, isAwaited };
 }
@@ -93,7 +91,7 @@ export function useEarlier<T extends { freshness: Freshness; exact?: boolean }>(
   { period, isAwaited }: Comparison,
   question: (view: View) => Promise<T>,
 ) {
-  const reply = useCounted(`earlier ${name}`, period && { ...view, ...period }, question);
+  const reply = useCounted(`earlier ${name}`, period && { ...view, ...period }, question, []);
   const isPartial = reply.value && (!isWhole(reply.value.freshness) || reply.value.exact === false);
   const lack = reply.error || isPartial ? t('uncompared_failed') : undefined;
   return { value: lack ? undefined : reply.value, lack, isAwaited: isAwaited || reply.isAwaited };

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import type { Topic } from '../live/events';
 import { takeNotes } from '../live/notes';
 import { readAnywhere, useAnswer } from '../live/reply';
 import { nextHour } from '../show/range';
@@ -78,10 +79,16 @@ export const deliveredOf = (flow: Flow) => flow.steps.reduce((sum, step) => sum 
 /* An answer stays on the screen until the next is in. It keeps its view, so that its figures open what they count. */
 export type Counted<T> = T & { view: View };
 
-export function useCounted<T>(name: string, view: View | undefined, question: (view: View) => Promise<T>) {
+/* Without topics, new mail does not make it count again. */
+export function useCounted<T>(
+  name: string,
+  view: View | undefined,
+  question: (view: View) => Promise<T>,
+  topics: Topic[] = ['export'],
+) {
   const key = view && exists('report.flow') ? `${name} ${JSON.stringify(view)}` : null;
   const ask = async (asked: View): Promise<Counted<T>> => ({ ...(await question(asked)), view: asked });
-  const reply = useAnswer(key, () => ask(view as View), ['export'], GAP_MS);
+  const reply = useAnswer(key, () => ask(view as View), topics, GAP_MS);
   const isAwaited = key !== null && !reply.error && JSON.stringify(reply.value?.view) !== JSON.stringify(view);
   return { ...reply, value: key ? reply.value : undefined, isAwaited };
 }
