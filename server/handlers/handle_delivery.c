@@ -345,17 +345,26 @@ static struct status search(struct call *call)
     return status;
 }
 
-static void note_unsure(struct call *call, struct codec_list addresses)
+/* Of all names that are sure, or of all others: an answer has each note only once. */
+static void note_addresses(struct call *call, bool sure)
 {
     struct inquiry *inquiry = call->state;
     struct buffer text = {0};
-    for (size_t i = 0; i < addresses.count && i <= NOTED_ADDRESSES_MAX; i++) {
-        const struct slice address =
-            i < NOTED_ADDRESSES_MAX ? ((const struct slice *)addresses.items)[i] : slice_of("...");
-        buffer_print(&text, "%s%.*s", i > 0 ? ", " : "", SLICE_ARG(address));
+    for (size_t at = 0; at < inquiry->name_count; at++) {
+        const struct rpc_delivery_name *name = &inquiry->names[at];
+        const struct slice *all = name->addresses.items;
+        for (size_t i = 0;
+             name->sure == sure && i < name->addresses.count && i <= NOTED_ADDRESSES_MAX; i++) {
+            const struct slice address = i < NOTED_ADDRESSES_MAX ? all[i] : slice_of("...");
+            buffer_print(&text, "%s%.*s", text.size > 0 ? ", " : "", SLICE_ARG(address));
+        }
     }
-    note_list_add_incomplete(&inquiry->notes, &call->arena,
-                             CODED_PERSON_UNSURE(buffer_slice(&text)));
+    if (text.size > 0 && sure) {
+        note_list_add(&inquiry->notes, &call->arena, CODED_PERSON_SEARCHED(buffer_slice(&text)));
+    } else if (text.size > 0) {
+        note_list_add_incomplete(&inquiry->notes, &call->arena,
+                                 CODED_PERSON_UNSURE(buffer_slice(&text)));
+    }
     buffer_release(&text);
 }
 
@@ -363,24 +372,25 @@ static void decide_name(struct call *call, struct delivery_name *name,
                         const struct rpc_person_addresses *found)
 {
     struct inquiry *inquiry = call->state;
+    const struct rpc_delivery_search *in = call->in;
     const size_t count = found->addresses.count;
-    if (found->sure && count == 1) {
+    /* With From or To, the user chooses the address. Programs that send only `text` expect mail. */
+    const bool may_guess = in->from.size == 0 && in->to.size == 0;
+    if (may_guess && found->sure && count == 1) {
         name->address = *(const struct slice *)found->addresses.items;
         return;
     }
-    if (count == 0 && name->may_split) {
+    if (may_guess && count == 0 && name->may_split) {
         name->is_split = true;
         note_list_add(&inquiry->notes, &call->arena, CODED_PERSON_SPLIT());
         return;
     }
     if (count == 0) {
         note_list_add_incomplete(&inquiry->notes, &call->arena, CODED_PERSON_UNKNOWN());
-    } else {
-        note_unsure(call, found->addresses);
     }
     /* Mail with the whole name in its From header is that person's, if only one address uses the name. */
     const bool is_whole = memchr(name->text.data, ' ', name->text.size) != NULL;
-    if (!name->is_quoted && !(count == 1 && is_whole)) {
+    if (!may_guess || (!name->is_quoted && !(count == 1 && is_whole))) {
         inquiry->needs_address = true;
     }
 }
@@ -390,13 +400,15 @@ static struct status take_addresses(struct call *call, const void *result)
     const struct rpc_person_addresses *found = result;
     struct inquiry *inquiry = call->state;
     struct delivery_name *name = &inquiry->query.names[inquiry->name_count];
-    inquiry->names[inquiry->name_count++] =
-        (struct rpc_delivery_name){slice_of(name->key), found->addresses, found->sure};
     decide_name(call, name, found);
+    inquiry->names[inquiry->name_count++] =
+        (struct rpc_delivery_name){slice_of(name->key), found->addresses, name->address.size > 0};
     if (inquiry->name_count < inquiry->query.name_count) {
         return ask(call, RPC_DELIVERY_ADDRESSES, (struct question){.name = name[1].text},
                    take_addresses);
     }
+    note_addresses(call, true);
+    note_addresses(call, false);
     return inquiry->needs_address ? reply(call, &(struct rpc_records){0}) : search(call);
 }
 

@@ -50,8 +50,7 @@ static struct slice spell(struct report *report, struct slice name, enum spellin
     return report_keep_text(report, &text);
 }
 
-/* Whether the part before the "@" has each word of the name. A single word must be all of that part, because people
- * share first names and surnames. */
+/* Whether the part before the "@" has each word of the name. One word is too few: people share it. */
 static bool spells_out(struct slice address, struct slice name)
 {
     const char *sign = memrchr(address.data, '@', address.size);
@@ -67,10 +66,15 @@ static bool spells_out(struct slice address, struct slice name)
         }
         count++;
     }
-    return count > 1 || slice_equal(mailbox, name);
+    return count > 1;
 }
 
-/* The index has only the beginnings of recipients, so a surname alone is looked for in the newest mail. */
+static struct rpc_search all_mail(void)
+{
+    return (struct rpc_search){.key = slice_of(record_key_kind_name(RECORD_KEY_CLASS)),
+                               .value = slice_of("mail")};
+}
+
 static void find_parts(struct report *report, struct slice name, struct similar_values *out)
 {
     char dotted[RECORD_KEY_SIZE_MAX + 1] = "";
@@ -80,8 +84,7 @@ static void find_parts(struct report *report, struct slice name, struct similar_
     }
     const struct rpc_search beginning = {.key = slice_of(record_key_kind_name(RECORD_KEY_MAILBOX)),
                                          .value = slice_of(dotted)};
-    const struct rpc_search mail = {.key = slice_of(record_key_kind_name(RECORD_KEY_CLASS)),
-                                    .value = slice_of("mail")};
+    const struct rpc_search mail = all_mail();
     search_similar_to_value(report, &beginning, beginning.value, out);
     if (out->count == 0) {
         search_similar_to_value(report, &mail, beginning.value, out);
@@ -97,14 +100,20 @@ struct rpc_person_addresses person_addresses_find(struct report *report, struct 
     if (!record_key_normalise(RECORD_KEY_USER, name, room, &folded)) {
         return (struct rpc_person_addresses){0};
     }
+    const struct rpc_search mail = all_mail();
+    const bool is_word = memchr(folded.data, ' ', folded.size) == NULL;
     for (enum spelling at = SPELLING_TYPED; at < SPELLING_COUNT; at++) {
         spellings[at] = spell(report, folded, at);
         if (at == SPELLING_TYPED || !slice_equal(spellings[at], spellings[at - 1])) {
             search_similar_to_name(report, &(struct rpc_search){0}, spellings[at], &found);
+            /* The index has only the beginnings of recipients, so a surname is looked for in the newest mail. */
+            if (is_word) {
+                search_similar_to_word(report, &mail, spellings[at], &found);
+            }
         }
     }
     const bool is_only = found.count == 1;
-    if (found.count == 0) {
+    if (found.count == 0 || is_word) {
         find_parts(report, spellings[SPELLING_PLAIN], &found);
     }
     struct slice *addresses = arena_alloc(&report->arena, found.count, sizeof *addresses);

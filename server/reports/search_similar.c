@@ -250,6 +250,15 @@ void search_similar_to_name(struct report *report, const struct rpc_search *aske
     walk(&comparing, &search);
 }
 
+void search_similar_to_word(struct report *report, const struct rpc_search *wider,
+                            struct slice word, struct similar_values *out)
+{
+    struct comparing comparing = {.report = report, .found = out, .compare = compare_name};
+    if (split_name(word, &comparing)) {
+        walk(&comparing, wider);
+    }
+}
+
 /* ---- Near misses ---- */
 
 static bool contains(struct slice text, struct slice value)

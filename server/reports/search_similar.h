@@ -32,6 +32,10 @@ struct similar_values {
 void search_similar_to_name(struct report *report, const struct rpc_search *asked,
                             struct slice name, struct similar_values *out);
 
+/* Add the addresses, in the messages of `wider`, that have the folded word as a part of their mailbox or name. */
+void search_similar_to_word(struct report *report, const struct rpc_search *wider,
+                            struct slice word, struct similar_values *out);
+
 /* Add the addresses and domains, in the messages of `wider`, that begin with the value, contain it,
  * or differ from it by a slip of the pen. */
 void search_similar_to_value(struct report *report, const struct rpc_search *wider,

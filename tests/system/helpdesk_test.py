@@ -127,18 +127,33 @@ def test_a_name_finds_one_persons_mail(node: Node) -> None:
     sofia, carlas = ["sofia.novak@b.test"], ["c.r@c.test", "carla.rossi@corp.test"]
     for question, mids, addresses in (
             ({"text": "Sofia Novak"}, [3, 2], sofia), ({"text": "sofia novak"}, [3, 2], sofia),
-            ({"text": 'to:"Sofia Novak"'}, [3], sofia), ({"from": "Novak, Sofia"}, [2], sofia),
-            ({"from": "From: Sofia Novak"}, [2], sofia), ({"from": "corp.test", "to": "SOFIA NOVÁK"}, [3], sofia),
+            ({"text": 'to:"Sofia Novak"'}, [3], sofia), ({"from": "Novak, Sofia"}, [], sofia),
+            ({"from": "From: Sofia Novak"}, [], sofia), ({"from": "corp.test", "to": "SOFIA NOVÁK"}, [], sofia),
             ({"from": "Sofia Novak", "since_ms": AT_MS + 3}, [], sofia),
             ({"text": "Carla Rossi"}, [], carlas), ({"to": "Carla"}, [], carlas),
             ({"text": "Petr Sofia"}, [], []), ({"from": "petr sofia"}, [], []),
-            ({"from": "Ida Holm"}, [6], ["noreply@share.test"]), ({"to": "Sofia Weber"}, [], ["s.weber@corp.test"]),
-            ({"to": "Jörg O'Neil"}, [8], ["joerg.oneil@corp.test"]), ({"to": "Berg"}, [], ["sofia.berg@corp.test"]),
-            ({"to": "Sofia Be"}, [], ["sofia.berg@corp.test"]), ({"from": "山田　太郎"}, [9], ["u17@d.test"])):
+            ({"text": "Ida Holm"}, [6], ["noreply@share.test"]), ({"to": "Sofia Weber"}, [], ["s.weber@corp.test"]),
+            ({"to": "Jörg O'Neil"}, [], ["joerg.oneil@corp.test"]), ({"to": "Berg"}, [], ["sofia.berg@corp.test"]),
+            ({"to": "Sofia Be"}, [], ["sofia.berg@corp.test"]), ({"from": "山田　太郎"}, [], ["u17@d.test"])):
         answer = node.call("delivery.search", question)
         check_equal(f"the mail of {question}", [one["mid"] for one in answer.get("messages", [])], mids)
         check_equal(f"the addresses of {question}", sorted(answer["names"][0].get("addresses", [])), addresses)
         check(answer["names"][0].get("sure") or answer["notes"][0]["incomplete"], f"{question} has no note")
+        check(all(one in str(answer["notes"]) for one in addresses), f"the notes of {question} lack an address")
+    notes = str(node.call("delivery.search", {"text": "from:Petr Novak to:Sofia Berg"})["notes"])
+    check("petr.novak@a.test, sofia.berg@corp.test" in notes, notes)
+
+
+def test_one_word_suggests_each_address_that_has_it(node: Node) -> None:
+    names = {"Oh": ["min.oh", "oh"], "Köhler": ["eva.koehler", "koehler"], "Brown": ["amy.brown", "brownt"]}
+    everyone = [f"{box}@corp.test" for boxes in names.values() for box in boxes]
+    node.call("records.submit", {"feed": "test", "records": [
+        mail(mid, "plain", "3", [(to, "delivered", "")]) for mid, to in enumerate(everyone, 1)]})
+    for name, boxes in names.items():
+        answer = node.call("delivery.search", {"to": name})
+        check_equal(name, (answer.get("messages", []), sorted(answer["names"][0]["addresses"])),
+                    ([], [f"{box}@corp.test" for box in boxes]))
+    check("No matching" not in node.muster("delivery", "search", "--to", "Amy Brown"), "nothing was searched")
 
 
 def test_pages_have_each_message_once(site: Site) -> None:

@@ -46,7 +46,8 @@ static struct shown_result describe_result(struct cli *cli, const struct rpc_del
         result_text(cli, &(struct message_record){.mid = message->mid}, &result)};
 }
 
-static int show_deliveries(struct cli *cli, const struct rpc_deliveries *found)
+static int show_deliveries(struct cli *cli, const struct rpc_deliveries *found,
+                           const char *otherwise)
 {
     static const struct column columns[] = {
         {"TIME", "at_ms", COLUMN_TIME}, {"SERIAL", "serial", COLUMN_TEXT},
@@ -64,7 +65,7 @@ static int show_deliveries(struct cli *cli, const struct rpc_deliveries *found)
         }
     }
     return output_list(cli, &shown_codec, &(struct codec_list){rows, count}, columns,
-                       sizeof columns / sizeof columns[0], "No matching messages.");
+                       sizeof columns / sizeof columns[0], otherwise);
 }
 
 static int run_delivery_search(struct cli *cli)
@@ -87,7 +88,11 @@ static int run_delivery_search(struct cli *cli)
     }
     cli_notes_take(cli, &(struct rpc_freshness){.notes = found.notes});
     if (!output_json(cli, &rpc_deliveries_codec, &found, &exit_code)) {
-        exit_code = show_deliveries(cli, &found);
+        const bool needs_address = search.text.size == 0 && found.names.count > 0;
+        exit_code =
+            show_deliveries(cli, &found,
+                            needs_address ? "Give an address in place of the name to see its mail."
+                                          : "No matching messages.");
     }
     if (found.more) {
         (void)fputs("There are older messages: narrow the search with --until.\n", stderr);
@@ -140,7 +145,7 @@ const struct cli_command delivery_commands[] = {
         .words = "delivery search",
         .arguments = {"[ADDRESS|MESSAGE-ID]", 0, 1},
         .summary = "Show what happened to mail, and nothing of its content",
-        .example = "muster delivery search --from example.org --to 'Ann Lee'",
+        .example = "muster delivery search --from example.org --to ann@example.com",
         .options =
             CLI_OPTIONS(CLI_OPTION("--from", "TEXT", "The sender's name, address or domain"),
                         CLI_OPTION("--to", "TEXT", "The recipient's name, address or domain"),

@@ -88,7 +88,7 @@ interface FoundProps {
 function Found({ found, asked, requests, ask, choose }: FoundProps) {
   const { names = [], notes = [], messages } = found;
   const older = { ...asked, before_sequence: found.next ?? 0, before_time: found.next_time ?? null };
-  const wanted = names.find(one => one.field === 'to' && one.sure)?.addresses?.[0] ?? asked.to?.trim() ?? '';
+  const wanted = asked.to?.trim() ?? '';
   return (
     <>
       {names.map(({ field, addresses = [], sure }) => {
