@@ -15,6 +15,8 @@
 #define PAUSE_MS 500U
 #define PAUSE_PER_REQUEST_MS 20U
 #define RETRY_MS 10000U
+/* A deletion of records moves no counter. */
+#define RECHECK_MS 10000U
 #define ARCHIVE_MS 3000U
 
 static bool has_recipient(const struct record_result *result, struct slice recipient)
@@ -42,16 +44,28 @@ const struct record_result *release_request_find_result(struct codec_list result
     return found;
 }
 
-struct rpc_release release_request_describe(const struct alert_view *alert)
+static const char *state_of(const struct alert_view *alert)
 {
     static const char *const states[] = {[RELEASE_HELD] = "declined",
                                          [RELEASE_RELEASED] = "released",
                                          [RELEASE_DELETED] = "deleted",
                                          [RELEASE_EXPIRED] = "expired"};
+    if (alert->done_ms == 0) {
+        return "waiting";
+    }
+    /* Nobody has decided: it ended because its message is no longer stored. */
+    if (alert->release.outcome == RELEASE_HELD && alert->done_by.size == 0) {
+        return "unknown";
+    }
+    return states[alert->release.outcome];
+}
+
+struct rpc_release release_request_describe(const struct alert_view *alert)
+{
     const struct release_view *release = &alert->release;
     return (struct rpc_release){
         .alert = alert->number,
-        .state = slice_of(alert->done_ms == 0 ? "waiting" : states[release->outcome]),
+        .state = slice_of(state_of(alert)),
         .serial = release->serial,
         .mid = release->mid,
         .at_ms = alert->finding.first_ms,
@@ -111,10 +125,10 @@ static struct status read_result(struct release_settler *settler, const struct a
         return status;
     }
     *out = find_in_stories(stories, alert, arena);
-    if (*out != NULL || stories.count == 0) {
+    if (*out != NULL || (stories.count == 0 && alert->done_ms != 0)) {
         return OK;
     }
-    /* The cluster has later lines of the MID, and retention has left the beginning only in the archive. */
+    /* Retention may have left the message, or its beginning, only in the archive. */
     status = archive_reach_stories(&settler->reach, store, arena, &query, &stories);
     if (!failed(status)) {
         *out = find_in_stories(stories, alert, arena);
@@ -140,6 +154,9 @@ static struct status find_outcome(struct chore *chore)
             const struct slice by = slice_cut(result->action.by, RPC_ACTOR_SIZE_MAX);
             settler->settle = (struct release_settle){alert->number, outcome_of(result),
                                                       arena_copy(&chore->arena, by)};
+        } else if (result == NULL && alert->done_ms == 0 && !failed(settler->reach.status)) {
+            settler->settle =
+                (struct release_settle){.alert = alert->number, .outcome = RELEASE_HELD};
         }
         arena_release(&scratch);
     }
@@ -152,9 +169,10 @@ static struct status begin(struct chore *chore, uint64_t now_ms)
 {
     struct release_settler *settler = chore->owner;
     const struct status status = store_alert_counters(chore->daemon->store, &settler->counters);
-    const bool has_new_records = settler->counters.last_sequence != settler->seen.last_sequence;
+    const bool may_differ = settler->counters.last_sequence != settler->seen.last_sequence ||
+                            now_ms >= settler->reach.began_ms + RECHECK_MS;
     if (failed(status) || (settler->counters.changes == settler->seen.changes &&
-                           (settler->unsettled_count == 0 || !has_new_records))) {
+                           (settler->unsettled_count == 0 || !may_differ))) {
         return status;
     }
     settler->seen = (struct alert_counters){0};

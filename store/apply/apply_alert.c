@@ -211,11 +211,12 @@ COMMAND_CODEC(release_settle);
 enum refusal apply_release_settle(struct apply *apply, const struct release_settle *settle)
 {
     struct alert_view alert;
-    if (settle->outcome == RELEASE_HELD || !alert_row_get(apply->txn, settle->alert, &alert) ||
-        alert.finding.kind != ALERT_RELEASE) {
+    if (!alert_row_get(apply->txn, settle->alert, &alert) || alert.finding.kind != ALERT_RELEASE) {
         return REFUSAL_FIELD;
     }
-    if (alert.release.outcome == RELEASE_HELD) {
+    /* RELEASE_HELD ends the wait for a message that is no longer stored. It replaces no operator's decision. */
+    if (alert.release.outcome == RELEASE_HELD &&
+        (settle->outcome != RELEASE_HELD || alert.done_ms == 0)) {
         alert.release.outcome = settle->outcome;
         close_alert(apply, &alert, settle->by);
     }

@@ -131,7 +131,9 @@ const struct alert_view *alert_release_find(struct codec_list alerts, const stru
     const struct alert_view *all = alerts.items;
     for (size_t i = 0; i < alerts.count; i++) {
         const struct release_view *release = &all[i].release;
-        if (all[i].finding.kind == ALERT_RELEASE && release->outcome == RELEASE_HELD &&
+        /* One that has ended without anybody's decision can be asked again. */
+        const bool stands = all[i].done_ms == 0 || all[i].done_by.size > 0;
+        if (stands && all[i].finding.kind == ALERT_RELEASE && release->outcome == RELEASE_HELD &&
             release->mid == ask->mid && all[i].finding.first_ms == ask->start_ms &&
             slice_equal(release->serial, ask->serial) &&
             is_same_person(release->recipient, ask->recipient)) {

@@ -8,7 +8,7 @@ import pytest
 
 from testenv.appliance import Appliance
 from testenv.cluster import PASSING, Cluster, Node, World
-from testenv.feed import Feed
+from testenv.feed import Feed, run
 from testenv.log_lines import DELIVERED, HELD, SENDER, START_S, lines
 from testenv.marked_mail import MARK, mail
 from testenv.rpc import RpcError
@@ -53,7 +53,7 @@ def test_an_operator_decides(world: World, node: Node, feed: Feed) -> None:
     names = ("ann", "ben", "cat")
     feed.mail("MX", "".join(lines(mid, name, HELD, subject=MARK) for mid, name in enumerate(names, 1)))
     gateway.state(quarantined=[row(mid, mid, name) for mid, name in enumerate(names, 1)])
-    contains(node.muster(*hana, "delivery", "search", "--to", "ann"), "Held for ann@corp.example")
+    contains(node.muster(*hana, "delivery", "search", "--to", "ann@corp.example"), "Held for ann@corp.example")
     for mid, name in (*enumerate(names, 1), (1, "ANN")):
         node.muster(*hana, "delivery", "ask", "MX", str(mid), f"{name}@corp.example", "--note", "ticket 815")
     assert [(one["kind"], one["people"]) for one in alerts(node)][::-1] == [
@@ -88,6 +88,33 @@ def test_only_that_recipients_copy_is_released(world: World, node: Node, feed: F
     node.muster("alert", "release", "2", "--yes")
     assert gateway.state()["released"] == [12]
     wait_for_states(node, "waiting", "released")
+
+
+def test_a_threat_is_named_before_its_release(world: World, node: Node, feed: Feed) -> None:
+    wait_for_level(node)
+    gateway = Appliance(world, "mx", "MX")
+    gateway.add_rest(node)
+    feed.mail("MX", lines(1, "ann", "MID 1 antivirus positive 'Test-Worm'\n" + HELD, subject=MARK)
+              + lines(2, "ben", HELD, subject=MARK))
+    gateway.state(quarantined=[row(1, 1, "ann"), row(2, 2, "ben")])
+    threat, harmless = (run(world, "muster", "--socket", node.socket, "alert", "release", ask(node, *one)["alert"])
+                        for one in ((1, "ann"), (2, "ben")))
+    contains(threat.stderr, "Warning: this message is a threat. Held in the quarantine Policy. Flagged: virus.")
+    contains(harmless.stderr, "Held in the quarantine Policy.")
+    assert "threat" not in harmless.stderr
+
+
+def test_a_request_ends_with_its_records(node: Node, feed: Feed) -> None:
+    wait_for_level(node)
+    held = lines(1, "ann", HELD) + lines(2, "ben", HELD)
+    feed.mail("MX", held)
+    assert [ask(node, 1, "ann")["alert"], ask(node, 2, "ben")["alert"]] == [1, 2]
+    node.muster("alert", "done", "2")
+    node.muster("records", "undo", "--serial=MX", "--stored-since=2h", "--live", "--yes")
+    wait_for_states(node, "unknown", "declined")
+    assert alerts(node) == []
+    feed.mail("MX", held)
+    assert ask(node, 1, "ann")["state"] == "waiting"
 
 
 def test_what_cannot_be_asked_for(node: Node, feed: Feed) -> None:

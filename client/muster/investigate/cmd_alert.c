@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 
 #include "cli/cli_output.h"
@@ -185,6 +186,36 @@ static int read_copy(struct cli *cli, const struct rpc_held_copy *copy, struct s
     return remedy_call_explain_faults(cli, &found.faults, exit_code);
 }
 
+static struct rpc_search search_of(const struct rpc_alert *alert)
+{
+    return (struct rpc_search){.key = slice_of(SEARCH_KEY_QUERY),
+                               .value = alert->search,
+                               .since_ms = alert->since_ms,
+                               .until_ms = alert->until_ms};
+}
+
+/* Read now, because a verdict may have come after the request. The exit code. */
+static int print_findings(struct cli *cli, const struct rpc_alert *alert, struct slice quarantine)
+{
+    const struct rpc_search search = search_of(alert);
+    struct rpc_records found = {0};
+    const int exit_code = cli_call(cli, RPC_RECORDS_SEARCH, &search, &found);
+    if (exit_code != 0 || found.records.count == 0) {
+        return exit_code;
+    }
+    const struct rpc_record *row = found.records.items;
+    const struct slice *findings = row->findings.items;
+    (void)fprintf(stderr, "%sHeld in the quarantine %s",
+                  record_is_threat(&row->record) ? "Warning: this message is a threat. " : "",
+                  output_safe(&cli->arena, quarantine));
+    for (size_t i = 0; i < row->findings.count; i++) {
+        (void)fprintf(stderr, "%s%s", i == 0 ? ". Flagged: " : ", ",
+                      output_safe(&cli->arena, findings[i]));
+    }
+    (void)fputs(".\n", stderr);
+    return 0;
+}
+
 static int release_copy(struct cli *cli, const struct rpc_alert *alert,
                         const struct rpc_held_copy *copy,
                         const struct rpc_quarantine_message *message)
@@ -196,6 +227,10 @@ static int release_copy(struct cli *cli, const struct rpc_alert *alert,
     if (act.reason.size == 0) {
         act.reason = record_text(cli, "requested in alert %llu", (unsigned long long)alert->number);
     }
+    const int exit_code = print_findings(cli, alert, copy->quarantine);
+    if (exit_code != 0) {
+        return exit_code;
+    }
     if (!copy->sure) {
         (void)fputs(
             "Warning: this is a possible match. The quarantine shows too little to be sure.\n",
@@ -206,10 +241,7 @@ static int release_copy(struct cli *cli, const struct rpc_alert *alert,
 
 static int release_requested(struct cli *cli, const struct rpc_alert *alert)
 {
-    const struct rpc_wave_query query = {.search = {.key = slice_of(SEARCH_KEY_QUERY),
-                                                    .value = alert->search,
-                                                    .since_ms = alert->since_ms,
-                                                    .until_ms = alert->until_ms}};
+    const struct rpc_wave_query query = {.search = search_of(alert)};
     struct rpc_wave_plan plan = {0};
     int exit_code = remedy_call(cli, RPC_CASE_PLAN, &query, &plan);
     const struct rpc_held_copy *copies = plan.copies.items;
@@ -230,9 +262,10 @@ static int release_requested(struct cli *cli, const struct rpc_alert *alert)
     if (exit_code != 0) {
         return exit_code;
     }
+    const bool has_remedy = memchr(why.data, '\n', why.size) != NULL;
     return cli_explain_status(
-        cli,
-        fail(STATUS_REFUSED, "%.*s\nLook for it with `muster quarantine search`.", SLICE_ARG(why)));
+        cli, fail(STATUS_REFUSED, "%.*s%s", SLICE_ARG(why),
+                  has_remedy ? "" : "\nLook for it with `muster quarantine search`."));
 }
 
 static int run_alert_release(struct cli *cli)

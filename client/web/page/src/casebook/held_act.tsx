@@ -7,6 +7,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { applianceName } from '../live/cluster';
 import { refreshReplies } from '../live/reply';
+import { HeldFindings } from '../pages/result_text';
 import { Dialog, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { failure, type Notice, tell } from '../show/notice';
@@ -118,12 +119,14 @@ interface Found {
 interface ConfirmProps extends Found {
   act: Act;
   about?: preact.ComponentChildren;
+  children?: preact.ComponentChildren;
   suggestedReason?: string | undefined;
   done?: () => void;
   onClose: () => void;
 }
 
-export function ConfirmHeld({ act, search, message, isSure, about, suggestedReason, done, onClose }: ConfirmProps) {
+export function ConfirmHeld(props: ConfirmProps) {
+  const { act, search, message, isSure, about, children, suggestedReason, done, onClose } = props;
   const [reason, setReason] = useState(suggestedReason ?? '');
   return (
     <Dialog
@@ -135,6 +138,7 @@ export function ConfirmHeld({ act, search, message, isSure, about, suggestedReas
       onOk={() => send(act, search, message, reason).then(done)}
       onClose={onClose}
     >
+      {children}
       {!isSure && <p class="note">{t('held_choose')}</p>}
       <Facts of={message} search={search} />
       {!isSure && (
@@ -153,6 +157,7 @@ export function ConfirmHeld({ act, search, message, isSure, about, suggestedReas
 export interface RecordAct {
   act: Act;
   record: MessageRecord;
+  findings: string[] | undefined;
   hold: Hold;
   /* Of holdersOf(). */
   appliances: string[];
@@ -225,7 +230,11 @@ export function ActOnRecord({ of, onClose }: { of: RecordAct; onClose: () => voi
     </>
   );
   if (found && 'search' in found) {
-    return <ConfirmHeld act={act} {...found} about={about} suggestedReason={of.reason} onClose={onClose} />;
+    return (
+      <ConfirmHeld act={act} {...found} about={about} suggestedReason={of.reason} onClose={onClose}>
+        <HeldFindings findings={of.findings} quarantine={hold.quarantine} />
+      </ConfirmHeld>
+    );
   }
   const byHand = address('quarantines', '', { quarantine: hold.quarantine, recipient: hold.recipient });
   return (

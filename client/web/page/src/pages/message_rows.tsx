@@ -103,7 +103,7 @@ function releaseOf(of: StoredRecord, entries: Entry[]): RecordAct | undefined {
   const [hold, second] = holdsOf(of);
   const appliances = holdersOf(of.record, entries);
   return hold?.quarantine && !second && appliances.length > 0
-    ? { act: 'release', record: of.record, hold, appliances }
+    ? { act: 'release', record: of.record, findings: of.findings, hold, appliances }
     : undefined;
 }
 

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { Foreign, plain } from '../show/foreign';
+import { Icon } from '../show/icon';
 import { address } from '../show/route';
 import type { DeliveryAction, MessageRecord, RecordResult, StoredRecord } from '../wire/types';
 import { actorName } from '../words/audit_text';
@@ -169,6 +170,21 @@ export function Results({ of, children }: { of: StoredRecord; children?: preact.
       })}
       {children}
     </div>
+  );
+}
+
+/* For whoever is about to release or delete a message. */
+export function HeldFindings({ findings = [], quarantine }: { findings: string[] | undefined; quarantine: string }) {
+  const text = `${t('held_in_quarantine', { name: plain(quarantine, 80) })} ${scanText([], findings, 0)}`;
+  return findings.some(one => threats.includes(one)) ? (
+    <p class="note bad" role="alert">
+      <Icon name="warn" />
+      <span>
+        <b>{t('held_threat')}</b> {text}
+      </span>
+    </p>
+  ) : (
+    <p>{text}</p>
   );
 }
 

@@ -517,6 +517,7 @@ export const sentences = {
   request_released: ['Released', '解放済み'],
   request_deleted: ['Deleted', '削除済み'],
   request_expired: ['Expired and deleted', '期限切れで削除'],
+  request_unknown: ['Message no longer stored', '記録がないため結果は不明'],
   request_decline: ['Decline', '却下'],
   request_by: ['asked by {name}', '依頼者 {name}'],
   request_held_in: ['quarantine {name}', '隔離 {name}'],
@@ -1767,6 +1768,8 @@ export const sentences = {
     'The quarantine {quarantine} of {appliance} has too many similar messages to find this one. It may still be there.',
     '{appliance} の隔離 {quarantine} には類似のメッセージが多すぎて特定できません。まだ隔離されている可能性があります。',
   ],
+  held_in_quarantine: ['Held in the quarantine {name}.', '隔離 {name} に保留されています。'],
+  held_threat: ['This message is a threat.', 'このメッセージは脅威と判定されています。'],
   held_choose: [
     'muster cannot tell by the MID which message this is. Compare, and tick it only if it is the right one.',
     'MID ではメッセージを特定できません。内容を照合し、一致する場合のみ選択してください。',
