@@ -90,7 +90,8 @@ def test_mail_is_found_as_people_type_it(site: Site) -> None:
                  "a " * 100, "<", "'.", "mailto:", "to:(carla@example.com or bob@example.com)"):
         check_equal(f"refused: {text!r}", hana.call("delivery.search", {"text": text})[0], 400)
     entries = node.call("access.list", {"text": "nobody@example.com", "action": "search"})["entries"]
-    check_equal("the access log", [one["actor"] for one in entries], ["operator hana"])
+    # The search for the address, and "from: nobody", which covers it.
+    check_equal("the access log", [one["actor"] for one in entries], ["operator hana"] * 2)
 
 
 def test_no_guess_tells_the_sites_apart(cloud: Cloud, site: Site) -> None:
