@@ -160,25 +160,33 @@ add_library(tool STATIC
     muster/cluster/cmd_node.c
     muster/cluster/cmd_node_saved.c
     muster/cluster/cmd_snapshot.c
+    muster/cluster/cmd_snapshot_copy.c
     muster/cluster/cmd_status.c
     muster/cluster/cmd_version.c
     muster/cluster/snapshot_folder.c
     muster/cluster/stranded.c
     muster/notify/cmd_notify.c
     muster/notify/notice_channel.c
+    muster/notify/notice_curl.c
+    muster/notify/notice_defang.c
+    muster/notify/notice_sender.c
+    muster/notify/notice_smtp.c
     muster/notify/notice_webhook.c
     muster/notify/notices.c
     muster/setup/cmd_setup.c
     muster/setup/setup.c
     muster/setup/setup_address.c
     muster/setup/setup_answers.c
+    muster/setup/setup_backup.c
     muster/setup/setup_certificate.c
     muster/setup/setup_cluster.c
     muster/setup/setup_file.c
     muster/setup/setup_node.c
+    muster/setup/setup_restore.c
     muster/setup/setup_services.c
     muster/setup/setup_unit.c
     muster/doctor/cmd_doctor.c
+    muster/doctor/cmd_node_report.c
     muster/doctor/doctor_cluster.c
     muster/doctor/doctor_host.c
     muster/doctor/doctor_outside.c)
@@ -189,12 +197,12 @@ add_program(muster SOURCES muster/muster_main.c USES tool)
 
 # A hostile mail meets GMime in this program alone. `muster` and `muster-web` start it.
 add_library(mime STATIC mime/mime_block.c mime/mime_container.c mime/mime_date.c mime/mime_header.c mime/mime_html.c
-    mime/mime_mail.c mime/mime_quote.c mime/mime_text.c)
+    mime/mime_mail.c mime/mime_parse.c mime/mime_quote.c mime/mime_text.c)
 target_link_libraries(mime PUBLIC protocol PRIVATE client room_flags PkgConfig::GMIME)
 target_include_directories(mime PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 set_property(TARGET mime PROPERTY ROOM_FOLDERS ${CMAKE_CURRENT_SOURCE_DIR}/mime)
 
-add_executable(muster-mime mime/mime_main.c)
+add_executable(muster-mime mime/mime_main.c mime/mime_sandbox.c)
 target_link_libraries(muster-mime PRIVATE mime client room_flags)
 target_link_options(muster-mime PRIVATE -pie)
 install(TARGETS muster-mime RUNTIME DESTINATION libexec/muster)

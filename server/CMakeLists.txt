@@ -245,24 +245,29 @@ add_room(server
         health/deep_read.c
         health/feed_troubles.c
         health/forecast.c
+        health/host_duties.c
         health/made_through.c
         health/problem_list.c
         health/problems.c
         health/problems_access.c
         health/problems_archive.c
         health/problems_backup.c
+        health/problems_hosts.c
         health/problems_entries.c
         health/problems_registration.c
         health/registrants.c
         health/registration_doubts.c
         health/problems_intake.c
+        health/problems_left.c
         health/problems_mail.c
         health/problems_web.c
+        health/problems_widening.c
         health/problems_retention.c
         health/problems_upgrade.c
         health/views.c
         access/access_files.c
         access/access_log.c
+        access/access_cover.c
         access/access_note.c
         access/access_review.c
         access/directory_jobs.c
@@ -285,6 +290,7 @@ add_room(server
         handlers/handle_damage.c
         handlers/handle_directory.c
         handlers/handle_api_token.c
+        handlers/token_call.c
         handlers/handle_delivery.c
         handlers/handle_proxy.c
         handlers/handle_setup.c

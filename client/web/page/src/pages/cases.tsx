@@ -1,19 +1,18 @@
 /*
- * The cases, by last change; the log of response actions below them.
+ * The cases, by last change, and the list of response actions that a case and System show.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useState } from 'preact/hooks';
 import { newCase } from '../casebook/current';
 import { Indicators } from '../casebook/indicators';
-import { OwnDomains } from '../casebook/own_domains';
 import { actionName, isAboutMessage, messageTitle, Outcomes, StateTag } from '../casebook/remedy';
 import { useReply } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { address, go, refine, route } from '../show/route';
 import { Moment } from '../show/time';
-import { exists, session } from '../wire/session';
+import { exists, ownActor } from '../wire/session';
 import type { PivotAnswer } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { codedText, type Said } from '../words/coded';
@@ -95,7 +94,6 @@ export function ActionLog({
 export function CasesPage() {
   const [text, setText] = useState('');
   const reply = useReply('case.list', { ...(text ? { text } : {}), limit: CASES_MAX }, ['cases']);
-  const actions = useReply('pivot.actions', { limit: 20 }, ['actions']).value?.actions;
   const looksUp = route.value.query.view === 'indicators';
   const closed = route.value.query.state === 'closed';
   const all = reply.value?.cases ?? [];
@@ -167,9 +165,7 @@ export function CasesPage() {
                       <a href={address('cases', one.id)}>
                         <Foreign text={one.title} />
                       </a>{' '}
-                      {one.current_of.includes(session.value?.name ?? '') && (
-                        <span class="tag a">{t('your_current')}</span>
-                      )}
+                      {one.current_of.includes(ownActor.value) && <span class="tag a">{t('your_current')}</span>}
                     </td>
                     <td class="num">{number(one.count)}</td>
                     <td>
@@ -191,10 +187,6 @@ export function CasesPage() {
           )}
         </div>
       )}
-      <div class="gap">
-        <ActionLog actions={actions} />
-      </div>
-      <OwnDomains />
     </>
   );
 }

@@ -14,7 +14,7 @@ import { session } from '../wire/session';
 import type { Operator } from '../wire/types';
 import { storedText } from '../words/stored';
 import { t, word } from '../words/words';
-import { ApiTokens } from './api_tokens';
+import { ApiTokens, useTokensOf } from './api_tokens';
 import { Directory } from './directory';
 import { Failed, Freshness } from './freshness';
 
@@ -86,6 +86,7 @@ export function NewPassword({ name, onClose }: { name: string; onClose: () => vo
 }
 
 function Remove({ name, onDone, onClose }: { name: string; onDone: () => void; onClose: () => void }) {
+  const tokens = useTokensOf(name);
   return (
     <Dialog
       title={t('remove_title', { name })}
@@ -94,11 +95,14 @@ function Remove({ name, onDone, onClose }: { name: string; onDone: () => void; o
       danger
       does="operator.remove"
       onOk={async () => {
+        await tokens.revoke();
         await call('operator.remove', { name });
         onDone();
       }}
       onClose={onClose}
-    />
+    >
+      {tokens.offer}
+    </Dialog>
   );
 }
 
@@ -128,10 +132,10 @@ function Sessions() {
               <td class="dim">
                 <Foreign text={storedText('origin', one.origin)} />
               </td>
-              <td>
+              <td data-label={t('since')}>
                 <Moment at={one.since} />
               </td>
-              <td>
+              <td data-label={t('ends')}>
                 <Moment at={one.ends} />
               </td>
             </tr>
@@ -183,7 +187,7 @@ export function PeoplePage() {
                   <td>
                     {word('role', one.role)} <span class="dim wide">{word('may', one.role)}</span>
                   </td>
-                  <td class="dim">
+                  <td class="dim" data-label={t('signs_in')}>
                     {one.web && t('with_password')}
                     {one.web && one.not_after && ', '}
                     {one.not_after && (
@@ -192,7 +196,7 @@ export function PeoplePage() {
                       </>
                     )}
                   </td>
-                  <td class="num">
+                  <td class="num trail">
                     <Menu
                       kind="quiet"
                       label={t('actions_for', { name: one.name })}

@@ -25,7 +25,7 @@ export function nextHour(at: number): number {
 }
 
 const endOfHour = computed(() => nextHour(now.value));
-const minute = computed(() => now.value - (now.value % 60_000));
+export const minute = computed(() => now.value - (now.value % 60_000));
 const view = computed(() => `${route.value.page} ${route.value.query.last}`);
 
 /* The last hours are counted back from when they were chosen. A report then moves on each minute. A list does so each
@@ -44,7 +44,7 @@ function lastHours(hours: number): Range {
   return { from: text(present.value - hours * HOUR_MS), until: text(endOfHour.value), last: hours };
 }
 
-/* For a chart whose steps must be of one length. */
+/* A period that stays the same for an hour. */
 export function wholeHours(hours: number): Pick<Range, 'from' | 'until'> {
   return { from: text(endOfHour.value - hours * HOUR_MS), until: text(endOfHour.value) };
 }
