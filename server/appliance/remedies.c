@@ -146,16 +146,6 @@ static struct status carry_out(struct remedy_job *job)
     return is_listing ? change_listing(job) : act_on_message(job);
 }
 
-static void warn_of_serial(struct remedy_job *job)
-{
-    const struct status why = gateway_explain_unidentified(&job->visit);
-    if (failed(why) && !failed(job->warning)) {
-        job->warning = fail_as(STATUS_UNKNOWN, CODED_REMEDY_SERIAL_UNSEEN(&why));
-    } else if (failed(why)) {
-        job->warning = fail_as(STATUS_UNKNOWN, CODED_REMEDY_SERIAL_UNSEEN_AND(&job->warning));
-    }
-}
-
 static void run_job(struct visit *visit)
 {
     struct remedy_job *job = (struct remedy_job *)visit;
@@ -167,9 +157,6 @@ static void run_job(struct visit *visit)
     /* A gateway without the dictionary blocks nothing by it, and another attempt would fail again. */
     if (job->is_expiry && failed_as(job->outcome, CODE_LISTING_NOT_SET_UP)) {
         job->outcome = OK;
-    }
-    if (!job->is_checking && !entry_is_manager(&visit->entry.access)) {
-        warn_of_serial(job);
     }
     fault_step(FAULT_ACTION_ANSWERED);
 }
