@@ -222,11 +222,11 @@ static void put_people(struct writer *writer, const struct rpc_wave *wave)
 {
     say(writer, "", CODED_CASE_MD_PEOPLE(wave_people(wave, "received"), wave_people(wave, "held")),
         "");
-    if (wave->has_web) {
+    if (wave_people(wave, "clicked") + wave_people(wave, "blocked") > 0) {
         say(writer, "",
             CODED_CASE_MD_CLICKS(wave_people(wave, "clicked"), wave_people(wave, "blocked")), "");
     } else {
-        say(writer, "", CODED_CASE_MD_NO_WEB(), "");
+        say(writer, "", wave->has_web ? CODED_CASE_MD_NO_CLICKS() : CODED_CASE_MD_NO_WEB(), "");
     }
     if (wave_people(wave, "same_host") > 0) {
         say(writer, "", CODED_CASE_MD_SAME_HOST(wave_people(wave, "same_host")), "");
@@ -299,47 +299,60 @@ static void put_summary(struct writer *writer, const struct rpc_case *casebook,
 
 /* ---- Who ---- */
 
-static void put_click(struct writer *writer, const struct rpc_wave_person *row)
+/* The lists of people who did something, most urgent first. The others follow. */
+static const char *const urgent_lists[] = {"clicked", "blocked", "same_host", "replied"};
+
+static size_t rank_of(const struct rpc_wave_list *list)
 {
-    put_cell(writer, " | ", row->detail);
-    if (row->wrapped) {
-        say(writer, " ", CODED_CASE_MD_WRAPPED(), "");
+    size_t rank = 0;
+    while (rank < COUNT(urgent_lists) && !is(list->list, urgent_lists[rank])) {
+        rank++;
     }
-    say(writer, " | ", row->recipient ? CODED_CASE_MD_YES() : CODED_CASE_MD_NO(), "");
+    return rank;
 }
 
 static void put_list(struct writer *writer, const struct rpc_wave_list *list)
 {
     const struct rpc_wave_person *rows = list->rows.items;
-    const bool is_web = list->rows.count > 0 && rows[0].detail.size > 0;
-    say(writer, "\n### ", CODED_CASE_MD_LIST(escape(writer, list->list), list->people), "\n");
-    begin_table(writer, is_web ? CODED_CASE_MD_USER_COLUMNS() : CODED_CASE_MD_PERSON_COLUMNS());
+    const struct slice outcome =
+        word(writer, CODED_CASE_MD_PERSON_OUTCOME(escape(writer, list->list)));
     for (size_t i = 0; i < list->rows.count && has_room(writer); i++) {
         put_cell(writer, "| ", rows[i].person);
+        buffer_print(writer->out, " | %.*s", SLICE_ARG(outcome));
         put_number(writer, " | ", rows[i].count);
         put_time(writer, " | ", rows[i].last_ms);
-        if (is_web) {
-            put_click(writer, &rows[i]);
+        put_cell(writer, " | ", rows[i].detail);
+        if (rows[i].wrapped) {
+            say(writer, " ", CODED_CASE_MD_WRAPPED(), "");
+        }
+        /* Only a web request has a detail, its URL. */
+        if (rows[i].detail.size > 0 && !rows[i].recipient) {
+            say(writer, " ", CODED_CASE_MD_NO_RECIPIENT(), "");
         }
         put(writer, " |\n");
-    }
-    if (list->cut) {
-        say(writer, "\n", CODED_CASE_MD_ROWS_CUT(list->rows.count), "\n");
     }
 }
 
 static void put_lists(struct writer *writer, const struct rpc_wave *wave)
 {
-    if (wave->lists.count > 0) {
-        begin_section(writer, CODED_CASE_MD_AFFECTED());
+    const struct rpc_wave_list *lists = wave->lists.items;
+    if (wave->lists.count == 0) {
+        return;
     }
-    /* Who clicked or replied comes first, so that long lists of recipients do not displace them. */
-    for (size_t i = 0; i < 2 * wave->lists.count && has_room(writer); i++) {
-        const struct rpc_wave_list *list =
-            (const struct rpc_wave_list *)wave->lists.items + i % wave->lists.count;
-        const bool is_urgent = is(list->list, "clicked") || is(list->list, "replied");
-        if (is_urgent == (i < wave->lists.count)) {
-            put_list(writer, list);
+    begin_section(writer, CODED_CASE_MD_AFFECTED());
+    for (size_t i = 0; i < wave->lists.count; i++) {
+        say(writer, "\n- ", CODED_CASE_MD_LIST(escape(writer, lists[i].list), lists[i].people), "");
+        if (lists[i].cut) {
+            say(writer, " (", CODED_CASE_MD_ROWS_CUT(lists[i].rows.count), ")");
+        }
+    }
+    put(writer, "\n");
+    begin_table(writer, CODED_CASE_MD_PERSON_COLUMNS());
+    for (size_t rank = 0; rank <= COUNT(urgent_lists); rank++) {
+        for (size_t i = 0; i < wave->lists.count; i++) {
+            if (rank_of(&lists[i]) == rank) {
+                put_list(writer, &lists[i]);
+            }
         }
     }
 }

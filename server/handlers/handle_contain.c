@@ -190,7 +190,7 @@ static struct slice choose_title(struct call *call, const struct rpc_wave *wave,
         *subject = title;
     }
     (void)clock_format(wave->first_ms, time);
-    return view_text(&call->arena, "Wave of mail, %.10s %.5s UTC", time, time + 11);
+    return view_text(&call->arena, "Email campaign, %.10s %.5s UTC", time, time + 11);
 }
 
 static void print_criterion(struct buffer *out, struct slice key, struct slice value)

@@ -111,7 +111,7 @@ def site(world: World, gateways: dict[Appliance, dict]) -> Site:
 def test_nothing_happens_without_confirmation(site: Site) -> None:
     question = site.node.muster("case", "contain", SEARCH, "--reason", "why", expect=EXIT_USAGE)
     contains(question, "Messages: 7,", "Received it: 2", "Held for: 5", "Clicked, and reached the site: 1",
-             "Add 2 entries to the block list of 2 gateways. Delete 3 held copies")
+             "Add 2 entries to the blocklist of 2 gateways. Delete 3 held copies")
     plan = site.contain(SEARCH, "--check")["plan"]
     check_equal("the copies", sorted((one["appliance"], one["mid"], one["state"]) for one in plan["copies"]),
                 [("mx1", 12, "found"), ("mx1", 14, "found"), ("mx1", 15, "guessed"), ("mx1", 16, "gone"),
@@ -140,7 +140,7 @@ def one_step(site: Site) -> str:
     report = site.node.muster("case", "report")
     contains(report, "7 messages arrived", "2 people received the mail", "quarantine for 5", "1 user clicked",
              "Deleted 3 held copies", "Added 2 entries", r"`CORP\ann@AD`", "`gus@corp.example`",
-             "At least 2 of them were not deleted or released", "| mx2 | 12 |", "mail that may be unrelated",
+             "At least 2 of them were not deleted or released", "| mx2 | 12 |", "all that the search found",
              r"`` Confirm \| <b>your</b> `pay` ``", "> &nbsp;===")
     check_equal("uid 0 is called root", ("uid 0" in report, "by root" in report),
                 (False, os.geteuid() == 0))
@@ -665,7 +665,7 @@ def test_nothing_withheld_leaves(site: Site) -> None:
     wait_for("it is saved", lambda: site.node.call("case.show", {"case": done["case"]})["cloud"] == "saved", 60)
     sent = [json.dumps(one) for one in site.cluster.cloud.json("/casebooks")]
     check(bool(sent) and not re.search(r"@corp.example|Confirm|CORP", "".join(sent)), f"sent: {sent}")
-    contains("".join(sent), time.strftime("Wave of mail, %Y-%m-%d %H:%M UTC", time.gmtime(START_S)))
+    contains("".join(sent), time.strftime("Email campaign, %Y-%m-%d %H:%M UTC", time.gmtime(START_S)))
 
 
 def test_a_case_outlasts_retention(site: Site) -> None:

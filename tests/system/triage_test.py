@@ -272,7 +272,7 @@ def test_a_reported_mail_leads_to_its_wave(analyst: Analyst) -> None:
     search = {"key": "query", "value": answer["search"]["value"], "since_ms": 1000 * (NOON - DAY)}
     check_equal("its search", analyst.node.call("report.count", search)["count"], 3)
     text = analyst.run(REPORTED)
-    for words in ("Found by its Message-ID", "familiar: 2 earlier messages, 2 requests", "Replied: 1"):
+    for words in ("Found by its Message-ID", "seen before: 2 earlier messages, 2 requests", "Replied: 1"):
         check(words in text, f"{words} in {text}")
     entry = analyst.node.call("access.list", {"text": "report:triage", "action": "report"})["entries"][0]
     check(f"mid:{PHISH}" in entry["target"] and "sender:a@bulk.test" in entry["target"], f"the access log: {entry}")
@@ -296,7 +296,7 @@ def test_features_can_be_used_and_ignored(analyst: Analyst) -> None:
                 {"ann", "ben"})
     told = people(analyst.ask(REPORTED, "--use", "domain:www.carrier.example"))
     check("zoe" in told["received"] and "zoe" in told["clicked"], f"with the footer: {told}")
-    check("no feature nonsense" in analyst.run(REPORTED, "--use", "nonsense", expect=2), "a feature that it lacks")
+    check("no indicator nonsense" in analyst.run(REPORTED, "--use", "nonsense", expect=2), "a feature that it lacks")
     slow = source("slow@drip.test", "hal@home.example", "Two", Message_ID=f"<{SLOW}@mail.test>")
     check_equal("a slow wave", people(analyst.ask(slow)), {"received": {"hal"}})
     check("began_earlier" in guesses(analyst.ask(slow)), "a sender who is only days old is a guess")
@@ -556,7 +556,7 @@ def test_what_is_no_mail_is_refused(analyst: Analyst) -> None:
              "Unpack"),
             (".msg", OUTLOOK, "msgconvert"),
             ("an attached .msg", with_part("ann@home.example", "application/x; name=a.msg", OUTLOOK), "msgconvert"),
-            ("nothing", b"", "not a mail"), ("a picture", b"\x89PNG\r\n\x1a\n" + bytes(range(256)), "not a mail"),
+            ("nothing", b"", "not an email"), ("a picture", b"\x89PNG\r\n\x1a\n" + bytes(range(256)), "not an email"),
             ("too much", REPORTED + " " * (50 << 20), "larger than 50 MiB")):
         check(words in analyst.run(mail, expect=2), f"{name} is not refused with {words}")
     check(analyst.ask(with_part("x@one.test", "application/msword; name=a.doc", OUTLOOK,

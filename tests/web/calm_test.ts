@@ -9,7 +9,6 @@ import { atRest, hands } from './hands';
 import { stage } from './harness';
 import { wave } from './mock/mail';
 
-
 test('only an administrator is told of a lesser problem on every page', async () => {
   for (const [who, state, count] of [
     ['admin', 'full', 1],

@@ -304,6 +304,7 @@ test('Japanese: the audit log words what muster stored, and leaves what users wr
     ['remedy_ask', 'List this URL: https://a.example/x', /a.example\/x をブロックリストに追加/],
     ['remedy_ask', 'Delete message 8 (MID 7 of mx1) in the quarantine 保留: e@a.example', /mx1 の MID 7.*を削除/],
     ['join_refuse', 'd', /mx1: 登録済み/, 'the appliance mx1 is registered (the menu offers DEREGISTER)'],
+    ['case_contain', 'Email campaign, 2020-03-15 11:00 UTC', /「2020-03-15 11:00 UTC のキャンペーン」/],
     ['case_contain', 'Wave of mail, 2020-03-15 11:00 UTC', /「2020-03-15 11:00 UTC のキャンペーン」/],
     ['case_new', 'b (forced)', /「b \(forced\)」/],
   ] as const;

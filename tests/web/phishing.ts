@@ -1,5 +1,5 @@
 /*
- * The browser's part of deploy/demo-phishing --page: an analyst drops a reported mail on the page, contains its wave,
+ * The browser's part of deploy/demo-phishing --page: an analyst drops a reported mail on the page, contains its campaign,
  * blocks its domain in the cloud, closes the case, and saves the report.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -34,10 +34,10 @@ try {
   await shown('the reports show the mail flow');
 
   await dropFile(page, readFileSync(`${folder}/reported.eml`, 'utf8'));
-  await page.getByRole('region', { name: 'Wave of 12 messages' }).waitFor();
-  await shown('the mail is dropped: its wave, who received it, and who clicked');
+  await page.getByRole('region', { name: 'Campaign of 12 messages' }).waitFor();
+  await shown('the mail is dropped: its campaign, who received it, and who clicked');
 
-  await page.getByRole('button', { name: 'Contain the wave' }).click();
+  await page.getByRole('button', { name: 'Contain the campaign' }).click();
   await dialog.getByLabel('Delete 4 held copies').waitFor();
   await dialog.getByRole('button', { name: 'Phishing' }).click();
   await shown('the page shows what it would do');
@@ -51,7 +51,7 @@ try {
     await page.keyboard.press('Enter');
     await done.waitFor();
   }
-  await shown('the sender and the link are on the block list, and the held copies are deleted');
+  await shown('the sender and the link are on the blocklist, and the held copies are deleted');
 
   await dialog.getByRole('link', { name: 'Open the case' }).click();
   await page
@@ -63,6 +63,7 @@ try {
   await shown('the pivot menu has the verdict and the actions');
 
   await page.getByRole('button', { name: /Block this domain/ }).click();
+  await dialog.getByLabel('Reason').fill('Phishing');
   await page.getByRole('button', { name: 'Block this domain', exact: true }).click();
   await page.getByText('Umbrella: “Block this domain” completed.').waitFor();
   await shown('from the case, the domain is blocked in the cloud, too');

@@ -104,7 +104,7 @@ static const struct {
     {"directory_enable", "*", "enabled the directory at *"},
     {"directory_disable", "*", "disabled the directory"},
     {"case_new", "*", "created the case \"*\""},
-    {"case_contain", "*", "created the case \"*\" for a wave of mail"},
+    {"case_contain", "*", "created the case \"*\" for a campaign"},
     {"case_add", "casebook *", "added observables to case *"},
     {"case_drop", "casebook *", "removed observables from case *"},
     {"case_edit", "casebook *", "edited case *"},

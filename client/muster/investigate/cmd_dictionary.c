@@ -134,10 +134,10 @@ static int change_dictionary(struct cli *cli, enum rpc_method method, uint64_t e
     if (method == RPC_DICTIONARY_ADD && strcmp(kind.type, "email") == 0) {
         warn_unless_envelope(cli, value);
     }
-    if (!cli_confirm(
-            cli, &exit_code, "%s %s %s %s the block list of all gateways with REST access.",
-            method == RPC_DICTIONARY_ADD ? "Add" : "Remove", kind.words,
-            output_safe(&cli->arena, value), method == RPC_DICTIONARY_ADD ? "to" : "from")) {
+    if (!cli_confirm(cli, &exit_code, "%s %s %s %s the blocklist of all gateways with REST access.",
+                     method == RPC_DICTIONARY_ADD ? "Add" : "Remove", kind.words,
+                     output_safe(&cli->arena, value),
+                     method == RPC_DICTIONARY_ADD ? "to" : "from")) {
         return exit_code;
     }
     return remedy_call_act(cli, method, &change, &change.request_id);
@@ -186,10 +186,10 @@ const struct cli_command dictionary_commands[] = {
     {
         .words = "dictionary add",
         .arguments = {"VALUE", 1, 1},
-        .summary = "List a sender, a sender's domain or a URL on all gateways",
+        .summary = "Block a sender, a sender's domain or a URL on all gateways",
         .example = "muster dictionary add billing@evil.example --reason 'phishing of 3 May'",
         .options = CLI_OPTIONS(
-            LISTS, CLI_OPTION("--expires", "SPAN", "Unlist it after this time, such as 90d")),
+            LISTS, CLI_OPTION("--expires", "SPAN", "Unblock it after this time, such as 90d")),
         /* "dictionary create" would seem to make a dictionary. */
         .has_exact_verb = true,
         .run = run_dictionary_add,
@@ -197,7 +197,7 @@ const struct cli_command dictionary_commands[] = {
     {
         .words = "dictionary remove",
         .arguments = {"VALUE", 1, 1},
-        .summary = "Unlist a sender, a sender's domain or a URL on all gateways",
+        .summary = "Unblock a sender, a sender's domain or a URL on all gateways",
         .example = "muster dictionary remove billing@evil.example --reason 'a mistake'",
         .options = CLI_OPTIONS(LISTS),
         .run = run_dictionary_remove,

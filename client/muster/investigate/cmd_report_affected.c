@@ -29,7 +29,7 @@ static const char *const titles[AFFECTED_LIST_COUNT] = {
     [AFFECTED_CLICKED] = "Clicked, and reached the site",
     [AFFECTED_BLOCKED] = "Clicked, and did not get through",
     [AFFECTED_SAME_HOST] = "Connected to the host; the proxy did not see which page",
-    [AFFECTED_FAMILIAR] = "Visited familiar links, which do not count as clicks",
+    [AFFECTED_FAMILIAR] = "Visited links seen before, which do not count as clicks",
     [AFFECTED_REPLIED] = "Replied",
 };
 

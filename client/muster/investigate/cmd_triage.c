@@ -157,7 +157,7 @@ static struct slice verdict_of(struct cli *cli, const struct rpc_triage_feature 
     char requests[OUTPUT_TEXT_SIZE];
     struct slice why = word(reasons, feature->why);
     if (slice_equal(feature->why, slice_of("familiar"))) {
-        why = record_text(cli, "familiar: %s%s earlier message%s, %s request%s",
+        why = record_text(cli, "seen before: %s%s earlier message%s, %s request%s",
                           feature->at_least ? "at least " : "",
                           output_count(feature->earlier_messages, messages),
                           feature->earlier_messages == 1 ? "" : "s",
@@ -171,7 +171,7 @@ static struct slice verdict_of(struct cli *cli, const struct rpc_triage_feature 
 static int print_features(struct cli *cli, const struct codec_list *features)
 {
     static const struct column columns[] = {
-        {"USED", "used", COLUMN_YES_NO},        {"FEATURE", "kind", COLUMN_TEXT},
+        {"USED", "used", COLUMN_YES_NO},        {"INDICATOR", "kind", COLUMN_TEXT},
         {"VALUE", "value", COLUMN_TEXT},        {"MESSAGES", "messages", COLUMN_COUNT},
         {"REQUESTS", "requests", COLUMN_COUNT}, {"WHY", "verdict", COLUMN_TEXT},
     };
@@ -199,7 +199,7 @@ static int print_members(struct cli *cli, const struct rpc_triage *triage)
     static const struct column columns[] = {
         {"TIME", "at_ms", COLUMN_TIME},         {"MID", "mid", COLUMN_TEXT},
         {"SENDER", "sender", COLUMN_TEXT},      {"SUBJECT", "subject", COLUMN_TEXT},
-        {"RESULT", "disposition", COLUMN_TEXT}, {"SAME", "same", COLUMN_TEXT},
+        {"RESULT", "disposition", COLUMN_TEXT}, {"MATCHED BY", "same", COLUMN_TEXT},
     };
     const struct codec_field same = CODEC_FIELD(struct member_row, 1, same, CODEC_TEXT, 0);
     struct codec_field fields[CODEC_FIELDS_MAX];
@@ -217,7 +217,7 @@ static int print_members(struct cli *cli, const struct rpc_triage *triage)
                                     SLICE_ARG(((struct slice *)row->member.because.items)[i]));
         }
     }
-    (void)printf("\n%sThe wave:%s %s since:%s\n", output_colour(cli, COLOUR_BOLD),
+    (void)printf("\n%sThe campaign:%s %s since:%s\n", output_colour(cli, COLOUR_BOLD),
                  output_plain(cli), output_safe(&cli->arena, triage->search.value),
                  clock_format(triage->search.since_ms, since));
     const int exit_code = output_list(cli, &codec, &list, columns, COUNT(columns), "");
@@ -300,12 +300,13 @@ static int contain(struct cli *cli, const struct rpc_triage *triage)
                       "are indexed."));
     }
     if (triage->limited) {
-        return cli_explain_status(cli, fail(STATUS_REFUSED,
-                                            "the wave is not known in full, so nothing was done\n"
-                                            "%s, or give a search to `muster case contain`.",
-                                            triage->freshness.missing.until_ms != 0
-                                                ? "Try again when the archive answers in full"
-                                                : "Use fewer features"));
+        return cli_explain_status(cli,
+                                  fail(STATUS_REFUSED,
+                                       "the campaign is not known in full, so nothing was done\n"
+                                       "%s, or give a search to `muster case contain`.",
+                                       triage->freshness.missing.until_ms != 0
+                                           ? "Try again when the archive answers in full"
+                                           : "Use fewer indicators"));
     }
     (void)fputs(cli->json ? "" : "\n", stdout);
     return cmd_contain(cli, (struct rpc_wave_query){.search = triage->search,
@@ -368,7 +369,7 @@ static int run_triage(struct cli *cli)
     struct buffer file = {0};
     if (!split(cli_text(cli, "--use"), use, &query.use) ||
         !split(cli_text(cli, "--ignore"), ignore, &query.ignore)) {
-        return cli_usage(cli, "a mail has at most %d features", TRIAGE_FEATURES_MAX);
+        return cli_usage(cli, "an email has at most %d indicators", TRIAGE_FEATURES_MAX);
     }
     if (check_options(cli) != 0 || !cli_time_ms(cli, "--since", &query.since_ms)) {
         return CLI_EXIT_USAGE;
@@ -389,17 +390,16 @@ const struct cli_command triage_commands[] = {
     {
         .words = "triage",
         .arguments = {"FILE", 1, 1},
-        .summary =
-            "Find a reported mail and its wave: who received it, who clicked and who replied",
+        .summary = "Find a reported email and its campaign: who received it, clicked and replied",
         .example = "muster triage reported.eml --contain --reason 'Payroll phishing'",
         .options =
-            CLI_OPTIONS(CLI_OPTION("--use", "FEATURES",
-                                   "Also use these features, each by its value or its kind"),
-                        CLI_OPTION("--ignore", "FEATURES", "Do not use these features"),
+            CLI_OPTIONS(CLI_OPTION("--use", "INDICATORS",
+                                   "Also use these indicators, each by its value or its kind"),
+                        CLI_OPTION("--ignore", "INDICATORS", "Do not use these indicators"),
                         CLI_OPTION("--since", "TIME",
-                                   "When the wave may have begun: 2026-01-31, or 2h for two hours "
+                                   "When the campaign began: 2026-01-31, or 2h for two hours "
                                    "ago (default: a day before the mail)"),
-                        CLI_FLAG("--contain", "Then contain the wave, after one confirmation"),
+                        CLI_FLAG("--contain", "Then contain the campaign, after one confirmation"),
                         CMD_CONTAIN_OPTIONS),
         .run = run_triage,
     },

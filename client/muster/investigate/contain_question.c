@@ -154,11 +154,10 @@ static struct slice describe_blocks(struct cli *cli, const struct contain_choice
     if (count == 0) {
         return slice_of("");
     }
-    return record_text(cli, " Add %zu %s to the block list of %zu %s%s%s.", count,
-                       count == 1 ? "entry" : "entries", gateways,
-                       gateways == 1 ? "gateway" : "gateways",
-                       choice->expires_ms != 0 ? ", until " : "",
-                       choice->expires_ms != 0 ? output_time(choice->expires_ms, time) : "");
+    return record_text(
+        cli, " Add %zu %s to the blocklist of %zu %s%s%s.", count, count == 1 ? "entry" : "entries",
+        gateways, gateways == 1 ? "gateway" : "gateways", choice->expires_ms != 0 ? ", until " : "",
+        choice->expires_ms != 0 ? output_time(choice->expires_ms, time) : "");
 }
 
 static const char *describe_choice(struct cli *cli, const struct contain_choice *choice)

@@ -197,6 +197,6 @@ void contain_view_print_limits(struct cli *cli, const struct rpc_wave_plan *plan
     if (plan->no_actions.size > 0) {
         print_refusal(cli, plan->no_actions);
     } else if (plan->gateways.count == 0) {
-        (void)fprintf(stderr, "No gateway has REST access, so there is no block list.\n");
+        (void)fprintf(stderr, "No gateway has REST access, so there is no blocklist.\n");
     }
 }

@@ -113,7 +113,7 @@ const isHit = (row: IndicatorRow) => row.messages + row.requests > 0;
 
 function Hits({ rows, range }: { rows: IndicatorRow[]; range: Range | undefined }) {
   const count = ({ query, at_least }: IndicatorRow, n: number, direction: string) => (
-    <td class="num">
+    <td class="num" data-label={t(direction === 'web' ? 'requests' : 'messages')}>
       <a href={address('messages', '', { q: query, direction, from: range?.from, until: range?.until })}>
         {number(n)}
         {at_least && '+'}
@@ -121,7 +121,7 @@ function Hits({ rows, range }: { rows: IndicatorRow[]; range: Range | undefined 
     </td>
   );
   return (
-    <table class="fixed">
+    <table class="fixed slim">
       <thead>
         <tr>
           <th>{t('observable')}</th>

@@ -230,7 +230,7 @@ function OnGateways({ of, list }: { of: Observable; list: (listing: Listing) => 
       <h3>{t('gateways')}</h3>
       {listings.map(listing => (
         <Item icon={listing === 'list' ? 'stop' : 'none'} act={() => list(listing)}>
-          {listingTitle(listing, of.type)} …
+          {listingTitle(listing)} …
         </Item>
       ))}
     </>
@@ -364,7 +364,7 @@ function Respond({
   action: PivotAction;
   onClose: () => void;
 }) {
-  const [reason, setReason] = useState(current.value?.title ?? '');
+  const [reason, setReason] = useState('');
   const domains = useOwnDomains();
   const own = domains.find(of);
   return (

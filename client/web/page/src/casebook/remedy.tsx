@@ -15,7 +15,6 @@ import type { Entry, Observable, PivotAnswer } from '../wire/types';
 import { messagesIn } from '../words/counts';
 import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
-import { current } from './current';
 import { useOwnDomains } from './own_domains';
 
 export type Listing = 'list' | 'unlist';
@@ -31,8 +30,7 @@ export function useRestEntries(): Entry[] {
 /* The names of those that have dictionaries. */
 export const useGateways = () => useRestEntries().flatMap(entry => (entry.management ? [] : entry.name));
 
-/* The same for every type of observable. */
-export const listingTitle = (listing: string, _type?: string) => word('remedy', listing);
+export const listingTitle = (listing: string) => word('remedy', listing);
 
 const kindNames = { email: 'remedy_envelope', from: 'key_header_from', domain: 'remedy_domain' } as const;
 
@@ -214,7 +212,7 @@ export function ListOnGateways({ observable, listing, onClose }: ListProps) {
   const [picked, choose] = useState<Observable>();
   const { isUnseen, isTagged, isOnlyHeader, others } = useEnvelopes(observable, listing);
   const { type, value } = picked ?? observable;
-  const [reason, setReason] = useState(current.value?.title ?? '');
+  const [reason, setReason] = useState('');
   const [answer, setAnswer] = useState<PivotAnswer | null>(null);
   const gateways = useGateways();
   const expiry = useExpiry(type, listing);

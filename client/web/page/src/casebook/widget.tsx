@@ -262,6 +262,11 @@ function ChooseCase({ observables }: { observables: Observable[] }) {
   const title = text.trim();
   const [theirs, setTheirs] = useState<CloudCase[]>();
   const ours: CaseBrief[] = useReply('case.list', { text, limit: 20 }, ['cases']).value?.cases ?? [];
+  /* The case that was chosen may leave the list. */
+  const retitle = (typed: string) => {
+    setText(typed);
+    setChosen(NEW_CASE);
+  };
   const put = async () => {
     if (chosen === NEW_CASE) {
       await newCase(observables, title || undefined);
@@ -296,7 +301,7 @@ function ChooseCase({ observables }: { observables: Observable[] }) {
         choosingCase.value = null;
       }}
     >
-      <Field name={t('case_name')} value={text} onValue={setText} type="search" autofocus />
+      <Field name={t('case_name')} value={text} onValue={retitle} type="search" autofocus />
       <div class="found">
         <label class="tick">
           <input type="radio" name="case" checked={chosen === NEW_CASE} onChange={() => setChosen(NEW_CASE)} />
@@ -305,7 +310,7 @@ function ChooseCase({ observables }: { observables: Observable[] }) {
         {ours.map(one =>
           row(one.id, one.title, one.count, one.closed ? t('cases_closed') : <Moment at={one.changed} briefly />),
         )}
-        {ours.length === 0 && <p class="none">{t('no_case_found')}</p>}
+        {theirs?.length === 0 && ours.length === 0 && <p class="none">{t('no_case_found')}</p>}
         {theirs?.map(one =>
           row(
             one.cloud_id,

@@ -1,24 +1,21 @@
 /*
- * Who is affected by a search or a case: the recipients of its mail, and beside them the users of the proxy.
+ * Who is affected by a search or a case: the recipients of its mail, and the users of the proxy.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useState } from 'preact/hooks';
-import { MailAddress } from '../casebook/observable';
 import { useReply } from '../live/reply';
-import { Button } from '../show/controls';
+import { Button, Menu } from '../show/controls';
 import { Foreign } from '../show/foreign';
-import { Moment } from '../show/time';
-import { affectedFile } from '../wire/files';
+import { affectedFile, download } from '../wire/files';
 import type { AffectedList, AffectedQuery, Affected as Answer } from '../wire/types';
 import { number, t } from '../words/words';
 import { Failed } from './freshness';
+import { clickSummary, isWeb, PeopleTable } from './people_table';
 
 const LINKS_SHOWN = 5;
 
 type Name = AffectedList['list'];
-type Row = NonNullable<AffectedList['rows']>[number];
-const isWeb = (name: Name) => ['clicked', 'blocked', 'same_host', 'familiar'].includes(name);
 
 /* Where the rest of a long list comes from: the file of a query, or further answers. */
 interface Source {
@@ -26,81 +23,41 @@ interface Source {
   readOn?: (list: Name, after: string) => Promise<AffectedList[] | undefined>;
 }
 
-function Person({ of, web }: { of: Row; web: boolean }) {
+/* Without mail there are no recipients, and a node before 0.4.0 does not tell them. */
+const knowsRecipients = ({ messages, lists = [] }: Answer) =>
+  messages > 0 && lists.some(one => one.recipients !== undefined);
+
+function PagedTable({ lists, all, readOn }: { lists: AffectedList[]; all: Answer } & Source) {
+  const [longer, setLonger] = useState<Partial<Record<Name, AffectedList>>>({});
+  const showMore = async (of: AffectedList) => {
+    const page = (await readOn?.(of.list, of.next ?? ''))?.find(one => one.list === of.list);
+    const rows = [...(of.rows ?? []), ...(page?.rows ?? [])];
+    setLonger(before => ({ ...before, [of.list]: { ...of, next: page?.next ?? '', rows } }));
+  };
+  const rest = (of: AffectedList) =>
+    readOn ? (
+      <Button onPress={() => showMore(of)}>{t('show_more')}</Button>
+    ) : (
+      t('affected_more', { n: of.rows?.length ?? 0 })
+    );
   return (
-    <tr>
-      <td>
-        {web ? <Foreign text={of.person} /> : <MailAddress type="recipient" value={of.person} />}{' '}
-        {of.wrapped && <span class="tag warn">{t('affected_wrapped')}</span>}
-        <div class="dim">
-          <Foreign text={of.detail} max={160} />
-        </div>
-      </td>
-      <td class="num">{number(of.count)}</td>
-      <td class="num dim">
-        <Moment at={of.last} />
-      </td>
-    </tr>
+    <PeopleTable
+      lists={lists.map(one => longer[one.list] ?? one)}
+      knowsRecipients={knowsRecipients(all)}
+      rest={one => one.next && rest(one)}
+    />
   );
 }
 
-/* Without mail there are no recipients, and a node before 0.4.0 does not tell them. */
-const tellsRecipients = (all: Answer, of: AffectedList) =>
-  isWeb(of.list) && all.messages > 0 && of.recipients !== undefined;
-
-function People({ of, all, query, readOn }: { of: AffectedList; all: Answer } & Source) {
-  const [longer, setLonger] = useState<AffectedList>();
-  const { rows = [], next } = longer ?? of;
-  const title = t(`affected_${of.list}`);
-  const web = isWeb(of.list);
-  const groups: [string, Row[]][] = tellsRecipients(all, of)
-    ? [
-        [t('affected_recipients'), rows.filter(row => row.recipient)],
-        [t('affected_others'), rows.filter(row => !row.recipient)],
-      ]
-    : [[t(web ? 'key_user' : of.list === 'replied' ? 'key_sender' : 'key_recipient'), rows]];
-  const showMore = async () => {
-    const page = (await readOn?.(of.list, next ?? ''))?.find(one => one.list === of.list);
-    setLonger({ ...of, next: page?.next ?? '', rows: [...rows, ...(page?.rows ?? [])] });
-  };
+function Export({ lists, query }: { lists: AffectedList[]; query: AffectedQuery }) {
+  const choices = lists.map(({ list, people }) => ({
+    name: `${t(`affected_${list}`)}: ${number(people)}`,
+    act: () => download(affectedFile({ ...query, list }), `${list}.csv`),
+  }));
   return (
-    <section class="panel" aria-label={title}>
-      <header>
-        <h2>{title}</h2>
-        <span class="dim">{number(of.people)}</span>
-        <span class="sp" />
-        {query && (
-          <a class="nowrap" href={affectedFile({ ...query, list: of.list })} download={`${of.list}.csv`}>
-            {t('export_csv')}
-          </a>
-        )}
-      </header>
-      {groups.map(
-        ([name, members]) =>
-          members.length > 0 && (
-            <table class="fixed slim">
-              <thead>
-                <tr>
-                  <th class="zone">{name}</th>
-                  <th class="num w-m">{web ? t('requests') : t('messages')}</th>
-                  <th class="num w-l">{t('last_seen')}</th>
-                </tr>
-              </thead>
-              <tbody>
-                {members.map(row => (
-                  <Person of={row} web={web} />
-                ))}
-              </tbody>
-            </table>
-          ),
-      )}
-      {of.list === 'same_host' && <p class="help foot">{t('affected_same_host_help')}</p>}
-      {next && (
-        <p class="help foot">
-          {readOn ? <Button onPress={showMore}>{t('show_more')}</Button> : t('affected_more', { n: rows.length })}
-        </p>
-      )}
-    </section>
+    <Menu label={t('affected_people')} kind="quiet" choices={choices}>
+      {t('export_csv')}
+    </Menu>
   );
 }
 
@@ -120,14 +77,7 @@ export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: b
   const listOf = (name: Name) => lists.find(one => one.list === name);
   const headline: Name[] = ['received', 'held', 'clicked', listOf('replied') && source.readOn ? 'replied' : 'blocked'];
   const familiar = listOf('familiar');
-  /* On the left what happened to people, on the right what they did. */
-  const column = (did: boolean) =>
-    lists.map(
-      one =>
-        one.people > 0 &&
-        (isWeb(one.list) || one.list === 'replied') === did &&
-        one !== familiar && <People of={one} all={of} {...source} />,
-    );
+  const filled = lists.filter(one => one.people > 0);
   const limited = of.freshness?.notes?.some(note => note.code === 'search_limited');
   return (
     <>
@@ -142,35 +92,34 @@ export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: b
                 {isWeb(name) && !hasWeb ? '–' : number(list.people)}
                 {(limited || (of.unnamed > 0 && !isWeb(name))) && '+'}
               </dd>
-              {list.people > 0 && tellsRecipients(of, list) && (
+              {isWeb(name) && knowsRecipients(of) && list.people > n && (
                 <dd class="dim">{t('affected_who', { n, others: list.people - n })}</dd>
               )}
             </div>
           );
         })}
       </dl>
-      <div class="halves">
-        <div class="grid">
-          {column(false)}
-          <p class="help">{t('affected_messages', { n: of.messages })}</p>
-        </div>
-        <div class="grid">
-          {column(true)}
-          <div>
-            <p class="help">{hasWeb ? t('affected_requests', { n: of.requests }) : t('affected_no_web')}</p>
-            {hasWeb && <Links of={of} familiar={false} />}
-            {hasWeb && <Links of={of} familiar />}
+      <section class="panel" aria-label={t('affected_people')}>
+        <header class="wrap">
+          <h2>{t('affected_people')}</h2>
+          <span class="dim">{clickSummary(lists, hasWeb)}</span>
+          <span class="sp" />
+          {source.query && filled.length > 0 && <Export lists={filled} query={source.query} />}
+        </header>
+        <PagedTable lists={filled.filter(one => one !== familiar)} all={of} {...source} />
+      </section>
+      {hasWeb && <Links of={of} familiar={false} />}
+      {hasWeb && <Links of={of} familiar />}
+      {familiar && familiar.people > 0 && (
+        <details class="gap">
+          <summary class="under">
+            {t('affected_familiar')}: {number(familiar.people)}
+          </summary>
+          <div class="panel">
+            <PagedTable lists={[familiar]} all={of} {...source} />
           </div>
-          {familiar && familiar.people > 0 && (
-            <details>
-              <summary class="under">
-                {t('affected_familiar')}: {number(familiar.people)}
-              </summary>
-              <People of={familiar} all={of} {...source} />
-            </details>
-          )}
-        </div>
-      </div>
+        </details>
+      )}
     </>
   );
 }

@@ -200,7 +200,7 @@ function ObservableRow({ of, done, creator, ticked, tick }: RowProps) {
           onChange={event => tick(event.currentTarget.checked)}
         />
       </td>
-      <td>
+      <td class="lead">
         <Obs of={of} />
         {done && (
           <div class="done-already">
@@ -214,16 +214,14 @@ function ObservableRow({ of, done, creator, ticked, tick }: RowProps) {
         )}
         {of.withheld && <span class="dim"> {t('verdict_withheld')}</span>}
       </td>
-      <td class="wide">
-        {has('pivot_menu') || verdictOf(of).value ? <VerdictMark of={of} /> : <span class="dim">–</span>}
-      </td>
-      <td class="num">
+      <td>{has('pivot_menu') || verdictOf(of).value ? <VerdictMark of={of} /> : <span class="dim">–</span>}</td>
+      <td class="num" data-label={t('messages')}>
         <Matches of={of} />
       </td>
       <td class="wide">
         <Trends of={of} />
       </td>
-      <td class="num dim wide">
+      <td class="num dim" data-label={t('last_seen')}>
         <Moment at={of.last_seen} briefly />
       </td>
     </tr>
@@ -244,7 +242,7 @@ function Observables({ of, actions, put }: { of: Case; actions: PivotAnswer[]; p
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the buttons of the chosen rows do the same for keys.
     <div class="panel" onDragStart={event => chosen.length > 1 && drag(event, chosen)}>
-      <header>
+      <header class="wrap">
         <h2>{t('observables')}</h2>
         <span class="dim">{number(of.observables.length)}</span>
         <span class="sp" />
@@ -282,7 +280,7 @@ function Observables({ of, actions, put }: { of: Case; actions: PivotAnswer[]; p
         {quotaUntil.value !== null && <span class="tag warn">{t('verdict_quota_used')}</span>}
       </header>
       {of.observables.length > 0 ? (
-        <table class="fixed">
+        <table class="fixed slim">
           <thead>
             <tr>
               <th class="w-tick">
@@ -294,10 +292,10 @@ function Observables({ of, actions, put }: { of: Case; actions: PivotAnswer[]; p
                 />
               </th>
               <th>{t('observable')}</th>
-              <th class="wide w-l">{t('verdict')}</th>
-              <th class="num w-m">{t('messages')}</th>
+              <th class="hide w-l">{t('verdict')}</th>
+              <th class="num hide w-m">{t('messages')}</th>
               <th class="wide w-time">{t('seven_days')}</th>
-              <th class="num wide w-m">{t('last_seen')}</th>
+              <th class="num hide w-m">{t('last_seen')}</th>
             </tr>
           </thead>
           <tbody>
@@ -525,7 +523,7 @@ function KeptWave({ of }: { of: Wave }) {
       </header>
       <div class="body grid tighter">
         <WaveFacts of={of} />
-        <p class="dim">{t('wave_as_of')}</p>
+        <p class="dim">{t('wave_as_of', { time: of.at ? moment(of.at) : '' })}</p>
       </div>
     </div>
   );

@@ -6,43 +6,43 @@
  */
 import type { ComponentChildren } from 'preact';
 import { Guesses } from '../casebook/guesses';
-import { actionName, Outcomes, StateTag } from '../casebook/remedy';
+import { actionName, isAboutMessage, Outcomes, StateTag } from '../casebook/remedy';
 import { WaveFacts } from '../casebook/wave_facts';
 import { read } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { address } from '../show/route';
 import { language } from '../show/settings';
-import { clock, fullDay, period, whole } from '../show/time';
+import { period, whole } from '../show/time';
 import { saveFile } from '../wire/files';
 import type { Case, PivotAnswer, Result, Wave, WaveList } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { number, t, word } from '../words/words';
 import { Summary } from './cases';
+import { clickSummary, dated, PeopleTable } from './people_table';
 
 const TEXT_MAX = 5000;
-
-/* Paper knows no "today". */
-const dated = (at: string | null | undefined) => (at ? `${fullDay(at)} ${clock(at)}` : '');
 
 export const arrival = ({ message_count, first, last }: Wave) =>
   t('wave_arrived', { n: message_count, period: first && last ? period(first, last) : '' });
 
-function Section({ title, count, children }: { title: string; count?: number; children: ComponentChildren }) {
+function Section({ title, about, children }: { title: string; about?: string; children: ComponentChildren }) {
   return (
     <section class="panel" aria-label={title}>
-      <header>
+      <header class="wrap">
         <h2>{title}</h2>
-        {count !== undefined && <span class="dim">{number(count)}</span>}
+        {about && <span class="dim">{about}</span>}
       </header>
       {children}
     </section>
   );
 }
 
-function Table({ titles, rows }: { titles: string[]; rows: ComponentChildren[][] }) {
+/* On a phone, the column `lead` and the last one make the first line of a row. */
+function Table({ titles, lead, rows }: { titles: string[]; lead: number; rows: ComponentChildren[][] }) {
+  const places = { [lead]: 'lead', [titles.length - 1]: 'trail' };
   return (
-    <table>
+    <table class="slim">
       <thead>
         <tr>
           {titles.map(title => (
@@ -53,8 +53,8 @@ function Table({ titles, rows }: { titles: string[]; rows: ComponentChildren[][]
       <tbody>
         {rows.map(cells => (
           <tr>
-            {cells.map(cell => (
-              <td>{typeof cell === 'string' ? <Foreign text={cell} max={2048} /> : cell}</td>
+            {cells.map((cell, at) => (
+              <td class={places[at]}>{typeof cell === 'string' ? <Foreign text={cell} max={2048} /> : cell}</td>
             ))}
           </tr>
         ))}
@@ -63,29 +63,12 @@ function Table({ titles, rows }: { titles: string[]; rows: ComponentChildren[][]
   );
 }
 
-function People({ of: { list, people, rows = [] } }: { of: WaveList }) {
-  const isWeb = Boolean(rows[0]?.detail);
-  return (
-    <Section title={word('affected', list)} count={people}>
-      <Table
-        titles={
-          isWeb
-            ? [t('key_user'), t('requests'), t('last_seen'), t('key_url')]
-            : [t('key_address'), t('messages'), t('last_seen')]
-        }
-        rows={rows.map(one => [
-          <>
-            <Foreign text={one.person} max={320} />
-            {isWeb && !one.recipient && <div class="dim">{t('affected_others')}</div>}
-          </>,
-          number(one.count),
-          dated(one.last),
-          ...(isWeb ? [one.wrapped ? `${one.detail} (${t('affected_wrapped')})` : one.detail] : []),
-        ])}
-      />
-      {new Set(rows.map(one => one.person)).size < people && (
-        <p class="help foot">{t('wave_cut', { n: rows.length })}</p>
-      )}
+function People({ of: { lists = [], has_web } }: { of: Wave }) {
+  const rest = ({ people, rows = [] }: WaveList) =>
+    new Set(rows.map(one => one.person)).size < people && t('wave_cut', { n: rows.length });
+  return lists.length === 0 ? null : (
+    <Section title={t('affected_people')} about={has_web ? clickSummary(lists, true) : ''}>
+      <PeopleTable lists={lists} rest={rest} knowsRecipients isReport />
     </Section>
   );
 }
@@ -108,16 +91,32 @@ function Done({
   );
 }
 
+/* Copies that one person has deleted or released in one step share a row. What went wrong keeps its own. */
+function groupCopies(actions: PivotAnswer[]) {
+  const rows = new Map<string, { one: PivotAnswer; mids: number[] }>();
+  for (const one of actions) {
+    const isPlain = isAboutMessage(one) && one.mid && one.state === 'done' && !one.error;
+    const key = isPlain ? JSON.stringify([one.module, one.action, one.value, one.by, one.reason, one.at]) : one.id;
+    const row = rows.get(key) ?? { one, mids: [] };
+    if (one.mid) {
+      row.mids.push(one.mid);
+    }
+    rows.set(key, row);
+  }
+  return [...rows.values()];
+}
+
 function Actions({ actions }: { actions: PivotAnswer[] }) {
   return (
-    <Section title={t('each_action')} count={actions.length}>
+    <Section title={t('each_action')}>
       <Table
         titles={[t('time'), t('action_log'), t('why'), t('outcome')]}
-        rows={actions.map(one => [
+        lead={1}
+        rows={groupCopies(actions).map(({ one, mids }) => [
           dated(one.at),
           <>
             {actionName(one)}: <Foreign text={one.value} max={2048} />
-            {Boolean(one.mid) && <div class="dim">MID {one.mid}</div>}
+            {mids.length > 0 && <div class="dim">MID {mids.join(', ')}</div>}
             <Outcomes of={one} />
           </>,
           `${actorName(one.by)} – ${one.reason}`,
@@ -130,9 +129,10 @@ function Actions({ actions }: { actions: PivotAnswer[] }) {
 
 function Messages({ of: { messages = [], message_count } }: { of: Wave }) {
   return (
-    <Section title={t('messages')} count={message_count}>
+    <Section title={t('messages')} about={number(message_count)}>
       <Table
         titles={[t('time'), 'MID', t('remedy_envelope'), t('to'), t('subject'), t('outcome')]}
+        lead={3}
         rows={messages.map(({ recipients = [], recipient_count = 0, ...one }) => [
           dated(one.at),
           `${one.mid} (${one.appliance})`,
@@ -191,13 +191,11 @@ export function CaseReport({ of, kept }: { of: Case; kept: Result<'case.wave'> }
           )}
           <p>{wave.at ? arrival(wave) : t('case_report_no_wave')}</p>
           {wave.at && <WaveFacts of={wave} />}
-          {wave.at && <p class="dim">{t('wave_as_of')}</p>}
+          {wave.at && <p class="dim">{t('wave_as_of', { time: dated(wave.at) })}</p>}
           <Guesses of={wave} isDone />
         </div>
       </Section>
-      {wave.lists?.map(one => (
-        <People of={one} />
-      ))}
+      <People of={wave} />
       <Done of={kept} />
       {of.notes.length > 0 && (
         <Section title={t('notes')}>
@@ -216,7 +214,7 @@ export function CaseReport({ of, kept }: { of: Case; kept: Result<'case.wave'> }
         </Section>
       )}
       {of.observables.length > 0 && (
-        <Section title={t('observables')} count={of.observables.length}>
+        <Section title={t('observables')} about={number(of.observables.length)}>
           <div class="body">
             {of.observables.map(one => (
               <p>

@@ -41,19 +41,21 @@ function ActionTable({ actions }: { actions: PivotAnswer[] }) {
             <td class="dim nowrap">
               <Moment at={one.at} />
             </td>
-            <td>
-              {actionName(one)} <Foreign text={one.value} short />
-              {isAboutMessage(one) && (
-                <div class="dim">
-                  <Foreign text={messageTitle(one)} />
-                </div>
-              )}
+            <td class="lead">
+              {isAboutMessage(one) ? (
+                <Foreign text={`${one.module}: ${messageTitle(one)}`} max={300} />
+              ) : (
+                actionName(one)
+              )}{' '}
+              <span class={isAboutMessage(one) ? 'dim' : ''}>
+                <Foreign text={one.value} short />
+              </span>
               <Outcomes of={one} />
             </td>
             <td class="dim">
               {actorName(one.by)} – <Foreign text={one.reason} />
             </td>
-            <td class="num">
+            <td class="num trail">
               <StateTag {...one} />
             </td>
           </tr>
@@ -152,8 +154,8 @@ export function CasesPage() {
                   <th>{t('case')}</th>
                   <th class="num">{t('observables')}</th>
                   <th>{t('owner')}</th>
-                  <th>{t('current_of')}</th>
-                  <th>{t('in_cloud')}</th>
+                  <th class="wide">{t('current_of')}</th>
+                  <th class="wide">{t('in_cloud')}</th>
                   <th class="num">{t('changed')}</th>
                 </tr>
               </thead>
@@ -167,13 +169,13 @@ export function CasesPage() {
                       </a>{' '}
                       {one.current_of.includes(ownActor.value) && <span class="tag a">{t('your_current')}</span>}
                     </td>
-                    <td class="num">{number(one.count)}</td>
-                    <td>
-                      <Foreign text={one.owner} />
+                    <td class="num" data-label={t('observables')}>
+                      {number(one.count)}
                     </td>
-                    <td class="dim">{one.current_of.join(', ')}</td>
-                    <td class="dim">{one.saved ? <Moment at={one.saved} /> : t('not_saved')}</td>
-                    <td class="num dim">
+                    <td data-label={t('owner')}>{one.owner && <Foreign text={one.owner} />}</td>
+                    <td class="dim wide">{one.current_of.join(', ')}</td>
+                    <td class="dim wide">{one.saved ? <Moment at={one.saved} /> : t('not_saved')}</td>
+                    <td class="num dim" data-label={t('changed')}>
                       <Moment at={one.changed} />
                     </td>
                   </tr>

@@ -73,11 +73,13 @@ function Places({ places, waiting }: { places: HeldPlace[]; waiting?: boolean })
             {rows.map(one => (
               <tr>
                 <td>{one.place ? <Foreign text={one.place} /> : <span class="dim">{t('held_unnamed')}</span>}</td>
-                <td class="num">
+                <td class="num trail" data-label={t('messages')}>
                   {one.place ? <a href={messages(one.query)}>{number(one.messages)}</a> : number(one.messages)}
                 </td>
-                <td class="num">{number(one.recipients)}</td>
-                <td class="dim">
+                <td class="num" data-label={t('held_recipients')}>
+                  {number(one.recipients)}
+                </td>
+                <td class="dim" data-label={t('held_oldest')}>
                   <Moment at={one.oldest} />
                 </td>
                 <td>
@@ -110,16 +112,16 @@ function HeldRow({ of }: { of: StoredRecord }) {
         <Foreign text={first} />
         {others.length > 0 && <span class="dim"> +{number(others.length)}</span>}
       </td>
-      <td class="cut">
+      <td class="cut lead">
         <Foreign text={record.subject} />
       </td>
-      <td>
+      <td class="trail">
         <div class="obs">
           <span class="val sp">
             <span class="tag">
               {result?.disposition === 'pending' ? t('outcome_pending') : <Foreign text={result?.quarantine || '?'} />}
             </span>{' '}
-            {whyOf(result ?? {})}
+            <span class="hide">{whyOf(result ?? {})}</span>
           </span>
           <MessageButton of={of} />
         </div>
@@ -183,7 +185,6 @@ export function QuarantinesPage() {
       />
       {reply.value && [<Places places={places} />, <Places places={places} waiting />]}
       {records.length > 0 && <Newest records={records} />}
-      <p class="help gap">{t('held_help')}</p>
     </>
   );
 }

@@ -151,7 +151,9 @@ function Mail({ of }: { of: Triage }) {
   );
 }
 
-function Member({ of }: { of: TriageMember }) {
+const matchOf = ({ because = [] }: TriageMember) => because.map(kind => word('feature', kind)).join(', ');
+
+function Member({ of, showsMatch }: { of: TriageMember; showsMatch: boolean }) {
   const more = (of.recipient_count ?? 0) - 1;
   return (
     <tr>
@@ -160,7 +162,7 @@ function Member({ of }: { of: TriageMember }) {
           <Moment at={of.at} />
         </a>
       </td>
-      <td class="cut">
+      <td class="cut lead">
         <Foreign text={of.recipient} />
         {more > 0 && <span class="dim"> +{number(more)}</span>}
       </td>
@@ -170,18 +172,24 @@ function Member({ of }: { of: TriageMember }) {
       <td class="cut">
         <Foreign text={of.subject} />
       </td>
-      <td>{word('outcome', of.disposition ?? '')}</td>
-      <td class="dim">{of.because?.map(kind => word('feature', kind)).join(', ')}</td>
+      <td class="trail">{word('outcome', of.disposition ?? '')}</td>
+      {showsMatch && <td class="dim">{matchOf(of)}</td>}
     </tr>
   );
 }
 
 function Wave({ of: { members = [], messages, search } }: { of: Triage }) {
   const title = t('triage_wave', { n: messages });
+  const matches = [...new Set(members.map(matchOf))];
   return (
     <section class="panel gap" aria-label={title}>
-      <header>
+      <header class="wrap">
         <h2>{title}</h2>
+        {matches.length === 1 && matches[0] && (
+          <span class="dim">
+            {t('triage_because')}: {matches[0]}
+          </span>
+        )}
         {members.length < messages && <span class="dim">{t('triage_newest', { n: members.length })}</span>}
         <span class="sp" />
         {search?.value && (
@@ -198,12 +206,12 @@ function Wave({ of: { members = [], messages, search } }: { of: Triage }) {
             <th>{t('remedy_envelope')}</th>
             <th>{t('subject')}</th>
             <th class="w-outcome">{t('outcome')}</th>
-            <th>{t('triage_because')}</th>
+            {matches.length > 1 && <th>{t('triage_because')}</th>}
           </tr>
         </thead>
         <tbody>
           {members.map(one => (
-            <Member of={one} />
+            <Member of={one} showsMatch={matches.length > 1} />
           ))}
         </tbody>
       </table>

@@ -1,0 +1,109 @@
+/*
+ * The one table of affected people, in triage, a search and a case's report. Those who clicked come first.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import type { ComponentChildren } from 'preact';
+import { MailAddress } from '../casebook/observable';
+import { Foreign } from '../show/foreign';
+import { clock, fullDay, Moment } from '../show/time';
+import type { AffectedRow, WavePerson } from '../wire/types';
+import { t, word } from '../words/words';
+
+/* The lists of people who did something, most urgent first. The others follow in the node's order. */
+const urgent = ['clicked', 'blocked', 'same_host', 'replied'];
+const rank = (list: string) => (urgent.includes(list) ? urgent.indexOf(list) : urgent.length);
+const tags: Record<string, string> = { clicked: 'bad', blocked: 'warn', same_host: 'warn', replied: 'bad' };
+
+export const isWeb = (list: string) => ['clicked', 'blocked', 'same_host', 'familiar'].includes(list);
+
+/* Paper knows no "today". */
+export const dated = (at: string | null | undefined) => (at ? `${fullDay(at)} ${clock(at)}` : '');
+
+type Row = AffectedRow | WavePerson;
+
+interface List {
+  list: string;
+  rows?: Row[] | undefined;
+}
+
+interface Look {
+  /* The node has compared the proxy's users with the recipients. */
+  knowsRecipients: boolean;
+  isReport?: boolean;
+}
+
+function Person({ of, list, knowsRecipients, isReport }: Look & { of: Row; list: string }) {
+  const web = isWeb(list);
+  const remarks = [
+    of.count > 1 && t(web ? 'n_web_requests' : 'n_messages', { n: of.count }),
+    web && knowsRecipients && !of.recipient && t('affected_other'),
+    of.wrapped && t('affected_wrapped'),
+  ].filter(Boolean);
+  return (
+    <tr>
+      <td>
+        {web || isReport ? <Foreign text={of.person} max={320} /> : <MailAddress type="recipient" value={of.person} />}
+      </td>
+      <td>
+        <span class={tags[list] && `tag prose ${tags[list]}`}>{word('affected', list)}</span>
+      </td>
+      <td class="dim nowrap">{isReport ? dated(of.last) : <Moment at={of.last} />}</td>
+      <td class="dim">
+        {of.detail && <Foreign text={of.detail} max={isReport ? 2048 : 160} />}
+        {remarks.length > 0 && <div>{remarks.join(' · ')}</div>}
+      </td>
+    </tr>
+  );
+}
+
+/* What the table says about clicks, beside its title. */
+export function clickSummary(lists: List[], hasWeb: boolean): string {
+  const clicks = lists.flatMap(({ list, rows = [] }) => (isWeb(list) && list !== 'familiar' ? rows : []));
+  if (clicks.length === 0) {
+    return t(hasWeb ? 'affected_no_clicks' : 'affected_no_web');
+  }
+  return clicks.some(one => one.recipient) ? t('affected_recipients') : '';
+}
+
+/* `rest` gives what stands below the rows of a list that has more. */
+export function PeopleTable<L extends List>({
+  lists,
+  rest,
+  ...look
+}: Look & { lists: L[]; rest: (list: L) => ComponentChildren }) {
+  const filled = lists.filter(one => one.rows?.length).sort((a, b) => rank(a.list) - rank(b.list));
+  /* A subject that all recipients share is left out. */
+  const isPassive = (list: string) => !isWeb(list) && list !== 'replied';
+  const subjects = new Set(
+    filled.flatMap(({ list, rows = [] }) => (isPassive(list) ? rows.map(one => one.detail) : [])),
+  );
+  const rowsOf = ({ list, rows = [] }: L) =>
+    rows
+      .map(row => (isPassive(list) && subjects.size === 1 ? { ...row, detail: '' } : row))
+      .sort((a, b) => Number(!a.recipient) - Number(!b.recipient));
+  return filled.length === 0 ? null : (
+    <table class="slim">
+      <thead>
+        <tr>
+          <th class="w-30">{t('affected_person')}</th>
+          <th class="w-24">{t('outcome')}</th>
+          <th>{t('last_seen')}</th>
+          <th class="w-30">{t('affected_details')}</th>
+        </tr>
+      </thead>
+      <tbody>
+        {filled.map(one => [
+          rowsOf(one).map(row => <Person of={row} list={one.list} {...look} />),
+          rest(one) && (
+            <tr>
+              <td class="dim" colSpan={4}>
+                {rest(one)}
+              </td>
+            </tr>
+          ),
+        ])}
+      </tbody>
+    </table>
+  );
+}
