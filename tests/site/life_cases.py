@@ -15,7 +15,7 @@ from life_traffic import Wave
 from life_triage import Json, clicker_of, mismatches, people_of
 from testenv.cluster import Node
 
-HEADINGS = {"received": "Received it", "held": "Held for", "stopped": "Not delivered to"}
+HEADINGS = {"received": "Received it", "held": "Held in quarantine", "stopped": "Not delivered"}
 
 
 def containable(site: Site) -> list[Wave]:
@@ -44,10 +44,10 @@ def contain(site: Site, chance: random.Random) -> str:
 
 def read_report(markdown: str) -> Json:
     counts = re.search(r"(\d+) messages? arrived .* (\d+) \w+ received .* quarantine for (\d+)", markdown)
-    lists = re.findall(r"^### (.+): \d+\n\n.*\n.*\n((?:\|.*\n)+)", markdown, re.M)
+    people = re.findall(r"^\| ([^|]+) \| ([^|]+) \| \d+ \| \d{4}-\d\d-\d\d ", markdown, re.M)
     return {"counts": counts and list(map(int, counts.groups())),
             "MIDs": sorted(map(int, re.findall(r"^\| [-\d :]+\|[^|]+\| (\d+) \|", markdown, re.M))),
-            **{heading: sorted(row.split("|")[1].strip(" `") for row in rows.splitlines()) for heading, rows in lists}}
+            **{heading: sorted(who.strip(" `") for who, what in people if what == heading) for _, heading in people}}
 
 
 def check_reports(site: Site, node: Node) -> Iterator[str]:
