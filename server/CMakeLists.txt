@@ -156,6 +156,7 @@ add_room(server
         archive/archive_claim.c
         archive/archive_document.c
         archive/archive_entry.c
+        archive/archive_gap.c
         archive/archive_ledger.c
         archive/archive_link.c
         archive/archive_month.c
@@ -168,10 +169,12 @@ add_room(server
         archive/archive_recall.c
         archive/archiver.c
         retention/deleter.c
+        retention/deletion_brake.c
         retention/deletion_choice.c
         retention/deletion_plan.c
         retention/deletion_rules.c
         retention/intake.c
+        retention/undo_choice.c
         upkeep/compressor.c
         upkeep/action_recorder.c
         upkeep/action_target.c
@@ -201,6 +204,7 @@ add_room(server
         reports/wave_reading.c
         reports/held_mail.c
         reports/ranked_values.c
+        reports/person_addresses.c
         reports/public_suffix.c
         reports/report.c
         reports/report_archive.c
@@ -229,6 +233,7 @@ add_room(server
         reports/search_similar.c
         reports/search_tls.c
         reports/search_unkeyed.c
+        reports/search_refused.c
         reports/search_reply_to.c
         reports/search_select.c
         alerts/account_habit.c
@@ -236,6 +241,7 @@ add_room(server
         alerts/alert_text.c
         alerts/alerter.c
         alerts/convicted_files.c
+        alerts/release_request.c
         alerts/watch_set.c
         health/appliance_list.c
         health/arrivals.c
@@ -323,6 +329,7 @@ add_room(server
         handlers/contained.c
         handlers/handle_resume.c
         handlers/handle_retention.c
+        handlers/handle_imports.c
         handlers/handle_saved.c
         handlers/handle_search.c
         handlers/handle_session.c

@@ -371,6 +371,17 @@ static void describe_observable(struct note *note, const void *params)
     add_criterion(note, asked->observable.type, asked->observable.value);
 }
 
+static void describe_person(struct note *note, const void *params)
+{
+    add(note, slice_of("address"), ((const struct rpc_person *)params)->name);
+}
+
+static void describe_releases(struct note *note, const void *params)
+{
+    (void)params;
+    add(note, slice_of("alerts"), slice_of("release"));
+}
+
 static void describe_wave(struct note *note, const void *params)
 {
     const struct rpc_wave_query *query = params;
@@ -428,6 +439,8 @@ struct access_row {
 #define ACCESS_OBSERVABLE "search", describe_observable
 #define ACCESS_ALERTS "report", describe_alerts
 #define ACCESS_ALERT "report", describe_alert
+#define ACCESS_PERSON "search", describe_person
+#define ACCESS_RELEASES "report", describe_releases
 #define ACCESS_WAVE "report", describe_wave
 #define ACCESS_CASE "report", describe_case
 #define ACCESS_CASE_FILE "download", describe_case_report

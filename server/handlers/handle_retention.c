@@ -9,7 +9,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
+#include "archive/archive_month.h"
 #include "base/clock.h"
 #include "catalogue/site.h"
 #include "handlers.h"
@@ -20,6 +22,7 @@
 #include "retention/deleter.h"
 #include "search/reads.h"
 #include "store/archive.h"
+#include "store/imports.h"
 
 #define LOG_LINES_DEFAULT 100U
 
@@ -78,13 +81,30 @@ static bool read_id(struct slice id, struct deletion_confirm *out)
 
 /* ---- Reading the plans ---- */
 
+/* A kind is complete only after the last of its refused periods. */
+static struct status allow_for_refused(struct call *call,
+                                       struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT])
+{
+    struct status status = OK;
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT && !failed(status); i++) {
+        struct codec_list list = {0};
+        status = store_refused(call->daemon->store, &call->arena, i != RETENTION_MAIL, &list);
+        const struct refused_period *periods = list.items;
+        for (size_t k = 0; k < list.count; k++) {
+            kinds[i].complete_from_ms = MAX(kinds[i].complete_from_ms, periods[k].newest_ms + 1);
+        }
+    }
+    return status;
+}
+
 static struct status reply_with_plans(struct retention_job *job)
 {
     struct call *call = job->call;
     struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT];
     struct rpc_deletion_plan plans[PLANS_MAX];
     struct rpc_retention result;
-    forecast_make(&job->view, forecast_limits_of(call->daemon, &job->view), kinds, &result);
+    forecast_make(&job->view, &job->plans, forecast_limits_of(call->daemon, &job->view), kinds,
+                  &result);
     for (size_t i = 0; i < job->plans.count; i++) {
         const struct deletion_plan *plan = &job->plans.items[i];
         plans[i] = (struct rpc_deletion_plan){
@@ -100,8 +120,15 @@ static struct status reply_with_plans(struct retention_job *job)
     }
     result.plans = (struct codec_list){.items = plans, .count = job->plans.count};
     result.has_archive = job->rules.archive_generation != 0;
+    struct archive_view archive;
+    if (!failed(store_archive(call->daemon->store, &call->arena, &archive)) &&
+        archive.retention_days != 0) {
+        result.archive_from_ms = archive_month_start_ms(
+            archive_month_of(retention_cutoff(archive.retention_days, job->rules.now_ms)));
+    }
     result.freshness = daemon_freshness(call->daemon, call->options.stale);
-    return call_reply(call, &result);
+    const struct status status = allow_for_refused(call, kinds);
+    return failed(status) ? status : call_reply(call, &result);
 }
 
 static struct status make_plans(struct read_job *read)
@@ -171,7 +198,7 @@ struct status handle_retention_status(struct call *call, const struct rpc_empty 
 
 /* ---- Setting ---- */
 
-/* Shortening a retention confirms what that makes too old. It does not confirm a plan that was waiting already,
+/* Shortening a retention confirms what that makes too old. It does not confirm a plan that was a problem already,
  * for which a wrong clock may be the reason. NULL if there is nothing to confirm. */
 static struct deletion_plan *find_caused_plan(struct retention_job *job, unsigned retention_class)
 {
@@ -181,7 +208,8 @@ static struct deletion_plan *find_caused_plan(struct retention_job *job, unsigne
         deletion_plans_find(&job->plans, DELETION_AGE, (enum retention_class)retention_class);
     const bool is_shorter =
         job->rules.classes[retention_class].days < job->present_rules.classes[retention_class].days;
-    if (plan == NULL || !is_shorter || (present != NULL && present->waits)) {
+    if (plan == NULL || !is_shorter ||
+        (present != NULL && (present->waits || present->is_behind))) {
         return NULL;
     }
     return &job->plans.items[plan - job->plans.items];

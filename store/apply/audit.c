@@ -117,6 +117,21 @@ static void print_deletion_confirm(struct txn *txn, const struct command *comman
     }
 }
 
+/* The import, the appliance, or both. The deletion log has the figures. */
+static void print_records_undo(struct txn *txn, const struct command *command,
+                               char out[AUDIT_TARGET_SIZE])
+{
+    const struct records_undo *undo = &command->body.records_undo;
+    (void)txn;
+    if (undo->run.size > 0 && undo->serial.size > 0) {
+        (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s (%.*s)", SLICE_ARG(undo->run),
+                       SLICE_ARG(undo->serial));
+    } else {
+        const struct slice name = undo->run.size > 0 ? undo->run : undo->serial;
+        (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s", SLICE_ARG(name));
+    }
+}
+
 static void print_retention_set(struct txn *txn, const struct command *command,
                                 char out[AUDIT_TARGET_SIZE])
 {
@@ -145,6 +160,16 @@ static void print_proxy_enable(struct txn *txn, const struct command *command,
                    SLICE_ARG(slice_cut(proxy->operators, AUDIT_TARGET_SIZE / 4)),
                    SLICE_ARG(slice_cut(proxy->viewers, AUDIT_TARGET_SIZE / 4)),
                    SLICE_ARG(slice_cut(proxy->helpdesk, AUDIT_TARGET_SIZE / 4)));
+}
+
+static void print_release_ask(struct txn *txn, const struct command *command,
+                              char out[AUDIT_TARGET_SIZE])
+{
+    const struct release_ask *ask = &command->body.release_ask;
+    (void)txn;
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s (%.*s, MID %llu)",
+                   SLICE_ARG(slice_cut(ask->recipient, AUDIT_TARGET_SIZE / 2)),
+                   SLICE_ARG(ask->serial), (unsigned long long)ask->mid);
 }
 
 static void print_own_domains_set(struct txn *txn, const struct command *command,

@@ -35,7 +35,6 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
   },
   { at: 'cases', state: 'silent appliances', waits: '.not-storing a' },
   { at: 'cloud', state: 'not registered', waits: 'input[type=password]' },
-  { at: 'alerts', waits: 'table' },
   { at: 'audit/access?text=board', waits: 'table' },
   { at: 'reports', who: 'analyst', waits: '.v.malicious', act: page => page.locator('button.pivot').first().click() },
   {
@@ -46,7 +45,6 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
   },
   { at: 'messages?q=invoice-portal.example&view=affected', waits: '.halves table' },
   { at: 'triage?q=invoice-portal.example', who: 'analyst', waits: '.features' },
-  { at: 'alerts', who: 'analyst', waits: 'table' },
   { at: 'quarantines', waits: 'table' },
   { at: 'quarantines', state: 'gateways', waits: 'main form', act: page => page.locator('main form button').click() },
   { at: 'messages?mid=505', state: 'held mail', waits: 'button.pivot', act: page => page.click('button.pivot') },

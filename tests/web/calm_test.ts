@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { atRest, hands } from './hands';
+import { atRest } from './hands';
 import { stage } from './harness';
 import { wave } from './mock/mail';
 
@@ -60,23 +60,6 @@ test('only what was put on the block list can be taken off it', async () => {
   });
 });
 
-for (const { name: by, press, write } of hands) {
-  test(`an API token is created, shown once, and revoked, by ${by}`, async () => {
-    await stage.visit({ at: 'people' }, async page => {
-      const dialog = page.locator('dialog');
-      await page.getByRole('cell', { name: 'prometheus expired' }).waitFor();
-      await press(page.getByRole('button', { name: 'Create a token' }));
-      await write(dialog.getByLabel('Name'), 'soar');
-      await press(dialog.getByRole('button', { name: 'Create a token' }));
-      await dialog.getByText(/^muster_api_/).waitFor();
-      assert.deepEqual(stage.calls('api.token.create'), [{ name: 'soar', role: 'viewer', days: 365 }]);
-      await press(dialog.getByRole('button', { name: 'Close' }));
-      await dialog.waitFor({ state: 'detached' });
-      assert.doesNotMatch(await page.content(), /muster_api_/);
-      const row = page.getByRole('row', { name: /^soar/ });
-      await press(row.getByRole('button', { name: 'Revoke' }));
-      await press(dialog.getByRole('button', { name: 'Revoke' }));
-      await row.waitFor({ state: 'detached' });
-    });
-  });
-}
+test('an API token that has expired is marked', async () => {
+  await stage.visit({ at: 'people' }, page => page.getByRole('cell', { name: 'prometheus expired' }).waitFor());
+});

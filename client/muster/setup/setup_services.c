@@ -212,17 +212,23 @@ static const char *compose_notices(struct setup *setup, const struct rpc_setup *
     if (answers->notify.size == 0 || is_off(answers->notify)) {
         return NULL;
     }
-    return setup_text(setup, "MAIL_TO=%.*s\n", SLICE_ARG(answers->notify));
+    const char *text = setup_text(setup, "MAIL_TO=%.*s\n", SLICE_ARG(answers->notify));
+    if (answers->smtp.size == 0 || is_off(answers->smtp)) {
+        return text;
+    }
+    return setup_text(setup, "%sSMTP=%.*s\n", text, SLICE_ARG(answers->smtp));
 }
 
 /* Without recipients the service still writes to syslog. */
 int setup_notices(struct setup *setup)
 {
     struct rpc_setup wanted;
-    struct setup_unit unit = {.name = SETUP_NOTICES_UNIT,
-                              .path = NOTICES_PATH,
-                              .former = setup->cluster.stored.notify,
-                              .is_asked = cli_has(setup->cli, "--notify")};
+    struct setup_unit unit = {
+        .name = SETUP_NOTICES_UNIT,
+        .path = NOTICES_PATH,
+        .former = slice_of(setup_text(setup, "%.*s,%.*s", SLICE_ARG(setup->cluster.stored.notify),
+                                      SLICE_ARG(setup->cluster.stored.smtp))),
+        .is_asked = cli_has(setup->cli, "--notify") || cli_has(setup->cli, "--smtp")};
     const int exit_code = setup_shared(setup, &wanted);
     if (exit_code == 0) {
         unit.text = compose_notices(setup, &wanted);
@@ -297,6 +303,10 @@ size_t setup_list_duties(struct cli *cli, struct setup_duty out[SETUP_DUTIES_MAX
                                   compose_notices(&setup, &wanted));
         out[count++].is_wanted = true;
     }
-    out[count++] = (struct setup_duty){.unit = SETUP_BACKUP_UNIT, .is_wanted = is_member};
+    const bool is_copy_outdated =
+        is_member && compare_file(&setup, SETUP_BACKUP_UNIT, SETUP_COPY_PATH,
+                                  setup_compose_copy(&setup, &wanted))
+                         .is_outdated;
+    out[count++] = (struct setup_duty){SETUP_BACKUP_UNIT, is_member, is_copy_outdated};
     return count;
 }

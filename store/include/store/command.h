@@ -533,6 +533,9 @@ bool record_put_pack_key(const struct record_put *put, const struct index_key *k
 struct records_put {
     struct slice feed;         /* Who produced them: "mail_logs C100V-1". */
     struct codec_list records; /* Of struct record_put; 1 to STORE_RECORDS_MAX. */
+    /* From level 5 on, and optional: see store/imports.h. */
+    struct slice run;
+    bool is_import;
 };
 
 /* Delivered and discarded records below `sequence` are dropped from the store (retention), with
@@ -1225,6 +1228,15 @@ struct archive_expire {
 /* Give up the absent documents. REFUSAL_MARK_MOVED unless they are `count`. */
 struct archive_forget {
     uint64_t count;
+};
+
+/* What the archive has, and a restored cluster lacks (server/archive/archive_gap.h). */
+struct archive_gap {
+    /* That of the restore. */
+    uint64_t lineage;
+    /* The backup has what was stored up to this time. 0 once nothing is lacking. */
+    uint64_t from_ms;
+    struct archive_difference lacking;
 };
 
 /* ---- The directory ---- */

@@ -130,6 +130,9 @@
     ROW(COMMAND_ALERT_CLOSE,              191, alert_close,             4, NUMBER, alert)          \
     ROW(COMMAND_WATCH_ADD,                192, watch_add,               4, TEXT,   name)           \
     ROW(COMMAND_WATCH_REMOVE,             193, watch_remove,            4, TEXT,   name)           \
+    ROW(COMMAND_RELEASE_ASK,              194, release_ask,             5, OWN,    -)              \
+    ROW(COMMAND_RELEASE_DECLINE,          195, release_decline,         5, NUMBER, alert)          \
+    ROW(COMMAND_RELEASE_SETTLE,           196, release_settle,          5, NONE,   -)              \
     /* 100 to 109: appliances. */                                                                  \
     ROW(COMMAND_APPLIANCES_NOTE,          100, appliances_note,         3, NONE,   -)              \
     ROW(COMMAND_APPLIANCE_FORGET,         101, appliance_forget,        3, TEXT,   serial)         \
@@ -154,11 +157,14 @@
     ROW(COMMAND_ARCHIVE_RETAIN,           125, archive_retain,          4, NUMBER, days)           \
     ROW(COMMAND_ARCHIVE_EXPIRE,           126, archive_expire,          4, OWN,    -)              \
     ROW(COMMAND_ARCHIVE_FORGET,           127, archive_forget,          4, OWN,    -)              \
+    ROW(COMMAND_ARCHIVE_GAP,              128, archive_gap,             5, NONE,   -)              \
     /* 130 to 139: deleting, and its pause. */                                                     \
     ROW(COMMAND_RECORDS_DELETE,           130, records_delete,          4, NONE,   -)              \
     ROW(COMMAND_DELETION_CONFIRM,         131, deletion_confirm,        4, OWN,    -)              \
     ROW(COMMAND_LIMITS_SET,               132, limits_set,              4, NONE,   -)              \
     ROW(COMMAND_CLUSTER_RESUME,           133, cluster_resume,          4, ALONE,  -)              \
+    ROW(COMMAND_RECORDS_REFUSE,       137, records_refuse,          5, NONE,   -)              \
+    ROW(COMMAND_RECORDS_UNDO,         138, records_undo,            5, OWN,    -)              \
     /* 140, 141, 152 and 153: remedies. */                                                         \
     ROW(COMMAND_REMEDY_ASK,               140, remedy_ask,              3, OWN,    -)              \
     ROW(COMMAND_REMEDY_SETTLE,            141, remedy_settle,           3, OWN,    -)              \

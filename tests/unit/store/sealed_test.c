@@ -60,6 +60,7 @@ static const char *const plain_fields[] = {
     "index_rekey.records.packed_keys",
     "records_compress.blocks.frame",
     "records_delete.blocks.frame",
+    "records_undo.deletion.blocks.frame",
     "case_new.request",
     "case_new.key",
     "case_contain.opening.request",
@@ -575,6 +576,9 @@ static void live_deletion(struct life *life)
         CHECK_OK(store_flush(life->fixture.store));
     }
     STEP(life, RECORDS_DELETE, .records_delete = {0});
+    STEP(life, RECORDS_REFUSE, .records_refuse = {.run = slice_of("r"), .serial = slice_of("S")});
+    STEP(life, RECORDS_UNDO,
+         .records_undo = {.run = slice_of("r"), .is_first = true, .is_last = true});
 }
 
 static void live_outside(struct life *life)
@@ -591,6 +595,7 @@ static void live_outside(struct life *life)
     STEP(life, ARCHIVE_COUNT, .archive_count = {1, 0, {&month, 1}, 2});
     STEP(life, ARCHIVE_REPAIR, .archive_repair = {1, {1, 5, 5}});
     STEP(life, ARCHIVE_FORGET, .archive_forget = {1});
+    STEP(life, ARCHIVE_GAP, .archive_gap = {2, 5, {3, 6, 7}});
     STEP(life, REGISTRATION_CONFIRM, .registration_confirm = {5});
     STEP(life, ARCHIVE_RETAIN, .archive_retain = {90});
     STEP(life, ARCHIVE_EXPIRE, .archive_expire = {24301, 0, 1});
@@ -630,6 +635,9 @@ static void live_outside(struct life *life)
     struct alert_finding finding = {.kind = ALERT_MALWARE, .search = slice_of("verdict:malware")};
     STEP(life, ALERTS_RAISE, .alerts_raise = {0, 1, {&finding, 1}});
     STEP(life, ALERT_CLOSE, .alert_close = {1});
+    STEP(life, RELEASE_ASK, .release_ask = {.serial = slice_of("S"), .mid = 1});
+    STEP(life, RELEASE_DECLINE, .release_decline = {2});
+    STEP(life, RELEASE_SETTLE, .release_settle = {.alert = 2, .outcome = RELEASE_RELEASED});
     STEP(life, PROXY_ENABLE,
          .proxy_enable = {.hash = slice_of("0123456789abcdef0123456789abcdef")});
     STEP(life, PROXY_DISABLE, .proxy_disable = {0});

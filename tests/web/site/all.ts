@@ -11,9 +11,13 @@ describe('on a real node', () => {
   after(() => site.close());
   require('./messages_test');
   require('./search_box_test');
+  require('./retention_test');
+  require('./alerts_test');
+  require('./helpdesk_test');
   require('./overview_test');
   require('./reports_test');
   require('./system_test');
   require('./cloud_test');
   require('./views_test');
+  require('./safeguards_test');
 });
