@@ -43,13 +43,9 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
     waits: 'a.row-link',
     act: page => page.locator('a.row-link').first().click(),
   },
-  { at: 'messages?q=invoice-portal.example&view=affected', waits: '.halves table' },
-  { at: 'triage?q=invoice-portal.example', who: 'analyst', waits: '.features' },
-  { at: 'quarantines', waits: 'table' },
   { at: 'quarantines', state: 'gateways', waits: 'main form', act: page => page.locator('main form button').click() },
   { at: 'messages?mid=505', state: 'held mail', waits: 'button.pivot', act: page => page.click('button.pivot') },
   ...[502, 505].map(mid => ({ at: `messages?mid=${mid}`, state: 'held mail', waits: 'button.pivot', act: release })),
-  { at: 'cases', who: 'analyst', waits: 'table' },
   { at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031', who: 'analyst', waits: '.v.malicious' },
   { at: 'reports', state: 'no API client', waits: 'table', act: page => page.locator('.launch').click() },
 ];

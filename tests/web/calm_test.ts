@@ -21,22 +21,6 @@ test('only an administrator is told of a lesser problem on every page', async ()
   }
 });
 
-test('an observable goes into a new case by N and Enter', async () => {
-  await stage.visit({ who: 'analyst' }, async page => {
-    const before = stage.mock.world.cases.length;
-    await page
-      .getByRole('button', { name: `Pivot menu for ${wave.domain}` })
-      .first()
-      .click();
-    await page.keyboard.press('n');
-    await page.getByRole('radio', { name: 'New case', checked: true }).waitFor();
-    await page.keyboard.press('Enter');
-    await page.getByRole('button', { name: 'Undo' }).waitFor();
-    assert.equal(stage.mock.world.cases.length, before + 1);
-    assert.deepEqual(stage.calls('case.new')[0]?.observables, [{ type: 'domain', value: wave.domain }]);
-  });
-});
-
 test('only what was put on the block list can be taken off it', async () => {
   await stage.visit({ who: 'analyst', state: 'gateways' }, async page => {
     const open = async () => {

@@ -1,5 +1,5 @@
 /*
- * Containing a wave, the report of its case, and lists of indicators.
+ * Containing a campaign when a gateway fails, an answer is lost, or copies are in doubt.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,12 +11,11 @@ import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Item } from '../../client/web/page/src/casebook/contain_choice';
 import { dropFile } from './dropping';
-import { atRest, hands } from './hands';
+import { atRest } from './hands';
 import { stage } from './harness';
 import { note } from './mock/notes';
 import { sketch } from './mock/sketch';
 import { reportedMail } from './mock/triage';
-import { changePlan } from './plans';
 
 const HELD = { who: 'analyst', at: 'cases', state: 'held mail' };
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -29,7 +28,7 @@ async function assertAccessible(page: Page): Promise<void> {
   assert.deepEqual(await page.evaluate(run), []);
 }
 
-async function openPlan(page: Page, name = 'Contain the wave') {
+async function openPlan(page: Page, name = 'Contain the campaign') {
   await dropFile(page, reportedMail(stage.mock.world));
   await page.getByRole('button', { name }).click();
   await page.locator('dialog fieldset').first().waitFor();
@@ -60,50 +59,28 @@ for (const [when, gap, code, said] of [
       await dropFile(page, reportedMail(stage.mock.world));
       await page.getByText(/^Found by its Message-ID/).waitFor();
       await page.getByText(said).waitFor();
-      assert.equal(await page.getByRole('button', { name: 'Contain the wave' }).count(), 0);
+      assert.equal(await page.getByRole('button', { name: 'Contain the campaign' }).count(), 0);
     });
   });
 }
 
-for (const { name: by, press } of hands) {
-  test(`contain: one confirmation makes the case and acts, and the report tells of it, by ${by}`, async () => {
-    await stage.visit(HELD, async page => {
-      const dialog = page.locator('dialog');
-      await dropFile(page, reportedMail(stage.mock.world));
-      await press(page.getByRole('button', { name: 'Contain the wave' }));
-      await dialog.getByLabel('Delete 2 held copies').waitFor();
-      assert.equal(await dialog.getByLabel('Title of the case').inputValue(), '<b>Confirm</b> your details');
-      assert.ok(await dialog.getByLabel('From header: payroll@corp.test').isDisabled());
-      assert.deepEqual(stage.calls('case.contain'), []);
-
-      await press(dialog.getByRole('button', { name: 'Phishing' }));
-      await press(dialog.getByRole('button', { name: 'Contain', exact: true }));
-      await dialog.getByText('2 of 3 actions completed. 1 completed on some gateways only.').waitFor();
-      assert.match(await dialog.innerText(), /billing@evil.example\s+failed\s+down\s+failed\s+it does not answer/);
-      await dialog.getByText(/^\d other cop\w+ \w+ left alone/).waitFor();
-      assert.deepEqual(sent('remedy.delete'), [['billing@evil.example', 11, 13]]);
-      assert.equal(stage.calls('case.plan').length, 1);
-      const id = stage.mock.world.current.get('analyst');
-      assert.deepEqual(
-        stage.calls('remedy.delete').map(one => [one.case, one.reason]),
-        [[id, 'Phishing']],
-      );
-      assert.ok(stage.calls('case.contain').every(one => (one.message as { mid?: number }).mid && !one.title));
-
-      await press(dialog.getByRole('link', { name: 'Report' }));
-      await page.getByRole('region', { name: 'Clicked, and reached the site' }).getByText('CORP\\bob').waitFor();
-      await page.getByRole('region', { name: 'What happened' }).getByText('<b>Confirm</b> your details').waitFor();
-      await page.getByText(/^At least \d held messages? w\w+ not deleted or released/).waitFor();
-      assert.match(
-        await page.getByRole('region', { name: 'What happened' }).innerText(),
-        /Threats found\s+Troj\/Doc-A.*The logs begin less than a week earlier/s,
-      );
-      const download = page.waitForEvent('download');
-      await press(page.getByRole('button', { name: 'Download as Markdown' }));
-      assert.equal(readFileSync(await (await download).path(), 'utf8'), `# Case ${id}\n`);
-    });
+test('contain: a gateway that fails and copies that are left are told, also in the report', async () => {
+  await stage.visit(HELD, async page => {
+    const dialog = await openPlan(page);
+    assert.equal(await dialog.getByLabel('Title of the case').inputValue(), '<b>Confirm</b> your details');
+    await confirm(page);
+    await dialog.getByText('2 of 3 actions completed. 1 completed on some gateways only.').waitFor();
+    assert.match(await dialog.innerText(), /billing@evil.example\s+failed\s+down\s+failed\s+it does not answer/);
+    await dialog.getByText(/^\d other cop\w+ \w+ left alone/).waitFor();
+    assert.deepEqual(sent('remedy.delete'), [['billing@evil.example', 11, 13]]);
+    await dialog.getByRole('link', { name: 'Report' }).click();
+    await page.getByText(/^At least \d held messages? w\w+ not deleted or released/).waitFor();
+    assert.match(
+      await page.getByRole('region', { name: 'What happened' }).innerText(),
+      /<b>Confirm<\/b> your details.*Threats found\s+Troj\/Doc-A.*The logs begin less than a week earlier/s,
+    );
   });
-}
+});
 
 test('contain: it says what one step leaves, and deletes a message from one quarantine only', async () => {
   await stage.visit(HELD, async page => {
@@ -127,16 +104,16 @@ test('contain: it says what one step leaves, and deletes a message from one quar
     await dialog.getByLabel('Delete 2 held copies').check();
     await confirm(page);
     await dialog.getByText('2 of 3 actions completed.').waitFor();
-    await dialog.getByText('more than one step lists').waitFor();
+    await dialog.getByText('than one step can block').waitFor();
   });
 });
 
 test('contain: a release blocks nothing, and a copy that only looks the same needs its own tick', async () => {
   await stage.visit(HELD, async page => {
     const dialog = await openPlan(page);
-    await dialog.getByLabel('like the reported mail').uncheck();
+    await dialog.getByLabel('like the reported email').uncheck();
     await dialog.getByText('Only the case is saved.').waitFor();
-    await dialog.getByLabel('like the reported mail').check();
+    await dialog.getByLabel('like the reported email').check();
     await dialog.getByLabel('Release 2 held copies').check();
     await dialog.getByLabel('MID 505').check();
     assert.ok(await dialog.getByLabel('MID 506').isDisabled());
@@ -164,24 +141,6 @@ test('contain: a group opens to copies and headers, and mail that is left takes 
     await confirm(page);
     await dialog.getByText('2 of 2 actions completed.').waitFor();
     assert.deepEqual([sent('remedy.delete'), stage.calls('case.contain')[0]?.title], [[[11, 12]], 'Payroll']);
-  });
-});
-
-test('contain: a second report adds to the first case, and a link is blocked for 90 days', async () => {
-  await stage.visit(HELD, async page => {
-    const id = 'b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
-    await changePlan(page, ({ blocks: [sender] = [] }) => ({
-      contained: { case: id, title: 'First' },
-      blocks: [sender, { ...sender, type: 'url', value: 'https://evil.example/pay' }],
-    }));
-    const dialog = await openPlan(page);
-    assert.ok(await dialog.getByLabel(/^Add to case .*: First/).isChecked());
-    await confirm(page);
-    await dialog.getByText('2 of 4 actions completed.').waitFor();
-    assert.equal(stage.calls('case.contain')[0]?.case, id);
-    const [sender, link] = batchesOf('remedy.delete')[0] ?? [];
-    const days = (Date.parse(link?.expires ?? '') - (await page.evaluate(() => Date.now()))) / 86_400_000;
-    assert.deepEqual([sender?.expires, Math.round(days)], [undefined, 90]);
   });
 });
 
@@ -258,7 +217,7 @@ test('contain: another try sends only what has failed', async () => {
 for (const look of [{}, { theme: 'dark', language: 'ja' }] as const) {
   test(`contain: the plan, the outcomes and the report pass axe, and print without controls, ${look.language ?? 'en'}`, async () => {
     await stage.visit({ ...HELD, ...look }, async page => {
-      const dialog = await openPlan(page, look.language ? '封じ込め' : 'Contain the wave');
+      const dialog = await openPlan(page, look.language ? '封じ込め' : 'Contain the campaign');
       await assertAccessible(page);
       await confirm(page);
       await dialog.locator('li .tag.bad').first().waitFor();
@@ -273,64 +232,6 @@ for (const look of [{}, { theme: 'dark', language: 'ja' }] as const) {
     });
   });
 }
-
-for (const width of [1366, 390]) {
-  test(`contain: a low window shows title, reason and button, ${width} px wide`, async () => {
-    await stage.visit({ ...HELD, language: 'ja', width, height: 600 }, async page => {
-      const dialog = await openPlan(page, '封じ込め');
-      for (const one of [
-        dialog.getByLabel('ケースのタイトル'),
-        dialog.getByLabel('理由'),
-        dialog.locator('[type=submit]'),
-      ]) {
-        const box = await one.boundingBox();
-        assert.ok(box && box.y >= 0 && box.y + box.height <= 600);
-      }
-      assert.ok(await dialog.locator('.panel').evaluate(one => one.scrollWidth <= one.clientWidth));
-    });
-  });
-}
-
-test('indicators: a long file in UTF-16 is sent whole, and its hits come first', async () => {
-  await stage.visit({ at: 'cases', who: 'helpdesk' }, async page => {
-    const lines = Array.from({ length: 3000 }, (_, at) => `harmless-${at}.example`);
-    lines.push('seen-90[.]example', 'no indicator', 'seen-5.example', 'seen-5.example');
-    const buffer = Buffer.from(`\ufeff${lines.join('\r\n').replaceAll('\r', '')}`, 'utf16le');
-    await page.getByRole('button', { name: 'Look up indicators' }).click();
-    const panel = page.getByRole('region', { name: 'Look up indicators' });
-    await panel.getByLabel('File of indicators').setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer });
-    await panel.getByText('Seen: 2 of 3,002 indicators.').waitFor();
-    await panel.getByText('Not looked up: 1.').waitFor();
-    assert.deepEqual(await panel.locator('td:first-child').allInnerTexts(), ['seen-5.example', 'seen-90.example']);
-    await assertAccessible(page);
-
-    await panel.getByRole('textbox').fill('seen-7.example');
-    await panel.getByRole('button', { name: 'Time' }).click();
-    await page.getByRole('menuitemradio', { name: 'Last 24 hours' }).click();
-    await panel.getByRole('button', { name: 'Look up', exact: true }).click();
-    await panel.getByText('Seen: 1 of 1 indicator.').waitFor();
-    assert.ok(stage.calls('report.indicators').at(-1)?.since);
-  });
-});
-
-test('indicators: JSON is sent uncut, without a sample that would not fit', async () => {
-  await stage.visit({ at: 'cases', who: 'analyst' }, async page => {
-    const attributes = [{ value: 'a.example', data: 'A'.repeat(2 << 20) }, { value: 'seen-5.example' }];
-    const buffer = Buffer.from(`{"Event": {"Attribute": ${JSON.stringify(attributes)}}}`);
-    await page.getByRole('button', { name: 'Look up indicators' }).click();
-    await page.getByLabel('File of indicators').setInputFiles({ name: 'a.json', mimeType: 'text/plain', buffer });
-    await page.getByText('Seen: 1 of 2 indicators.').waitFor();
-  });
-});
-
-test('at 1366 px no cell of a case runs into the next', async () => {
-  const at = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
-  await stage.visit({ at, who: 'analyst', width: 1366, height: 768 }, async page => {
-    await page.locator('.v.malicious').first().waitFor();
-    const cells = page.locator('table.fixed :is(td, th)');
-    assert.deepEqual(await cells.evaluateAll(all => all.filter(one => one.scrollWidth > one.clientWidth).length), 0);
-  });
-});
 
 test('a contained case begins with what was done, and its copy does not take the subject to the cloud', async () => {
   await stage.visit({ ...HELD, width: 1280 }, async page => {

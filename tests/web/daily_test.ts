@@ -7,30 +7,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { anyOfLines, narrowed, queryOfText } from '../../client/web/page/src/pages/search_key';
 import type { StoredRecord } from '../../client/web/page/src/wire/types';
-import { atRest, hands } from './hands';
+import { hands } from './hands';
 import { stage } from './harness';
-import { addRequests, payUrl, wave } from './mock/mail';
+import { addRequests, wave } from './mock/mail';
 import { sketch } from './mock/sketch';
 
 const CASE = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
 
 for (const { name: by, press, write } of hands) {
-  test(`who is affected takes one paste and one press, by ${by}`, async () => {
-    await stage.visit({ who: 'helpdesk' }, async page => {
-      await write(page.getByLabel('Search messages'), payUrl);
-      await press(page.getByRole('button', { name: 'Who is affected?' }));
-      const held = page.getByRole('region', { name: 'Held for' });
-      await held
-        .getByRole('cell', { name: /^\w+@example\.com/ })
-        .first()
-        .waitFor();
-      await page.getByText('No proxy log is stored, so clicks are unknown.').waitFor();
-      const file = new URL((await held.getByRole('link').getAttribute('href')) ?? '', page.url());
-      const { list, search } = JSON.parse(file.searchParams.get('params') ?? '');
-      assert.deepEqual([list, search.value], ['held', payUrl]);
-    });
-  });
-
   test(`a quarantine opens its messages, which say why they are held, by ${by}`, async () => {
     await stage.visit({ who: 'helpdesk', at: 'quarantines' }, async page => {
       const link = page.getByRole('row', { name: /^Policy/ }).getByRole('link');
@@ -41,64 +25,7 @@ for (const { name: by, press, write } of hands) {
       await page.getByText(/^Held for \S+ in the quarantine “Policy”: the filter “Hold_Files” matched\.$/).waitFor();
     });
   });
-
-  test(`a case gets an owner and is closed, by ${by}`, async () => {
-    await stage.visit({ who: 'analyst', at: CASE }, async page => {
-      await press(page.getByRole('button', { name: 'Owner No owner' }));
-      await press(page.getByRole('menuitem', { name: 'Assign to me' }));
-      await page.getByText('analyst made analyst the owner').waitFor();
-      await press(page.getByRole('button', { name: 'Close case' }));
-      await page.getByRole('button', { name: 'Reopen' }).waitFor();
-      await press(page.getByRole('main').getByRole('link', { name: 'Cases', exact: true }));
-      await press(page.getByRole('button', { name: 'Closed 1' }));
-      await page
-        .getByRole('row', { name: /Invoice phishing/ })
-        .getByRole('cell', { name: 'analyst' })
-        .first()
-        .waitFor();
-    });
-  });
 }
-
-test('what is pasted right after the casebook is opened goes into it', async () => {
-  await stage.visit({ who: 'analyst', at: 'messages' }, async page => {
-    await page.evaluate(() => navigator.clipboard.writeText('see evil.example'));
-    await page.getByRole('button', { name: /^Casebook/ }).click();
-    await atRest(page);
-    await page.keyboard.press('Control+V');
-    await page.getByRole('checkbox', { name: /evil\.example/, checked: true }).waitFor();
-  });
-});
-
-test('the results of a search lead to who is affected', async () => {
-  await stage.visit({ who: 'helpdesk', at: `messages?q=${wave.domain}` }, async page => {
-    await page.getByRole('button', { name: 'Who is affected?' }).click();
-    await page.getByRole('region', { name: 'Held for' }).waitFor();
-  });
-});
-
-test('an own domain and a file name are not ticked in a pasted mail', async () => {
-  await stage.visit({ who: 'analyst', at: CASE }, async page => {
-    await page.getByRole('main').locator('textarea').fill('mail.example.com evil.example report.zip https://bad.zip/a');
-    await page.getByRole('checkbox', { name: /evil\.example/, checked: true }).waitFor();
-    await page.getByRole('checkbox', { name: /your own domain/, checked: false }).waitFor();
-    await page.getByRole('checkbox', { name: /report\.zip may be a file name/, checked: false }).waitFor();
-    await page.getByRole('checkbox', { name: /bad\.zip domain/, checked: true }).waitFor();
-  });
-});
-
-test('a doubtful value is sent for a verdict only once it is ticked', async () => {
-  await stage.visit({ who: 'analyst', at: CASE }, async page => {
-    const asking = (value: string) =>
-      page.waitForResponse(one => one.request().postData()?.includes(`"value":"${value}"`) ?? false);
-    const sure = asking('sure.example');
-    await page.getByRole('main').locator('textarea').fill('payslip.zip sure.example');
-    await page.getByRole('checkbox', { name: /sure\.example/ }).scrollIntoViewIfNeeded();
-    await sure;
-    assert.ok(!JSON.stringify(stage.calls('pivot.verdicts')).includes('payslip'));
-    await Promise.all([asking('payslip.zip'), page.getByRole('checkbox', { name: /payslip/ }).check()]);
-  });
-});
 
 test('blocking an own domain needs a tick, and what is blocked says so', async () => {
   await stage.visit({ who: 'admin', at: 'system/domains' }, async page => {

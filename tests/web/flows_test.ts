@@ -6,7 +6,6 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from './browser';
 import { atRest, hands } from './hands';
 import { stage } from './harness';
 import { wave } from './mock/mail';
@@ -89,35 +88,6 @@ for (const { name: by, press, write } of hands) {
       await page.getByText('mx4 has joined the cluster.').waitFor();
     });
   });
-
-  test(`an analyst takes up a threat, by ${by}`, async () => {
-    await stage.visit({ who: 'analyst', state: 'an old case' }, async page => {
-      await press(page.getByRole('button', { name: `Pivot menu for ${wave.domain}` }).first());
-      await press(page.getByRole('button', { name: 'Add to current case' }));
-      const casebook = page.getByRole('complementary', { name: 'Casebook' });
-      await casebook.getByText(wave.domain).waitFor();
-      const link = casebook.getByRole('link', { name: 'Investigate this case' });
-      assert.match(
-        (await link.getAttribute('href')) ?? '',
-        /^https:\/\/xdr\.eu\.security\.cisco\.com\/investigate\?spid=/,
-      );
-      assert.equal(await link.getAttribute('rel'), 'noopener noreferrer');
-      await press(page.getByRole('button', { name: 'Undo' }));
-      await casebook.getByText(wave.domain).waitFor({ state: 'detached' });
-    });
-  });
-
-  test(`an analyst stops a threat, by ${by}`, async () => {
-    await stage.visit({ who: 'analyst' }, async page => {
-      await press(page.getByRole('button', { name: `Pivot menu for ${wave.domain}` }).first());
-      await press(page.getByRole('button', { name: /Block this domain/ }));
-      await page.getByText(/Seen in \d+ messages in the last 24 hours/).waitFor();
-      await press(page.getByRole('button', { name: 'Block this domain', exact: true }));
-      await page.getByText('Umbrella: “Block this domain” completed.').waitFor();
-      assert.equal(stage.mock.world.actions.length, 1);
-      assert.equal(stage.mock.world.actions[0]?.reason, 'Invoice phishing, 18 Dec');
-    });
-  });
 }
 
 test('did we get this? Slash, paste, Enter; a defanged address will do', async () => {
@@ -149,24 +119,6 @@ test('help desk: where a message went, with its timeline beside the list', async
   });
 });
 
-test('the pivot menu of a row opens with Shift+F10, works by letters, and gives the focus back', async () => {
-  await stage.visit({ who: 'analyst' }, async page => {
-    const button = page.getByRole('button', { name: `Pivot menu for ${wave.domain}` }).first();
-    await button.waitFor();
-    await page.locator('section.panel tr', { has: button }).getByRole('link').first().focus();
-    await page.keyboard.press('Shift+F10');
-    const menu = page.getByRole('dialog', { name: `Pivot menu for ${wave.domain}` });
-    await menu.waitFor();
-    await page.keyboard.press('Escape');
-    await menu.waitFor({ state: 'detached' });
-    await until('the focus is back', () => button.evaluate(element => element === document.activeElement));
-    await page.keyboard.press('Enter');
-    await menu.waitFor();
-    await page.keyboard.press('m');
-    await page.getByRole('heading', { name: 'Messages' }).waitFor();
-  });
-});
-
 test('a casebook that is too large is listed, and cannot be chosen', async () => {
   await stage.visit({ who: 'analyst', state: 'an old case' }, async page => {
     const menu = page.getByRole('button', { name: `Pivot menu for ${wave.domain}` });
@@ -176,24 +128,6 @@ test('a casebook that is too large is listed, and cannot be chosen', async () =>
     await page.getByRole('button', { name: 'Search all cases in your organisation' }).click();
     assert.ok(await page.getByRole('radio', { name: /Everything of last year.*too large/ }).isDisabled());
     assert.ok(await page.getByRole('radio', { name: /Branch office/ }).isEnabled());
-  });
-});
-
-test('an observable is dragged onto the casebook', async () => {
-  await stage.visit({ who: 'analyst', state: 'an old case' }, async page => {
-    const row = page.locator('.obs', { hasText: 'parcel-notice.example' }).first();
-    await row.dragTo(page.getByRole('complementary', { name: 'Casebook' }));
-    await page.getByText('Added 1 observable to “Parcel notices, 11 Dec”.').waitFor();
-  });
-});
-
-test('an observable is dragged onto the closed casebook', async () => {
-  await stage.visit({ who: 'analyst', state: 'an old case' }, async page => {
-    const casebook = page.getByRole('complementary', { name: 'Casebook' });
-    await casebook.getByRole('textbox').press('Escape');
-    await page.locator('.obs', { hasText: 'parcel-notice.example' }).first().dragTo(page.locator('.launch'));
-    await page.getByText('Added 1 observable to “Parcel notices, 11 Dec”.').waitFor();
-    await casebook.waitFor();
   });
 });
 
@@ -237,7 +171,7 @@ test('a ranking that is not proven says so', async () => {
 test('a case names the scopes that it waits for, and its observables can be copied', async () => {
   const at = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
   await stage.visit({ who: 'analyst', at, state: 'inspect scope only' }, async page => {
-    await page.getByText('not saved to the cloud. Missing scope: casebook').waitFor();
+    await page.getByText('not saved to Cisco XDR. Missing scope: casebook').waitFor();
     await page.getByRole('button', { name: 'Copy the observables' }).first().click();
     await page.getByText('Copied').waitFor();
     const copied = (await page.evaluate(() => navigator.clipboard.readText())).split('\n');
@@ -248,30 +182,6 @@ test('a case names the scopes that it waits for, and its observables can be copi
     }
     await page.locator('main .obs button').first().click();
     await page.getByRole('dialog').getByTitle('no verdicts. Missing scope: Enrich:Read').waitFor();
-  });
-});
-
-test('a case: paste text, add what was found, note, rename', async () => {
-  await stage.visit({ who: 'analyst', at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031' }, async page => {
-    await page
-      .getByRole('textbox', { name: 'Add from text' })
-      .fill('hxxp://pay.cdn-files[.]example[.]org/i.php from 203.0.113[.]61, see also newsletter.example.com');
-    await page.getByRole('button', { name: 'Add 2 observables' }).click();
-    await page.getByRole('cell', { name: 'pay.cdn-files.example.org', exact: false }).first().waitFor();
-    await atRest(page);
-    await page.getByRole('textbox', { name: 'Write a note' }).fill('Told the supplier.');
-    await page.keyboard.press('Enter');
-    await atRest(page);
-    await page.getByText('Told the supplier.').waitFor();
-    await atRest(page);
-    await page.getByRole('button', { name: 'Edit the title' }).click();
-    await atRest(page);
-    await page.getByRole('textbox', { name: 'Edit the title' }).fill('Invoices');
-    await page.keyboard.press('Enter');
-    /* The field is inside the heading, which therefore has the new name before it is saved. */
-    await page.getByRole('textbox', { name: 'Edit the title' }).waitFor({ state: 'detached' });
-    await page.getByRole('heading', { name: 'Invoices' }).waitFor();
-    assert.equal(stage.mock.world.cases[0]?.title, 'Invoices');
   });
 });
 

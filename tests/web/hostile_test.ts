@@ -30,7 +30,7 @@ async function isHarmless(page: Page, at: string): Promise<void> {
 const places: [string, string][] = [
   ['overview', '.note'],
   ['messages', 'a.row-link'],
-  ['messages?direction=mail&view=affected', '.halves table'],
+  ['messages?direction=mail&view=affected', '.facts + .panel table'],
   ['quarantines', 'table'],
   ['reports/threats', 'table'],
   ['reports/recipients', 'table'],

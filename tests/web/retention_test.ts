@@ -6,7 +6,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { until } from './browser';
 import { hands } from './hands';
 import { stage } from './harness';
 

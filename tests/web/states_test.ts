@@ -383,6 +383,7 @@ test('an action whose outcome is unknown says so, and is not tried again', async
       .first()
       .click();
     await page.getByRole('button', { name: /Block this domain/ }).click();
+    await page.getByLabel('Reason').fill('Phishing');
     await page.getByRole('button', { name: 'Block this domain', exact: true }).click();
     await page.getByText('is unknown. Check in Umbrella').waitFor();
     assert.equal(stage.calls('pivot.act').length, 1);

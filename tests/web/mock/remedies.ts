@@ -52,8 +52,8 @@ export function remedyMethods(world: World) {
   };
   const change =
     (action: string) =>
-    ({ observable, reason, expires }: Params<'dictionary.add'>, who: Person) =>
-      record(action, 'Gateways', gateways(), { ...observable, reason, ...(expires ? { expires } : {}) }, who);
+    ({ observable, reason }: Params<'dictionary.add'>, who: Person) =>
+      record(action, 'Gateways', gateways(), { ...observable, reason }, who);
   const checkPassword = (action: string) => {
     if (action === 'delete' && world.faults.confirm) {
       throw new Refusal(403, 4, '[confirm] Your password is needed for this.', 'Give it with session.confirm.');
@@ -99,7 +99,6 @@ export function remedyMethods(world: World) {
       headers: `Reply-To: <b>@evil.example\nX-Number: ${id}\n`,
     }),
     'dictionary.add': change('list'),
-    'dictionary.remove': change('unlist'),
     'quarantine.search': (search: QuarantineSearch) => {
       const found = heldBy(world, search).map(({ quarantine: _, ...message }) => message);
       const isDown = gateways().includes('down') && (search.appliance ?? 'down') === 'down';

@@ -1,5 +1,5 @@
 /*
- * The mock's wave: the mail of held.ts, as the node would plan and keep it. And its lists of indicators.
+ * The mock's wave: the mail of held.ts, as the node would plan and keep it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,8 +11,6 @@ import { ago, type Person, type World } from './world';
 const SENDER = 'billing@evil.example';
 const TITLE = '<b>Confirm</b> your details';
 const ANN = 'ann@corp.test';
-/* The mock's node reads so many lines in one call. */
-const LINES_MAX = 700;
 
 const minutesAgo = (minutes: number) => ago(minutes * 60_000);
 
@@ -98,24 +96,6 @@ const copiesByMid: Record<string, HeldCopy[]> = {
   505: [copy('guessed', 505, 22, 'spam')],
 };
 
-function lookUp({ text = '', more, document, layout = 0 }: Params<'report.indicators'>): Result<'report.indicators'> {
-  if (document) {
-    const attributes: { value: string }[] = JSON.parse(document).Event.Attribute;
-    return { ...lookUp({ text: attributes[layout]?.value ?? '' }), layout: (layout + 1) % attributes.length };
-  }
-  const lines = (text.match(more ? /.*\n/g : /.*\n|.+/g) ?? []).slice(0, LINES_MAX);
-  const values = lines.map(line => line.trim().replaceAll('[.]', '.')).filter(Boolean);
-  const unread = values.filter(value => !value.includes('.'));
-  const rows = values
-    .filter(value => value.includes('.'))
-    .map(value => {
-      const minutes = Number(/^seen-(\d+)/.exec(value)?.[1] ?? 0);
-      const seen = { messages: minutes, requests: 0, last_seen: minutes ? minutesAgo(minutes) : null };
-      return { type: 'domain', value, query: `domain:${value}`, ...seen };
-    });
-  return sketch({ rows, unread, unread_count: unread.length, rest: text.slice(lines.join('').length) });
-}
-
 export function waveMethods(world: World) {
   const kept = new Map<string | undefined, Wave>();
   return {
@@ -156,13 +136,11 @@ export function waveMethods(world: World) {
         gateways: world.entries.filter(entry => entry.rest).map(entry => entry.name),
       }),
     'case.contain': (
-      { search, case: id, title = TITLE, observables = [], guesses = [] }: Params<'case.contain'>,
+      { search, title = TITLE, observables = [], guesses = [] }: Params<'case.contain'>,
       who: Person,
     ) => {
       const change: Result<'case.new'> = sketch(
-        (id
-          ? makeMethods(world)['case.add']?.(sketch({ case: id, observables }), who)
-          : makeMethods(world)['case.new']?.(sketch({ title, observables, current: true }), who)) ?? {},
+        makeMethods(world)['case.new']?.(sketch({ title, observables, current: true }), who) ?? {},
       );
       kept.set(change.case.id, { ...wave(search.value), guesses });
       return change;
@@ -171,11 +149,6 @@ export function waveMethods(world: World) {
       wave: kept.get(params.case) ?? { search: '', message_count: 0, complete: false },
       actions: makeMethods(world)['pivot.history']?.(sketch(params), who).actions,
       left_count: kept.has(params.case) ? 1 : 0,
-    }),
-    'case.report': (params: Params<'case.report'>) => ({ markdown: `# Case ${params.case}\n` }),
-    'report.indicators': (params: Params<'report.indicators'>) => ({
-      ...lookUp(params),
-      freshness: world.status.freshness,
     }),
   };
 }

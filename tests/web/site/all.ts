@@ -18,6 +18,10 @@ describe('on a real node', () => {
   require('./reports_test');
   require('./system_test');
   require('./cloud_test');
+  require('./triage_test');
+  require('./contain_test');
+  require('./remedy_test');
+  require('./casebook_test');
   require('./views_test');
   require('./safeguards_test');
 });

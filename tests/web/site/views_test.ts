@@ -9,6 +9,7 @@ import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { findings } from '../axe';
 import { atRest } from '../hands';
+import { contain, openPlan } from './campaign';
 import { askForReleases, searchAtDesk } from './desk';
 import { layoutFaults } from './layout';
 import { site, type Visit } from './site';
@@ -17,11 +18,6 @@ interface View extends Visit {
   waits: string;
   prepare?: () => Promise<unknown>;
   act?: (page: Page) => Promise<unknown>;
-}
-
-async function contain(): Promise<void> {
-  await site.willChange();
-  await site.muster(['case', 'contain', 'pay-roll.example', '--reason', 'Payroll phishing', '--yes']);
 }
 
 const openFirstRow = (page: Page) => page.locator('main tbody a').first().click();
@@ -60,9 +56,12 @@ const views: Record<string, View> = {
   helpdesk: { who: 'helpdesk', waits: 'form', prepare: askForReleases, act: searchAtDesk },
 
   triage: { at: 'triage?q=pay-roll.example', waits: 'table' },
+  containment: { at: 'triage', waits: 'h2', act: openPlan },
+  pivot: { at: 'reports/senders', waits: 'table', act: page => page.locator('button.pivot').first().click() },
   quarantines: { at: 'quarantines', waits: 'table' },
   cases: { at: 'cases', waits: 'table', prepare: contain },
-  case: { at: 'cases', waits: 'table', prepare: contain, act: openFirstRow },
+  case: { at: 'cases/1', waits: 'table.fixed', prepare: contain, act: page => page.click('main summary') },
+  'case-report': { at: 'cases/1?view=report', waits: 'table', prepare: contain },
 };
 
 /* axe takes longest, so each language has it in one theme on the phone, and in the other on the laptop. */

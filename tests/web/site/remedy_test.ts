@@ -1,0 +1,80 @@
+/*
+ * Response actions at the gateways: blocking from the pivot menu, and releasing from a live search.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { atRest, hands } from '../hands';
+import { blocklists, DOMAIN, heldCopies, LINK, SENDER } from './campaign';
+import { site } from './site';
+
+const BLOCK = 'Block on the gateways';
+
+for (const { name: by, press, write } of hands) {
+  test(`remedy: a held message is released, and its sender is blocked on each gateway, by ${by}`, async () => {
+    await site.willChange();
+    const quarantined = (await heldCopies()).map(one => ({ ...one, quarantine: 'Policy' }));
+    await site.appliance('sma', { quarantined });
+    await site.visit({ at: 'quarantines?quarantine=Policy', who: 'analyst' }, async page => {
+      const now = page.getByRole('region', { name: 'On the gateways now' });
+      const dialog = page.locator('dialog');
+      assert.deepEqual(site.calls('quarantine.search'), []);
+      await press(now.getByRole('button', { name: 'Ask the gateways' }));
+      const row = now.getByRole('row', { name: /maya\.berg@/ });
+      await press(row.getByRole('button', { name: 'Release' }));
+      await write(dialog.getByLabel('Reason'), 'asked for by Maya');
+      await press(dialog.getByRole('button', { name: 'Release' }));
+      await page.getByText('Released to maya.berg@larkfield.example', { exact: true }).first().waitFor();
+      await row.waitFor({ state: 'detached' });
+      await atRest(page);
+      assert.equal(await page.locator(':focus').innerText(), 'On the gateways now');
+      assert.deepEqual(
+        await heldCopies(),
+        quarantined.filter(one => !JSON.stringify(one).includes('maya.berg@')),
+      );
+      assert.deepEqual(
+        site.calls('quarantine.release').map(one => one.reason),
+        ['asked for by Maya'],
+      );
+
+      await press(now.getByRole('button', { name: `Pivot menu for ${SENDER}` }).first());
+      await atRest(page);
+      assert.equal(await page.getByText('Already done').count(), 0); /* That was done to one message. */
+      await press(page.getByRole('button', { name: `${BLOCK} …`, exact: true }));
+      await write(dialog.getByLabel('Reason'), 'phishing');
+      assert.doesNotMatch(await dialog.innerText(), /none of your own domains/);
+      await press(dialog.getByRole('button', { name: BLOCK }));
+      await dialog.getByText('Added to the blocklist').waitFor();
+      assert.match(await dialog.innerText(), /mx1\s+completed\s+mx2\s+completed\s+mx3\s+completed/);
+      assert.equal((await blocklists('muster_senders')).filter(term => term.includes(SENDER)).length, 3);
+      assert.deepEqual(site.calls('pivot.menu'), []);
+    });
+  });
+}
+
+for (const [report, value, dictionary, days] of [
+  ['urls?by=url', LINK, 'muster_urls', 90],
+  ['senders?by=sender', SENDER, 'muster_senders', undefined],
+] as const) {
+  test(`remedy: a report blocks ${value} for ${days ? `${days} days` : 'good'}, and unblocks it`, async () => {
+    await site.willChange();
+    await site.visit({ at: `reports/${report}&q=${DOMAIN}`, who: 'analyst' }, async page => {
+      const act = async (name: string, said: string) => {
+        await page.getByRole('button', { name: `Pivot menu for ${value}` }).click();
+        await page.getByRole('button', { name: `${name} …`, exact: true }).click();
+        await page.getByLabel('Reason').fill('phishing');
+        await page.keyboard.press('Enter');
+        await page.getByText(said).waitFor();
+      };
+      await act(BLOCK, 'Added to the blocklist');
+      const expires = site.calls('dictionary.add')[0]?.expires;
+      assert.equal(expires && Math.round((Date.parse(`${expires}`) - site.now()) / 86_400_000), days);
+      assert.equal(/Until /.test(await page.locator('dialog').innerText()), Boolean(days));
+      assert.equal((await blocklists(dictionary)).length, 3);
+      await page.keyboard.press('Escape');
+      await act('Unblock on the gateways', 'Removed from the blocklist');
+      assert.deepEqual(await blocklists(dictionary), []);
+    });
+  });
+}
