@@ -301,11 +301,12 @@ static void put_summary(struct writer *writer, const struct rpc_case *casebook,
 
 /* The lists of people who did something, most urgent first. The others follow. */
 static const char *const urgent_lists[] = {"clicked", "blocked", "same_host", "replied"};
+#define URGENT_COUNT (sizeof urgent_lists / sizeof urgent_lists[0])
 
 static size_t rank_of(const struct rpc_wave_list *list)
 {
     size_t rank = 0;
-    while (rank < COUNT(urgent_lists) && !is(list->list, urgent_lists[rank])) {
+    while (rank < URGENT_COUNT && !is(list->list, urgent_lists[rank])) {
         rank++;
     }
     return rank;
@@ -348,7 +349,7 @@ static void put_lists(struct writer *writer, const struct rpc_wave *wave)
     }
     put(writer, "\n");
     begin_table(writer, CODED_CASE_MD_PERSON_COLUMNS());
-    for (size_t rank = 0; rank <= COUNT(urgent_lists); rank++) {
+    for (size_t rank = 0; rank <= URGENT_COUNT; rank++) {
         for (size_t i = 0; i < wave->lists.count; i++) {
             if (rank_of(&lists[i]) == rank) {
                 put_list(writer, &lists[i]);

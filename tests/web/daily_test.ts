@@ -12,9 +12,7 @@ import { stage } from './harness';
 import { addRequests, wave } from './mock/mail';
 import { sketch } from './mock/sketch';
 
-const CASE = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
-
-for (const { name: by, press, write } of hands) {
+for (const { name: by, press } of hands) {
   test(`a quarantine opens its messages, which say why they are held, by ${by}`, async () => {
     await stage.visit({ who: 'helpdesk', at: 'quarantines' }, async page => {
       const link = page.getByRole('row', { name: /^Policy/ }).getByRole('link');

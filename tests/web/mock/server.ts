@@ -29,8 +29,6 @@ export class Mock {
   readonly dist: string;
   world: World = makeWorld(0);
   calls: { method: string; params: Record<string, unknown> }[] = [];
-  /* The files that were sent for triage. */
-  mails: string[] = [];
   private handlers = makeMethods(this.world);
   private sessions = new Map<string, Person>();
   private given = new Map<string, unknown>();
@@ -57,7 +55,6 @@ export class Mock {
     put(this.world);
     this.handlers = makeMethods(this.world);
     this.calls = [];
-    this.mails = [];
     this.given.clear();
     this.sessions.clear();
     for (const stream of this.streams) {
@@ -202,7 +199,6 @@ export class Mock {
     }
     const text = Buffer.concat(chunks).toString();
     if (isMail) {
-      this.mails.push(text);
       return { mails: [readMail(text)] };
     }
     return text ? (JSON.parse(text) as Record<string, unknown>) : {};

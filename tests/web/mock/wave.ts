@@ -150,5 +150,11 @@ export function waveMethods(world: World) {
       actions: makeMethods(world)['pivot.history']?.(sketch(params), who).actions,
       left_count: kept.has(params.case) ? 1 : 0,
     }),
+    'report.indicators': ({ text = '' }: Params<'report.indicators'>) => ({
+      rows: [{ type: 'domain', value: text, query: `domain:${text}`, messages: 1, requests: 0, last_seen: ago(0) }],
+      unread_count: 0,
+      rest: '',
+      freshness: world.status.freshness,
+    }),
   };
 }
