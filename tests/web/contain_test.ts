@@ -68,6 +68,7 @@ test('contain: a gateway that fails and copies that are left are told, also in t
   await stage.visit(HELD, async page => {
     const dialog = await openPlan(page);
     assert.equal(await dialog.getByLabel('Title of the case').inputValue(), '<b>Confirm</b> your details');
+    assert.ok(await dialog.getByLabel('From header: payroll@corp.test').isDisabled());
     await confirm(page);
     await dialog.getByText('2 of 3 actions completed. 1 completed on some gateways only.').waitFor();
     assert.match(await dialog.innerText(), /billing@evil.example\s+failed\s+down\s+failed\s+it does not answer/);

@@ -33,12 +33,12 @@ export async function heldCopies() {
   return quarantined.filter(one => one.sender === SENDER);
 }
 
-/* The entries of each gateway, without the backslashes of their patterns. */
+/* The patterns on all gateways. */
 export async function blocklists(name: 'muster_senders' | 'muster_urls'): Promise<string[]> {
   const all: string[] = [];
   for (const gateway of ['mx1', 'mx2', 'mx3'] as const) {
     const { dictionaries } = await site.appliance<{ dictionaries: { machine: Record<string, string[]> } }>(gateway);
-    all.push(...(dictionaries.machine[name] ?? []).map(term => term.replaceAll('\\', '')));
+    all.push(...(dictionaries.machine[name] ?? []));
   }
   return all;
 }
@@ -57,8 +57,8 @@ export async function truePeople(): Promise<string[][]> {
   const rows = async (query: string, result: string, said: string) =>
     (await site.truth<{ who: string }>(query, result)).map(({ who }) => [who, said]);
   return [
-    ...(await rows(users, 'allowed', 'Clicked, and reached the site')),
-    ...(await rows(users, 'blocked', 'Clicked, and did not get through')),
+    ...(await rows(users, 'delivered', 'Clicked, and reached the site')),
+    ...(await rows(users, 'dropped', 'Clicked, and did not get through')),
     ...(await rows(recipients, 'delivered', 'Received it')),
     ...(await rows(recipients, 'quarantined', 'Held in quarantine')),
   ];

@@ -49,7 +49,6 @@ for (const { name: by, press } of hands) {
       await dialog.getByLabel('Delete 3 held copies').waitFor();
       assert.equal(await dialog.getByLabel('Title of the case').inputValue(), SUBJECT);
       assert.equal(await dialog.getByLabel('Reason').inputValue(), '');
-      assert.ok(await dialog.getByLabel('From header: payroll@larkfield.example').isDisabled());
       assert.deepEqual(site.calls('case.contain'), []);
 
       await press(dialog.getByRole('button', { name: 'Phishing' }));
@@ -87,6 +86,8 @@ test('contain: a second report adds to the first case, and a link is blocked for
   await site.visit(ANALYST, async page => {
     const dialog = await openPlan(page);
     assert.ok(await dialog.getByLabel(`Add to case 1: ${SUBJECT}`).isChecked());
+await dialog.getByRole('checkbox', { name: `Envelope sender: ${SENDER}` }).check();
+await dialog.getByRole('checkbox', { name: /^URL: / }).check();
     await dialog.getByRole('button', { name: 'Phishing' }).click();
     await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
     await completed(page, 2);

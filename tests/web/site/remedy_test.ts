@@ -47,7 +47,7 @@ for (const { name: by, press, write } of hands) {
       await press(dialog.getByRole('button', { name: BLOCK }));
       await dialog.getByText('Added to the blocklist').waitFor();
       assert.match(await dialog.innerText(), /mx1\s+completed\s+mx2\s+completed\s+mx3\s+completed/);
-      assert.equal((await blocklists('muster_senders')).filter(term => term.includes(SENDER)).length, 3);
+      assert.equal((await blocklists('muster_senders')).filter(term => new RegExp(term).test(SENDER)).length, 3);
       assert.deepEqual(site.calls('pivot.menu'), []);
     });
   });

@@ -14,10 +14,12 @@ import { site } from './site';
 
 const campaignOf = (page: Page) => page.getByRole('region', { name: 'Campaign of 9 messages' });
 
+/* It is in mail of the last day, too, so using it widens the campaign. */
 async function commonHost(): Promise<string> {
   const [first] = await site.truth<{ value: string }>(
     `SELECT value FROM facts JOIN records ON id = record WHERE facts.kind = 'link_host' AND direction = 'incoming'
-     GROUP BY value ORDER BY count(*) DESC, value LIMIT 1`,
+     GROUP BY value HAVING max(at_ms) > ? ORDER BY count(*) DESC, value LIMIT 1`,
+Date.parse('2026-12-16T14:10Z'),
   );
   assert.ok(first);
   return first.value;
@@ -142,7 +144,7 @@ test('triage: a stored message and a search lead to it', async () => {
   await site.visit({ who: 'analyst', at: 'triage?mid=1' }, page => page.getByText('No matching messages').waitFor());
 });
 
-test('triage: an indicator’s number opens as many messages, in the wave’s period', async () => {
+test('triage: an indicator’s number opens as many messages, in the campaign’s period', async () => {
   await site.visit({ who: 'analyst', at: `triage?q=${DOMAIN}` }, async page => {
     const link = page.getByRole('listitem').filter({ hasText: SENDER }).getByRole('link');
     const count = Number.parseInt(await link.innerText(), 10);
