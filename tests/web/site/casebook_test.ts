@@ -27,7 +27,6 @@ const openMenu = (page: Page) =>
 async function withCase(at: string, work: (page: Page) => Promise<void>): Promise<void> {
   await site.willChange();
   await site.call('case.new', { title: 'Invoice phishing', observables: [{ type: 'domain', value: 'bill.example' }] });
-  await until('the case is saved', async () => (await caseOf('1')).cloud === 'saved');
   await site.visit({ who: 'analyst', at: 'cases/1' }, async page => {
     await page.getByRole('button', { name: 'Set as current case' }).click();
     await page.getByText('your current case').waitFor();
