@@ -86,8 +86,8 @@ test('contain: a second report adds to the first case, and a link is blocked for
   await site.visit(ANALYST, async page => {
     const dialog = await openPlan(page);
     assert.ok(await dialog.getByLabel(`Add to case 1: ${SUBJECT}`).isChecked());
-await dialog.getByRole('checkbox', { name: `Envelope sender: ${SENDER}` }).check();
-await dialog.getByRole('checkbox', { name: /^URL: / }).check();
+    await dialog.getByRole('checkbox', { name: `Envelope sender: ${SENDER}` }).check();
+    await dialog.getByRole('checkbox', { name: /^URL: / }).check();
     await dialog.getByRole('button', { name: 'Phishing' }).click();
     await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
     await completed(page, 2);

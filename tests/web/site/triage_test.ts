@@ -19,7 +19,7 @@ async function commonHost(): Promise<string> {
   const [first] = await site.truth<{ value: string }>(
     `SELECT value FROM facts JOIN records ON id = record WHERE facts.kind = 'link_host' AND direction = 'incoming'
      GROUP BY value HAVING max(at_ms) > ? ORDER BY count(*) DESC, value LIMIT 1`,
-Date.parse('2026-12-16T14:10Z'),
+    Date.parse('2026-12-16T14:10Z'),
   );
   assert.ok(first);
   return first.value;
