@@ -22,9 +22,10 @@ from make_site import moment, write_site
 from testenv.appliance import PASSWORD as APPLIANCE_PASSWORD
 from testenv.appliance import Appliance
 from testenv.cloud import Cloud
-from testenv.cluster import STEADY, Cluster, Node, World
+from testenv.cluster import PASSING, STEADY, Cluster, Node, World
 from testenv.page import begin
 from testenv.rpc import RpcError
+from testenv.slapd import BASE, READER, READER_PASSWORD, Slapd
 from testenv.wait import Failure, check, wait_for
 from traffic import Plan
 
@@ -56,14 +57,19 @@ class Stage:
         self.cluster.form()
         self.page = begin(world, self.node)
         self._add_users()
+        self._keep_data("empty-data")
+        self.node.start_alone()
         self.node.muster("domain", "set", *DOMAINS)
         for name, *options in map(str.split, (self.folder / "site/feeds").read_text().splitlines()):
             self._feed(self.folder / "site" / name, options)
         self.first_states = {name: self._add_appliance(name) for name in self.appliances}
         wait_for("the late verdict has raised its alert", lambda: "W32.TermsDropper" in self.muster(["alert", "list"]))
-        self.node.stop()
-        shutil.copytree(self.node.data, self.folder / "first-data")
+        self._keep_data("first-data")
         self.ready_at = self.clock.now()
+
+    def _keep_data(self, name: str) -> None:
+        self.node.stop()
+        shutil.copytree(self.node.data, self.folder / name)
 
     def _add_users(self) -> None:
         wait_for("the cluster has raised its level", lambda: self.node.status()["level"] > 1)
@@ -106,12 +112,15 @@ class Stage:
         self.node.settings.update(visibility_url=region["visibility"], ctia_url=region["private_intel"],
                                   sse_url=region["sse"])
 
-    def reset(self, is_connected: bool) -> dict[str, Any]:
+    def _wait_for_page(self) -> None:
+        wait_for("muster-web is ready", lambda: self.page.ask("GET", "/readyz")[0] == 200, ignore=(OSError,))
+
+    def reset(self, is_connected: bool, is_empty: bool) -> dict[str, Any]:
         """Puts the node, the appliances, the cloud and the clock back to how the first test found them."""
-        if self.node.is_running():
-            self.node.stop()
+        for node in filter(Node.is_running, self.world.nodes):
+            node.stop()
         shutil.rmtree(self.node.data)
-        shutil.copytree(self.folder / "first-data", self.node.data)
+        shutil.copytree(self.folder / ("empty-data" if is_empty else "first-data"), self.node.data)
         self.clock.set(self.ready_at)
         self._replace_cloud()
         for name, state in self.first_states.items():
@@ -120,8 +129,38 @@ class Stage:
         if is_connected:
             self.cluster.register()
             self.cluster.add_credentials()
-        wait_for("muster-web is ready", lambda: self.page.ask("GET", "/readyz")[0] == 200, ignore=(OSError,))
+        self._wait_for_page()
         return {"address": f"https://{self.page.address}", "shift_ms": round(1000 * (self.clock.now() - time.time()))}
+
+    def pass_time(self, seconds: int) -> None:
+        self.clock.set(self.clock.now() + seconds)
+
+    def join(self, name: str, token: str) -> None:
+        node = Node(self.world, name, self.cluster.cloud, **STEADY)
+        node.start_alone()
+        node.muster("cluster", "join", "--token-file", "-", "--yes", secret=token)
+
+    def back_up(self) -> str:
+        path = f"{self.folder}/backup-{time.monotonic_ns()}"
+        self.node.muster("cluster", "recovery-key", f"{path}.key")
+        self.node.muster("snapshot", "save", path)
+        return path
+
+    def restore(self, path: str) -> None:
+        self.node.stop()
+        shutil.rmtree(self.node.data)
+        pathlib.Path(self.node.data).mkdir()
+        self.node.start_alone()
+        self.node.muster("snapshot", "restore", path, "--recovery-key-file", f"{path}.key", "--yes")
+        wait_for("the node is paused", lambda: self.call("cluster.resume", {"trial": True})["was_paused"], 60, PASSING)
+        self._wait_for_page()
+
+    def enable_directory(self, viewers: str) -> None:
+        slapd, group = Slapd(self.world), f"cn={viewers},{BASE}"
+        slapd.tool("slapadd", f"dn: {group}\nobjectClass: groupOfNames\nmember: {READER}\n")
+        slapd.start()
+        self.muster(["directory", "enable", "--url", slapd.url, "--directory-ca", slapd.ca, "--user", READER,
+                     "--base", BASE, "--viewers", group, "--password-file", "-"], READER_PASSWORD)
 
     def truth(self, query: str, *values: object) -> list[dict[str, Any]]:
         return [dict(row) for row in self.database.execute(query, values)]

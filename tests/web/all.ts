@@ -9,11 +9,7 @@ import { stage } from './harness';
 describe('the page', () => {
   after(() => stage.close());
   require('./units_test');
-  require('./flows_test');
-  require('./composition_test');
-  require('./daily_test');
   require('./answers_test');
-  require('./calm_test');
   require('./triage_test');
   require('./retention_test');
   require('./backup_test');
@@ -22,7 +18,6 @@ describe('the page', () => {
   require('./contain_test');
   require('./alerts_test');
   require('./entries_test');
-  require('./organisation_test');
   require('./japanese_test');
   require('./outcomes_test');
   require('./periods_test');

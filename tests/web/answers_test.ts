@@ -1,5 +1,5 @@
 /*
- * What stands beside an answer: shares, notes and refusals.
+ * What stands beside an answer that is incomplete.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -27,14 +27,54 @@ test('answers: the notes of a list of indicators leave with it, and keep a name 
   });
 });
 
-test('answers: no verdict is asked for on a mail address in the casebook', async () => {
-  await stage.visit({ at: 'reports', who: 'analyst' }, async page => {
-    for (const { observables } of stage.mock.world.cases) {
-      Object.assign(observables.at(-1) ?? {}, { type: 'email', value: 'eve@free.example' });
-    }
-    await page.reload();
-    await page.locator('.casebook').getByText('eve@free.example').waitFor();
-    await page.locator('.casebook .v.malicious').first().waitFor();
-    assert.doesNotMatch(JSON.stringify(stage.calls('pivot.verdicts')), /eve@/);
+test('a report whose search the node ignores shows no numbers', async () => {
+  await stage.visit(
+    { who: 'analyst', state: 'reports ignore searches', at: 'reports/groups?q=verdict:spam' },
+    async page => {
+      await page.getByText('This node cannot yet apply a search to a report.').waitFor();
+      assert.equal(await page.getByRole('row').count(), 0);
+    },
+  );
+});
+
+test('a ranking that is not proven says so', async () => {
+  await stage.visit({ who: 'analyst', at: 'reports/senders' }, async page => {
+    await page.getByRole('columnheader', { name: 'sender domain' }).waitFor();
+    assert.equal(await page.getByText('This ranking is approximate').count(), 0);
+    await page.getByRole('button', { name: 'IP address' }).click();
+    await page.getByText('This ranking is approximate').waitFor();
   });
+});
+
+test('a report says that an upgrade is still indexing, until it has ended', async () => {
+  await stage.visit({ at: 'reports' }, async page => {
+    const { status } = stage.mock.world;
+    status.freshness = { ...status.freshness, notes: [note('records_reindexing')] };
+    await page.reload();
+    await page.getByText(/has not indexed all older records/).waitFor();
+    status.freshness = { ...status.freshness, notes: [] };
+    await page.getByRole('link', { name: 'Recipients' }).click();
+    await page.getByText(/has not indexed all older records/).waitFor({ state: 'detached' });
+  });
+});
+
+test('a report says what is not stored, and how many messages may count twice', async () => {
+  await stage.visit({ at: 'reports' }, async page => {
+    const { status } = stage.mock.world;
+    const before = status.freshness;
+    status.freshness = {
+      ...before,
+      notes: [note('lacks_tls_out'), note('lone_scans', { name: 'messages', count: 12 })],
+    };
+    await page.reload();
+    await page.getByText(/TLS of some deliveries is not stored/).waitFor();
+    await page.getByText(/12 messages are known only from a scanner's log/).waitFor();
+    status.freshness = before;
+    await page.getByRole('link', { name: 'Recipients' }).click();
+    await page.getByText(/not_stored/).waitFor({ state: 'detached' });
+  });
+});
+
+test('the access log names a node whose entries are missing', async () => {
+  await stage.visit({ at: 'audit/access' }, page => page.getByText(/The entries of mx3 are missing/).waitFor());
 });

@@ -1,5 +1,5 @@
 /*
- * The appliances that muster logs in to: changed keys, refusals and failed checks.
+ * The appliances that muster logs in to: refusals and failed checks.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -7,26 +7,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from './browser';
 import { stage } from './harness';
-
-test('changing an appliance warns of another host key, and going back keeps what was typed', async () => {
-  await stage.visit({ at: 'system/appliances' }, async page => {
-    await page.getByRole('button', { name: 'Actions for esa1' }).click();
-    await page.getByRole('menuitem', { name: 'Change' }).click();
-    await page.getByLabel('User on the appliance').fill('looker');
-    await page.getByRole('button', { name: 'Show its keys' }).click();
-    await page.getByText('not the key that muster has trusted until now (SHA256:first)').waitFor();
-    await page.getByRole('button', { name: 'Back' }).click();
-    assert.equal(await page.getByLabel('User on the appliance').inputValue(), 'looker');
-
-    Object.assign(stage.mock.world.entries[0] ?? {}, { host_key: 'SHA256:shown' });
-    await page.reload();
-    await page.getByRole('button', { name: 'Actions for esa1' }).click();
-    await page.getByRole('menuitem', { name: 'Change' }).click();
-    await page.getByRole('button', { name: 'Show its keys' }).click();
-    await page.getByText('unchanged', { exact: true }).waitFor();
-    assert.equal(await page.getByText('not the key').count(), 0);
-  });
-});
 
 test('a refusal comes into sight below a form that is longer than the window', async () => {
   await stage.visit({ at: 'system/appliances', height: 400 }, async page => {

@@ -338,25 +338,3 @@ test('Japanese: what only the cloud finds in a pasted text is not ticked', async
     assert.equal(await page.getByText('正常、一般的').count(), 0);
   });
 });
-
-test('Japanese: a message’s verdicts are worded, and its labels fit', async () => {
-  await stage.visit({ at: 'messages', ...ja }, async page => {
-    await page.setViewportSize({ width: 1280, height: 800 });
-    for (const { record } of stage.mock.world.mail) {
-      record.from = 'ann@example.com';
-      record.verdicts = ['anti-virus: NEGATIVE', 'URL https://a.example/ has reputation -7.5'];
-    }
-    await page.reload();
-    await page.getByRole('columnheader', { name: '時刻 (ドイツ時間)' }).waitFor();
-    await page.locator('a.row-link').first().click();
-    await page.getByText('ログの詳細').click();
-    await page.getByText('ウイルス対策: 検出なし').waitFor();
-    await page.getByText('URL https://a.example/ のレピュテーション: -7.5').waitFor();
-    const lines = await page.getByText('エンベロープ送信者').evaluate(label => {
-      const range = document.createRange();
-      range.selectNodeContents(label);
-      return new Set([...range.getClientRects()].map(box => box.top)).size;
-    });
-    assert.equal(lines, 1);
-  });
-});

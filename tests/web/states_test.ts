@@ -14,46 +14,6 @@ import { wave } from './mock/mail';
 import type { Sketch } from './mock/sketch';
 import { client } from './mock/world';
 
-test('who has no password is told how to get one, and a wrong one is refused without a reason', async () => {
-  await stage.visit({ who: '' }, async page => {
-    await page.getByText('muster user password').waitFor();
-    await page.getByLabel('Name').fill('nobody');
-    await page.getByLabel('Password').fill('guess');
-    await page.keyboard.press('Enter');
-    await page.getByText('Incorrect name or password.').waitFor();
-    await page.getByLabel('Name').fill('admin');
-    await page.getByLabel('Password').fill('correct horse');
-    await page.keyboard.press('Enter');
-    await page.getByRole('heading', { name: 'Overview' }).waitFor();
-  });
-});
-
-test('a fresh cluster lists what is left to do', async () => {
-  await stage.visit({ state: 'fresh cluster' }, async page => {
-    for (const name of ['Add nodes', 'Register with Cisco XDR', 'Add an API client']) {
-      await page.getByRole('link', { name }).waitFor();
-    }
-  });
-});
-
-test('without mail records the pages name the command that sends some', async () => {
-  await stage.visit({ state: 'no mail records', at: 'reports' }, async page => {
-    await page.getByText('No logs have been received yet.').waitFor();
-    await page.getByText('muster-feed --format mail_logs').waitFor();
-    await page.getByRole('link', { name: 'Messages' }).click();
-    await page.getByText('muster-feed --format mail_logs').waitFor();
-  });
-});
-
-test('without an API client reports work, verdicts are left out, and others are told whom to ask', async () => {
-  await stage.visit({ state: 'no API client', who: 'analyst', at: 'reports' }, async page => {
-    await page.getByRole('columnheader', { name: 'Last seen' }).first().waitFor();
-    assert.equal(await page.getByRole('columnheader', { name: 'Verdict' }).count(), 0);
-    await page.getByRole('button', { name: 'Casebook' }).click();
-    await page.getByText('Ask an administrator').waitFor();
-  });
-});
-
 test('a missing scope takes away only what needs it, and is named', async () => {
   await stage.visit({ state: 'no response scope', at: 'cloud' }, async page => {
     await page.getByText('missing scope: response').waitFor();
@@ -111,15 +71,6 @@ test('the refusal of a server goes when another is chosen, and a host that was s
   });
 });
 
-test('a relay does not ask for an API client that it has', async () => {
-  await stage.visit({ state: 'not registered' }, async page => {
-    const features = [{ feature: 'relay', available: true, missing: '' }];
-    await openCloud(page, { through: 'relay' }, [client('main', { features })]);
-    await page.getByRole('cell', { name: 'main in use' }).waitFor();
-    assert.equal(await page.getByText('First add an API client').count(), 0);
-  });
-});
-
 test('a registration whose machine is lost, or that is stuck, can be forgotten', async () => {
   for (const change of [{ lost: true }, { state: 'deregistering' }, { state: 'registering' }]) {
     await stage.visit({}, async page => {
@@ -143,19 +94,6 @@ test('a registration that is recorded for a server is corrected with one button'
       mode: 'machine',
       deadline_ms: 30_000,
     });
-  });
-});
-
-test('the steps are whole sentences before an appliance is chosen', async () => {
-  await stage.visit({ state: 'not registered' }, async page => {
-    await openCloud(page, { state: 'enabled', region: 'EUROPE', through: 'appliance', appliances: [] });
-    await page.getByLabel('The appliance shows that it is registered').check();
-    assert.equal(
-      await page.getByRole('button', { name: 'Register', exact: true }).getAttribute('aria-disabled'),
-      'true',
-    );
-    await page.getByText('must let the appliance reach').waitFor();
-    await page.getByText('Register the appliance in its web interface').waitFor();
   });
 });
 
@@ -220,17 +158,6 @@ test('an API client of another organisation is used only after a question, and w
   });
 });
 
-test('a right click on the Casebook button edits the API client in use', async () => {
-  await stage.visit({}, async page => {
-    await openCloud(page, { region: 'EUROPE' }, [client('us', { client_id: 'client-us', region: 'AMERICAS' })]);
-    await page.getByRole('link', { name: 'Reports' }).click();
-    await page.getByRole('button', { name: /^Casebook/ }).click({ button: 'right' });
-    await page.getByText('This replaces “us”, which is in use for: casebook, pivot menu, export').waitFor();
-    assert.equal(await page.getByLabel('Client ID').inputValue(), 'client-us');
-    assert.equal(await page.getByLabel('Cisco XDR (Threat Response) server').inputValue(), 'AMERICAS');
-  });
-});
-
 test('while an answer is awaited what stood there stays, under a thin line', async () => {
   await stage.visit({ at: 'messages' }, async page => {
     const release = stage.mock.hold(/^records\./);
@@ -271,22 +198,6 @@ test('with the quota used up the page says until when, and does not call anythin
     await page.getByRole('link', { name: 'Cases' }).click();
     await page.getByRole('link', { name: 'Invoice phishing, 18 Dec' }).click();
     await page.getByText(/will be saved to the cloud at \d\d:\d\d/).waitFor();
-  });
-});
-
-test('the pivot menu of a withheld value says so, and sends it only when told to', async () => {
-  await stage.visit({ at: `messages?domain=${wave.domain}` }, async page => {
-    stage.mock.world.status.export.omitted = 'web-urls';
-    await page.locator('tbody tr a').first().click();
-    await page
-      .getByRole('button', { name: /^Pivot menu for http/ })
-      .first()
-      .click();
-    await page.getByText(/withholds this value from the cloud \(web-urls\)/).waitFor();
-    assert.equal(await page.getByRole('button', { name: 'Refresh verdict' }).count(), 0);
-    assert.ok(stage.calls('pivot.menu').every(params => params.unless_withheld));
-    await page.getByRole('button', { name: 'Send it and look it up' }).press('Enter');
-    await page.getByText('Talos Intelligence').waitFor();
   });
 });
 
@@ -437,19 +348,49 @@ test('what the cluster has no methods for is not shown, nor asked for', async ()
   });
 });
 
-test('what others change is shown without a reload, and one tab holds the stream for all', async () => {
-  await stage.visit({ who: 'analyst', at: 'cases' }, async page => {
-    await page.getByRole('link', { name: 'Parcel notices, 11 Dec' }).waitFor();
-    const second = await page.context().newPage();
-    await second.goto(page.url());
-    await second.getByRole('link', { name: 'Parcel notices, 11 Dec' }).waitFor();
-    const one = stage.mock.world.cases.find(other => other.id === 'c2');
-    assert.ok(one);
-    one.title = 'Parcels';
-    stage.mock.moved('cases');
-    await page.getByRole('link', { name: 'Parcels' }).waitFor();
-    await second.getByRole('link', { name: 'Parcels' }).waitFor();
-    await until('there is one stream', () => stage.mock.streamCount === 1);
-    await second.close();
+test('a casebook that is too large is listed, and cannot be chosen', async () => {
+  await stage.visit({ who: 'analyst', state: 'an old case' }, async page => {
+    const menu = page.getByRole('button', { name: `Pivot menu for ${wave.domain}` });
+    await menu.first().click();
+    await page.getByRole('button', { name: 'Other case' }).click();
+    await page.getByRole('dialog', { name: 'Add to another case' }).getByRole('searchbox').fill('e');
+    await page.getByRole('button', { name: 'Search all cases in your organisation' }).click();
+    assert.ok(await page.getByRole('radio', { name: /Everything of last year.*too large/ }).isDisabled());
+    assert.ok(await page.getByRole('radio', { name: /Branch office/ }).isEnabled());
   });
+});
+
+test('a case names the scopes that it waits for, and its observables can be copied', async () => {
+  const at = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
+  await stage.visit({ who: 'analyst', at, state: 'inspect scope only' }, async page => {
+    await page.getByText('not saved to Cisco XDR. Missing scope: casebook').waitFor();
+    await page.getByRole('button', { name: 'Copy the observables' }).first().click();
+    await page.getByText('Copied').waitFor();
+    const copied = (await page.evaluate(() => navigator.clipboard.readText())).split('\n');
+    assert.ok(copied.length > 1);
+    for (const value of copied) {
+      const name = value.slice(0, 8);
+      await page.getByRole('cell', { name }).first().waitFor();
+    }
+    await page.locator('main .obs button').first().click();
+    await page.getByRole('dialog').getByTitle('no verdicts. Missing scope: Enrich:Read').waitFor();
+  });
+});
+
+test('a password that has lapsed is asked for once', async () => {
+  await stage.visit({ at: 'people' }, async page => {
+    stage.mock.world.faults.confirm = true;
+    await page.getByRole('button', { name: 'Add a user' }).click();
+    await page.getByLabel('Name').fill('night shift');
+    await page.getByLabel('Password').fill('a long enough one');
+    await page.getByRole('button', { name: 'Add', exact: true }).click();
+    await page.getByLabel('Password for admin').fill('correct horse');
+    await page.getByRole('button', { name: 'Continue' }).click();
+    await page.getByText('night shift can now sign in.').waitFor();
+    await page.getByRole('cell', { name: 'night shift', exact: true }).waitFor();
+  });
+});
+
+test('without a quorum an analyst is told on every page, too', async () => {
+  await stage.visit({ who: 'analyst', state: 'no quorum', at: 'cases' }, page => page.locator('.health').waitFor());
 });

@@ -9,10 +9,11 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { holdsOf } from '../../client/web/page/src/casebook/holds';
 import { dayRuns, joinDays } from '../../client/web/page/src/pages/flow_days';
-import { criterion } from '../../client/web/page/src/pages/search_key';
+import { anyOfLines, criterion, narrowed, queryOfText } from '../../client/web/page/src/pages/search_key';
 import { decodeHost } from '../../client/web/page/src/show/punycode';
-import type { Flow } from '../../client/web/page/src/wire/types';
+import type { Flow, StoredRecord } from '../../client/web/page/src/wire/types';
 import { auditSentence, infinitive, isRefusal, shortActor } from '../../client/web/page/src/words/audit_sentence';
 import { sentences } from '../../client/web/page/src/words/sentences';
 import { dist } from './harness';
@@ -145,4 +146,47 @@ test('a missing sentence, a missing translation and a strange hole fail the buil
   assert.match(checked(/ {2}undo: .*\n/, ''), /frame\.tsx/);
   assert.match(checked("['Undo', '元に戻す']", "['Undo']"), /undo/);
   assert.match(checked("'{node} に接続中'", "'{machine} に接続中'"), /connected_to/);
+});
+
+test('since: and until: become the period, in days of the browser', () => {
+  const now = new Date(2026, 2, 31, 12).getTime();
+  const day = (date: number) => new Date(2026, 2, date).toISOString();
+  const period = { from: day(30), until: day(31) };
+  assert.deepEqual(queryOfText('since:yesterday to:ann until:yesterday', now), { q: 'to:ann', ...period });
+  assert.deepEqual(queryOfText('since:today until:yesterday', now), { q: 'since:today until:yesterday' });
+  assert.deepEqual(queryOfText('until:2026-03-30 since:2026-03-30', now), { q: '', ...period });
+  assert.equal(queryOfText('until:2026-03-30T08:00:00Z', now).until, '2026-03-30T08:00:00.000Z');
+  assert.equal(queryOfText('since:2h', now).from, new Date(now - 7_200_000).toISOString());
+  for (const q of ['subject:"a since:2h b"', '"since:2h"', 'not since:2h', '-since:2h', 'since:2026-02-30']) {
+    assert.deepEqual(queryOfText(q, now), { q });
+  }
+});
+
+test('a pasted list asks for any of its values', () => {
+  assert.equal(anyOfLines('to:a@x.test\nb@x.test\nsince:7d'), 'to:a@x.test or b@x.test since:7d');
+  assert.equal(
+    anyOfLines('a[.]example\r\n\n 192.0.2.7\nhttps://b.example/\n'),
+    'a[.]example or 192.0.2.7 or https://b.example/',
+  );
+  assert.equal(
+    anyOfLines('Ann Lee <a@x.test>\n"new invoice"\nsince:7d\n-to:bob'),
+    'a@x.test or "new invoice" since:7d -to:bob',
+  );
+  for (const text of ['a.example', 'your new\ninvoice', 'from:ann\nto:bob', 'a.pdf\nnot Ann <a@x.test>']) {
+    assert.equal(anyOfLines(text), undefined);
+  }
+});
+
+test('a row of a report keeps a search by the same key', () => {
+  assert.deepEqual(narrowed({ recipient: 'ann', q: 'a.pdf' }, { recipient: 'bob', class: 'spam' }), {
+    recipient: 'ann',
+    class: 'spam',
+    q: 'to:bob a.pdf',
+  });
+});
+
+test('a held message in a policy quarantine called Spam is not sought in the spam quarantine', () => {
+  const results = [{ disposition: 'quarantined', quarantine: 'Spam', cause: 'filter' }];
+  const record = { quarantine_events: [{ action: 'quarantined', text: 'quarantined to "Spam" (content filter:A)' }] };
+  assert.equal(holdsOf({ record, results } as StoredRecord)[0]?.quarantine, 'policy:Spam');
 });

@@ -112,3 +112,45 @@ for (const { name: by, press, write } of hands) {
     });
   });
 }
+
+test('cloud: a right click on the Casebook button edits the API client in use', async () => {
+  await site.willChange({ connected: false });
+  await site.cloud('/clients', { id: 'client-1', password: 'right', region: 'nam', scopes: SCOPES });
+  await site.call('registration.enable', { region: 'EUROPE', through: 'appliance' });
+  await site.call('credentials.add', { name: 'us', client_id: 'client-1', password: 'right', region: 'AMERICAS' });
+  await site.visit({}, async page => {
+    await page.getByRole('link', { name: 'Reports' }).click();
+    await page.getByRole('button', { name: /^Casebook/ }).click({ button: 'right' });
+    await page.getByText('This replaces “us”, which is in use for: casebook, pivot menu, export').waitFor();
+    assert.equal(await page.getByLabel('Client ID').inputValue(), 'client-1');
+    assert.equal(await page.getByLabel('Cisco XDR (Threat Response) server').inputValue(), 'AMERICAS');
+  });
+});
+
+test('cloud: changing an appliance warns of another host key, and going back keeps what was typed', async () => {
+  await site.willChange();
+  const ssh = await site.endpoint('mx2', 'ssh');
+  const trust = async (key: string) => {
+    await site.call('appliance.remove', { name: 'mx2' });
+    await site.muster(['appliance', 'add', 'mx2', '--serial', SERIAL, '--host', ssh, '--host-key', key]);
+  };
+  const other = await site.endpoint('mx1', 'host_key');
+  await trust(other);
+  await site.visit({ at: 'system/appliances' }, async page => {
+    await page.getByRole('button', { name: 'Actions for mx2' }).click();
+    await page.getByRole('menuitem', { name: 'Change' }).click();
+    await page.getByLabel('User on the appliance').fill('looker');
+    await page.getByRole('button', { name: 'Show its keys' }).click();
+    await page.getByText(`not the key that muster has trusted until now (${other})`).waitFor();
+    await page.getByRole('button', { name: 'Back' }).click();
+    assert.equal(await page.getByLabel('User on the appliance').inputValue(), 'looker');
+
+    await trust(await site.endpoint('mx2', 'host_key'));
+    await page.reload();
+    await page.getByRole('button', { name: 'Actions for mx2' }).click();
+    await page.getByRole('menuitem', { name: 'Change' }).click();
+    await page.getByRole('button', { name: 'Show its keys' }).click();
+    await page.getByText('unchanged', { exact: true }).waitFor();
+    assert.equal(await page.getByText('not the key').count(), 0);
+  });
+});

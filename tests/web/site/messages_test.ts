@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import { until } from '../browser';
 import { atRest, hands } from '../hands';
+import { submitMail } from './desk';
 import { site } from './site';
 
 const visit = (query: string, work: (page: Page) => Promise<void>, width = 1440) =>
@@ -138,21 +139,63 @@ test('messages: one says in plain words what happened, and keeps the words of th
   }
 });
 
-test('messages: a rewritten original is folded into its copy, and found by its MID', async () => {
+test('messages: one that was removed from its mailbox says so, and counts its rejected recipient', async () => {
+  await feed(
+    arrives(1, 'ICID 1 To: <gone@corp.test> Rejected by LDAPACCEPT'),
+    leaves(1),
+    "Message 1 was processed with 'Delete' remedial action for recipient 'qroth@corp.test' in batch 'a'. Remediation status: Remediated.",
+  );
+  await visit('mid=1&serial=T', async page => {
+    await page.getByRole('row', { name: 'removed later' }).getByText('+1', { exact: true }).waitFor();
+    await openFirst(page);
+    await page.getByText('Delivered to qroth@corp.test, then removed from the mailbox.').waitFor();
+  });
+});
+
+test('messages: in Japanese the verdicts are worded, and the labels fit', async () => {
+  await site.willChange();
+  await submitMail(1, {
+    serial: 'T',
+    from: 'ann@example.com',
+    verdicts: ['anti-virus: NEGATIVE', 'URL https://a.example/ has reputation -7.5'],
+  });
+  await site.visit({ at: 'messages?mid=1&serial=T', language: 'ja', width: 1280 }, async page => {
+    await page.getByRole('columnheader', { name: '時刻 (ドイツ時間)' }).waitFor();
+    await page.locator('a.row-link').first().click();
+    await page.getByText('ログの詳細').click();
+    await page.getByText('ウイルス対策: 検出なし').waitFor();
+    await page.getByText('URL https://a.example/ のレピュテーション: -7.5').waitFor();
+    const lines = await page.getByText('エンベロープ送信者').evaluate(label => {
+      const range = document.createRange();
+      range.selectNodeContents(label);
+      return new Set([...range.getClientRects()].map(box => box.top)).size;
+    });
+    assert.equal(lines, 1);
+  });
+});
+
+test('messages: a rewritten original is folded into its copy, unless it has a finding of its own', async () => {
   await feed(
     arrives(10, "rewritten to MID 11 by add-heading filter 'External'"),
     ends(10),
     leaves(11),
+    arrives(20, "antivirus positive 'EICAR'", 'rewritten to MID 21 by antivirus'),
+    ends(20),
+    leaves(21),
     arrives(30, 'was split creating MID 31 due to a per-recipient policy Staff in the inbound table'),
     envelope(31, 0),
     ends(30),
     leaves(31),
   );
-  await visit('q=Twice', page => page.getByText('2 found, newest first', { exact: true }).waitFor());
+  await visit('q=Twice', async page => {
+    await page.getByText('4 found, newest first', { exact: true }).waitFor();
+    assert.equal(site.calls('records.search').at(-1)?.hide_browsing, true);
+  });
   await visit('mid=11', async page => {
     await openFirst(page);
     await page.getByRole('link', { name: 'MID 10' }).click();
     await page.getByRole('cell', { name: 'rewritten' }).waitFor();
+    await page.getByText('1 found, newest first', { exact: true }).waitFor();
   });
 });
 
@@ -200,6 +243,11 @@ test('messages: deleted records are mentioned only where the answer needs them',
       assert.equal(await page.getByText('muster has deleted').count(), notes, query);
     });
   }
+  await visit('q=direction:incoming&last=720&view=affected', async page => {
+    await page.getByText(/^muster has deleted web requests from before .*\d/).waitFor();
+    await page.getByRole('link', { name: 'Cases' }).click();
+    await page.getByText(/has deleted/).waitFor({ state: 'detached' });
+  });
 });
 
 const HELD = 'q=pay-roll.example result:quarantined';

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { atRest } from '../hands';
+import { atRest, hands } from '../hands';
 import { cellsOf, checkLinks, checkTotals, countOf, DELIVERED, mailIn, start } from './figures';
 import { site } from './site';
 
@@ -63,4 +63,23 @@ test('overview: each day stands beside the same hours a week before, and its fig
     await atRest(page);
     await checkLinks(page.locator('.days a, .card:first-child a'));
   });
+});
+
+test('overview: only an administrator is told of a lesser problem on every page, and sees what helps', async () => {
+  await site.willChange();
+  await site.call('export.pause', { reason: 'maintenance' });
+  for (const [who, count] of [
+    ['admin', 1],
+    ['analyst', 0],
+  ] as const) {
+    await site.visit({ who, at: 'cases' }, async page =>
+      assert.equal(await page.locator('.health').count(), count, who),
+    );
+  }
+  for (const { press } of hands) {
+    await site.visit({}, async page => {
+      await press(page.locator('.note summary', { hasText: 'the export is paused: maintenance' }));
+      await page.getByText('Choose “Resume export”.').waitFor();
+    });
+  }
 });

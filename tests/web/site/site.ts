@@ -43,10 +43,14 @@ class Site {
     return result;
   }
 
-  private async reset(isConnected: boolean): Promise<void> {
+  private async closeTabs(): Promise<void> {
     await Promise.all([...this.tabs.values()].map(page => page.context().close()));
     this.tabs.clear();
-    const { address, shift_ms } = await this.send<{ address: string; shift_ms: number }>('reset', isConnected);
+  }
+
+  private async reset(isConnected: boolean, isEmpty = false): Promise<void> {
+    await this.closeTabs();
+    const { address, shift_ms } = await this.send<{ address: string; shift_ms: number }>('reset', isConnected, isEmpty);
     this.address = address;
     this.shift_ms = shift_ms;
     this.isChanged = false;
@@ -67,6 +71,12 @@ class Site {
     this.isChanged = true;
   }
 
+  /* In place of willChange: a cluster that has its users, and nothing else. */
+  async beginEmpty(): Promise<void> {
+    await this.reset(false, true);
+    this.isChanged = true;
+  }
+
   async close(): Promise<void> {
     await this.browser?.close();
     this.program.stdin.end();
@@ -83,6 +93,16 @@ class Site {
   endpoint = (name: Appliance, kind: string) => this.send<string>('endpoint', name, kind);
   /* The simulator's own interface: GET, or with a body POST. */
   cloud = <T = Fields>(path: string, body: Fields | null = null) => this.send<T>('cloud', path, body);
+  /* The browser's clock stays behind. */
+  passTime = (seconds: number) => this.send<null>('pass_time', seconds);
+  /* Starts another node. A name serves once in a run. */
+  join = (name: string, token: string) => this.send<null>('join', name, token);
+  backUp = () => this.send<string>('back_up');
+  async restore(backup: string): Promise<void> {
+    await this.closeTabs();
+    await this.send('restore', backup);
+  }
+  enableDirectory = (viewers: string) => this.send<null>('enable_directory', viewers);
   /* What the page has sent since the last visit began. */
   calls = (method: string) => this.sent.filter(call => call.method === method).map(call => call.params);
 

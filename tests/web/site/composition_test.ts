@@ -6,9 +6,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
-import { until } from './browser';
-import { atRest } from './hands';
-import { stage } from './harness';
+import { until } from '../browser';
+import { atRest } from '../hands';
+import { site } from './site';
 
 /* The key is pressed while the field composes, and then the conversion is accepted. */
 async function convert(page: Page, field: Locator, key: string): Promise<void> {
@@ -27,39 +27,43 @@ async function editTitle(page: Page): Promise<Locator> {
   return page.getByRole('textbox', { name: 'Edit the title' });
 }
 
-const aCase = { at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031', who: 'analyst' };
+async function inCase(work: (page: Page) => Promise<void>): Promise<void> {
+  await site.willChange();
+  await site.call('case.new', { title: 'Payroll' });
+  await site.visit({ at: 'cases/1', who: 'analyst' }, work);
+}
 
 test('composing: a title is saved whole, by the Enter after the conversion', async () => {
-  await stage.visit(aCase, async page => {
+  await inCase(async page => {
     await convert(page, await editTitle(page), 'Enter');
-    assert.deepEqual(stage.calls('case.edit'), []);
+    assert.deepEqual(site.calls('case.edit'), []);
     await page.keyboard.insertText('明細');
     await page.keyboard.press('Enter');
-    await until('the title is saved', () => stage.calls('case.edit').length > 0);
-    assert.equal(stage.calls('case.edit')[0]?.title, '給与明細');
+    await until('the title is saved', () => site.calls('case.edit').length > 0);
+    assert.equal(site.calls('case.edit')[0]?.title, '給与明細');
   });
 });
 
 test('composing: Safari’s Enter, which comes after the composition has ended, saves nothing', async () => {
-  await stage.visit(aCase, async page => {
+  await inCase(async page => {
     const field = await editTitle(page);
     await field.fill('給与');
     await field.dispatchEvent('keydown', { key: 'Enter', keyCode: 229 });
     await atRest(page);
-    assert.deepEqual(stage.calls('case.edit'), []);
+    assert.deepEqual(site.calls('case.edit'), []);
   });
 });
 
 test('composing: a dialogue is neither submitted nor closed, and no search begins', async () => {
-  await stage.visit({ at: 'overview' }, async page => {
+  await site.visit({ at: 'system/export' }, async page => {
     await convert(page, page.locator('header.top input'), 'Enter');
-    assert.match(page.url(), /#\/overview$/);
+    assert.match(page.url(), /#\/system\/export$/);
     await page.getByRole('button', { name: /^Pause/ }).click();
     const field = page.getByRole('dialog').getByRole('textbox');
     for (const key of ['Enter', 'Escape']) {
       await convert(page, field, key);
       assert.equal(await field.inputValue(), '給与');
     }
-    assert.deepEqual(stage.calls('export.pause'), []);
+    assert.deepEqual(site.calls('export.pause'), []);
   });
 });
