@@ -85,6 +85,7 @@ const verbs = Object.entries({
   started: 'start',
   tested: 'test',
   took: 'take',
+  undid: 'undo',
   trimmed: 'trim',
   updated: 'update',
 });
