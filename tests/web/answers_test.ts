@@ -8,24 +8,6 @@ import { test } from 'node:test';
 import { stage } from './harness';
 import { note } from './mock/notes';
 
-test('answers: the notes of a list of indicators leave with it, and keep a name as it is written', async () => {
-  await stage.visit({ at: 'cases?view=indicators', who: 'analyst' }, async page => {
-    const { status } = stage.mock.world;
-    const unread = (text: string) => note('mail_parts_unread', { name: 'names', text }, { name: 'count', count: 1 });
-    for (const [list, notes, expected] of [
-      ['seen-1.example', [unread('winmail.dat')], /^winmail\.dat was/],
-      ['seen-2.example', [unread('my notes')], /^my notes was/],
-      ['seen-3.example', [note('mail_mbox_unread')], /^The mbox/],
-      ['seen-4.example', [], /^$/],
-    ] as const) {
-      status.freshness = { ...status.freshness, notes: [...notes] };
-      await page.getByRole('textbox', { name: 'Look up indicators' }).fill(list);
-      await page.getByRole('button', { name: 'Look up', exact: true }).click();
-      await page.getByRole('cell', { name: list }).waitFor();
-      assert.match((await page.locator('main .note').allInnerTexts()).join(), expected);
-    }
-  });
-});
 
 test('a report whose search the node ignores shows no numbers', async () => {
   await stage.visit(

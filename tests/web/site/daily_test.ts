@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { note } from '../mock/notes';
 import { atRest, hands } from '../hands';
 import { LINK, SENDER } from './campaign';
 import { countOf } from './figures';
@@ -127,3 +128,25 @@ test('daily: the time of an older message stays in its column', async () => {
     assert.equal(await cell.evaluate(element => element.scrollWidth - element.clientWidth), 0);
   });
 });
+
+test('daily: the notes of a list of indicators leave with it, and keep a name as it is written', async () => {
+  await site.visit({ at: 'cases?view=indicators', who: 'analyst' }, async page => {
+    const unread = (text: string) => note('mail_parts_unread', { name: 'names', text }, { name: 'count', count: 1 });
+    for (const [list, notes, expected] of [
+      ['203.0.113.66', [unread('winmail.dat')], /^winmail\.dat was/],
+      ['203.0.113.24', [unread('my notes')], /^my notes was/],
+      ['198.51.100.77', [note('mail_mbox_unread')], /^The mbox/],
+      ['pay-roll.example', [], /^$/],
+    ] as const) {
+await page.route('**/call/report.indicators', async route => {
+const answer = await (await route.fetch()).json();
+await route.fulfill({ json: { ...answer, freshness: { ...answer.freshness, notes } } });
+});
+      await page.getByRole('textbox', { name: 'Look up indicators' }).fill(list);
+      await page.getByRole('button', { name: 'Look up', exact: true }).click();
+      await page.getByRole('cell', { name: list }).waitFor();
+      assert.match((await page.locator('main .note').allInnerTexts()).join(), expected);
+    }
+  });
+});
+
