@@ -8,7 +8,6 @@ import { test } from 'node:test';
 import { stage } from './harness';
 import { note } from './mock/notes';
 
-
 test('a report whose search the node ignores shows no numbers', async () => {
   await stage.visit(
     { who: 'analyst', state: 'reports ignore searches', at: 'reports/groups?q=verdict:spam' },

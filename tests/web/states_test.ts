@@ -197,7 +197,7 @@ test('with the quota used up the page says until when, and does not call anythin
     assert.equal(await page.getByText('Unknown', { exact: true }).count(), 0);
     await page.getByRole('link', { name: 'Cases' }).click();
     await page.getByRole('link', { name: 'Invoice phishing, 18 Dec' }).click();
-    await page.getByText(/will be saved to the cloud at \d\d:\d\d/).waitFor();
+    await page.getByText(/will be saved to Cisco XDR at \d\d:\d\d/).waitFor();
   });
 });
 

@@ -48,13 +48,9 @@ export function addHeldMail(world: World): void {
     );
   };
   log('Wanted', ESA1.toLowerCase(), 501);
-  log('Without REST', '564D0A1B2C3D-0002', 501);
-  log('On a silent gateway', 'DOWN', 501);
   log('Expired', ESA1, 502);
-  log('Released', ESA1, 503, { disposition: 'delivered', cause: 'released' });
   log('From CEF, in another zone', ESA1, 504, { quarantine: 'POLICY' });
   log('Lottery', ESA1, 505, { quarantine: 'Spam' });
-  log('Nowhere', ESA1, 506, { quarantine: '' });
   world.held = [
     /* Its number is the MID of the next one. */
     heldMessage(501, 29, { mid: 777, subject: 'Wanted' }),

@@ -10,7 +10,6 @@ import {
   type CaseBrief,
   type CaseObservable,
   type FlowStep,
-  type Found,
   type Method,
   type Observable,
   type Params,
@@ -23,17 +22,15 @@ import {
 } from '../../../client/web/page/src/wire/types';
 import type { MailClass } from '../../../client/web/page/src/wire/unions';
 import { alertMethods } from './alerts';
-import { apiTokenMethods } from './api_tokens';
 import { affected, explained, heldPlaces } from './daily';
 import { clock } from './mail';
 import { note } from './notes';
-import { accesses, directory } from './organisation';
 import { remedyMethods } from './remedies';
 import { confirmPlans, deletionLog, retentionOf } from './retention';
 import { kindsOf, termsOf } from './search_text';
 import { type Sketch, sketch } from './sketch';
 import { triage } from './triage';
-import { ago, client, emptyCase, line, type Person, type World } from './world';
+import { ago, emptyCase, line, type Person, type World } from './world';
 
 export class Refusal extends Error {
   constructor(
@@ -256,26 +253,6 @@ function addTo(one: Case, observables: Observable[], who: Person): number {
   return fresh.length;
 }
 
-/* The four kinds, defanged or not. */
-export function findObservables(text: string): Found[] {
-  const plain = text.replaceAll(/\[\.\]/g, '.').replaceAll(/hxxp/gi, 'http');
-  const patterns: [string, RegExp][] = [
-    ['url', /https?:\/\/[^\s"<>]+/g],
-    ['sha256', /\b[0-9a-f]{64}\b/gi],
-    ['ip', /\b\d{1,3}(?:\.\d{1,3}){3}\b/g],
-    ['domain', /\b(?:[a-z0-9-]+\.)+(?:example|com|org|net|edu|zip)\b/gi],
-  ];
-  const all = patterns.flatMap(([type, pattern]) =>
-    (plain.match(pattern) ?? []).map(value => ({
-      type,
-      value,
-      stood: value,
-      ...(type === 'domain' && value.endsWith('.zip') && !plain.includes(`//${value}`) ? { doubt: 'file' } : {}),
-    })),
-  );
-  return sketch([...new Map(all.map(one => [one.value, one])).values()]);
-}
-
 function verdictOf(world: World, observable: Observable): Verdict {
   if (world.faults.quotaUntil) {
     return sketch({ ...observable, why: 'quota', until: world.faults.quotaUntil });
@@ -303,55 +280,12 @@ function protectedBy(world: World, who: Person, confirmed: Set<string>): void {
   }
 }
 
-function clusterMethods(world: World, confirmed: Set<string>) {
+function clusterMethods(world: World) {
   const status = world.status;
   return {
     'cluster.status': () => status,
     'cluster.settings': () => world.settings,
-    'cluster.set': ({ voters }) => {
-      world.settings.voters = voters;
-      return done();
-    },
-    'cluster.transfer': ({ name }) => {
-      find(status.members, name ?? '');
-      for (const member of status.members) {
-        member.leader = member.name === name;
-      }
-      status.leader = name ?? '';
-      return done();
-    },
-    'cluster.remove': ({ name }, who) => {
-      protectedBy(world, who, confirmed);
-      if (status.registration.machine === name) {
-        throw refused(
-          'registered_machine',
-          'The cluster is registered with the cloud through this node.',
-          'Hand the registration over first.',
-        );
-      }
-      status.members = status.members.filter(member => member.name !== name);
-      return done();
-    },
-    'cluster.token.create': ({ for_name, ttl_s }, who) => {
-      protectedBy(world, who, confirmed);
-      const token = {
-        token_id: '3239b0163ac051c0',
-        state: 'usable',
-        created_at: ago(0),
-        expires_at: ago(-1000 * (ttl_s ?? 3600)),
-        used_at: null,
-        used_by: '0',
-        for_name: for_name ?? '',
-        created_by: who.name,
-      };
-      world.tokens.push(token);
-      return { token: `muster-join-${'A1b2C3d4'.repeat(24)}`, token_id: token.token_id, expires_at: token.expires_at };
-    },
-    'cluster.token.list': () => ({ tokens: world.tokens }),
-    'cluster.token.revoke': ({ token_id }) => {
-      world.tokens = world.tokens.filter(token => token.token_id !== token_id);
-      return done();
-    },
+    'cluster.token.list': () => ({ tokens: [] }),
     'node.status': () => ({
       name: status.node_name,
       suspended: false,
@@ -384,10 +318,6 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       Object.assign(registration, { state: 'enabled', region, through, url, appliances });
       return done();
     },
-    'registration.disable': () => {
-      Object.assign(registration, { state: 'disabled', region: '' });
-      return done();
-    },
     'registration.register': ({ token }) => {
       if (token !== undefined && token.length < 8) {
         throw refused('token_refused', 'The cloud does not know this token.', 'Make a new one in the portal.');
@@ -412,25 +342,7 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       Object.assign(registration, { leftovers: [], outdated: false, unconfirmed: false });
       return done();
     },
-    'registration.hand_over': ({ name }) => {
-      const member = find(world.status.members, name);
-      Object.assign(registration, { machine: member.name, serial: member.serial });
-      return done();
-    },
     'credentials.list': () => ({ credentials: world.clients }),
-    'credentials.add': ({ name, client_id, region, password }, who) => {
-      protectedBy(world, who, confirmed);
-      const bad = password === 'wrong' ? { verified: false, error: 'invalid_client', features: [] } : {};
-      const made = client(name, {
-        client_id,
-        region: region ?? 'AMERICAS',
-        selected: !world.clients.some(other => other.selected && other.name !== name),
-        ...bad,
-      });
-      world.clients = [...world.clients.filter(other => other.name !== name), made];
-      return made;
-    },
-    'credentials.verify': ({ name }) => find(world.clients, name),
     'credentials.select': ({ name, other_organisation }) => {
       const present = world.clients.find(one => one.selected);
       if (find(world.clients, name).organisation !== present?.organisation && !other_organisation) {
@@ -439,10 +351,6 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       for (const one of world.clients) {
         one.selected = one.name === name;
       }
-      return done();
-    },
-    'credentials.remove': ({ name }) => {
-      world.clients = world.clients.filter(one => one.name !== name);
       return done();
     },
     'appliance.list': () => ({ appliances: world.appliances }),
@@ -476,31 +384,6 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       }
       return answer;
     },
-    'cluster.resume': ({ trial }, who) => {
-      if (!trial) {
-        protectedBy(world, who, confirmed);
-        world.status.problems = [];
-      }
-      const settings = {
-        export: 'enabled',
-        export_pending: '851',
-        export_only: 'threats',
-        export_omitted: 'subjects,web-urls',
-        archive: 'disabled',
-        archive_days: 'forever',
-        mail_days: '90',
-        blocked_days: '90',
-        web_days: 'forever',
-        appliances: '',
-        users: 'enabled',
-        api_tokens: '',
-        watches: '',
-        registration: 'deregistering',
-        proxy: 'disabled',
-        recovery_keys: '',
-      };
-      return { was_paused: true, settings: Object.entries(settings).map(([name, value]) => ({ name, value })) };
-    },
     'retention.confirm': ({ id }, who) => {
       protectedBy(world, who, confirmed);
       if (!confirmPlans(world, id, who.name)) {
@@ -517,23 +400,12 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       Object.assign(world.status.export, { paused: false, pause_reason: '' });
       return done();
     },
-    'export.dead_letters': () => ({ dead_letters: world.dead }),
-    'export.retry': () => {
-      world.dead = [];
-      world.status.export.dead_lettered = 0;
-      return done();
-    },
-    'export.discard': () => {
-      world.status.export.discarded += world.dead.length;
-      world.dead = [];
-      world.status.export.dead_lettered = 0;
-      return done();
-    },
   } satisfies Handlers;
 }
 
 function peopleMethods(world: World, confirmed: Set<string>) {
   return {
+    'api.token.list': () => ({ tokens: [] }),
     'operator.list': () => ({ operators: world.operators }),
     'operator.add': ({ name, role, web }, who) => {
       protectedBy(world, who, confirmed);
@@ -544,19 +416,6 @@ function peopleMethods(world: World, confirmed: Set<string>) {
       world.people.push({ name, role: role as Person['role'], password: web });
       return { not_after: null };
     },
-    'operator.password': ({ name, password }, who) => {
-      if (name !== who.name && who.role !== 'admin') {
-        throw new Refusal(403, 4, 'only an administrator changes the password of somebody else');
-      }
-      protectedBy(world, who, confirmed);
-      find(world.people, name).password = password;
-      return done();
-    },
-    'operator.remove': ({ name }, who) => {
-      protectedBy(world, who, confirmed);
-      world.operators = world.operators.filter(one => one.name !== name);
-      return done();
-    },
     'session.confirm': ({ password }, who) => {
       if (password !== who.password) {
         throw new Refusal(403, 4, 'the password is wrong');
@@ -564,8 +423,8 @@ function peopleMethods(world: World, confirmed: Set<string>) {
       confirmed.add(who.name);
       return done();
     },
-    'access.list': accesses,
-    'directory.status': () => directory,
+    'access.list': () => ({ gaps: [{ node: 'mx3', cause: 'silent', detail: 'no answer in time' }] }),
+    'directory.status': () => ({ enabled: false }),
     'session.list': () => ({
       sessions: [
         {
@@ -590,7 +449,6 @@ function peopleMethods(world: World, confirmed: Set<string>) {
 }
 
 function mailMethods(world: World) {
-  let setDomains: string[] = [];
   return {
     'records.search': params => {
       const all = search(world, params).reverse();
@@ -625,14 +483,8 @@ function mailMethods(world: World) {
     'report.triage': params => triage(world, params),
     'report.held': params => ({ places: heldPlaces(search(world, params)), complete: true }),
     'domain.list': () => ({
-      domains: world.knowsNoDomain
-        ? []
-        : [...setDomains.map(domain => ({ domain, set: true })), { domain: 'example.com', set: false }],
+      domains: world.knowsNoDomain ? [] : [{ domain: 'example.com', set: false }],
     }),
-    'domain.set': ({ domains }) => {
-      setDomains = domains;
-      return done();
-    },
     'report.count': params => {
       const found = search(world, params);
       return { count: found.length, ...requestsIn(found), freshness: world.status.freshness };
@@ -654,15 +506,7 @@ function caseMethods(world: World) {
     owner: one.owner ?? '',
     current_of: [...world.current].filter(([, id]) => id === one.id && !one.closed).map(([name]) => name),
   });
-  const handle = (id: string | undefined, who: Person, what: string, to: Partial<Case>) => {
-    const one = Object.assign(caseOf(world, id, who), to);
-    one.activity.unshift(sketch({ at: ago(0), by: who.name, what, detail: to.owner ?? '' }));
-    return answer(one, who);
-  };
   return {
-    'case.close': (params, who) => handle(params.case, who, 'closed', { closed: ago(0) }),
-    'case.reopen': (params, who) => handle(params.case, who, 'reopened', { closed: null }),
-    'case.assign': (params, who) => handle(params.case, who, 'assigned', { owner: params.owner }),
     'case.list': ({ text = '', limit = 100 }) => {
       const wanted = text.toLowerCase();
       const all = world.cases
@@ -684,26 +528,6 @@ function caseMethods(world: World) {
       }
       return answer(one, who);
     },
-    'case.add': (params, who) => {
-      const one = caseOf(world, params.case, who);
-      const changed = addTo(one, params.observables, who);
-      return answer(one, who, { changed, known: params.observables.length - changed });
-    },
-    'case.drop': (params, who) => {
-      const one = caseOf(world, params.case, who);
-      one.observables = one.observables.filter(observable => !params.observables.some(same(observable)));
-      change(one, who, 'dropped', params.observables.length);
-      return answer(one, who);
-    },
-    'case.edit': ({ case: id, revision, ...edit }, who) => {
-      const one = caseOf(world, id, who);
-      if (revision < one.revision) {
-        throw refused('changed', 'Somebody else has changed the case.', 'Look at it again.');
-      }
-      Object.assign(one, edit);
-      change(one, who, 'edited');
-      return answer(one, who);
-    },
     'case.note': ({ case: id, text, remove }, who) => {
       const one = caseOf(world, id, who);
       one.notes = one.notes.filter(note => note.id !== remove);
@@ -713,28 +537,12 @@ function caseMethods(world: World) {
       }
       return answer(one, who);
     },
-    'case.current': ({ case: id }, who) => {
-      world.current.set(who.name, caseOf(world, id, who).id);
-      return done();
-    },
     'case.find': () => ({ cases: world.theirs }),
-    'case.mirror': ({ cloud_id }, who) => {
-      const theirs = world.theirs.find(one => one.cloud_id === cloud_id);
-      const one = emptyCase(cloud_id, theirs?.title ?? '', { created_by: 'cloud' });
-      world.cases.push(one);
-      return answer(one, who);
-    },
-    'case.remove': ({ case: id }, who) => {
-      const one = caseOf(world, id, who);
-      world.cases = world.cases.filter(other => other !== one);
-      return done();
-    },
   } satisfies Handlers;
 }
 
 function pivotMethods(world: World) {
   return {
-    'pivot.find': ({ text }) => ({ found: findObservables(text) }),
     'pivot.verdicts': ({ observables }) => ({ verdicts: observables.map(one => verdictOf(world, one)) }),
     'pivot.menu': ({ observable, unless_withheld }) => ({
       ...(unless_withheld && observable.type === 'url' && world.status.export.omitted?.includes('web-urls')
@@ -763,19 +571,6 @@ function pivotMethods(world: World) {
       faults: world.faults.modules,
       investigate_url: `https://xdr.eu.security.cisco.com/investigate?q=${encodeURIComponent(observable.value)}`,
     }),
-    'pivot.observe': ({ observable }) => ({
-      judgements: [
-        {
-          module: 'Talos Intelligence',
-          disposition: verdictOf(world, observable).disposition ?? 'unknown',
-          reason: 'seen in phishing',
-          at: ago(HOUR_MS),
-        },
-      ],
-      sightings: [{ module: 'Umbrella', title: 'asked for by 4 devices', count: 4, at: ago(HOUR_MS) }],
-      indicators: [],
-      faults: world.faults.modules,
-    }),
     'pivot.act': ({ observable, module, action, reason }, who) => {
       const answer: PivotAnswer = sketch({
         id: crypto.randomUUID(),
@@ -803,10 +598,9 @@ function pivotMethods(world: World) {
 export function makeMethods(world: World): Handlers {
   const confirmed = new Set<string>();
   return {
-    ...clusterMethods(world, confirmed),
+    ...clusterMethods(world),
     ...cloudMethods(world, confirmed),
     ...peopleMethods(world, confirmed),
-    ...apiTokenMethods(),
     ...mailMethods(world),
     ...caseMethods(world),
     ...pivotMethods(world),

@@ -8,6 +8,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join, normalize } from 'node:path';
+import { roleNeeded } from '../../../client/web/page/src/wire/types';
 import { dispatch, makeMethods, Refusal } from './methods';
 import { readMail } from './triage';
 import { makeWorld, type Person, states, type World } from './world';
@@ -29,8 +30,6 @@ export class Mock {
   readonly dist: string;
   world: World = makeWorld(0);
   calls: { method: string; params: Record<string, unknown> }[] = [];
-  /* The files that were sent for triage. */
-  mails: string[] = [];
   private handlers = makeMethods(this.world);
   private sessions = new Map<string, Person>();
   private given = new Map<string, unknown>();
@@ -57,7 +56,6 @@ export class Mock {
     put(this.world);
     this.handlers = makeMethods(this.world);
     this.calls = [];
-    this.mails = [];
     this.given.clear();
     this.sessions.clear();
     for (const stream of this.streams) {
@@ -77,10 +75,6 @@ export class Mock {
   async close(): Promise<void> {
     this.server.closeAllConnections();
     await new Promise(resolve => this.server.close(resolve));
-  }
-
-  get streamCount(): number {
-    return this.streams.size;
   }
 
   beginHeartbeats(): void {
@@ -202,7 +196,6 @@ export class Mock {
     }
     const text = Buffer.concat(chunks).toString();
     if (isMail) {
-      this.mails.push(text);
       return { mails: [readMail(text)] };
     }
     return text ? (JSON.parse(text) as Record<string, unknown>) : {};
@@ -214,7 +207,7 @@ export class Mock {
       role,
       ends: new Date(Date.now() + 43_200_000).toISOString(),
       node: 'mx1' /* Whoever leads answers most questions. */,
-      methods: Object.keys(this.handlers).filter(method => !this.world.faults.lacks.test(method)),
+      methods: Object.keys({ ...roleNeeded, ...this.handlers }).filter(method => !this.world.faults.lacks.test(method)),
     });
     const flags = 'Path=/; Secure; HttpOnly; SameSite=Strict';
     if (request.method === 'DELETE') {

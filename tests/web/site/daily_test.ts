@@ -5,8 +5,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { note } from '../mock/notes';
 import { atRest, hands } from '../hands';
+import { note } from '../mock/notes';
 import { LINK, SENDER } from './campaign';
 import { countOf } from './figures';
 import { site } from './site';
@@ -138,10 +138,10 @@ test('daily: the notes of a list of indicators leave with it, and keep a name as
       ['198.51.100.77', [note('mail_mbox_unread')], /^The mbox/],
       ['pay-roll.example', [], /^$/],
     ] as const) {
-await page.route('**/call/report.indicators', async route => {
-const answer = await (await route.fetch()).json();
-await route.fulfill({ json: { ...answer, freshness: { ...answer.freshness, notes } } });
-});
+      await page.route('**/call/report.indicators', async route => {
+        const answer = await (await route.fetch()).json();
+        await route.fulfill({ json: { ...answer, freshness: { ...answer.freshness, notes } } });
+      });
       await page.getByRole('textbox', { name: 'Look up indicators' }).fill(list);
       await page.getByRole('button', { name: 'Look up', exact: true }).click();
       await page.getByRole('cell', { name: list }).waitFor();
@@ -149,4 +149,3 @@ await route.fulfill({ json: { ...answer, freshness: { ...answer.freshness, notes
     }
   });
 });
-

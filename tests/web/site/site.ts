@@ -145,6 +145,9 @@ class Site {
       await atRest(page);
       await work(page);
       assert.deepEqual(complaints.get(page), []);
+    } catch (error) {
+      console.error(`${page.url()} shows: ${(await page.innerText('body')).replace(/\s+/g, ' ')}`);
+      throw error;
     } finally {
       await page.unrouteAll();
       await page.goto(`${this.address}/readyz`);
