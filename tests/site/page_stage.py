@@ -157,7 +157,8 @@ class Stage:
 
     def enable_directory(self, viewers: str) -> None:
         slapd, group = Slapd(self.world), f"cn={viewers},{BASE}"
-        slapd.tool("slapadd", f"dn: {group}\nobjectClass: groupOfNames\nmember: {READER}\n")
+        slapd.tool("slapadd", f"dn: {group}\nobjectClass: groupOfNames\nmember: uid=vic,{BASE}\n\n"
+                              f"dn: uid=vic,{BASE}\nobjectClass: account\n")
         slapd.start()
         self.muster(["directory", "enable", "--url", slapd.url, "--directory-ca", slapd.ca, "--user", READER,
                      "--base", BASE, "--viewers", group, "--password-file", "-"], READER_PASSWORD)

@@ -179,7 +179,7 @@ test('messages: a rewritten original is folded into its copy, unless it has a fi
     arrives(10, "rewritten to MID 11 by add-heading filter 'External'"),
     ends(10),
     leaves(11),
-    arrives(20, "antivirus positive 'EICAR'", 'rewritten to MID 21 by antivirus'),
+    arrives(20, 'rewritten to MID 21 by antivirus', "antivirus positive 'EICAR'"),
     ends(20),
     leaves(21),
     arrives(30, 'was split creating MID 31 due to a per-recipient policy Staff in the inbound table'),
