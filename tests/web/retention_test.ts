@@ -134,3 +134,16 @@ test('retention: without plans the days tell what goes, and an archive keeps it'
     assert.equal(settingsSaved(), 0);
   });
 });
+
+test('retention: what the archive will not take is not said to be kept there', async () => {
+  await stage.visit(waiting, async page => {
+    await page.route('**/call/retention.status', async route => {
+      const status = await (await route.fetch()).json();
+      await route.fulfill({ json: { ...status, has_archive: true, archive_from: status.plans[0].from } });
+    });
+    await page.reload();
+    await page.getByRole('button', { name: 'Review … Mail' }).click();
+    await page.getByText('Mail: 2,440,000 records').waitFor();
+    assert.doesNotMatch(await page.getByRole('dialog').innerText(), /gets them first/);
+  });
+});

@@ -62,9 +62,9 @@ export function Figures({ plans, retention }: { plans: DeletionPlan[]; retention
   );
 }
 
-export function consequenceOf({ has_archive, archive_from_ms = 0 }: Retention, plans: { from_ms?: number }[]): string {
-  if (plans.some(plan => (plan.from_ms ?? 0) < archive_from_ms)) {
-    return t('deletion_last_copy', { time: moment(archive_from_ms) });
+export function consequenceOf({ has_archive, archive_from }: Retention, plans: { from?: string | null }[]): string {
+  if (archive_from && plans.some(({ from }) => !from || Date.parse(from) < Date.parse(archive_from))) {
+    return t('deletion_last_copy', { time: moment(archive_from) });
   }
   return t(has_archive ? 'deletion_archived' : 'deletion_final');
 }
