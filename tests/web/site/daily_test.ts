@@ -11,6 +11,8 @@ import { LINK, SENDER } from './campaign';
 import { countOf } from './figures';
 import { site } from './site';
 
+const PROXY = '564D0A1B2C4A-WEB1';
+
 for (const { name: by, press } of hands) {
   test(`daily: a quarantine opens its messages, which say why they are held, by ${by}`, async () => {
     await site.visit({ who: 'viewer', at: 'quarantines' }, async page => {
@@ -96,6 +98,9 @@ test('daily: a number is the count of the search that it opens', async () => {
 });
 
 test('daily: web requests have a report of their own, and are not shown as mail', async () => {
+  await site.willChange();
+  const login = ['--host', await site.endpoint('mx1', 'ssh'), '--host-key', await site.endpoint('mx1', 'host_key')];
+  await site.muster(['appliance', 'add', 'proxy1', '--serial', PROXY, ...login]);
   await site.visit({ who: 'analyst', at: 'reports?from=2026-11-01T00:00Z&until=2026-12-01T00:00Z' }, async page => {
     await page.getByRole('link', { name: 'Web', exact: true }).click();
     const link = page.getByRole('region', { name: 'Top blocked categories' }).locator('td.num a').first();
@@ -107,14 +112,16 @@ test('daily: web requests have a report of their own, and are not shown as mail'
       .first()
       .getByRole('link')
       .click();
-    await page.getByRole('heading', { name: /^Web request on proxy[12]/ }).waitFor();
+    await page.getByRole('heading', { name: 'Web request on proxy1' }).waitFor();
   });
 });
 
 test('daily: a name finds mail, and its browsing only when asked', async () => {
-  const requests = await countOf("kind = 'request' AND user LIKE '%greta%'");
+  const requests = await countOf(`serial = '${PROXY}' AND user LIKE '%greta%'`);
   await site.visit({ who: 'viewer', at: 'messages?q=Greta' }, async page => {
     await page.getByRole('columnheader', { name: 'Subject' }).waitFor();
+  });
+  await site.visit({ who: 'viewer', at: `messages?q=Greta&serial=${PROXY}` }, async page => {
     await page.getByRole('link', { name: `Web requests with these words ${requests} web requests` }).click();
     await page.getByRole('columnheader', { name: 'URL' }).waitFor();
     await page.getByText(`${requests} found, newest first`, { exact: true }).waitFor();

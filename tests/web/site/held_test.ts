@@ -133,7 +133,7 @@ test('held: the menus of a sender and a recipient lead to their held messages', 
 
 test('held: a message of a gateway without REST access is released where the node finds it', async () => {
   await site.willChange();
-  await site.call('appliance.remove', { name: 'mx1' });
+  await site.call('appliance.remove', { name: 'mx2' });
   const [{ mid, serial }] = await heldPhishing();
   const { quarantined } = await site.appliance<{ quarantined: { mid: number; esa_mid: number }[] }>('sma');
   const number = quarantined.find(one => one.esa_mid === mid)?.mid;
@@ -142,7 +142,7 @@ test('held: a message of a gateway without REST access is released where the nod
     await dialog.getByLabel('Reason').waitFor();
     assert.match(
       await dialog.innerText(),
-      new RegExp(`sma: Phishing \\(number ${number}, MID ${mid}.*gateway\\s+mx1`, 's'),
+      new RegExp(`sma: Phishing \\(number ${number}, MID ${mid}.*gateway\\s+mx2`, 's'),
     );
     assert.ok(JSON.stringify(site.calls('case.plan')).includes(`"value":"${mid}","serial":"${serial}","since"`));
     await confirm(page);

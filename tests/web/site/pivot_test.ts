@@ -57,7 +57,7 @@ test('pivot: a case and the pivot menu count mail and web requests apart, and th
     await row.getByRole('link', { name: 'Web 3' }).click();
     await page.getByText('3 found, newest first').waitFor();
     await page.locator('a.row-link').first().click();
-    await page.getByRole('heading', { name: /proxy[12]/ }).waitFor();
+    await page.getByRole('heading', { name: /^Web request on \w+-WEB[12]/ }).waitFor();
   });
 });
 
