@@ -97,6 +97,19 @@ test('a registration that is recorded for a server is corrected with one button'
   });
 });
 
+test('the steps are whole sentences before an appliance is chosen', async () => {
+  await stage.visit({ state: 'not registered' }, async page => {
+    await openCloud(page, { state: 'enabled', region: 'EUROPE', through: 'appliance', appliances: [] });
+    await page.getByLabel('The appliance shows that it is registered').check();
+    assert.equal(
+      await page.getByRole('button', { name: 'Register', exact: true }).getAttribute('aria-disabled'),
+      'true',
+    );
+    await page.getByText('must let the appliance reach').waitFor();
+    await page.getByText('Register the appliance in its web interface').waitFor();
+  });
+});
+
 test('the refusal of a second registration names the first', async () => {
   await stage.visit({ state: 'not registered' }, async page => {
     const appliances = [

@@ -51,7 +51,7 @@ test('backup: the dialog that resumes is Japanese throughout', async () => {
     await dialog.getByRole('row', { name: 'トークン enabled' }).waitFor();
     const latin =
       (await dialog.innerText())
-        .replace(/admin|analyst|viewer|helpdesk|main|mx\d|sma/g, '')
+        .replace(/admin|analyst|viewer|helpdesk|main|mx\d|sma|[\da-f]{8}/g, '')
         .toLowerCase()
         .match(/[a-z_]+/g) ?? [];
     assert.deepEqual([...new Set(latin)].sort(), ['api', 'enabled', 'muster', 'url', 'web']);

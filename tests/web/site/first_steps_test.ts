@@ -37,20 +37,6 @@ test('first steps: without mail records the pages name the command that sends so
   });
 });
 
-test('first steps: the steps are whole sentences before an appliance is chosen', async () => {
-  await site.willChange({ connected: false });
-  await site.call('registration.enable', { region: 'AMERICAS', through: 'appliance' });
-  await site.visit({ at: 'cloud' }, async page => {
-    await page.getByLabel('The appliance shows that it is registered').check();
-    assert.equal(
-      await page.getByRole('button', { name: 'Register', exact: true }).getAttribute('aria-disabled'),
-      'true',
-    );
-    await page.getByText('must let the appliance reach').waitFor();
-    await page.getByText('Register the appliance in its web interface').waitFor();
-  });
-});
-
 test('first steps: without an API client reports work, verdicts are left out, and others are told whom to ask', async () => {
   await site.willChange({ connected: false });
   await site.visit({ who: 'analyst', at: 'reports' }, async page => {

@@ -19,6 +19,7 @@ test('pivot: blocking an own domain needs a tick, and what is blocked says so', 
   await site.visit({ who: 'admin', at: 'system/domains' }, async page => {
     await page.getByRole('button', { name: 'Set domains' }).click();
     await page.getByLabel('Domains, separated by spaces').fill(`mail.${HOST}`);
+    await page.getByLabel('Yes, make this change').check();
     await page.keyboard.press('Enter');
     await page.getByRole('listitem').getByText(`mail.${HOST}`).waitFor();
     await page.getByRole('link', { name: 'Cases' }).click();
@@ -42,7 +43,7 @@ test('pivot: blocking an own domain needs a tick, and what is blocked says so', 
   });
 });
 
-test('pivot: a case and the pivot menu count mail and web requests apart, and the list names the proxy', async () => {
+test('pivot: a case and the pivot menu count mail and web requests apart', async () => {
   await makeCase();
   await site.visit({ who: 'analyst', at: 'cases/1' }, async page => {
     const row = page.getByRole('row', { name: HOST });
