@@ -126,7 +126,7 @@ for (const { name: by, press, write } of hands) {
       await page.getByText('muster setup --join -').waitFor();
       await page.getByText('muster registration deregister').waitFor();
       assert.equal(site.calls('cluster.token.create')[0]?.for_name, name);
-      await site.join(name, /muster-join\S+/.exec(await page.getByRole('dialog').innerText())?.[0] ?? '');
+      await site.join(name, /muster\d\.\S+/.exec(await page.getByRole('dialog').innerText())?.[0] ?? '');
       await page.getByText(`${name} has joined the cluster.`).waitFor();
     });
   });

@@ -108,7 +108,7 @@ test('pivot: the pivot menu of a withheld value says so, and sends it only when 
       .getByRole('button', { name: /^Pivot menu for http/ })
       .first()
       .click();
-    await page.getByText(/withholds this value from the cloud \(web-urls\)/).waitFor();
+    await page.getByText(/withholds this value from Cisco XDR \(web-urls\)/).waitFor();
     assert.equal(await page.getByRole('button', { name: 'Refresh verdict' }).count(), 0);
     assert.ok(site.calls('pivot.menu').every(params => params.unless_withheld));
     await page.getByRole('button', { name: 'Send it and look it up' }).press('Enter');
