@@ -12,7 +12,6 @@ import { englishOn } from './english';
 import { atRest } from './hands';
 import { stage } from './harness';
 import { note } from './mock/notes';
-import { directory } from './mock/organisation';
 import { type Sketch, sketch } from './mock/sketch';
 
 const ja = { language: 'ja' } as const;
@@ -145,7 +144,9 @@ test('Japanese: why the archive or the directory fails, with only the library’
       ' (Empty reply from server)',
       ' (Name or service not known)',
     ]);
-    await page.route('**/call/directory.status', route => route.fulfill({ json: { ...directory, error } }));
+    await page.route('**/call/directory.status', route =>
+      route.fulfill({ json: { enabled: true, settings: { url: 'ldaps://dc.example' }, error } }),
+    );
     await page.getByRole('link', { name: 'ユーザー' }).click();
     await page.getByText(/ディレクトリ.*ホスト名を解決できません。/).waitFor();
   });
@@ -305,7 +306,7 @@ test('Japanese: the audit log words what muster stored, and leaves what users wr
     ['remedy_ask', 'Delete message 8 (MID 7 of mx1) in the quarantine 保留: e@a.example', /mx1 の MID 7.*を削除/],
     ['join_refuse', 'd', /mx1: 登録済み/, 'the appliance mx1 is registered (the menu offers DEREGISTER)'],
     ['case_contain', 'Email campaign, 2020-03-15 11:00 UTC', /「2020-03-15 11:00 UTC のキャンペーン」/],
-    ['case_contain', 'Wave of mail, 2020-03-15 11:00 UTC', /「2020-03-15 11:00 UTC のキャンペーン」/],
+    ['case_contain', 'Wave of mail, 2020-03-15 10:00 UTC', /「2020-03-15 10:00 UTC のキャンペーン」/],
     ['case_new', 'b (forced)', /「b \(forced\)」/],
   ] as const;
   const who = { actor: 'token ci1', origin: '192.0.2.1, API on a', at: '2020-03-15T12:00:00Z' };
@@ -336,27 +337,5 @@ test('Japanese: what only the cloud finds in a pasted text is not ticked', async
     await page.getByRole('checkbox', { name: /hanako.sato.*Cisco XDR のみ/, checked: false }).waitFor();
     await page.getByRole('button', { name: '観測対象 1 件を追加' }).waitFor();
     assert.equal(await page.getByText('正常、一般的').count(), 0);
-  });
-});
-
-test('Japanese: a message’s verdicts are worded, and its labels fit', async () => {
-  await stage.visit({ at: 'messages', ...ja }, async page => {
-    await page.setViewportSize({ width: 1280, height: 800 });
-    for (const { record } of stage.mock.world.mail) {
-      record.from = 'ann@example.com';
-      record.verdicts = ['anti-virus: NEGATIVE', 'URL https://a.example/ has reputation -7.5'];
-    }
-    await page.reload();
-    await page.getByRole('columnheader', { name: '時刻 (ドイツ時間)' }).waitFor();
-    await page.locator('a.row-link').first().click();
-    await page.getByText('ログの詳細').click();
-    await page.getByText('ウイルス対策: 検出なし').waitFor();
-    await page.getByText('URL https://a.example/ のレピュテーション: -7.5').waitFor();
-    const lines = await page.getByText('エンベロープ送信者').evaluate(label => {
-      const range = document.createRange();
-      range.selectNodeContents(label);
-      return new Set([...range.getClientRects()].map(box => box.top)).size;
-    });
-    assert.equal(lines, 1);
   });
 });

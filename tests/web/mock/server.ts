@@ -8,6 +8,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join, normalize } from 'node:path';
+import { roleNeeded } from '../../../client/web/page/src/wire/types';
 import { dispatch, makeMethods, Refusal } from './methods';
 import { readMail } from './triage';
 import { makeWorld, type Person, states, type World } from './world';
@@ -74,10 +75,6 @@ export class Mock {
   async close(): Promise<void> {
     this.server.closeAllConnections();
     await new Promise(resolve => this.server.close(resolve));
-  }
-
-  get streamCount(): number {
-    return this.streams.size;
   }
 
   beginHeartbeats(): void {
@@ -210,7 +207,7 @@ export class Mock {
       role,
       ends: new Date(Date.now() + 43_200_000).toISOString(),
       node: 'mx1' /* Whoever leads answers most questions. */,
-      methods: Object.keys(this.handlers).filter(method => !this.world.faults.lacks.test(method)),
+      methods: Object.keys({ ...roleNeeded, ...this.handlers }).filter(method => !this.world.faults.lacks.test(method)),
     });
     const flags = 'Path=/; Secure; HttpOnly; SameSite=Strict';
     if (request.method === 'DELETE') {

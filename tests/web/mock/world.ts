@@ -11,7 +11,6 @@ import type {
   CloudCase,
   ClusterStatus,
   Credential,
-  DeadLetter,
   DeletionLine,
   DeletionPlan,
   Entry,
@@ -19,7 +18,6 @@ import type {
   Operator,
   PivotAnswer,
   StoredRecord,
-  Token,
 } from '../../../client/web/page/src/wire/types';
 import type { Disposition, Role } from '../../../client/web/page/src/wire/unions';
 import { addHeldMail, type Held, heldMessage } from './held';
@@ -55,7 +53,6 @@ export interface World {
   status: ClusterStatus;
   settings: { voters: number };
   clients: Credential[];
-  tokens: Token[];
   appliances: Appliance[];
   entries: Entry[];
   held?: Held[];
@@ -71,7 +68,6 @@ export interface World {
   operators: Operator[];
   audit: AuditLine[];
   mail: StoredRecord[];
-  dead: DeadLetter[];
   cases: Case[];
   current: Map<string, string>;
   theirs: CloudCase[];
@@ -302,7 +298,6 @@ export function makeWorld(messages = 4000): World {
     }),
     settings: { voters: 3 },
     clients: [client('main')],
-    tokens: [],
     retention: { mail: 90, web: 3 },
     entries: sketch([
       {
@@ -336,14 +331,6 @@ export function makeWorld(messages = 4000): World {
       line('operator admin', 'member_set', 'mx3', 80 * MINUTE_MS, web),
     ],
     mail,
-    dead: Array.from({ length: 8 }, (_, i) => ({
-      sequence: i + 1,
-      serial: members[1]?.serial ?? '',
-      id: `sighting-${i}`,
-      reason: 'invalid: observed_time of the year 1970',
-      reason_coded: { code: '', values: [] },
-      at: ago((i + 1) * DAY_MS),
-    })),
     cases: cases(),
     current: new Map([['analyst', 'b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031']]),
     theirs: sketch([
@@ -392,7 +379,6 @@ export const states: Record<string, (world: World) => void> = {
       cases: [],
       current: new Map(),
       clients: [],
-      dead: [],
       audit: world.audit.slice(0, 1),
     });
     Object.assign(world.status, { members: own, leader: 'mx1', can_lose: 0, problems: [] });
@@ -429,13 +415,6 @@ export const states: Record<string, (world: World) => void> = {
   },
   'reports ignore searches': world => {
     world.faults.ignoresSearch = true;
-  },
-  'no mail records': world => {
-    world.mail = [];
-    world.status.export.produced = 0;
-  },
-  'no API client': world => {
-    Object.assign(world, { clients: [], cases: [], current: new Map() });
   },
   'inspect scope only': world => {
     const features = [
