@@ -622,7 +622,7 @@ def test_bad_archives(world: World) -> None:
     Printed(world, lzma.compress(plain(1, "A"))[:40]).check("a truncated xz file", 7, [], "truncated")
     for pack in gzip.compress, bz2.compress:
         joined = pack(plain(1, "A")) + plain(2)
-        Printed(world, joined).check("text behind the data", 7, [("A", 1)], "the rest was not read")
+        Printed(world, joined).check("text behind the data", 7, [("A", 1)], "other data follows")
         Printed(world, zipped({"a": joined})).check("the same in a zip file", 7, [("A", 1)], "other data follows")
     deep = plain(2, "A")
     for _ in range(6):

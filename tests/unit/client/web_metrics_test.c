@@ -101,7 +101,8 @@ static void test_backup(void **state)
     backup = (struct rpc_backup){.state = slice_of("none"), .key = slice_of("outdated")};
     CHECK(prints("\nmuster_backup_last_timestamp_seconds 0\n"));
     CHECK(prints("\nmuster_backup_key_saved 0\n"));
-    backup = (struct rpc_backup){slice_of("recent"), 7000, slice_of("a"), slice_of("lasting")};
+    backup =
+        (struct rpc_backup){slice_of("recent"), 7000, slice_of("a"), slice_of("lasting"), 0, {0}};
     CHECK(prints("\nmuster_backup_last_timestamp_seconds 7\n"));
     CHECK(prints("\nmuster_backup_key_saved 1\n"));
 }
