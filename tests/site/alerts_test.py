@@ -101,5 +101,6 @@ def test_a_month_raises_its_alerts(world: World, monkeypatch: pytest.MonkeyPatch
     feed(cluster, site)
     check_alerts(cluster, open_alerts(cluster, convictions), dict(convictions), plan.end)
     told = cluster.nodes[0].muster("notify", "once", "pay-roll.example", "--delay=0", f"--state-file={site}/told")
-    click = f"WARNING: {PEOPLE[100].account} opened login[.]pay-roll[.]example, which matches the watched search"
+    user = PEOPLE[100].account.replace(".", "[.]")
+    click = f"WARNING: {user} opened login[.]pay-roll[.]example, which matches the watched search"
     check(click in told and "clean" not in told, f"the notices of a search: {told}")

@@ -137,7 +137,7 @@ def test_try(fed: Comparison) -> None:
     logs = pathlib.Path(site.world.directory, "site", "mx3-cef")
     with Trial(site.world, logs, "--timezone", MX3.zone) as trial, new_tab(site.world.directory) as command:
         link = trial.process.stdout.readline().strip()
-        address = shown_at(command, link, f"\n{count} messages\n")
+        address = shown_at(command, link, f"\nMessages\t{count} ")
         check("invitation" not in address, f"the browser keeps the secret: {address}")
         command("Network.clearBrowserCookies")
         shown_at(command, link, "Sign in")

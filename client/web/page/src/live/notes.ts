@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { signal } from '@preact/signals';
+import { route } from '../show/route';
 import type { AnswerNote, CodedValue, Freshness } from '../wire/types';
 
 /* By question, if its last answer had a note. Another address asks its own. */
@@ -19,6 +20,12 @@ export function takeNotes(question: string, answer: unknown, unneeded: string[] 
   } else if (before) {
     noted.value = others;
   }
+}
+
+/* Call it before asking: the notes of a late answer must not stand on the next page. */
+export function noteTaker(): typeof takeNotes {
+  const { page } = route.peek();
+  return (...words) => (route.peek().page === page ? takeNotes(...words) : undefined);
 }
 
 /* For answers that leave the page while its address stays. */

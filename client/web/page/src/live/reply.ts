@@ -12,7 +12,7 @@ import { exists } from '../wire/session';
 import { code, type Method, type Params, type Result } from '../wire/types';
 import { blocked } from './cluster';
 import { counters, type Topic } from './events';
-import { takeNotes } from './notes';
+import { noteTaker } from './notes';
 
 const GAP_MS = 2000; /* A busy cluster moves its counters all the time. */
 const KEPT_MAX = 40;
@@ -64,6 +64,7 @@ export async function readAnywhere<M extends Method>(method: M, params: Params<M
 }
 
 export async function read<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
+  const takeNotes = noteTaker();
   const answer = await readAnywhere(method, params);
   /* A triage with other indicators replaces the one before, at the same address. */
   takeNotes(method === 'report.triage' ? method : `${method} ${JSON.stringify(params)}`, answer);

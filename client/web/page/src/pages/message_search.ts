@@ -1,4 +1,4 @@
-import { takeNotes } from '../live/notes';
+import { noteTaker } from '../live/notes';
 import { type Reply, readAnywhere, useAnswer, useSideReply } from '../live/reply';
 import type { Range } from '../show/range';
 import type { Query } from '../show/route';
@@ -68,6 +68,7 @@ async function readMailFirst(query: Query, range: Range | undefined, limit: numb
 export function useFound(query: Query, range: Range | undefined, limit: number): Reply<Found> {
   const key = `messages ${JSON.stringify(searchOf(query, range))} ${limit}`;
   return useAnswer(key, async () => {
+    const takeNotes = noteTaker();
     const { answers, records, ...last } = await readMailFirst(query, range, limit);
     const tab = isWeb(records[0]?.record ?? query) ? 'web' : 'mail';
     /* Rows of mail need no web requests. If no mail is found, the reason may be that it was deleted. */
@@ -96,6 +97,7 @@ export const useSideCount = (search: Search | null) => countedOf(search, useSide
 export function useCount(search: Search | null): Counted {
   const key = `count ${JSON.stringify(search)}`;
   const reply = useAnswer(search && exists('report.count') ? key : null, async () => {
+    const takeNotes = noteTaker();
     const answer = await readAnywhere('report.count', search ?? {});
     takeNotes(key, answer, ['mail_deleted', 'web_deleted']);
     return answer;

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { Topic } from '../live/events';
-import { takeNotes } from '../live/notes';
+import { noteTaker } from '../live/notes';
 import { readAnywhere, useAnswer } from '../live/reply';
 import { nextHour } from '../show/range';
 import { address, type Query } from '../show/route';
@@ -96,6 +96,7 @@ export function useCounted<T>(
 /* Its notes are shown above the page. `name` tells the flows of a page apart. */
 export const useFlow = (name: string, view: View | undefined) =>
   useCounted('flow', view, async asked => {
+    const takeNotes = noteTaker();
     const flow = await readFlow(asked);
     takeNotes(`report.flow ${name}`, flow);
     return flow;

@@ -7,7 +7,7 @@ import type { ComponentChildren } from 'preact';
 import { Obs, PivotButton, VerdictMark } from '../casebook/observable';
 import { quotaUntil } from '../casebook/verdicts';
 import { applianceName, has } from '../live/cluster';
-import { takeNotes } from '../live/notes';
+import { noteTaker } from '../live/notes';
 import { readAnywhere } from '../live/reply';
 import { onRowClick } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -216,6 +216,7 @@ export function TopList(props: TopProps) {
   const name = `report.top ${kind} ${by}`;
   const limit = all || brief ? BRIEF : ROWS_MAX;
   const reply = useCounted(`${name} ${limit}`, view, async asked => {
+    const takeNotes = noteTaker();
     const answer = await readTop(asked, kind, by, limit);
     /* The heading of a list of rates already says that only logged facts count. */
     takeNotes(name, answer, ratesOf ? unlogged : []);
