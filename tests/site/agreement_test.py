@@ -124,8 +124,8 @@ def test_page(world: World) -> None:
             const row = document.querySelector('section[aria-label^=Grouped] tbody tr');
             row?.innerText.includes('{value}') }}""")
         command("Emulation.setDeviceMetricsOverride", width=375, height=900, deviceScaleFactor=1, mobile=False)
-        until("a phone shows the count", "document.querySelector('main td.matches').offsetWidth > 0")
-        press("main tbody tr:first-child td.matches", str(messages))
+        until("a phone shows the count", "document.querySelector('main td.trail').offsetWidth > 0")
+        press("main tbody tr:first-child td.trail a", str(messages))
         until("the row opens its messages", f"document.body.innerText.includes('{messages} found')")
         until("a message is chosen", "document.querySelector('.row-link').click(), true")
         until("it is in view", "document.querySelector('.one')?.getBoundingClientRect().bottom < innerHeight")
@@ -141,7 +141,7 @@ def test_page(world: World) -> None:
         shown_at(command, f"{address}#/messages?q=-mid:1", "web requests found")
         press("main button", "Group by")
         press("[role=menuitem]", "category")
-        press("main .rep tbody tr:first-child td.matches", str(visits))
+        press("main .rep tbody tr:first-child td.trail a", str(visits))
         grouped = searches_to_group(site, truth)
         for language, group_by, key, found in (("en", "Group by", "appliance", "found"),
                                                ("ja", "グループ化", "アプライアンス", "件、")):
@@ -150,7 +150,7 @@ def test_page(world: World) -> None:
                 shown_at(command, f"{address}#/messages?{search}", found)
                 press("main button", group_by)
                 press("[role=menuitem]", key)
-                press("main .rep tbody tr:first-child td.matches", str(total))
+                press("main .rep tbody tr:first-child td.trail a", str(total))
                 until(f"the row of {search} opens them", f"/\\b{total} {found}/.test(document.body.innerText)")
 
 

@@ -243,7 +243,7 @@ test('messages: deleted records are mentioned only where the answer needs them',
       assert.equal(await page.getByText('muster has deleted').count(), notes, query);
     });
   }
-  await visit('q=direction:incoming&last=720&view=affected', async page => {
+  await visit('q=class:incoming&last=720&view=affected', async page => {
     await page.getByText(/^muster has deleted web requests from before .*\d/).waitFor();
     await page.getByRole('link', { name: 'Cases' }).click();
     await page.getByText(/has deleted/).waitFor({ state: 'detached' });
