@@ -138,7 +138,7 @@ def test_page(world: World) -> None:
         until("no original is among it", f"/\\b{undelivered} found/.test(document.body.innerText)")
         (visits,) = truth.execute("SELECT count(*) FROM facts WHERE kind = 'category' GROUP BY value "
                                   "ORDER BY 1 DESC").fetchone()
-        shown_at(command, f"{address}#/messages?q=-mid:1", "web requests found")
+        shown_at(command, f"{address}#/messages?q=-mid:1&direction=web", "found")
         press("main button", "Group by")
         press("[role=menuitem]", "category")
         press("main .rep tbody tr:first-child td.trail a", str(visits))

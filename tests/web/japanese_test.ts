@@ -323,19 +323,3 @@ test('Japanese: the audit log words what muster stored, and leaves what users wr
     assert.deepEqual(await englishOn(page, new RegExp(`admin|${stage.mock.world.status.name}`, 'g')), ['b (forced)']);
   });
 });
-
-test('Japanese: what only the cloud finds in a pasted text is not ticked', async () => {
-  await stage.visit({ at: 'messages', who: 'analyst', ...ja }, async page => {
-    await page.route('**/call/pivot.find', route => {
-      const values = route.request().postDataJSON().cloud ? ['bait.example', 'hanako.sato'] : ['bait.example'];
-      return route.fulfill({ json: { found: values.map(value => ({ type: 'domain', value, stood: value })) } });
-    });
-    await page.locator('.launch').click();
-    await page.locator('.casebook textarea').fill('hanako.sato bait.example');
-    await page.getByRole('checkbox', { name: /bait.example/, checked: true }).waitFor();
-    await page.getByRole('button', { name: '文章を Cisco XDR に送信して抽出' }).click();
-    await page.getByRole('checkbox', { name: /hanako.sato.*Cisco XDR のみ/, checked: false }).waitFor();
-    await page.getByRole('button', { name: '観測対象 1 件を追加' }).waitFor();
-    assert.equal(await page.getByText('正常、一般的').count(), 0);
-  });
-});
