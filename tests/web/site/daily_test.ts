@@ -117,11 +117,13 @@ test('daily: web requests have a report of their own, and are not shown as mail'
 });
 
 test('daily: a name finds mail, and its browsing only when asked', async () => {
-  const requests = await countOf(`serial = '${PROXY}' AND user LIKE '%greta%'`);
+  /* No mail has the name in these minutes. */
+  const [from, to] = ['2026-12-10T15:20Z', '2026-12-10T15:30Z'];
+  const requests = await countOf(`user LIKE '%greta%' AND at_ms BETWEEN ${Date.parse(from)} AND ${Date.parse(to)}`);
   await site.visit({ who: 'viewer', at: 'messages?q=Greta' }, async page => {
     await page.getByRole('columnheader', { name: 'Subject' }).waitFor();
   });
-  await site.visit({ who: 'viewer', at: `messages?q=Greta&serial=${PROXY}` }, async page => {
+  await site.visit({ who: 'viewer', at: `messages?q=Greta&from=${from}&until=${to}` }, async page => {
     await page.getByRole('link', { name: `Web requests with these words ${requests} web requests` }).click();
     await page.getByRole('columnheader', { name: 'URL' }).waitFor();
     await page.getByText(`${requests} found, newest first`, { exact: true }).waitFor();

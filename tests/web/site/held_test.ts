@@ -145,6 +145,7 @@ test('held: a message of a gateway without REST access is released where the nod
       new RegExp(`sma: Phishing \\(number ${number}, MID ${mid}.*gateway\\s+mx2`, 's'),
     );
     assert.ok(JSON.stringify(site.calls('case.plan')).includes(`"value":"${mid}","serial":"${serial}","since"`));
+    await dialog.getByLabel(`It is number ${number}`).check();
     await confirm(page);
     await dialog.waitFor({ state: 'detached' });
     assert.deepEqual((await site.appliance('sma')).released, [number]);

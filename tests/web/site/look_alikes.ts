@@ -48,7 +48,7 @@ export async function holdLookAlikes(): Promise<void> {
       held(501, 777, 'Wanted'),
       held(11, 501, 'Wanted', { recipients: ['ann@corp.test', 'bob@corp.test'] }),
       held(13, 504, 'From CEF, in another zone', { received: received - 9 * 3600 }),
-      held(22, 0, 'Lottery', { quarantine: '', header: 'win@evil.example' }),
+      held(22, 0, 'Lottery', { quarantine: '' }),
       held(23, 0, 'Unrelated', { quarantine: '', sender: 'other@else.example' }),
     ],
   });
