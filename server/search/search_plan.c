@@ -9,7 +9,6 @@
 
 #include "base/clock.h"
 #include "catalogue/search_text.h"
-#include "node/view_text.h"
 
 void search_query_add_key(struct record_query *query, const struct record_key *key)
 {
@@ -185,38 +184,6 @@ void search_plan_show_requests(struct search_plan *plan)
     }
 }
 
-static bool asks_for_requests(const struct search_terms *terms)
-{
-    for (size_t i = 0; i < terms->count; i++) {
-        const struct search_term *term = &terms->items[i];
-        if (!term->excludes && term->count == 1 && term->choices[0].kind == RECORD_KEY_CLASS &&
-            slice_equal(term->choices[0].text, slice_of(RECORD_DIRECTION_WEB))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A request has its class only together with its direction: beside class:web, class:threat means "web threat". */
-static void make_classes_of_requests(struct search_terms *terms, struct arena *arena)
-{
-    for (size_t i = 0; i < terms->count; i++) {
-        for (size_t at = 0; at < terms->items[i].count; at++) {
-            struct search_choice *choice = &terms->items[i].choices[at];
-            if (choice->kind != RECORD_KEY_CLASS) {
-                continue;
-            }
-            const struct slice both =
-                view_text(arena, RECORD_DIRECTION_WEB " %.*s", SLICE_ARG(choice->text));
-            struct record_key_list keys = {0};
-            record_question(RECORD_KEY_CLASS, both, arena, &keys);
-            if (keys.count > 0) {
-                choice->text = both;
-            }
-        }
-    }
-}
-
 struct status search_plan_of(const struct rpc_search *search, struct arena *arena,
                              struct search_plan *out)
 {
@@ -228,9 +195,6 @@ struct status search_plan_of(const struct rpc_search *search, struct arena *aren
         return fail_as(STATUS_INVALID, CODED_SEARCH_PERIOD_REVERSED());
     }
     out->period = period_both(out->period, typed);
-    if (!failed(status) && asks_for_requests(&out->terms)) {
-        make_classes_of_requests(&out->terms, arena);
-    }
     if (!failed(status) && search->hide_browsing &&
         slice_equal(search->key, slice_of(SEARCH_KEY_QUERY))) {
         status = hide_requests(out, arena);

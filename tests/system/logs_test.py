@@ -142,8 +142,6 @@ def requests(cluster: Cluster, node: Node) -> None:
     position = cluster.export()["produced"]
     submit(node, "W", "access", access_line(10) + access_line(11))
     table = node.muster("records", "search", "class", "web threat", "word", "user10", "-o", "csv")
-    check_equal("class and direction as two terms",
-                node.muster("records", "search", "class:web class:threat word:user10", "-o", "csv"), table)
     [row] = csv.DictReader(table.lstrip("\ufeff").lower().splitlines())
     url = "https://www.site10.test:443/news/10/index.html"
     check_equal("columns", (row["url"], row["user"], row["status"]), (url, "corp\\user10@realm", "403"))
