@@ -192,5 +192,7 @@ def play(world: World, ports: list[int]) -> None:
         if state == "lost":
             ask(archive.port, "DELETE", f"/{archive.prefix}-mail-*")
         for check_one in (check_clicks, check_onset, check_triage, check_blocks):
+            if state == "whole":
+                archive.wait_complete()
             check_one(node, state == "whole")
         check_burst(cluster, f"news-{state}", [] if state == "whole" else [True])

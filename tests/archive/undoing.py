@@ -85,9 +85,11 @@ def play(world: World, ports: list[int]) -> None:
     check_interrupted(cluster, archive)
 
     read(archive, "right", logs(RIGHT))
+    stored = count_stored(cluster)
     keep(cluster, 5)
     wait_stored(cluster, 0)
     check_archive(archive, places(RIGHT))
     rows = search(cluster, key="mid", value="100")
     check_equal("it counts once", [row["record"]["start_ms"] for row in rows], [RIGHT])
-    check("no longer has: 2,102" in undo(cluster, "right"), "it says what it cannot reach")
+    undo(cluster, "right")
+    check(f"no longer has: {stored:,}" in world.cli_outputs[-1][2], "it says what it cannot reach")

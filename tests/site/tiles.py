@@ -53,6 +53,7 @@ def shown_rows(tile: str, data: list[Any]) -> Rows:
                 for bar in data]
     if tile == "mail-threats":
         return [(metric["label"], metric["value"]) for metric in data]
+    check(len(data) < 2 or data[0].startswith("|"), f"{tile} has a note: {data}")
     cells = [line.strip("| ").split(" | ") for line in data[2:]]
     return [(value.strip("`"), *map(int, numbers)) for value, *numbers in cells]
 
