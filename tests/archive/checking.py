@@ -394,7 +394,8 @@ def play_mishaps(world: World, ports: list[int]) -> None:
 
 
 def count_threats(archive: Archive) -> int:
-    return len(archive.search({"bool": {"filter": [{"term": {"event.category": one}} for one in ("email", "malware")]}}))
+    categories = [{"term": {"event.category": one}} for one in ("email", "malware")]
+    return len(archive.search({"bool": {"filter": categories}}))
 
 
 def play_convicted(world: World, ports: list[int]) -> None:

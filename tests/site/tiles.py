@@ -53,7 +53,6 @@ def shown_rows(tile: str, data: list[Any]) -> Rows:
                 for bar in data]
     if tile == "mail-threats":
         return [(metric["label"], metric["value"]) for metric in data]
-    check(len(data) < 2 or data[0].startswith("|"), f"{tile} has a note: {data}")
     cells = [line.strip("| ").split(" | ") for line in data[2:]]
     return [(value.strip("`"), *map(int, numbers)) for value, *numbers in cells]
 
@@ -64,11 +63,13 @@ def ask(site: Installation, route: str, body: object) -> dict[str, Any]:
 
 
 def differs(comparison: Comparison, tile: str, period: str, now: int) -> str:
-    def answered() -> dict[str, Any] | None:
+    def answered() -> dict[str, Any]:
         """A busy machine may miss the relay's time limit, and the tile then says so."""
         content = ask(comparison.answers.installation, "/tiles/tile-data", {"tile_id": tile, "period": period})
-        return None if "data" not in content or "is approximate" in str(content) else content["data"]
-    content, edges = wait_for(f"the relay serves {tile}", answered, 120), edges_ms(PERIODS[period], now)
+        if "data" not in content or any(str(line).startswith("**") for line in content["data"]["data"]):
+            raise LookupError(content)
+        return content["data"]
+    content, edges = wait_for(f"the relay serves {tile}", answered, 120, (LookupError,)), edges_ms(PERIODS[period], now)
     observed = [parse_ms(content["observed_time"][name]) for name in ("start_time", "end_time")]
     check(observed == [edges[0], edges[-1]], f"{tile}, {period}: the period is {content['observed_time']}")
     shown, true = shown_rows(tile, content["data"]), true_rows(comparison.truth, tile, edges)
