@@ -334,6 +334,16 @@ static void put_list(struct writer *writer, const struct rpc_wave_list *list)
     }
 }
 
+static void put_lists_of_rank(struct writer *writer, const struct rpc_wave *wave, size_t rank)
+{
+    const struct rpc_wave_list *lists = wave->lists.items;
+    for (size_t i = 0; i < wave->lists.count; i++) {
+        if (rank_of(&lists[i]) == rank) {
+            put_list(writer, &lists[i]);
+        }
+    }
+}
+
 static void put_lists(struct writer *writer, const struct rpc_wave *wave)
 {
     const struct rpc_wave_list *lists = wave->lists.items;
@@ -350,11 +360,7 @@ static void put_lists(struct writer *writer, const struct rpc_wave *wave)
     put(writer, "\n");
     begin_table(writer, CODED_CASE_MD_PERSON_COLUMNS());
     for (size_t rank = 0; rank <= URGENT_COUNT; rank++) {
-        for (size_t i = 0; i < wave->lists.count; i++) {
-            if (rank_of(&lists[i]) == rank) {
-                put_list(writer, &lists[i]);
-            }
-        }
+        put_lists_of_rank(writer, wave, rank);
     }
 }
 

@@ -104,12 +104,13 @@ struct rpc_person_addresses person_addresses_find(struct report *report, struct 
     const bool is_word = memchr(folded.data, ' ', folded.size) == NULL;
     for (enum spelling at = SPELLING_TYPED; at < SPELLING_COUNT; at++) {
         spellings[at] = spell(report, folded, at);
-        if (at == SPELLING_TYPED || !slice_equal(spellings[at], spellings[at - 1])) {
-            search_similar_to_name(report, &(struct rpc_search){0}, spellings[at], &found);
-            /* The index has only the beginnings of recipients, so a surname is looked for in the newest mail. */
-            if (is_word) {
-                search_similar_to_word(report, &mail, spellings[at], &found);
-            }
+        if (at != SPELLING_TYPED && slice_equal(spellings[at], spellings[at - 1])) {
+            continue;
+        }
+        search_similar_to_name(report, &(struct rpc_search){0}, spellings[at], &found);
+        /* The index has only the beginnings of recipients, so a surname is looked for in the newest mail. */
+        if (is_word) {
+            search_similar_to_word(report, &mail, spellings[at], &found);
         }
     }
     const bool is_only = found.count == 1;
