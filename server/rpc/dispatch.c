@@ -228,7 +228,8 @@ static void tell_denied(struct call *call)
 {
     struct daemon *daemon = call->daemon;
     uint64_t now_ms = clock_monotonic_ms();
-    if (call->caller.role == RPC_ROLE_ANYONE) {
+    /* A node that joins does not know all members yet. */
+    if (call->caller.role == RPC_ROLE_ANYONE && strncmp(call->row->name, "peer.", 5) != 0) {
         const bool is_local = strncmp(call->caller.actor, "uid ", 4) == 0;
         access_note_refusal(call, call->caller.actor, is_local ? "local" : "certificate", "role");
     }

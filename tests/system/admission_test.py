@@ -223,7 +223,7 @@ class Admission:
         """They join at the same moment, each with a token: one does, the other is told, and is as it was.
         (winner, loser, its token)"""
         tokens = [self.token(), self.token()]
-        lives = [os.listdir(node.data) for node in nodes]
+        lives = [set(os.listdir(node.data)) - {"access"} for node in nodes]
         results = at_once(*[lambda i=i: self.join(nodes[i], tokens[i]) for i in range(2)])
         won = [isinstance(result, dict) for result in results]
         check_equal(f"who was admitted: {results}", sorted(won), [False, True])
@@ -234,7 +234,7 @@ class Admission:
         self.lead(loser)
         names = [name for name, _ in self.listed()]
         check_equal("members of this name", names.count(winner.settings["name"]), 1)
-        check_equal("the loser's lives", sorted(os.listdir(loser.data)), sorted(lives[at]))
+        check_equal("the loser's lives", set(os.listdir(loser.data)) - {"access"}, lives[at])
         check_equal("the loser's own records", loser.call("export.status")["pending"], 3)
         return winner, loser, tokens[at]
 

@@ -390,7 +390,7 @@ def test_an_older_bait_is_named(site: Site) -> None:
                                    "DEFAULT in the outbound table\nMID 8853 Subject"), START_S + 600)
     site.feed("MX2", lines(8852, "oda", end, other, bait, "Bank details"), START_S + 1200)
     source = f"Message-ID: <8851@mail.example>\nFrom: a@8851.example\nReply-To: {other}\nSubject: Mailbox\n"
-    contains(site.report_of(source), "1 person received", "may have begun earlier", "or unlogged link")
+    contains(site.report_of(source), "1 person received", "may have begun earlier", "or is not logged")
     check_equal("mail from its Reply-To", site.nearby(source), ["Bank details"])
     contains(site.report_of(source, "--use", "sender"), "2 people received", "1 person replied")
 

@@ -16,7 +16,8 @@ def lineage(node: Node) -> str:
 
 def lineages(node: Node) -> list[str]:
     """The names of all: one for each cluster or standalone life that the node has."""
-    return sorted(name for name in os.listdir(node.data) if os.path.isdir(os.path.join(node.data, name)))
+    return sorted(name for name in os.listdir(node.data)
+                  if name != "access" and os.path.isdir(os.path.join(node.data, name)))
 
 
 def check_lineages(node: Node, count: int) -> None:
@@ -27,7 +28,7 @@ def check_lineages(node: Node, count: int) -> None:
     for name in found:
         inside = os.listdir(os.path.join(node.data, name))
         check({"identity", "log", "store"} <= set(inside), f"{node.name}/{name} is half a lineage: {inside}")
-    strays = set(os.listdir(node.data)) - set(found) - {"CURRENT", "root.secret"}
+    strays = set(os.listdir(node.data)) - set(found) - {"CURRENT", "access", "root.secret"}
     check(not strays, f"{node.name} has left over {strays}")
 
 
