@@ -590,7 +590,7 @@ static void live_token(struct life *life)
     STEP(life, API_TOKEN_REVOKE, .api_token_revoke = {slice_of("soar")});
 }
 
-static void live_outside(struct life *life)
+static void live_archive(struct life *life)
 {
     STEP(life, ARCHIVE_ENABLE,
          .archive_enable = {{.urls = slice_of("https://archive.example"),
@@ -609,6 +609,11 @@ static void live_outside(struct life *life)
     STEP(life, ARCHIVE_RETAIN, .archive_retain = {90});
     STEP(life, ARCHIVE_EXPIRE, .archive_expire = {24301, 0, 1});
     STEP(life, ARCHIVE_DISABLE, .archive_disable = {1});
+}
+
+static void live_outside(struct life *life)
+{
+    live_archive(life);
     STEP(life, ENTRY_PUT,
          .entry_put = {{.name = slice_of("esa1"),
                         .serial = slice_of("S1"),
