@@ -1,7 +1,7 @@
 /*
  * The guard: stands between libraft 0.15.0 and the disk and network, and keeps it safe.
  *
- * libraft's algorithm has defects that lose or diverge state (docs/adr/0001-guard.md).
+ * libraft's algorithm has defects that lose or diverge state (docs/developers/adr/0001-guard.md).
  * Each of them passes through `struct raft_io`, so that is where they are repaired: libraft is
  * given the guard's raft_io, the guard calls the one below it. One guard per raft, no globals.
  *
@@ -9,7 +9,7 @@
  *     libraft  <--tick, recv, completions-----------  guard  <--
  *
  * A rule is one bit, so that the soak can switch it off and show what it is worth
- * (docs/testing.md). In service all are on. The rules, and the defect each repairs:
+ * (docs/developers/testing.md). In service all are on. The rules, and the defect each repairs:
  *
  * ACKCLAMP     A follower acknowledges its last stored entry, compared with this leader or not: a
  *              false quorum. What it acknowledges is clamped to what a message of the present term

@@ -252,7 +252,7 @@ struct status peers_reload(struct peers *peers, struct slice ca_pem, struct slic
                            struct slice key_pem)
 {
     struct tls_context *context = NULL;
-    /* A member is who its key is (docs/adr/0004-identity.md): a node that was off for long comes
+    /* A member is who its key is (docs/developers/adr/0004-identity.md): a node that was off for long comes
      * back, and one whose clock is wrong stays in. */
     struct tls_options tls = {.verify = TLS_VERIFY_REQUIRED,
                               .times_ignored = true,

@@ -1,4 +1,4 @@
-# Alerts for Prometheus, on what muster-web tells at /metrics. docs/web.md says how it is asked.
+# Alerts for Prometheus, on what muster-web tells at /metrics. docs/reference/web.md says how it is asked.
 #
 # SPDX-License-Identifier: Apache-2.0
 groups:
@@ -39,7 +39,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no quorum: changes and the export are blocked"
-          description: "Bring voters back, or see docs/recovery.md"
+          description: "Bring voters back, or see docs/guides/recovery.md"
       # Only the leader's metrics show members, appliances, deletions and the archive.
       - alert: MusterLeaderNotScraped
         expr: max without (instance) (muster_has_leader) == 1 unless max without (instance) (muster_is_leader) == 1
@@ -136,4 +136,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The store is over 90% of its size limit"
-          description: "See docs/limits.md"
+          description: "See docs/reference/limits.md"

@@ -63,7 +63,8 @@ static struct status add_key(struct search_terms *terms, struct slice key, struc
                                                  SEARCH_KEY_ADDRESS, value, arena);
     }
     if (!record_key_kind_parse(key, &choice.kind)) {
-        return search_key_refuse(key, KEY_PAIR_NAMES, "docs/search.md lists the keys of pairs.");
+        return search_key_refuse(key, KEY_PAIR_NAMES,
+                                 "docs/reference/search.md lists the keys of pairs.");
     }
     if ((choice.kind == RECORD_KEY_FILE || choice.kind == RECORD_KEY_EXTENSION) &&
         search_pattern_extension(choice.text).size > 0) {

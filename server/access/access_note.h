@@ -20,7 +20,7 @@ void access_note_call(struct call *call);
 void access_print_actor(struct slice name, const char *account, char *out);
 
 /* A token, a certificate or a secret was refused, at the caller's origin. `actor` is empty if nobody is known to
- * have it. The words of `account` and `reason` are listed in docs/access-log.md. */
+ * have it. The words of `account` and `reason` are listed in docs/reference/access-log.md. */
 void access_note_refusal(struct call *call, const char *actor, const char *account,
                          const char *reason);
 

@@ -1,5 +1,5 @@
 /*
- * The archiver: on the leader, sends every record to the archive (docs/archive.md).
+ * The archiver: on the leader, sends every record to the archive (docs/guides/archive.md).
  *
  * The state has the mark: the archive has every record up to that sequence. A round reads the next
  * records on a worker thread, sends their messages (archive_batch.h), and proposes archive_advance

@@ -1,5 +1,5 @@
 /*
- * Rotating the cluster key (docs/adr/0010-cluster-key.md). Every member, on its tick:
+ * Rotating the cluster key (docs/developers/adr/0010-cluster-key.md). Every member, on its tick:
  *
  *     the state gives it a key that it does not hold    unwrap it, compare its check, keep it durably;
  *                                                       the announcer then tells the leader

@@ -1,5 +1,5 @@
 /*
- * Renewing certificates (docs/adr/0004-identity.md).
+ * Renewing certificates (docs/developers/adr/0004-identity.md).
  *
  * A node's certificate lives ISSUE_NODE_DAYS. The leader looks at those of all members in the state, and
  * when two thirds of a lifetime are over it issues another for the same key and writes it into the

@@ -88,7 +88,8 @@ static struct argp_option *make_options(char (*names)[CONFIG_TEXT_SIZE])
         {"config", OPTION_FILE, "FILE", 0, "Read this file (" DEFAULT_FILE " if it is there)", 0},
         {"check-config", OPTION_CHECK, NULL, 0, "Check the configuration and exit", 0},
         {"print-example", OPTION_EXAMPLE, NULL, 0, "Print an example file, and exit", 0},
-        {"print-markdown", OPTION_MARKDOWN, NULL, OPTION_HIDDEN, "For docs/configuration.md", 0},
+        {"print-markdown", OPTION_MARKDOWN, NULL, OPTION_HIDDEN,
+         "For docs/reference/configuration.md", 0},
     };
     size_t own_count = sizeof own / sizeof own[0];
     struct argp_option *options = alloc_zeroed(own_count + config_row_count + 1, sizeof *options);

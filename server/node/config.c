@@ -556,7 +556,7 @@ static const char markdown_head[] =
     "default. Changes take effect after a restart.\n"
     "\n"
     "A cluster needs `rpc_listen` and `peer_listen`, and a node on an appliance needs `serial`. "
-    "[`muster setup`](install.md) writes them.\n"
+    "[`muster setup`](../start/install.md) writes them.\n"
     "\n"
     "`musterd --print-markdown` generates this page.\n";
 

@@ -1,6 +1,6 @@
 /*
  * Configuration of musterd: a table of options, read from a file, then the environment, then the
- * command line; the later wins. Parser, --help, the example file and docs/configuration.md all come
+ * command line; the later wins. Parser, --help, the example file and docs/reference/configuration.md all come
  * from the same rows.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -120,7 +120,7 @@ MUST_USE struct status config_read_environment(struct config *config);
  * addresses left empty from those that are told. STATUS_INVALID names the option and the remedy. */
 MUST_USE struct status config_finish(struct config *config);
 
-/* The example file, or the table of docs/configuration.md. */
+/* The example file, or the table of docs/reference/configuration.md. */
 void config_print_example(void);
 void config_print_markdown(void);
 

@@ -9,7 +9,7 @@
 
 /*
  * Both contexts of the admin RPC. Times are ignored: a member is who its key is, and an operator's time
- * is looked up in the state (docs/adr/0004-identity.md).
+ * is looked up in the state (docs/developers/adr/0004-identity.md).
  */
 static struct status make_tls(struct daemon *daemon, struct slice certificate,
                               struct tls_context **server, struct tls_context **client)

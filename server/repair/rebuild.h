@@ -1,5 +1,5 @@
 /*
- * Rebuilding this node's data from the other members (docs/adr/0006-damage.md): in a suspended
+ * Rebuilding this node's data from the other members (docs/developers/adr/0006-damage.md): in a suspended
  * run it goes through the states of the mark (damage.h), asking the leader over the admin RPC; in a
  * normal run it sees that the node is filled, and removes the mark.
  *

@@ -1,5 +1,5 @@
 /*
- * Who is affected by what a search finds (docs/affected.md). On a worker thread, in these walks:
+ * Who is affected by what a search finds (docs/reference/affected.md). On a worker thread, in these walks:
  *
  * 1. The search itself. A message adds its recipients, those of its split or rewritten copies, and
  *    its links. A web request adds its user.

@@ -1,6 +1,6 @@
 /*
  * Saves the summaries of every key before anybody asks, because a top list without them reads every record
- * (docs/adr/0011-search-index.md). After a deletion it removes the files that have values of those records.
+ * (docs/developers/adr/0011-search-index.md). After a deletion it removes the files that have values of those records.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

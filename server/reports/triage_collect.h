@@ -1,5 +1,5 @@
 /*
- * Taking the features from a reported mail and its record (docs/triage.md).
+ * Taking the features from a reported mail and its record (docs/reference/triage.md).
  *
  * SPDX-License-Identifier: Apache-2.0
  */

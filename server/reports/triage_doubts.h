@@ -1,5 +1,5 @@
 /*
- * Reasons to doubt that a wave is complete. The answer has a guess for each, and a plan shows their mail (docs/triage.md).
+ * Reasons to doubt that a wave is complete. The answer has a guess for each, and a plan shows their mail (docs/reference/triage.md).
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * Finding a reported mail in the logs (docs/triage.md). No single value is trusted: a sender can
+ * Finding a reported mail in the logs (docs/reference/triage.md). No single value is trusted: a sender can
  * reuse a Message-ID, and every gateway in the world counts MIDs.
  *
  * SPDX-License-Identifier: Apache-2.0

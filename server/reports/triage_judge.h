@@ -1,5 +1,5 @@
 /*
- * Judging one feature of a reported mail by its history at this site (docs/triage.md).
+ * Judging one feature of a reported mail by its history at this site (docs/reference/triage.md).
  *
  * SPDX-License-Identifier: Apache-2.0
  */

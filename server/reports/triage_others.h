@@ -1,5 +1,5 @@
 /*
- * What the other mail that has a feature says about it (docs/triage.md).
+ * What the other mail that has a feature says about it (docs/reference/triage.md).
  *
  * A new link may be the bait, or a page that the attacker has copied into the footer. So a message
  * that shares nothing else with the reported mail is judged by its sender.

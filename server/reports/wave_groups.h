@@ -1,6 +1,6 @@
 /*
  * The table of a plan: the mail of a wave, and the mail near it, in groups that look the same in the logs
- * (docs/casebook.md). On a worker thread.
+ * (docs/reference/casebook.md). On a worker thread.
  *
  * Deleting is final, so muster does not judge whether a difference matters. Only the group that does not differ
  * from the reported mail (wave_model.h) is ticked, and only if something in it is new. Mail outside the wave,

@@ -1,5 +1,5 @@
 /*
- * The deleter: the one gate through which the leader deletes records (docs/adr/0014-retention.md).
+ * The deleter: the one gate through which the leader deletes records (docs/developers/adr/0014-retention.md).
  *
  *     rules ──► plans ──► choice ──► records_delete ──► deletion log
  *                 │

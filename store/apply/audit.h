@@ -1,6 +1,6 @@
 /*
  * The audit: one line for each command that an operator can send and for each worker's command that
- * changes registration, credentials or members (docs/adr/README.md), written in the
+ * changes registration, credentials or members (docs/developers/adr/README.md), written in the
  * command's own transaction.
  *
  * A row is [SHA-256, 32 bytes][line, CODEC_TAGS]; the hash is over the line before's hash and this

@@ -1,6 +1,6 @@
 /*
  * Removal: taking records out of the middle of the sequence, with all that counts or lists them
- * (docs/adr/0014-retention.md). It decides nothing.
+ * (docs/developers/adr/0014-retention.md). It decides nothing.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,6 +1,6 @@
 /*
  * The inventory: which sequences have a record of which retention class, and which were deleted out of the
- * middle (docs/adr/0014-retention.md). It is derived from the records, and lies in the index's table.
+ * middle (docs/developers/adr/0014-retention.md). It is derived from the records, and lies in the index's table.
  *
  * Sequences are listed in lots of 1,024. For each class that a lot has, a row in the order of time says when
  * the lot is due: normally the time of its oldest record of that class.

@@ -1,6 +1,6 @@
 /*
  * The index format of 0.1.0, used until index_convert replaces it: for every 4,096 sequences one
- * block, a sorted array that is written once and never changed (docs/adr/0011-search-index.md).
+ * block, a sorted array that is written once and never changed (docs/developers/adr/0011-search-index.md).
  *
  * A block's value is [lowest observed_at_ms][highest][entry]..., all big-endian u64; an entry is 48
  * bits of the key's hash and 16 bits of offset in the block. Hashes may collide: whoever finds a

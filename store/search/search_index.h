@@ -1,6 +1,6 @@
 /*
  * The search index: what happens to its runs as sequences are given out and trimmed
- * (docs/adr/0011-search-index.md).
+ * (docs/developers/adr/0011-search-index.md).
  *
  * The rule knows only how far the index is. When 256 more sequences are full:
  *

@@ -1,5 +1,5 @@
 /*
- * Purging: taking the entries of expired records out of the runs (docs/adr/0014-retention.md).
+ * Purging: taking the entries of expired records out of the runs (docs/developers/adr/0014-retention.md).
  *
  * No answer depends on it. Deletions are counted for each group of 2^20 sequences, which is a run of the
  * highest level. A group is purged when it has many, or a day after its first. The pass rewrites its runs in

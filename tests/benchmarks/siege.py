@@ -36,7 +36,7 @@ from testenv.steady_load import SteadyWriter  # noqa: E402
 
 BYTES_PER_S = 100e6 / 8
 SOURCES = [f"127.0.3.{number}" for number in range(1, 65)]  # Enough that the limits of one address do not bind.
-STRANGERS, CALLERS = 2040, 4080  # Connections: just under the limits of docs/limits.md.
+STRANGERS, CALLERS = 2040, 4080  # Connections: just under the limits of docs/reference/limits.md.
 KEY_UPDATES = 75_000  # 2 MB: what the loop reads from one connection in one turn.
 AUDIT_LINES = 10_000  # As many as one question looks at.
 

@@ -4,7 +4,7 @@
 #   add_fuzzer(consensus peer_message_fuzz NEEDS PkgConfig::RAFT)
 #
 # makes the program from <name>.c, which may see the private headers of the room, and a test that
-# runs it for a moment. For longer: tests/fuzz/long. What it is for stands in docs/testing.md.
+# runs it for a moment. For longer: tests/fuzz/long. What it is for stands in docs/developers/testing.md.
 function(add_fuzzer room name)
     cmake_parse_arguments(PARSE_ARGV 2 fuzzer "" "" "SOURCES;NEEDS")
     if(NOT FUZZERS)

@@ -1,4 +1,4 @@
-"""Upgrade a running host from Debian 12 to 13, as docs/install.md says. tests/package/run starts it.
+"""Upgrade a running host from Debian 12 to 13, as docs/start/install.md says. tests/package/run starts it.
 
 SPDX-License-Identifier: Apache-2.0
 """

@@ -1,5 +1,5 @@
-"""Follow docs/install.md on fresh hosts with Debian 12 and 13, and count the commands.
-Then lose all hosts, and follow docs/recovery.md. tests/package/run starts it.
+"""Follow docs/start/install.md on fresh hosts with Debian 12 and 13, and count the commands.
+Then lose all hosts, and follow docs/guides/recovery.md. tests/package/run starts it.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -16,8 +16,8 @@ from testenv.wait import Failure, check, check_equal, wait_for
 from package_test import Machine
 from testenv.network import Network
 
-PAGE = (pathlib.Path(__file__).parents[2] / "docs/install.md").read_text().replace("\\\n", "")
-RECOVERY = (pathlib.Path(__file__).parents[2] / "docs/recovery.md").read_text()
+PAGE = (pathlib.Path(__file__).parents[2] / "docs/start/install.md").read_text().replace("\\\n", "")
+RECOVERY = (pathlib.Path(__file__).parents[2] / "docs/guides/recovery.md").read_text()
 PASSWORD = "twelve and more characters"
 SERIAL = "564D0A1B2C3D-FFFF"  # That of esa1 on the page.
 

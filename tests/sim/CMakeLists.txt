@@ -142,7 +142,7 @@ add_control(sees_repeated_action "rule: action [0-9]+ is carried out twice" --ca
 add_control(sees_misreported_action "rule: action [0-9]+ is misreported" --cases --sabotage outcome)
 
 # Each invariant of the log, and of what stands on it, is worth something: without it these seeds
-# come out wrong (docs/testing.md).
+# come out wrong (docs/developers/testing.md).
 function(add_mutant name)
     add_test(NAME sim.mutant_${name}
         COMMAND muster-sim --seeds 1..400 --mutant ${name} --stop-at-first ${ARGN})

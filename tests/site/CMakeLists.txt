@@ -1,4 +1,4 @@
-# muster's answers against the truth of an invented site. See docs/testing.md.
+# muster's answers against the truth of an invented site. See docs/developers/testing.md.
 add_library(shifted_clock MODULE shifted_clock.c)
 target_compile_definitions(shifted_clock PRIVATE _GNU_SOURCE)
 

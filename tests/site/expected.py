@@ -1,4 +1,4 @@
-"""The right answers, by SQL from the truth. What a key or a report means is taken from docs/search.md.
+"""The right answers, by SQL from the truth. What a key or a report means is taken from docs/reference/search.md.
 
 An answer is a list of rows. A column whose name begins with "_" is not compared: "_fate" explains a difference, and
 rows with the same "_rank" may come in any order.
@@ -323,7 +323,7 @@ class Expected:
             GROUP BY value HAVING {question.by} > 0 ORDER BY {question.by} DESC, value LIMIT {question.limit}""")
 
     def sighting(self, record: Row, omitted: tuple[str, ...]) -> Row:
-        """docs/cloud.md says what is sent."""
+        """docs/reference/cloud.md says what is sent."""
         def sent(values: list[str]) -> list[str]:
             return [value for value in values if "internal" not in omitted or INTRANET not in value]
         listed, is_web = self.listed(record), record["kind"] == "request"

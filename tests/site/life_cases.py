@@ -1,4 +1,4 @@
-"""A contained wave (docs/casebook.md): its case reports the same messages and people for the rest of the life.
+"""A contained wave (docs/reference/casebook.md): its case reports the same messages and people ever after.
 
 No simulator has the gateways' quarantines, so the held copies are only planned, and nothing is blocked.
 

@@ -30,7 +30,7 @@ from life_triage import send_wave
 from life_withheld import OMISSIONS
 
 HISTORY_DAYS = 50
-RECORDS_MAX_LEAST = 1000  # As docs/configuration.md says, like the next.
+RECORDS_MAX_LEAST = 1000  # As docs/reference/configuration.md says, like the next.
 STORE_MIB_LEAST = 64
 BULK_MESSAGES = 3500  # Over half of the smallest store.
 OVERFULL_MESSAGES = 8000
@@ -234,7 +234,7 @@ def join(site: Site, chance: random.Random) -> str:
 
 
 def snapshot(site: Site, chance: random.Random) -> str:
-    """One is saved, and restored the next time. The logs since then are read again, as docs/recovery.md says."""
+    """One is saved, and restored the next time. The logs since then are read again, as docs/guides/recovery.md says."""
     saved, site.snapshot = site.snapshot, None
     if saved is None:
         site.check()

@@ -15,7 +15,7 @@ from testenv.slapd import make_certificate
 from testenv.wait import Failure, check, check_equal, wait_for
 from testenv.page import begin
 
-MANUAL = pathlib.Path(__file__).parents[2] / "docs/api.md"
+MANUAL = pathlib.Path(__file__).parents[2] / "docs/reference/api.md"
 BAIT = "https://wage-desk.test/in"
 REPORTED = f"From: a@bulk.test\r\nTo: ann@example.com\r\nSubject: 給与\r\nMessage-ID: <1@bulk.test>\r\n\r\n{BAIT}\r\n"
 AT_MS = 1769904000000  # 2026-02-01

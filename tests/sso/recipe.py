@@ -14,7 +14,7 @@ from testenv.page import Proxied, begin
 from testenv.slapd import make_certificate
 from testenv.wait import Failure, check_equal, wait_for
 
-MANUAL = pathlib.Path(__file__).parents[2] / "docs/single-sign-on.md"
+MANUAL = pathlib.Path(__file__).parents[2] / "docs/guides/single-sign-on.md"
 MODULES = ("mpm_event", "authn_core", "authz_core", "authz_user", "auth_openidc", "headers", "proxy", "proxy_http",
            "ssl")
 SERVER = """ServerName localhost

@@ -5,17 +5,17 @@ add_executable(rpc_doc rpc_doc.c)
 target_link_libraries(rpc_doc PRIVATE protocol room_flags)
 set(generated ${CMAKE_CURRENT_SOURCE_DIR}/generated_test.sh)
 add_test(NAME system.rpc_doc
-    COMMAND ${generated} ${PROJECT_SOURCE_DIR}/docs/rpc.md $<TARGET_FILE:rpc_doc>)
+    COMMAND ${generated} ${PROJECT_SOURCE_DIR}/docs/reference/rpc.md $<TARGET_FILE:rpc_doc>)
 add_executable(page_types page_types.c)
 target_link_libraries(page_types PRIVATE client room_flags)
 add_test(NAME system.page_types
     COMMAND ${generated} ${PROJECT_SOURCE_DIR}/client/web/page/src/wire/types.ts $<TARGET_FILE:page_types>)
 add_test(NAME system.configuration_doc
-    COMMAND ${generated} ${PROJECT_SOURCE_DIR}/docs/configuration.md $<TARGET_FILE:musterd> --print-markdown)
+    COMMAND ${generated} ${PROJECT_SOURCE_DIR}/docs/reference/configuration.md $<TARGET_FILE:musterd> --print-markdown)
 add_executable(refusal_doc refusal_doc.c)
 target_link_libraries(refusal_doc PRIVATE store room_flags)
 add_test(NAME system.refusal_doc
-    COMMAND ${generated} --from "## Refusals" ${PROJECT_SOURCE_DIR}/docs/troubleshooting.md
+    COMMAND ${generated} --from "## Refusals" ${PROJECT_SOURCE_DIR}/docs/guides/troubleshooting.md
         $<TARGET_FILE:refusal_doc>)
 
 # The cloud's workers with a real store, against the simulated cloud.

@@ -2,7 +2,7 @@
 
 Ruby's msgpack and Python's are two further readings of the format, each by its own authors. Both are
 given the same calls: reads, a large answer, records in every type that a field may have, refusals,
-unknown methods, wrong types. Their answers must be the same, and those that docs/rpc.md promises.
+unknown methods, wrong types. Their answers must be the same, and those that docs/reference/rpc.md promises.
 
 SPDX-License-Identifier: Apache-2.0
 """

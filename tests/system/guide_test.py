@@ -1,4 +1,4 @@
-"""The guide (docs/guide.md, docs/guide.ja.md), followed in chromium: three servers beside two simulated gateways.
+"""docs/guides/connect-xdr.md in both languages, followed in chromium: three servers beside two simulated gateways.
 
 tests/web/guide.ts works the web interface. For a step elsewhere, it prints the name of a method of `Outside` with its
 arguments, and waits for a line. With MUSTER_PICTURES=FOLDER it also writes the guide's pictures.
@@ -100,15 +100,16 @@ class Outside:
             text in json.dumps(self.cloud.json("/casebooks"), ensure_ascii=False) for text in texts))
 
 
-@pytest.mark.parametrize("language, guide", [("ja", "guide.ja.md"), ("en", "guide.md")], ids=("ja", "en"))
+@pytest.mark.parametrize("language, guide", [("ja", "connect-xdr.ja.md"), ("en", "connect-xdr.md")],
+                         ids=("ja", "en"))
 def test_the_guide(world: World, language: str, guide: str) -> None:
     program = subprocess.run([ROOT / "tests/web/run", "--cluster", "guide"], stdout=subprocess.PIPE, text=True,
                              check=True).stdout.strip()
     outside = Outside(world)
     outside.install()
     known = {"at": f"https://{begin(world, outside.node).address}", "language": language, "password": PASSWORD,
-             "guide": str(ROOT / "docs" / guide), "client": Cluster.CLIENT_ID, "client_password": Cluster.PASSWORD,
-             "domains": DOMAINS}
+             "guide": str(ROOT / "docs/guides" / guide), "client": Cluster.CLIENT_ID,
+             "client_password": Cluster.PASSWORD, "domains": DOMAINS}
     environment = {"MUSTER_PATIENCE": str(30 * PATIENCE), **os.environ, "MUSTER_CLUSTER": json.dumps(known)}
     with subprocess.Popen(["node", program], env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                           encoding="utf-8") as browser:

@@ -72,7 +72,7 @@ tests:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations:
               summary: 'a has no quorum: changes and the export are blocked'
-              description: Bring voters back, or see docs/recovery.md
+              description: Bring voters back, or see docs/guides/recovery.md
       - {eval_time: 60m, alertname: MusterNodeSilent, exp_alerts: []}
       - {eval_time: 60m, alertname: MusterMemberSilent, exp_alerts: []}
       - {eval_time: 30m, alertname: MusterExportStuck, exp_alerts: []}

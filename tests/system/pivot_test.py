@@ -12,7 +12,7 @@ from testenv.wait import Failure, check, wait_for
 
 TRIGGER = "/iroh/iroh-response/respond/trigger/"
 DOMAIN = {"type": "domain", "value": "sender.example"}
-UNKNOWN = 7  # Of the errors in docs/rpc.md.
+UNKNOWN = 7  # Of the errors in docs/reference/rpc.md.
 
 
 def executions(cluster):

@@ -1,5 +1,5 @@
 /*
- * refusal_doc: prints the last section of docs/troubleshooting.md, every refusal with its reason, from
+ * refusal_doc: prints the last section of docs/guides/troubleshooting.md, every refusal with its reason, from
  * catalogue/refusals.txt. A test compares the page with what this prints.
  *
  * SPDX-License-Identifier: Apache-2.0

@@ -1,5 +1,5 @@
 /*
- * rpc_doc: prints docs/rpc.md, the page of the admin RPC, from the tables that both sides are
+ * rpc_doc: prints docs/reference/rpc.md, the page of the admin RPC, from the tables that both sides are
  * compiled from. A test compares the page with what this prints.
  *
  * SPDX-License-Identifier: Apache-2.0

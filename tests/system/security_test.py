@@ -1,4 +1,4 @@
-"""What a thief gets: the rows of docs/security.md, each played against a real cluster.
+"""What a thief gets: the rows of docs/reference/security.md, each played against a real cluster.
 
     disk       a node's data folder without its root secret, and with it after the node was removed
     address    a removed machine at its own address, asked with an operator's file from before

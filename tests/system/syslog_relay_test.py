@@ -18,7 +18,7 @@ from testenv.cluster import Node, World
 from testenv.feed import Feed, connect
 from testenv.wait import check, check_equal, wait_for
 
-MANUAL = pathlib.Path(__file__).parents[2] / "docs" / "logs.md"
+MANUAL = pathlib.Path(__file__).parents[2] / "docs/reference/logs.md"
 NOW = datetime.datetime.now(zoneinfo.ZoneInfo("Europe/Berlin"))
 NOON = NOW.replace(hour=12, minute=0, second=0, microsecond=0) - datetime.timedelta(days=1)
 # In RFC 5424, rsyslog gives a line the present year, so on 1 January yesterday's line would lie in the future.

@@ -1,6 +1,6 @@
 """A stand-in for a node that gives the tool or muster-feed whatever answers a test chooses.
 
-It knows MessagePack-RPC from the msgpack module and docs/rpc.md, and none of our tables.
+It knows MessagePack-RPC from the msgpack module and docs/reference/rpc.md, and none of our tables.
 
 SPDX-License-Identifier: Apache-2.0
 """

@@ -25,7 +25,7 @@
 
 #include "base/status.h"
 
-/* What each stands for is said in docs/testing.md, by the name that fault.c gives it. */
+/* What each stands for is said in docs/developers/testing.md, by the name that fault.c gives it. */
 enum fault_point {
     FAULT_ALLOC,
 

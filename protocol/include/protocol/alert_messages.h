@@ -1,5 +1,5 @@
 /*
- * Messages of the admin RPC about alerts and watches (docs/alerts.md). The methods stand in
+ * Messages of the admin RPC about alerts and watches (docs/guides/alerts.md). The methods stand in
  * method_table.h.
  *
  * SPDX-License-Identifier: Apache-2.0

@@ -23,7 +23,7 @@
  *   access   what the access log records of a call: a word of server/access/access_note.c. UNLOGGED
  *            only if the answer tells of nobody's mail or browsing
  *
- *   summary  for `muster describe` and docs/rpc.md
+ *   summary  for `muster describe` and docs/reference/rpc.md
  *
  * Only peer.forward is not here but in protocol.c: it has no handler and no result of its own.
  *

@@ -1,5 +1,5 @@
 /*
- * Messages of the admin RPC about the site's own domains (docs/pivot.md). The methods stand in
+ * Messages of the admin RPC about the site's own domains (docs/reference/pivot.md). The methods stand in
  * method_table.h.
  *
  * SPDX-License-Identifier: Apache-2.0

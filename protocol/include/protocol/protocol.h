@@ -1,6 +1,6 @@
 /*
  * The admin RPC: every message and every method, declared once. The server includes this header
- * too, so that both sides are compiled from the same tables; docs/rpc.md is generated from them and
+ * too, so that both sides are compiled from the same tables; docs/reference/rpc.md is generated from them and
  * `rpc.describe` returns them.
  *
  * Protocol: MessagePack-RPC over a UNIX socket (the caller is who the kernel says) or mutual TLS

@@ -1,5 +1,5 @@
 /*
- * What a search asks for, and the text in which people write it (docs/search.md):
+ * What a search asks for, and the text in which people write it (docs/reference/search.md):
  *
  *     from:ann to:bob or carla -subject:"out of office" invoice.pdf
  *

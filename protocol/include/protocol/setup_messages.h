@@ -1,5 +1,5 @@
 /*
- * Messages of the admin RPC for `muster setup` (docs/install.md). The methods stand in method_table.h.
+ * Messages of the admin RPC for `muster setup` (docs/start/install.md). The methods stand in method_table.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

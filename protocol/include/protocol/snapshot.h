@@ -20,7 +20,7 @@
  *
  * Format 3: the body's key is derived from a random file key and the salt. The cluster key and the
  * file key are wrapped to each lasting recovery key, and sealed in `sealed_key` as above, unless the
- * cluster key is being replaced. See docs/adr/0009-snapshot-files.md.
+ * cluster key is being replaced. See docs/developers/adr/0009-snapshot-files.md.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

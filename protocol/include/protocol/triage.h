@@ -1,5 +1,5 @@
 /*
- * Messages of report.triage: from a reported mail to its wave and its people (docs/triage.md).
+ * Messages of report.triage: from a reported mail to its wave and its people (docs/reference/triage.md).
  *
  * A node never sees the mail. muster-mime reads it, and the node gets what it found.
  *
@@ -143,7 +143,7 @@ struct rpc_triage_member {
 };
 extern const struct codec rpc_triage_member_codec;
 
-/* docs/triage.md lists the codes, and what `count` counts. */
+/* docs/reference/triage.md lists the codes, and what `count` counts. */
 struct rpc_triage_guess {
     struct slice code;
     uint64_t count;

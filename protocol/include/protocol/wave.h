@@ -1,5 +1,5 @@
 /*
- * Messages of the admin RPC about containing a wave: the mail that one search finds (docs/casebook.md).
+ * Messages of the admin RPC about containing a wave: the mail that one search finds (docs/reference/casebook.md).
  *
  *     case.plan ─► a person ticks groups and blocks ─► case.contain ─► remedy.start or remedy.delete
  *

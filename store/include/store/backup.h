@@ -1,6 +1,6 @@
 /*
  * Backups as the state knows them: the public halves of the lasting recovery keys, and the last
- * snapshot that was saved (docs/adr/0009-snapshot-files.md). From level 4 on.
+ * snapshot that was saved (docs/developers/adr/0009-snapshot-files.md). From level 4 on.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -125,7 +125,7 @@ struct member {
     uint64_t level; /* STORE_LEVEL of its program, as it last said. */
 };
 
-/* Where a member whose data is damaged stands on its way back (docs/adr/0006-damage.md). */
+/* Where a member whose data is damaged stands on its way back (docs/developers/adr/0006-damage.md). */
 enum quarantine {
     QUARANTINE_NONE = 0,
     QUARANTINE_ASKED = 1, /* It takes no part: raft's configuration must let it go. */
@@ -253,7 +253,7 @@ struct checkpoint {
 /* The first command of a new lineage of the cluster, on the one node that goes on: it alone is a
  * member afterwards, open join tokens are revoked, and a registration whose machine is gone is its
  * own. It never comes through a log that others share: the node applies it to its copy of the state,
- * before that state begins a log (docs/adr/0008-recovery.md). */
+ * before that state begins a log (docs/developers/adr/0008-recovery.md). */
 struct cluster_recover {
     uint64_t lineage; /* Present one + 1, or refused. */
     struct member member;
@@ -273,7 +273,7 @@ struct recovery_key_take {
     uint64_t key_epoch;
 };
 
-/* ---- The cluster key (docs/adr/0010-cluster-key.md) ---- */
+/* ---- The cluster key (docs/developers/adr/0010-cluster-key.md) ---- */
 
 /* The new key as one member is given it. */
 struct key_holder {
@@ -593,7 +593,7 @@ struct outbox_limit {
 };
 
 /* Go through some more of the records that the search index has in the released format, the oldest first, and give
- * them the present one (docs/adr/0011-search-index.md). The outcome's value is how many sequences are left, at
+ * them the present one (docs/developers/adr/0011-search-index.md). The outcome's value is how many sequences are left, at
  * most UINT32_MAX: as long as it is not 0, propose the same once more. */
 struct index_convert {
     uint64_t seed;  /* Random; that of the first one counts. */
@@ -895,7 +895,7 @@ struct web_note {
     uint64_t relay_not_after_ms;
 };
 
-/* ---- The casebook (docs/casebook.md) ---- */
+/* ---- The casebook (docs/reference/casebook.md) ---- */
 
 #define STORE_CASES_MAX 1000           /* Including those still to be removed in the cloud. */
 #define STORE_CASE_OBSERVABLES_MAX 500 /* The cloud publishes no limit of its own. */

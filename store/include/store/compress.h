@@ -1,5 +1,5 @@
 /*
- * Compressing stored records (docs/adr/0012-compression.md).
+ * Compressing stored records (docs/developers/adr/0012-compression.md).
  *
  * Versions of zstd give different bytes for one input, so only the leader compresses. It sends each
  * block in a command, and every replica stores those bytes once it has compared what they hold with

@@ -1,6 +1,6 @@
 /*
  * Retention: how long each class of records is kept, and how much of it there is
- * (docs/adr/0014-retention.md). For the thread that applies.
+ * (docs/developers/adr/0014-retention.md). For the thread that applies.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * Sets of messages in a window of time, for counts and reports (docs/adr/0011-search-index.md).
+ * Sets of messages in a window of time, for counts and reports (docs/developers/adr/0011-search-index.md).
  *
  * A set is an array of `word_count` words, with one bit for each sequence in the selection's
  * segments. Sets are filled from the search index and combined word by word, so few records are

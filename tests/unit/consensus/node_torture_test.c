@@ -113,7 +113,7 @@ static void test_failures(void **state)
     }
 }
 
-/* Whoever allocates has an answer to NULL, or is one of the libraries that docs/testing.md
+/* Whoever allocates has an answer to NULL, or is one of the libraries that docs/developers/testing.md
  * names. MUSTER_TORTURE_STEP=1 comes to every allocation. */
 static void test_allocations(void **state)
 {

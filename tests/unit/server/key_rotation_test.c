@@ -2,7 +2,7 @@
  * The worker that rotates the cluster key, on three nodes with real keys and certificates that follow
  * one log: certificates are renewed in the middle of it, and a node is off.
  *
- * A node's certificate is renewed for the key that it has (docs/adr/0004-identity.md), so what was
+ * A node's certificate is renewed for the key that it has (docs/developers/adr/0004-identity.md), so what was
  * wrapped before opens after; a certificate of another key is never wrapped to. A rotation waits for
  * a node that is off, so none is missed: it may come back to the end of one and the middle of the next.
  *

@@ -5,7 +5,7 @@
  * Each file is an image (store_image_write()) of a store in which every table has rows. Held here is
  * that the same commands still write the same rows, byte by byte, the rolling digest in the head
  * included, and that the files are read. If a row changed: its fields of before must stay as they
- * are, and what is new is written by commands of a higher level only (docs/adr/0007-versions.md).
+ * are, and what is new is written by commands of a higher level only (docs/developers/adr/0007-versions.md).
  * They are LMDB's, of a 64-bit little-endian machine with pages of 4096 bytes.
  *
  * The stores of level 1 are made by the commands below. Every later level has a store in which each of
