@@ -16,7 +16,6 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = pathlib.Path(os.environ.get("MUSTER_BUILD", ROOT / "build/release"))
 OUT = ROOT / "build/bench"
 TARGETS = ["musterd", "muster", "muster-feed", "rpc_load", "failover_probe", "fsync_bench"]
-VALUE_SIZE = 256
 
 
 def say(text):
@@ -52,11 +51,10 @@ def fsync_cost(directory, seconds):
 class Sides:
     """The two clusters of one round, and a load on either."""
 
-    def __init__(self, directory, seconds, warm, is_varied=False):
+    def __init__(self, directory, seconds, warm):
         self.muster = Muster(BUILD, directory / "muster", ["outbox_max = 100000000"])
         self.etcd = Etcd(directory / "etcd")
         self.timing = {"seconds": seconds, "warm": warm}
-        self.is_varied = is_varied
         self.runs = 0
 
     def start(self):
@@ -67,7 +65,7 @@ class Sides:
         self.muster.stop()
         self.etcd.stop()
 
-    def measure(self, side, writers, batch, where="leader"):
+    def measure(self, side, writers, batch, mail):
         self.runs += 1
         cluster = self.muster if side == "muster" else self.etcd
         common = [f"--{name}={value}" for name, value in
@@ -76,16 +74,11 @@ class Sides:
         if side == "etcd":
             leader = cluster.leader()
             argv = [OUT / "etcd_load", "--endpoints", cluster.clients[leader],
-                    f"--size={VALUE_SIZE}", *common]
-        elif where == "leader":
-            leader = cluster.leader()
-            argv = [BUILD / "tests/benchmarks/rpc_load", "--socket", cluster.socket(leader), *common]
+                    f"--size={mail.record_size}", *common]
         else:
-            leader = cluster.leader()
-            follower = next(name for name in "abc" if name != leader)
-            argv = [BUILD / "tests/benchmarks/rpc_load", "--tls", cluster.rpc[follower],
-                    *cluster.operator(), *common]
-        figures = load([*argv, "--varied"] if self.is_varied and side == "muster" else argv)
+            argv = [BUILD / "tests/benchmarks/rpc_load", "--socket", cluster.socket(cluster.leader()),
+                    "--mail", mail.requests(batch), *common]
+        figures = load(argv)
         after = cluster.counters()
         figures["server_cpu_s"] = sum(after["cpu_s"]) - sum(before["cpu_s"])
         records = figures["records_per_s"] * sum(self.timing.values())  # Warm-up included.

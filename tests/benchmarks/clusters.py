@@ -220,14 +220,6 @@ class Muster(Cluster):
         members = self.ask("a", "status").get("members", [])
         return sum(m.get("role") == "voter" and m.get("standing") == "member" for m in members)
 
-    def operator(self):
-        """Options of rpc_load for TLS as an administrator."""
-        if not (self.directory / "bench.key").exists():
-            self.cli("a", "operator", "add", "--directory", str(self.directory), "bench", "admin")
-        ca = next(iter(sorted(self.directory.glob("*ca*"))), self.directory / "bench.crt")
-        return ["--ca", str(ca), "--certificate", str(self.directory / "bench.crt"),
-                "--key", str(self.directory / "bench.key")]
-
 
 class Etcd(Cluster):
     """Three members in plain HTTP, as Debian packages it, nothing tuned."""

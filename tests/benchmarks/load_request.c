@@ -166,10 +166,6 @@ void load_request_make(struct load_request *request, enum load_call call, unsign
         uint64_t number = htobe64(NUMBER_MARK);
         request->numbers = find_marks(&request->bytes, &number, sizeof number, batch);
         request->digits = find_marks(&request->bytes, DIGITS_MARK, DIGITS_SIZE, batch);
-        char subject[LOAD_BODY_SIZE];
-        pad_subject(subject);
-        request->subject_size = strlen(subject);
-        request->subjects = find_marks(&request->bytes, subject, request->subject_size, batch);
     }
 }
 
@@ -189,16 +185,22 @@ void load_request_renew(struct load_request *request, uint32_t id, uint64_t *nex
     }
 }
 
-void load_request_vary(struct load_request *request, uint64_t seed)
+void load_request_replay(struct load_request *request, uint32_t id, struct slice params,
+                         uint64_t *next_number)
 {
-    static const char letters[] = "abcdefghijklmnopqrstuvwxyz012345";
-    for (unsigned i = 0; request->subjects != NULL && i < request->batch; i++) {
-        char *subject = request->bytes.data + request->subjects[i];
-        for (size_t k = 0; k < request->subject_size; k++) {
-            seed = seed * UINT64_C(6364136223846793005) + 1; /* Knuth's multiplier. */
-            subject[k] = letters[seed >> 59U];
-        }
+    struct buffer *bytes = &request->bytes;
+    buffer_clear(bytes);
+    if (!rpc_frame_begin_request(bytes, id, "records.submit") ||
+        !buffer_try_append(bytes, params.data, params.size)) {
+        load_die("encode a request", "no memory");
     }
+    uint64_t mark = htobe64(NUMBER_MARK);
+    size_t *offsets = find_marks(bytes, &mark, sizeof mark, request->batch);
+    for (unsigned i = 0; i < request->batch; i++) {
+        uint64_t wire = htobe64((*next_number)++);
+        memcpy(bytes->data + offsets[i], &wire, sizeof wire);
+    }
+    free(offsets);
 }
 
 void load_request_release(struct load_request *request)
@@ -206,5 +208,4 @@ void load_request_release(struct load_request *request)
     buffer_release(&request->bytes);
     free(request->numbers);
     free(request->digits);
-    free(request->subjects);
 }

@@ -30,8 +30,6 @@ struct load_request {
     unsigned batch;
     size_t *numbers; /* Where each record's number stands; NULL if there are none. */
     size_t *digits;  /* The same as text. */
-    size_t *subjects;
-    size_t subject_size;
 };
 
 /* Encode a request; `batch` records for LOAD_SUBMIT, the record numbered `first` for LOAD_GET. */
@@ -41,8 +39,10 @@ void load_request_make(struct load_request *request, enum load_call call, unsign
 /* Give it an id, and each of its records the next number. */
 void load_request_renew(struct load_request *request, uint32_t id, uint64_t *next_number);
 
-/* Give each record a subject of random letters, which does not compress. */
-void load_request_vary(struct load_request *request, uint64_t seed);
+/* Replace the request by a submit with these parameters of site_mail.py, and give each record the
+ * next number. */
+void load_request_replay(struct load_request *request, uint32_t id, struct slice params,
+                         uint64_t *next_number);
 
 void load_request_release(struct load_request *request);
 

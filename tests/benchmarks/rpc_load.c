@@ -4,13 +4,14 @@
  *
  *     rpc_load --socket PATH | --tls HOST:PORT --ca FILE --certificate FILE --key FILE
  *              [--call submit|status|search|get] [--writers N] [--batch N]
- *              [--warm S] [--seconds S] [--run NUMBER] [--varied]
+ *              [--warm S] [--seconds S] [--run NUMBER] [--mail FILE]
  *
  * `submit` writes message records whose stored body (CODEC_TAGS, what etcd's value is to etcd) is
  * exactly LOAD_BODY_SIZE bytes, beside its search keys; no two of one run, nor of runs with
  * different --run numbers, are the same message. `get` finds the first record of an earlier submit
  * with the same --run by its MID, and checks that it is there. Requests are encoded once; what makes a record
  * unique is then written over in place, so that the load costs little beside what it measures.
+ * With --mail, `submit` cycles through the requests that site_mail.py has written instead.
  *
  * One JSON object on stdout. Latency is from just before a request is written until its answer is
  * parsed; requests count that began after --warm and were answered before the end. Exits with 1 if
@@ -37,7 +38,7 @@
 #define WRITERS_MAX 4096U
 #define RUNS_MAX 512U /* Another --run after so many writes the same records again. */
 #define NUMBERS_PER_RUN UINT64_C(10000000000)
-#define FILE_SIZE_MAX 65536U
+#define FILE_SIZE_MAX (64U << 20U)
 
 struct options {
     const char *socket;
@@ -48,7 +49,7 @@ struct options {
     enum load_call call;
     unsigned writers;
     unsigned batch;
-    bool is_varied;
+    const char *mail;
     double warm_s;
     double seconds;
     uint64_t run;
@@ -69,6 +70,8 @@ struct load {
     uv_timer_t timer;
     struct tls_context *tls;
     struct writer *writers;
+    struct buffer mail;
+    size_t mail_offset;
     unsigned open;
     bool ending;
     uint64_t next_number;
@@ -82,11 +85,23 @@ struct load {
 
 /* ---- Writers ---- */
 
+/* The file has each request's size, then its parameters. */
+static struct slice next_mail(struct load *load)
+{
+    const char *at = load->mail.data + load->mail_offset;
+    uint32_t size = 0;
+    memcpy(&size, at, sizeof size);
+    load->mail_offset = (load->mail_offset + sizeof size + size) % load->mail.size;
+    return (struct slice){.data = at + sizeof size, .size = size};
+}
+
 static void send_next(struct writer *writer)
 {
-    load_request_renew(&writer->request, ++writer->id, &writer->load->next_number);
-    if (writer->load->options.is_varied) {
-        load_request_vary(&writer->request, writer->load->next_number);
+    struct load *load = writer->load;
+    if (load->mail.size > 0) {
+        load_request_replay(&writer->request, ++writer->id, next_mail(load), &load->next_number);
+    } else {
+        load_request_renew(&writer->request, ++writer->id, &load->next_number);
     }
     struct slice bytes = buffer_slice(&writer->request.bytes);
     writer->sent_ns = uv_hrtime();
@@ -241,10 +256,13 @@ static struct slice read_file(const char *path, struct buffer *out)
 {
     FILE *file = path == NULL ? NULL : fopen(path, "re");
     if (file == NULL || !buffer_try_reserve(out, FILE_SIZE_MAX)) {
-        load_die("--tls needs readable files for --ca, --certificate and --key",
+        load_die("cannot read the file of --mail, --ca, --certificate or --key",
                  path == NULL ? "one is missing" : path);
     }
     out->size = fread(out->data, 1, FILE_SIZE_MAX, file);
+    if (!feof(file)) {
+        load_die(path, "the file is too large");
+    }
     (void)fclose(file);
     return buffer_slice(out);
 }
@@ -304,6 +322,9 @@ static int run(struct load *load)
     if (options->tls != NULL) {
         open_tls(load);
     }
+    if (options->mail != NULL) {
+        (void)read_file(options->mail, &load->mail);
+    }
     open_writer(load, &load->writers[0]);
     (void)uv_run(&load->loop, UV_RUN_DEFAULT);
     report(load);
@@ -311,6 +332,7 @@ static int run(struct load *load)
         close_writer(&load->writers[i]);
     }
     free(load->writers);
+    buffer_release(&load->mail);
     tls_context_destroy(load->tls);
     (void)uv_loop_close(&load->loop);
     return load->errors > 0 ? 1 : 0;
@@ -345,7 +367,7 @@ static void set_option(struct options *options, int letter, const char *value)
     case 'k': options->key = value; return;
     case 'm': options->call = call_of(value); return;
     case 'w': options->writers = (unsigned)strtoul(value, NULL, 10); return;
-    case 'v': options->is_varied = true; return;
+    case 'v': options->mail = value; return;
     case 'b': options->batch = (unsigned)strtoul(value, NULL, 10); return;
     case 'u': options->warm_s = strtod(value, NULL); return;
     case 'd': options->seconds = strtod(value, NULL); return;
@@ -368,7 +390,7 @@ int main(int argc, char **argv)
         {"warm", required_argument, NULL, 'u'},
         {"seconds", required_argument, NULL, 'd'},
         {"run", required_argument, NULL, 'r'},
-        {"varied", no_argument, NULL, 'v'},
+        {"mail", required_argument, NULL, 'v'},
         {NULL, 0, NULL, 0},
     };
     static struct load load = {.options = {.writers = 1, .batch = 1, .warm_s = 1, .seconds = 5}};

@@ -3,7 +3,7 @@
 
 Run it with MUSTER_BUILD=build/release and `duckdb` in PATH. The data goes to TMPDIR; allow 8 KB for each message.
 Times are processor time. It fails if a list is slower than DuckDB's or unproven, or if the summaries are too large.
-A list that comes close to DuckDB's time, or exceeds it, is timed after three starts, and the median ratio counts.
+Every list is timed after each of three starts, and the median ratio counts.
 DuckDB counts records and muster messages, so the counts are not compared; tests/site does that.
 
 SPDX-License-Identifier: Apache-2.0
@@ -26,8 +26,7 @@ from processor_time import processor_s, wait_idle  # noqa: E402
 
 KEY_TABLE = TESTS.parent / "protocol/include/protocol/key_table.h"
 SUMMARIES_SHARE_MAX = 0.1
-CLOSE_RATIO = 0.6
-CLOSE_STARTS = 3
+STARTS = 3
 SENDER_DOMAIN = "split_part(sender, '@', 2)"
 
 # What DuckDB groups by. For any other key it gets its cheapest list, that of the results.
@@ -105,16 +104,13 @@ def cell_of(timings: list[Timing]) -> str:
     median = sorted(timings, key=Timing.ratio)[len(timings) // 2]
     ratios = ", ".join(f"{one.ratio():.2f}" for one in timings)
     return (f"{1000 * median.muster_s:,.0f} / {1000 * median.duckdb_s:,.0f}" +
-            (f" (ratios {ratios})" if len(timings) > 1 else "") + (" slower!" if median.ratio() > 1 else "") +
+            f" (ratios {ratios})" + (" slower!" if median.ratio() > 1 else "") +
             ("" if all(one.is_exact for one in timings) else " unproven!"))
 
 
 def compare(node: Node, duckdb: DuckDB, text: str, condition: str) -> list[str]:
-    starts = [time_after_start(node, duckdb, text, condition, ranked_keys())]
-    close = [key for key, timing in starts[0].items() if timing.ratio() > CLOSE_RATIO]
-    while close and len(starts) < CLOSE_STARTS:
-        starts.append(time_after_start(node, duckdb, text, condition, close))
-    return [cell_of([start[key] for start in starts if key in start]) for key in ranked_keys()]
+    starts = [time_after_start(node, duckdb, text, condition, ranked_keys()) for _ in range(STARTS)]
+    return [cell_of([start[key] for start in starts]) for key in ranked_keys()]
 
 
 def main() -> None:

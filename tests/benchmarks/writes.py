@@ -1,10 +1,10 @@
 """Acknowledged writes beside etcd's: writes/s, latency, processor, memory and disk.
 
-  tests/bench [writes] [--quick] [--rounds N] [--seconds S] [--cases 1x1,256x1] [--varied]
+  tests/bench [writes] [--quick] [--rounds N] [--seconds S] [--cases 1x1,256x1]
 
-What a write is: for muster one records.submit with one message record (a body of 256 bytes, and its
-search keys) over the leader's UNIX socket; for etcd one put of a 256-byte value over plain TCP to
-its leader. muster's members talk TLS with each other, etcd's do not.
+What a write is: for muster one records.submit with messages of the invented site, over the leader's UNIX
+socket; for etcd a put of as many bytes over plain TCP to its leader. muster's members talk TLS with each
+other, etcd's do not.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -14,13 +14,14 @@ import shutil
 import tempfile
 
 from bench_common import Sides, fsync_cost, say, spread, table
+from site_mail import SiteMail
 
 CASES = [(1, 1), (32, 1), (256, 1), (1, 100), (32, 100)]  # Writers, records a write.
 
 
-def one_round(number, arguments, results):
+def one_round(number, arguments, mail, results):
     directory = pathlib.Path(tempfile.mkdtemp(prefix="muster-bench-", dir=arguments.directory))
-    sides = Sides(directory, arguments.seconds, arguments.warm, arguments.varied)
+    sides = Sides(directory, arguments.seconds, arguments.warm)
     try:
         sides.start()
         results["fsync"].append(fsync_cost(directory, min(arguments.seconds, 2)))
@@ -28,7 +29,7 @@ def one_round(number, arguments, results):
         for writers, batch in arguments.cases:
             order = ["muster", "etcd"] if number % 2 == 0 else ["etcd", "muster"]
             for side in order:
-                figures = sides.measure(side, writers, batch)
+                figures = sides.measure(side, writers, batch, mail)
                 results["writes"].append(
                     {"round": number, "side": side, "writers": writers, "batch": batch, **figures})
                 say(f"round {number + 1}: {side:6} {writers:3} writers x {batch:3}: "
@@ -96,8 +97,10 @@ def report(results, cases):
 
 def run(arguments):
     results = {"fsync": [], "writes": [], "memory": [], "load_average": []}
+    mail = SiteMail()
+    print(f"A record has {mail.record_size} bytes on average.")
     for number in range(arguments.rounds):
         results["load_average"].append({"load": os.getloadavg()[0]})
-        one_round(number, arguments, results)
+        one_round(number, arguments, mail, results)
     report(results, arguments.cases)
     return results
