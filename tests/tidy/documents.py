@@ -82,7 +82,10 @@ class Program:
                 yield f"names the test {name}, which does not exist"
 
     def bad_commands(self, text: str) -> Iterator[str]:
-        for line in re.findall(r"(?:`|^    .*?\b)muster ([a-z][^`#|;\n]*)", text, re.M):
+        scripts = "".join(re.findall(r"^```sh\n(.*?)^```$", text, re.M | re.S)).replace("\\\n", " ")
+        prose = re.sub(r"^```.*?^```$", "", text, flags=re.M | re.S)
+        for line in (re.findall(r"(?:`|^    .*?\b)muster ([a-z][^`#|;\n]*)", prose, re.M) +
+                     re.findall(r"(?:^|\w# |\| |sudo )muster ([a-z][^#|;&\n]*)", scripts, re.M)):
             words = line.split()
             spoken = [" ".join(words[:count]) for count in (3, 2, 1)]
             command = next((candidate for candidate in spoken if candidate in self.commands), None)

@@ -35,6 +35,8 @@ check bad 'a test that does not exist' '`tidy.nothing`'
 check good 'commands' '`muster cluster join --check`\n\n    muster audit list --since 2h  # --nothing'
 check bad 'a command that does not exist' '`muster dance`'
 check bad 'an option that does not exist' '    muster cluster join --nothing'
+check bad 'one in a fenced block' '```sh\nmuster cluster join --nothing\n```'
+check good 'output' '```text\n    muster sees nothing\n```'
 check good 'what a program advises' '"Then `muster cluster "\n    "join`."' store/words.c
 check bad 'what a program advises in vain' '"Then `muster cluster "\n    "join --nothing`."' store/words.c
 [ "$failures" -eq 0 ]
