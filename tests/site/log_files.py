@@ -16,7 +16,7 @@ from typing import TextIO
 
 from events import Appliance
 
-Line = tuple[float, str]  # When it is written, and its text.
+Line = tuple[float, str]  # When it is written, and its text. Several lines in one text count as one.
 STEMS = {"mail_logs": "mail", "cef": "cef", "access": "aclog"}
 
 
@@ -60,7 +60,7 @@ class LogFiles:
     def write(self, at: int, text: str) -> None:
         assert self.file is not None
         stamp = f"{clock_text(self.appliance, at)} Info: " if self.form == "mail_logs" else ""
-        self.file.write(f"{stamp}{text}\n")
+        self.file.writelines(f"{stamp}{line}\n" for line in text.split("\n"))
         self.lines_left -= 1
         self.written_at = at
 

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from company import MAIL_SERVER, MANAGEMENT_ADDRESS
 from events import Action, Appliance, Conviction, Found, Host, Mail, Message, Refusal, Step
 from log_files import Line, clock_text
-from outside import address_of
+from outside import address_of, is_sent_by_tls
 
 FINDINGS = {
     Found.SPAM: ["interim verdict using engine: CASE spam positive", "using engine: CASE spam positive"],
@@ -132,8 +132,12 @@ def dcid_of(message: Message, step: Step) -> int:
 def transfer(message: Message, step: Step, port: int = 25, target: str = "") -> Iterator[str]:
     outside = address_of(message.recipients[0].partition("@")[2])
     address = MANAGEMENT_ADDRESS if target else outside if message.direction == "outgoing" else MAIL_SERVER.address
-    yield f"New SMTP DCID {dcid_of(message, step)} interface {message.gateway.address} address {address} port {port}"
-    yield f"Delivery start DCID {dcid_of(message, step)} MID {message.mid} to RID {step.rids}{target}"
+    dcid = dcid_of(message, step)
+    opening = f"New SMTP DCID {dcid} interface {message.gateway.address} address {address} port {port}"
+    if not target and is_sent_by_tls(message):
+        opening += f"\nDCID {dcid} TLS success protocol TLSv1.2 cipher ECDHE-RSA-AES256-GCM-SHA384"
+    yield opening
+    yield f"Delivery start DCID {dcid} MID {message.mid} to RID {step.rids}{target}"
 
 
 def done(message: Message, step: Step, remark: str) -> Iterator[str]:

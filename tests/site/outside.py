@@ -7,7 +7,7 @@ import random
 import zlib
 
 from company import INTRANET
-from events import File, Host
+from events import File, Host, Message
 
 STEMS = """alder birch cedar delta ember fjord granite harbor iris juniper kestrel linden maple north orchard pine
     quarry river summit timber upland valley willow yarrow zenith amber bright copper dune elm fern glen heron ivy jade
@@ -59,6 +59,11 @@ def address_of(name: str) -> str:
     if number % 11 == 0:
         return f"2001:db8:{number % 7 + 1:x}::{(number >> 16) + 1 & 0xffff | 1:x}"
     return f"198.{18 + (number >> 4 & 1)}.{number >> 8 & 63}.{(number >> 16) % 254 + 1}"
+
+
+def is_sent_by_tls(message: Message) -> bool:
+    """The company's mail server offers TLS, and so do seven partners of eight."""
+    return message.direction != "outgoing" or zlib.crc32(message.recipients[0].partition("@")[2].encode()) % 8 != 0
 
 
 def mail_host(name: str) -> Host:

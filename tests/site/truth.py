@@ -15,6 +15,7 @@ import access_log
 from cef_log import is_in_cef
 from events import Action, Answer, Appliance, Conviction, Event, Found, Message, Refusal, Request, host_of
 from fates import FATES, NO_MAILBOX
+from outside import is_sent_by_tls
 
 SCHEMA = """
 CREATE TABLE records (
@@ -154,10 +155,11 @@ def content_facts(message: Message) -> Facts:
 
 
 def route_facts(message: Message) -> Facts:
-    """Mail logs show that all mail arrives with TLS 1.2, and leaves without. The CEF logs have no such fields."""
+    """Mail logs show that all mail arrives with TLS 1.2, and how it leaves. The CEF logs have no such fields."""
     has_mail_log = "mail_logs" in message.gateway.logs
     has_arrived = FATES[message.mail.fate].source != "gateway"
-    facts = {("tls_out", ("none" if has_mail_log else "not_logged") if message.did(Action.DELIVER) else ""),
+    sent_by = "1.2" if is_sent_by_tls(message) else "none"
+    facts = {("tls_out", (sent_by if has_mail_log else "not_logged") if message.did(Action.DELIVER) else ""),
              ("tls_in", ("1.2" if has_mail_log else "not_logged") if has_arrived else ""),
              ("reason", "recipient" if message.unknown_recipient or message.malformed_recipient else "")}
     return facts | {("reason", REASONS.get(step.reason, "other")) for step in message.did(Action.BOUNCE, Action.REFUSE)}
