@@ -2,7 +2,8 @@
  * Requests for a release: alerts that the help desk raises, and that end when their message leaves the quarantine.
  *
  *     release.ask ──► waiting ──────────────────────────┬──► released, deleted or expired
- *                        └── alert.done ──► declined ───┘
+ *                        ├── alert.done ──► declined ───┘
+ *                        └── the message is no longer stored ──► unknown
  *
  * A request releases nothing. An operator does that as for any held message, in muster or at the gateway. Either way
  * the message gets a new revision, and the leader's chore here reads the outcome from it. So no client has to report

@@ -112,7 +112,7 @@ extern const struct codec rpc_release_ask_codec;
 /* A request for a release. It has no free text, because whoever wrote that may know the message. */
 struct rpc_release {
     uint64_t alert;
-    /* "waiting", "declined", "released", "deleted" or "expired". */
+    /* "waiting", "declined", "released", "deleted", "expired", or "unknown" if the message is no longer stored. */
     struct slice state;
     struct slice serial;
     uint64_t mid;

@@ -16,7 +16,8 @@ struct release_view {
     struct slice quarantine;
     struct slice note;
     struct slice asked_by;
-    /* enum release_outcome. An alert that is done while its message is held was declined. */
+    /* enum release_outcome. An alert that is done while its message is held was declined. If it has no
+     * `done_by`, its state is unknown: it ended because the message is no longer stored. */
     uint64_t outcome;
 };
 
