@@ -211,6 +211,7 @@ add_dependencies(muster muster-mime)
 
 add_program(muster-feed
     SOURCES
+        feed/feed_kept.c
         feed/feed_losses.c
         feed/feed_mixture.c
         feed/feed_main.c

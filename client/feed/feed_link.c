@@ -73,7 +73,8 @@ static struct status send_records(struct feed_link *link, const struct feed_batc
                                 .records = {.items = batch->records + from, .count = to - from},
                                 .inexact_times = link->inexact_times,
                                 .run = link->run,
-                                .is_import = link->is_import};
+                                .is_import = link->is_import,
+                                .skips_too_old = true};
     struct connection_request request = {.method = RPC_RECORDS_SUBMIT, .params = &submit};
     struct status status = connect_again(link);
     return failed(status) ? status : connection_call_begin(link->connection, &request);
@@ -139,6 +140,8 @@ static struct status try_once(struct feed_link *link, const struct feed_batch *b
         note_mixed(link, submitted.mixed);
         feed_old_note_answer(&link->old, &submitted, to - from);
     }
+    link->mail_from_ms = submitted.mail_from_ms;
+    link->is_deleting = submitted.is_deleting;
     if (submitted.at_limit && submitted.accepted > 0 && !link->has_told_limit) {
         link->has_told_limit = true;
         (void)fprintf(stderr,
@@ -238,6 +241,14 @@ static struct status try_until_safe(struct feed_link *link, const struct feed_ba
         pause_ms(wait_ms);
         wait_ms = back_off_next(wait_ms, FEED_PAUSE_MIN_MS, FEED_PAUSE_MAX_MS);
     }
+}
+
+struct status feed_link_ask_deleted(struct feed_link *link)
+{
+    struct message_record none;
+    assert(!link->has_begun);
+    const struct status status = try_until_safe(link, &(struct feed_batch){.records = &none}, 0, 0);
+    return status.code == STATUS_INVALID ? OK : status;
 }
 
 static void count_refusal(struct feed_link *link, const struct message_record *record,

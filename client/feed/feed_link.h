@@ -48,6 +48,9 @@ struct feed_link {
     uint64_t mixed;
     uint64_t rejected; /* Refused by the node as invalid. */
     struct feed_old old;
+    /* Of the last answer: see feed_link_ask_deleted(). */
+    uint64_t mail_from_ms;
+    bool is_deleting;
     uint64_t retries;
     struct status last_problem; /* Of the last try that failed. */
     bool has_told_limit;        /* That the cluster deletes to make room. */
@@ -63,6 +66,9 @@ void feed_link_begin(struct feed_link *link, const struct feed_batch *batch);
 /* All records of the batch are with the cluster, or counted as refused. Fails with STATUS_TIMEOUT
  * when told to stop, or as the last try did; then part of the batch may be with the cluster. */
 MUST_USE struct status feed_link_submit(struct feed_link *link, const struct feed_batch *batch);
+
+/* Set `mail_from_ms` and `is_deleting`; a cluster before 0.5.0 leaves both zero. Waits and fails as a submission. */
+MUST_USE struct status feed_link_ask_deleted(struct feed_link *link);
 
 /* Call a method whose result is rpc_done, once, at the node in use. */
 MUST_USE struct status feed_link_call(struct feed_link *link, enum rpc_method method,

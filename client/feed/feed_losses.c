@@ -25,6 +25,8 @@ static const char *explain(const struct feed_losses *losses, enum log_keep reaso
     case LOG_KEEP_OLD:
         return "it is stored, but over two days old; delete it when the import is complete and its "
                "times are right";
+    case LOG_KEEP_DELETED:
+        return "the cluster has already deleted mail of its time; see `muster retention log`";
     case LOG_KEEP_WRAPPED:
         return "its lines are wrapped in quotes, XML or unknown columns" FEED_WRAPPED_ADVICE;
     case LOG_KEEP_MIXED: return "it seems to have lines of several gateways under one host";
@@ -51,7 +53,7 @@ void feed_losses_report(void *context, const char *name, enum log_keep reason)
     losses->no_logs += reason == LOG_KEEP_NO_LOG || reason == LOG_KEEP_WRAPPED;
     losses->ambiguous += reason == LOG_KEEP_AMBIGUOUS;
     losses->unreadable += reason == LOG_KEEP_UNREADABLE;
-    if (reason == LOG_KEEP_OLD) {
+    if (reason == LOG_KEEP_OLD || reason == LOG_KEEP_DELETED) {
         (void)fprintf(stderr, "muster-feed: %s/%s is moved to " LOG_FOLDER_KEPT_NAME "/: %s\n",
                       losses->options->path, name, explain(losses, reason));
     } else if (removes || (reason & only_for_removal) == 0) {

@@ -36,6 +36,7 @@
 #include "base/clock.h"
 #include "client/json_view.h"
 #include "feed_batch.h"
+#include "feed_kept.h"
 #include "feed_link.h"
 #include "feed_losses.h"
 #include "feed_mixture.h"
@@ -52,9 +53,10 @@
 
 #define SAVE_EVERY_MS 1000
 #define PROGRESS_EVERY_MS 200
-#define POLL_EVERY_MS 1000   /* Besides inotify, which network file systems do not have. */
-#define ARRIVAL_MAX_MS 30000 /* A file that others write to for longer is left to the next run. */
-#define STUCK_MAX_MS 3000    /* The syslog thread notices free space much sooner. */
+#define POLL_EVERY_MS 1000    /* Besides inotify, which network file systems do not have. */
+#define ARRIVAL_MAX_MS 30000  /* A file that others write to for longer is left to the next run. */
+#define STUCK_MAX_MS 3000     /* The syslog thread notices free space much sooner. */
+#define DELETING_MAX_MS 10000 /* A busy cluster at its limit is always about to delete. */
 #define PARTS_DELAY_MS 5000
 #define NO_LOG_LINES 100000  /* Of which none is understood. */
 #define FORMAT_LINES_MAX 200 /* A later line does not change the format. */
@@ -80,6 +82,7 @@ struct feed {
     struct feed_link link;
     struct feed_unnamed unnamed;
     struct feed_losses losses;
+    struct feed_kept kept;
     struct feed_mixture mixture;
     struct feed_report report;
     int watch; /* inotify, -1: none. */
@@ -88,16 +91,17 @@ struct feed {
     uint64_t position_min;   /* Nothing before it may be read again. */
     uint64_t saved_position; /* In the stream; UINT64_MAX: nothing saved yet. */
     uint64_t progress_ms;
-    uint64_t stuck_ms;   /* Since when all is read and the spool is full; 0: not. */
-    bool is_unsaved;     /* The last checkpoint could not be written. */
-    bool has_warned;     /* That the followed file is damaged or no log. */
-    bool is_doubtful;    /* A single file or standard input does not begin like a log. */
-    uint64_t waiting_ms; /* Since when, for a file; 0: not. */
-    bool is_begun;       /* The first bytes were looked at. */
-    bool is_other_log;   /* They are none of the log that was said. */
-    enum log_kind kind;  /* What they are. */
-    bool is_format_open; /* Neither --format nor a line has said it yet. */
-    struct buffer text;  /* A record as JSON. */
+    uint64_t stuck_ms;    /* Since when all is read and the spool is full; 0: not. */
+    uint64_t deleting_ms; /* Since when files wait for the cluster to end its deleting; 0: not. */
+    bool is_unsaved;      /* The last checkpoint could not be written. */
+    bool has_warned;      /* That the followed file is damaged or no log. */
+    bool is_doubtful;     /* A single file or standard input does not begin like a log. */
+    uint64_t waiting_ms;  /* Since when, for a file; 0: not. */
+    bool is_begun;        /* The first bytes were looked at. */
+    bool is_other_log;    /* They are none of the log that was said. */
+    enum log_kind kind;   /* What they are. */
+    bool is_format_open;  /* Neither --format nor a line has said it yet. */
+    struct buffer text;   /* A record as JSON. */
     struct feed_stdin pipe;
 };
 
@@ -120,6 +124,8 @@ static void send_report(struct feed *feed, bool is_final)
         health->failed_syncs = loss.failed_syncs;
     } else if (feed->follow != NULL) {
         health->files_unread = log_follow_counts(feed->follow)->unread;
+        health->kept_mib =
+            feed->options.remove ? feed_kept_check(&feed->kept, feed->options.path) : 0;
     }
     /* A file that is left unread for this reason is reported as such. */
     health->lacks_serial = feed->unnamed.has_lines && health->files_unread == 0;
@@ -240,9 +246,14 @@ static struct status on_record(void *context, const struct message_record *recor
         status = failed(status) ? status : feed_batch_add(&feed->batch, record, position);
     }
     feed->batch.last = feed->follow == NULL ? 0 : log_follow_position(feed->follow) - 1;
-    if (failed(status) || !feed->options.remove || feed->follow == NULL ||
-        record->last_ms + FEED_OLD_MS >= clock_now_ms()) {
+    if (failed(status) || !feed->options.remove || feed->follow == NULL) {
         return status;
+    }
+    if (record->last_ms + FEED_OLD_MS >= clock_now_ms()) {
+        return record_form_of(record)->kind == RECORD_WEB
+                   ? OK
+                   : log_follow_note_mail(feed->follow, position, feed->batch.last,
+                                          record->start_ms);
     }
     feed->link.old.is_import = !feed->options.follow;
     return log_follow_keep(feed->follow, position, feed->batch.last, LOG_KEEP_OLD);
@@ -299,6 +310,33 @@ static struct status save(struct feed *feed)
     }
     buffer_release(&bytes);
     return status;
+}
+
+/* What was just stored may push out the mail of earlier files, so they stay until the cluster has made room. */
+static struct status remove_files(struct feed *feed, bool is_all_read)
+{
+    if (stop != 0 || feed->follow == NULL ||
+        !log_follow_awaits_cluster(feed->follow, is_all_read)) {
+        feed->deleting_ms = 0;
+        return OK;
+    }
+    struct status status = submit(feed);
+    if (failed(status)) {
+        return status;
+    }
+    status = feed_link_ask_deleted(&feed->link);
+    if (failed(status)) {
+        return stop != 0 ? OK : status;
+    }
+    if (feed->deleting_ms == 0) {
+        feed->deleting_ms = clock_monotonic_ms();
+    }
+    if (is_all_read && feed->link.is_deleting &&
+        clock_monotonic_ms() - feed->deleting_ms < DELETING_MAX_MS) {
+        return OK;
+    }
+    feed->deleting_ms = 0;
+    return log_follow_remove_mail(feed->follow, feed->link.mail_from_ms);
 }
 
 static struct feed_summary summary_of(struct feed *feed, struct status outcome)
@@ -519,12 +557,24 @@ static struct status unblock_spool(struct feed *feed)
     return status;
 }
 
+/* Whether the end of a single run, or the removal of files, waits for a file that is still being sent. */
+static bool may_arrive(struct feed *feed)
+{
+    uint64_t now_ms = clock_monotonic_ms();
+    bool waits = log_follow_waits(feed->follow);
+    feed->waiting_ms = !waits ? 0 : feed->waiting_ms == 0 ? now_ms : feed->waiting_ms;
+    return waits && now_ms - feed->waiting_ms < ARRIVAL_MAX_MS;
+}
+
 /* All that is there is read: nothing must wait in the batch for more to come. */
 static struct status catch_up(struct feed *feed)
 {
     struct status status = submit(feed);
     status = failed(status) ? status : unblock_spool(feed);
     status = failed(status) ? status : save(feed);
+    if (!failed(status) && feed->options.follow && !may_arrive(feed)) {
+        status = remove_files(feed, true);
+    }
     if (!failed(status)) {
         feed_losses_report_gaps(&feed->losses, log_follow_counts(feed->follow));
         feed_old_tell(&feed->link.old, false);
@@ -532,15 +582,6 @@ static struct status catch_up(struct feed *feed)
         wait_for_more(feed);
     }
     return status;
-}
-
-/* Whether a single run waits for a file that is still being sent. */
-static bool may_arrive(struct feed *feed)
-{
-    uint64_t now_ms = clock_monotonic_ms();
-    bool waits = log_follow_waits(feed->follow);
-    feed->waiting_ms = !waits ? 0 : feed->waiting_ms == 0 ? now_ms : feed->waiting_ms;
-    return waits && now_ms - feed->waiting_ms < ARRIVAL_MAX_MS;
 }
 
 static struct status read_file(struct feed *feed)
@@ -556,6 +597,9 @@ static struct status read_file(struct feed *feed)
         }
         feed->stuck_ms = chunk.size > 0 ? 0 : feed->stuck_ms;
         status = chunk.size > 0 ? take_chunk(feed, chunk) : catch_up(feed);
+        if (!failed(status) && log_follow_awaits_cluster(feed->follow, false)) {
+            status = remove_files(feed, false);
+        }
         if (failed(status)) {
             return status;
         }
@@ -567,6 +611,13 @@ static struct status read_file(struct feed *feed)
 static struct status check_complete(struct feed *feed)
 {
     struct status status = feed->follow == NULL ? OK : log_follow_sweep(feed->follow);
+    while (!failed(status)) {
+        status = remove_files(feed, true);
+        if (feed->deleting_ms == 0) {
+            break;
+        }
+        wait_for_more(feed);
+    }
     if (failed(status)) {
         return status;
     }

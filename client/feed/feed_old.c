@@ -13,26 +13,36 @@
 
 #define TELL_EVERY_MS 600000
 
+static void add_refused(struct feed_old *old, uint64_t count, uint64_t first_ms, uint64_t last_ms,
+                        struct slice reason)
+{
+    if (old->refused.count == 0 || first_ms < old->first_ms) {
+        old->first_ms = first_ms;
+    }
+    if (last_ms > old->last_ms) {
+        old->last_ms = last_ms;
+    }
+    old->refused.count += count;
+    (void)snprintf(old->reason, sizeof old->reason, "%.*s", SLICE_ARG(reason));
+}
+
 bool feed_old_note_refusal(struct feed_old *old, const struct message_record *record,
                            struct status refusal)
 {
     if (!failed_as(refusal, CODE_RECORD_TOO_OLD)) {
         return false;
     }
-    if (old->refused.count == 0 || record->start_ms < old->first_ms) {
-        old->first_ms = record->start_ms;
-    }
-    if (record->start_ms > old->last_ms) {
-        old->last_ms = record->start_ms;
-    }
-    old->refused.count++;
-    const struct slice reason = coded_failure_of_status(&refusal).values[0];
-    (void)snprintf(old->reason, sizeof old->reason, "%.*s", SLICE_ARG(reason));
+    add_refused(old, 1, record->start_ms, record->start_ms,
+                coded_failure_of_status(&refusal).values[0]);
     return true;
 }
 
 void feed_old_note_answer(struct feed_old *old, const struct rpc_submitted *answer, size_t count)
 {
+    if (answer->too_old > 0) {
+        add_refused(old, answer->too_old, answer->too_old_first_ms, answer->too_old_last_ms,
+                    answer->too_old_reason);
+    }
     /* Duplicates push nothing out. */
     if (answer->at_limit && answer->accepted > 0 && old->is_import) {
         old->crowded_count += count;

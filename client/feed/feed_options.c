@@ -71,8 +71,9 @@ static const struct argp_option options[] = {
      0},
     {"follow", 'f', NULL, 0, "Keep reading as the log grows and is rotated", 0},
     {"remove", OPTION_REMOVE, NULL, 0,
-     "With a folder: remove each file once everything in it is stored. Logs that are over a week "
-     "old are moved to the subfolder \"kept\" instead",
+     "With a folder: remove each file once everything in it is stored. Logs that are over two days "
+     "old, or whose mail the cluster has deleted again, are moved to the subfolder \"kept\" "
+     "instead",
      0},
     {"remove-unknown", OPTION_REMOVE_UNKNOWN, NULL, 0,
      "Like --remove, but also remove logs in which some lines were not understood", 0},

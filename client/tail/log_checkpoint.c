@@ -39,6 +39,7 @@ static const struct codec_field read_fields[] = {
     CODEC_FIELD(struct log_read_file, 7, offset, CODEC_U64, INT64_MAX),
     CODEC_OPTIONAL(struct log_read_file, 8, stays, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct log_read_file, 9, is_old, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct log_read_file, 10, oldest_mail_ms, CODEC_U64, UINT64_MAX),
 };
 static const struct codec read_codec = CODEC(struct log_read_file, "log_read_file", read_fields);
 

@@ -45,6 +45,8 @@ struct log_read_file {
     bool stays;
     /* See LOG_KEEP_OLD. */
     bool is_old;
+    /* When its oldest message began; 0 if it has no mail, or is not to be removed. */
+    uint64_t oldest_mail_ms;
 
     /* Not saved: sets of enum log_keep (log_folder.h). */
     unsigned reasons;

@@ -192,10 +192,17 @@ static void remove_read(const struct look *look, int folder, const char *name,
         (!options->is_live && may_grow(folder, name, info))) {
         return;
     }
-    const bool is_kept = known->stays || known->is_old;
+    bool is_kept = known->stays || known->is_old;
+    if (!is_kept && known->oldest_mail_ms != 0) {
+        if (look->folder->mail_from_ms == NULL) {
+            look->folder->awaits_cluster = true;
+            return;
+        }
+        is_kept = known->oldest_mail_ms < *look->folder->mail_from_ms;
+    }
     bool is_gone = is_kept ? move_kept(folder, name) : unlinkat(folder, name, 0) == 0;
-    if (is_gone && !known->stays && known->is_old && options->on_kept != NULL) {
-        options->on_kept(options->context, name, LOG_KEEP_OLD);
+    if (is_gone && is_kept && !known->stays && options->on_kept != NULL) {
+        options->on_kept(options->context, name, known->is_old ? LOG_KEEP_OLD : LOG_KEEP_DELETED);
     }
     if (is_gone) {
         *known = (struct log_read_file){.identity = known->identity};
@@ -315,6 +322,7 @@ static struct status look_through(struct look *look, DIR *folder)
     memset(look->seen, 0, sizeof(look->seen));
     look->name[0] = '\0';
     look->folder->unread = 0;
+    look->folder->awaits_cluster = false;
     rewinddir(folder);
     errno = 0;
     for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {

@@ -14,6 +14,9 @@
  * A file with old lines is moved there in place of its removal. Its records are the first that a limit deletes, perhaps
  * for the next file of the same import, and nobody can tell whether one is still to come.
  *
+ * A limit may hold less than that, so a file with newer mail waits until the feed has read all files and has asked the
+ * cluster what it has deleted. The file is then removed if all its mail is newer, and otherwise moved, too.
+ *
  * An upload may stall at the end of a line, and then looks whole. So no file is removed or moved while
  * it is open for writing. The system tells that only to the file's owner and to root, and only on a
  * local disk. Otherwise the file stays until it has not changed for LOG_FOLDER_STALL_MAX_MS.
@@ -55,6 +58,7 @@ enum log_keep {
     LOG_KEEP_TOO_OLD = 1 << 12, /* For a cluster at a limit. */
     LOG_KEEP_MIXED = 1 << 13,   /* Lines of several gateways seem to go by one host. */
     LOG_KEEP_OLD = 1 << 14,     /* It is stored, but is moved instead of removed. */
+    LOG_KEEP_DELETED = 1 << 15, /* It is moved, because mail of its time is deleted already. */
 };
 
 struct log_folder_options {
@@ -106,6 +110,10 @@ struct log_folder {
     bool is_resumed;
     /* At the last look: logs of the right kind that are not read, for a reason of this run. */
     uint64_t unread;
+    /* At the last look: a file would be removed if `mail_from_ms` were known. */
+    bool awaits_cluster;
+    /* For one look: the cluster has deleted no mail from this time on. NULL: not known. */
+    const uint64_t *mail_from_ms;
 
     struct log_read_file files[LOG_FOLDER_FILES_MAX]; /* By device and inode. */
     size_t count;

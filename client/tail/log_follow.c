@@ -392,6 +392,14 @@ static struct status keep_file(struct log_folder *folder, const struct segment *
     return OK;
 }
 
+static bool holds_any(const struct log_follow *follow, size_t index, uint64_t first, uint64_t last)
+{
+    const struct segment *segment = &follow->segments[index];
+    const uint64_t end =
+        index + 1 < follow->segment_count ? segment[1].begin : log_follow_position(follow);
+    return segment->begin < end && segment->begin <= last && first < end;
+}
+
 struct status log_follow_keep(struct log_follow *follow, uint64_t first, uint64_t last,
                               enum log_keep reason)
 {
@@ -401,13 +409,43 @@ struct status log_follow_keep(struct log_follow *follow, uint64_t first, uint64_
         return OK;
     }
     for (size_t i = 0; !failed(status) && i < follow->segment_count; i++) {
-        const struct segment *segment = &follow->segments[i];
-        uint64_t end =
-            i + 1 < follow->segment_count ? segment[1].begin : log_follow_position(follow);
-        if (segment->begin < end && segment->begin <= last && first < end) {
-            status = keep_file(follow->folder, segment, reason);
+        if (holds_any(follow, i, first, last)) {
+            status = keep_file(follow->folder, &follow->segments[i], reason);
         }
     }
+    return status;
+}
+
+struct status log_follow_note_mail(struct log_follow *follow, uint64_t first, uint64_t last,
+                                   uint64_t start_ms)
+{
+    struct status status = OK;
+    if (follow->folder == NULL || follow->folder->options.is_live) {
+        return OK;
+    }
+    for (size_t i = 0; !failed(status) && i < follow->segment_count; i++) {
+        struct log_read_file *file = NULL;
+        if (holds_any(follow, i, first, last)) {
+            status = log_folder_entry(follow->folder, &follow->segments[i].identity, &file);
+        }
+        if (file != NULL && (file->oldest_mail_ms == 0 || start_ms < file->oldest_mail_ms)) {
+            file->oldest_mail_ms = start_ms;
+        }
+    }
+    return status;
+}
+
+bool log_follow_awaits_cluster(const struct log_follow *follow, bool is_all_read)
+{
+    return follow->folder != NULL && follow->folder->awaits_cluster &&
+           (is_all_read || follow->folder->count > LOG_FOLDER_KEPT_MAX);
+}
+
+struct status log_follow_remove_mail(struct log_follow *follow, uint64_t from_ms)
+{
+    follow->folder->mail_from_ms = &from_ms;
+    const struct status status = log_follow_sweep(follow);
+    follow->folder->mail_from_ms = NULL;
     return status;
 }
 

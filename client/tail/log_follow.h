@@ -89,6 +89,17 @@ MUST_USE struct status log_follow_keep(struct log_follow *follow, uint64_t first
 /* Report and remove files of a folder as a read does, without reading. */
 MUST_USE struct status log_follow_sweep(struct log_follow *follow);
 
+/* These bytes have a message that began at `start_ms`: only log_follow_remove_mail() removes their files. Fails as
+ * log_follow_keep(). */
+MUST_USE struct status log_follow_note_mail(struct log_follow *follow, uint64_t first,
+                                            uint64_t last, uint64_t start_ms);
+
+/* Whether that call is due. Before all is read, it is only if the folder has too many files to wait. */
+bool log_follow_awaits_cluster(const struct log_follow *follow, bool is_all_read);
+
+/* A sweep, for which the cluster has just said that it has deleted no mail from `from_ms` on. */
+MUST_USE struct status log_follow_remove_mail(struct log_follow *follow, uint64_t from_ms);
+
 /* Whether the next file of a folder is still being written. */
 bool log_follow_waits(const struct log_follow *follow);
 

@@ -70,6 +70,7 @@ static const struct codec_field health_fields[] = {
     CODEC_OPTIONAL(struct rpc_feed_health, 5, connections_cut, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_feed_health, 6, lacks_serial, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_feed_health, 7, failed_syncs, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_feed_health, 8, kept_mib, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_feed_health_codec =
     CODEC(struct rpc_feed_health, "feed_health", health_fields);

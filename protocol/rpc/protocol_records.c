@@ -12,10 +12,12 @@
 
 static const struct codec_field submit_fields[] = {
     CODEC_OPTIONAL(struct rpc_submit, 1, feed, CODEC_TEXT, RPC_NAME_SIZE_MAX),
-    CODEC_NESTED(struct rpc_submit, 2, records, CODEC_LIST, RPC_RECORDS_MAX, &message_record_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_submit, 2, records, CODEC_LIST, RPC_RECORDS_MAX,
+                          &message_record_codec),
     CODEC_OPTIONAL(struct rpc_submit, 3, inexact_times, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_submit, 4, run, CODEC_TEXT, RPC_RUN_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_submit, 5, is_import, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_submit, 6, skips_too_old, CODEC_BOOL, 1),
 };
 const struct codec rpc_submit_codec = CODEC(struct rpc_submit, "submit", submit_fields);
 
@@ -29,6 +31,12 @@ static const struct codec_field submitted_fields[] = {
     CODEC_OPTIONAL(struct rpc_submitted, 7, shifted, CODEC_U64, RPC_RECORDS_MAX),
     CODEC_OPTIONAL(struct rpc_submitted, 8, in_other_year, CODEC_U64, RPC_RECORDS_MAX),
     CODEC_OPTIONAL(struct rpc_submitted, 9, mixed, CODEC_U64, RPC_RECORDS_MAX),
+    CODEC_OPTIONAL(struct rpc_submitted, 10, too_old, CODEC_U64, RPC_RECORDS_MAX),
+    CODEC_OPTIONAL(struct rpc_submitted, 11, too_old_first_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_submitted, 12, too_old_last_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_submitted, 13, too_old_reason, CODEC_TEXT, STATUS_MESSAGE_SIZE),
+    CODEC_OPTIONAL(struct rpc_submitted, 14, mail_from_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_submitted, 15, is_deleting, CODEC_BOOL, 1),
 };
 const struct codec rpc_submitted_codec = CODEC(struct rpc_submitted, "submitted", submitted_fields);
 

@@ -1,9 +1,14 @@
 /*
  * Handler of records.submit. It connects a call to merge/ingest.h, which does the work.
  *
+ * If intake finds records too old for a limit, the others are stored without them, and then one command notes the
+ * refusals. That needs `skips_too_old`, and is tried once. Otherwise the call fails; a feed then submits the records
+ * one by one, and gives up those that are refused alone.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "catalogue/imports.h"
 #include "catalogue/records.h"
 #include "handlers.h"
 #include "health/arrivals.h"
@@ -26,10 +31,13 @@ struct submission {
     /* First: the call's state is taken as either. */
     struct ingest ingest;
     bool is_at_limit;
-    /* Of the first record that was proposed last, after merging. */
-    uint64_t time_ms;
-    /* The answer, while a refusal is recorded or a verdict takes effect. */
+    /* Until the first proposal: records that are too old may be left out. */
+    bool may_skip;
+    /* Why they were; a list of struct refused_record; and the other records. */
     struct status refusal;
+    struct codec_list refused;
+    struct codec_list rest;
+    /* The answer, while refusals are recorded or a verdict takes effect. */
     struct rpc_submitted result;
     uv_timer_t timer;
     uint64_t answer_at_ms;
@@ -72,6 +80,46 @@ static void on_resumed(struct read_barrier *barrier, struct status status)
     call_release(call);
 }
 
+static void add_too_old(struct call *call, const struct message_record *record,
+                        const struct record_put *put)
+{
+    struct submission *submission = call->state;
+    struct rpc_submitted *result = &submission->result;
+    struct refused_record *refused = submission->refused.items;
+    if (result->too_old == 0 || record->start_ms < result->too_old_first_ms) {
+        result->too_old_first_ms = record->start_ms;
+    }
+    if (record->start_ms > result->too_old_last_ms) {
+        result->too_old_last_ms = record->start_ms;
+    }
+    result->too_old++;
+    /* A message counts with its beginning. Its later lines are no record of their own when the logs are read together. */
+    if (record->mid == 0 || record->started || record->complete || record->supplement) {
+        refused[submission->refused.count++] = (struct refused_record){
+            put->kind, record->serial, arena_copy(&call->arena, put->id), put->observed_at_ms};
+    }
+}
+
+/* `put` is the first command, so its records are the first of the call. */
+static void skip_too_old(struct call *call, const struct intake *intake,
+                         const struct records_put *put)
+{
+    struct submission *submission = call->state;
+    const struct rpc_submit *in = call->in;
+    const struct message_record *records = in->records.items;
+    struct message_record *rest = arena_alloc(&call->arena, in->records.count, sizeof *rest);
+    submission->rest.items = rest;
+    submission->refused.items =
+        arena_alloc(&call->arena, put->records.count, sizeof(struct refused_record));
+    for (size_t i = 0; i < in->records.count; i++) {
+        if (intake->is_too_old[i]) {
+            add_too_old(call, &records[i], (const struct record_put *)put->records.items + i);
+        } else {
+            rest[submission->rest.count++] = records[i];
+        }
+    }
+}
+
 static struct status admit(struct call *call, const struct records_put *put)
 {
     struct submission *submission = call->state;
@@ -84,7 +132,11 @@ static struct status admit(struct call *call, const struct records_put *put)
         intake.in_flight_size += batch->size;
     }
     const struct status status = intake_admit(&intake, put);
-    submission->time_ms = ((const struct record_put *)put->records.items)->observed_at_ms;
+    if (submission->may_skip && failed_as(status, CODE_RECORD_TOO_OLD)) {
+        submission->refusal = status;
+        skip_too_old(call, &intake, put);
+    }
+    submission->may_skip = false;
     submission->is_at_limit = submission->is_at_limit || intake.is_at_limit;
     return status;
 }
@@ -159,6 +211,33 @@ static void reply_after_verdicts(struct call *call)
     call_hold(call);
 }
 
+static struct status on_refusals_recorded(struct call *call)
+{
+    const struct rpc_submit *in = call->in;
+    struct submission *submission = call->state;
+    if (failed(submission->refusal)) {
+        if (!in->skips_too_old) {
+            return submission->refusal;
+        }
+        submission->result.too_old_reason = coded_failure_of_status(&submission->refusal).values[0];
+    }
+    reply_after_verdicts(call);
+    return OK;
+}
+
+static struct status record_refusals(struct call *call)
+{
+    const struct rpc_submit *in = call->in;
+    const struct submission *submission = call->state;
+    if (submission->refused.count == 0) {
+        return on_refusals_recorded(call);
+    }
+    struct command command = {.type = COMMAND_RECORDS_REFUSE,
+                              .body.records_refuse = {in->run, in->feed, submission->refused}};
+    call->not_applied = NULL;
+    return call_propose(call, &command, on_refusals_recorded);
+}
+
 static void reply(void *context, struct status status, size_t accepted)
 {
     struct call *call = context;
@@ -170,45 +249,31 @@ static void reply(void *context, struct status status, size_t accepted)
     }
     arrivals_add_records(call->daemon->arrivals, ingest->request.feed, ingest->request.records,
                          accepted, clock_now_ms());
-    size_t duplicates = ingest->request.records.count - accepted;
+    struct rpc_submitted *result = &submission->result;
     const uint64_t days = ingest->expired.days;
-    submission->result =
-        (struct rpc_submitted){.accepted = accepted,
-                               .duplicates = duplicates,
-                               .shifted = ingest->shifted_count,
-                               .in_other_year = ingest->other_year_count,
-                               .mixed = ingest->mixed_count,
-                               .at_limit = submission->is_at_limit,
-                               .expired = ingest->expired.count,
-                               .retention_days = days,
-                               .grace_days = days < GRACE_DAYS ? days : GRACE_DAYS};
-    reply_after_verdicts(call);
+    result->accepted = accepted;
+    result->duplicates = ingest->request.records.count - accepted;
+    result->shifted += ingest->shifted_count;
+    result->in_other_year = ingest->other_year_count;
+    result->mixed = ingest->mixed_count;
+    result->at_limit = submission->is_at_limit;
+    result->expired = ingest->expired.count;
+    result->retention_days = days;
+    result->grace_days = days < GRACE_DAYS ? days : GRACE_DAYS;
+    call_fail_if(call, record_refusals(call));
 }
 
-static struct status on_refusal_recorded(struct call *call)
+/* A feed asks this before it removes files. */
+static struct status reply_with_deletions(struct call *call)
 {
-    const struct submission *submission = call->state;
-    return submission->refusal;
-}
-
-/* A feed submits the records of a refused batch one by one, and gives up only those that are refused alone. */
-static struct status record_refusal(struct call *call, struct status refusal)
-{
-    const struct rpc_submit *in = call->in;
-    const struct message_record *record = in->records.items;
-    struct submission *submission = call->state;
-    if (in->records.count != 1 || !store_takes(call->daemon->store, COMMAND_RECORDS_REFUSE)) {
-        return refusal;
-    }
-    struct command command = {
-        .type = COMMAND_RECORDS_REFUSE,
-        .body.records_refuse = {.run = in->run,
-                                .serial = record->serial,
-                                .is_web = record_form_of(record)->kind == RECORD_WEB,
-                                .time_ms = submission->time_ms}};
-    submission->refusal = refusal;
-    call->not_applied = NULL;
-    return call_propose(call, &command, on_refusal_recorded);
+    struct daemon *daemon = call->daemon;
+    const struct intake intake = {
+        .store = daemon->store, .config = &daemon->config, .deleter = daemon->deleter};
+    uint64_t from_ms[RETENTION_CLASS_COUNT];
+    store_complete_from(daemon->store, clock_now_ms(), from_ms);
+    struct rpc_submitted result = {.mail_from_ms = from_ms[RETENTION_MAIL]};
+    const struct status status = intake_is_beyond_limit(&intake, &result.is_deleting);
+    return failed(status) ? status : call_reply(call, &result);
 }
 
 struct status handle_records_submit(struct call *call, const struct rpc_submit *in)
@@ -216,6 +281,10 @@ struct status handle_records_submit(struct call *call, const struct rpc_submit *
     static const struct ingest_ops ops = {.propose = propose, .yield = yield, .done = reply};
     if (call->answered) {
         return OK;
+    }
+    if (in->records.count == 0) {
+        return in->skips_too_old ? reply_with_deletions(call)
+                                 : fail_as(STATUS_INVALID, CODED_RECORDS_NONE());
     }
     /* No log tells who has acted in muster. Records from an archive do, and only an admin can fetch those. */
     for (size_t i = 0; call->caller.role != RPC_ROLE_ADMIN && i < in->records.count; i++) {
@@ -228,7 +297,7 @@ struct status handle_records_submit(struct call *call, const struct rpc_submit *
     if (failed(status)) {
         return call_fail_unchanged(call, status);
     }
-    const struct ingest_request request = {
+    struct ingest_request request = {
         .store = call->daemon->store,
         .list = call->daemon->ingests,
         .feed = in->feed,
@@ -237,7 +306,17 @@ struct status handle_records_submit(struct call *call, const struct rpc_submit *
         .ops = &ops,
         .context = call,
     };
-    call->state = arena_alloc(&call->arena, 1, sizeof(struct submission));
-    status = ingest_start(call->state, &request);
-    return failed_as(status, CODE_RECORD_TOO_OLD) ? record_refusal(call, status) : status;
+    struct submission *submission = arena_alloc(&call->arena, 1, sizeof *submission);
+    call->state = submission;
+    submission->may_skip = (in->skips_too_old || in->records.count == 1) &&
+                           store_takes(call->daemon->store, COMMAND_RECORDS_REFUSE);
+    status = ingest_start(&submission->ingest, &request);
+    if (!failed(submission->refusal)) {
+        return status;
+    }
+    /* Records keep their shifted times, so the second attempt does not count them. */
+    submission->result.shifted = submission->ingest.shifted_count;
+    request.records = submission->rest;
+    return request.records.count > 0 ? ingest_start(&submission->ingest, &request)
+                                     : record_refusals(call);
 }

@@ -8,9 +8,11 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "catalogue/imports.h"
 #include "catalogue/records.h"
 #include "handlers.h"
 #include "protocol/record_outcome.h"
+#include "reports/search_refused.h"
 #include "search/record_page.h"
 
 #define SHOW_MESSAGES_MAX 64
@@ -178,6 +180,29 @@ static int compare(const void *left, const void *right)
     return l->mid < r->mid ? -1 : l->mid > r->mid;
 }
 
+static struct status explain_absence(const struct show *show)
+{
+    const struct archive_reach *reach = &show->page.job.reach;
+    const struct search_plan plan = {.serial = show->asked.serial};
+    struct refused_period refused;
+    struct status status =
+        search_refused_sum(show->page.job.store, &plan, reach, ARCHIVE_MAIL, &refused);
+    if (!failed(status) && refused.count == 0 && show->asked.mid == 0) {
+        status = search_refused_sum(show->page.job.store, &plan, reach, ARCHIVE_WEB, &refused);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    if (refused.count > 0) {
+        return fail_as(STATUS_NOT_FOUND,
+                       CODED_MESSAGE_MAYBE_REFUSED(refused.oldest_ms, refused.newest_ms));
+    }
+    char deleted[RPC_DELETED_TEXT_SIZE];
+    return rpc_deleted_text(reach->deleted, deleted)
+               ? fail_as(STATUS_NOT_FOUND, CODED_MESSAGE_MAYBE_DELETED(deleted))
+               : fail_as(STATUS_NOT_FOUND, CODED_MESSAGE_NOT_STORED());
+}
+
 static struct status read_messages(struct record_page *page)
 {
     struct show *show = (struct show *)page;
@@ -199,10 +224,7 @@ static struct status read_messages(struct record_page *page)
                        CODED_MESSAGE_ARCHIVE_LOST(archive_sum_format(lost, text)));
     }
     if (!failed(status) && list->count == 0) {
-        char deleted[RPC_DELETED_TEXT_SIZE];
-        return rpc_deleted_text(reach->deleted, deleted)
-                   ? fail_as(STATUS_NOT_FOUND, CODED_MESSAGE_MAYBE_DELETED(deleted))
-                   : fail_as(STATUS_NOT_FOUND, CODED_MESSAGE_NOT_STORED());
+        return explain_absence(show);
     }
     for (size_t i = 0; i < list->count && !failed(status) && !page->view.more; i++) {
         status = add_relatives(show, &rows[i].record);

@@ -40,6 +40,11 @@ static void list_trouble(const struct feed_trouble *one, struct problem_list *li
         add(list, CODE_PROBLEM_FEED_FILES,
             VALUES(.feed = slice_of(one->source), .count = health->files_unread));
     }
+    if (health->kept_mib > 0) {
+        topic_of(list, "feed-kept", slice_of(one->source));
+        add(list, CODE_PROBLEM_FEED_KEPT,
+            VALUES(.feed = slice_of(one->source), .count = health->kept_mib));
+    }
     if (health->lacks_serial) {
         topic_of(list, "feed-serial", slice_of(one->source));
         add(list, CODE_PROBLEM_FEED_SERIAL, VALUES(.feed = slice_of(one->source)));

@@ -11,7 +11,6 @@
 #include "protocol/note_list.h"
 #include "search/search_archive.h"
 #include "store/entry.h"
-#include "store/imports.h"
 
 static bool rules_out(const struct search_term *term, struct slice serial)
 {
@@ -44,24 +43,33 @@ static bool bears_on(const struct refused_period *refused, const struct search_p
     return plan->serial.size == 0 || slice_equal(plan->serial, refused->serial);
 }
 
+struct status search_refused_sum(struct store *store, const struct search_plan *plan,
+                                 const struct archive_reach *reach, enum archive_scope kind,
+                                 struct refused_period *out)
+{
+    /* What would be deleted by now has the note on deletions. */
+    const uint64_t kept_from_ms = reach != NULL ? reach->deleted_before_ms[kind] : 0;
+    struct arena arena = {0};
+    struct codec_list list = {0};
+    const struct status status = store_refused_flushed(store, &arena, kind == ARCHIVE_WEB, &list);
+    const struct refused_period *periods = list.items;
+    *out = (struct refused_period){.oldest_ms = UINT64_MAX};
+    for (size_t i = 0; i < list.count; i++) {
+        if (periods[i].newest_ms >= kept_from_ms && bears_on(&periods[i], plan)) {
+            out->count += periods[i].count;
+            out->oldest_ms = MIN(out->oldest_ms, periods[i].oldest_ms);
+            out->newest_ms = MAX(out->newest_ms, periods[i].newest_ms);
+        }
+    }
+    arena_release(&arena);
+    return status;
+}
+
 static void note_kind(struct report *report, const struct search_answer *answer,
                       enum archive_scope kind)
 {
-    /* What would be deleted by now has the note on deletions. */
-    const uint64_t kept_from_ms =
-        answer->reach != NULL ? answer->reach->deleted_before_ms[kind] : 0;
-    struct refused_period sum = {.oldest_ms = UINT64_MAX};
-    struct codec_list list = {0};
-    report->status =
-        store_refused_flushed(report->store, &report->arena, kind == ARCHIVE_WEB, &list);
-    const struct refused_period *periods = list.items;
-    for (size_t i = 0; i < list.count; i++) {
-        if (periods[i].newest_ms >= kept_from_ms && bears_on(&periods[i], answer->plan)) {
-            sum.count += periods[i].count;
-            sum.oldest_ms = MIN(sum.oldest_ms, periods[i].oldest_ms);
-            sum.newest_ms = MAX(sum.newest_ms, periods[i].newest_ms);
-        }
-    }
+    struct refused_period sum;
+    report->status = search_refused_sum(report->store, answer->plan, answer->reach, kind, &sum);
     if (sum.count > 0) {
         note_list_add(&answer->freshness->notes, answer->arena,
                       kind == ARCHIVE_WEB

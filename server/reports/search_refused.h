@@ -6,7 +6,14 @@
 #ifndef SERVER_SEARCH_REFUSED_H
 #define SERVER_SEARCH_REFUSED_H
 
+#include "archive/archive_reach.h"
 #include "search_notes.h"
+#include "store/imports.h"
+
+/* The count and times of the refused records of one kind that the plan could have found. `reach` may be NULL. */
+MUST_USE struct status search_refused_sum(struct store *store, const struct search_plan *plan,
+                                          const struct archive_reach *reach,
+                                          enum archive_scope kind, struct refused_period *out);
 
 void search_refused_note(struct report *report, const struct search_answer *answer);
 

@@ -149,26 +149,40 @@ static struct status check_future(struct intake *intake, const char *limit)
     return OK;
 }
 
-static struct status check_ages(const struct intake *intake, const struct records_put *put,
+/* The first `room` records fit without displacing any. */
+static struct status check_ages(struct intake *intake, const struct records_put *put, uint64_t room,
                                 const char *limit, bool with_tail)
 {
     struct store *store = intake->store;
     const struct record_put *records = put->records.items;
     uint64_t oldest_ms[RETENTION_CLASS_COUNT];
-    const struct status status = read_oldest(store, with_tail, oldest_ms);
+    struct status status = read_oldest(store, with_tail, oldest_ms);
     if (failed(status)) {
         return status;
     }
-    for (size_t i = 0; i < put->records.count; i++) {
+    for (size_t i = room; i < put->records.count; i++) {
         const uint64_t from_ms = find_oldest_taken(&intake->deleter->round.rules, oldest_ms,
                                                    records[i].kind != RECORD_WEB);
-        if (records[i].observed_at_ms < from_ms && !is_of_stored_message(store, &records[i])) {
+        intake->is_too_old[i] =
+            records[i].observed_at_ms < from_ms && !is_of_stored_message(store, &records[i]);
+        if (intake->is_too_old[i] && !failed(status)) {
             /* Feeds of every release leave out an invalid record, and count it. */
-            return fail_as(STATUS_INVALID,
-                           CODED_RECORD_TOO_OLD(CODED_STORE_TAKES_NEWER(limit, from_ms)));
+            status = fail_as(STATUS_INVALID,
+                             CODED_RECORD_TOO_OLD(CODED_STORE_TAKES_NEWER(limit, from_ms)));
         }
     }
-    return OK;
+    return status;
+}
+
+struct status intake_is_beyond_limit(const struct intake *intake, bool *out)
+{
+    struct deleter *deleter = intake->deleter;
+    struct store_size size;
+    const struct status status = deleter_learn_limits(deleter, intake->store, intake->config);
+    store_size(intake->store, &size);
+    *out = !deleter_is_stuck(deleter) &&
+           (size.used > deleter->size_max || size.record_count > deleter->records_max);
+    return status;
 }
 
 struct status intake_admit(struct intake *intake, const struct records_put *put)
@@ -198,9 +212,12 @@ struct status intake_admit(struct intake *intake, const struct records_put *put)
     }
     const char *limit = is_full ? "store_size_max_mib" : "records_max";
     status = has_current_mail(put) ? check_future(intake, limit) : OK;
+    const uint64_t room = is_full || size.record_count > deleter->records_max
+                              ? 0
+                              : deleter->records_max - size.record_count;
     /* Only a refusal is worth reading the tail. */
-    if (!failed(status) && failed(check_ages(intake, put, limit, false))) {
-        status = check_ages(intake, put, limit, true);
+    if (!failed(status) && failed(check_ages(intake, put, room, limit, false))) {
+        status = check_ages(intake, put, room, limit, true);
     }
     return status;
 }

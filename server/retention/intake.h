@@ -17,15 +17,20 @@ struct intake {
     uint64_t size;
     /* Set by intake_admit(): these records push out older ones. */
     bool is_at_limit;
+    /* With STATUS_INVALID: which of them are too old. */
+    bool is_too_old[STORE_RECORDS_MAX];
 };
 
 /*
  * On the loop.
  *   STATUS_BUSY     room is being made; submit the records again
  *   STATUS_FULL     the same, but nothing can be deleted at present
- *   STATUS_INVALID  one of them is too old to displace a stored record
+ *   STATUS_INVALID  some of them are too old to displace a stored record
  */
 MUST_USE struct status intake_admit(struct intake *intake, const struct records_put *put);
+
+/* Whether the store is beyond a limit, so that its oldest records are about to be deleted. */
+MUST_USE struct status intake_is_beyond_limit(const struct intake *intake, bool *out);
 
 /* Is this the plan for mail that is dated in the future, and is that nearly all of the store? At a limit, rightly
  * dated mail then gets STATUS_FULL. `plan` may be NULL. */

@@ -10,42 +10,73 @@
 #include "rows/import_row.h"
 #include "rows/refused_row.h"
 
+static const struct codec_field record_fields[] = {
+    CODEC_OPTIONAL(struct refused_record, 1, kind, CODEC_U64, STORE_KEY_KIND_MAX),
+    CODEC_FIELD(struct refused_record, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct refused_record, 3, id, CODEC_TEXT, STORE_RECORD_ID_SIZE_MAX),
+    CODEC_OPTIONAL(struct refused_record, 4, time_ms, CODEC_U64, UINT64_MAX),
+};
+static const struct codec record_codec =
+    CODEC(struct refused_record, "refused_record", record_fields);
+
 static const struct codec_field records_refuse_fields[] = {
     CODEC_OPTIONAL(struct records_refuse, 1, run, CODEC_TEXT, STORE_RUN_SIZE_MAX),
-    CODEC_FIELD(struct records_refuse, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
-    CODEC_OPTIONAL(struct records_refuse, 3, is_web, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct records_refuse, 4, time_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct records_refuse, 2, feed, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODEC_NESTED(struct records_refuse, 3, records, CODEC_LIST, STORE_RECORDS_MAX, &record_codec),
 };
 COMMAND_CODEC(records_refuse);
 
 /* The line counts no records, so that the log still accounts for exactly those that were stored and are gone. */
-enum refusal apply_records_refuse(struct apply *apply, const struct records_refuse *refusal)
+static void note_refused(struct apply *apply, const struct records_refuse *refusal, bool is_web)
 {
+    const struct refused_period sum =
+        refused_row_add(apply->txn, refusal, is_web, apply->stamp->at_ms);
+    if (sum.count == 0) {
+        return;
+    }
     const struct deletion_line line = {
         .began_ms = apply->stamp->at_ms,
         .ended_ms = apply->stamp->at_ms,
         .reason = DELETION_REFUSED,
-        .retention_class = refusal->is_web ? RETENTION_WEB : RETENTION_MAIL,
-        .message_count = 1,
-        .oldest_ms = refusal->time_ms,
-        .newest_ms = refusal->time_ms,
+        .retention_class = is_web ? RETENTION_WEB : RETENTION_MAIL,
+        .message_count = sum.count,
+        .oldest_ms = sum.oldest_ms,
+        .newest_ms = sum.newest_ms,
     };
     struct deletion_view row;
-    refused_row_add(apply->txn, refusal, apply->stamp->at_ms);
     deletion_row_get(apply->txn, &row);
     deletion_line_add(apply->txn, &row, line);
     deletion_row_put(apply->txn, &row);
+}
+
+enum refusal apply_records_refuse(struct apply *apply, const struct records_refuse *refusal)
+{
+    note_refused(apply, refusal, false);
+    note_refused(apply, refusal, true);
     return REFUSAL_NONE;
 }
 
-static void fill_refused(struct txn *txn, struct slice run, bool is_web,
+/* The period that lacked a newly stored record, or NULL. A run fills its own only with a record that it was refused. */
+static struct refused_period *find_filled(struct txn *txn, struct codec_list periods,
+                                          const struct records_put *put,
+                                          const struct record_put *stored)
+{
+    const struct refused_record record = {stored->kind, stored->serial, stored->id,
+                                          stored->observed_at_ms};
+    struct refused_period *own = refused_row_find(periods, put->run, true, &record);
+    if (own != NULL && refused_row_is_recent(txn, put->run, put->feed, &record)) {
+        return own;
+    }
+    return refused_row_find(periods, put->run, false, &record);
+}
+
+static void fill_refused(struct txn *txn, const struct records_put *put, bool is_web,
                          const struct record_put *const *records, size_t count)
 {
     const struct codec_list periods = refused_row_get(txn, is_web);
     bool has_changed = false;
     for (size_t i = 0; i < count && periods.count > 0; i++) {
-        struct refused_period *period =
-            refused_row_find(periods, run, records[i]->serial, records[i]->observed_at_ms);
+        struct refused_period *period = find_filled(txn, periods, put, records[i]);
         if (period != NULL && (records[i]->kind == RETENTION_KIND_WEB) == is_web) {
             period->count--;
             has_changed = true;
@@ -84,8 +115,8 @@ void import_note_stored(struct apply *apply, const struct records_put *put,
                                      .last_sequence = last,
                                      .stored_at_ms = apply->stamp->at_ms,
                                      .oldest_ms = UINT64_MAX};
-    fill_refused(apply->txn, put->run, false, records, count);
-    fill_refused(apply->txn, put->run, true, records, count);
+    fill_refused(apply->txn, put, false, records, count);
+    fill_refused(apply->txn, put, true, records, count);
     while (put->is_import && count > 0) {
         count = add_span(apply->txn, span, records, count);
     }

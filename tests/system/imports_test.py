@@ -13,6 +13,7 @@ import pytest
 from testenv.cluster import Cluster, Node, World
 from testenv.feed import Feed, run, write
 from testenv.log_lines import DELIVERED, HELD, digest, lines, request, scan_lines, stamped, verdict_line
+from testenv.rpc import RpcError
 from testenv.wait import check, check_equal, wait_for
 
 DAY_S = 86400
@@ -126,17 +127,28 @@ def test_old_logs_of_a_service(world: World, node: Node, feed: Feed) -> None:
     node.muster("records", "undo", "--serial=T", "--yes", expect=2)
 
 
-def test_refusals_are_told_until_they_are_stored(world: World) -> None:
+def start_full(world: World) -> Node:
+    """It keeps 1000 records, and has them."""
     cluster = Cluster(world, 1, records_max=1000)
     cluster.form()
-    node = cluster.nodes[0]
+    wait_for("the limit is in force", lambda: cluster.call("retention.status").get("records_max") == 1000)
+    Feed(cluster.nodes[0]).read("S", mail(1, 1000, 1))
+    return cluster.nodes[0]
+
+
+def raise_limit(node: Node) -> None:
+    node.stop()
+    node.settings["records_max"] = 2000
+    node.start()
+
+
+def test_refusals_are_told_until_they_are_stored(world: World) -> None:
+    node = start_full(world)
 
     def told() -> tuple[int, list[str], bool, int]:
         topics = {problem.get("topic") for problem in node.status(stale=False).get("problems", [])}
         return (sum(line["refused"] for line in imports(node)), notes(node, "since:30d"), "records-refused" in topics,
                 node.call("retention.status")["kinds"][0].get("complete_from_ms", 0))
-    wait_for("the limit is in force", lambda: cluster.call("retention.status").get("records_max") == 1000)
-    Feed(node).read("S", mail(1, 1000, 1))
     for days in 20, 20, 385:
         check_equal("exit", Feed(node).run("--serial=T", "--timezone=UTC", "-", text=mail(1, 9, days)).returncode, 3)
     check_equal("a wrong year", undo(node, imports(node)[0]["id"], "--yes"), {"refused": 9})
@@ -145,13 +157,74 @@ def test_refusals_are_told_until_they_are_stored(world: World) -> None:
         check_equal(text, notes(node, text), [])
     check_equal("the log", {(line["reason"], line["records"]) for line in node.call("retention.log", {})["lines"]},
                 {("refused", 0)})
-    node.stop()
-    node.settings["records_max"] = 2000
-    node.start()
+    for serial, is_told in ("T", True), ("S", False):
+        done = run(world, "muster", "--socket", node.socket, "records", "show", "5000", f"--serial={serial}")
+        check("no such message" in done.stderr and ("at a limit" in done.stderr) == is_told, done.stderr)
+    raise_limit(node)
     Feed(node).read("T", mail(1, 4, 20))
     check_equal("a part is stored", told()[:3], (5, ["mail_refused"], True))
     Feed(node).read("T", mail(1, 9, 20))
     check_equal("all is stored", told(), (0, [], False, 0))
+
+
+def test_refusals_go_by_batch(world: World) -> None:
+    node = start_full(world)
+    before = node.status(stale=False)["applied_index"]
+    log = mail(1, 1100, 20) + mail(5000, 3, 0.5, "live@a.example") + mail(1101, 900, 19)
+    summary = json.loads(Feed(node).run("--serial=T", "--timezone=UTC", "-o", "json", "-", text=log).stdout)
+    check_equal("the counts", [summary[name] for name in ("too_old", "accepted", "duplicates")], [2000, 3, 0])
+    check_equal("the cluster's count", sum(line["refused"] for line in imports(node)), 2000)
+    check(node.status(stale=False)["applied_index"] - before < 100, "each refusal has its own commit")
+
+
+@pytest.mark.parametrize("last_run", ["first", "second"])
+def test_a_refused_message_counts_once(world: World, last_run: str) -> None:
+    """One message comes twice, one before and after its end, and one in two parts."""
+    node, at_ms = start_full(world), (NOW_S - 20 * DAY_S) * 1000
+
+    def part(mid: int, start_ms: int, last_ms: int, **more: bool) -> dict[str, object]:
+        return {"serial": "T", "mid": mid, "revision": at_ms + last_ms, "start_ms": at_ms + start_ms,
+                "last_ms": at_ms + last_ms, "disposition": "delivered", **more}
+    whole = [part(mid, 0, 9000, started=True, complete=True) for mid in (1, 2, 3)]
+    for record in whole[0], whole[0], part(2, 0, 0, started=True), whole[1], \
+            part(3, 0, 0, started=True), part(3, 9000, 9000):
+        answer = node.call("records.submit", {"records": [record], "run": "first", "skips_too_old": True})
+        check_equal("left out", answer["too_old"], 1)
+    with pytest.raises(RpcError, match="it does not fit"):
+        node.call("records.submit", {"records": whole[:1], "run": "first"})
+    raise_limit(node)
+    Feed(node).read("S", mail(2000, 1, 30))
+    for record, expected in zip(whole, (["mail_refused"], ["mail_refused"], [])):
+        node.call("records.submit", {"records": [record], "run": last_run})
+        check_equal(f"after MID {record['mid']}", notes(node, "since:30d"), expected)
+
+
+@pytest.mark.parametrize("is_service", [False, True])
+def test_mail_of_today_outgrows_a_limit(world: World, is_service: bool) -> None:
+    """Of 1,601 messages the newest 1,000 stay: none of the first file, and a part of the second."""
+    node, folder = start_full(world), pathlib.Path(world.directory, "drop")
+    for number, size in enumerate((400, 400, 400, 400, 1)):
+        write(folder / str(number), mail(1 + 400 * number, size, 0.5 - number / 10), 1 + number)
+    options = "--remove", "--serial=T", "--timezone=UTC", f"--state={folder}.state", folder
+    if is_service:
+        service = Feed(node).start("drop", "--follow", *options)
+        wait_for("the files are gone", lambda: set(os.listdir(folder)) <= {"4", "kept"})
+        service.stop()
+    else:
+        said = Feed(node).run(*options).stderr
+        check("/1 is moved to kept/: the cluster has already deleted" in said, said)
+    check_equal("the files", {str(path.relative_to(folder)) for path in folder.rglob("[0-9]")},
+                {"kept/0", "kept/1", "4"})
+
+
+def test_many_kept_files_are_a_problem(world: World, node: Node, feed: Feed) -> None:
+    folder = pathlib.Path(world.directory, "drop")
+    write(folder / "new", mail(1, 1, 1))
+    os.truncate(write(folder / "kept" / "old", ""), 1025 << 20)
+    service = feed.start("drop", "--follow", "--remove", "--serial=S", f"--state={folder}.state", folder)
+    wait_for("the problem", lambda: any("1025 MiB" in problem["what"]
+                                        for problem in node.status(stale=False).get("problems", [])))
+    service.stop()
 
 
 def test_why_a_file_is_not_unpacked(world: World) -> None:

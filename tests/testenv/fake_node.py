@@ -144,6 +144,7 @@ class FakeStore(FakeNode):
                 return [8, "outbox full"]
             if kind < 0.25:
                 return self.CLOSE
+            params.setdefault("records", [])
             if any(record["mid"] == self.INVALID_MID for record in params["records"]):
                 return [1, "not a record"]
             before = len(self.records)

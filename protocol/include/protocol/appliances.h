@@ -91,13 +91,16 @@ struct rpc_feed_health {
     bool lacks_serial;
     /* Of its syslog spool, since the last hour without a loss. */
     uint64_t failed_syncs;
+    /* The size of its subfolder "kept", if that is worth a warning. */
+    uint64_t kept_mib;
 };
 extern const struct codec rpc_feed_health_codec;
 
 static inline bool rpc_feed_is_well(const struct rpc_feed_health *health)
 {
     return health->files_unread == 0 && !health->is_full && health->messages_lost == 0 &&
-           health->connections_cut == 0 && !health->lacks_serial && health->failed_syncs == 0;
+           health->connections_cut == 0 && !health->lacks_serial && health->failed_syncs == 0 &&
+           health->kept_mib == 0;
 }
 
 struct rpc_appliance_report {

@@ -709,6 +709,9 @@ struct rpc_submit {
     /* Optional: a random name for this run of the feed, and whether records.undo is to know it. */
     struct slice run;
     bool is_import;
+    /* Records that are too old for a limit may be left out and counted, instead of failing the call. `records` may
+     * then be empty, to ask for `mail_from_ms`. */
+    bool skips_too_old;
 };
 extern const struct codec rpc_submit_codec;
 
@@ -728,6 +731,14 @@ struct rpc_submitted {
     uint64_t in_other_year;
     /* Records whose later lines were read first, and had joined an older message with the same MID. */
     uint64_t mixed;
+    /* Records that were left out, the period in which they began, and why. */
+    uint64_t too_old;
+    uint64_t too_old_first_ms;
+    uint64_t too_old_last_ms;
+    struct slice too_old_reason;
+    /* Only for a call without records: mail before this time has been deleted, and a limit is about to delete more. */
+    uint64_t mail_from_ms;
+    bool is_deleting;
 };
 extern const struct codec rpc_submitted_codec;
 

@@ -89,12 +89,20 @@ struct records_undo {
     bool is_last;
 };
 
-/* The leader has not taken this record, because it is too old for a limit. */
+/* As in struct record_put. */
+struct refused_record {
+    uint64_t kind;
+    struct slice serial;
+    struct slice id;
+    uint64_t time_ms;
+};
+
+/* The leader has not taken these records, because they are too old for a limit. */
 struct records_refuse {
     struct slice run;
-    struct slice serial;
-    bool is_web;
-    uint64_t time_ms;
+    struct slice feed;
+    /* Of struct refused_record. */
+    struct codec_list records;
 };
 
 /* An administrator has seen these figures, and lets the records go. */

@@ -10,6 +10,9 @@
  *   2. Another run reads the same log, and is refused, too. Its records lie in the period, so they are not counted.
  *   3. The limit is raised, and a third run stores 600 new records in the period. That ends it.
  *
+ * A message that counted twice would keep its period open for ever. So the state remembers the last refusals: a batch
+ * is sent again if its answer is lost, and a message may be submitted both before and after its end.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_IMPORTS_H

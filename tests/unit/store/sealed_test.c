@@ -576,7 +576,8 @@ static void live_deletion(struct life *life)
         CHECK_OK(store_flush(life->fixture.store));
     }
     STEP(life, RECORDS_DELETE, .records_delete = {0});
-    STEP(life, RECORDS_REFUSE, .records_refuse = {.run = slice_of("r"), .serial = slice_of("S")});
+    struct refused_record refused = {.serial = slice_of("S"), .id = slice_of("7")};
+    STEP(life, RECORDS_REFUSE, .records_refuse = {.run = slice_of("r"), .records = {&refused, 1}});
     STEP(life, RECORDS_UNDO,
          .records_undo = {.run = slice_of("r"), .is_first = true, .is_last = true});
 }
