@@ -135,7 +135,7 @@ static bool is_same_line(const struct archive_month *one, const struct archive_m
     return one->month == other->month && one->is_web == other->is_web &&
            one->count == other->count && one->sequence == other->sequence &&
            one->stored_ms == other->stored_ms && one->absent_count == other->absent_count &&
-           one->is_expired == other->is_expired;
+           one->is_expired == other->is_expired && one->restored_ms == other->restored_ms;
 }
 
 static void end_census(struct archive_checker *checker)

@@ -181,13 +181,8 @@ static struct status begin_turn(struct chore *chore, uint64_t now_ms)
         return OK;
     }
     if (cluster.is_paused && view.gap.lineage != cluster.lineage) {
-        /* The backup may have been made while the gap of an earlier restore was open. */
-        if (view.gap.from_ms == 0) {
-            view.gap.from_ms =
-                view.advanced_at_ms > view.enabled_at_ms ? view.advanced_at_ms : view.enabled_at_ms;
-        }
-        view.gap.lineage = cluster.lineage;
-        return propose(chore, view.gap);
+        /* The backup was of a feature level without gaps. The mark has stood still since. */
+        return propose(chore, (struct archive_gap){.lineage = cluster.lineage});
     }
     if (view.gap.from_ms == 0) {
         return OK;

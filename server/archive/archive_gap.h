@@ -1,8 +1,8 @@
 /*
  * The gap after a restore: messages that reached the archive after the backup was made. The cluster answers for their
- * period, so without a warning that period would look quiet.
+ * period, so without a warning that period would look quiet. A recovery on a member that was behind leaves the same gap.
  *
- * During the pause the mark stands still, and the leader notes in the state when it last moved. Each document that was
+ * The command that begins the new lineage notes in the state when the mark last moved. Each document that was
  * stored or has ended since, and before the restore, is then looked up in the store, the newest first. The walk stops
  * at a message that the cluster lacks, and the rest is the gap, which `muster status` and answers report. It goes on
  * when records arrive, whether from `muster archive fetch` or from the logs, and ends the gap at the last document.

@@ -12,9 +12,10 @@
 #include "base/clock.h"
 #include "catalogue/opensearch.h"
 #include "https/json_read.h"
+#include "merge/file_withdrawal.h"
 
 /* Lines in one query. OpenSearch takes 1,024 clauses. */
-#define RECOUNT_MAX 200U
+#define RECOUNT_MAX 100U
 
 static int compare_months(const void *left, const void *right)
 {
@@ -184,15 +185,27 @@ struct status archive_ledger_map(struct archive_link *link, const struct archive
     return failed(status) ? fail_as(status.code, CODED_OPENSEARCH_MAPPING(index, &status)) : OK;
 }
 
+static json_t *stored_by(uint64_t time_ms, json_t *filter)
+{
+    json_t *later =
+        json_pack("{s:{s:{s:I}}}", "range", ARCHIVE_FIELD_STORED, "gt", (json_int_t)time_ms);
+    return json_pack("{s:{s:o,s:o}}", "bool", "filter", filter, "must_not", later);
+}
+
 /* The documents that a line of the ledger counts. */
 static json_t *query_of(const char *prefix, const struct archive_month *line)
 {
     char index[ARCHIVE_INDEX_SIZE];
-    json_t *later = json_pack("{s:{s:{s:I}}}", "range", ARCHIVE_FIELD_STORED, "gt",
-                              (json_int_t)line->stored_ms);
-    return json_pack("{s:{s:[{s:{s:s}},o],s:o}}", "bool", "filter", "prefix", "_index",
-                     archive_month_index(prefix, line, index), up_to((json_int_t)line->sequence),
-                     "must_not", later);
+    json_t *counted = stored_by(line->stored_ms, up_to((json_int_t)line->sequence));
+    if (line->restored_ms != 0 && !line->is_web) {
+        json_t *convicted =
+            json_pack("[o,o]", archive_query_key(RECORD_KEY_VERDICT, slice_of(FILE_FINDING)),
+                      archive_query_period(0, line->stored_ms));
+        counted =
+            archive_query_any(json_pack("[o,o]", counted, stored_by(line->restored_ms, convicted)));
+    }
+    return archive_query_all(json_pack("[{s:{s:s}},o]", "prefix", "_index",
+                                       archive_month_index(prefix, line, index), counted));
 }
 
 static bool has_grown(const struct archive_month *line, const struct archive_month *found)

@@ -10,6 +10,10 @@
  * gives sequences out again, later times. Documents that are sent again or restored from a snapshot
  * have their old values, so they end it.
  *
+ * The exception is a message that a late verdict brought back into the cluster. If its document is lost, it is sent
+ * again with the values of its return, and a line from an earlier backup would miss it. So a restored line also counts
+ * the malware of its time that was stored before the restore.
+ *
  * The line of an expired month ends with the census that follows its purge. The deleter waits for a
  * census of its records, so it deletes none that a pending purge would take from the archive.
  *

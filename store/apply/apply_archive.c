@@ -265,6 +265,10 @@ enum refusal apply_archive_gap(struct apply *apply, const struct archive_gap *ga
     if (!archive_row_get(apply->txn, &row)) {
         return REFUSAL_MARK_MOVED;
     }
+    if (gap->lineage > row.gap.lineage) {
+        archive_row_open_gap(apply->txn, gap->lineage, apply->stamp->at_ms);
+        return REFUSAL_NONE;
+    }
     row.gap = *gap;
     archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;

@@ -8,6 +8,7 @@
  */
 #include "apply.h"
 #include "leftovers.h"
+#include "rows/archive_row.h"
 #include "rows/deletion_row.h"
 #include "rows/leftover_row.h"
 #include "rows/registered_machine.h"
@@ -111,6 +112,9 @@ enum refusal apply_cluster_recover(struct apply *apply, const struct cluster_rec
     cluster.recovered_from_index = recover->from_index;
     cluster.is_paused = cluster.is_paused || recover->from_taken_ms != 0;
     cluster_row_put(apply->txn, &cluster);
+    if (cluster.level >= ARCHIVE_GAP_LEVEL) {
+        archive_row_open_gap(apply->txn, cluster.lineage, now_ms(apply));
+    }
     if (recover->from_taken_ms != 0) {
         void_confirmations(apply);
     }

@@ -25,6 +25,7 @@ static const struct codec_field month_fields[] = {
     CODEC_OPTIONAL(struct archive_month, 5, absent_count, CODEC_U64, INT64_MAX),
     CODEC_OPTIONAL(struct archive_month, 6, is_expired, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct archive_month, 7, stored_ms, CODEC_U64, INT64_MAX),
+    CODEC_OPTIONAL(struct archive_month, 8, restored_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec archive_month_codec = CODEC(struct archive_month, "archive_month", month_fields);
 
@@ -78,6 +79,25 @@ bool archive_row_get(struct txn *txn, struct archive_view *out)
 void archive_row_put(struct txn *txn, const struct archive_view *row)
 {
     row_put(txn, TABLE_META, slice_of("archive"), &row_codec, row);
+}
+
+void archive_row_open_gap(struct txn *txn, uint64_t lineage, uint64_t now_ms)
+{
+    struct archive_view row;
+    if (!archive_row_get(txn, &row)) {
+        return;
+    }
+    /* The gap of an earlier restore may still be open. */
+    if (row.gap.from_ms == 0) {
+        row.gap.from_ms =
+            row.advanced_at_ms > row.enabled_at_ms ? row.advanced_at_ms : row.enabled_at_ms;
+    }
+    row.gap.lineage = lineage;
+    struct archive_month *lines = row.months.items;
+    for (size_t i = 0; i < row.months.count; i++) {
+        lines[i].restored_ms = now_ms;
+    }
+    archive_row_put(txn, &row);
 }
 
 uint64_t archive_row_limit(struct txn *txn)

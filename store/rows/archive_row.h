@@ -12,6 +12,9 @@
 /* Of the cluster: from it on the row has a ledger. */
 #define ARCHIVE_LEDGER_LEVEL 4
 
+/* Likewise, a gap. */
+#define ARCHIVE_GAP_LEVEL 5
+
 extern const struct codec archive_place_codec;
 extern const struct codec archive_month_codec;
 extern const struct codec archive_difference_codec;
@@ -21,6 +24,9 @@ bool archive_month_is_due(const struct archive_month *month, const struct archiv
 /* False while no archive is enabled; `*out` then has what outlives archive_disable. */
 bool archive_row_get(struct txn *txn, struct archive_view *out);
 void archive_row_put(struct txn *txn, const struct archive_view *row);
+
+/* After a restore or a recovery, an enabled archive may be ahead of the state (server/archive/archive_gap.h). */
+void archive_row_open_gap(struct txn *txn, uint64_t lineage, uint64_t now_ms);
 
 /* The highest sequence that may be deleted: UINT64_MAX without an archive. */
 uint64_t archive_row_limit(struct txn *txn);

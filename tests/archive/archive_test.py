@@ -35,6 +35,7 @@ STORIES = {
     "replacing": checking.play_replacing,
     "mishaps": checking.play_mishaps,
     "convicted": checking.play_convicted,
+    "recovering": checking.play_recovering,
     "overlapping": overlapping.play_overlapping,
     "reused_mid_and_templates": overlapping.play_reused_mid_and_templates,
     "displacing": overlapping.play_displacing,

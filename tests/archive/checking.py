@@ -347,11 +347,11 @@ def check_held_month_stays(cluster: Cluster, archive: Archive) -> None:
     check("and keeps them" in node.muster("retention", "set", "mail", "7", expect=2), "nothing would be lost")
 
 
-def restore(cluster: Cluster) -> Node:
+def restore(cluster: Cluster, name: str = "heir") -> Node:
     """The backup in the world's folder, on a new node."""
     folder = pathlib.Path(cluster.world.directory)
     cluster.leader().kill()
-    heir = Node(cluster.world, "heir", cluster.cloud, **STEADY)
+    heir = Node(cluster.world, name, cluster.cloud, **STEADY)
     heir.start()
     cluster.wait_standalone(heir)
     heir.muster("snapshot", "restore", str(folder / "snapshot"), "--recovery-key-file", str(folder / "key"), "--yes")
@@ -438,6 +438,43 @@ def play_convicted(world: World, ports: list[int]) -> None:
     delete_before_march(cluster)
     lose_and_restore(10)
     wait_for("the restored index has its verdicts again", lambda: count_threats(archive) == 3, poll_s=0.1)
+    archive.wait_complete()
+    heir.muster("archive", "verify")
+    lose_and_restore(7)
+
+    # The backup's ledger is older than the three documents that were sent again.
+    second = restore(cluster, "second")
+    check(len(search(cluster, since_ms=JANUARY, until_ms=FEBRUARY)) == 10, "January is complete")
+    second.muster("cluster", "resume", "--yes")
+    second.muster("archive", "verify")
+    ask(archive.port, "DELETE", f"/{index}")
+    check("lost 10 documents" in second.muster("archive", "verify", expect=4), "a real loss")
+
+
+def play_recovering(world: World, ports: list[int]) -> None:
+    """The only survivor has missed five messages, which reached the archive."""
+    cluster = Cluster(world, 3, **STEADY)
+    cluster.form()
+    archive, now = Archive(cluster, ports[:1]), int(time.time() * 1000)
+    archive.enable(cluster.leader())
+    submit(cluster, [message(1, now - 2 * DAY)])
+    archive.wait_complete()
+    survivor = cluster.followers()[0]
+    wait_for("the survivor has it", lambda: survivor.call("export.status", {"stale": True})["produced"] == 1)
+    survivor.stop()
+    cluster.nodes.remove(survivor)
+    submit(cluster, [message(mid, now - DAY + mid) for mid in range(2, 7)])
+    archive.wait_complete()
+    cluster.kill_together(cluster.nodes)
+    survivor.start()
+    wait_for("it knows no leader", lambda: not survivor.status()["leader"])
+    survivor.muster("cluster", "recover", "--yes")
+    cluster.nodes = [survivor]
+    submit(cluster, [message(7, now)])
+    wait_problem(cluster, "archive_unfetched", "up to ")
+    survivor.muster("archive", "fetch")
+    wait_for("the gap is closed", lambda: "archive_unfetched" not in problems(cluster), poll_s=0.1)
+    check(sorted(mids(search(cluster, since_ms=now - 3 * DAY))) == list(range(1, 8)), "a search finds all")
 
 
 def play_filling(world: World, ports: list[int]) -> None:

@@ -50,12 +50,11 @@ void cmd_print_unfetched(const struct rpc_archive *archive, FILE *out)
     char count[OUTPUT_TEXT_SIZE];
     char since[OUTPUT_TEXT_SIZE];
     if (archive->unfetched > 0) {
-        (void)fprintf(
-            out,
-            "The archive has records that the restored backup lacks: up to %s, since %s.\n"
-            "  how to fix: muster archive fetch\n",
-            output_count(archive->unfetched, count),
-            output_time(archive->unfetched_since_ms, since));
+        (void)fprintf(out,
+                      "The archive has records that the cluster lacks: up to %s, since %s.\n"
+                      "  how to fix: muster archive fetch\n",
+                      output_count(archive->unfetched, count),
+                      output_time(archive->unfetched_since_ms, since));
     }
 }
 

@@ -1188,6 +1188,8 @@ struct archive_month {
     bool is_expired;
     /* None of the counted documents was first stored later. */
     uint64_t stored_ms;
+    /* From level 5 on: a restore or a recovery brought this line back at that time, and no census has confirmed it yet. */
+    uint64_t restored_ms;
 };
 
 /* Messages of the cluster that the archive lacked, or had in an older state; and their period. */
@@ -1230,7 +1232,7 @@ struct archive_forget {
     uint64_t count;
 };
 
-/* What the archive has, and a restored cluster lacks (server/archive/archive_gap.h). */
+/* What the archive has, and a restored or recovered cluster lacks (server/archive/archive_gap.h). */
 struct archive_gap {
     /* That of the restore. */
     uint64_t lineage;

@@ -388,7 +388,7 @@
 {{.type = COMMAND_ARCHIVE_ADVANCE, .body.archive_advance = {3, 4, 5, .error = TEXT("e")}},
     "017a84010102a26d6503a56c6f63616c04a37768798401030204030504a165"},
 {{.type = COMMAND_ARCHIVE_COUNT,
-  .body.archive_count = {3, 4, {(struct archive_month[]){{24300, true, 5, 6, 7, true, 0}}, 1}, 8}},
+  .body.archive_count = {3, 4, {(struct archive_month[]){{24300, true, 5, 6, 7, true, 0, 0}}, 1}, 8}},
     "017b84010102a26d6503a56c6f63616c04a3776879840103020403918601cd5eec02c303050406050706c30408"},
 {{.type = COMMAND_ARCHIVE_REPAIR, .body.archive_repair = {3, {4, 5, 6}}},
     "017c84010102a26d6503a56c6f63616c04a37768798201030283010402050306"},
