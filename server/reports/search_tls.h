@@ -1,5 +1,5 @@
 /*
- * The note for a question about a recipient's TLS. A record has the protocols of its deliveries, but not whose each was.
+ * The notes for a question about the TLS of deliveries. `report` reads the cluster alone.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,7 +8,11 @@
 
 #include "search_notes.h"
 
-/* `report` reads the cluster alone. */
+/* A record has the protocols of its deliveries, but not which recipient had which. */
 void search_tls_note(struct report *report, const struct search_answer *answer);
+
+/* A gateway that is not set to use TLS, or whose TLS lines are lost, makes every partner look as if it offered none.
+ * Its mail still counts as unencrypted: in the first case it is, and the logs do not tell the two apart. */
+void search_tls_note_unused(struct report *report, const struct search_answer *answer);
 
 #endif

@@ -139,6 +139,26 @@ def test_tls_of_parts(world: World, node: Node) -> None:
     finds(node, "tls_out:none tls_out:not_logged", 13)
 
 
+def test_a_gateway_that_never_uses_tls(world: World, node: Node) -> None:
+    """A and B have each delivered 60 messages without TLS, and B one with. C has delivered too few to tell."""
+    await_keys(node)
+    for serial, count in ("A", 60), ("B", 60), ("C", 3):
+        feed(world, node, at(0, *(line for mid in range(1, count + 1)
+                                  for line in (*arrives(mid, "Plain", ANN), *leaves(mid)))), serial)
+    opening, *rest = leaves(99)
+    feed(world, node, at(1, *arrives(99, "Secure", BOB), opening,
+                         "DCID 99 TLS success protocol TLSv1.2 cipher AES128-SHA", *rest), "B")
+
+    def named(text: str, **more: object) -> list[str]:
+        answer = ranking(node, "sender", search=query(text), **more)
+        return [note["values"][0]["text"] for note in answer["freshness"].get("notes", [])
+                if note["code"] == "tls_never_used"]
+    wait_for("the note names A, which a busy machine may not find in time", lambda: named("tls_out:none") == ["A"])
+    for text in "tls_out:none not serial:A", "tls_out:1.2", f"tls_out:none to:{BOB}", "tls_in:none":
+        check_equal(text, named(text), [])
+    check_equal("a report on B", named("tls_out:none", serial="B"), [])
+
+
 def name_appliance(node: Node, serial: str, host: str) -> None:
     read = {"serial": serial, "host": host, "lines": 1, "lines_not_understood": 0}
     node.call("appliance.report", {"feed": "mail_logs", "appliances": [read]})

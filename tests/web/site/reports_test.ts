@@ -59,6 +59,18 @@ test('reports: a partner has its rate of DMARC failures', async () => {
   });
 });
 
+test('reports: a partner has its rate of mail that was sent without TLS', async () => {
+  await site.visit({ at: `reports/partners?${WEEKS}` }, async page => {
+    const domain = 'cedar-travel.example';
+    const sent = `${inWeeks} AND direction = 'outgoing'
+      AND id IN (SELECT record FROM recipients WHERE address LIKE '%@${domain}' AND result = 'delivered')`;
+    const plain = await countOf(`${sent} AND ${has('tls_out', 'none')}`);
+    const secure = await countOf(`${sent} AND ${has('tls_out', '1.2')}`);
+    const list = page.getByRole('region', { name: 'Sent without TLS' });
+    await list.getByRole('row', { name: new RegExp(`^${domain}.* ${plain} of ${plain + secure}, `) }).waitFor();
+  });
+});
+
 const mailLog = (time: string, count: number) =>
   Array.from({ length: count }, (_, i) => i + 1)
     .flatMap(n => [
