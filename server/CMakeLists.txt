@@ -186,6 +186,7 @@ add_room(server
         search/reads.c
         search/record_page.c
         search/search_archive.c
+        search/search_classes.c
         search/search_plan.c
         reports/affected_links.c
         reports/affected_people.c

@@ -13,6 +13,7 @@
 #include "protocol/observable_table.h"
 #include "protocol/search_results.h"
 #include "reports/public_suffix.h"
+#include "search/search_classes.h"
 
 /* Of a list's lines, with comments; and of its indicators, with repeated ones. */
 #define LINES_MAX ((size_t)2 * STORE_INDICATORS_MAX)
@@ -190,6 +191,7 @@ struct status watch_set_init(struct watch_set *set, struct codec_list watched, s
         } else if (failed(status)) {
             return status;
         }
+        search_classes_follow_direction(&set->terms[i], arena);
     }
     qsort(set->entries, set->entry_count, sizeof *set->entries, compare_entries);
     return OK;

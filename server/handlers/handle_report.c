@@ -21,6 +21,7 @@
 #include "reports/search_notes.h"
 #include "reports/search_offers.h"
 #include "search/reads.h"
+#include "search/search_classes.h"
 
 /* A count that must read records gives up soon. */
 #define COUNT_READING_MS 500
@@ -221,9 +222,10 @@ struct status handle_report_held(struct call *call, const struct rpc_search *in)
 /* ---- report.flow and report.top ---- */
 
 /* Narrow the plan of a search to the messages that a report counts. It borrows the texts. */
-static struct status narrow_plan(struct search_plan *plan, struct period period,
-                                 struct slice serial, struct slice direction)
+static struct status narrow_plan(struct job *job, struct period period, struct slice serial,
+                                 struct slice direction)
 {
+    struct search_plan *plan = &job->plan;
     if (period.from_ms >= period.until_ms) {
         return fail_as(STATUS_INVALID, CODED_REPORT_PERIOD_REVERSED());
     }
@@ -236,6 +238,10 @@ static struct status narrow_plan(struct search_plan *plan, struct period period,
     plan->period = period_both(plan->period, period);
     plan->counted = direction.size > 0 ? direction : slice_of(RECORD_CLASS_MAIL);
     search_plan_show_requests(plan); /* The direction decides. */
+    if (search_plan_is_web(plan)) {
+        search_classes_make_web(&plan->terms, &job->report.arena);
+        search_plan_branch(plan, &job->report.arena);
+    }
     return OK;
 }
 
@@ -277,7 +283,7 @@ static struct status plan_flow(struct job *job, const struct rpc_flow_query *ask
                                        is_daily ? REPORT_DAY_MS : REPORT_HOUR_MS};
     struct status status = search_plan_of(&asked->search, &job->report.arena, &job->plan);
     if (!failed(status)) {
-        status = narrow_plan(&job->plan, job->steps.period, asked->serial, asked->direction);
+        status = narrow_plan(job, job->steps.period, asked->serial, asked->direction);
     }
     if (failed(status)) {
         return status;
@@ -334,7 +340,7 @@ static struct status plan_top(struct job *job, const struct rpc_top_query *asked
     if (failed(status)) {
         return status;
     }
-    return narrow_plan(&job->plan, (struct period){asked->from_ms, asked->until_ms}, asked->serial,
+    return narrow_plan(job, (struct period){asked->from_ms, asked->until_ms}, asked->serial,
                        asked->direction);
 }
 

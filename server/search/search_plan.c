@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "catalogue/search_text.h"
+#include "search_classes.h"
 
 void search_query_add_key(struct record_query *query, const struct record_key *key)
 {
@@ -200,6 +201,7 @@ struct status search_plan_of(const struct rpc_search *search, struct arena *aren
         status = hide_requests(out, arena);
     }
     if (!failed(status)) {
+        search_classes_follow_direction(&out->terms, arena);
         search_plan_branch(out, arena);
     }
     return status;

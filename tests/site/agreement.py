@@ -85,7 +85,10 @@ class Round:
         self.in_period = f"({self.where}) AND {self.scope}"
         self.is_web = bool(self.truth.execute(
             f"SELECT 2 * sum(kind = 'request') > count(*) FROM records WHERE {self.in_period}").fetchone()[0])
-        self.counted = f"{self.in_period} AND counts AND kind {'=' if self.is_web else '!='} 'request'"
+        if self.is_web:  # A report on requests is the search with class:web.
+            self.terms = [*self.terms, Term((Criterion("class", "web", "web"),))]
+        self.counted = (f"({terms_condition(self.terms)}) AND {self.scope} AND counts "
+                        f"AND kind {'=' if self.is_web else '!='} 'request'")
         self.params = {"from_ms": self.from_ms, "until_ms": self.until_ms, "direction": "web" if self.is_web else "",
                        "search": {"key": "query", "value": self.text}}
 

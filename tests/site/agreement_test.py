@@ -16,7 +16,7 @@ import zoneinfo
 
 import pytest
 
-from agreement import DAY_MS
+from agreement import DAY_MS, Round
 from agreement_checks import check_cases, check_overflow, check_rejections, check_rounds, submit, submit_rejections
 from answers import csv_cells
 from chromium import new_tab, shown_at
@@ -24,7 +24,7 @@ from compare import Comparison
 from fates import DAY
 from installation import Installation, World, check, wait_for
 from make_site import UNTIL, moment
-from questions import KEYS
+from questions import KEYS, Criterion, Questioner, Term
 from stories import TERMS
 from testenv.log_lines import stamped
 from traffic import Plan
@@ -180,6 +180,19 @@ def test_key_lists() -> None:
 
 def test_random_searches(fed: Comparison) -> None:
     check_rounds(fed, ROUNDS)
+
+
+def test_classes_of_requests(fed: Comparison) -> None:
+    site = fed.answers.installation
+    check(check_search(site, fed.truth, "class:web class:threat", "kind = 'request' AND class = 'threat'"), "none")
+    web, incoming, threat, clean = ((Criterion("class", one, one),) for one in ("web", "incoming", "threat", "clean"))
+    for terms in ([Term(threat), Term(web)], [Term(web), Term(clean, excludes=True)],
+                  [Term(incoming, excludes=True), Term(clean, excludes=True)]):
+        one = Round(site, Questioner(fed.truth, fed.plan, 0), has_short_period=False, terms=terms)
+        check(one.is_web and one.list_and_count(), f"{one.text} finds requests")
+        one.flow()
+        for key in one.group_keys():
+            one.top(key)
 
 
 def test_cases(fed: Comparison) -> None:

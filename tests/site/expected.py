@@ -185,8 +185,20 @@ def is_about_result(term: Term) -> bool:
     return term.asks_for(RESULT_KEYS) and not term.asks_for(RECIPIENT_KEYS)
 
 
+def with_web_classes(terms: Sequence[Term]) -> Sequence[Term]:
+    """Beside class:web, a class without a direction is that of requests."""
+    def of_requests(one: Criterion) -> Criterion:
+        is_bare = one.key == "class" and one.value in CLASSES
+        return Criterion("class", f"web {one.value}", one.typed) if is_bare else one
+    if any(not term.excludes and {(one.key, one.value) for one in term.criteria} == {("class", "web")}
+           for term in terms):
+        return [Term(tuple(map(of_requests, term.criteria)), term.excludes) for term in terms]
+    return terms
+
+
 def terms_condition(terms: Sequence[Term]) -> str:
     """A result is that of each recipient who is named. An original has no outcome that could be excluded."""
+    terms = with_web_classes(terms)
     asked = {(term.excludes, one.key, one.value) for term in terms for one in term.criteria}
     hides_originals = (False, "result", "split") not in asked and any(
         excludes and key in OUTCOME_KEYS and (key, value) not in (("class", "mail"), ("class", "web"))

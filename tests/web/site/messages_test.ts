@@ -250,6 +250,12 @@ test('messages: deleted records are mentioned only where the answer needs them',
   });
 });
 
+test('messages: a class finds web requests on their tab', async () => {
+  await visit('q=class:threat&direction=web', async page => {
+    await tab(page, `Web requests ${await count("kind = 'request' AND class = 'threat'")}`).waitFor();
+  });
+});
+
 const HELD = 'q=pay-roll.example result:quarantined';
 
 for (const { name: by, press, write } of hands) {
