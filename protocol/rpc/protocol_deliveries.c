@@ -95,6 +95,7 @@ static const struct codec age_codec = CODEC(struct rpc_freshness, "delivery_fres
 
 static const struct codec_field person_fields[] = {
     CODEC_FIELD(struct rpc_person, 1, name, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_person, 2, recipients, CODEC_BOOL, 1),
 };
 const struct codec rpc_person_codec = CODEC(struct rpc_person, "person_name", person_fields);
 

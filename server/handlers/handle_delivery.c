@@ -224,6 +224,7 @@ struct question {
     struct slice name;
     struct codec_list also;
     struct slice serial;
+    bool recipients;
 };
 static const struct codec_field question_fields[] = {
     CODEC_OPTIONAL(struct question, 1, key, CODEC_TEXT, RPC_WORD_SIZE_MAX),
@@ -240,6 +241,7 @@ static const struct codec_field question_fields[] = {
     CODEC_OPTIONAL(struct question, 12, name, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct question, 13, also, CODEC_LIST, 1, &rpc_search_key_codec),
     CODEC_OPTIONAL(struct question, 14, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
+    CODEC_OPTIONAL(struct question, 15, recipients, CODEC_BOOL, 1),
 };
 static const struct codec question_codec = CODEC(struct question, "search", question_fields);
 
@@ -299,7 +301,7 @@ static struct status find_addresses(struct read_job *job)
 {
     struct person_job *person = (struct person_job *)job;
     const struct rpc_person *in = job->call->in;
-    person->answer = person_addresses_find(&person->report, in->name);
+    person->answer = person_addresses_find(&person->report, in);
     return person->report.status;
 }
 
@@ -395,6 +397,13 @@ static void decide_name(struct call *call, struct delivery_name *name,
     }
 }
 
+static struct question question_of_name(const struct rpc_delivery_search *in,
+                                        const struct delivery_name *name)
+{
+    return (struct question){.name = name->text,
+                             .recipients = in->to.size > 0 && is(slice_of(name->key), "to")};
+}
+
 static struct status take_addresses(struct call *call, const void *result)
 {
     const struct rpc_person_addresses *found = result;
@@ -404,7 +413,7 @@ static struct status take_addresses(struct call *call, const void *result)
     inquiry->names[inquiry->name_count++] =
         (struct rpc_delivery_name){slice_of(name->key), found->addresses, name->address.size > 0};
     if (inquiry->name_count < inquiry->query.name_count) {
-        return ask(call, RPC_DELIVERY_ADDRESSES, (struct question){.name = name[1].text},
+        return ask(call, RPC_DELIVERY_ADDRESSES, question_of_name(call->in, &name[1]),
                    take_addresses);
     }
     note_addresses(call, true);
@@ -427,8 +436,8 @@ struct status handle_delivery_search(struct call *call, const struct rpc_deliver
     if (inquiry->query.name_count == 0) {
         return search(call);
     }
-    return ask(call, RPC_DELIVERY_ADDRESSES,
-               (struct question){.name = inquiry->query.names[0].text}, take_addresses);
+    return ask(call, RPC_DELIVERY_ADDRESSES, question_of_name(in, &inquiry->query.names[0]),
+               take_addresses);
 }
 
 /* ---- release.* ---- */

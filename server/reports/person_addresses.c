@@ -8,7 +8,12 @@
 
 #include <string.h>
 
+#include "base/clock.h"
+#include "message_sample.h"
 #include "search_similar.h"
+
+/* For each address. One lookup in the index decides. */
+#define LOOKING_MS_MAX 500U
 
 _Static_assert(SEARCH_SIMILAR_MAX <= RPC_PERSON_ADDRESSES_MAX,
                "an answer takes all that are found");
@@ -91,13 +96,25 @@ static void find_parts(struct report *report, struct slice name, struct similar_
     }
 }
 
-struct rpc_person_addresses person_addresses_find(struct report *report, struct slice name)
+/* True, too, if the time runs out. */
+static bool is_recipient(struct report *report, struct slice address)
+{
+    struct search_choice choice = {RECORD_KEY_RECIPIENT, address};
+    struct search_plan plan = search_plan_all((struct period){0}, "");
+    search_plan_add(&plan, (struct search_term){.choices = &choice, .count = 1});
+    report->end_at_ms = clock_monotonic_ms() + LOOKING_MS_MAX;
+    return message_sample_take(report, plan, (struct message_test){0}).is_found ||
+           clock_monotonic_ms() >= report->end_at_ms;
+}
+
+struct rpc_person_addresses person_addresses_find(struct report *report,
+                                                  const struct rpc_person *person)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice folded = {0};
     struct slice spellings[SPELLING_COUNT];
     struct similar_values found = {0};
-    if (!record_key_normalise(RECORD_KEY_USER, name, room, &folded)) {
+    if (!record_key_normalise(RECORD_KEY_USER, person->name, room, &folded)) {
         return (struct rpc_person_addresses){0};
     }
     const struct rpc_search mail = all_mail();
@@ -121,7 +138,8 @@ struct rpc_person_addresses person_addresses_find(struct report *report, struct 
     struct rpc_person_addresses answer = {.addresses.items = addresses};
     for (size_t i = 0; i < found.count; i++) {
         const struct slice value = found.items[i].value;
-        if (memchr(value.data, '@', value.size) != NULL) {
+        if (memchr(value.data, '@', value.size) != NULL &&
+            (!person->recipients || is_recipient(report, value))) {
             addresses[answer.addresses.count++] = value;
         }
     }

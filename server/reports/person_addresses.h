@@ -10,6 +10,7 @@
 #include "report.h"
 
 /* Reads only senders, recipients and From headers. The answer lies in the report's arena. From any thread. */
-struct rpc_person_addresses person_addresses_find(struct report *report, struct slice name);
+struct rpc_person_addresses person_addresses_find(struct report *report,
+                                                  const struct rpc_person *person);
 
 #endif

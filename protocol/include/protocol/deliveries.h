@@ -87,6 +87,8 @@ extern const struct codec rpc_deliveries_codec;
 
 struct rpc_person {
     struct slice name;
+    /* Only addresses to which mail was sent. */
+    bool recipients;
 };
 extern const struct codec rpc_person_codec;
 

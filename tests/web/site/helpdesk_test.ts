@@ -15,10 +15,12 @@ test('help desk: a name offers its addresses, and When narrows the mail', async 
   await submitMail(1, { recipients: ['zoe.quist@example.com'] });
   await submitMail(2, { recipients: ['zoe.quist@example.com'] }, site.now() - 86_400_000);
   await submitMail(3, { recipients: ['zoe.quist@example.net'] });
+  await submitMail(4, { sender: 'zoe.quist@example.org' });
   await site.visit({ who: 'helpdesk' }, async page => {
     const [to, messages] = [page.getByLabel('To', exact), page.locator('.desk-message')];
     await to.fill('Zoe Quist');
     await page.getByRole('button', { name: 'zoe.quist@example.net' }).waitFor();
+    assert.equal(await page.getByText('zoe.quist@example.org').count(), 0, 'that address has only sent mail');
     await to.press('Enter');
     await page.getByText('Which address do you mean by “Zoe Quist”?').waitFor();
     assert.equal(await messages.count(), 0);

@@ -7,7 +7,7 @@ import { useEffect, useId, useState } from 'preact/hooks';
 import { useSideReply } from '../live/reply';
 import { Button, Field, Select } from '../show/controls';
 import { Foreign } from '../show/foreign';
-import type { DeliverySearch } from '../wire/types';
+import type { DeliverySearch, PersonName } from '../wire/types';
 import { t } from '../words/words';
 import { anyOfLines } from './search_key';
 
@@ -62,13 +62,13 @@ export function Addresses({ of, choose }: { of: string[]; choose: (address: stri
   ) : null;
 }
 
-function Suggested({ name, choose }: { name: string; choose: (address: string) => void }) {
+function Suggested({ person, choose }: { person: PersonName; choose: (address: string) => void }) {
   const [isDue, setDue] = useState(false);
   useEffect(() => {
     const timer = setTimeout(() => setDue(true), PAUSE_MS);
     return () => clearTimeout(timer);
   }, []);
-  const { addresses = [] } = useSideReply('delivery.addresses', isDue ? { name } : null).value ?? {};
+  const { addresses = [] } = useSideReply('delivery.addresses', isDue ? person : null).value ?? {};
   return <Addresses of={addresses.slice(0, SUGGESTED_MAX)} choose={choose} />;
 }
 
@@ -109,7 +109,11 @@ export function QuestionForm({ question, asked, change, submit, choose }: FormPr
           spellcheck={false}
         />
         {/^[^@*]{2,}$/.test(name) && asked?.[field] !== question[field] && (
-          <Suggested key={name} name={name} choose={address => choose(field, address)} />
+          <Suggested
+            key={name}
+            person={{ name, recipients: field === 'to' }}
+            choose={address => choose(field, address)}
+          />
         )}
       </div>
     );

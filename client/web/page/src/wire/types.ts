@@ -1011,6 +1011,7 @@ export interface Tables {
   };
   person_name: {
     name: string;
+    recipients?: boolean;
   };
   person_addresses: {
     addresses: string[];
