@@ -17,6 +17,7 @@ describe('on a real node', () => {
   require('./helpdesk_test');
   require('./overview_test');
   require('./reports_test');
+  require('./waiting_test');
   require('./system_test');
   require('./daily_test');
   require('./pivot_test');

@@ -20,6 +20,8 @@ const KEPT_MAX = 40;
 export interface Reply<T> {
   value: T | undefined;
   error: CallError | undefined;
+  /* The value, if any, answers an earlier question. */
+  isAwaited: boolean;
   at: number;
   again: () => Promise<void>;
   put: (value: T) => void;
@@ -144,7 +146,8 @@ export function useAnswer<T>(
     return () => clearTimeout(timer);
   }, [key, moved, made]);
 
-  return { value: held.value, error: held.error, at: held.at, again: ask, put };
+  const isAwaited = key !== null && !held.error && held.answers !== key;
+  return { value: held.value, error: held.error, isAwaited, at: held.at, again: ask, put };
 }
 
 /* The answer of one method; nothing is asked of a cluster that lacks it. */

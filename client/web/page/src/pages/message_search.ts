@@ -81,14 +81,16 @@ export function useFound(query: Query, range: Range | undefined, limit: number):
 }
 
 /* null if the node cannot tell; undefined until it has answered. */
-type Counted = { mail: number; web: number } | null | undefined;
+type Counted = { mail: number; web: number; isAwaited: boolean } | null | undefined;
 
-function countedOf(search: Search | null, { value, error }: Reply<Count>): Counted {
+function countedOf(search: Search | null, { value, error, isAwaited }: Reply<Count>): Counted {
   if (!search || !value || error) {
     return error && null;
   }
   const web = value.requests ?? 0;
-  return typeof value.count === 'number' ? { mail: messagesIn(value.count, web, value.uncounted), web } : null;
+  return typeof value.count === 'number'
+    ? { mail: messagesIn(value.count, web, value.uncounted), web, isAwaited }
+    : null;
 }
 
 export const useSideCount = (search: Search | null) => countedOf(search, useSideReply('report.count', search));

@@ -5,7 +5,7 @@
  */
 import { useEffect, useState } from 'preact/hooks';
 import { applianceName } from '../live/cluster';
-import { useReply, useSideReply } from '../live/reply';
+import { type Reply, useReply, useSideReply } from '../live/reply';
 import { Button, Menu } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { periodOf, type Range, rangeOf } from '../show/range';
@@ -129,7 +129,13 @@ function OutcomeCounts({ query, tab }: { query: Query; tab: Found['tab'] }) {
   const blocked = useCount(tab === 'web' ? searchOf({ ...query, disposition: 'dropped' }, rangeOf()) : null);
   const link = (says: 'n_delivered' | 'n_web_allowed' | 'n_web_blocked', n: number | undefined, disposition: string) =>
     n ? (
-      <a href={address('messages', '', { direction: tab, ...query, disposition, open: undefined })}>{t(says, { n })}</a>
+      <a
+        class="counted"
+        aria-busy={Boolean(passed?.isAwaited || blocked?.isAwaited)}
+        href={address('messages', '', { direction: tab, ...query, disposition, open: undefined })}
+      >
+        {t(says, { n })}
+      </a>
     ) : null;
   return (
     <>
@@ -140,15 +146,17 @@ function OutcomeCounts({ query, tab }: { query: Query; tab: Found['tab'] }) {
 }
 
 /* For each tab: null if the node cannot tell, and undefined until it has answered. */
-type Totals = Record<Found['tab'], number | null | undefined>;
+type Totals = Record<Found['tab'], number | null | undefined> & { isAwaited: boolean };
 
 /* If the list is whole, its length is the total. The other tab's notes do not belong on this one. */
-function useTotals(query: Query, range: Range | undefined, found: Found | undefined, hasWeb: boolean): Totals {
+function useTotals(query: Query, range: Range | undefined, reply: Reply<Found>, hasWeb: boolean): Totals {
+  const found = reply.value;
   const own = useCount(searchOf(query, range));
   const isOnWeb = isWeb(query);
   const other = useSideCount(hasWeb || isOnWeb ? searchOf({ ...query, direction: isOnWeb ? '' : 'web' }, range) : null);
   const [mail, web] = isOnWeb ? [other, own] : [own, other];
   return {
+    isAwaited: [reply, own, other].some(one => one?.isAwaited),
     mail: mail === null ? null : mail?.mail,
     web: web === null ? null : web?.web,
     ...(found && !found.more ? { [found.tab]: found.records.length } : {}),
@@ -176,7 +184,10 @@ function Tabs({ tab, totals }: { tab: Found['tab']; totals: Totals }) {
         >
           {t(`list_${one}`)}{' '}
           {totals[one] !== undefined && (
-            <span class={one !== tab && totals[one] !== 0 ? 'tag a' : 'tag'}>
+            <span
+              class={one !== tab && totals[one] !== 0 ? 'counted tag a' : 'counted tag'}
+              aria-busy={totals.isAwaited}
+            >
               {totals[one] === null ? '?' : number(totals[one])}
             </span>
           )}
@@ -243,14 +254,14 @@ export function MessagesPage() {
   const people = query.view === 'affected';
   const hasWeb = useHasWeb();
   const tab = reply.value?.tab ?? (isWeb(query) ? 'web' : 'mail');
-  const totals = useTotals(query, range, reply.value, hasWeb);
+  const totals = useTotals(query, range, reply, hasWeb);
   const exported = hasWeb && totals.web !== 0 ? searchOf({ direction: tab, ...query }, range) : search;
   return (
     <>
       <div class="head">
         <h1>{t('page_messages')}</h1>
         {reply.value && (
-          <span class="dim" role="status">
+          <span class="counted dim" role="status" aria-busy={totals.isAwaited}>
             {totalText(reply.value, totals)}
           </span>
         )}

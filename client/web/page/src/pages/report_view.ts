@@ -89,8 +89,7 @@ export function useCounted<T>(
   const key = view && exists('report.flow') ? `${name} ${JSON.stringify(view)}` : null;
   const ask = async (asked: View): Promise<Counted<T>> => ({ ...(await question(asked)), view: asked });
   const reply = useAnswer(key, () => ask(view as View), topics, GAP_MS);
-  const isAwaited = key !== null && !reply.error && JSON.stringify(reply.value?.view) !== JSON.stringify(view);
-  return { ...reply, value: key ? reply.value : undefined, isAwaited };
+  return { ...reply, value: key ? reply.value : undefined };
 }
 
 /* Its notes are shown above the page. `name` tells the flows of a page apart. */
