@@ -151,3 +151,10 @@ test('held: a message of a gateway without REST access is released where the nod
     assert.deepEqual((await site.appliance('sma')).released, [number]);
   });
 });
+
+test('held: central quarantines are explained below their figures, without a warning', async () => {
+  await site.visit({ at: 'quarantines' }, async page => {
+    await page.locator('.panel .foot').getByText('passed to a management appliance').waitFor();
+    assert.equal(await page.locator('main .note').count(), 0);
+  });
+});

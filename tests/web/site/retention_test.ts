@@ -22,6 +22,7 @@ async function enterDays(page: Page, kind: string, days: number): Promise<void> 
 
 test('retention: the dialog says what each kind will be kept for, and why its outlook differs', async () => {
   await site.visit(panel, async page => {
+    await page.getByRole('row', { name: /^Mail until 5,000,000 records in all/ }).waitFor();
     await enterDays(page, 'Mail', 5);
     const dialog = page.getByRole('dialog');
     await dialog.getByText('Mail: 5 days').waitFor();

@@ -103,3 +103,14 @@ test('system: disabling the cloud service asks first, and says that the export c
     await page.getByRole('button', { name: 'Enable' }).waitFor();
   });
 });
+
+test('system: the Japanese access log words the malware that a status has shown', async () => {
+  await site.call('cluster.status');
+  await site.visit({ at: 'audit/access?text=report:malware', language: 'ja' }, async page => {
+    await page
+      .getByText(/W32\.TermsDropper が \S+@.*に配信されました/)
+      .first()
+      .waitFor();
+    assert.doesNotMatch(await page.innerText('.accesses'), /delivered|others|message/);
+  });
+});

@@ -19,6 +19,8 @@ import { Failed } from './freshness';
 import { TimeMenu } from './time_menu';
 
 const PAGE = 200;
+/* This target continues with a sentence for each file. */
+const MALWARE = 'report:malware';
 const actions = ['sign-in', 'refused', 'search', 'open', 'report', 'download', 'relay', 'review'];
 
 function Gap({ node, cause, at, count, detail }: AccessGap) {
@@ -40,6 +42,10 @@ function Gap({ node, cause, at, count, detail }: AccessGap) {
 
 /* A search stays as it was typed. Any other target begins with muster's word for what was read. */
 function targetOf({ action, target = '' }: Access): string {
+  if (action === 'report' && target.startsWith(MALWARE)) {
+    const sentences = target.slice(MALWARE.length + 1).split(/(?<= messages?\)) /);
+    return [storedText('access', MALWARE), ...sentences.map(one => storedText('malware', one))].join(' ');
+  }
   const own = action === 'refused' ? /\S+/g : /^\S+( list:\w+)?/;
   return action === 'search' ? target : target.replace(own, words => storedText('access', words));
 }

@@ -173,7 +173,7 @@ export function CasesPage() {
                       {number(one.count)}
                     </td>
                     <td data-label={t('owner')}>{one.owner && <Foreign text={one.owner} />}</td>
-                    <td class="dim wide">{one.current_of.join(', ')}</td>
+                    <td class="dim wide">{one.current_of.map(actorName).join(', ')}</td>
                     <td class="dim wide">{one.saved ? <Moment at={one.saved} /> : t('not_saved')}</td>
                     <td class="num dim" data-label={t('changed')}>
                       <Moment at={one.changed} />

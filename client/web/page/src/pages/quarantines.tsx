@@ -4,13 +4,16 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { MessageButton } from '../casebook/message_menu';
-import { useReply, useSideReply } from '../live/reply';
+import { noteTaker } from '../live/notes';
+import { readAnywhere, useAnswer, useSideReply } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { rangeOf } from '../show/range';
 import { address, route } from '../show/route';
 import { Moment } from '../show/time';
-import type { HeldPlace, StoredRecord } from '../wire/types';
+import { exists } from '../wire/session';
+import type { AnswerNote, HeldPlace, Search, StoredRecord } from '../wire/types';
+import { codedText } from '../words/coded';
 import { number, t } from '../words/words';
 import { Failed } from './freshness';
 import { HeldNow } from './held_now';
@@ -20,6 +23,9 @@ import { TimeMenu } from './time_menu';
 
 const NEWEST = 25;
 const HELD = 'result:quarantined or pending';
+
+/* Every answer has this note where quarantines are central. It explains a figure, and warns of nothing. */
+const CENTRAL = 'held_centrally';
 
 /* The messages of a search text, in the page's period. */
 function messages(q: string, open?: number): string {
@@ -48,7 +54,7 @@ function Reasons({ of }: { of: HeldPlace }) {
   );
 }
 
-function Places({ places, waiting }: { places: HeldPlace[]; waiting?: boolean }) {
+function Places({ places, waiting, foot }: { places: HeldPlace[]; waiting?: boolean; foot?: AnswerNote | undefined }) {
   const title = waiting ? t('held_waiting') : t('held_in');
   const rows = places.filter(one => (one.disposition === 'pending') === Boolean(waiting));
   return (
@@ -90,6 +96,7 @@ function Places({ places, waiting }: { places: HeldPlace[]; waiting?: boolean })
           </tbody>
         </table>
       )}
+      {foot && <p class="help foot">{codedText(foot)}</p>}
     </section>
   );
 }
@@ -158,10 +165,20 @@ function Newest({ records }: { records: StoredRecord[] }) {
   );
 }
 
+function useHeld(search: Search) {
+  return useAnswer(exists('report.held') ? `report.held ${JSON.stringify(search)}` : null, async () => {
+    const takeNotes = noteTaker();
+    const answer = await readAnywhere('report.held', search);
+    takeNotes('report.held', answer, [CENTRAL]);
+    return answer;
+  });
+}
+
 export function QuarantinesPage() {
   const { query } = route.value;
   const range = rangeOf();
-  const reply = useReply('report.held', searchOf({}, rangeOf()));
+  const reply = useHeld(searchOf({}, range));
+  const central = reply.value?.freshness?.notes?.find(note => note.code === CENTRAL);
   const newest = useSideReply('records.search', { ...searchOf({ q: HELD }, rangeOf()), limit: NEWEST });
   const places = reply.value?.places ?? [];
   const records = newest.value?.records ?? [];
@@ -183,7 +200,7 @@ export function QuarantinesPage() {
         key={`${query.quarantine} ${query.recipient}`}
         known={places.flatMap(one => (one.disposition === 'quarantined' && one.place) || [])}
       />
-      {reply.value && [<Places places={places} />, <Places places={places} waiting />]}
+      {reply.value && [<Places places={places} foot={central} />, <Places places={places} waiting />]}
       {records.length > 0 && <Newest records={records} />}
     </>
   );

@@ -42,8 +42,11 @@ function archiveOf({ has_archive }: Retention): string {
   return has_archive ? `${t('archive_continues')} ` : '';
 }
 
-function keptOf({ days }: RetentionKind): string {
-  return days > 0 ? t('kept_days', { n: days }) : t('kept_forever');
+function keptOf({ days }: RetentionKind, { records_max }: Retention): string {
+  if (days > 0) {
+    return t('kept_days', { n: days });
+  }
+  return records_max ? t('kept_to_limit', { n: records_max }) : t('kept_forever');
 }
 
 function sizeOf(bytes: number): string {
@@ -103,7 +106,7 @@ function Outcome({ trial, present }: { trial: Retention; present: Retention }) {
       <h3>{t('after_saving')}</h3>
       {trial.kinds.map(one => (
         <div key={one.kind}>
-          {t(`retained_${one.kind}`)}: <b>{keptOf(one)}</b>
+          {t(`retained_${one.kind}`)}: <b>{keptOf(one, trial)}</b>
         </div>
       ))}
       <p class="dim">
@@ -155,14 +158,15 @@ export function RetentionPanel() {
   const reply = useRetention();
   const [changed, setChanged] = useState<RetentionKind | null>(null);
   const [showsLog, setShowsLog] = useState(false);
-  if (!reply.value) {
+  const retention = reply.value;
+  if (!retention) {
     return null;
   }
   return (
     <div class="panel retention">
       <header>
         <h2>{t('retention')}</h2>
-        <span class="dim">{archiveOf(reply.value) + outlookOf(reply.value)}</span>
+        <span class="dim">{archiveOf(retention) + outlookOf(retention)}</span>
         <span class="sp" />
         <Button kind="quiet" does="retention.log" onPress={() => setShowsLog(true)}>
           {t('deletion_log')}
@@ -183,10 +187,10 @@ export function RetentionPanel() {
           </tr>
         </thead>
         <tbody>
-          {reply.value.kinds.map(one => (
+          {retention.kinds.map(one => (
             <tr key={one.kind}>
               <td>{t(`retained_${one.kind}`)}</td>
-              <td>{keptOf(one)}</td>
+              <td>{keptOf(one, retention)}</td>
               <td title={one.records > 0 ? whole(reachOf(one)) : undefined}>
                 {one.records > 0 ? fullDay(reachOf(one)) : '–'}
               </td>
@@ -202,8 +206,8 @@ export function RetentionPanel() {
           ))}
         </tbody>
       </table>
-      <Plans retention={reply.value} onDone={reply.again} />
-      {changed && <SetRetention of={changed} present={reply.value} onClose={() => setChanged(null)} />}
+      <Plans retention={retention} onDone={reply.again} />
+      {changed && <SetRetention of={changed} present={retention} onClose={() => setChanged(null)} />}
       {showsLog && <DeletionLogDialog onClose={() => setShowsLog(false)} />}
     </div>
   );

@@ -152,8 +152,8 @@ export const sentences = {
   somebody_else: ['Switch user', 'ユーザーを切り替える'],
   confirm_title: ['Confirm your password', 'パスワードを確認します'],
   confirm_about: [
-    'This action changes access rights. You will not be asked again for 10 minutes.',
-    '権限にかかわる変更です。この後 10 分間は確認しません。',
+    'This action needs your password. You will not be asked again for 10 minutes.',
+    'この操作にはパスワードが必要です。この後 10 分間は確認しません。',
   ],
   password_of: ['Password for {name}', '{name} のパスワード'],
 
@@ -529,7 +529,7 @@ export const sentences = {
   desk_older: ['Older messages', 'さらに古いメッセージ'],
   desk_no_sender: ['no sender', '送信者なし'],
   desk_code: ['the server answered {code}', 'サーバの応答は {code}'],
-  may_viewer: ['can view everything except secrets', '秘密情報以外をすべて閲覧できます'],
+  may_viewer: ['can search mail and read reports', 'メールの検索とレポートの閲覧ができます'],
   may_operator: ['can also edit cases and run response actions', 'ケースの作業と対応操作もできます'],
   may_admin: ['has full access', 'すべての操作ができます'],
   password_rule: ['At least 12 characters, and different from the user name.', '12 文字以上で、名前と異なるもの。'],
@@ -2021,6 +2021,7 @@ export const sentences = {
   retained_web_about: ['They go first when space is short.', '容量が不足すると最初に削除されます。'],
   kept_for: ['Kept for', '保存期間'],
   kept_days: ['{n} {n:day|days}', '{n} 日'],
+  kept_to_limit: ['until {n} records in all', '全体で {n} 件に達するまで'],
   kept_forever: ['forever', '無期限'],
   reaches_back_to: ['Reaches back to', '最も古い日付'],
   days_to_keep: ['Days', '日数'],
