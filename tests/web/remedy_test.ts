@@ -59,15 +59,6 @@ test('listing warns if no own domain is known', async () => {
   });
 });
 
-test('nothing is offered without REST access, or to a viewer', async () => {
-  for (const where of [{ who: 'analyst' }, { who: 'helpdesk', state: 'gateways' }]) {
-    await stage.visit({ at: 'quarantines', ...where }, async page => {
-      await page.locator('table').first().waitFor();
-      assert.equal(await page.getByRole('button', { name: 'Ask the gateways' }).count(), 0);
-    });
-  }
-});
-
 test('listing warns of a sender whose tag changes', async () => {
   await stage.visit({ at: 'quarantines', who: 'analyst', state: 'gateways' }, async page => {
     const { world } = stage.mock;

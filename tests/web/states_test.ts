@@ -14,13 +14,6 @@ import { wave } from './mock/mail';
 import type { Sketch } from './mock/sketch';
 import { client } from './mock/world';
 
-test('a missing scope takes away only what needs it, and is named', async () => {
-  await stage.visit({ state: 'no response scope', at: 'cloud' }, async page => {
-    await page.getByText('missing scope: response').waitFor();
-    await page.getByRole('cell', { name: 'available' }).first().waitFor();
-  });
-});
-
 /* Change the mock's world, and open the page of the cloud service in it. */
 async function openCloud(page: Page, registration: Sketch<Registration>, clients?: Credential[]): Promise<void> {
   Object.assign(stage.mock.world.status.registration, registration);
@@ -30,21 +23,6 @@ async function openCloud(page: Page, registration: Sketch<Registration>, clients
 }
 
 const inDialog = (page: Page, name: string) => page.getByRole('dialog').getByRole('button', { name, exact: true });
-
-test('the steps begin with the prerequisites, and end with the module, for each method', async () => {
-  for (const [through, register, module] of [
-    ['appliance', 'submit and commit', 'press Add New Module'],
-    ['connector', 'must be running on mx1', 'press Add New Module'],
-    ['relay', 'First add an API client', 'adds the module of a relay itself'],
-  ] as const) {
-    await stage.visit({ state: 'not registered' }, async page => {
-      await openCloud(page, { through });
-      for (const text of ['with administrator rights', '(SSE) portal', 'port 443', register, module]) {
-        await page.getByText(text).waitFor();
-      }
-    });
-  }
-});
 
 test('the refusal of a server goes when another is chosen, and a host that was skipped is named', async () => {
   await stage.visit({ state: 'fresh cluster', at: 'cloud' }, async page => {

@@ -154,3 +154,38 @@ test('cloud: changing an appliance warns of another host key, and going back kee
     assert.equal(await page.getByText('not the key').count(), 0);
   });
 });
+
+for (const [through, register, module] of [
+  ['appliance', 'submit and commit', 'press Add New Module'],
+  ['connector', 'must be running on mx1', 'press Add New Module'],
+  ['relay', 'First add an API client', 'adds the module of a relay itself'],
+] as const) {
+  test(`cloud: the steps of the method ${through} begin with the prerequisites, and end with the module`, async () => {
+    await site.willChange({ connected: false });
+    await site.call('registration.enable', {
+      region: 'AMERICAS',
+      through,
+      ...(through === 'relay' && { url: site.address }),
+    });
+    await site.visit({ at: 'cloud' }, async page => {
+      for (const text of ['with administrator rights', '(SSE) portal', 'port 443', register, module]) {
+        await page.getByText(text).waitFor();
+      }
+    });
+  });
+}
+
+test('cloud: a missing scope takes away only what needs it, and is named', async () => {
+  await site.willChange({ connected: false });
+  await site.cloud('/clients', {
+    id: 'client-1',
+    password: 'right',
+    region: 'nam',
+    scopes: SCOPES.replace(' response', ''),
+  });
+  await site.call('credentials.add', { name: 'us', client_id: 'client-1', password: 'right', region: 'AMERICAS' });
+  await site.visit({ at: 'cloud' }, async page => {
+    await page.getByText('missing scope: response').waitFor();
+    await page.getByRole('cell', { name: 'available' }).first().waitFor();
+  });
+});

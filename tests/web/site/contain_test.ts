@@ -84,6 +84,7 @@ test('contain: a second report adds to the first case, and a link is blocked for
   await site.willChange();
   await site.muster(['case', 'contain', DOMAIN, '--block', 'none', '--reason', 'Phishing', '--yes']);
   await site.visit(ANALYST, async page => {
+    assert.doesNotMatch(await page.getByRole('row', { name: SUBJECT }).innerText(), /uid 0/);
     const dialog = await openPlan(page);
     assert.ok(await dialog.getByLabel(`Add to case 1: ${SUBJECT}`).isChecked());
     await dialog.getByRole('checkbox', { name: `Envelope sender: ${SENDER}` }).check();
@@ -101,6 +102,25 @@ test('contain: a second report adds to the first case, and a link is blocked for
         ['url', 90],
       ],
     );
+  });
+});
+
+test('contain: without a tick only the case is saved, and a release blocks nothing', async () => {
+  await site.willChange();
+  await site.visit(ANALYST, async page => {
+    const dialog = await openPlan(page);
+    await dialog.getByLabel('like the reported email').uncheck();
+    await dialog.getByText('Only the case is saved.').waitFor();
+    await dialog.getByLabel('like the reported email').check();
+    await dialog.getByLabel('Release 3 held copies').check();
+    await dialog.getByLabel('Title of the case').fill('Our own drill');
+    await dialog.getByLabel('Reason').fill('An exercise');
+    await dialog.locator('[type=submit]').click();
+    await completed(page, 3);
+    assert.equal((await site.appliance<{ released: number[] }>('sma')).released.length, 3);
+    assert.deepEqual([await blocklists('muster_senders'), await blocklists('muster_urls')], [[], []]);
+    await dialog.getByRole('link', { name: 'Open the case' }).click();
+    await page.getByRole('heading', { name: 'Our own drill' }).waitFor();
   });
 });
 

@@ -42,6 +42,9 @@ export function layoutFaults(): string[] {
         .slice(0, 1)
         .map(element => `overflowing card: ${name(element)}`),
     ),
+    ...shown('.menu')
+      .filter(menu => box(menu).left < 0 || box(menu).right > innerWidth)
+      .map(menu => `menu outside the window: ${name(menu)}`),
     ...shown(':not(pre, textarea)')
       .filter(element => isTooNarrow(element) && scrolls(element))
       .map(element => `sideways scroll: ${name(element)}`),

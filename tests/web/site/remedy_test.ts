@@ -78,3 +78,17 @@ for (const [report, value, dictionary, days] of [
     });
   });
 }
+
+test('remedy: nothing is offered to a viewer, or without REST access', async () => {
+  const offersNothing = (who: string) =>
+    site.visit({ at: 'quarantines', who }, async page => {
+      await page.locator('table').first().waitFor();
+      assert.equal(await page.getByRole('button', { name: 'Ask the gateways' }).count(), 0);
+    });
+  await offersNothing('viewer');
+  await site.willChange();
+  for (const name of ['mx1', 'mx2', 'mx3', 'sma']) {
+    await site.call('appliance.remove', { name });
+  }
+  await offersNothing('analyst');
+});

@@ -18,6 +18,8 @@ interface View extends Visit {
   waits: string;
   prepare?: () => Promise<unknown>;
   act?: (page: Page) => Promise<unknown>;
+  /* The button of a menu. A menu is placed when it opens, so it is opened on each screen. */
+  menu?: string;
 }
 
 const openFirstRow = (page: Page) => page.locator('main tbody a').first().click();
@@ -57,7 +59,7 @@ const views: Record<string, View> = {
 
   triage: { at: 'triage?q=pay-roll.example', waits: 'table' },
   containment: { at: 'triage', waits: 'h2', act: openPlan },
-  pivot: { at: 'reports/senders', waits: 'table', act: page => page.locator('button.pivot').first().click() },
+  pivot: { at: 'reports/senders', waits: 'table', menu: 'button.pivot' },
   quarantines: { at: 'quarantines', waits: 'table' },
   cases: { at: 'cases', waits: 'table', prepare: contain },
   case: { at: 'cases/1', waits: 'table.fixed', prepare: contain, act: page => page.click('main summary') },
@@ -71,26 +73,32 @@ const screens = [
   { width: 390, height: 844, dark: 'en' },
 ];
 
-async function faultsOnScreens(page: Page, name: string, language: string): Promise<string[]> {
+async function faultsOnScreens(page: Page, name: string, language: string, menu?: string): Promise<string[]> {
   const faults: string[] = [];
   for (const { dark, ...size } of screens) {
     await page.setViewportSize(size);
     await page.emulateMedia({ colorScheme: dark === language ? 'dark' : 'light' });
     await page.evaluate(() => new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn))));
+    if (menu) {
+      await page.keyboard.press('Escape');
+      await page.locator('.menu').waitFor({ state: 'detached' });
+      await page.locator(menu).first().click();
+      await page.locator('.menu').waitFor();
+    }
     await atRest(page);
     const found = [...(await page.evaluate(layoutFaults)), ...(dark ? await findings(page) : [])];
     faults.push(...found.map(fault => `${language} ${size.width}: ${fault}`));
     if (process.env.MUSTER_PICTURES) {
       await page.screenshot({
         path: `${process.env.MUSTER_PICTURES}/${name}-${language}-${size.width}.png`,
-        fullPage: true,
+        fullPage: !menu,
       });
     }
   }
   return faults;
 }
 
-for (const [name, { waits, prepare, act, ...where }] of Object.entries(views)) {
+for (const [name, { waits, prepare, act, menu, ...where }] of Object.entries(views)) {
   test(`the view ${name} fits every screen`, async () => {
     await prepare?.();
     const faults: string[] = [];
@@ -98,7 +106,7 @@ for (const [name, { waits, prepare, act, ...where }] of Object.entries(views)) {
       await site.visit({ ...where, language }, async page => {
         await page.locator(waits).first().waitFor();
         await act?.(page);
-        faults.push(...(await faultsOnScreens(page, name, language)));
+        faults.push(...(await faultsOnScreens(page, name, language, menu)));
       });
     }
     assert.deepEqual(faults, []);
