@@ -107,6 +107,12 @@ static bool is_recipient(struct report *report, struct slice address)
            clock_monotonic_ms() >= report->end_at_ms;
 }
 
+static bool is_wanted(struct report *report, const struct rpc_person *person, struct slice value)
+{
+    return memchr(value.data, '@', value.size) != NULL &&
+           (!person->recipients || is_recipient(report, value));
+}
+
 struct rpc_person_addresses person_addresses_find(struct report *report,
                                                   const struct rpc_person *person)
 {
@@ -138,8 +144,7 @@ struct rpc_person_addresses person_addresses_find(struct report *report,
     struct rpc_person_addresses answer = {.addresses.items = addresses};
     for (size_t i = 0; i < found.count; i++) {
         const struct slice value = found.items[i].value;
-        if (memchr(value.data, '@', value.size) != NULL &&
-            (!person->recipients || is_recipient(report, value))) {
+        if (is_wanted(report, person, value)) {
             addresses[answer.addresses.count++] = value;
         }
     }

@@ -168,7 +168,7 @@ for (const [through, register, module] of [
       ...(through === 'relay' && { url: site.address }),
     });
     await site.visit({ at: 'cloud' }, async page => {
-      for (const text of ['with administrator rights', '(SSE) portal', 'port 443', register, module]) {
+      for (const text of ['with administrator rights', '(SSE) portal', 'HTTPS port 443', register, module]) {
         await page.getByText(text).waitFor();
       }
     });

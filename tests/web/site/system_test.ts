@@ -108,7 +108,7 @@ test('system: the Japanese access log words the malware that a status has shown'
   await site.call('cluster.status');
   await site.visit({ at: 'audit/access?text=report:malware', language: 'ja' }, async page => {
     await page
-      .getByText(/W32\.TermsDropper が \S+@.*に配信されました/)
+      .getByText(/W32\.TermsDropper\.A が \S+@.*に配信されました/)
       .first()
       .waitFor();
     assert.doesNotMatch(await page.innerText('.accesses'), /delivered|others|message/);

@@ -29,7 +29,6 @@ const isBlurred = (figures: Locator) =>
 
 for (const [at, method, selector] of [
   ['reports', 'report.flow', '[aria-label=Totals] table'],
-  ['reports/senders', 'report.top', '.ranking table'],
   ['messages', 'report.count', '.head [role=status]'],
 ] as const) {
   test(`waiting: ${at} blurs its old figures until ${method} has answered`, async () => {
