@@ -109,9 +109,12 @@ test('contain: it says what one step leaves, and deletes a message from one quar
   });
 });
 
-test('contain: a copy that only looks the same needs its own tick', async () => {
+test('contain: a release blocks nothing, and a copy that only looks the same needs its own tick', async () => {
   await stage.visit(HELD, async page => {
     const dialog = await openPlan(page);
+    await dialog.getByLabel('like the reported email').uncheck();
+    await dialog.getByText('Only the case is saved.').waitFor();
+    await dialog.getByLabel('like the reported email').check();
     await dialog.getByLabel('Release 2 held copies').check();
     await dialog.getByLabel('MID 505').check();
     assert.ok(await dialog.getByLabel('MID 506').isDisabled());
