@@ -191,7 +191,7 @@ export function RetentionPanel() {
             <tr key={one.kind}>
               <td>{t(`retained_${one.kind}`)}</td>
               <td>{keptOf(one, retention)}</td>
-              <td title={one.records > 0 ? whole(reachOf(one)) : undefined}>
+              <td data-label={t('reaches_back_to')} title={one.records > 0 ? whole(reachOf(one)) : undefined}>
                 {one.records > 0 ? fullDay(reachOf(one)) : '–'}
               </td>
               <td class="num hide">{number(one.records)}</td>
