@@ -3,6 +3,7 @@
  *
  *   generate.mjs c FOLDER    catalogue_rows.c, and catalogue/AREA.h for each AREA.txt
  *   generate.mjs page FILE   the page's table
+ *   generate.mjs manual problem|refusal    prints the entries of that page of the manual
  *
  * A file is written only if it changes, so a new row recompiles only the users of its area.
  *
@@ -11,6 +12,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { manualFaults, manualPage } from './manual.mjs';
 
 const here = dirname(fileURLToPath(import.meta.url));
 
@@ -50,8 +52,10 @@ function parseHole(row, declaration) {
 function readArea(area) {
   const rows = [];
   const lines = readFileSync(join(here, `${area}.txt`), 'utf8').split('\n');
+  let section;
   for (const [index, text] of lines.entries()) {
-    const place = { area, line: index + 1 };
+    section = /^# ---- (.+) ----$/.exec(text)?.[1] ?? section;
+    const place = { area, section, line: index + 1 };
     const [, code, holes] = /^((?:[a-z_]+\.)?[a-z0-9_]+)(?:\((.+)\))?$/.exec(text) ?? [];
     const [, key, sentence] = /^ +([a-z ]+): +(.+)$/.exec(text) ?? [];
     const row = rows.at(-1);
@@ -61,6 +65,8 @@ function readArea(area) {
       Object.assign(row, { isTransient: true, enHelp: ASK_AGAIN });
     } else if (row && Object.hasOwn(SENTENCES, key) && !row[SENTENCES[key]]) {
       row[SENTENCES[key]] = sentence.trimEnd().replace(/^"( .*|.* )"$/, '$1');
+    } else if (row && ['manual', 'advice', 'example'].includes(key) && !row[key]) {
+      row[key] = sentence.trimEnd();
     } else {
       need(/^\s*(#|$)/.test(text), place, 'this line cannot be read, or repeats a sentence');
     }
@@ -139,6 +145,7 @@ function check(rows, borrowed) {
     need(row.code.length <= CODE_SIZE_MAX, row, 'the code is too long');
     checkSentences(row);
     checkHoles(row);
+    manualFaults(row, rows).forEach(fault => need(false, row, fault));
     for (const family of familiesOf(row)) {
       need(hasFamily(rows, family) || hasFamily(borrowed, family), row, `there is no family "${family}"`);
     }
@@ -196,9 +203,9 @@ function writePage(path, rows) {
   write(path, ['export const rows = {', ...entries, '} as const;']);
 }
 
-const [target, path] = process.argv.slice(2);
-if (!path || !['c', 'page'].includes(target)) {
-  console.error('usage: generate.mjs c FOLDER | page FILE');
+const [target, argument] = process.argv.slice(2);
+if (!argument || !['c', 'page', 'manual'].includes(target)) {
+  console.error('usage: generate.mjs c FOLDER | page FILE | manual problem|refusal');
   process.exit(2);
 }
 const areas = readdirSync(here)
@@ -216,4 +223,8 @@ if (faults.size > 0) {
   process.exit(1);
 }
 const sorted = [...rows, ...borrowed].sort((left, right) => (left.code < right.code ? -1 : 1));
-(target === 'c' ? writeC : writePage)(path, sorted, areas);
+if (target === 'manual') {
+  console.log(manualPage(argument, sorted));
+} else {
+  (target === 'c' ? writeC : writePage)(argument, sorted, areas);
+}

@@ -3,7 +3,7 @@
 find_program(NODE NAMES node nodejs REQUIRED)
 set(CATALOGUE_FOLDER ${PROJECT_BINARY_DIR}/generated)
 file(GLOB areas CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/catalogue/*.txt)
-set(CATALOGUE_SOURCES ${areas} ${PROJECT_SOURCE_DIR}/catalogue/generate.mjs
+set(CATALOGUE_SOURCES ${areas} ${PROJECT_SOURCE_DIR}/catalogue/generate.mjs ${PROJECT_SOURCE_DIR}/catalogue/manual.mjs
     ${PROJECT_SOURCE_DIR}/client/web/page/src/words/sentences.ts)
 
 block()

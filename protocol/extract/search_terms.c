@@ -64,7 +64,7 @@ static struct status add_key(struct search_terms *terms, struct slice key, struc
     }
     if (!record_key_kind_parse(key, &choice.kind)) {
         return search_key_refuse(key, KEY_PAIR_NAMES,
-                                 "docs/reference/search.md lists the keys of pairs.");
+                                 "docs/reference/search-fields.md lists the fields of pairs.");
     }
     if ((choice.kind == RECORD_KEY_FILE || choice.kind == RECORD_KEY_EXTENSION) &&
         search_pattern_extension(choice.text).size > 0) {

@@ -43,10 +43,10 @@ const struct config_row config_rows[] = {
          "Name of this node, unique in its cluster. Default: the host name."),
     TEXT(serial, CONFIG_NAME, SERIAL_AUTO,
          "On an appliance: its serial number, as its own logs print it. Joins and the registration "
-         "know the appliance by it. auto is for a server beside the appliances, and derives one."),
-    TEXT(model, CONFIG_TEXT, "", "Model of this appliance. The cloud shows it."),
+         "know the appliance by it. On an ordinary server, keep auto, which generates one."),
+    TEXT(model, CONFIG_TEXT, "", "Model of this appliance. Cisco XDR shows it."),
     TEXT(data_directory, CONFIG_PATH, "/var/lib/muster",
-         "Folder for the log, the state and the node's encrypted keys."),
+         "Folder for the Raft log, the stored data and the node's encrypted keys."),
     TEXT(root_secret_file, CONFIG_PATH, "",
          "File with the 32 bytes that encrypt the node's keys. Default: systemd's credential "
          "muster-root-secret, or else DATA_DIRECTORY/root.secret, which is created at the first "
@@ -56,18 +56,18 @@ const struct config_row config_rows[] = {
          "UNIX group whose members have the role operator on the socket. They must be able to open "
          "it."),
     TEXT(web_user, CONFIG_NAME, CONFIG_WEB_USER,
-         "UNIX user that muster-web runs as. It may sign users in, and act for those who are."),
+         "UNIX user that muster-web runs as. It may sign users in, and act on their behalf."),
     TEXT(feed_user, CONFIG_NAME, CONFIG_FEED_USER,
          "UNIX user that muster-feed runs as. It may only submit records, whatever its groups."),
     TEXT(log_level, CONFIG_TEXT, "info",
          "Lowest level that is logged: error, warning, notice, info or debug."),
     TEXT(rpc_listen, CONFIG_ADDRESS, "127.0.0.1:7670",
-         "Address on which the admin RPC listens with TLS, for members, joining nodes and "
-         "users."),
+         "Address on which the admin RPC listens with TLS, for members, joining nodes and users, "
+         "such as 192.0.2.10:7670."),
     TEXT(rpc_address, CONFIG_ADDRESS, "",
          "Address at which other nodes reach the admin RPC. Default: rpc_listen."),
     TEXT(peer_listen, CONFIG_ADDRESS, "127.0.0.1:7671",
-         "Address on which this node listens for other members."),
+         "Address on which this node listens for other members, such as 192.0.2.10:7671."),
     TEXT(peer_address, CONFIG_ADDRESS, "",
          "Address at which other members reach this node. Default: peer_listen."),
     TEXT(contact, CONFIG_ADDRESS, "",
@@ -78,30 +78,30 @@ const struct config_row config_rows[] = {
     TEXT(portal_url, CONFIG_URL, "",
          "URL to use instead of the region's portal in links. Set it on all members."),
     TEXT(page_url, CONFIG_URL, "",
-         "URL at which users open the web page. If set, sightings and the relay link back to it. "
-         "Set it on all members."),
+         "URL at which users open the web interface, such as https://muster.example.com:8443. If "
+         "set, sightings and the relay link back to it. Set it on all members."),
     TEXT(sse_url, CONFIG_URL, "",
          "Deprecated. Enables muster's own test protocol for registering, which only its "
          "simulated cloud answers. Registering this way also allows the export."),
     TEXT(cloud_ca_file, CONFIG_PATH, "",
-         "File with CA certificates (PEM) to verify the cloud with. Default: those of the system."),
+         "File with CA certificates (PEM) to verify Cisco XDR with. Default: those of the system."),
     TEXT(cloud_proxy, CONFIG_PROXY, "",
-         "HTTP proxy for all calls to the cloud: http://host:port. It must support CONNECT and "
-         "must not ask for a "
-         "password. The proxy variables of the environment are ignored."),
+         "HTTP proxy for all calls to Cisco XDR: http://host:port. It must support CONNECT and "
+         "must not ask for a password. The proxy variables of the environment are ignored."),
     TEXT(verdicts, CONFIG_TEXT, "screen",
-         "Observables for which the leader asks Cisco XDR for verdicts: screen (those that "
-         "somebody sees), click (those that somebody asks about) or off."),
+         "Observables for which the leader asks Cisco XDR for verdicts: screen (all that a user "
+         "has on screen), click (only on request) or off."),
     TEXT(respond_role, CONFIG_TEXT, "operator",
          "Lowest role for response actions: operator or admin. Use the same value on all members."),
     TEXT(connector_url, CONFIG_LOCAL, "http://127.0.0.1:8080",
          "Local interface of the vendor's connector program, asked only when the cluster registers "
          "through it: http://127.0.0.1:port or http://[::1]:port."),
     NUMBER(device_heartbeat_s, "300", 1, 3600, "s",
-           "Interval at which the leader checks the registered device with the cloud, and its "
+           "Interval at which the leader checks the registered device with Cisco XDR, and its "
            "certificate."),
     NUMBER(appliance_look_s, "600", 1, 600, "s",
-           "Interval at which the leader looks whether the added appliances are registered."),
+           "Interval at which the leader checks whether the appliances that it logs in to are "
+           "registered."),
     NUMBER(export_interval_ms, "10000", 100, 600000, "ms",
            "Time for which new records are collected before they are exported together. A shorter "
            "one uses more of the organisation's API calls. A full bundle is sent at once."),
@@ -134,11 +134,11 @@ const struct config_row config_rows[] = {
            "Maximum size of this node's access log. Beyond it the oldest entries are deleted. 0: "
            "nothing is recorded."),
     NUMBER(compress_after_s, "0", 0, 86400, "s",
-           "For so long after its start, this node as leader compresses no records. A first import "
-           "is then faster, and takes more disk."),
+           "Time after its start during which this node, as leader, compresses no records. A first "
+           "import is then faster, and takes more disk."),
     NUMBER(store_size_max_mib, "16384", 64, 1048576, "MiB",
-           "Maximum size of the state. From 90 % on, the oldest records are deleted. With its free "
-           "pages, the data file may become a sixteenth and 32 MiB larger."),
+           "Maximum size of the stored data. From 90 % on, the oldest records are deleted. With "
+           "its free pages, the data file may become a sixteenth and 32 MiB larger."),
     NUMBER(disk_reserve_mib, "64", 1, 1048576, "MiB",
            "Free disk space that is reserved for entries that were already accepted. With less, "
            "the node accepts no "
@@ -147,24 +147,23 @@ const struct config_row config_rows[] = {
            "Free part of the disk below which `muster status` warns. It also warns below twice "
            "disk_reserve_mib."),
     NUMBER(backup_alarm_s, "172800", 0, 31622400, "s",
-           "Time without a saved snapshot after which `muster status` warns. 0: never. Use the "
-           "same value on all nodes."),
+           "Time without a saved backup after which `muster status` warns. 0: never. Use the same "
+           "value on all nodes."),
     NUMBER(host_alarm_s, "0", 0, 86400, "s",
            "Time for which a service or setting of this host must be wrong before `muster status` "
            "warns. 0: the host is not watched. Under musterd.service the default is 30."),
     NUMBER(hold_level, "0", 0, 1, "",
-           "1: the cluster keeps its level while this node is a member, so that upgraded nodes can "
-           "go back to the older version."),
+           "1: the cluster keeps its feature level while this node is a member, so that upgraded "
+           "nodes can go back to the older version."),
     NUMBER(snapshot_after_mib, "64", 1, 4096, "MiB",
-           "Amount of uncompressed log after which the next snapshot is taken."),
-    NUMBER(
-        catchup_rate_max_mib, "32", 0, 100000, "MiB/s",
-        "Maximum rate of all images that this node sends to members that catch up. 0: no limit."),
+           "Amount of uncompressed Raft log after which the node checkpoints its data and shortens "
+           "that log. This is not a backup."),
+    NUMBER(catchup_rate_max_mib, "32", 0, 100000, "MiB/s",
+           "Maximum rate of all state transfers from this node to members that catch up. 0: no "
+           "limit."),
     NUMBER(catchup_log_max_mib, "256", 16, 65536, "MiB",
            "Maximum uncompressed log kept, on disk and in memory, for a member that catches up. "
-           "Beyond it the "
-           "member needs a new "
-           "image."),
+           "Beyond it the member needs a new state transfer."),
     NUMBER(connections_max, "4096", 8, 65536, "connections",
            "Maximum number of open admin RPC connections."),
     NUMBER(connections_per_address_max, "256", 1, 65536, "connections",
@@ -178,8 +177,9 @@ const struct config_row config_rows[] = {
         requests_per_s_max, "1000", 0, 1000000, "requests/s",
         "Requests per second from one address, with bursts of twice as many. Beyond it requests "
         "are refused as busy. 0: no limit. Members, and administrators on the socket, are exempt."),
-    NUMBER(scrub_mib_per_s, "4", 0, 1024, "MiB/s",
-           "Rate at which the state is read again in the background to find damage. 0: never."),
+    NUMBER(
+        scrub_mib_per_s, "4", 0, 1024, "MiB/s",
+        "Rate at which the stored data is read again in the background to find damage. 0: never."),
 };
 
 const size_t config_row_count = sizeof config_rows / sizeof config_rows[0];
@@ -541,6 +541,7 @@ static const struct section {
     {"disk_reserve_mib", "Disk"},
     {"catchup_rate_max_mib", "Members that catch up"},
     {"connections_max", "Callers"},
+    {"scrub_mib_per_s", "Checks of the data"},
 };
 
 static const char markdown_head[] =
@@ -552,7 +553,11 @@ static const char markdown_head[] =
     "2. the environment: `MUSTER_NAME`\n"
     "3. the command line: `--name VALUE`, with dashes instead of underscores\n"
     "\n"
-    "`musterd --check-config` checks them, and `musterd --print-example` prints a file with every "
+    "For example, to let the store grow to 64 GiB, write `store_size_max_mib = \"65536\"` in the "
+    "file.\n"
+    "\n"
+    "`musterd --check-config` checks the options, and `musterd --print-example` prints a file with "
+    "every "
     "default. Changes take effect after a restart.\n"
     "\n"
     "A cluster needs `rpc_listen` and `peer_listen`, and a node on an appliance needs `serial`. "

@@ -170,7 +170,7 @@ def test_key_lists() -> None:
     table = re.findall(r'ROW\(\w+, \d+, "(\w+)", "(\w+)"', (ROOT / "protocol/include/protocol/key_table.h").read_text())
     page = ROOT / "client/web/page/src"
     check(len(table) > len(KEYS), f"the table was not read: {table}")
-    manual = (ROOT / "docs/reference/search.md").read_text().partition("### Fields")[2].partition("Scripts can")[0]
+    manual = (ROOT / "docs/reference/search-fields.md").read_text().partition("## Other names")[0]
     words = (page / "words/sentences.ts").read_text()
     for name, text_name in table:
         check(re.search(rf"^\| [^|]*`{text_name}`", manual, re.M), f"the manual lacks the field {text_name}")

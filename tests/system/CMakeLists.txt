@@ -1,22 +1,29 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
-# Files that programs print are kept in the tree, and up to date.
-add_executable(rpc_doc rpc_doc.c)
-target_link_libraries(rpc_doc PRIVATE protocol room_flags)
-set(generated ${CMAKE_CURRENT_SOURCE_DIR}/generated_test.sh)
-add_test(NAME system.rpc_doc
-    COMMAND ${generated} ${PROJECT_SOURCE_DIR}/docs/reference/rpc.md $<TARGET_FILE:rpc_doc>)
-add_executable(page_types page_types.c)
-target_link_libraries(page_types PRIVATE client room_flags)
-add_test(NAME system.page_types
-    COMMAND ${generated} ${PROJECT_SOURCE_DIR}/client/web/page/src/wire/types.ts $<TARGET_FILE:page_types>)
-add_test(NAME system.configuration_doc
-    COMMAND ${generated} ${PROJECT_SOURCE_DIR}/docs/reference/configuration.md $<TARGET_FILE:musterd> --print-markdown)
-add_executable(refusal_doc refusal_doc.c)
-target_link_libraries(refusal_doc PRIVATE store room_flags)
-add_test(NAME system.refusal_doc
-    COMMAND ${generated} --from "## Refusals" ${PROJECT_SOURCE_DIR}/docs/guides/troubleshooting.md
-        $<TARGET_FILE:refusal_doc>)
+# Files that programs print are kept in the tree. A test compares each, and the target `regenerate` remakes them all.
+add_custom_target(regenerate)
+function(add_generated name file) # The command follows.
+    set(script ${CMAKE_CURRENT_SOURCE_DIR}/generated_test.sh)
+    add_test(NAME system.${name} COMMAND ${script} ${PROJECT_SOURCE_DIR}/${file} ${ARGN})
+    add_custom_target(regenerate_${name} COMMAND ${script} --update ${PROJECT_SOURCE_DIR}/${file} ${ARGN} VERBATIM)
+    add_dependencies(regenerate regenerate_${name})
+endfunction()
+
+function(add_generator name library file)
+    add_executable(${name} ${name}.c)
+    target_link_libraries(${name} PRIVATE ${library} room_flags)
+    add_generated(${name} ${file} $<TARGET_FILE:${name}>)
+endfunction()
+
+add_generator(command_doc tool docs/reference/commands.md)
+add_generator(field_doc protocol docs/reference/search-fields.md)
+add_generator(page_types client client/web/page/src/wire/types.ts)
+add_generator(rpc_doc protocol docs/reference/rpc.md)
+add_generated(configuration_doc docs/reference/configuration.md $<TARGET_FILE:musterd> --print-markdown)
+foreach(family problem refusal)
+    add_generated(${family}_doc docs/reference/${family}s.md
+        ${NODE} ${PROJECT_SOURCE_DIR}/catalogue/generate.mjs manual ${family})
+endforeach()
 
 # The cloud's workers with a real store, against the simulated cloud.
 add_library(cloud_world STATIC cloud_world.c)

@@ -152,7 +152,8 @@ const struct cli_command access_commands[] = {
     {
         .words = "access list",
         .arguments = {"[TEXT]", 0, 1},
-        .summary = "Show who signed in, searched, opened and downloaded; TEXT: whose mail",
+        .summary = "Show who signed in, searched, opened and downloaded; with TEXT, only who "
+                   "looked for that person's mail",
         .example = "muster access list --actor anna --action download --since 7d",
         .options = CLI_OPTIONS(
             CLI_OPTION("--actor", "TEXT", "Only users whose name contains TEXT"),

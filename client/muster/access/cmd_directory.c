@@ -117,7 +117,7 @@ const struct cli_command directory_commands[] = {
     {
         .words = "directory enable",
         .secret = "a password",
-        .summary = "Let users of LDAP or Active Directory sign in to the web page",
+        .summary = "Let users of LDAP or Active Directory sign in to the web interface",
         .example = "muster directory enable --url ldaps://ldap.example.com \\\n"
                    "    --base dc=example,dc=com --viewers cn=soc,dc=example,dc=com",
         .options = CLI_OPTIONS(
@@ -126,7 +126,8 @@ const struct cli_command directory_commands[] = {
             CLI_OPTION("--directory-ca", "FILE", "CA of the servers (default: the system's CAs)"),
             CLI_OPTION("--user", "DN",
                        "Account that muster searches with; its password is asked for"),
-            CLI_OPTION_PASSWORD_FILE, CLI_OPTION("--base", "DN", "Entry below which the users are"),
+            CLI_OPTION_PASSWORD_FILE,
+            CLI_OPTION("--base", "DN", "Base DN below which users are searched"),
             CLI_OPTION("--attribute", "NAME",
                        "Attribute with the name to sign in with (default uid or sAMAccountName)"),
             CLI_OPTION("--filter", "FILTER", "LDAP filter that users must match as well"),

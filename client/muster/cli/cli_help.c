@@ -40,7 +40,7 @@ static const struct group {
     {INVESTIGATE, "alert", NULL},
     {INVESTIGATE, "watch", NULL},
     {INVESTIGATE, "quarantine", "Search, release and delete mail that the gateways hold"},
-    {INVESTIGATE, "dictionary", "List senders and URLs on the gateways, for their filters"},
+    {INVESTIGATE, "dictionary", "Block and unblock senders and URLs on the gateways"},
     {SET_UP, "setup", NULL},
     {SET_UP, "cluster", "Form, join, leave and recover a cluster; members and keys"},
     {SET_UP, "appliance", "The appliances whose logs arrive, and muster's logins to them"},
@@ -54,22 +54,32 @@ static const struct group {
     {GIVE_ACCESS, "api", "Tokens for the HTTP API and for monitoring"},
     {GIVE_ACCESS, "audit", "The audit log: who changed what"},
     {GIVE_ACCESS, "access", "The access log: who looked at what"},
-    {CONNECT, "registration", "Register the cluster with the cloud"},
-    {CONNECT, "credentials", "API clients for the cloud"},
-    {CONNECT, "export", "Export of records to the cloud, and dead letters"},
-    {CONNECT, "cloud", "Try each call of the cloud with test data"},
+    {CONNECT, "registration", "Register the cluster with Cisco XDR"},
+    {CONNECT, "credentials", "API clients for Cisco XDR"},
+    {CONNECT, "export", "Export of records to Cisco XDR, and dead letters"},
+    {CONNECT, "cloud", "Try each call to Cisco XDR with test data"},
     {CONNECT, "cloudserviceconfig", "The registration, in the words of the appliances"},
     {KEEP_RUNNING, "status", "Leader, members, registration, export and problems"},
-    {KEEP_RUNNING, "doctor", "Check this node, its cloud connection and its cluster"},
+    {KEEP_RUNNING, "doctor", "Check this node, its cluster and its path to Cisco XDR"},
     {KEEP_RUNNING, "notify", "Report problems by mail, syslog or a command"},
     {KEEP_RUNNING, "version", NULL},
-    {REPAIR, "snapshot", "Save the cluster's state, verify it and restore it"},
+    {REPAIR, "snapshot", "Back up the cluster; verify, copy and restore backups"},
     {REPAIR, "node", "This node: its disk, and records from before it joined"},
     {REPAIR, "digest", NULL},
     {REPAIR, "describe", NULL},
 };
 
 #define GROUP_COUNT (sizeof(groups) / sizeof(groups[0]))
+
+bool cli_help_group_at(size_t index, struct cli_help_group *out)
+{
+    if (index >= GROUP_COUNT) {
+        return false;
+    }
+    const struct group *group = &groups[index];
+    *out = (struct cli_help_group){headings[group->task], group->word, group->summary};
+    return true;
+}
 
 static size_t word_size(const char *words)
 {

@@ -7,7 +7,18 @@
 #ifndef CLI_HELP_H
 #define CLI_HELP_H
 
+#include <stdbool.h>
 #include <stdio.h>
+
+/* The commands with one first word. */
+struct cli_help_group {
+    const char *task; /* The heading above it: "Investigate". */
+    const char *word;
+    const char *summary; /* NULL: that of its first command. */
+};
+
+/* All groups in the order of the help, from 0; false after the last. */
+bool cli_help_group_at(size_t index, struct cli_help_group *out);
 
 /* One line a group, for people who do not know yet what to look for. */
 void cli_help_groups(FILE *out);

@@ -145,12 +145,12 @@ const struct cli_command cloud_commands[] = {
         .example = "muster cloud check --leave",
         .options = CLI_OPTIONS(
             CLI_OPTION_YES,
-            CLI_FLAG("--leave", "Leave the test data in the cloud, to look at it in the portal")),
+            CLI_FLAG("--leave", "Leave the test data in Cisco XDR, to inspect it in the portal")),
         .run = run_cloud_check,
     },
     {
         .words = "cloud clean",
-        .summary = "Remove test data that `cloud check` left in the cloud",
+        .summary = "Remove test data that `cloud check` left in Cisco XDR",
         .example = "muster cloud clean",
         .run = run_cloud_clean,
     },

@@ -206,7 +206,8 @@ const struct cli_command credentials_commands[] = {
         .example = "muster credentials add main --client-id ID --region EUROPE\n"
                    "muster credentials add main --replace",
         .options = CLI_OPTIONS(
-            CLI_OPTION("--client-id", "ID", "ID of the API client, as the cloud's portal shows it"),
+            CLI_OPTION("--client-id", "ID",
+                       "ID of the API client, as the Cisco XDR portal shows it"),
             CLI_OPTION_PASSWORD_FILE, CLI_OPTION("--region", "REGION", "AMERICAS, EUROPE or APJC"),
             CLI_FLAG("--replace", "Replace the API client of this name"),
             CLI_FLAG("--force", "With --replace: do not test the new API client first"),

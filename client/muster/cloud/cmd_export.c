@@ -241,7 +241,7 @@ const struct cli_command export_commands[] = {
     },
     {
         .words = "export enable",
-        .summary = "Enable the export of mail metadata to the cloud: all, or only threats",
+        .summary = "Enable the export of mail metadata to Cisco XDR: all, or only threats",
         .example = "muster export enable --only threats",
         .options = CLI_OPTIONS(CLI_OPTION_YES,
                                CLI_OPTION("--only", "threats", "Send only threats (recommended)")),
@@ -249,7 +249,7 @@ const struct cli_command export_commands[] = {
     },
     {
         .words = "export disable",
-        .summary = "Stop sending records, cases and automatic lookups to the cloud",
+        .summary = "Stop sending records, cases and automatic lookups to Cisco XDR",
         .example = "muster export disable",
         .run = run_export_disable,
     },
@@ -257,7 +257,7 @@ const struct cli_command export_commands[] = {
         .words = "export omit",
         .arguments = {"WHAT[,WHAT]", 1, 1},
         .summary =
-            "Set what the cloud does not get: subjects, recipients, internal, web-urls, or nothing",
+            "Set what Cisco XDR does not get: subjects, recipients, internal, web-urls, or nothing",
         .example = "muster export omit subjects,recipients",
         .options = CLI_OPTIONS(CLI_OPTION_YES),
         .run = run_export_omit,
@@ -284,7 +284,7 @@ const struct cli_command export_commands[] = {
     },
     {
         .words = "export dead-letters list",
-        .summary = "List records that the cloud permanently refused, with the reason",
+        .summary = "List records that Cisco XDR permanently refused, with the reason",
         .example = "muster export dead-letters list --limit 10",
         .options =
             CLI_OPTIONS(CLI_OPTION("--after", "SEQUENCE", "Next page: rows after this one"),

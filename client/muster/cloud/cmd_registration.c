@@ -555,7 +555,7 @@ static int run_registration_watch(struct cli *cli)
     CLI_OPTION_YES, CLI_FLAG("--wait", "Show progress until it is done (default)"),                \
         CLI_FLAG("--no-wait", "Do not wait for the outcome"), MACHINE,                             \
         CLI_FLAG("--forget",                                                                       \
-                 "The portal has already deleted the device: do not contact the cloud")
+                 "The portal has already deleted the device: do not contact Cisco XDR")
 #define REGISTRATION_TOKEN "a registration token"
 
 static const char enable_summary[] =
@@ -590,7 +590,7 @@ const struct cli_command registration_commands[] = {
             CLI_OPTION(
                 "--through", "WAY",
                 "Registration method. appliance: in the appliance's own interface; connector: "
-                "through its connector program; relay: the cloud queries the cluster at --url"),
+                "through its connector program; relay: Cisco XDR queries the cluster at --url"),
             CLI_OPTION("--url", "URL", "Public URL of muster-web's relay")),
         .run = run_registration_enable,
     },

@@ -122,7 +122,7 @@ const struct cli_command recovery_key_commands[] = {
         .words = "cluster recovery-key",
         .arguments = {"FILE", 1, 1},
         .summary =
-            "Write a key for this cluster's snapshots to FILE; --replace revokes all other keys",
+            "Write a key for this cluster's backups to FILE; --replace revokes all other keys",
         .example = "muster cluster recovery-key /root/office.key",
         .options =
             CLI_OPTIONS(CLI_FLAG("--replace", "Revoke all other recovery keys"), CLI_OPTION_YES),

@@ -56,14 +56,14 @@ const struct cli_command saved_commands[] = {
     {
         .words = "node saved submit",
         .arguments = {"[LINEAGE]", 0, 1},
-        .summary = "Submit them to the cluster: those of one folder, or all",
+        .summary = "Submit this node's saved records to the cluster: one folder, or all",
         .example = "muster node saved submit",
         .run = run_saved_submit,
     },
     {
         .words = "node saved delete",
         .arguments = {"LINEAGE", 1, 1},
-        .summary = "Delete such a folder and its records",
+        .summary = "Delete a folder of records from before this node joined",
         .example = "muster node saved delete LINEAGE",
         .options = CLI_OPTIONS(CLI_OPTION_YES),
         .run = run_saved_discard,

@@ -571,20 +571,19 @@ const struct cli_command snapshot_commands[] = {
     {
         .words = "snapshot save",
         .arguments = {"FILE|FOLDER", 1, 1},
-        .summary =
-            "Save the whole state of the cluster, encrypted, to FILE or to a new file in FOLDER",
+        .summary = "Save an encrypted backup of the cluster to FILE or to a new file in FOLDER",
         .example = "muster snapshot save /backup/office.snapshot\n"
                    "muster snapshot save /var/backups/muster --keep 7",
         .options =
             CLI_OPTIONS(CLI_OPTION("--keep", "COUNT",
-                                   "When saving to a folder, keep only the newest COUNT snapshots"),
-                        CLI_FLAG("--replace", "Overwrite FILE even if it is not a snapshot")),
+                                   "When saving to a folder, keep only the newest COUNT backups"),
+                        CLI_FLAG("--replace", "Overwrite FILE even if it is not a backup")),
         .run = run_snapshot_save,
     },
     {
         .words = "snapshot status",
         .arguments = {"FILE", 1, 1},
-        .summary = "Show the origin of a snapshot, and check that it is intact",
+        .summary = "Show the origin of a backup, and check that it is intact",
         .example = "muster snapshot status /backup/office.snapshot",
         .run = run_snapshot_status,
     },
@@ -592,7 +591,7 @@ const struct cli_command snapshot_commands[] = {
         .words = "snapshot verify",
         .arguments = {"FILE", 1, 1},
         .secret = "a recovery key",
-        .summary = "Prove with the recovery key that a snapshot can be restored; needs no cluster",
+        .summary = "Prove with the recovery key that a backup can be restored; needs no cluster",
         .example = "muster snapshot verify FILE --recovery-key-file /root/office.key",
         .options =
             CLI_OPTIONS(CLI_OPTION("--recovery-key-file", "FILE",
@@ -603,7 +602,8 @@ const struct cli_command snapshot_commands[] = {
         .words = "snapshot restore",
         .arguments = {"FILE", 1, 1},
         .secret = "a recovery key",
-        .summary = "Restore on a running node (dry run without --yes); else see `setup --restore`",
+        .summary = "Restore a backup on a running node (dry run without --yes). On a new host, use "
+                   "`setup --restore`",
         .example = "muster snapshot restore FILE --recovery-key-file /root/office.key",
         .options = CLI_OPTIONS(
             CLI_FLAG("--yes", "Carry it out; a terminal still asks for the cluster's name"),

@@ -244,14 +244,14 @@ const struct cli_command snapshot_copy_commands[] = {
     {
         .words = "snapshot copy",
         .arguments = {"FOLDER DESTINATION", 2, 2},
-        .summary = "Copy the newest snapshot in FOLDER off this host by SFTP",
+        .summary = "Copy the newest backup in FOLDER off this host by SFTP",
         .example = "muster snapshot copy /var/backups/muster backup@vault:/srv/muster",
         .run = run_snapshot_copy,
     },
     {
         .words = "snapshot copied",
         .arguments = {"FILE|FOLDER", 1, 1},
-        .summary = "Record that your backup software has copied a snapshot off this host",
+        .summary = "Record that your backup software has copied a backup off this host",
         .example = "muster snapshot copied /var/backups/muster --to tape",
         .options =
             CLI_OPTIONS(CLI_OPTION("--to", "NAME", "Where the copy is, for `muster status`")),

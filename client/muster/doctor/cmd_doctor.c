@@ -189,7 +189,7 @@ static int run_doctor(struct cli *cli)
 const struct cli_command doctor_commands[] = {
     {
         .words = "doctor",
-        .summary = "Check this node, its connection to the cloud and its cluster",
+        .summary = "Check this node, its connection to Cisco XDR and its cluster",
         .example = "muster doctor --region EUROPE",
         .options =
             CLI_OPTIONS(CLI_OPTION("--region", "REGION",

@@ -30,7 +30,7 @@
         CLI_OPTION("--expires", "SPAN",                                                            \
                    "Remove the blocks after SPAN, such as 90d (default: never)"),                  \
         CLI_OPTION("--block", "KINDS",                                                             \
-                   "For the gateways' block list: sender, from, domain, link; or none")
+                   "What to block on the gateways: sender, from, domain, link; or none")
 
 /* The exit code for wrong options, or 0. */
 int cmd_contain_check_options(struct cli *cli);

@@ -205,7 +205,7 @@ const struct cli_command dictionary_commands[] = {
     {
         .words = "dictionary show",
         .arguments = {"APPLIANCE", 1, 1},
-        .summary = "Read what is listed on a gateway",
+        .summary = "Show the blocklist entries on a gateway",
         .example = "muster dictionary show esa1",
         .run = run_dictionary_show,
     },

@@ -535,9 +535,9 @@ const struct cli_command pivot_commands[] = {
         .arguments = {"[FILE]", 0, 1},
         .summary = "List the addresses, domains, URLs and SHA-256 in a text (default: stdin)",
         .example = "muster pivot find report.txt",
-        .options = CLI_OPTIONS(
-            CLI_FLAG("--cloud", "Also check with Cisco XDR; the text is sent to the cloud"),
-            CLI_OPTION_YES),
+        .options =
+            CLI_OPTIONS(CLI_FLAG("--cloud", "Also check with Cisco XDR, which is sent the text"),
+                        CLI_OPTION_YES),
         .run = run_pivot_find,
     },
     {
@@ -545,7 +545,7 @@ const struct cli_command pivot_commands[] = {
         .arguments = {"VALUE ...", 1, CLI_ARGUMENTS_MAX},
         .summary = "Show Cisco XDR's verdicts on observables",
         .example = "muster pivot verdicts sender.example 192.0.2.7",
-        .options = CLI_OPTIONS(CLI_FLAG("--again", "Query the cloud even if a verdict is cached"),
+        .options = CLI_OPTIONS(CLI_FLAG("--again", "Query Cisco XDR even if a verdict is cached"),
                                CLI_OPTION_YES),
         .run = run_pivot_verdicts,
     },

@@ -224,7 +224,7 @@ const struct cli_command import_commands[] = {
         .example = "muster records undo 5f0c2a9be417\n"
                    "muster records undo --serial esa1 --stored-since 3h --check",
         .options = CLI_OPTIONS(
-            CLI_OPTION("--serial", "SERIAL", "Only of this appliance"),
+            CLI_OPTION("--serial", "SERIAL", "Only the records of this appliance"),
             CLI_OPTION("--stored-since", "TIME",
                        "In place of IMPORT: the appliance's old logs that were stored since TIME"),
             CLI_OPTION("--stored-until", "TIME", "With --stored-since: and up to TIME"),

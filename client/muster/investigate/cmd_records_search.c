@@ -580,9 +580,8 @@ const struct cli_command records_commands[] = {
     {
         .words = "records search",
         .arguments = {"[TEXT | KEY VALUE]...", 0, CLI_ARGUMENTS_MAX},
-        .summary =
-            "Find messages by a text such as 'from:ann to:bob or carla -subject:invoice since:7d'. "
-            "Keys:" SEARCH_TEXT_KEYS,
+        .summary = "Find messages by a text such as 'from:ann to:bob or carla -subject:invoice "
+                   "since:7d'. Fields:" SEARCH_TEXT_KEYS,
         .example = "muster records search from:dave@example.com --since 2d\n"
                    "muster records search ip:198.51.100.0/24 -o csv",
         .options =

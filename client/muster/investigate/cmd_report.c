@@ -497,9 +497,9 @@ const struct cli_command report_commands[] = {
         .words = "report top",
         .arguments = {"KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX},
         .summary =
-            "Group all mail, or that of a search, by a key, as in: from_domain verdict:dmarc. "
-            "Any of these keys but mailbox:" KEY_PAIR_NAMES
-            ". The key sender is the envelope's; from (or header_from) is the From header",
+            "List the most frequent values of a field, in all mail or in that of a search. KEY is "
+            "any of these fields but mailbox and size:" KEY_PAIR_NAMES
+            ". Here, sender is the envelope sender; from (or header_from) is the From header",
         .example = "muster report top sender --by threats --since 7d",
         .options = CLI_OPTIONS(
             TOP_OPTIONS, CLI_OPTION("--by", "WHAT", "Order by messages (default) or threats")),
@@ -508,8 +508,8 @@ const struct cli_command report_commands[] = {
     {
         .words = "report web",
         .arguments = {"KEY [TEXT]...", 1, CLI_ARGUMENTS_MAX},
-        .summary = "Group all web requests, or those of a search, by a key such as user, domain or "
-                   "category",
+        .summary = "Group all web requests, or those of a search, by a field such as user, domain "
+                   "or category",
         .example = "muster report web category --by blocked",
         .options = CLI_OPTIONS(
             TOP_OPTIONS,

@@ -307,7 +307,8 @@ const struct cli_command affected_commands[] = {
     {
         .words = "report held",
         .arguments = {"[TEXT]...", 0, CLI_ARGUMENTS_MAX},
-        .summary = "Show what each quarantine holds and why, and waiting mail with its last answer",
+        .summary = "Show what each quarantine holds and why, and delayed mail with the last server "
+                   "response",
         .example = "muster report held to:ann@example.com --since 14d",
         .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS),
         .run = run_report_held,

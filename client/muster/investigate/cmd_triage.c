@@ -397,8 +397,8 @@ const struct cli_command triage_commands[] = {
                                    "Also use these indicators, each by its value or its kind"),
                         CLI_OPTION("--ignore", "INDICATORS", "Do not use these indicators"),
                         CLI_OPTION("--since", "TIME",
-                                   "When the campaign began: 2026-01-31, or 2h for two hours "
-                                   "ago (default: a day before the mail)"),
+                                   "When the campaign began: 2026-01-31, or 2h for two hours ago "
+                                   "(default: a day before the email)"),
                         CLI_FLAG("--contain", "Then contain the campaign, after one confirmation"),
                         CMD_CONTAIN_OPTIONS),
         .run = run_triage,

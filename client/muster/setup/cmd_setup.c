@@ -243,7 +243,7 @@ static int run_setup(struct cli *cli)
 const struct cli_command setup_commands[] = {
     {
         .words = "setup",
-        .summary = "Make this host ready: cluster, syslog, page, notices and backup",
+        .summary = "Set up this host: cluster, syslog, web interface, notices and backups",
         .example = "muster setup --cluster office --gateway esa1=564D0A1B2C3D-FFFF\n"
                    "muster setup --join -\n"
                    "muster setup --restore hq.snapshot --recovery-key-file muster-recovery.key",
@@ -263,17 +263,19 @@ const struct cli_command setup_commands[] = {
                      "Add a gateway that sends syslog; HOST= removes it. Can be repeated"),
             CLI_LIST("--timezone", "NAME",
                      "Zone for times that have none: +09:00, or esa1=Asia/Tokyo,esa2=UTC"),
-            CLI_OPTION("--page", "PORT|off", "Serve the web page on this port (default 8443)"),
-            CLI_OPTION("--page-certificate", "FILE",
-                       "Certificate of the page, with its chain (default: a self-signed one)"),
+            CLI_OPTION("--page", "PORT|off", "Serve the web interface on this port (default 8443)"),
+            CLI_OPTION(
+                "--page-certificate", "FILE",
+                "Certificate of the web interface, with its chain (default: a self-signed one)"),
             CLI_OPTION("--page-key", "FILE", "Private key of that certificate"),
             CLI_OPTION("--admin", "NAME", "Add this administrator; the password is asked for"),
             CLI_OPTION_PASSWORD_FILE,
             CLI_OPTION("--keep-mail", "DAYS|forever", "Retention of mail records"),
             CLI_OPTION("--keep-web", "DAYS|forever", "Retention of allowed web requests"),
-            CLI_LIST("--notify", "ADDRESS|off", "Mail notices there; separate several by commas"),
+            CLI_LIST("--notify", "ADDRESS|off",
+                     "Email notices to these addresses; separate several by commas"),
             CLI_OPTION("--smtp", "HOST[:PORT]|off",
-                       "Mail them through this relay, not through sendmail"),
+                       "Send notices through this relay, not through sendmail"),
             CLI_OPTION("--copy-to", "DESTINATION|off",
                        "Copy each backup by SFTP to USER@HOST:FOLDER"),
             CLI_OPTION("--recovery-key", "FILE",

@@ -371,7 +371,7 @@ const struct cli_command entry_commands[] = {
                        "Pin this key of its certificate instead of the one that it shows"),
             CLI_OPTION("--rest-ca", "FILE", "Verify its certificate with this CA instead of a pin"),
             CLI_OPTION("--cluster", "NAME",
-                       "The same for all appliances that share their configuration"),
+                       "Give the same name to all appliances that share their configuration"),
             CLI_FLAG("--replace", "Replace the login of this name; give all its options again"),
             CLI_OPTION_YES),
         .run = run_add,
@@ -386,11 +386,11 @@ const struct cli_command entry_commands[] = {
     {
         .words = "appliance login check",
         .arguments = {"NAME", 1, 1},
-        .summary = "Look at an appliance now; exit with 0 only if it is not registered",
+        .summary = "Check an appliance now; exit with 0 only if it is not registered",
         .example = "muster appliance login check esa1 --rest",
         .options = CLI_OPTIONS(
             CLI_FLAG("--transcript", "Print the dialogue with the appliance"),
-            CLI_FLAG("--rest", "Exit with 0 if listing and releasing would work there"),
+            CLI_FLAG("--rest", "Exit with 0 if blocking and releasing would work there"),
             CLI_FLAG("--exit-code", "With --rest: exit with 7 if something could not be verified")),
         .run = run_check,
     },

@@ -501,7 +501,7 @@ const struct cli_command retention_commands[] = {
     {
         .words = "retention confirm",
         .arguments = {"[KIND|REASON]", 0, 1},
-        .summary = "Show the records that are due to be deleted, and let them go",
+        .summary = "Show the records that are due to be deleted, and approve their deletion",
         .example = "muster retention confirm future",
         .options = CLI_OPTIONS(CLI_OPTION_YES),
         .run = run_confirm,

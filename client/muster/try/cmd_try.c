@@ -373,7 +373,7 @@ const struct cli_command try_commands[] = {
     {
         .words = "try",
         .arguments = {"LOG...", 1, CLI_ARGUMENTS_MAX},
-        .summary = "Read log files or folders into a temporary node, and open its web page",
+        .summary = "Read log files or folders into a temporary node, and open its web interface",
         .example = "muster try mail.current /srv/logs/proxy1",
         .options = CLI_OPTIONS(
             CLI_OPTION("--keep", "FOLDER", "Keep the data in FOLDER, and add to what is there"),

@@ -1,0 +1,146 @@
+/*
+ * field_doc: prints the tables of docs/reference/search-fields.md. Names, values and properties come
+ * from key_table.h. What each field finds is described only here, and a field without a description
+ * fails the test.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+
+#include "protocol/key_table.h"
+
+static const char *const descriptions[RECORD_KEY_KIND_END] = {
+    [RECORD_KEY_RECIPIENT] = "Messages to this envelope recipient, even one that was rejected. "
+                             "`ann` finds the addresses that start so. `@example.com` or "
+                             "`example.com` finds those at this domain and its subdomains.",
+    [RECORD_KEY_SENDER] =
+        "Messages from this envelope sender (MAIL FROM), which can differ from the sender that a "
+        "mail program shows. Parts of an address work as for `to`.",
+    [RECORD_KEY_FROM] =
+        "Messages whose logged From header has this address, even as its display name, or is at "
+        "`@example.com` or a subdomain. Words must all be in the name or before the `@`. If only a "
+        "DMARC or Sender Domain Reputation (SDR) line names the domain, search for `@example.com`, "
+        "and group by `from_domain`.",
+    [RECORD_KEY_REPLY_TO] = "Messages whose Reply-To has this address, or is at this domain or a "
+                            "subdomain. Mail logs give only the domain, in the SDR line. CEF logs "
+                            "give the address, but only one domain is kept of a header over 256 "
+                            "bytes. A top list shows addresses, domains and their parent domains.",
+    [RECORD_KEY_MAILBOX] =
+        "Messages with a sender or recipient whose address starts with these letters.",
+    [RECORD_KEY_WORD] = "Messages with all these words in the subject or the sender's name. Single "
+                        "letters are ignored. The subject of a verdict on a file is that verdict, "
+                        "with the threat's name. See also [Japanese subjects](#japanese-subjects).",
+    [RECORD_KEY_FILE] = "Messages with an attachment of this whole name. `file:*.docm`, "
+                        "`file:.docm` and `file:docm` find the extension. It also takes a SHA-256.",
+    [RECORD_KEY_EXTENSION] =
+        "Messages with an attachment whose name ends in this extension, which can be a double one "
+        "such as `tar.gz`. A top list shows the last extension of each name.",
+    [RECORD_KEY_SIZE] = "Messages by their logged size, attachments included. You can also write "
+                        "`>=1.5MB`, or `<=2000` for bytes. A KB has 1,024 bytes. `size:5MB` means "
+                        "at least 5 MB, and needs no quotes in a shell.",
+    [RECORD_KEY_SHA256] = "Messages with an attachment that has this hash.",
+    [RECORD_KEY_PARENT_DOMAIN] =
+        "Messages with this domain or a subdomain in the sender, the sending host, From, Reply-To, "
+        "a recipient or a link, and web requests to it.",
+    [RECORD_KEY_DOMAIN] =
+        "The same as `domain`, but without subdomains and without the domains of recipients.",
+    [RECORD_KEY_SENDER_DOMAIN] = "Messages whose envelope sender is at exactly this domain.",
+    [RECORD_KEY_FROM_DOMAIN] =
+        "Messages whose From domain is exactly this one, as logged in the header or by SDR or "
+        "DMARC. `\"ceo@corp.example\" <x@evil.example>` counts only for `evil.example`.",
+    [RECORD_KEY_RECIPIENT_DOMAIN] = "Messages with a recipient at exactly this domain.",
+    [RECORD_KEY_URL] = "Messages with this link, and the web requests for it.",
+    [RECORD_KEY_IP] =
+        "Messages that came from this IP address, or have a link to it. It also takes a network.",
+    [RECORD_KEY_NETWORK] = "The same as `ip` for a whole network: `/16` to `/32` in IPv4, and "
+                           "`/48` to `/128` in IPv6.",
+    [RECORD_KEY_DISPOSITION] =
+        "Messages with this outcome for [the recipient you "
+        "name](search.md#recipients-and-results), or else for any recipient. `partial` means "
+        "delivered to only some. Mail can also be `split` (or `rewritten`), `finished`, or "
+        "[`deleted` or `released` by muster](affected.md#what-muster-released-or-deleted). Web "
+        "requests are `allowed`, `blocked` or `denied`.",
+    [RECORD_KEY_REASON] =
+        "Messages that bounced or were rejected for [this reason](search.md#reasons), for the "
+        "recipient you name, or else for any recipient.",
+    [RECORD_KEY_TLS_IN] = "Messages that arrived with this [TLS version](search.md#tls).",
+    [RECORD_KEY_TLS_OUT] = "Messages that were delivered with this TLS version.",
+    [RECORD_KEY_NOT_STORED] =
+        "Messages of which [this detail is not stored](search.md#what-is-not-stored), so that a "
+        "search for it cannot find them.",
+    [RECORD_KEY_VERDICT] = "Messages with [this finding](logs.md#verdicts). `spf`, `dkim`, "
+                           "`dmarc`, `dlp` and `sender` mean that the message failed that check. "
+                           "`PermFailure` and `TempFailure` in a CEF log do not count as `dmarc`.",
+    [RECORD_KEY_CLASS] = "Records of a [class](reports.md#classes), a direction, or both.",
+    [RECORD_KEY_THREAT] = "Messages in which a scanner found a threat of this name.",
+    [RECORD_KEY_POLICY] = "Messages that this policy matched.",
+    [RECORD_KEY_FILTER] = "Messages that this filter acted on.",
+    [RECORD_KEY_QUARANTINE] =
+        "Messages that this quarantine has ever held, even if they have left it since.",
+    [RECORD_KEY_MID] = "Messages with this number on an appliance. Each appliance counts by "
+                       "itself, so several can match.",
+    [RECORD_KEY_MESSAGE_ID] = "Messages with this Message-ID header.",
+    [RECORD_KEY_ORIGIN] = "The copies that a gateway made from the message with this MID.",
+    [RECORD_KEY_USER] =
+        "Web requests of this proxy user, and messages of this SMTP AUTH user. `CORP\\ann@AD` is "
+        "also found by `CORP\\ann` and by `ann`. A top list shows whole names.",
+    [RECORD_KEY_USER_NAME] =
+        "The same as `user`, but only by the short forms `CORP\\ann` and `ann`.",
+    [RECORD_KEY_CATEGORY] = "Web requests to a website of this category, by its code or its name: "
+                            "`IW_fnnc` or `finance`.",
+    [RECORD_KEY_SERIAL] =
+        "Records of the [appliance](search.md#appliances) with this name or serial number.",
+};
+
+static void print_description(const struct key_row *row)
+{
+    (void)printf("| `%s` | %s | ", row->text_name, descriptions[row->kind]);
+    for (const char *at = row->example; *at != '\0'; at++) {
+        if (*at == '<') {
+            (void)fputs("&lt;", stdout);
+        } else {
+            (void)putchar(*at);
+        }
+    }
+    (void)printf(" |\n");
+}
+
+static void print_name_cell(const char *name, const char *alias)
+{
+    (void)printf("| `%s`", name);
+    if (alias != NULL) {
+        (void)printf(", `%s`", alias);
+    }
+    (void)printf(" ");
+}
+
+static void print_names(const struct key_row *row)
+{
+    print_name_cell(row->text_name, row->text_alias);
+    print_name_cell(row->name, row->pair_alias);
+    (void)printf("| %s | %s |\n", row->is_mail ? "yes" : "no", row->is_unranked ? "no" : "yes");
+}
+
+int main(void)
+{
+    (void)printf(
+        "\n## What each field finds\n\n| Field | Finds | Values or examples |\n|---|---|---|\n");
+    for (const struct key_row *row = key_rows; row < key_rows + KEY_ROW_COUNT; row++) {
+        if (descriptions[row->kind] == NULL) {
+            (void)fprintf(stderr, "field_doc.c does not describe the field %s\n", row->text_name);
+            return 1;
+        }
+        print_description(row);
+    }
+    (void)printf("\n## Other names\n\n"
+                 "[Scripts](search.md#for-scripts) can give a search as pairs of a field and a "
+                 "value. Some fields have another name\n"
+                 "there and in `muster report top`. Take care with `from` and `domain`, which find "
+                 "less than they do in a search text.\n\n"
+                 "| In a search text | In pairs | Only mail has it | Top lists can group by it "
+                 "|\n|---|---|---|---|\n");
+    for (const struct key_row *row = key_rows; row < key_rows + KEY_ROW_COUNT; row++) {
+        print_names(row);
+    }
+    return 0;
+}
