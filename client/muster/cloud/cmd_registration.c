@@ -559,8 +559,8 @@ static int run_registration_watch(struct cli *cli)
 #define REGISTRATION_TOKEN "a registration token"
 
 static const char enable_summary[] =
-    "Enable the cloud service and choose its region: AMERICAS, EUROPE, or APJC (relay only)";
-static const char disable_summary[] = "Disable the cloud service";
+    "Enable the Cisco XDR service and choose its region: AMERICAS, EUROPE, or APJC (relay only)";
+static const char disable_summary[] = "Disable the Cisco XDR service";
 static const char register_summary[] =
     "Record which appliance is registered, or register this node's connector or a relay";
 static const char deregister_summary[] = "Deregister the cluster";
