@@ -3,7 +3,7 @@
  * completion, top lists and the archive's mappings follow from it.
  *
  * A new key needs its row, the lines that collect its values (record_derived.c), and its words on
- * the page, whose wire/types.ts is printed from this table. A test compares docs/reference/search.md with it.
+ * the page, whose wire/types.ts is printed from this table. field_doc.c describes it for the manual.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -135,7 +135,7 @@ enum key_form {
         .is_broad = true)
 /* clang-format on */
 
-/* docs/reference/search.md says what each finds. */
+/* docs/reference/search-fields.md says what each finds. */
 enum record_key_kind {
 #define KEY_CONSTANT(constant, number, ...) RECORD_KEY_##constant = (number),
     KEY_TABLE(KEY_CONSTANT)
