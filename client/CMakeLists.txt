@@ -87,6 +87,7 @@ add_library(tool STATIC
     muster/cli/cli_commands.c
     muster/cli/cli_completion.c
     muster/cli/cli_help.c
+    muster/cli/cli_manual.c
     muster/cli/cli_notes.c
     muster/cli/cli_output.c
     muster/cli/cli_parse.c
@@ -228,7 +229,7 @@ add_program(muster-feed
     NEEDS PkgConfig::JANSSON PkgConfig::UV Threads::Threads)
 
 # The page is built by npm, which fetches its packages. Without the page, muster-web serves a note at "/".
-option(WEB_PAGE "Build the web page into muster-web" ON)
+option(WEB_PAGE "Build the web page and the manual into muster-web" ON)
 set(page_files web/web_no_page.c)
 if(WEB_PAGE)
     find_program(NPM npm)
@@ -236,13 +237,25 @@ if(WEB_PAGE)
         message(FATAL_ERROR "npm is missing, and the web page needs it. Install it (deploy/packages build), "
             "or leave the page out with -DWEB_PAGE=OFF.")
     endif()
+    find_program(MKDOCS mkdocs)
+    if(NOT MKDOCS)
+        message(FATAL_ERROR "mkdocs is missing, and the manual needs it. Install it (deploy/packages build), "
+            "or leave the page and the manual out with -DWEB_PAGE=OFF.")
+    endif()
+    set(manual ${CMAKE_CURRENT_BINARY_DIR}/manual)
+    file(GLOB_RECURSE manual_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/* web/manual/*)
+    add_custom_command(OUTPUT ${manual}/sections.json
+        COMMAND ${CMAKE_COMMAND} -E env PYTHONDONTWRITEBYTECODE=1
+            ${MKDOCS} build --quiet --config-file ${PROJECT_SOURCE_DIR}/mkdocs.yml --site-dir ${manual}
+        DEPENDS ${manual_sources} ${PROJECT_SOURCE_DIR}/mkdocs.yml
+        VERBATIM)
     set(page ${CMAKE_CURRENT_SOURCE_DIR}/web/page)
     set(page_files ${CMAKE_CURRENT_BINARY_DIR}/page_files.c)
     file(GLOB_RECURSE page_sources CONFIGURE_DEPENDS ${page}/src/* ${page}/*.json ${page}/*.mjs)
     add_custom_command(OUTPUT ${page_files}
-        COMMAND ${page}/make_page.sh ${CMAKE_CURRENT_BINARY_DIR}/page ${page_files}
+        COMMAND ${page}/make_page.sh ${CMAKE_CURRENT_BINARY_DIR}/page ${page_files} ${manual}
         DEPENDS ${page_sources} ${page}/make_page.sh ${page}/index.html ${page}/icon.svg
-            ${CATALOGUE_SOURCES}
+            ${CATALOGUE_SOURCES} ${manual}/sections.json
         VERBATIM)
 endif()
 add_custom_target(page DEPENDS ${page_files})

@@ -61,5 +61,5 @@ END {
     print_section("FILES", ".TP\n/etc/muster/musterd.conf\nConfiguration of musterd\n" \
         ".TP\n/run/muster/rpc.sock\nSocket of the admin RPC\n.TP\n/var/lib/muster\nData of musterd\n")
     print_section("SEE ALSO", "muster(1), muster\\-feed(1), muster\\-web(8), musterd(8)\n" \
-        ".PP\nThe manual: /usr/share/doc/muster/docs/README.md\n")
+        ".PP\nThe manual: /manual/ in the web interface, or /usr/share/doc/muster/docs/README.md\n")
 }

@@ -1,5 +1,5 @@
 /*
- * The web page's files, as built by npm and turned into C by embed.mjs.
+ * The files of the web page and the manual, as built by npm and MkDocs and turned into C by embed.mjs.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -31,6 +31,7 @@
 
 enum http {
     HTTP_OK = 200,
+    HTTP_FOUND = 302,
     HTTP_INVALID = 400,
     HTTP_SIGN_IN = 401,
     HTTP_FORBIDDEN = 403,
@@ -487,6 +488,19 @@ static void handle_file(const struct web_request *request, struct web_answer *an
     }
 }
 
+/* The addresses at which people look for the manual. */
+static bool leads_to_manual(const char *path)
+{
+    static const char *const paths[] = {"/manual", "/manual/", "/docs",
+                                        "/docs/",  "/help",    "/help/"};
+    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+        if (strcmp(path, paths[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void say_word(struct web_answer *answer, bool good, const char *word)
 {
     answer->status = good ? HTTP_OK : HTTP_UNAVAILABLE;
@@ -559,6 +573,9 @@ static void route(struct web_api *api, const struct web_request *request, struct
         say_word(answer, ready, word);
     } else if (strcmp(path, "/metrics") == 0) {
         handle_metrics(api, request, answer);
+    } else if (leads_to_manual(path)) {
+        answer->status = HTTP_FOUND;
+        answer->location = "/manual/index.html";
     } else {
         handle_file(request, answer);
     }

@@ -200,6 +200,9 @@ static void add_headers(struct MHD_Response *response, const struct web_answer *
                        answer->file_name);
         (void)MHD_add_response_header(response, "Content-Disposition", disposition);
     }
+    if (answer->location != NULL) {
+        (void)MHD_add_response_header(response, "Location", answer->location);
+    }
     if (answer->ignored[0] != '\0' && answer->status == MHD_HTTP_OK) {
         (void)MHD_add_response_header(response, "Muster-Ignored", answer->ignored);
     }

@@ -90,6 +90,7 @@ struct web_answer {
     bool forget;                        /* Take the cookie away. */
     struct web_stream *stream;          /* In place of a body. */
     const char *file_name;              /* To be saved, not shown. */
+    const char *location;               /* Of a redirect. */
     char ignored[STATUS_MESSAGE_SIZE];  /* What of the request had no effect; ASCII. */
     bool is_for_proxy; /* The connection serves many clients: no limit for its address counts it. */
 };

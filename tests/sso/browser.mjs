@@ -50,6 +50,9 @@ async function withUtf8() {
   const again = hana.getByRole('dialog').getByRole('button', { name: 'Sign in' });
   await Promise.all([hana.waitForEvent('load'), again.click()]);
   await hana.getByLabel('From', { exact: true }).waitFor();
+  await hana.goto(new URL('/help', url).href);
+  await hana.getByRole('searchbox').fill('release');
+  await hana.locator('.results a').first().waitFor();
 
   const otto = await signIn('otto');
   await otto.getByRole('link', { name: 'Reports' }).waitFor();

@@ -581,6 +581,17 @@ def test_colours_and_prompts_on_a_terminal(c: Checker) -> None:
     check_equal("no", (code, b"nothing was changed" in out), (1, True))
 
 
+def test_only_a_terminal_is_pointed_to_the_manual(c: Checker) -> None:
+    problems = [{"what": "w", "remedy": "r", "code": code} for code in ("export_paused", "of_a_newer_node", "")]
+    answers = {"registration.status": [1005, "[registered] node b is registered"],
+               "cluster.status": {**STATUS, "problems": problems}}
+    for words, code, entry in ((["registration", "status"], 3, "refusals.html#registered"),
+                               (["status"], 0, "problems.html#export_paused")):
+        c.run("piped", words, code=code, answers=answers, not_out=["/manual/"])
+        assert [word for word in shown(c, 80, *words).split() if "/manual/" in word] == [f"/manual/reference/{entry}"]
+        assert "/manual/" not in shown(c, 80, *words, "-o", "json")
+
+
 @pytest.mark.parametrize("wrong", [{"code": 1}, {"out": ["nonsense"]}, {"err": ["muster"]}, {"not_out": ["muster"]}],
                          ids=str)
 def test_the_checker_can_fail(c: Checker, wrong: dict) -> None:

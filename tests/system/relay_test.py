@@ -213,7 +213,8 @@ class Relay:
             check_equal(route, self.ask(route, [], secret), {"data": data})
             check("data" not in self.ask(route, [], "0" * len(secret)), f"{route} needs the secret")
         for verb, path, status in (("GET", "/", 404), ("GET", "/metrics", 404), ("POST", "/api/v1/session", 404),
-                                   ("GET", "/health", 405), ("GET", "/livez", 200)):
+                                   ("GET", "/health", 405), ("GET", "/livez", 200),
+                                   ("GET", "/manual/index.html", 404), ("GET", "/help", 404)):
             check_equal(path, self.relay.ask(verb, path)[0], status)
         check_equal("on the page's port", self.page.ask("POST", "/health", [], {"Authorization": secret})[0], 405)
         check(re.search('relay_requests_total{result="denied"} [1-9]', self.page.ask("GET", "/metrics")[2]), "counted")

@@ -1,5 +1,5 @@
 #!/bin/sh
-# A page that does not build fails the build, and so does a missing npm: page_test.sh ROOT BUILD
+# A page that does not build fails the build, and so does a missing npm or mkdocs: page_test.sh ROOT BUILD
 #
 # SPDX-License-Identifier: Apache-2.0
 set -eu
@@ -10,7 +10,7 @@ cd "$work"
 export NODE_DISABLE_COMPILE_CACHE=1 # npm would leave it in TMPDIR.
 
 tar -C "$root" --exclude=node_modules -c CMakeLists.txt cmake base catalogue client consensus deploy protocol server store \
-    tests/cloudsim | tar -x
+    tests/cloudsim docs mkdocs.yml | tar -x
 # With the packages that BUILD has fetched, no network is needed.
 mkdir -p build/client/page
 [ ! -d "$build/client/page/node_modules" ] || cp -a "$build/client/page/node_modules" build/client/page
@@ -28,9 +28,10 @@ fails() { # A part of the complaint, then the command.
 }
 
 fails -DWEB_PAGE=OFF configure -DNPM=OFF
+fails 'mkdocs is missing' configure -UNPM -DMKDOCS=OFF
 configure -DNPM=OFF -DWEB_PAGE=OFF
 
-configure -UNPM -DWEB_PAGE=ON
+configure -UNPM -UMKDOCS -DWEB_PAGE=ON
 build_page
 echo "import './no_such_file';" >>client/web/page/src/main.tsx
 fails no_such_file build_page

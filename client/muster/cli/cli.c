@@ -11,8 +11,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/clock.h"
+#include "cli_manual.h"
 #include "cli_notes.h"
 #include "cli_output.h"
 #include "client/json_view.h"
@@ -162,6 +164,9 @@ int cli_explain(const struct cli *cli, const struct connection_error *error)
         .values = {values, error->value_count},
     };
     print_error(cli, &view, explanation->words, label);
+    if (label.size > 0 && !cli->json && isatty(STDERR_FILENO) != 0) {
+        cli_manual_print_entry(stderr, "refusal", name);
+    }
     return exit_code;
 }
 

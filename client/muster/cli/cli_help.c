@@ -147,7 +147,9 @@ void cli_help_groups(FILE *out)
             print_group(out, command, NULL);
         }
     }
-    (void)fprintf(out, "\nTo list the commands of a group: muster help cluster\n");
+    (void)fprintf(
+        out, "\nTo list the commands of a group: muster help cluster\n"
+             "To read the manual, choose Help in the web interface, or open /manual/ there.\n");
 }
 
 void cli_help_list(FILE *out, const char *words)

@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "cli_manual.h"
 #include "cli_output.h"
 #include "cli_wrap.h"
 #include "protocol/alert_messages.h"
@@ -71,6 +72,9 @@ static void print_problem(struct cli *cli, const struct rpc_problem *problem, en
                  output_safe(&cli->arena, problem->what));
     if (problem->remedy.size > 0) {
         (void)printf("  %s\n", output_safe(&cli->arena, problem->remedy));
+    }
+    if (cli->terminal) {
+        cli_manual_print_entry(stdout, "problem", problem->code);
     }
     cli_wrap_end(&wrap, 2);
 }

@@ -1,11 +1,13 @@
 /*
  * Builds the page into dist/: index.html, and under assets/ what it names, with the hash of their content in their names.
- * Prints their sizes.
+ * Prints their sizes. MANUAL is a folder that MkDocs has built; it becomes dist/manual/.
+ *
+ *   node build.mjs [MANUAL]
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -36,13 +38,29 @@ const assets = {
 rmSync(dist, { recursive: true, force: true });
 mkdirSync(join(dist, 'assets'), { recursive: true });
 
-let page = readFileSync(join(here, 'index.html'), 'utf8');
+cpSync(join(here, 'index.html'), join(dist, 'index.html'));
+
+const manual = process.argv[2];
+if (manual) {
+  const sections = join(manual, 'sections.json');
+  cpSync(manual, join(dist, 'manual'), { recursive: true, filter: path => path !== sections });
+  assets['sections.json'] = readFileSync(sections);
+  assets['manual.css'] = await bundled('src/manual/style.css');
+  assets['manual.js'] = await bundled('src/manual/main.tsx', { format: 'iife', legalComments: 'none' });
+}
+
+const addresses = new Map();
 for (const [name, content] of Object.entries(assets)) {
   const kind = extname(name);
   const hash = createHash('sha256').update(content).digest('hex').slice(0, 12);
   const path = `assets/${name.slice(0, -kind.length)}-${hash}${kind}`;
   writeFileSync(join(dist, path), content);
-  page = page.replace(`"${name}"`, `"/${path}"`);
+  addresses.set(`"${name}"`, `"/${path}"`);
   console.log(`${path}  ${content.length} bytes, ${gzipSync(content).length} in gzip`);
 }
-writeFileSync(join(dist, 'index.html'), page);
+
+const withAddresses = head => head.replaceAll(/"[\w.]+"/g, name => addresses.get(name) ?? name);
+for (const name of readdirSync(dist, { recursive: true }).filter(one => one.endsWith('.html'))) {
+  const path = join(dist, name);
+  writeFileSync(path, readFileSync(path, 'utf8').replace(/<head>.*?<\/head>/s, withAddresses));
+}

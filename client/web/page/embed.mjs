@@ -15,6 +15,8 @@ const types = {
   '.html': 'text/html; charset=utf-8',
   '.js': 'text/javascript; charset=utf-8',
   '.css': 'text/css; charset=utf-8',
+  '.json': 'application/json',
+  '.png': 'image/png',
   '.svg': 'image/svg+xml',
 };
 
@@ -34,13 +36,14 @@ const files = names.map((name, at) => {
   const content = readFileSync(join(dist, name));
   const bytes = gzipSync(content);
   const hash = createHash('sha256').update(content).digest('hex');
+  /* A compiler reads strings many times faster than lists of numbers. */
   const lines = bytes
     .toString('hex')
-    .match(/.{1,48}/g)
-    .map(line => line.replaceAll(/../g, '0x$&,'));
+    .match(/.{1,2048}/g)
+    .map(line => `"${line.replaceAll(/../g, '\\x$&')}"`);
   return {
-    bytes: `static const unsigned char file_${at}[] = {\n${lines.join('\n')}\n};\n`,
-    row: `    {"/${name === 'index.html' ? '' : name}", "${types[extname(name)]}", "${hash}", file_${at}, sizeof file_${at}},`,
+    bytes: `static const unsigned char file_${at}[] =\n${lines.join('\n')};\n`,
+    row: `    {"/${name === 'index.html' ? '' : name}", "${types[extname(name)] ?? 'application/octet-stream'}", "${hash}", file_${at}, ${bytes.length}},`,
   };
 });
 
@@ -48,6 +51,8 @@ writeFileSync(
   out,
   `/* Made by client/web/page/embed.mjs; do not edit. */
 #include "page_files.h"
+
+#pragma GCC diagnostic ignored "-Woverlength-strings"
 
 ${files.map(file => file.bytes).join('\n')}
 const struct page_file page_files[] = {

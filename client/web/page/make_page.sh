@@ -1,13 +1,15 @@
 #!/bin/sh
 # Builds the page in the folder WORK, so that the source tree stays as it is, and writes it as one C source:
-# make_page.sh WORK OUT.c. Types are checked by tests/web/run; here only what the build needs is fetched.
+# make_page.sh WORK OUT.c MANUAL, where MANUAL is the folder that MkDocs has built.
+# Types are checked by tests/web/run; here only what the build needs is fetched.
 #
 # SPDX-License-Identifier: Apache-2.0
 set -eu
-[ $# -eq 2 ] || { echo 'usage: make_page.sh WORK OUT.c' >&2; exit 2; }
+[ $# -eq 3 ] || { echo 'usage: make_page.sh WORK OUT.c MANUAL' >&2; exit 2; }
 here=$(cd "$(dirname "$0")" && pwd)
 mkdir -p "$1" "$(dirname "$2")"
 out=$(cd "$(dirname "$2")" && pwd)/$(basename "$2")
+manual=$(cd "$3" && pwd)
 
 cd "$1"
 for name in .npmrc package.json package-lock.json tsconfig.json index.html icon.svg build.mjs embed.mjs src; do
@@ -19,5 +21,5 @@ if ! cmp -s package-lock.json node_modules/.installed; then
     cp package-lock.json node_modules/.installed
 fi
 node "$here/../../../catalogue/generate.mjs" page src/words/catalogue.ts
-node build.mjs
+node build.mjs "$manual"
 node embed.mjs "$out"

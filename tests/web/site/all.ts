@@ -24,6 +24,7 @@ describe('on a real node', () => {
   require('./first_steps_test');
   require('./people_test');
   require('./backup_test');
+  require('./manual_test');
   require('./axe_test');
   require('./cloud_test');
   require('./triage_test');

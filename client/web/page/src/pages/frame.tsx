@@ -12,6 +12,7 @@ import { apiClients, appliances, cluster, portalUrl } from '../live/cluster';
 import { silent } from '../live/events';
 import { useReply } from '../live/reply';
 import { Dialog, Menu } from '../show/controls';
+import { HelpLink } from '../show/help';
 import { Brand, Icon, type IconName } from '../show/icon';
 import { notice } from '../show/notice';
 import { Reason } from '../show/reason';
@@ -304,6 +305,7 @@ export function Frame() {
         <SearchBox />
         <div class="sp" />
         <TroubleSign />
+        <HelpLink view={page} />
         <Person showKeys={() => setKeys(true)} />
       </header>
       <Pages />

@@ -5,6 +5,7 @@
  */
 import { cluster } from '../live/cluster';
 import { Foreign } from '../show/foreign';
+import { CodeLink } from '../show/help';
 import { Icon } from '../show/icon';
 import { Detail } from '../show/reason';
 import { address } from '../show/route';
@@ -54,6 +55,7 @@ function ProblemNote({ problem }: { problem: Problem }) {
         </span>
       </details>
       {label && <a href={address('system', tab)}>{t(label)}</a>}
+      <CodeLink family="problem" code={problem.code} />
       {problem.topic === 'restored' && <Resume />}
     </div>
   );

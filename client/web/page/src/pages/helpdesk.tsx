@@ -9,6 +9,7 @@ import { isSame } from '../casebook/holds';
 import { useReply } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
+import { HelpLink } from '../show/help';
 import { Brand } from '../show/icon';
 import { NoteList } from '../show/note_list';
 import { Moment } from '../show/time';
@@ -188,6 +189,7 @@ export function HelpdeskPage() {
           <b>muster</b>
         </span>
         <div class="sp" />
+        <HelpLink view="helpdesk" />
         <Person />
       </header>
       <main class="desk">

@@ -5,6 +5,7 @@
  */
 import { useState } from 'preact/hooks';
 import { Button, Dialog, Field, Problem } from '../show/controls';
+import { HelpLink } from '../show/help';
 import { Brand } from '../show/icon';
 import { failure, type Notice } from '../show/notice';
 import { CallError, call } from '../wire/call';
@@ -60,6 +61,9 @@ export function SignIn() {
           {t('sign_in')}
         </Button>
         <p class="dim">{parts('no_password', { command: <span class="mono">muster user password</span> })}</p>
+        <div>
+          <HelpLink view="sign_in" />
+        </div>
       </form>
     </main>
   );

@@ -6,6 +6,7 @@
 import { OwnDomains } from '../casebook/own_domains';
 import { cluster } from '../live/cluster';
 import { useReply } from '../live/reply';
+import type { SystemTab } from '../show/help';
 import { address, route } from '../show/route';
 import { mayCall } from '../wire/session';
 import type { ClusterStatus, Method } from '../wire/types';
@@ -34,7 +35,7 @@ function Actions() {
 }
 
 interface Tab {
-  id: string;
+  id: SystemTab;
   name: string;
   /* Without this method there is no such tab. */
   asks: Method;

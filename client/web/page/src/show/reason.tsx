@@ -5,6 +5,7 @@
  */
 import type { Words } from '../words/trouble';
 import { Foreign } from './foreign';
+import { CodeLink } from './help';
 
 const DETAIL_MAX = 1024;
 
@@ -39,7 +40,7 @@ function linked(text: string, [link, ...others]: Links): preact.ComponentChildre
 }
 
 /* `even`: the remedy is not dimmed. */
-export function Reason({ text, helps, detail, even, links = [] }: Words & { even?: boolean; links?: Links }) {
+export function Reason({ text, helps, detail, refusal, even, links = [] }: Words & { even?: boolean; links?: Links }) {
   return (
     <span>
       {beforeAdvice(text, helps)}{' '}
@@ -52,6 +53,7 @@ export function Reason({ text, helps, detail, even, links = [] }: Words & { even
         </span>
       )}
       <Detail text={detail} />
+      <CodeLink family="refusal" code={refusal} />
     </span>
   );
 }

@@ -18,6 +18,7 @@ export interface Words {
   text: string;
   helps?: string;
   detail?: string /* English on the Japanese page, and perhaps a stranger's. */;
+  refusal?: string /* Its code, which leads to the manual. */;
 }
 
 type Value = Partial<CodedValue> & { name: string };

@@ -30,6 +30,8 @@ export const sentences = {
   theme_auto: ['Browser theme', 'ブラウザのテーマ'],
   theme_light: ['Light', 'ライト'],
   theme_dark: ['Dark', 'ダーク'],
+  help: ['Help', 'ヘルプ'],
+  manual: ['Manual', 'マニュアル'],
   keys: ['Keyboard shortcuts', 'キーボードショートカット'],
   key_search: ['Search', '検索'],
   key_casebook: ['Open or close the casebook', 'ケースブックを開閉する'],

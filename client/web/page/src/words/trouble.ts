@@ -54,7 +54,7 @@ function saidBy({ failure, refusal, message }: CallError): Said {
   return { code: failure.name, values };
 }
 
-export function errorWords(error: CallError): Words {
+function errorSentences(error: CallError): Words {
   if (error.code === code.unknown) {
     return { text: t('outcome_unknown') };
   }
@@ -87,6 +87,8 @@ export function errorWords(error: CallError): Words {
   };
   return { ...words, detail: [words.detail, error.helps].filter(Boolean).join(' — ') };
 }
+
+export const errorWords = (error: CallError): Words => ({ ...errorSentences(error), refusal: error.refusal });
 
 export function findingWords({ code: found, subject, what, remedy }: Finding): Words {
   if (!isJapanese()) {

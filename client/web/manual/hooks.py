@@ -1,0 +1,56 @@
+"""What the manual adds to MkDocs: GitHub's anchors, blocks that scroll, and the text that the search reads.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import collections
+import html
+import json
+import pathlib
+import re
+
+from markupsafe import Markup
+from mkdocs.config.defaults import MkDocsConfig
+from mkdocs.structure.pages import Page
+
+HEADING = re.compile(r'<h[1-6] id="([^"]*)">(.*?)</h[1-6]>', re.S)
+
+# The type Section of client/web/page/src/manual/ranking.ts.
+sections: list[dict[str, str]] = []
+
+
+def on_config(config: MkDocsConfig) -> None:
+    # A sitemap has the date of the build, and no search engine reads it.
+    config.theme.static_templates.clear()
+
+
+def on_page_markdown(_markdown: str, config: MkDocsConfig, **_: object) -> None:
+    """Name the page's anchors as GitHub does, so that one link works in both places."""
+    seen: collections.Counter[str] = collections.Counter()
+
+    def slugify(heading: str, _separator: str) -> str:
+        anchor = re.sub(r"[^\w\- ]", "", html.unescape(heading).lower()).replace(" ", "-")
+        repeats = seen[anchor]
+        seen[anchor] += 1
+        return f"{anchor}-{repeats}" if repeats else anchor
+
+    config.mdx_configs["toc"]["slugify"] = slugify
+
+
+def collect_sections(content: str, page: Page) -> None:
+    parts = [Markup(part).striptags() for part in HEADING.split(content.replace("</td>\n<td", " · <td"))]
+    for index, (anchor, title, text) in enumerate(zip(parts[1::3], parts[2::3], parts[3::3])):
+        sections.append({"path": page.url, "anchor": anchor if index else "", "kind": page.ancestors[-1].title,
+                         "page": parts[2], "title": title, "text": text})
+
+
+def on_page_content(content: str, page: Page, **_: object) -> str:
+    # The table of contents would match nearly every search.
+    if page.ancestors:
+        collect_sections(content, page)
+    # A block that is wider than the screen scrolls, also by keyboard.
+    content = content.replace("<table>", '<div class="table" tabindex="0"><table>')
+    return content.replace("</table>", "</table></div>").replace("<pre>", '<pre tabindex="0">')
+
+
+def on_post_build(config: MkDocsConfig) -> None:
+    pathlib.Path(config.site_dir, "sections.json").write_text(json.dumps(sections, ensure_ascii=False), "utf-8")

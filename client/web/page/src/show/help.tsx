@@ -1,0 +1,82 @@
+/*
+ * Links to the manual: the guide of each view, and the entry of a problem or a refusal. They open another tab, so that
+ * a half-filled form stays. tests/system/manual_test.py follows every address in this file.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { rowOf } from '../words/coded';
+import { t } from '../words/words';
+import { Icon } from './icon';
+import { type Page, route } from './route';
+import { language } from './settings';
+
+type View = Page | 'helpdesk' | 'sign_in';
+
+interface Guide {
+  en: string;
+  ja?: string;
+  /* For a part of the view, by the id or the `view` in its address. */
+  parts?: Record<string, string>;
+}
+
+const guides = {
+  sign_in: { en: 'index.html' },
+  helpdesk: { en: 'guides/helpdesk.html' },
+  overview: { en: 'reference/web.html#overview' },
+  alerts: { en: 'guides/alerts.html' },
+  reports: { en: 'guides/report.html' },
+  messages: { en: 'guides/trace-message.html', parts: { affected: 'reference/affected.html' } },
+  triage: { en: 'guides/investigate-phishing.html' },
+  quarantines: { en: 'guides/quarantines.html' },
+  cases: {
+    en: 'guides/contain-campaign.html',
+    parts: {
+      indicators: 'reference/casebook.html#look-up-a-list-of-indicators',
+      report: 'reference/casebook.html#the-report',
+      affected: 'reference/affected.html',
+    },
+  },
+  system: {
+    en: 'reference/cluster.html',
+    parts: {
+      members: 'reference/cluster.html',
+      appliances: 'guides/connect-esa.html',
+      domains: 'reference/pivot.html#your-own-domains',
+      retention: 'guides/retention.html',
+      backups: 'guides/backup.html',
+      export: 'guides/export.html',
+      actions: 'reference/pivot.html#response-actions',
+    },
+  },
+  cloud: { en: 'guides/connect-xdr.html', ja: 'guides/connect-xdr.ja.html' },
+  people: { en: 'guides/users.html' },
+  audit: { en: 'reference/access.html#audit-log', parts: { access: 'reference/access-log.html' } },
+} satisfies Record<View, Guide>;
+
+export type SystemTab = keyof typeof guides.system.parts;
+
+export function HelpLink({ view }: { view: View }) {
+  const guide: Guide = guides[view];
+  const { id, query } = route.value;
+  const path = new Map(Object.entries(guide.parts ?? {})).get(query.view ?? id) ?? guide[language.value] ?? guide.en;
+  return (
+    <a class="btn quiet" href={`/manual/${path}`} target="_blank" rel="help noopener">
+      <Icon name="help" />
+      {t('help')}
+    </a>
+  );
+}
+
+const codePages = { problem: 'reference/problems.html', refusal: 'reference/refusals.html' };
+
+/* The manual has an entry for each such row of the catalogue. A newer node may send other codes. */
+export function CodeLink({ family, code }: { family: keyof typeof codePages; code: string | undefined }) {
+  return rowOf(`${family}.${code}`) ? (
+    <>
+      {' '}
+      <a class="manual" href={`/manual/${codePages[family]}#${code}`} target="_blank" rel="noopener">
+        {t('manual')}
+      </a>
+    </>
+  ) : null;
+}
