@@ -24,6 +24,8 @@ export interface Hit extends Section {
 
 const HITS_MAX = 20;
 const HITS_PER_PAGE_MAX = 3;
+/* For a heading of several words that is typed in full, such as a command, a method or a code. */
+const NAMED_WEIGHT = 4;
 
 /* Generated lists and the developers' pages use the same words as the guides, and have many more headings. */
 const weights: [RegExp, number][] = [
@@ -71,6 +73,8 @@ export function termsOf(word: string): string[] {
   return terms;
 }
 
+const nameOf = (text: string) => text.toLowerCase().replaceAll(/^\W+|\W+$/g, '');
+
 export type Finder = (query: string) => Hit[];
 
 export async function makeFinder(sections: Section[]): Promise<Finder> {
@@ -84,12 +88,14 @@ export async function makeFinder(sections: Section[]): Promise<Finder> {
     { chunkSize: 200 },
   );
   const boosts = sections.map(({ path }) => weights.find(([paths]) => paths.test(path))?.[1] ?? 1);
+  const names = sections.map(({ title }) => nameOf(title)).map(name => (/[ ._]/.test(name) ? name : undefined));
   const isUnknown = (term: string) => index.search(term, { processTerm: same => same }).length === 0;
 
   return query => {
+    const name = nameOf(query);
     const found = index.search(query.normalize('NFKC'), {
       boost: { title: 2 },
-      boostDocument: id => boosts[id] ?? 1,
+      boostDocument: id => (names[id] === name ? NAMED_WEIGHT : (boosts[id] ?? 1)),
       processTerm: word => termsOf(word).slice(0, 1),
       /* A word that the manual lacks is unfinished or mistyped. */
       prefix: isUnknown,
