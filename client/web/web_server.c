@@ -173,6 +173,14 @@ static struct MHD_Response *make_response(const struct web_answer *answer)
                                            MHD_RESPMEM_MUST_COPY);
 }
 
+static const char *cache_control_of(const struct web_answer *answer)
+{
+    if (answer->forever) {
+        return "public, max-age=31536000, immutable";
+    }
+    return answer->tag != NULL ? "no-cache" : "no-store";
+}
+
 static void add_headers(struct MHD_Response *response, const struct web_answer *answer)
 {
     const char *const fixed[][2] = {
@@ -181,9 +189,7 @@ static void add_headers(struct MHD_Response *response, const struct web_answer *
         {"Referrer-Policy", "no-referrer"},
         {"Cross-Origin-Opener-Policy", "same-origin"},
         {"Cross-Origin-Resource-Policy", "same-origin"},
-        {"Cache-Control", answer->forever       ? "public, max-age=31536000, immutable"
-                          : answer->tag != NULL ? "no-cache"
-                                                : "no-store"},
+        {"Cache-Control", cache_control_of(answer)},
         {"Content-Type", answer->type != NULL ? answer->type : "text/plain; charset=utf-8"},
     };
     for (size_t i = 0; i < sizeof fixed / sizeof fixed[0]; i++) {

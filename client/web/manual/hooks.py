@@ -18,11 +18,6 @@ HEADING = re.compile(r'<h[1-6] id="([^"]*)">(.*?)</h[1-6]>', re.S)
 sections: list[dict[str, str]] = []
 
 
-def on_config(config: MkDocsConfig) -> None:
-    # A sitemap has the date of the build, and no search engine reads it.
-    config.theme.static_templates.clear()
-
-
 def on_page_markdown(_markdown: str, config: MkDocsConfig, **_: object) -> None:
     """Name the page's anchors as GitHub does, so that one link works in both places."""
     seen: collections.Counter[str] = collections.Counter()
@@ -54,3 +49,6 @@ def on_page_content(content: str, page: Page, **_: object) -> str:
 
 def on_post_build(config: MkDocsConfig) -> None:
     pathlib.Path(config.site_dir, "sections.json").write_text(json.dumps(sections, ensure_ascii=False), "utf-8")
+    # A sitemap has the date of the build, and no search engine reads it.
+    for sitemap in pathlib.Path(config.site_dir).glob("sitemap.*"):
+        sitemap.unlink()

@@ -24,8 +24,6 @@ export interface Hit extends Section {
 
 const HITS_MAX = 20;
 const HITS_PER_PAGE_MAX = 3;
-/* For a heading of several words that is typed in full, such as a command, a method or a code. */
-const NAMED_WEIGHT = 4;
 
 /* Generated lists and the developers' pages use the same words as the guides, and have many more headings. */
 const weights: [RegExp, number][] = [
@@ -92,15 +90,17 @@ export async function makeFinder(sections: Section[]): Promise<Finder> {
   const isUnknown = (term: string) => index.search(term, { processTerm: same => same }).length === 0;
 
   return query => {
-    const name = nameOf(query);
     const found = index.search(query.normalize('NFKC'), {
       boost: { title: 2 },
-      boostDocument: id => (names[id] === name ? NAMED_WEIGHT : (boosts[id] ?? 1)),
+      boostDocument: id => boosts[id] ?? 1,
       processTerm: word => termsOf(word).slice(0, 1),
       /* A word that the manual lacks is unfinished or mistyped. */
       prefix: isUnknown,
       fuzzy: term => term.length > 4 && isUnknown(term) && 0.2,
     });
+    /* A heading of several words that is typed in full comes first, such as a command, a method or a code. */
+    const name = nameOf(query);
+    found.sort((a, b) => Number(names[b.id] === name) - Number(names[a.id] === name));
     const hits = found.map(({ id, terms }) => ({ ...(sections[id] as Section), terms }));
     const counts = new Map<string, number>();
     const hasRoom = ({ path }: Hit) => {
