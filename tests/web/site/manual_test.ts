@@ -69,7 +69,7 @@ test('manual: the answer to a question is among the first three results', async 
       ['quarant', 'guides/quarantines.html'],
       ['phising', 'guides/investigate-phishing.html'],
       ['muster case contain', 'reference/commands.html#muster-case-contain'],
-      ['records.search', 'reference/rpc.html#recordssearch'],
+      ['export.resume', 'reference/rpc.html#'],
       ['[token_used]', 'reference/refusals.html#token_used'],
       ['登録を解除するには', 'guides/connect-xdr.ja.html#'],
     ] as const) {

@@ -51,21 +51,21 @@ const synonyms = new Map(
 );
 
 /* Japanese has no spaces, so each pair of neighbouring characters counts as a word. */
-const WORD = /(\w+)|(?=([\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}ー]{2}))./gu;
+const WORD = /(\w+(?:\.\w+)*)|(?=([\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}ー]{2}))./gu;
 
 export const wordsOf = (text: string) =>
   [...text.matchAll(WORD)].map(match => ({ word: match[1] ?? match[2] ?? '', at: match.index }));
 
 const knownTerms = new Map<string, string[]>();
 
-/* A code such as token_used is found as a whole, and by its parts. */
+/* A name such as token_used or records.search is found as a whole, and by its parts. */
 export function termsOf(word: string): string[] {
   let terms = knownTerms.get(word);
   if (!terms) {
     const lower = word.toLowerCase();
-    const parts = lower.split('_').filter(part => part && !fillers.has(part));
+    const parts = lower.split(/[._]/).filter(part => part && !fillers.has(part));
     const stems = parts.map(stemmer).map(stem => synonyms.get(stem) ?? stem);
-    terms = lower.includes('_') ? [lower, ...stems] : stems;
+    terms = /[._]/.test(lower) ? [lower, ...stems] : stems;
     knownTerms.set(word, terms);
   }
   return terms;
@@ -98,7 +98,7 @@ export async function makeFinder(sections: Section[]): Promise<Finder> {
       prefix: isUnknown,
       fuzzy: term => term.length > 4 && isUnknown(term) && 0.2,
     });
-    /* A heading of several words that is typed in full comes first, such as a command, a method or a code. */
+    /* A heading of several words that is typed in full comes first, such as a command or a code. */
     const name = nameOf(query);
     found.sort((a, b) => Number(names[b.id] === name) - Number(names[a.id] === name));
     const hits = found.map(({ id, terms }) => ({ ...(sections[id] as Section), terms }));

@@ -60,9 +60,9 @@ export function HelpLink({ view }: { view: View }) {
   const { id, query } = route.value;
   const path = new Map(Object.entries(guide.parts ?? {})).get(query.view ?? id) ?? guide[language.value] ?? guide.en;
   return (
-    <a class="btn quiet" href={`/manual/${path}`} target="_blank" rel="help noopener">
+    <a class="btn quiet" href={`/manual/${path}`} target="_blank" rel="help noopener" aria-label={t('help')}>
       <Icon name="help" />
-      {t('help')}
+      <span>{t('help')}</span>
     </a>
   );
 }
