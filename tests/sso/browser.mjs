@@ -81,7 +81,7 @@ async function withUtf8() {
 }
 
 async function withLatin1() {
-  await (await signIn('hana')).getByLabel('Sender, recipient or Message-ID').waitFor();
+  await (await signIn('hana')).getByLabel('From', { exact: true }).waitFor();
   await (await signIn('otto')).getByText('OIDCPassClaimsAs environment none').waitFor();
   await (await signIn('田中')).getByText('OIDCPassClaimsAs environment none').waitFor();
 }
