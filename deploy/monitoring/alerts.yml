@@ -1,4 +1,4 @@
-# Alerts for Prometheus, on what muster-web tells at /metrics. docs/reference/web.md says how it is asked.
+# Alerts for Prometheus, on what muster-web tells at /metrics. docs/guides/monitoring.md sets them up.
 #
 # SPDX-License-Identifier: Apache-2.0
 groups:

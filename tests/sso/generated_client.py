@@ -5,6 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -30,8 +31,8 @@ RECORDS = [{**COMMON, "serial": "ESA1", "mid": 1, "start_ms": AT_MS, "last_ms": 
 
 def type_examples(world: World, node: Node, address: str, certificate: str) -> None:
     """The manual's commands, with only the host and the domain replaced. This site has no gateway and no alert."""
-    lines = [line for line in MANUAL.read_text().split("## Calls")[0].splitlines() if line.startswith("    ")]
-    script = "\n".join(lines).replace("mx1.example.com:8443", address).replace("evil.example", "wage-desk.test")
+    blocks = re.findall(r"```sh\n(.*?)```", MANUAL.read_text().split("## Calls")[0], re.DOTALL)
+    script = "".join(blocks).replace("mx1.example.com:8443", address).replace("evil.example", "wage-desk.test")
     shutil.copy(certificate, os.path.join(world.directory, "muster-ca.pem"))
     pathlib.Path(world.directory, "reported.eml").write_text(REPORTED)
     muster = f'muster() {{ "{world.program("muster")}" --socket "{node.socket}" "$@"; }}\n'
