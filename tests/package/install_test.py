@@ -1,5 +1,6 @@
 """Follow docs/start/install.md on fresh hosts with Debian 12 and 13, and count the commands.
-Then lose all hosts, and follow docs/guides/recovery.md. tests/package/run starts it.
+Then lose one host and follow docs/guides/replace-host.md, and lose all and follow docs/guides/backup.md.
+tests/package/run starts it.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -16,16 +17,27 @@ from testenv.wait import Failure, check, check_equal, wait_for
 from package_test import Machine
 from testenv.network import Network
 
-PAGE = (pathlib.Path(__file__).parents[2] / "docs/start/install.md").read_text().replace("\\\n", "")
-RECOVERY = (pathlib.Path(__file__).parents[2] / "docs/guides/recovery.md").read_text()
+DOCS = pathlib.Path(__file__).parents[2] / "docs"
 PASSWORD = "twelve and more characters"
 SERIAL = "564D0A1B2C3D-FFFF"  # That of esa1 on the page.
 
 
-def commands_under(heading: str) -> list[tuple[str, str]]:
-    """Host and command of each line with a prompt."""
-    section = PAGE.split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    return re.findall(r"^    (mx\d)# (.*)", section, re.M)
+def commands_under(page: str, heading: str) -> list[tuple[str, str]]:
+    """Host and command of each line with a prompt, in the section's sh blocks."""
+    text = (DOCS / page).read_text().replace("\\\n", "")
+    section = text.split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    blocks = "".join(re.findall(r"^```sh\n(.*?)^```$", section, re.M | re.S))
+    commands = re.findall(r"^(mx\d)# (.*)", blocks, re.M)
+    check(bool(commands), f"{page} has no commands under {heading}")
+    return commands
+
+
+FIRST_HOST = commands_under("start/install.md", "2. Set up the first host")
+MORE_HOSTS = commands_under("start/install.md", "3. Add two hosts")
+COPY = commands_under("guides/backup.md", "2. Copy backups off the hosts")
+RESTORE = commands_under("guides/backup.md", "Restore a backup")
+REPLACE = (commands_under("guides/replace-host.md", "2. Remove the old host") +
+           commands_under("guides/replace-host.md", "3. Let the new host join"))
 
 
 class Site:
@@ -104,14 +116,14 @@ def lose_all(site: Site, key: str, roots: list[str]) -> None:
     sums = vault.run("sha256sum /srv/muster/*")
     shutil.copy(vault.root / copies[0].lstrip("/"), first.root / "root/hq.snapshot")
     first.run("umask 077; cat >/root/muster-recovery.key", key)
-    check_equal("commands to come back", site.type(re.findall(r"^ +(mx\d)# (.*)", RECOVERY, re.M)), 1)
+    check_equal("commands to come back", site.type(RESTORE), 1)
     for mid in (1, 2):
         check_equal("what came back",
                     find_on_page(f"{first.address}:8443", "ann", PASSWORD, f"sender{mid}@example.org"), [(SERIAL, mid)])
     check_equal("copies", len(vault.run("ls /srv/muster").split()), len(copies) + 1)
     vault.run("sha256sum --check", sums)
     take_key(first)
-    site.type([("mx1", "muster cluster resume")] + commands_under("3. Add two hosts"))
+    site.type([("mx1", "muster cluster resume")] + MORE_HOSTS)
     site.find("mx1", "mx2", 3)
     site.wait_healthy()
 
@@ -135,17 +147,17 @@ def follow(site: Site, twelve: str, thirteen: str) -> None:
         site.install(number, root)
     first = site.machines["mx1"]
     first.run("umask 077; cat >/root/password", PASSWORD)
-    count = site.type(commands_under("2. Set up the first host")[1:] + commands_under("3. Add two hosts"))
+    count = site.type(FIRST_HOST + MORE_HOSTS)
     check(count <= 5, f"{count} commands for three hosts")
     site.find("mx2", "mx3", 1)
     key = take_key(first)
-    site.type(commands_under("5. Copy and verify the backup"))
+    site.type(COPY)
     check_equal("the recorded copy", first.status()["backup"]["copied_to"], "backup@vault:/srv/muster")
     site.wait_healthy()
 
     site.lose("mx3")
     site.install(3, thirteen)
-    replacing = site.type(commands_under("Replace a host"))
+    replacing = site.type(REPLACE)
     site.find("mx3", "mx3", 2)
     site.wait_healthy()
 
