@@ -125,7 +125,7 @@ static void judge_room(struct restore_plan *plan)
                       "the state needs %llu MiB, but this node's store is limited to %llu",
                       (unsigned long long)(image_size >> 20U),
                       (unsigned long long)config->store_size_max_mib),
-            "Raise store_size_max_mib.");
+            "Raise store_size_max_mib, or add --store-size MIB to `muster setup`.");
     }
     uint64_t needed = 2 * image_size + LOG_ROOM;
     if (!failed(disk_space_of(config->data_directory, &space)) && space.free < needed) {

@@ -119,6 +119,7 @@ def interrupted(host: Host) -> None:
     for command in (f"{FIRST} --yes", "muster setup"):
         contains(host.run(command), "nothing to change")
     contains(host.run("muster setup --cluster other --yes", expect=REFUSED), "belongs to the cluster hq")
+    contains(host.run("muster setup --store-size 64 --yes", expect=USAGE), "16384 to")
     check_equal("after more runs", picture_of(host), before)
 
 

@@ -257,6 +257,8 @@ const struct cli_command setup_commands[] = {
             CLI_OPTION("--host", "ADDRESS", "IP address at which the other hosts reach this one"),
             CLI_OPTION("--serial", "SERIAL",
                        "Only if this host is an appliance: its serial number"),
+            CLI_OPTION("--store-size", "MIB",
+                       "Let this host's store grow to this size (default 16384)"),
             CLI_LIST("--syslog", "tcp:PORT,udp:PORT|off",
                      "Receive mail logs here (default tcp:514, once there is a gateway)"),
             CLI_LIST("--gateway", "HOST=SERIAL",

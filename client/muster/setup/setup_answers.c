@@ -34,6 +34,13 @@ static bool is_days(const char *text)
     return strtoul(text, NULL, 10) <= RPC_RETENTION_DAYS_MAX;
 }
 
+/* Not below the default: a size that was meant in GiB must not make the cluster delete records. */
+static bool is_store_size(const char *text)
+{
+    const unsigned long mib = strtoul(text, NULL, 10);
+    return mib >= 16384 && mib <= 1048576;
+}
+
 /* muster-web has no privileges. On a new host, the node's ports are still free. */
 static bool is_page_port(const char *text)
 {
@@ -95,6 +102,7 @@ static const struct answer {
      "Address at which the other hosts reach this one", NULL},
     {"--serial", NAME, NULL, "a serial number, such as 564D0A1B2C3D-FFFF",
      "Only if this host is an appliance itself: its serial number", setup_check_serial},
+    {"--store-size", "[1-9][0-9]{0,6}", is_store_size, "16384 to 1048576 MiB", NULL, NULL},
     {"--cluster", NAME, NULL, "a name of letters, digits, '.', '_' and '-'",
      "Name of the new cluster", NULL},
     {"--gateway", LIST(HOST "=(" NAME ")?"), NULL,
@@ -225,6 +233,7 @@ static const char *suggest(const struct setup *setup, const char *option)
     } rows[] = {
         {"--host", is_new_host, setup->host != NULL ? setup->host : ""},
         {"--serial", is_new_host, ""},
+        {"--store-size", false, ""},
         {"--cluster", !setup->is_blind && !setup_has_cluster(setup), "muster"},
         {"--gateway", is_new && stored->gateways.size == 0, ""},
         {"--syslog", is_new && has_gateways && stored->syslog.size == 0, "tcp:514"},

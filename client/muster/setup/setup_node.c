@@ -150,11 +150,16 @@ static const char *choose_name(struct setup *setup, const struct setup_file *fil
 static const char *compose(struct setup *setup, const struct setup_file *file)
 {
     const char *serial = cli_text(setup->cli, "--serial");
+    const char *size = cli_text(setup->cli, "--store-size");
     const char *text = "";
     /* A foreign file is compared only with what it must have. */
     if (file->origin != SETUP_FOREIGN) {
         text = setup_text(setup, "name = \"%s\"\n", choose_name(setup, file));
         serial = serial != NULL ? serial : setup_file_value(setup, file->text, "serial");
+        size = size != NULL ? size : setup_file_value(setup, file->text, "store_size_max_mib");
+    }
+    if (size != NULL) {
+        text = setup_text(setup, "%sstore_size_max_mib = \"%s\"\n", text, size);
     }
     if (serial != NULL) {
         text = setup_text(setup, "%sserial = \"%s\"\n", text, serial);
@@ -231,7 +236,8 @@ int setup_node(struct setup *setup)
         .name = "musterd",
         .path = CONFIG_PATH,
         .text = compose(setup, &file),
-        .is_asked = cli_has(setup->cli, "--host") || cli_has(setup->cli, "--serial"),
+        .is_asked = cli_has(setup->cli, "--host") || cli_has(setup->cli, "--serial") ||
+                    cli_has(setup->cli, "--store-size"),
         .ports = "tcp:" SETUP_RPC_PORT ",tcp:" SETUP_PEER_PORT,
     };
     const int exit_code = setup_unit_provide(setup, &unit);
