@@ -160,13 +160,29 @@ static bool read_local_ms(const char *text, bool to_its_end, uint64_t *out)
     return false;
 }
 
+/* The date that "today" or "yesterday" means; any other text as it is. */
+static const char *resolve_day(const char *text, char *date, size_t size)
+{
+    if (strcmp(text, "today") != 0 && strcmp(text, "yesterday") != 0) {
+        return text;
+    }
+    const time_t now_s = time(NULL);
+    struct tm day = {0};
+    (void)localtime_r(&now_s, &day);
+    day.tm_mday -= strcmp(text, "yesterday") == 0;
+    (void)timegm(&day);
+    (void)strftime(date, size, "%Y-%m-%d", &day);
+    return date;
+}
+
 bool cli_time_ms(const struct cli *cli, const char *option, uint64_t *out)
 {
     const char *text = cli_text(cli, option);
+    char date[sizeof "2026-01-31"];
     uint64_t span_s = 0;
     *out = 0;
     if (text == NULL || clock_parse(slice_of(text), out) ||
-        read_local_ms(text, strcmp(option, "--until") == 0, out)) {
+        read_local_ms(resolve_day(text, date, sizeof date), strcmp(option, "--until") == 0, out)) {
         return true;
     }
     if (read_span_s(text, &span_s)) {

@@ -136,14 +136,6 @@ static bool set_time(struct cli *cli, const char *option, struct slice typed)
         (void)cli_explain_status(cli, fail(STATUS_NO_MEMORY, "read a search"));
         return false;
     }
-    if (strcmp(text, "today") == 0 || strcmp(text, "yesterday") == 0) {
-        const time_t now_s = time(NULL);
-        struct tm day = {0};
-        (void)localtime_r(&now_s, &day);
-        day.tm_mday -= strcmp(text, "yesterday") == 0;
-        (void)timegm(&day);
-        (void)strftime(text, OUTPUT_TEXT_SIZE, "%Y-%m-%d", &day);
-    }
     cli_set(cli, option, text);
     return true;
 }
