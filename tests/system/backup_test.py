@@ -126,7 +126,7 @@ def start_alone(world, cluster, name, **settings):
 
 def first_key(cluster, safe):
     check_equal("a new cluster", wait_backup(cluster, state="none", key="none"), {})
-    check("no snapshot recorded; no recovery key saved" in cluster.leader().muster("status"), "the status is silent")
+    check("no backup recorded; no recovery key saved" in cluster.leader().muster("status"), "the status is silent")
     follower = cluster.followers()[0]
     check_equal("the format without a lasting key", safe.save(follower, "early")["format"], 2)
     problems = wait_backup(cluster, state="recent", key="none", node=follower.name)

@@ -105,7 +105,7 @@ def interrupted(host: Host) -> None:
         kills += 1
     host.file("/run/interrupt").unlink()
     check(ran.returncode == 0 and kills > 10, f"after {kills} kills: {ran}")
-    contains(ran.stdout, f"The page: https://{host.address}:8443/")
+    contains(ran.stdout, f"The web interface: https://{host.address}:8443/")
     check_ready(host)
     check_equal("syslog", lines_of(host, "syslog-mail.conf"), [SYSLOG])
     check_equal("recovery keys", len(ask(host, "cluster key")["recovery_keys"]), 1)

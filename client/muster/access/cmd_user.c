@@ -111,7 +111,7 @@ static int write_identity(struct cli *cli, const struct rpc_operator_added *adde
     if (added->replaced) {
         (void)printf(
             "The certificate that %s had before is refused from now on.\n"
-            "Unless the role changed, a password for the web page stays valid, even one that was\n"
+            "A change of role removes the password. Otherwise it stays valid, even if it was\n"
             "set with the old certificate. If that was stolen: `muster user password %s`.\n",
             cli->arguments[0], cli->arguments[0]);
     }

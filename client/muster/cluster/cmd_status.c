@@ -299,7 +299,7 @@ static void print_backup_line(struct cli *cli, const struct rpc_backup *backup)
                      backup->node.size > 0 ? output_safe(&cli->arena, backup->node)
                                            : "a former member");
     } else {
-        (void)printf(backup->state.size > 0 ? "no snapshot recorded"
+        (void)printf(backup->state.size > 0 ? "no backup recorded"
                                             : "not recorded during the upgrade");
     }
     if (backup->copied_at_ms != 0) {

@@ -167,7 +167,7 @@ static void print_advice(struct setup *setup)
 static void print_next_steps(struct setup *setup)
 {
     if (setup->page_url != NULL) {
-        (void)printf("\nThe page: %s\n", setup->page_url);
+        (void)printf("\nThe web interface: %s\n", setup->page_url);
         setup_certificate_explain(setup);
     }
     if (setup->key_path != NULL) {

@@ -115,7 +115,7 @@ static const struct answer {
      "a zone, such as Europe/Berlin or esa1=+09:00",
      "Their time zone, such as Europe/Berlin, if it is not this host's", setup_check_gateways},
     {"--page", SETUP_OFF "|" PORT, is_page_port, "a port above 1023 that is not the node's, or off",
-     "Port of the web page, or off", check_page_port},
+     "Port of the web interface, or off", check_page_port},
     {"--keep-mail", DAYS, is_days, "1 to 36500 days, or forever",
      "Days to keep mail records, or forever", setup_check_retention},
     {"--keep-web", DAYS, is_days, "1 to 36500 days, or forever",

@@ -178,7 +178,7 @@ void cmd_print_plans(struct cli *cli, const struct rpc_retention *retention, FIL
         buffer_release(&text);
     }
     if (any_waits) {
-        (void)fprintf(out, "\nA plan that waits needs a confirmation. If the figures are right: "
+        (void)fprintf(out, "\nA deletion awaits your approval. If the figures are right: "
                            "muster retention confirm\n");
     }
     if (future_waits) {

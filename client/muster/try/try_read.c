@@ -64,7 +64,7 @@ static void name_appliances(const struct cli *cli, const struct try_source *sour
         }
     } else if (lacks_serial && !is_by_host && (given != NULL || makes_up_serials)) {
         add_serial(out, given != NULL ? given : source->serial);
-        (void)fprintf(stderr, "It does not name its appliance, which is shown as %s.\n",
+        (void)fprintf(stderr, "This log has no serial number, so it is stored under %s.\n",
                       out->arguments[out->count - 1]);
     } else if (source->is_named_late && given != NULL && !is_by_host) {
         add_serial(out, given);
