@@ -92,13 +92,10 @@ async function investigate(): Promise<void> {
 
 try {
   await page.addInitScript(watchWork);
-  await page.addInitScript(
-    shift => {
-      const realNow = Date.now;
-      Date.now = () => realNow() + shift;
-    },
-    Number(now) - Date.now(),
-  );
+  await page.addInitScript(shift => {
+    const realNow = Date.now;
+    Date.now = () => realNow() + shift;
+  }, Number(now) - Date.now());
   await signIn('desk');
   await open('');
   await page.locator('#desk-from input').fill('invoice-portal-1.example');
