@@ -11,7 +11,8 @@ import { watchWork } from './still';
 
 const WIDTH = 1280;
 const HEIGHT = 800;
-const HEIGHT_MAX = 1200;
+const HEIGHT_MIN = 540;
+const HEIGHT_MAX = 1100;
 
 const [demo = '', now = '', folder = ''] = process.argv.slice(2);
 const read = (name: string) => readFileSync(`${demo}/${name}`, 'utf8').trim();
@@ -45,9 +46,12 @@ async function save(name: string): Promise<void> {
   const bottom = await page
     .locator('main *')
     .evaluateAll(all => Math.max(...all.map(one => one.getBoundingClientRect().bottom)));
-  const clip = { x: 0, y: 0, width: WIDTH, height: Math.min(bottom + 24, HEIGHT_MAX) };
-  const floats = await page.locator('dialog[open], :popover-open').count();
-  await page.screenshot(floats ? { path } : { path, clip, fullPage: true });
+  if (!(await page.locator('dialog[open], :popover-open').count())) {
+    const height = Math.min(Math.max(Math.ceil(bottom) + 72, HEIGHT_MIN), HEIGHT_MAX);
+    await page.setViewportSize({ width: WIDTH, height });
+  }
+  await page.screenshot({ path });
+  await page.setViewportSize({ width: WIDTH, height: HEIGHT });
 }
 
 const routes = {
