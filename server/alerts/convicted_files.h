@@ -2,6 +2,9 @@
  * Which files of a message are malware. A message's verdicts do not name their file, but the records of
  * verdicts after delivery do.
  *
+ * So the files of one message share an alert. The message joins a second one only when a verdict after delivery finds a
+ * new threat in one of them.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_CONVICTED_FILES_H

@@ -2,6 +2,9 @@
  * Surveys: looks at one appliance or at all, before a decision and every `appliance_look_s`. When a
  * survey is done, the state has what it saw.
  *
+ * With a full disk, a refused login cannot be stored, and repeating it could lock the account. So a new leader waits
+ * for space before its regular looks.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_SURVEY_H

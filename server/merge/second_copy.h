@@ -6,6 +6,9 @@
  * would be stored. So a record takes the times of a stored or proposed one if these are near, and if it
  * says nothing else that the other does not. It is then a duplicate like any other (ingest.h).
  *
+ * A receiver that missed the beginning of a message waits 5 seconds, so that the other can submit the whole record
+ * first. If the incomplete one still wins, it is exported, and the whole one follows as a revision.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_SECOND_COPY_H

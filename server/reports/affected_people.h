@@ -10,6 +10,9 @@
  * The wave of a reported mail differs in three ways. Every request to a new host is a click unless
  * it is for a picture, familiar links are not looked up, and a fourth walk finds the replies.
  *
+ * In the total of messages, a split or rewritten original counts as one more if the search finds it but none of its
+ * copies, and does not exclude those copies.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_AFFECTED_PEOPLE_H
