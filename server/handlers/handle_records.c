@@ -263,6 +263,31 @@ static void reply(void *context, struct status status, size_t accepted)
     call_fail_if(call, record_refusals(call));
 }
 
+/* Raise `from_ms` beyond the mail that was undone lately, whose files are needed for reading it again. A wrong zone
+ * dates mail up to a day ahead; a wrong year must not keep all files until then. */
+static struct status pass_undone(struct call *call, uint64_t *from_ms)
+{
+    enum {
+        LINES_MAX = 128
+    }; /* Weeks of the deletion log. A file with mail over two days old is kept anyway. */
+    struct codec_list list;
+    const struct status status =
+        store_deletion_log(call->daemon->store, &call->arena, 0, LINES_MAX, &list);
+    if (failed(status)) {
+        return status;
+    }
+    const struct deletion_line *lines = list.items;
+    for (size_t i = 0; i < list.count; i++) {
+        const uint64_t latest_ms = lines[i].ended_ms + RETENTION_DAY_MS;
+        const uint64_t newest_ms = lines[i].newest_ms < latest_ms ? lines[i].newest_ms : latest_ms;
+        if (lines[i].reason == DELETION_UNDO && lines[i].retention_class == RETENTION_MAIL &&
+            newest_ms >= *from_ms) {
+            *from_ms = newest_ms + 1;
+        }
+    }
+    return OK;
+}
+
 /* A feed asks this before it removes files. */
 static struct status reply_with_deletions(struct call *call)
 {
@@ -272,7 +297,11 @@ static struct status reply_with_deletions(struct call *call)
     uint64_t from_ms[RETENTION_CLASS_COUNT];
     store_complete_from(daemon->store, clock_now_ms(), from_ms);
     struct rpc_submitted result = {.mail_from_ms = from_ms[RETENTION_MAIL]};
-    const struct status status = intake_is_beyond_limit(&intake, &result.is_deleting);
+    struct status status = pass_undone(call, &result.mail_from_ms);
+    if (failed(status)) {
+        return status;
+    }
+    status = intake_is_beyond_limit(&intake, &result.is_deleting);
     return failed(status) ? status : call_reply(call, &result);
 }
 

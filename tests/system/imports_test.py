@@ -217,6 +217,19 @@ def test_mail_of_today_outgrows_a_limit(world: World, is_service: bool) -> None:
                 {"kept/0", "kept/1", "4"})
 
 
+def test_the_file_of_undone_mail_is_kept(world: World, node: Node, feed: Feed) -> None:
+    folder = pathlib.Path(world.directory, "drop")
+    options = "--remove", "--serial=T", "--timezone=UTC", f"--state={folder}.state", folder
+    write(folder / "0", mail(1, 5, 0.3), 1)
+    feed.run(*options)
+    undone = undo(node, "--serial=T", "--stored-since=yesterday", "--stored-until=today", "--live", "--yes")
+    check_equal("undone up to the end of today", undone["messages"], 5)
+    write(folder / "1", mail(10, 2, 0.2), 2)
+    write(folder / "2", mail(20, 2, 0.1), 3)
+    feed.run(*options)
+    check_equal("the files", {str(path.relative_to(folder)) for path in folder.rglob("[0-9]")}, {"kept/0", "2"})
+
+
 def test_many_kept_files_are_a_problem(world: World, node: Node, feed: Feed) -> None:
     folder = pathlib.Path(world.directory, "drop")
     write(folder / "new", mail(1, 1, 1))

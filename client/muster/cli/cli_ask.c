@@ -182,7 +182,8 @@ bool cli_time_ms(const struct cli *cli, const char *option, uint64_t *out)
     uint64_t span_s = 0;
     *out = 0;
     if (text == NULL || clock_parse(slice_of(text), out) ||
-        read_local_ms(resolve_day(text, date, sizeof date), strcmp(option, "--until") == 0, out)) {
+        read_local_ms(resolve_day(text, date, sizeof date), strstr(option, "-until") != NULL,
+                      out)) {
         return true;
     }
     if (read_span_s(text, &span_s)) {
@@ -190,9 +191,10 @@ bool cli_time_ms(const struct cli *cli, const char *option, uint64_t *out)
         *out = now_ms > span_s * 1000 ? now_ms - span_s * 1000 : 0;
         return true;
     }
-    (void)cli_usage(
-        cli, "%s takes a date (2026-01-31), a time (2026-01-31T08:00:00Z) or a time ago (2h)",
-        option);
+    (void)cli_usage(cli,
+                    "%s takes a date (2026-01-31, today, yesterday), a time (2026-01-31T08:00:00Z) "
+                    "or a time ago (2h)",
+                    option);
     return false;
 }
 
