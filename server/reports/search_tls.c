@@ -97,10 +97,14 @@ static struct search_plan with_protocols(struct search_plan plan, const char *co
     return plan;
 }
 
+/* Incoming mail goes to the organisation's own servers, often without TLS, and says nothing about partners. */
 static uint64_t count_plain(struct report *report, struct search_plan plan, struct slice serial)
 {
     static const char *const none = MESSAGE_WITHOUT_TLS;
+    struct search_choice incoming = {RECORD_KEY_CLASS, slice_of("incoming")};
     plan.serial = serial;
+    search_plan_add(&plan,
+                    (struct search_term){.excludes = true, .choices = &incoming, .count = 1});
     plan = with_protocols(plan, &none, 1, &report->arena);
     return search_count(report, &plan, READING_MS_MAX).count;
 }
