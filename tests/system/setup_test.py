@@ -384,6 +384,7 @@ def test_a_lost_host_is_restored_and_leaves(world: World) -> None:
     check_equal("after refusals and a check", picture_of(host), before)
     contains(host.run(f"muster setup --restore {files} --store-size 20480 --yes"), "muster cluster resume")
     host.run("muster setup --yes")
+    contains(host.run("muster setup --store-size 16384 --yes", expect=USAGE), "only raises")
     check('store_size_max_mib = "20480"' in lines_of(host, "musterd.conf"), "the store's size is not kept")
     check_ready(host)
     check_equal("found", find_on_page(f"{host.address}:8443", "ann", PASSWORD, "first@example.org"), [("SERIAL-1", 1)])

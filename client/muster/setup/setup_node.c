@@ -5,6 +5,7 @@
  */
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "base/address_scope.h"
@@ -231,6 +232,12 @@ int setup_node(struct setup *setup)
     }
     if (failed(status)) {
         return setup_result(setup, status);
+    }
+    const char *size = cli_text(setup->cli, "--store-size");
+    const char *present = setup_file_value(setup, file.text, "store_size_max_mib");
+    if (size != NULL && present != NULL && strtoul(size, NULL, 10) < strtoul(present, NULL, 10)) {
+        return cli_usage(setup->cli, "--store-size only raises the size, since a smaller store may "
+                                     "delete records. To lower it, edit " CONFIG_PATH);
     }
     const struct setup_unit unit = {
         .name = "musterd",
