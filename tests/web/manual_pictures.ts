@@ -58,7 +58,7 @@ const routes = {
   overview: 'overview',
   report: 'reports?last=168',
   partners: 'reports/partners?last=168',
-  month: 'reports/month',
+  month: 'reports/month?from=2026-10-01T00:00:00Z&until=2026-11-01T00:00:00Z',
   messages: 'messages?q=pay-roll.example',
   requests: 'messages?direction=web&q=pay-roll.example',
   alerts: 'alerts',
@@ -87,6 +87,7 @@ async function investigate(): Promise<void> {
 
   await open('cases/1');
   await save('case');
+  await page.setViewportSize({ width: WIDTH, height: HEIGHT_MAX });
   await page.getByRole('main').getByRole('button', { name: 'Pivot menu for invoice-portal-1.example' }).first().click();
   await page.getByRole('button', { name: /Block this domain/ }).waitFor();
   await save('pivot-menu');

@@ -66,7 +66,7 @@ function Needs({ needs = [] }: Pick<EntryChecked, 'needs'>) {
 
 function Sight({ entry }: { entry: Entry }) {
   if (!entry.registration) {
-    return <span class="dim">{t('ssh_none')}</span>;
+    return <span class="dim">{entry.management ? '–' : t('ssh_none')}</span>;
   }
   return (
     <>

@@ -37,9 +37,9 @@ const guides = {
     },
   },
   system: {
-    en: 'reference/cluster.html',
+    en: 'guides/replace-host.html',
     parts: {
-      members: 'reference/cluster.html',
+      members: 'guides/replace-host.html',
       appliances: 'guides/connect-esa.html',
       domains: 'reference/pivot.html#your-own-domains',
       retention: 'guides/retention.html',
