@@ -1673,7 +1673,7 @@ export const sentences = {
   ],
   case_report_older: ['Older actions are only in the audit log.', 'これより古い操作は監査ログにのみ記録されています。'],
   wave_arrived: ['{n} {n:message|messages} arrived: {period}.', 'メッセージ {n} 件を受信しました（{period}）。'],
-  wave_as_of: ['As of {time}.', '{time} 時点の内容です。'],
+  wave_as_of: ['As of {time}, before containment.', '{time} 時点（封じ込めの前）の内容です。'],
   wave_malware: ['Threats found', '検出された脅威'],
   wave_cut: ['The case keeps only the first {n} rows.', 'ケースには最初の {n} 行のみ保存されています。'],
   indicators: ['Look up indicators', 'インジケーターを照合'],
