@@ -338,7 +338,8 @@ def converse(host: Host, command: str, dialogue: list[tuple[str, str]]) -> str:
     try:
         for question, answer in dialogue:
             begin = len(text)
-            while question not in text[begin:]:
+            # A complaint may quote the question, and what is typed before a secret is asked for is discarded.
+            while not text[begin:].endswith(question):
                 check(select.select([terminal], [], [], 60 * PATIENCE)[0], f"no question {question!r} after: {text}")
                 text += os.read(terminal, 65536).decode()
             os.write(terminal, f"{answer}\n".encode())
