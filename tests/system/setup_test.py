@@ -49,12 +49,13 @@ def token_of(host: Host) -> str:
     return ask(host, "cluster token create")["token"]
 
 
-def check_ready(host: Host) -> None:
+def check_ready(host: Host, *settings: str) -> None:
     enabled = sorted(path.stem for path in host.file("/run/units").glob("*.enabled"))
     check_equal(f"units of {host.name}", enabled, UNITS)
     host.run("; ".join(f"systemctl is-active {unit}" for unit in UNITS))
     check_equal("musterd.conf", lines_of(host, "musterd.conf"), [
-        f'name = "{host.name}"', f'rpc_listen = "{host.address}:7670"', f'peer_listen = "{host.address}:7671"'])
+        f'name = "{host.name}"', *settings,
+        f'rpc_listen = "{host.address}:7670"', f'peer_listen = "{host.address}:7671"'])
     check_equal("notify.conf", lines_of(host, "notify.conf"), ["MAIL_TO=ops@example.com"])
     check_equal("who reads the key", host.run("stat -c '%U %G %a' /etc/muster/web.key"), "root muster-web 640\n")
 
@@ -384,10 +385,9 @@ def test_a_lost_host_is_restored_and_leaves(world: World) -> None:
     contains(host.run(f"muster setup --restore {files} --check"), "restore hq from the backup that mx1 saved")
     check_equal("after refusals and a check", picture_of(host), before)
     contains(host.run(f"muster setup --restore {files} --store-size 20480 --yes"), "muster cluster resume")
-    host.run("muster setup --yes")
+    contains(host.attempt("muster setup --yes").stdout, "nothing to change", "of 20.0 GiB")
     contains(host.run("muster setup --store-size 16384 --yes", expect=USAGE), "only raises")
-    check('store_size_max_mib = "20480"' in lines_of(host, "musterd.conf"), "the store's size is not kept")
-    check_ready(host)
+    check_ready(host, 'store_size_max_mib = "20480"')
     check_equal("found", find_on_page(f"{host.address}:8443", "ann", PASSWORD, "first@example.org"), [("SERIAL-1", 1)])
     check_equal("the last backup's host", ask(host, "status")["backup"]["node"], "mx2")
     host.run("muster snapshot verify /var/backups/muster/* --recovery-key-file /root/muster-recovery.key")
