@@ -76,6 +76,7 @@ export async function signIn(page: Page, address: string, name: string): Promise
   const answer = await page.request.post(`${origin}/api/v1/session`, {
     headers: { origin },
     data,
+    maxRetries: 1 /* Only after a reset: muster-web may close an idle connection just as it is used again. */,
     timeout: PATIENCE_MS,
   });
   assert.ok(answer.ok(), `${name} cannot sign in: ${answer.status()}`);
