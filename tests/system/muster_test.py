@@ -44,7 +44,7 @@ def folder(world: World) -> str:
     ["status", "--certificate", "c", "--key", "k"], ["--ca", "ca", "status"],
     ["status", "--nonsense"], ["records", "search", "ip"],
     ["records", "search", "colour", "red"],
-    ["records", "search", "--since", "yesterday"],
+    ["records", "search", "--since", "lately"],
     ["records", "search", "--since", "2026-02-31"], ["records", "search", "--limit", "0"],
     ["records", "show"], ["records", "show", "x"], ["records", "show", "1", "2"],
     ["audit", "list", "--limit", "many"], ["credentials", "add", "x"],
