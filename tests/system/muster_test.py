@@ -582,11 +582,13 @@ def test_colours_and_prompts_on_a_terminal(c: Checker) -> None:
 
 
 def test_only_a_terminal_is_pointed_to_the_manual(c: Checker) -> None:
-    problems = [{"what": "w", "remedy": "r", "code": code} for code in ("export_paused", "of_a_newer_node", "")]
+    problems = [{"about": "export", "what": "w", "remedy": "r", "code": code}
+                for code in ("export_paused", "of_a_newer_node", "")]
     answers = {"registration.status": [1005, "[registered] node b is registered"],
-               "cluster.status": {**STATUS, "problems": problems}}
+               "cluster.status": {**STATUS, "problems": problems}, "node.check": {"name": "a", "took_ms": 1}}
     for words, code, entry in ((["registration", "status"], 3, "refusals.html#registered"),
-                               (["status"], 0, "problems.html#export_paused")):
+                               (["status"], 0, "problems.html#export_paused"),
+                               (["doctor"], 7, "problems.html#export_paused")):
         c.run("piped", words, code=code, answers=answers, not_out=["/manual/"])
         assert [word for word in shown(c, 80, *words).split() if "/manual/" in word] == [f"/manual/reference/{entry}"]
         assert "/manual/" not in shown(c, 80, *words, "-o", "json")

@@ -165,7 +165,7 @@ int cli_explain(const struct cli *cli, const struct connection_error *error)
     };
     print_error(cli, &view, explanation->words, label);
     if (label.size > 0 && !cli->json && isatty(STDERR_FILENO) != 0) {
-        cli_manual_print_entry(stderr, "refusal", name);
+        cli_manual_print_entry(stderr, 2, "refusal", name);
     }
     return exit_code;
 }

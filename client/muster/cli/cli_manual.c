@@ -9,7 +9,7 @@
 
 #define ROW_NAME_SIZE 128
 
-void cli_manual_print_entry(FILE *out, const char *family, struct slice code)
+void cli_manual_print_entry(FILE *out, int indent, const char *family, struct slice code)
 {
     if (code.size == 0) {
         return;
@@ -17,7 +17,7 @@ void cli_manual_print_entry(FILE *out, const char *family, struct slice code)
     char row[ROW_NAME_SIZE];
     const int size = snprintf(row, sizeof row, "%s.%.*s", family, SLICE_ARG(code));
     if (size < ROW_NAME_SIZE && catalogue_find(slice_of(row)) != NULL) {
-        (void)fprintf(out, "  see /manual/reference/%ss.html#%.*s in the web interface\n", family,
-                      SLICE_ARG(code));
+        (void)fprintf(out, "%*ssee /manual/reference/%ss.html#%.*s in the web interface\n", indent,
+                      "", family, SLICE_ARG(code));
     }
 }

@@ -12,6 +12,6 @@
 
 /* Prints one line, or nothing for a code that this release does not know. `family` is "problem" or "refusal".
  * Call it only for a terminal: scripts rely on the lines that they get. */
-void cli_manual_print_entry(FILE *out, const char *family, struct slice code);
+void cli_manual_print_entry(FILE *out, int indent, const char *family, struct slice code);
 
 #endif

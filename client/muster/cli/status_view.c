@@ -74,7 +74,7 @@ static void print_problem(struct cli *cli, const struct rpc_problem *problem, en
         (void)printf("  %s\n", output_safe(&cli->arena, problem->remedy));
     }
     if (cli->terminal) {
-        cli_manual_print_entry(stdout, "problem", problem->code);
+        cli_manual_print_entry(stdout, 2, "problem", problem->code);
     }
     cli_wrap_end(&wrap, 2);
 }

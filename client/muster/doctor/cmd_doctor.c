@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/cli_manual.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
 #include "cli/cli_wrap.h"
@@ -63,6 +64,16 @@ void doctor_add(struct doctor *doctor, const char *subject, enum doctor_verdict 
         .remedy = remedy,
     };
     add(doctor, &finding);
+}
+
+void doctor_add_problem(struct doctor *doctor, const char *subject, const char *code,
+                        const struct rpc_problem *problem)
+{
+    if (doctor->view.findings.count < RPC_FINDINGS_MAX) {
+        doctor->problem_codes[doctor->view.findings.count] = problem->code;
+    }
+    doctor_add(doctor, subject, problem->severe ? DOCTOR_FAILURE : DOCTOR_WARNING, code,
+               problem->what, problem->remedy);
 }
 
 /* ---- The tree ---- */
@@ -122,6 +133,9 @@ static void print_tree(const struct doctor *doctor)
                          output_plain(doctor->cli));
         }
         print_finding(doctor, finding, (int)width);
+        if (doctor->cli->terminal) {
+            cli_manual_print_entry(stdout, VERDICT_WIDTH, "problem", doctor->problem_codes[i]);
+        }
     }
     if (failures + warnings == 0) {
         (void)printf("\nNo problems found.\n");

@@ -21,11 +21,17 @@ struct doctor {
     const char *group; /* Of those that are added now. */
     struct rpc_findings view;
     struct rpc_finding items[RPC_FINDINGS_MAX];
+    /* For each item, the code of its problem in the manual; empty if it has none. */
+    struct slice problem_codes[RPC_FINDINGS_MAX];
 };
 
 /* One more; the slices live in the arena of the call of the tool, or for ever. */
 void doctor_add(struct doctor *doctor, const char *subject, enum doctor_verdict verdict,
                 const char *code, struct slice what, struct slice remedy);
+
+/* The same for a problem of `muster status`. */
+void doctor_add_problem(struct doctor *doctor, const char *subject, const char *code,
+                        const struct rpc_problem *problem);
 
 /* Formatted text in that arena. */
 struct slice doctor_text(struct doctor *doctor, const char *format, ...) PRINTF_LIKE(2, 3);

@@ -35,8 +35,7 @@ static bool add_problems(struct doctor *doctor, const struct rpc_cluster_status 
     for (size_t i = 0; i < status->problems.count; i++) {
         if (is(problems[i].about, about)) {
             found = true;
-            doctor_add(doctor, about, problems[i].severe ? DOCTOR_FAILURE : DOCTOR_WARNING,
-                       "problem", problems[i].what, problems[i].remedy);
+            doctor_add_problem(doctor, about, "problem", &problems[i]);
         }
     }
     return found;

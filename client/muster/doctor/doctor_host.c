@@ -41,8 +41,7 @@ static void add_problem(struct doctor *doctor, const struct rpc_problem *problem
     } else if (mentions(problem, NOTICE_NO_SENDMAIL)) {
         code = "no-sendmail";
     }
-    doctor_add(doctor, subject, problem->severe ? DOCTOR_FAILURE : DOCTOR_WARNING, code,
-               problem->what, problem->remedy);
+    doctor_add_problem(doctor, subject, code, problem);
 }
 
 static void add_ok(struct doctor *doctor, const char *subject, struct slice what)
