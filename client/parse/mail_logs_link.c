@@ -25,8 +25,14 @@ static bool scan_link(struct slice *rest, struct slice *out)
     return true;
 }
 
-/* "URL http://x has reputation 0.0 matched Condition: URL Reputation Rule", or, in the details of
- * message tracking, "URL: http://x/ , URL reputation: -6.8, Condition: ...". */
+static bool begins_with_verdict(struct slice rest)
+{
+    return scan_begins(rest, "has ") || scan_begins(rest, "matched category ");
+}
+
+/* "URL http://x has reputation 0.0 matched Condition: URL Reputation Rule", "URL www.x  matched category
+ * News Condition: URL Category Rule", or, in the details of message tracking,
+ * "URL: http://x/ , URL reputation: -6.8, Condition: ...". */
 bool mail_link_parse(struct slice whole, struct mail_event *out)
 {
     struct slice rest = whole;
@@ -36,7 +42,7 @@ bool mail_link_parse(struct slice whole, struct mail_event *out)
     out->kind = MAIL_URL;
     out->more = whole;
     return scan_link(&rest, &out->text) &&
-           (scan_contains(out->text, "://") || scan_begins(rest, "has ") ||
+           (scan_contains(out->text, "://") || begins_with_verdict(rest) ||
             scan_begins(rest, ", URL "));
 }
 
@@ -49,7 +55,7 @@ bool mail_link_in_file_parse(struct slice whole, struct mail_event *out)
     while (scan_until(&whole, " URL", &word)) {
         struct slice at = whole;
         (void)scan_literal(&at, ":");
-        if (scan_literal(&at, " ") && scan_word(&at, &word) && scan_begins(at, "has ")) {
+        if (scan_literal(&at, " ") && scan_word(&at, &word) && begins_with_verdict(at)) {
             verdict = (struct slice){(const char *)whole.data - 3, whole.size + 3};
         }
     }
