@@ -1,6 +1,7 @@
 /*
  * Notes on mail that fits the rest of a search, but has no key by which one of its terms could find it: its direction was
- * not logged, its links or files exceeded a limit, or an earlier release has archived it.
+ * not logged, its links or files exceeded a limit, or an earlier release has archived it. Likewise for web requests
+ * that a class without a direction does not find.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

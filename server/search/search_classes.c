@@ -7,27 +7,31 @@
 
 #include "node/view_text.h"
 
-static void make_web(struct search_choice *choice, struct arena *arena)
+static struct search_choice of_requests(struct search_choice choice, struct arena *arena)
 {
-    if (choice->kind != RECORD_KEY_CLASS) {
-        return;
+    if (choice.kind != RECORD_KEY_CLASS) {
+        return choice;
     }
     const struct slice both =
-        view_text(arena, RECORD_DIRECTION_WEB " %.*s", SLICE_ARG(choice->text));
+        view_text(arena, RECORD_DIRECTION_WEB " %.*s", SLICE_ARG(choice.text));
     /* "web mail" and "web incoming spam" have no key. */
     struct record_key_list keys = {0};
     record_question(RECORD_KEY_CLASS, both, arena, &keys);
     if (keys.count > 0) {
-        choice->text = both;
+        choice.text = both;
     }
+    return choice;
 }
 
 void search_classes_make_web(struct search_terms *terms, struct arena *arena)
 {
     for (size_t i = 0; i < terms->count; i++) {
-        for (size_t k = 0; k < terms->items[i].count; k++) {
-            make_web(&terms->items[i].choices[k], arena);
+        struct search_term *term = &terms->items[i];
+        struct search_choice *choices = arena_alloc(arena, term->count, sizeof *choices);
+        for (size_t k = 0; k < term->count; k++) {
+            choices[k] = of_requests(term->choices[k], arena);
         }
+        term->choices = choices;
     }
 }
 

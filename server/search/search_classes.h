@@ -9,7 +9,8 @@
 
 #include "protocol/search_terms.h"
 
-/* Give each class without a direction that of requests. The new texts lie in `arena`. */
+/* Give each class without a direction that of requests. The terms get new choices, which lie in
+ * `arena`, so the terms that they were copied from stay as they are. */
 void search_classes_make_web(struct search_terms *terms, struct arena *arena);
 
 /* The same, if one of the terms is `class:web`. */

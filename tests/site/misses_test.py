@@ -10,6 +10,7 @@ import pytest
 from answers import csv_cells
 from installation import Installation, World, check, wait_for
 from situations_test import ANN, BOB, CARLA, JUNE, Gateway, arrives, at, connects, held_as_spam, leaves, released_by
+from situations_test import request as web_request
 
 INBOUND = "matched all recipients for per-recipient policy DEFAULT in the inbound table"
 
@@ -100,6 +101,26 @@ def test_no_direction(one: Gateway) -> None:
     check_notes(one, 'class:"outgoing clean"', "direction_not_logged")
     for text in ("class:incoming to:ann", 'class:"incoming spam"', "not class:outgoing", "class:incoming or to:bob"):
         check_notes(one, text)
+
+
+def test_class_of_requests(one: Gateway) -> None:
+    one.feed(at(0, *mail(1, INBOUND)))
+    one.feed([web_request(0, "ann", "http://news.test/")])
+    for text, codes in (("user:ann class:clean", ["class_of_requests"]), ("user:ann class:clean class:web", []),
+                        ("user:ann class:threat", []), ("user:bob class:clean", []), ("class:clean", []),
+                        ("user:ann class:clean class:mail", []), ('user:ann class:"incoming clean"', [])):
+        for method in ("records.search", "report.count"):
+            one.same(f"{method} {text}", list(notes(one.call(method, text))), codes)
+    one.same("the requests", len(one.rows("user:ann class:clean class:web")), 1)
+    one.same("a report on mail", notes(one.ranking("sender", "user:ann class:clean")), {})
+
+
+def test_link_that_a_category_filter_logs(one: Gateway) -> None:
+    rule = " matched category Online Trading Condition: URL Category Rule"
+    one.feed(at(0, *mail(1, f"URL www.shares.test {rule}"), *mail(2, f"URL https://shares.test/buy {rule}"),
+                *mail(3, f"Attachment offer.pdf URL www.shares.test/pdf {rule}"), *mail(4)))
+    one.finds("domain:shares.test", 1, 2, 3)
+    one.finds("class:threat")
 
 
 def test_mail_that_has_no_direction(one: Gateway) -> None:
