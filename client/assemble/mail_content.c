@@ -5,6 +5,8 @@
  */
 #include "mail_content.h"
 
+#include "parse/text_scan.h"
+
 enum file_rank { FILE_NAMED, FILE_HASHED, FILE_HARMFUL };
 
 /* In a full list: the last harmless verdict or, for a new class, the last that repeats one. Otherwise NULL. */
@@ -47,6 +49,25 @@ void mail_content_add_verdict(struct mail_draft *draft, struct slice text)
     if (place != NULL) {
         *place = text;
     }
+}
+
+void mail_content_add_link_verdict(struct mail_draft *draft, struct slice text)
+{
+    struct slice rest = text;
+    struct slice link;
+    struct slice category;
+    if (scan_literal(&rest, "URL ") && scan_word(&rest, &link) &&
+        scan_literal(&rest, "matched category ") && scan_until(&rest, " Condition:", &category)) {
+        struct buffer usual = {0};
+        char room[MESSAGE_TEXT_SIZE_MAX];
+        buffer_print(&usual, "URL %.*s has category %.*s matched Condition:%.*s", SLICE_ARG(link),
+                     SLICE_ARG(category), SLICE_ARG(rest));
+        text = buffer_slice(&usual);
+        text = arena_copy(&draft->arena,
+                          text.size > sizeof room ? record_verdict_shorten(text, room) : text);
+        buffer_release(&usual);
+    }
+    mail_content_add_verdict(draft, text);
 }
 
 static bool is_same_file(const struct message_attachment *known, struct slice name,

@@ -11,6 +11,10 @@
 /* The list keeps at least one verdict of each record_verdict_class(). */
 void mail_content_add_verdict(struct mail_draft *draft, struct slice text);
 
+/* The same for a link. "URL x  matched category C" becomes "URL x has category C", the form from which members of
+ * every release derive the same class. */
+void mail_content_add_link_verdict(struct mail_draft *draft, struct slice text);
+
 /* The file that the fact names. `sha256` is normalised, or empty. */
 void mail_content_add_file(struct mail_draft *draft, const struct mail_fact *fact,
                            struct slice sha256);

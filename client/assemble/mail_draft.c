@@ -402,7 +402,13 @@ static bool take_ready(struct mail_draft *draft, const struct mail_fact *fact)
 
 static bool take_verdict(struct mail_draft *draft, const struct mail_fact *fact)
 {
-    mail_content_add_verdict(draft, fact->kind == MAIL_URL ? fact->more : fact->text);
+    mail_content_add_verdict(draft, fact->text);
+    return true;
+}
+
+static bool take_link(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    mail_content_add_link_verdict(draft, fact->more);
     return true;
 }
 
@@ -528,7 +534,7 @@ static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_VERDICT] = take_labelled_verdict,
     [MAIL_ATTACHMENT] = take_attachment,
     [MAIL_FILE] = take_file,
-    [MAIL_URL] = take_verdict,
+    [MAIL_URL] = take_link,
     [MAIL_DOMAINS] = take_domains,
     [MAIL_SUSPECTED] = take_verdict,
     [MAIL_RELAYED] = mail_origin_relay,
@@ -563,7 +569,8 @@ static void observe_domains(struct observables *list, struct slice domains)
     }
 }
 
-/* Of a link without a scheme, such as "www.example.com/a", only the host can be looked up. */
+/* Mail programs open "www.example.com" and "example.com/a" by HTTP. A name alone, as threat feeds list it, is only
+ * a domain. */
 static void observe_link(struct observables *list, struct slice link)
 {
     struct slice host = link;
@@ -576,8 +583,14 @@ static void observe_link(struct observables *list, struct slice link)
     for (host.size = 0; host.size < link.size && strchr("/?#:", bytes[host.size]) == NULL;) {
         host.size++;
     }
-    if (scan_contains(host, ".") && !observables_add(list, RECORD_KEY_IP, host)) {
-        observables_add(list, RECORD_KEY_DOMAIN, host);
+    const bool has_host =
+        scan_contains(host, ".") && (observables_add(list, RECORD_KEY_IP, host) ||
+                                     observables_add(list, RECORD_KEY_DOMAIN, host));
+    if (has_host && (host.size < link.size || scan_begins(link, "www."))) {
+        struct buffer url = {0};
+        buffer_print(&url, "http://%.*s", SLICE_ARG(link));
+        observables_add_url(list, buffer_slice(&url));
+        buffer_release(&url);
     }
 }
 

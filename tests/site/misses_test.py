@@ -118,9 +118,15 @@ def test_class_of_requests(one: Gateway) -> None:
 def test_link_that_a_category_filter_logs(one: Gateway) -> None:
     rule = " matched category Online Trading Condition: URL Category Rule"
     one.feed(at(0, *mail(1, f"URL www.shares.test {rule}"), *mail(2, f"URL https://shares.test/buy {rule}"),
-                *mail(3, f"Attachment offer.pdf URL www.shares.test/pdf {rule}"), *mail(4)))
-    one.finds("domain:shares.test", 1, 2, 3)
-    one.finds("class:threat")
+                *mail(3, f"Attachment offer.pdf URL www.shares.test/pdf {rule}"), *mail(4),
+                *mail(5, f"URL www.bait.test/{'a' * 900} {rule.replace('Online Trading', 'Phishing')}")))
+    one.feed([web_request(60, "ann", "http://www.shares.test/pdf")])
+    one.finds("domain:shares.test class:mail", 1, 2, 3)
+    one.finds("url:www.shares.test", 1)
+    one.finds("url:www.shares.test/pdf class:mail", 3)
+    one.finds("class:threat", 5)
+    people = one.site.run("muster", "report", "affected", "mid:3", "--serial", one.serial, "-o", "csv")
+    check("ann@AD" in people, f"Ann has clicked: {people}")
 
 
 def test_mail_that_has_no_direction(one: Gateway) -> None:
