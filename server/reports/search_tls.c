@@ -97,14 +97,13 @@ static struct search_plan with_protocols(struct search_plan plan, const char *co
     return plan;
 }
 
-/* Incoming mail goes to the organisation's own servers, often without TLS, and says nothing about partners. */
+/* Only outgoing mail is known to go to partners. The organisation's own servers often get theirs without TLS. */
 static uint64_t count_plain(struct report *report, struct search_plan plan, struct slice serial)
 {
     static const char *const none = MESSAGE_WITHOUT_TLS;
-    struct search_choice incoming = {RECORD_KEY_CLASS, slice_of("incoming")};
+    struct search_choice outgoing = {RECORD_KEY_CLASS, slice_of("outgoing")};
     plan.serial = serial;
-    search_plan_add(&plan,
-                    (struct search_term){.excludes = true, .choices = &incoming, .count = 1});
+    search_plan_add(&plan, (struct search_term){.choices = &outgoing, .count = 1});
     plan = with_protocols(plan, &none, 1, &report->arena);
     return search_count(report, &plan, READING_MS_MAX).count;
 }

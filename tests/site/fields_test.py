@@ -143,12 +143,12 @@ def test_a_gateway_that_never_uses_tls(world: World, node: Node) -> None:
     """A and B have each delivered 60 messages without TLS, and B one with. C has delivered too few to tell,
     and D only incoming mail."""
     await_keys(node)
-    for serial, count in ("A", 60), ("B", 60), ("C", 3):
-        feed(world, node, at(0, *(line for mid in range(1, count + 1)
-                                  for line in (*arrives(mid, "Plain", ANN), *leaves(mid)))), serial)
-    inbound = "matched all recipients for per-recipient policy DEFAULT in the inbound table"
-    feed(world, node, at(0, *(line for mid in range(1, 61)
-                              for line in (*arrives(mid, "Plain", ANN), f"MID {mid} {inbound}", *leaves(mid)))), "D")
+    outbound, inbound = (f"matched all recipients for per-recipient policy DEFAULT in the {table} table"
+                         for table in ("outbound", "inbound"))
+    for serial, count, fact in (("A", 60, outbound), ("B", 60, outbound), ("C", 3, outbound), ("D", 60, inbound),
+                                ("E", 60, "antivirus negative")):
+        feed(world, node, at(0, *(line for mid in range(1, count + 1) for line in (
+            *arrives(mid, "Plain", ANN), f"MID {mid} {fact}", *leaves(mid)))), serial)
     opening, *rest = leaves(99)
     feed(world, node, at(1, *arrives(99, "Secure", BOB), opening,
                          "DCID 99 TLS success protocol TLSv1.2 cipher AES128-SHA", *rest), "B")
