@@ -143,6 +143,9 @@ static void print_tree(const struct doctor *doctor)
     }
     (void)printf("\n%zu failure%s, %zu warning%s.\n", failures, failures == 1 ? "" : "s", warnings,
                  warnings == 1 ? "" : "s");
+    if (doctor->cli->terminal) {
+        (void)printf("The manual's guide \"Troubleshooting\" explains these checks.\n");
+    }
 }
 
 static int show(struct doctor *doctor, int otherwise)
