@@ -51,7 +51,7 @@ static const struct argp_option options[] = {
     {"key", OPTION_KEY, "FILE", 0, "Private key of the certificate (PEM)", 0},
     {"socket", OPTION_SOCKET, "PATH", 0, "Socket of the node (" CONNECTION_SOCKET_DEFAULT ")", 0},
     {"relay-listen", OPTION_RELAY_LISTEN, "HOST:PORT", 0,
-     "Address to listen on for the cloud, if the cluster is registered through the relay", 0},
+     "Address to listen on for Cisco XDR, if the cluster is registered through the relay", 0},
     {"relay-certificate", OPTION_RELAY_CERTIFICATE, "FILE", 0, "Like --certificate, for the relay",
      0},
     {"relay-key", OPTION_RELAY_KEY, "FILE", 0, "Like --key, for the relay", 0},

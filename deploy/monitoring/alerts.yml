@@ -114,7 +114,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The cloud has permanently refused {{ $value }} records (dead letters)"
+          summary: "Cisco XDR has permanently refused {{ $value }} records (dead letters)"
           description: "muster export dead-letters list"
       - alert: MusterQuotaLow
         expr: muster_cloud_quota_remaining < 0.1 * muster_cloud_quota_limit

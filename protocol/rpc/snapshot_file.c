@@ -67,7 +67,7 @@ struct status snapshot_header_encode(const struct snapshot_header *header, struc
     struct status status = codec_encode(&snapshot_header_codec, CODEC_TAGS, header, &body);
     uint32_t size = htobe32((uint32_t)body.size);
     if (!failed(status) && body.size > SNAPSHOT_HEADER_SIZE_MAX) {
-        status = fail(STATUS_INVALID, "a snapshot header of %zu bytes", body.size);
+        status = fail(STATUS_INVALID, "a backup header of %zu bytes", body.size);
     }
     if (!failed(status)) {
         buffer_append(out, magic, sizeof magic);
@@ -91,7 +91,7 @@ static struct status explain(struct slice body, struct status status)
         bytes[at + 1] < 0x80) {
         return fail_as(STATUS_INVALID, CODED_SNAPSHOT_FORMAT_NEWER(bytes[at + 1], SNAPSHOT_FORMAT));
     }
-    return fail(STATUS_CORRUPT, "the snapshot's header was changed: %s", status.message);
+    return fail(STATUS_CORRUPT, "the backup's header was changed: %s", status.message);
 }
 
 struct status snapshot_header_decode(struct slice bytes, struct arena *arena,
@@ -102,16 +102,16 @@ struct status snapshot_header_decode(struct slice bytes, struct arena *arena,
         return fail_as(STATUS_INVALID, CODED_SNAPSHOT_FOREIGN());
     }
     if (bytes.size < SNAPSHOT_LEAD_SIZE) {
-        return fail(STATUS_CORRUPT, "the snapshot is truncated within its header");
+        return fail(STATUS_CORRUPT, "the backup is truncated within its header");
     }
     memcpy(&stored, (const char *)bytes.data + sizeof magic, sizeof stored);
     size_t header_size = be32toh(stored);
     if (header_size == 0 || header_size > SNAPSHOT_HEADER_SIZE_MAX) {
-        return fail(STATUS_CORRUPT, "the snapshot's header was changed: it would have %zu bytes",
+        return fail(STATUS_CORRUPT, "the backup's header was changed: it would have %zu bytes",
                     header_size);
     }
     if (bytes.size - SNAPSHOT_LEAD_SIZE < header_size) {
-        return fail(STATUS_CORRUPT, "the snapshot is truncated within its header");
+        return fail(STATUS_CORRUPT, "the backup is truncated within its header");
     }
     struct slice body = {.data = (const char *)bytes.data + SNAPSHOT_LEAD_SIZE,
                          .size = header_size};
@@ -162,10 +162,10 @@ static struct status read_at(int fd, void *out, size_t size, uint64_t offset)
             continue;
         }
         if (count < 0) {
-            return fail_errno(errno, "read the snapshot");
+            return fail_errno(errno, "read the backup");
         }
         if (count == 0) {
-            return fail(STATUS_CORRUPT, "the snapshot is truncated");
+            return fail(STATUS_CORRUPT, "the backup is truncated");
         }
         done += (size_t)count;
     }
@@ -178,17 +178,17 @@ static struct status hash_file(int fd, uint64_t size, uint8_t out[SNAPSHOT_HASH_
     EVP_MD_CTX *context = EVP_MD_CTX_new();
     struct status status = context != NULL && EVP_DigestInit_ex(context, EVP_sha256(), NULL) == 1
                                ? OK
-                               : fail(STATUS_NO_MEMORY, "hash the snapshot");
+                               : fail(STATUS_NO_MEMORY, "hash the backup");
     for (uint64_t at = 0; at < size && !failed(status);) {
         size_t part = size - at < sizeof bytes ? (size_t)(size - at) : sizeof bytes;
         status = read_at(fd, bytes, part, at);
         if (!failed(status) && EVP_DigestUpdate(context, bytes, part) != 1) {
-            status = fail(STATUS_NO_MEMORY, "hash the snapshot");
+            status = fail(STATUS_NO_MEMORY, "hash the backup");
         }
         at += part;
     }
     if (!failed(status) && EVP_DigestFinal_ex(context, out, NULL) != 1) {
-        status = fail(STATUS_NO_MEMORY, "hash the snapshot");
+        status = fail(STATUS_NO_MEMORY, "hash the backup");
     }
     EVP_MD_CTX_free(context);
     return status;
@@ -221,7 +221,7 @@ struct status snapshot_check(int fd, struct arena *arena, struct snapshot_header
     }
     uint64_t due = snapshot_file_size(out, lead_size);
     if (size != due) {
-        return fail(STATUS_CORRUPT, "the snapshot was %s: it has %llu bytes, not %llu",
+        return fail(STATUS_CORRUPT, "the backup was %s: it has %llu bytes, not %llu",
                     size < due ? "cut" : "appended to", (unsigned long long)size,
                     (unsigned long long)due);
     }
@@ -230,7 +230,7 @@ struct status snapshot_check(int fd, struct arena *arena, struct snapshot_header
         status = hash_file(fd, due - sizeof stored, computed);
     }
     if (!failed(status) && memcmp(stored, computed, sizeof stored) != 0) {
-        status = fail(STATUS_CORRUPT, "the snapshot was changed: its checksum does not match");
+        status = fail(STATUS_CORRUPT, "the backup was changed: its checksum does not match");
     }
     return status;
 }

@@ -10,7 +10,7 @@
 #include "node/view_text.h"
 
 #define IF_LOST                                                                                    \
-    "If the machine is lost, delete the device in the cloud's portal, and run `muster "            \
+    "If the machine is lost, delete the device in the Cisco portal, and run `muster "              \
     "registration deregister --forget`."
 #define MAY_HAVE_MISSED                                                                            \
     "compare `muster registration status` with the portal afterwards, then run `muster "           \
@@ -32,8 +32,8 @@ const char *registration_advice_stuck(struct slice through)
 {
     if (slice_equal(through, slice_of(REGISTRATION_THROUGH_RELAY))) {
         return "Select an API client of the module's organisation, with the scope Integration: "
-               "`muster credentials select NAME`. Or delete the module in the cloud's portal, and "
-               "run `muster registration deregister --forget`.";
+               "`muster credentials select NAME`. Or delete the module in the Cisco XDR portal, "
+               "and run `muster registration deregister --forget`.";
     }
     return "Let it join again: `muster cluster join`. " IF_LOST;
 }
@@ -58,7 +58,7 @@ struct slice registration_advice_recovery(struct daemon *daemon, struct arena *a
     if (failed(store_registration(daemon->store, arena, &registration)) ||
         registration.serial.size == 0 || registration.is_gone) {
         return slice_of("this node knows of no registration; if the others made one without it, "
-                        "that stays in the cloud");
+                        "that stays in Cisco XDR");
     }
     const struct slice name = daemon_name_of(daemon, arena, registration.node_id);
     struct slice fate = slice_of("stays with this node");
@@ -80,6 +80,6 @@ struct slice registration_advice_recovery(struct daemon *daemon, struct arena *a
 }
 
 const char registration_advice_restore[] =
-    "the registration comes back as the snapshot has it: that of an appliance or a connector "
+    "the registration comes back as the backup has it: that of an appliance or a connector "
     "stays with its machine, which can join again, and that of a relay goes to this node; a later "
     "registration or deregistration is unknown: " MAY_HAVE_MISSED;

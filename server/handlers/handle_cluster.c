@@ -163,7 +163,7 @@ static struct status on_removed(struct call *call)
         .message =
             view_text(&call->arena, "removed; the cluster key is being rotated%s%.*s",
                       knew ? ". The node knew the passwords of the API clients: renew them in the "
-                             "cloud's portal, then `muster credentials add NAME --replace`"
+                             "Cisco XDR portal, then `muster credentials add NAME --replace`"
                            : "",
                       SLICE_ARG(made)),
     };

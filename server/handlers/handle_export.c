@@ -74,7 +74,7 @@ static struct status on_disabled(struct call *call)
                   "large surplus after `muster retention confirm`. To keep them, enable the export "
                   "again and use `muster export pause`"
                 : "records and cases stay in the cluster",
-        relay ? ". The relay still answers the cloud, until `muster registration deregister`" : "");
+        relay ? ". The relay still answers Cisco XDR, until `muster registration deregister`" : "");
 }
 
 struct status handle_export_disable(struct call *call, const struct rpc_empty *in)
@@ -93,7 +93,7 @@ struct status handle_export_omit(struct call *call, const struct rpc_omit *in)
     if (!sighting_omitted_parse(in->omitted, &command.body.export_omit.omitted)) {
         return fail_as(STATUS_INVALID, CODED_EXPORT_OMIT_INVALID());
     }
-    return call_change(call, &command, "applies from now on; data already sent stays in the cloud");
+    return call_change(call, &command, "applies from now on; data already sent stays in Cisco XDR");
 }
 
 struct status handle_export_pause(struct call *call, const struct rpc_pause *in)

@@ -172,7 +172,7 @@ struct status handle_recovery_key_saved(struct call *call, const struct rpc_key_
         command.type = COMMAND_RECOVERY_KEY_REPLACE;
         command.body.recovery_key_replace = (struct recovery_key_replace){add.id, add.public_key};
     }
-    return call_change(call, &command, "the key opens every snapshot from now on");
+    return call_change(call, &command, "the key opens every backup from now on");
 }
 
 /* ---- Snapshots ---- */

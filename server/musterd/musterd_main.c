@@ -216,7 +216,7 @@ int main(int argc, char **argv)
     const struct argp argp = {
         .options = options,
         .parser = parse_option,
-        .doc = "Give a cluster of security appliances one identity in the cloud.\vOptions can also "
+        .doc = "Give a cluster of security appliances one identity in Cisco XDR.\vOptions can also "
                "be set in the file (name = value, with underscores) or in the environment "
                "(MUSTER_NAME); the command line takes precedence, then the environment.",
     };

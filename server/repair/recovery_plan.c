@@ -202,14 +202,14 @@ static void judge_losses(struct plan *plan)
                              "exported only if the feeds submit them again"));
     objections_loss(&plan->objections,
                     slice_of("records that this node does not know were exported are sent again; "
-                             "their ids are the same, so the cloud keeps one of each"));
+                             "their ids are the same, so Cisco XDR keeps one of each"));
     objections_loss(&plan->objections,
                     slice_of("all other members are removed and told so when they come back: they "
                              "must then join again, with `muster cluster join`"));
     objections_loss(
         &plan->objections,
         slice_of(
-            "if the lost members are only cut off, or the cluster was restored from a snapshot "
+            "if the lost members are only cut off, or the cluster was restored from a backup "
             "elsewhere, or it has removed this node and goes on with new members, two clusters "
             "will act as one device: make sure that those members are down and stay down; if there "
             "is such a cluster, join it instead with `muster cluster join`"));

@@ -32,15 +32,14 @@ static void judge_cluster(struct restore_plan *plan, const struct cluster_view *
     if (member && same) {
         objections_problem(&plan->objections,
                            view_text(plan->arena,
-                                     "this node is a member of the snapshot's own cluster, %.*s",
+                                     "this node is a member of the backup's own cluster, %.*s",
                                      SLICE_ARG(cluster->name)),
-                           "Its data is at least as recent as the snapshot. If the quorum is lost: "
+                           "Its data is at least as recent as the backup. If the quorum is lost: "
                            "`muster cluster recover`.");
     } else if (member) {
         objections_problem(
             &plan->objections,
-            view_text(plan->arena,
-                      "the snapshot is from %.*s (%.*s), but this node is in %.*s (%s)",
+            view_text(plan->arena, "the backup is from %.*s (%.*s), but this node is in %.*s (%s)",
                       SLICE_ARG(name_or_alone(header->cluster)), SLICE_ARG(header->cluster_id),
                       SLICE_ARG(cluster->name), identity->cluster_id),
             "Run `muster setup --restore FILE` on a fresh host, or here after `muster cluster "
@@ -86,7 +85,7 @@ static struct status judge_own(struct restore_plan *plan)
             view_text(plan->arena,
                       "this node has stored %llu records of its own, %llu of them not yet exported",
                       (unsigned long long)export.produced, (unsigned long long)export.pending),
-            "A snapshot cannot be merged with existing records. Run `muster setup --restore FILE` "
+            "A backup cannot be merged with existing records. Run `muster setup --restore FILE` "
             "on a fresh host, or here after \"Empty a node\" in recovery.md.");
     }
     return OK;
@@ -103,7 +102,7 @@ static void judge_key(struct restore_plan *plan, struct slice text, struct secre
     if (failed(status)) {
         objections_problem(
             &plan->objections,
-            view_text(plan->arena, "%s; the snapshot is from %.*s (%.*s), under cluster key %llu",
+            view_text(plan->arena, "%s; the backup is from %.*s (%.*s), under cluster key %llu",
                       status.message, SLICE_ARG(name_or_alone(plan->header.cluster)),
                       SLICE_ARG(plan->header.cluster_id),
                       (unsigned long long)plan->header.key_epoch),
@@ -153,7 +152,7 @@ static void judge_losses(struct restore_plan *plan)
                               clock_format(header->taken_at_ms, at)));
     objections_loss(&plan->objections,
                     slice_of("records that were exported since then are sent again; their ids are "
-                             "the same, so the cloud keeps one of each"));
+                             "the same, so Cisco XDR keeps one of each"));
     objections_loss(&plan->objections, slice_of("records that were submitted since then are "
                                                 "exported only if the feeds submit them again"));
     objections_loss(
@@ -194,11 +193,10 @@ struct status restore_plan_make(struct restore_plan *plan, struct daemon *daemon
     judge_room(plan);
     if (params->proceed && !slice_equal(params->cluster, plan->header.cluster)) {
         objections_problem(&plan->objections,
-                           view_text(arena,
-                                     "the request is for %.*s, but the snapshot is from %.*s",
+                           view_text(arena, "the request is for %.*s, but the backup is from %.*s",
                                      SLICE_ARG(name_or_alone(params->cluster)),
                                      SLICE_ARG(name_or_alone(plan->header.cluster))),
-                           "Use a snapshot of the intended cluster.");
+                           "Use a backup of the intended cluster.");
     }
     judge_losses(plan);
     return OK;
@@ -219,8 +217,8 @@ void restore_plan_view(const struct restore_plan *plan, struct rpc_recovery *out
         .produced = plan->header.produced,
         .pending = plan->header.pending,
         .message =
-            slice_of(good ? "the snapshot can be restored on this node; nothing was changed"
-                          : "the snapshot cannot be restored on this node; nothing was changed"),
+            slice_of(good ? "the backup can be restored on this node; nothing was changed"
+                          : "the backup cannot be restored on this node; nothing was changed"),
     };
     objections_view(&plan->objections, out);
 }

@@ -256,7 +256,7 @@ static struct status start_check(struct restorer *restorer, struct call *call, s
     }
     restorer->work.data = restorer;
     if (uv_queue_work(restorer->daemon->loop, &restorer->work, check, on_checked) != 0) {
-        return fail(STATUS_NO_MEMORY, "check the snapshot");
+        return fail(STATUS_NO_MEMORY, "check the backup");
     }
     restorer->checking = true;
     restorer->call = call;

@@ -123,7 +123,7 @@ struct pack {
 static struct status put(struct pack *pack, struct slice bytes)
 {
     if (EVP_DigestUpdate(pack->hash, bytes.data, bytes.size) != 1) {
-        return fail(STATUS_NO_MEMORY, "hash the snapshot");
+        return fail(STATUS_NO_MEMORY, "hash the backup");
     }
     return file_write_all(pack->out, bytes);
 }
@@ -161,7 +161,7 @@ static struct status put_all(struct pack *pack, int image, const struct snapshot
     struct status status = snapshot_header_encode(header, &lead);
     if (!failed(status) && (!body_purpose(buffer_slice(&lead), pack->purpose) ||
                             EVP_DigestInit_ex(pack->hash, EVP_sha256(), NULL) != 1)) {
-        status = fail(STATUS_NO_MEMORY, "hash the snapshot");
+        status = fail(STATUS_NO_MEMORY, "hash the backup");
     }
     if (!failed(status)) {
         status = put(pack, buffer_slice(&lead));
@@ -170,7 +170,7 @@ static struct status put_all(struct pack *pack, int image, const struct snapshot
         status = put_pieces(pack, image, header);
     }
     if (!failed(status) && EVP_DigestFinal_ex(pack->hash, hash, NULL) != 1) {
-        status = fail(STATUS_NO_MEMORY, "hash the snapshot");
+        status = fail(STATUS_NO_MEMORY, "hash the backup");
     }
     if (!failed(status)) {
         status = file_write_all(pack->out, (struct slice){.data = hash, .size = sizeof hash});
@@ -260,7 +260,7 @@ struct status snapshot_pack(int image, const struct snapshot_sealing *sealing, s
     secret_release(&keys);
     secret_release(&pack.body_key);
     EVP_MD_CTX_free(pack.hash);
-    return failed(status) ? wrap(status, "write the snapshot") : OK;
+    return failed(status) ? wrap(status, "write the backup") : OK;
 }
 
 /* ---- Opening ---- */
@@ -318,7 +318,7 @@ static struct status open_pieces(struct unpack *unpack)
                                (struct slice){.data = sealed, .size = size}, &plain);
         }
         if (status.code == STATUS_CORRUPT) {
-            status = fail(STATUS_CORRUPT, "piece %llu of the snapshot was changed or moved",
+            status = fail(STATUS_CORRUPT, "piece %llu of the backup was changed or moved",
                           (unsigned long long)i);
         }
         if (!failed(status)) {
@@ -342,7 +342,7 @@ static struct status read_lead(struct unpack *unpack)
     struct arena arena = {0};
     struct snapshot_header header;
     if (fstat(unpack->file, &file) != 0) {
-        return fail_errno(errno, "inspect the snapshot");
+        return fail_errno(errno, "inspect the backup");
     }
     size_t size = (size_t)file.st_size < sizeof bytes ? (size_t)file.st_size : sizeof bytes;
     struct status status = read_all(unpack->file, bytes, size, 0);
@@ -352,7 +352,7 @@ static struct status read_lead(struct unpack *unpack)
     }
     if (!failed(status) &&
         !body_purpose((struct slice){.data = bytes, .size = unpack->lead_size}, unpack->purpose)) {
-        status = fail(STATUS_NO_MEMORY, "hash the snapshot's header");
+        status = fail(STATUS_NO_MEMORY, "hash the backup's header");
     }
     arena_release(&arena);
     return status;
@@ -376,5 +376,5 @@ struct status snapshot_unpack(int file, struct slice keys, int out)
     }
     secret_release(&unpack.body_key);
     arena_release(&arena);
-    return failed(status) ? wrap(status, "open the snapshot") : OK;
+    return failed(status) ? wrap(status, "open the backup") : OK;
 }

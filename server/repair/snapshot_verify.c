@@ -58,7 +58,7 @@ static struct status check_secrets(struct verification *verification, struct sto
         status = seal_open(key, &secrets[i].purpose, secrets[i].sealed, &plain);
         secret_release(&plain);
     }
-    return failed(status) ? wrap(status, "open the snapshot's secrets") : OK;
+    return failed(status) ? wrap(status, "open the backup's secrets") : OK;
 }
 
 static struct status read_settings(struct verification *verification, struct store *store)

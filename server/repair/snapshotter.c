@@ -222,7 +222,7 @@ static struct status seal_image(struct snapshotter *snapshotter, int *image)
     };
     snapshotter->file =
         open(snapshotter->daemon->config.data_directory, O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
-    struct status status = snapshotter->file < 0 ? fail_errno(errno, "make the snapshot's file")
+    struct status status = snapshotter->file < 0 ? fail_errno(errno, "make the backup's file")
                                                  : store_open(&options, &store);
     if (!failed(status)) {
         status = describe(snapshotter, store, &arena, &header);
@@ -329,7 +329,7 @@ static struct status start(struct snapshotter *snapshotter)
     snapshotter->work.data = snapshotter;
     if (uv_queue_work(daemon->loop, &snapshotter->work, make, on_made) != 0) {
         keyring_release(&snapshotter->keys);
-        return fail(STATUS_NO_MEMORY, "start a snapshot");
+        return fail(STATUS_NO_MEMORY, "start a backup");
     }
     snapshotter->state = SNAPSHOTTER_MAKING;
     return OK;
@@ -399,11 +399,11 @@ static struct status read_part(struct snapshotter *snapshotter, struct call *cal
     size_t size = left < RPC_SNAPSHOT_PART_MAX ? (size_t)left : RPC_SNAPSHOT_PART_MAX;
     void *bytes = arena_try_alloc(&call->arena, size + 1, 1);
     if (bytes == NULL) {
-        return fail(STATUS_NO_MEMORY, "read the snapshot");
+        return fail(STATUS_NO_MEMORY, "read the backup");
     }
     ssize_t count = pread(snapshotter->file, bytes, size, (off_t)offset);
     if (count < 0 || (size_t)count != size) {
-        return fail(STATUS_IO, "read the snapshot at %llu", (unsigned long long)offset);
+        return fail(STATUS_IO, "read the backup at %llu", (unsigned long long)offset);
     }
     *out = (struct rpc_snapshot_part){
         .ready = true,

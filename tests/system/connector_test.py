@@ -92,7 +92,7 @@ class Through:
                     joiner.connector.ask()["context"]["clientInfo"]["ip"], "127.0.0.1")
         join_token = self.cluster.leader().muster("cluster", "token", "create").strip()
         text = joiner.muster("cluster", "join", "--token-file", "-", "--yes", secret=join_token, expect=EXIT_REFUSED)
-        check("is registered with the cloud on its own" in text, text)
+        check("is registered with Cisco XDR on its own" in text, text)
         joiner.muster("registration", "deregister", "--yes")
         check_equal("registered there", joiner.connector.ask()["registered"], False)
 

@@ -117,7 +117,7 @@ def test_another_cloud(node: Node, cloud: Cloud) -> None:
     subjects = {subject for group, subject in found if group == "cloud"}
     check(subjects == {host_of(urls["visibility"]), host_of(urls["private_intel"]), "SSE host", "inbound", "clock"},
           f"{subjects}")
-    expect_code(found, "cloud", "inbound", "inbound-untried", "only the cloud can connect")
+    expect_code(found, "cloud", "inbound", "inbound-untried", "only Cisco XDR can connect")
 
 
 def test_broken_hosts(node: Node, cloud: Cloud) -> None:
@@ -156,7 +156,7 @@ def test_credentials(node: Node, cloud: Cloud) -> None:
     text = node.muster(*add, "client-full", secret="not this", expect=FAILURE)
     check("wrong client password (region AMERICAS)" in text and "missing" not in text, text)
     found = doctor(node, (FAILURE,), "--region", "AMERICAS")
-    expect_code(found, "cluster", "export", "problem", "the cloud refuses the API client main: wrong client password")
+    expect_code(found, "cluster", "export", "problem", "Cisco XDR refuses the API client main: wrong client password")
     rows = (("full", "casebook: available\n  pivot menu: available\n  export: available\n"),
             ("pivot", "casebook: not available; missing scopes: casebook private-intel inspect:read\n"
              "  pivot menu: available\n"

@@ -166,7 +166,7 @@ def test_one_refusal_names_every_reason(site: Forging) -> None:
     taken = site.cluster.nodes[0]
     admit = site.joiner.admit(site.token("--for", "someone"), name=taken.name, serial=taken.serial,
                               registration="registered")
-    for word in ("for a node with another name", "registered with the cloud on its own", "is already in use",
+    for word in ("for a node with another name", "registered with Cisco XDR on its own", "is already in use",
                  "with this serial number", "muster registration deregister", "token create --for NAME",
                  "cluster remove NODE --force"):
         site.refused("everything at once", admit, REFUSED, word)
@@ -175,7 +175,7 @@ def test_one_refusal_names_every_reason(site: Forging) -> None:
 def test_it_admits_a_registration(site: Forging) -> None:
     """What the joiner's own checks and lock would have kept from being said at all."""
     token = site.token()
-    for said, word in (("registered", "registered with the cloud on its own"), ("registering", "has not finished"),
+    for said, word in (("registered", "registered with Cisco XDR on its own"), ("registering", "has not finished"),
                        ("deregistering", "has not finished")):
         site.refused(f"a statement of {said!r}", site.joiner.admit(token, registration=said), REFUSED, word)
     site.refused("a statement without a word", site.joiner.admit(token, registration=""),

@@ -184,7 +184,7 @@ def snapshots_kept(node: Node, foreign: str, key: str) -> None:
         saved += set(os.listdir(folder)) - {*others, *saved}
     check_equal("snapshots saved", len(saved), 3)
     check_equal("files kept", set(os.listdir(folder)), {*others, *saved[1:]})
-    check("is not a snapshot" in node.muster("snapshot", "save", key, expect=2), "the recovery key is overwritten")
+    check("is not a backup" in node.muster("snapshot", "save", key, expect=2), "the recovery key is overwritten")
     snapshot_beside_others(node)
     for year in (2001, 2999):
         snapshot_history(node, year)

@@ -232,7 +232,7 @@ def told_of(node, path):
     """What `snapshot status` says of a file that it must not take."""
     code, out, err = node.world.muster(node, "snapshot", "status", path)
     check(code in (ANY_ERROR, USAGE), f"a damaged snapshot is taken: {code} {out}{err}")
-    check("snapshot" in err, f"it does not say what is wrong: {err}")
+    check("backup" in err, f"it does not say what is wrong: {err}")
     return err
 
 
@@ -252,7 +252,7 @@ def damaged_files(node, path):
     check("appended" in told_of(node, path + ".bad"), "something appended is not told as such")
     with open(path + ".bad", "wb") as file:
         file.write(os.urandom(5000))
-    check("not a snapshot" in told_of(node, path + ".bad"), "noise is not told as such")
+    check("not a muster backup" in told_of(node, path + ".bad"), "noise is not told as such")
 
 
 def restore(node, path, key, *arguments, expect=0):
@@ -306,7 +306,7 @@ def test_a_snapshot_outlives_every_node(world: World, cluster: Cluster) -> None:
     wrong = os.path.join(world.directory, "wrong.key")
     other.muster("cluster", "recovery-key", wrong)
     told = restore(fresh, path, wrong, "--yes", expect=REFUSED)
-    check("does not match this snapshot" in told, f"a foreign key: {told}")
+    check("does not match this backup" in told, f"a foreign key: {told}")
     told = restore(fresh, reseal(path, os.path.getsize(path) // 2, path + ".bad"), key, "--yes", expect=ANY_ERROR)
     check("was changed or moved" in told, f"a forged piece: {told}")
     told = restore(fresh, path, key)

@@ -111,10 +111,10 @@ class Refusals:
         wait_for("x is registered", lambda: x.call("registration.status")["state"] == "registered", 30)
         audit = self.cluster.call("audit.list", {"limit": 1000})["lines"]
         asked = self.cloud.lists_asked()
-        self.refused_without_trace(x, "is registered with the cloud on its own", token)
+        self.refused_without_trace(x, "is registered with Cisco XDR on its own", token)
         check_equal("audit lines of the cluster", self.cluster.call("audit.list", {"limit": 1000})["lines"], audit)
         check_equal("questions to the cloud", self.cloud.lists_asked(), asked)
-        self.checked(x, token, "registered with the cloud on its own")
+        self.checked(x, token, "registered with Cisco XDR on its own")
         x.muster("registration", "deregister", "--no-wait", "--yes")
         check_equal("registration of x", x.call("registration.status")["state"], "deregistering")
         self.refused_without_trace(x, "registration or deregistration of the appliance has not finished", token)
@@ -323,7 +323,7 @@ class Refusals:
     def last_node(self):
         while len(self.cluster.nodes) > 1:
             self.leave([node for node in self.cluster.nodes if node is not self.machine][0])
-        refused(self.machine, "registered with the cloud", "cluster", "leave", "--yes")
+        refused(self.machine, "registered with Cisco XDR", "cluster", "leave", "--yes")
         self.machine.muster("registration", "deregister", "--yes")
         self.machine.muster("cluster", "leave", "--yes")
         wait_for("the last node is standalone", lambda: self.machine.status(stale=False)["standing"] == "standalone",

@@ -265,7 +265,7 @@ class Relay:
         b.start()
         self.cluster.wait_standalone(b)
         token = self.cluster.leader().muster("cluster", "token", "create").strip()
-        wait_for("the machine of another relay is refused", lambda: "cloud still lists" in "".join(
+        wait_for("the machine of another relay is refused", lambda: "Cisco XDR still lists" in "".join(
             self.world.muster(b, "cluster", "join", "--check", "--token-file", "-", secret=token)[1:]), 60)
         self.cloud.post("/instances/other-cluster", {"external_references": []})
         self.cluster.join(b)

@@ -117,7 +117,7 @@ def recovery_keys(cluster, world, old_snapshot, old_key):
     for path, recovery_key in ((old_snapshot, old_key), (snapshot, old_key), (snapshot, key)):
         check("Nothing was changed" in restore(path, recovery_key), "a snapshot and the key of its time")
     told = restore(old_snapshot, key, REFUSED)
-    check("does not match this snapshot" in told and "from office" in told and "cluster key 4" in told,
+    check("does not match this backup" in told and "from office" in told and "cluster key 4" in told,
           f"it does not say whose snapshot it is: {told}")
     fresh.stop()
 
@@ -130,7 +130,7 @@ def when_members_go(cluster):
     leader.call("cluster.rotate_key")
     wait_for("it waits", lambda: "waiting for" in key_of(cluster)["message"], 30, PASSING)
     told = leader.muster("cluster", "remove", gone.name, "--force", "--yes")
-    check("renew them in the cloud's portal" in told, f"no advice to renew the credentials: {told}")
+    check("renew them in the Cisco XDR portal" in told, f"no advice to renew the credentials: {told}")
     check("A stolen machine" in told, f"no pointer to the steps after a theft: {told}")
     cluster.nodes.remove(gone)
     wait_epoch(cluster, 7)

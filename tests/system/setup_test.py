@@ -129,7 +129,7 @@ def joins(first: Host, host: Host, command: str) -> None:
     text = host.run(command.replace("TOKEN", token), token)
     check(token not in text, "the token is shown")
     said = text[text.index("==> join"):text.index("\ncloud\n")]
-    check("cloud" not in said, f"the join speaks of the cloud: {said}")
+    check("cloud" not in said and "XDR" not in said, f"the join speaks of the cloud: {said}")
     check_ready(host)
     check_equal("syslog", lines_of(host, "syslog-mail.conf"), lines_of(first, "syslog-mail.conf"))
     contains(host.run("MUSTER_SOCKET=/run/other.sock muster setup --join - --yes", token), "nothing to change")

@@ -127,7 +127,8 @@ def hold_and_go_back(cluster, old, new):
         return (all(member["version"].endswith("-next") for member in status["members"]
                     if member["standing"] == "member") and [each["what"] for each in status.get("problems", [])])
     problems = wait_for("all run the next version", is_held, 30, PASSING)
-    check(any(f"the level is held at {LEVEL} by {holder.name}:" in what for what in problems), f"the hold: {problems}")
+    check(any(f"the feature level is held at {LEVEL} by {holder.name}:" in what for what in problems),
+          f"the hold: {problems}")
     check(not any("still runs" in what for what in problems), f"a holder is taken for an older node: {problems}")
     problem = probe(cluster.leader(), "while the level is held")
     check(problem is not None and "[level]" in problem.message, f"the new command, with the level held: {problem}")

@@ -7,7 +7,7 @@ SPDX-License-Identifier: Apache-2.0
 import pathlib
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 RETIRED = {
     r"what helps": "how to fix",
@@ -39,6 +39,13 @@ RETIRED_JAPANESE = {
     r"(クラスタ|サーバ|フィルタ|フォルダ|オペレータ|コネクタ|ブラウザ)ー": "it without the last ー",
     r"(ユーザ|ヘッダ|メンバ)(?!ー)": "it with a last ー",
 }
+RETIRED_IN_CATALOGUE = {
+    r"\bthe cloud\b(?! service)|クラウド[がでとにのはへを]": "Cisco XDR",
+    r"(?<!muster[ -])\bsnapshots?\b(?! of OpenSearch)|(?<!OpenSearch の)スナップショット": "backup, バックアップ",
+}
+# The `en` of these areas and rows is stored, or recognised by its words, so it stays as it was released.
+STORED_AREAS = ("cloud_calls", "stored", "stored_records")
+RECOGNISED_ROWS = ("credential_refused", "pivot_not_leader")
 SOURCES = ("client/muster/**/*.c", "client/web/*.c", "server/handlers/*.c", "server/health/*.c",
            "protocol/include/protocol/method_table.h")
 TERMINAL = "client/muster/access/audit_text.c"
@@ -56,9 +63,17 @@ def page_texts(source: str) -> list[str]:
     return re.findall(r": \[\s*'([^']*)'", source) + re.findall(r"'([^'\n]*)',?\s*\]", source)
 
 
-def retired(texts: list[str]) -> Iterator[str]:
+def changeable_sentences(area: str, source: str) -> Iterator[str]:
+    """The sentences of a catalogue file, without the English that programs depend on."""
+    for code, lines in re.findall(r"^([\w.]+).*\n((?: .*\n)+)", source, re.MULTILINE):
+        for key, sentence in re.findall(r"^ +([a-z ]+): (.*)", lines, re.MULTILINE):
+            if key != "en" or not (area in STORED_AREAS or code in RECOGNISED_ROWS):
+                yield sentence
+
+
+def retired(texts: Iterable[str], terms: dict[str, str] = RETIRED | RETIRED_JAPANESE) -> Iterator[str]:
     for text in texts:
-        for pattern, instead in (RETIRED | RETIRED_JAPANESE).items():
+        for pattern, instead in terms.items():
             if re.search(pattern, text, re.IGNORECASE):
                 yield f'"{text}": say "{instead}"'
 
@@ -85,8 +100,11 @@ def can_fail() -> bool:
     wrong += page_texts("a: ['What helps', '保持期間'], b: ['Scroll', 'スクロール'],")
     rows = "ROW(COMMAND_A, 1, a, 1, TEXT, name) ROW(COMMAND_B, 2, b, 1, NONE, -)"
     verbs = '{"a", "*", "ran *"},\n{"b", "*", "took *"},\n{"took", "take"},'
-    return [len(list(found)) for found in (retired(wrong), unworded(rows, "", ""), without_infinitive(verbs))] == [
-        3, 2, 1]
+    row = ("a(b)\n  en: The cloud is down\n  en help: Save a snapshot.\n  ja: スナップショット\n"
+           "  page help: Enable the cloud service, and run `muster snapshot save`.\n")
+    checks = [retired(wrong), unworded(rows, "", ""), without_infinitive(verbs)]
+    checks += [retired(changeable_sentences(area, row), RETIRED_IN_CATALOGUE) for area in ("problems", "stored")]
+    return [len(list(found)) for found in checks] == [3, 2, 1, 3, 2]
 
 
 def main(tree: pathlib.Path) -> int:
@@ -101,6 +119,8 @@ def main(tree: pathlib.Path) -> int:
     found += [f"{PAGE}: {what}" for what in retired(page_texts(read(PAGE)))]
     for path in sorted(tree.glob("catalogue/*.txt")):
         found += [f"{path}: {what}" for what in retired(re.findall(r"^ +[a-z ]+: (.*)", read(path), re.MULTILINE))]
+        sentences = changeable_sentences(path.stem, read(path))
+        found += [f"{path}: {what}" for what in retired(sentences, RETIRED_IN_CATALOGUE)]
     found += unworded(read("store/include/store/command_table.h"), read(TERMINAL), read(PAGE))
     found += without_infinitive(read(TERMINAL))
     print("\n".join(found))

@@ -89,7 +89,7 @@ test('Japanese: problems are worded from their values, and name the page’s but
       'エクスポートは一時停止中です。理由: <b>点検</b> {count}対処方法「エクスポートを再開」を選んでください。',
     );
     assert.match(texts[1] ?? '', /^mx3 のディスクの空きは 0 MiB、inode は 1,234,567 個です。/);
-    assert.match(texts[2] ?? '', /最後のスナップショットは 2020年3月15日 \d\d:00 に/);
+    assert.match(texts[2] ?? '', /最後に保存されたのは 2020年3月15日 \d\d:00 です/);
     assert.match(texts[3] ?? '', /^[^a-z]*登録トークンを拒否しました。[^a-z]*「登録」[^a-z]*$/);
     assert.match(texts[4] ?? '', /main を拒否しています。クライアントパスワードが違います \(ヨーロッパ\)。対処方法/);
     assert.equal(await notes.locator('[lang=en]').count(), 0);

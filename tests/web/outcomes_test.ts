@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { stage } from './harness';
 
 const rows = [
-  ['the cloud refused it (400): title too long', 'クラウドが拒否しました (400)。 (title too long)'],
+  ['the cloud refused it (400): title too long', 'Cisco XDR が拒否しました (400)。 (title too long)'],
   [
     'turn off "Match whole words" in its dictionary muster_urls',
     'ディクショナリ muster_urls の [Match whole words] をオフにしてください。',
@@ -62,7 +62,7 @@ for (const language of ['en', 'ja'] as const) {
       Object.assign(failed, { cloud: 'failed', error: 'the cloud refused it (400)' });
       await page.goto(page.url().replace('system/actions', `cases/${failed.id}`));
       await page
-        .getByText(language === 'ja' ? 'クラウドが拒否しました (400)。' : ': the cloud refused it (400)')
+        .getByText(language === 'ja' ? 'Cisco XDR が拒否しました (400)。' : ': the cloud refused it (400)')
         .waitFor();
     });
   });

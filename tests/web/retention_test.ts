@@ -70,7 +70,7 @@ test('retention: what is confirmed is what was shown, even if the plan has chang
     const { world } = stage.mock;
     world.plans = world.plans?.map(plan => ({ ...plan, id: `later ${plan.id}`, records: 7 })) ?? [];
     await page.getByRole('button', { name: 'Delete the records' }).click();
-    await page.getByText(/this plan is out of date/i).waitFor();
+    await page.getByText(/this request for a deletion is out of date/i).waitFor();
     await page.getByRole('button', { name: 'Cancel' }).click();
     await page.getByRole('row', { name: /^Mail waits for confirmation 7 / }).waitFor();
     assert.deepEqual(stage.calls('retention.confirm'), [{ id: 'mail' }]);

@@ -31,7 +31,7 @@ static const struct {
     {"state", "done", "completed"},
     {"state", "no credentials", "no API client"},
     {"state", "credentials not verified yet", "API client not verified yet"},
-    {"state", "credentials refused by the cloud", "the cloud refused the API client"},
+    {"state", "credentials refused by the cloud", "Cisco XDR refused the API client"},
     {"state", "the credentials lack the scope private-intel:write",
      "the API client lacks the scope private-intel:write"},
 };

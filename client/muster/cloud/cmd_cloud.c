@@ -33,7 +33,7 @@ static int run_probe(struct cli *cli, const char *mode, struct rpc_probe *out)
     cmd_progress_end(last);
     if (exit_code != 0 || out->started_ms != started_ms) {
         (void)fputs("The check was cut short, or its leader has changed. Test data may be left in "
-                    "the cloud; " REMEDY "\n",
+                    "Cisco XDR; " REMEDY "\n",
                     stderr);
         return CLI_EXIT_UNKNOWN;
     }
@@ -104,7 +104,7 @@ static int show_probe(struct cli *cli, const char *mode)
     }
     (void)fflush(stdout);
     if (probe.data_left) {
-        (void)fputs("\nTest data may be left in the cloud; " REMEDY "\n", stderr);
+        (void)fputs("\nTest data may be left in Cisco XDR; " REMEDY "\n", stderr);
     }
     if (probe.questions.count > 0) {
         (void)fputs("\nThe report on stdout holds no secret and nothing that names your "

@@ -67,7 +67,7 @@ static int enable_for_threats(struct cli *cli)
             cli, &exit_code,
             "For every message that is a threat, the sender, recipients, subject, addresses, "
             "links, and file names and hashes will be sent to your organisation's private "
-            "intelligence store in the cloud, and so will the full URL of every web request "
+            "intelligence store in Cisco XDR, and so will the full URL of every web request "
             "that is one. Other records, even those pending now, will never be sent. `muster "
             "export omit` leaves more out.")) {
         return exit_code;
@@ -89,7 +89,7 @@ static int run_export_enable(struct cli *cli)
         !cli_confirm(cli, &exit_code,
                      "%sFor every message that the appliances handle, the sender, recipients, "
                      "subject, addresses, links, and file names and hashes will be sent to your "
-                     "organisation's private intelligence store in the cloud. If access logs are "
+                     "organisation's private intelligence store in Cisco XDR. If access logs are "
                      "read, now or later, so will the full URL of every web request. `muster "
                      "export omit` leaves some of it out, and `--only threats` is recommended.",
                      warning)) {

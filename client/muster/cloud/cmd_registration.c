@@ -42,7 +42,7 @@ static void print_doubts(struct cli *cli, const struct rpc_registration *registr
     }
     for (size_t i = 0; i < registration->leftovers.count; i++) {
         (void)printf(
-            "Forgotten at %s, and perhaps still in the cloud: %s of %s (%s), in %s %s %s\n",
+            "Forgotten at %s, and perhaps still in Cisco XDR: %s of %s (%s), in %s %s %s\n",
             output_time(all[i].forgotten_at_ms, at), output_safe(&cli->arena, all[i].through),
             output_safe(&cli->arena, all[i].machine), output_safe(&cli->arena, all[i].serial),
             output_safe(&cli->arena, all[i].region), output_safe(&cli->arena, all[i].tenant),
@@ -375,7 +375,7 @@ static bool may_register(struct cli *cli, int *exit_code)
     } else if (leftover != NULL) {
         (void)fprintf(stderr,
                       "muster: warning: the registration of %s was forgotten, and may still be in "
-                      "the cloud. If the portal lists it, delete it first.\n",
+                      "Cisco XDR. If the portal lists it, delete it first.\n",
                       output_safe(&cli->arena, leftover->machine));
     } else {
         return true;
@@ -403,7 +403,7 @@ static int run_registration_register(struct cli *cli)
         if (slice_equal(way, slice_of("relay"))) {
             return register_confirmed(
                 cli,
-                "Investigations in the cloud will see senders, recipients, subjects, links and "
+                "Investigations in Cisco XDR will see senders, recipients, subjects, links and "
                 "attachment names of matching mail, and the full URL of every matching web "
                 "request, even while the export is off. "
                 "`muster export omit` leaves some of them out.");
@@ -438,10 +438,10 @@ static int run_registration_deregister(struct cli *cli)
             ? "The appliance was deregistered in its own interface, and the cluster forgets its "
               "registration."
         : params.forget
-            ? "The cluster will forget the registration and NOT ask the cloud to delete the "
+            ? "The cluster will forget the registration and NOT ask Cisco XDR to delete the "
               "device. Do this only if the portal no longer lists it, or will never accept it "
               "again."
-            : "The registered machine will be deregistered in the cloud, for the whole cluster.";
+            : "The registered machine will be deregistered in Cisco XDR, for the whole cluster.";
     if (!cli_confirm(cli, &exit_code, "%s", what)) {
         return exit_code;
     }

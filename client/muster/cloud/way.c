@@ -8,7 +8,7 @@
 #include <stddef.h>
 
 const struct way ways[WAY_COUNT] = {
-    {"appliance", "the appliance's reports and tracking in the cloud",
+    {"appliance", "the appliance's reports and tracking in Cisco XDR",
      "registering in the appliance's own interface, then confirming it here",
      "deregister in the appliance, then `muster registration deregister`",
      "the vendor's manual and a simulated appliance only",
@@ -17,13 +17,13 @@ const struct way ways[WAY_COUNT] = {
      "the vendor's connector program on the machine, and a token from the portal",
      "`muster registration deregister`", "a simulated connector only",
      "that the connector program runs"},
-    {"relay", "investigations in the cloud find the cluster's mail, without an export",
+    {"relay", "investigations in Cisco XDR find the cluster's mail, without an export",
      "an API client with the scope Integration, and a public --url for muster-web's relay",
      "`muster registration deregister`", "the simulated cloud only",
-     "that the module is enabled, and that the cloud reaches it"},
+     "that the module is enabled, and that Cisco XDR reaches it"},
     {"", "tests and demonstrations", "the simulated cloud, at `sse_url`",
      "`muster registration deregister`", "the simulated cloud only",
-     "that the cloud accepts the device"},
+     "that Cisco XDR accepts the device"},
 };
 
 const struct way *way_find(struct slice name)

@@ -23,7 +23,7 @@
 
 #define JOIN_UNSEEN                                                                                \
     "muster cannot see whether this appliance, or a connector program on it, is registered with "  \
-    "the cloud on its own. If so, deregister it there"
+    "Cisco XDR on its own. If so, deregister it there"
 #define JOIN_CONFIRM                                                                               \
     "\nUnless the cluster logs in to it, " JOIN_UNSEEN                                             \
     " first: by joining you confirm that neither is."
@@ -69,10 +69,11 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
         return CLI_EXIT_REFUSED;
     }
     if (slice_equal(joined->cloud_check, slice_of("unreachable"))) {
-        (void)fprintf(stderr, "The cloud could not be asked whether it lists this appliance, so "
-                              "the appliance's own statement is used.\n"
-                              "Asking needs a reachable cloud and an API client with the scope "
-                              "Integration; the leader's log has the reason.\n");
+        (void)fprintf(stderr,
+                      "Cisco XDR could not be asked whether it lists this appliance, so "
+                      "the appliance's own statement is used.\n"
+                      "Asking needs a connection to Cisco XDR and an API client with the scope "
+                      "Integration; the leader's log has the reason.\n");
     }
     if (joined->appliance_check.size == 0 && (joined->check || cli_has(cli, "--yes")) &&
         !(slice_equal(joined->cloud_check, slice_of("unused")) && is_server(cli))) {

@@ -2,7 +2,7 @@
  * `muster cluster recover`: going on without a quorum. Without --yes it only shows what would
  * happen; with it, on a terminal, the cluster's name has to be typed.
  *
- *     cluster   mail-eu, lineage 2 would begin on esa2
+ *     cluster   mail-eu, new lineage 2 on esa2
  *     from      this node's own state and log, up to entry 812 of term 7
  *
  *     NAME  ROLE     ENTRY  TERM  SAYS
@@ -43,7 +43,7 @@ static void print_head(struct cli *cli, const struct rpc_recovery *plan)
     char at[OUTPUT_TEXT_SIZE];
     char produced[OUTPUT_TEXT_SIZE];
     char pending[OUTPUT_TEXT_SIZE];
-    (void)printf("cluster   %s (%s), lineage %llu would begin on %s\n",
+    (void)printf("cluster   %s (%s), new lineage %llu on %s\n",
                  plan->cluster.size > 0 ? output_safe(&cli->arena, plan->cluster) : "none",
                  output_safe(&cli->arena, plan->cluster_id), (unsigned long long)plan->lineage,
                  output_safe(&cli->arena, plan->node));

@@ -28,23 +28,23 @@ static void explain_key(struct cli *cli, const struct rpc_recovery_key *key)
 {
     const unsigned long long count = key->key_count;
     (void)fprintf(stderr,
-                  "The recovery key is in %s. Together with a snapshot it opens all of the "
-                  "cluster's secrets. Store it away from the cluster and the snapshots, where you "
+                  "The recovery key is in %s. Together with a backup it opens all of the "
+                  "cluster's secrets. Store it away from the cluster and the backups, where you "
                   "can find it if every member is lost.\n",
                   cli->arguments[0]);
     if (key->id.size == 0) {
-        (void)fprintf(stderr, "muster: warning: it opens only snapshots of cluster key %llu. %s\n",
+        (void)fprintf(stderr, "muster: warning: it opens only backups of cluster key %llu. %s\n",
                       (unsigned long long)key->key_epoch,
                       count == 0 ? "Save a lasting one after the upgrade."
                                  : "There are too many lasting keys: use one of those, or revoke "
                                    "them all with --replace.");
         return;
     }
-    (void)fprintf(stderr, "Key %s opens every snapshot from now on; the cluster keeps no copy.\n",
+    (void)fprintf(stderr, "Key %s opens every backup from now on; the cluster keeps no copy.\n",
                   output_safe(&cli->arena, key->id));
     if (cli_has(cli, "--replace")) {
-        (void)fprintf(stderr, "All other keys are revoked. Keep them for their snapshots, and save "
-                              "a new snapshot now.\n");
+        (void)fprintf(stderr, "All other keys are revoked. Keep them for their backups, and save "
+                              "a new backup now.\n");
     } else if (count > 0) {
         (void)fprintf(stderr, "%llu keys are valid now; `muster cluster key` lists them.\n",
                       count + 1);
@@ -96,7 +96,7 @@ static int run_recovery_key(struct cli *cli)
     }
     if (cli_has(cli, "--replace") &&
         !cli_confirm(cli, &exit_code,
-                     "No other recovery key will open snapshots made from now on.")) {
+                     "No other recovery key will open backups made from now on.")) {
         return exit_code;
     }
     int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);

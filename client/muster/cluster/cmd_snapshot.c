@@ -103,7 +103,7 @@ static bool fetch(struct cli *cli, uint64_t id, int fd, int *exit_code)
             deadline_ms = clock_monotonic_ms() + MAKE_PATIENCE_MS;
         } else if (!part.ready && clock_monotonic_ms() > deadline_ms) {
             status =
-                fail(STATUS_TIMEOUT, "the node made no progress with the snapshot for %u minutes",
+                fail(STATUS_TIMEOUT, "the node made no progress with the backup for %u minutes",
                      MAKE_PATIENCE_MS / 60000U);
         }
         if (failed(status)) {
@@ -144,8 +144,7 @@ static void report_saved(struct cli *cli, const struct snapshot_header *header, 
     if (failed(status) && error.code != RPC_UNKNOWN_METHOD &&
         strcmp(error.name, CODE_REFUSAL_LEVEL) != 0) {
         error.message[strcspn(error.message, "\n")] = '\0'; /* Its advice is to try again. */
-        (void)fprintf(stderr,
-                      "muster: warning: `muster status` may not know of this snapshot: %s\n",
+        (void)fprintf(stderr, "muster: warning: `muster status` may not know of this backup: %s\n",
                       output_safe(&cli->arena, slice_of(error.message)));
     }
 }
@@ -205,9 +204,8 @@ static int save(struct cli *cli, const char *path, bool *quorum)
     int exit_code = cli_call(cli, RPC_SNAPSHOT_BEGIN, &begin, &begun);
     *quorum = begun.quorum;
     if (exit_code == 0 && !begun.quorum) {
-        (void)fprintf(stderr,
-                      "muster: warning: this node has no quorum that can write: the snapshot "
-                      "may lack the latest changes\n");
+        (void)fprintf(stderr, "muster: warning: this node has no quorum that can write: the backup "
+                              "may lack the latest changes\n");
     }
     if (exit_code == 0 && fetch(cli, begun.id, fd, &exit_code)) {
         exit_code = finish_save(cli, fd, temporary, path, begun.quorum);
@@ -254,7 +252,7 @@ static int save_in_folder(struct cli *cli, const char *folder, uint64_t keep)
     }
     struct status status = snapshot_folder_prune(folder, path, keep, &removed);
     if (removed > 0 && !cli->json) {
-        (void)fprintf(stderr, "Removed %zu older snapshot%s.\n", removed, removed == 1 ? "" : "s");
+        (void)fprintf(stderr, "Removed %zu older backup%s.\n", removed, removed == 1 ? "" : "s");
     }
     return failed(status) ? cli_explain_status(cli, status) : 0;
 }
@@ -283,7 +281,7 @@ static int run_snapshot_save(struct cli *cli)
     struct snapshot_header old;
     bool replaces = exists && file.st_size > 0;
     if (replaces && !cli_has(cli, "--replace") && !snapshot_folder_peek(path, &cli->arena, &old)) {
-        return cli_usage(cli, "%s exists and is not a snapshot; --replace overwrites it", path);
+        return cli_usage(cli, "%s exists and is not a backup; --replace overwrites it", path);
     }
     bool quorum = false;
     int exit_code = save(cli, path, &quorum);
@@ -374,7 +372,7 @@ static struct status await_verifier(pid_t pid, int output, struct arena *arena,
         return fail_errno(errno, "wait for musterd");
     }
     if (!WIFEXITED(ending) || said.size == 0) {
-        return fail(STATUS_IO, "musterd ended without a result; the snapshot is not verified");
+        return fail(STATUS_IO, "musterd ended without a result; the backup is not verified");
     }
     if (WEXITSTATUS(ending) == 0) {
         return codec_decode(&rpc_resumed_codec, CODEC_NAMES, said, arena, out);
@@ -433,7 +431,7 @@ static int run_snapshot_verify(struct cli *cli)
     }
     exit_code = show_header(cli, &header);
     if (!cli->json) {
-        (void)printf("The snapshot can be restored with this key: its state is whole, and its "
+        (void)printf("The backup can be restored with this key: its state is whole, and its "
                      "secrets open.\n");
     }
     return exit_code;
@@ -451,7 +449,7 @@ static int upload(struct cli *cli, int fd)
         struct rpc_snapshot_stored stored = {0};
         ssize_t count = pread(fd, bytes, sizeof bytes, (off_t)at);
         if (count <= 0) {
-            return cli_explain_status(cli, fail_errno(errno, "read the snapshot"));
+            return cli_explain_status(cli, fail_errno(errno, "read the backup"));
         }
         const struct rpc_snapshot_upload part = {
             .offset = at,
@@ -492,7 +490,7 @@ static void show_settings(struct cli *cli, struct slice key)
     struct rpc_resumed restored = {0};
     const struct status status = cmd_snapshot_verify(cli, cli->arguments[0], key, &restored);
     if (failed(status)) {
-        (void)printf("\nThe snapshot's settings cannot be shown: %s\n", status.message);
+        (void)printf("\nThe backup's settings cannot be shown: %s\n", status.message);
         return;
     }
     (void)printf("\nThese settings come back:\n");

@@ -94,7 +94,7 @@ static bool may_send(struct cli *cli, const char *what, uint64_t omitted, int *e
         return true;
     }
     (void)fprintf(stderr,
-                  "`muster export omit %s` withholds %s, but this command sends it to the cloud.\n",
+                  "`muster export omit %s` withholds %s, but this command sends it to Cisco XDR.\n",
                   sighting_omitted_words(omitted, words), what);
     return isatty(STDIN_FILENO) == 0 || cli_confirm(cli, exit_code, "It cannot be taken back.");
 }

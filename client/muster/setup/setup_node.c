@@ -295,7 +295,7 @@ static int join(struct setup *setup)
     if (!setup_will(setup, "join the cluster at %s, as %s%s",
                     output_safe(&setup->cli->arena, slice_of(setup->token_address)),
                     is_appliance(setup) ? "an appliance.\n    You confirm that it is not "
-                                          "registered with the cloud on its own."
+                                          "registered with Cisco XDR on its own."
                                         : "a server (an appliance needs --serial)",
                     join_warning(setup))) {
         return cli_has(setup->cli, "--check") ? check_join(setup, is_node_ready) : 0;

@@ -63,14 +63,14 @@ static void test_a_cause_keeps_its_code(void **state)
         "credential_refused|the API client lacks the scope casebook|credential_scope|casebook");
     struct coded coded = coded_of_status(&arena, &outer);
     CHECK_SLICE(coded_word(&arena, &coded, &japanese).what,
-                slice_of("クラウドが API クライアントを拒否しています。"
+                slice_of("Cisco XDR が API クライアントを拒否しています。"
                          "API クライアントにスコープ「ケースブック (Casebook)」がありません。"));
 
     outer = fail_as(STATUS_REFUSED, CODED_CREDENTIAL_REFUSED("go away"));
     check_values(&outer, "credential_refused|go away");
     coded = coded_of_status(&arena, &outer);
     CHECK_SLICE(coded_word(&arena, &coded, &japanese).what,
-                slice_of("クラウドが API クライアントを拒否しています。 (go away)"));
+                slice_of("Cisco XDR が API クライアントを拒否しています。 (go away)"));
     arena_release(&arena);
 }
 
@@ -108,7 +108,7 @@ static void test_style(void **state)
         {CODED_PROBLEM_MORE_WARNINGS(1), "there are warnings about 1 more appliance"},
         {CODED_PROBLEM_MORE_WARNINGS(123456), "there are warnings about 123,456 more appliances"},
         {CODED_PROBLEM_BACKUP_OVERDUE(AT_MS, ""),
-         "the backup is overdue: the last snapshot was saved at noon in Oman"},
+         "the backup is overdue: the last one was saved at noon in Oman"},
     };
     struct arena arena = {0};
     (void)state;

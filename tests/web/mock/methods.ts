@@ -387,7 +387,7 @@ function cloudMethods(world: World, confirmed: Set<string>) {
     'retention.confirm': ({ id }, who) => {
       protectedBy(world, who, confirmed);
       if (!confirmPlans(world, id, who.name)) {
-        throw new Refusal(404, 2, 'this plan is out of date');
+        throw new Refusal(404, 2, 'this request for a deletion is out of date');
       }
       return done();
     },
