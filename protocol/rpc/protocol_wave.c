@@ -79,7 +79,7 @@ struct slice wave_list_title(struct slice list)
     static const char *const titles[][2] = {
         {"received", "Received it"},
         {"held", "Held for"},
-        {"waiting", "Not yet delivered to"},
+        {"waiting", "Released or queued for delivery to"},
         {"stopped", "Not delivered to"},
         {"unknown", "Outcome not logged for"},
         {"clicked", "Clicked, and reached the site"},

@@ -40,12 +40,10 @@ static enum line line_of(const struct rpc_pivot_answer *action)
     return LINE_CLOUD;
 }
 
-static bool is_same_request(const struct rpc_pivot_answer *one,
-                            const struct rpc_pivot_answer *other)
+static bool is_same_target(const struct rpc_pivot_answer *one, const struct rpc_pivot_answer *other)
 {
     return one->number == other->number && slice_equal(one->value, other->value) &&
-           slice_equal(one->type, other->type) && slice_equal(one->action, other->action) &&
-           slice_equal(one->module, other->module) &&
+           slice_equal(one->type, other->type) && slice_equal(one->module, other->module) &&
            slice_equal(one->quarantine, other->quarantine);
 }
 
@@ -56,8 +54,12 @@ static bool is_superseded(const struct rpc_pivot_answer *actions, size_t index)
         return false;
     }
     for (size_t newer = 0; newer < index; newer++) {
-        if (is_same_request(&actions[newer], &actions[index]) &&
-            (line == LINE_FAILED || line_of(&actions[newer]) == line)) {
+        if (!is_same_target(&actions[newer], &actions[index])) {
+            continue;
+        }
+        const enum line newer_line = line_of(&actions[newer]);
+        if (line == LINE_FAILED ? slice_equal(actions[newer].action, actions[index].action)
+                                : newer_line == line || newer_line == LINE_BLOCKED) {
             return true;
         }
     }

@@ -2,7 +2,7 @@
  * The actions of a case, summed up in a line for each kind: "Deleted 3 held copies".
  *
  * Both lists have at most CASE_SUMMARY_MAX of struct coded. A failure does not count once the same action has been
- * asked for again, nor does a block that only repeats another.
+ * asked for again, nor does a block that only repeats another, nor the removal of a block that was added again.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -302,7 +302,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
                     .subject = slice_cut(subject, WAVE_TEXT_SIZE_MAX),
                     .recipients = keep_addresses(walk, record->recipients, WAVE_RECIPIENTS_MAX),
                     .recipient_count = record->recipient_count,
-                    .disposition = keep(walk, record->disposition, RECORD_WORD_SIZE_MAX),
+                    .disposition = keep(walk, message_shown_result(record), RECORD_WORD_SIZE_MAX),
                     .quarantine_count = count_quarantines(holds)},
         .last_ms = record->last_ms,
         .original_mid = message_original(record),

@@ -23,7 +23,7 @@
 static const char *const titles[AFFECTED_LIST_COUNT] = {
     [AFFECTED_RECEIVED] = "Received it",
     [AFFECTED_HELD] = "Held for",
-    [AFFECTED_WAITING] = "Not yet delivered to",
+    [AFFECTED_WAITING] = "Released or queued for delivery to",
     [AFFECTED_STOPPED] = "Not delivered to",
     [AFFECTED_UNKNOWN] = "Outcome not logged for",
     [AFFECTED_CLICKED] = "Clicked, and reached the site",

@@ -1406,7 +1406,7 @@ export const sentences = {
   who_affected: ['Who is affected?', '影響を受けたユーザー'],
   affected_received: ['Received it', '配信済み'],
   affected_held: ['Held in quarantine', '隔離中'],
-  affected_waiting: ['Not yet delivered', '配信待ち'],
+  affected_waiting: ['Released or queued for delivery', '解放済みまたは配信待ち'],
   affected_stopped: ['Not delivered', '配信されず'],
   affected_unknown: ['Outcome not logged', '結果がログにない'],
   affected_clicked: ['Clicked, and reached the site', 'クリックし、サイトに到達'],
@@ -1527,7 +1527,7 @@ export const sentences = {
     'このエンベロープ送信者のメッセージは保存されていません。From ヘッダーまたはスパム隔離に表示されたアドレスの場合は、「From ヘッダー」を選択してください。',
   ],
   remedy_only_header: [
-    'The stored mail has this address only in its From header. Choose that, or an envelope sender of that mail.',
+    'The stored mail has this address only in its From header. Choose that, or an envelope sender of those messages.',
     '保存されたメールでは、このアドレスは From ヘッダーにのみ使われています。From ヘッダーか、そのメールのエンベロープ送信者を選択してください。',
   ],
   remedy_matches_from: [
