@@ -143,6 +143,22 @@ test('casebook: paste text, add what was found, note, rename', async () => {
   });
 });
 
+test('casebook: a typed note outlasts leaving the case, and closing the case saves it', async () => {
+  await withCase('cases/1', async page => {
+    const field = page.getByRole('textbox', { name: 'Write a note' });
+    const mayLeave = () => page.evaluate(() => dispatchEvent(new Event('beforeunload', { cancelable: true })));
+    await field.fill('Passwords are reset.');
+    await page.getByRole('main').getByRole('link', { name: 'Cases', exact: true }).click();
+    await field.waitFor({ state: 'detached' });
+    await page.goBack();
+    assert.deepEqual([await field.inputValue(), await mayLeave()], ['Passwords are reset.', false]);
+    await page.getByRole('button', { name: 'Close case' }).click();
+    await page.getByRole('button', { name: 'Reopen' }).waitFor();
+    const saved = (await caseOf('1')).notes.map(one => one.text);
+    assert.deepEqual([saved, await field.inputValue(), await mayLeave()], [['Passwords are reset.'], '', true]);
+  });
+});
+
 test('casebook: what is pasted right after the casebook is opened goes into it', async () => {
   await site.visit({ who: 'analyst', at: 'messages' }, async page => {
     await page.evaluate(() => navigator.clipboard.writeText('see evil.example'));

@@ -8,6 +8,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { CaseProgress } from '../casebook/contain_progress';
 import { choosingCase, current, drop, took } from '../casebook/current';
 import { FoundInText } from '../casebook/found';
+import { draftOf, keepDraft, saveDraft } from '../casebook/note_draft';
 import { drag, Obs, VerdictMark } from '../casebook/observable';
 import { keyOf } from '../casebook/pivot';
 import { actionName, isDoneToValue } from '../casebook/remedy';
@@ -349,7 +350,7 @@ function AddFromText({ to, again }: { to: Case; again: () => void }) {
 }
 
 function Notes({ of, put }: { of: Case; put: (value: Case) => void }) {
-  const [text, setText] = useState('');
+  const text = draftOf(of);
   const over = text.length - TEXT_MAX;
   return (
     <div class="panel">
@@ -389,13 +390,8 @@ function Notes({ of, put }: { of: Case; put: (value: Case) => void }) {
             class="row"
             onSubmit={async event => {
               event.preventDefault();
-              const note = text.trim();
-              if (
-                note &&
-                over <= 0 &&
-                (await attempt(async () => put(took(await call('case.note', { case: of.id, text: note })))))
-              ) {
-                setText('');
+              if (over <= 0) {
+                await attempt(() => saveDraft(of, put));
               }
             }}
           >
@@ -403,7 +399,7 @@ function Notes({ of, put }: { of: Case; put: (value: Case) => void }) {
               placeholder={t('write_note')}
               aria-label={t('write_note')}
               value={text}
-              onInput={event => setText(event.currentTarget.value)}
+              onInput={event => keepDraft(of, event.currentTarget.value)}
             />
             {text && (
               <Button submit does="case.note" off={over > 0 && t('too_long', { n: over })}>
@@ -489,6 +485,7 @@ function Remove({ of, onClose }: { of: Case; onClose: () => void }) {
       does="case.remove"
       onOk={async () => {
         await call('case.remove', { case: of.id, in_cloud: inCloud });
+        keepDraft(of, '');
         if (of.current) {
           current.value = null;
         }

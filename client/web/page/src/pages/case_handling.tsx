@@ -5,6 +5,7 @@
  */
 import { useState } from 'preact/hooks';
 import { took } from '../casebook/current';
+import { saveDraft } from '../casebook/note_draft';
 import { Button, Dialog, Field, Menu } from '../show/controls';
 import { plain } from '../show/foreign';
 import { attempt } from '../show/notice';
@@ -16,6 +17,11 @@ import { t } from '../words/words';
 export function Handling({ of, put }: { of: Case; put: (value: Case) => void }) {
   const [name, setName] = useState<string | null>(null);
   const assign = async (owner: string) => put(took(await call('case.assign', { case: of.id, owner })));
+  const reopen = async () => put(took(await call('case.reopen', { case: of.id })));
+  const close = async () => {
+    await saveDraft(of, put);
+    put(took(await call('case.close', { case: of.id })));
+  };
   const owner = of.owner ? `${t('owner')}: ${plain(of.owner, 64)}` : t('owner_none');
   return (
     <>
@@ -35,11 +41,7 @@ export function Handling({ of, put }: { of: Case; put: (value: Case) => void }) 
       ) : (
         <span class="dim">{owner}</span>
       )}
-      <Button
-        kind="link"
-        does="case.close"
-        onPress={async () => put(took(await call(of.closed ? 'case.reopen' : 'case.close', { case: of.id })))}
-      >
+      <Button kind="link" does="case.close" onPress={of.closed ? reopen : close}>
         {of.closed ? t('reopen_case') : t('close_case')}
       </Button>
       {name !== null && (

@@ -1,0 +1,36 @@
+/*
+ * Notes that are typed but not saved. They stay while their author looks at other pages, and the browser asks before
+ * it discards them. Saving a note shares it, so leaving the case does not save it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { signal } from '@preact/signals';
+import { call } from '../wire/call';
+import { session } from '../wire/session';
+import type { Case } from '../wire/types';
+import { took } from './current';
+
+const drafts = signal<Record<string, string>>({});
+
+/* Another user may sign in at the same tab. */
+const keyOf = (of: Case) => `${of.id} ${session.value?.name}`;
+const askFirst = (event: Event) => event.preventDefault();
+
+export const draftOf = (of: Case) => drafts.value[keyOf(of)] ?? '';
+
+export function keepDraft(of: Case, text: string): void {
+  drafts.value = { ...drafts.value, [keyOf(of)]: text };
+  if (Object.values(drafts.value).some(one => one.trim())) {
+    addEventListener('beforeunload', askFirst);
+  } else {
+    removeEventListener('beforeunload', askFirst);
+  }
+}
+
+export async function saveDraft(of: Case, put: (value: Case) => void): Promise<void> {
+  const text = draftOf(of).trim();
+  if (text) {
+    put(took(await call('case.note', { case: of.id, text })));
+    keepDraft(of, '');
+  }
+}
