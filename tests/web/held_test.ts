@@ -75,3 +75,14 @@ test('without a quorum the menu of a held message offers no release', async () =
     assert.equal(await page.getByRole('button', { name: /from quarantine/ }).count(), 0);
   });
 });
+
+test('a held message can be released while records are re-indexed', async () => {
+  await stage.visit(HELD, async page => {
+    const json = { code: 1000, refusal: 'reindexing', message: '[reindexing] Refused.' };
+    await page.route('**/call/case.plan', route =>
+      route.request().postDataJSON().message ? route.fulfill({ status: 409, json }) : route.fallback(),
+    );
+    const dialog = await begin(page, 'Wanted');
+    await dialog.getByLabel('Reason').waitFor();
+  });
+});

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { atRest, hands } from '../hands';
 import { begin, buttonOf, confirm, menuOf, rowOf } from '../held_menu';
-import { SUBJECT } from './campaign';
+import { DOMAIN, SUBJECT } from './campaign';
 import { heldPhishing } from './desk';
 import { holdLookAlikes } from './look_alikes';
 import { site } from './site';
@@ -156,5 +156,18 @@ test('held: central quarantines are explained below their figures, without a war
   await site.visit({ at: 'quarantines' }, async page => {
     await page.locator('.panel .foot').getByText('passed to a management appliance').waitFor();
     assert.equal(await page.locator('main .note').count(), 0);
+  });
+});
+
+test('held: before a release, the dialog names the open case of the message', async () => {
+  await site.willChange();
+  await site.muster(['case', 'contain', DOMAIN, '--held', 'keep', '--reason', 'Payroll phishing', '--yes']);
+  const [{ mid, serial }] = await heldPhishing();
+  await site.visit({ who: 'analyst', at: `messages?mid=${mid}&serial=${serial}` }, async page => {
+    const dialog = await begin(page, SUBJECT);
+    await dialog.getByText('matches the search in case 1').waitFor();
+    await dialog.getByRole('link', { name: SUBJECT }).click();
+    await dialog.waitFor({ state: 'detached' });
+    await page.getByRole('button', { name: 'Close case' }).waitFor();
   });
 });

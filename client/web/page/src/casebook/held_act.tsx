@@ -21,11 +21,13 @@ import {
   type PivotAnswer,
   type QuarantineMessage,
   type QuarantineSearch,
+  type WavePlan,
 } from '../wire/types';
 import { codedWords } from '../words/coded';
 import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
 import { isLocated } from './contain_choice';
+import { EarlierCase } from './earlier_case';
 import { type Hold, isSame } from './holds';
 import { ReasonField, useRestEntries } from './remedy';
 
@@ -114,6 +116,7 @@ interface Found {
   search: QuarantineSearch;
   /* Otherwise it only looks like the record's message, and the user must compare. */
   isSure: boolean;
+  contained?: WavePlan['contained'];
 }
 
 interface ConfirmProps extends Found {
@@ -126,7 +129,7 @@ interface ConfirmProps extends Found {
 }
 
 export function ConfirmHeld(props: ConfirmProps) {
-  const { act, search, message, isSure, about, children, suggestedReason, done, onClose } = props;
+  const { act, search, message, isSure, contained, about, children, suggestedReason, done, onClose } = props;
   const [reason, setReason] = useState(suggestedReason ?? '');
   return (
     <Dialog
@@ -138,6 +141,7 @@ export function ConfirmHeld(props: ConfirmProps) {
       onOk={() => send(act, search, message, reason).then(done)}
       onClose={onClose}
     >
+      {act === 'release' && !contained?.closed && <EarlierCase of={contained} onLeave={onClose} />}
       {children}
       {!isSure && <p class="note">{t('held_choose')}</p>}
       <Facts of={message} search={search} />
@@ -193,11 +197,19 @@ const lacksRecipient = ({ recipients = [], recipient_count = 0 }: QuarantineMess
 
 /* The plan for this one message names its held copies. A notice says why there is nothing to confirm. */
 async function lookUp(of: RecordAct): Promise<Found | Notice> {
-  const { mid, serial, start, last } = of.record;
+  const { mid, serial, start, last, sender = '', subject = '' } = of.record;
   /* A gateway may give a MID again. */
   const period = start ? { since: start, until: last ?? start } : {};
   const search = { key: 'mid', value: String(mid), serial, ...period };
-  const { copies = [], no_actions, no_actions_coded } = await call('case.plan', { search }, { reads: true });
+  /* With the message, the plan names its case. That is refused during re-indexing, which must not stop a release. */
+  const message = { mid, serial, sender, subject, ...(start && { at: start }) };
+  const plan = await call('case.plan', { search, message }, { reads: true }).catch(error => {
+    if (error instanceof CallError && error.refusal === 'reindexing') {
+      return call('case.plan', { search }, { reads: true });
+    }
+    throw error;
+  });
+  const { copies = [], contained, no_actions, no_actions_coded } = plan;
   if (no_actions) {
     return codedWords({ ...no_actions_coded, text: no_actions });
   }
@@ -205,7 +217,7 @@ async function lookUp(of: RecordAct): Promise<Found | Notice> {
   for (const copy of own.filter(isLocated)) {
     const found = await readCopy(copy);
     if (found && !('search' in found && lacksRecipient(found.message, of.recipient))) {
-      return found;
+      return 'search' in found ? { ...found, contained } : found;
     }
   }
   const open = own.find(one => !isLocated(one) && one.state !== 'gone');

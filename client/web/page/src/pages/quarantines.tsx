@@ -9,6 +9,7 @@ import { readAnywhere, useAnswer, useSideReply } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { rangeOf } from '../show/range';
+import { withFullStop } from '../show/reason';
 import { address, route } from '../show/route';
 import { Moment } from '../show/time';
 import { exists } from '../wire/session';
@@ -96,7 +97,7 @@ function Places({ places, waiting, foot }: { places: HeldPlace[]; waiting?: bool
           </tbody>
         </table>
       )}
-      {foot && <p class="help foot">{codedText(foot)}</p>}
+      {foot && <p class="help foot">{withFullStop(codedText(foot))}</p>}
     </section>
   );
 }

@@ -6,6 +6,7 @@
  */
 import { useState } from 'preact/hooks';
 import { Contain } from '../casebook/contain';
+import { EarlierCase } from '../casebook/earlier_case';
 import { Guesses } from '../casebook/guesses';
 import { examplesOf } from '../casebook/wave_facts';
 import { applianceName } from '../live/cluster';
@@ -20,8 +21,6 @@ import { Moment } from '../show/time';
 import { CallError, sendMail, triageLists } from '../wire/call';
 import { saveFile } from '../wire/files';
 import { code, type ReportedMail, type Search, type Triage, type TriageMember, type TriageQuery } from '../wire/types';
-import { shortActor } from '../words/audit_sentence';
-import { codedText } from '../words/coded';
 import { number, t, word } from '../words/words';
 import { AffectedLists } from './affected';
 import { Failed } from './freshness';
@@ -78,33 +77,6 @@ function questionOf(first: Triage, { switched, days }: Choices): TriageQuery {
 }
 
 const messageAddress = ({ mid, serial }: TriageMember) => address('messages', '', { mid: String(mid), serial });
-
-function EarlierCase({ of }: { of: Triage['contained'] | undefined }) {
-  if (!of?.case) {
-    return null;
-  }
-  const heading = codedText({
-    code: of.closed ? 'contained_in_closed' : 'contained_in',
-    values: [
-      { name: 'casebook', text: of.case },
-      { name: 'at', at: of.at ?? null },
-      { name: 'by', text: shortActor(of.by ?? '') },
-    ],
-  });
-  return (
-    <section class="note calm" aria-label={heading}>
-      <div>
-        <b>{heading}</b>{' '}
-        <a href={address('cases', of.case)}>
-          <Foreign text={of.title} max={200} />
-        </a>
-        {of.summary?.map(line => (
-          <p>{codedText(line)}</p>
-        ))}
-      </div>
-    </section>
-  );
-}
 
 function Mail({ of }: { of: Triage }) {
   const mail: ReportedMail = of.mails?.[of.reported ?? 0] ?? {};

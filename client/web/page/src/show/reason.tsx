@@ -9,8 +9,10 @@ import { CodeLink } from './help';
 
 const DETAIL_MAX = 1024;
 
+export const withFullStop = (text: string) => (/[.!?…。]$/.test(text) ? text : `${text}.`);
+
 /* The daemon's messages have no full stop. One is added where advice follows on the same line. */
-const beforeAdvice = (text: string, advice?: string) => (advice && !/[.!?…。]$/.test(text) ? `${text}.` : text);
+const beforeAdvice = (text: string, advice?: string) => (advice ? withFullStop(text) : text);
 
 export function Detail({ text }: { text: string | undefined }) {
   return text ? (
