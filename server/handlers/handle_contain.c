@@ -590,7 +590,10 @@ static struct status make_plan(struct call *call, struct wave_job *job)
     for (size_t i = 0; i < wave->lists.count; i++) {
         ((struct rpc_wave_list *)plan->wave.lists.items)[i].rows.count = 0;
     }
-    containing->seen_in = find_case_of_ticked(&job->reading);
+    /* Only a second report keeps to the blocks of its case. A search names what to block. */
+    if (job->casebook != 0) {
+        containing->seen_in = find_case_of_ticked(&job->reading);
+    }
     list_gateways(call, containing);
     if (failed(allowed)) {
         plan->no_actions = view_text(&call->arena, "%s", allowed.message);
@@ -643,9 +646,7 @@ static void work_out_plan(struct wave_job *job)
                                                                : job->reading.wave.first_ms,
                                .is_partly_logged = is_partly_logged(&containing->query)};
     job->casebook = wave_case_find(&job->report, message);
-    if (job->casebook != 0) {
-        wave_case_mark(&job->report, message, &job->reading);
-    }
+    wave_case_mark(&job->report, &job->reading);
     wave_read_nearby(&job->report, message->nearby, period, &job->reading);
     job->groups = wave_groups_make(&job->report, &job->reading,
                                    is_triaged(containing) ? message : NULL, &model);

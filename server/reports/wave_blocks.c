@@ -43,6 +43,8 @@ struct choosing {
     /* A set: the reported mail's links whose host only held or dropped mail had before. */
     struct codec_list stopped_links;
     struct rpc_wave_block blocks[BLOCK_KIND_COUNT][OF_KIND_MAX];
+    /* For each of `blocks`: a released member has it. */
+    bool has_released[BLOCK_KIND_COUNT][OF_KIND_MAX];
     size_t counts[BLOCK_KIND_COUNT];
     bool has_more[BLOCK_KIND_COUNT];
     bool has_more_telling;
@@ -81,6 +83,7 @@ static void count_message(struct choosing *choosing, const struct wave_member *m
         block->messages++;
         block->suggested |= tells;
         block->unlike |= !member->is_ticked;
+        choosing->has_released[kind][block - choosing->blocks[kind]] |= member->is_released;
         block->outgoing |= member->is_outgoing && kind != BLOCK_LINK;
     }
 }
@@ -289,7 +292,7 @@ static void judge(struct choosing *choosing, enum block_kind kind, uint64_t firs
                   struct rpc_wave_block *block)
 {
     enum familiarity past = find_past(choosing, kind, first_ms, block);
-    bool has_released = false;
+    bool has_released = choosing->has_released[kind][block - choosing->blocks[kind]];
     if (block->suggested && !block->unlike && past == FAMILIARITY_NEW) {
         const enum familiarity unticked =
             find_unticked(choosing, kind, block->value, &has_released);

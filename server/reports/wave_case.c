@@ -10,6 +10,7 @@
 
 #include "affected_links.h"
 #include "base/clock.h"
+#include "node/view_text.h"
 #include "protocol/search_results.h"
 #include "store/case_flushed.h"
 #include "store/entry.h"
@@ -21,24 +22,13 @@
 
 struct finding {
     struct store *store;
-    bool needs_actions;
     uint64_t id;
-    /* With `needs_actions`: the newest that has asked to release or delete a copy. */
-    uint64_t choosing_id;
 };
 
-/* Whether one of the actions releases or deletes a copy at that gateway, or at any if `serial` is empty. */
-static bool has_choice(struct codec_list actions, struct slice serial)
+/* A case that has not changed since then cannot have a message of `at_ms`. */
+static uint64_t earliest_change(uint64_t at_ms)
 {
-    const struct action_view *all = actions.items;
-    for (size_t i = 0; i < actions.count; i++) {
-        if ((all[i].remedy == REMEDY_RELEASE || all[i].remedy == REMEDY_DELETE) &&
-            (serial.size == 0 || all[i].serial.size == 0 ||
-             entry_serials_equal(all[i].serial, serial))) {
-            return true;
-        }
-    }
-    return false;
+    return at_ms > WAVE_CASE_AGE_MS ? at_ms - WAVE_CASE_AGE_MS : 0;
 }
 
 static bool has_mail(struct slice stored, const struct message_record *record, struct arena *arena)
@@ -54,26 +44,10 @@ static bool has_mail(struct slice stored, const struct message_record *record, s
            search_terms_match(&plan.terms, record);
 }
 
-static struct status take_case(struct finding *finding, uint64_t id, struct arena *arena)
-{
-    struct codec_list actions = {0};
-    const struct status status =
-        finding->needs_actions ? store_case_actions_flushed(finding->store, arena, id, &actions)
-                               : OK;
-    if (!finding->needs_actions || actions.count > 0) {
-        finding->id = id;
-    }
-    if (has_choice(actions, (struct slice){0})) {
-        finding->choosing_id = id;
-    }
-    return status;
-}
-
 static struct status visit_reported(void *context, const struct message_story *story)
 {
     struct finding *finding = context;
-    const uint64_t at_ms = story->whole.start_ms;
-    const uint64_t since_ms = at_ms > WAVE_CASE_AGE_MS ? at_ms - WAVE_CASE_AGE_MS : 0;
+    const uint64_t since_ms = earliest_change(story->whole.start_ms);
     struct status status;
     uint64_t id = 0;
     do {
@@ -81,19 +55,18 @@ static struct status visit_reported(void *context, const struct message_story *s
         struct slice stored;
         status = store_case_wave_next(finding->store, &arena, since_ms, &id, &stored);
         if (!failed(status) && id != 0 && has_mail(stored, &story->whole, &arena)) {
-            status = take_case(finding, id, &arena);
+            finding->id = id;
         }
         arena_release(&arena);
     } while (!failed(status) && id != 0);
     return status;
 }
 
-static struct finding find_case(struct report *report, const struct rpc_triage_member *reported,
-                                bool needs_actions)
+uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *reported)
 {
     char number[sizeof "18446744073709551615"];
     if (reported->mid == 0 || reported->serial.size == 0 || reported->at_ms == 0) {
-        return (struct finding){0};
+        return 0;
     }
     (void)snprintf(number, sizeof number, "%llu", (unsigned long long)reported->mid);
     /* JSON may have rounded the time to seconds. */
@@ -103,82 +76,164 @@ static struct finding find_case(struct report *report, const struct rpc_triage_m
                                       .since_ms = reported->at_ms,
                                       .until_ms = reported->at_ms + 1000};
     struct search_plan plan;
-    struct finding finding = {.store = report->store, .needs_actions = needs_actions};
+    struct finding finding = {.store = report->store};
     struct message_finder finder = {.end_at_ms = clock_monotonic_ms() + FINDING_MS,
                                     .context = &finding,
                                     .visit = visit_reported};
     if (!failed(search_plan_of(&search, &report->arena, &plan))) {
         (void)affected_walk(report, &plan, &finder);
     }
-    return finding;
+    return finding.id;
 }
 
-uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *reported)
+/* ---- What cases have left ---- */
+
+struct earlier_case {
+    uint64_t id;
+    struct arena arena;
+    struct rpc_wave wave;
+    struct codec_list actions;
+    /* Of a large wave, a case keeps only the first messages. These are the slices of name_message() for all that
+     * its search finds, sorted. If that search was cut short, every message of its period counts. */
+    struct buffer found;
+    size_t found_count;
+    bool is_search_cut;
+};
+
+static struct slice name_message(struct earlier_case *earlier, struct slice serial, uint64_t mid)
 {
-    return find_case(report, reported, false).id;
+    return view_text(&earlier->arena, "%llu %.*s", (unsigned long long)mid, SLICE_ARG(serial));
 }
 
-/* ---- What it has left ---- */
-
-/* Of a large wave, a case keeps only the first messages. */
-static bool has_seen(const struct rpc_wave *kept, const struct rpc_wave_message *message)
+static struct status visit_found(void *context, const struct message_story *story)
 {
-    if (kept->messages.count < kept->message_count) {
-        return message->at_ms <= kept->last_ms;
+    struct earlier_case *earlier = context;
+    const struct slice name = name_message(earlier, story->whole.serial, story->whole.mid);
+    buffer_append(&earlier->found, &name, sizeof name);
+    return OK;
+}
+
+static void repeat_search(struct report *report, struct earlier_case *earlier, uint64_t end_at_ms)
+{
+    const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY),
+                                      .value = earlier->wave.search,
+                                      .since_ms = earlier->wave.first_ms,
+                                      .until_ms = earlier->wave.last_ms + 1};
+    struct search_plan plan;
+    struct message_finder finder = {
+        .end_at_ms = end_at_ms, .context = earlier, .visit = visit_found};
+    earlier->is_search_cut = failed(search_plan_of(&search, &earlier->arena, &plan)) ||
+                             !affected_walk(report, &plan, &finder);
+    struct codec_list names = {earlier->found.data, earlier->found.size / sizeof(struct slice)};
+    wave_set_sort(&names);
+    earlier->found_count = names.count;
+}
+
+static bool has_seen(struct earlier_case *earlier, const struct wave_member *member)
+{
+    const struct rpc_wave_message *message = &member->message;
+    const struct codec_list kept = earlier->wave.messages;
+    const struct codec_list names = {earlier->found.data, earlier->found_count};
+    if (message->at_ms < earlier->wave.first_ms || message->at_ms > earlier->wave.last_ms) {
+        return false;
     }
-    return kept->messages.count > 0 && bsearch(message, kept->messages.items, kept->messages.count,
-                                               sizeof *message, wave_message_compare) != NULL;
+    if (kept.count > 0 &&
+        bsearch(message, kept.items, kept.count, sizeof *message, wave_message_compare) != NULL) {
+        return true;
+    }
+    return earlier->is_search_cut ||
+           wave_set_has(names, name_message(earlier, message->serial, message->mid)) ||
+           wave_set_has(names, name_message(earlier, message->serial, member->original_mid));
 }
 
-/* An action of release 0.4.0 has no serial number. */
-static bool has_deletion(struct codec_list actions, const struct rpc_wave_message *message)
+/* Whether it releases or deletes a copy at that gateway. An action of release 0.4.0 has no serial number. */
+static bool is_choice_at(const struct action_view *action, struct slice serial)
+{
+    return (action->remedy == REMEDY_RELEASE || action->remedy == REMEDY_DELETE) &&
+           (action->serial.size == 0 || entry_serials_equal(action->serial, serial));
+}
+
+static bool has_choice(struct codec_list actions, struct slice serial)
 {
     const struct action_view *all = actions.items;
-    for (size_t i = actions.count; i > 0; i--) {
-        const struct action_view *one = &all[i - 1];
-        if (one->gateway_mid == message->mid &&
-            (one->serial.size == 0 || entry_serials_equal(one->serial, message->serial))) {
-            return one->remedy == REMEDY_DELETE;
+    for (size_t i = 0; i < actions.count; i++) {
+        if (is_choice_at(&all[i], serial)) {
+            return true;
         }
     }
     return false;
 }
 
-static struct status mark_members(struct report *report, uint64_t id, struct wave_reading *reading)
+static const struct action_view *find_last_action(struct codec_list actions,
+                                                  const struct rpc_wave_message *message)
 {
-    struct codec_list actions = {0};
-    struct rpc_wave kept;
-    struct slice stored;
-    uint64_t next = id - 1;
-    struct status status = store_case_wave_next(report->store, &report->arena, 0, &next, &stored);
-    if (failed(status) || next != id) {
-        return status;
-    }
-    status = codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &report->arena, &kept);
-    if (!failed(status)) {
-        status = store_case_actions_flushed(report->store, &report->arena, id, &actions);
-    }
-    for (size_t i = 0; i < reading->member_count && !failed(status); i++) {
-        struct wave_member *member = &reading->members[i];
-        if (!member->is_left && has_seen(&kept, &member->message)) {
-            member->seen_in = id;
-            member->is_left = member->holds.count > 0 &&
-                              has_choice(actions, member->message.serial) &&
-                              !has_deletion(actions, &member->message);
+    const struct action_view *all = actions.items;
+    for (size_t i = actions.count; i > 0; i--) {
+        if (all[i - 1].gateway_mid == message->mid && is_choice_at(&all[i - 1], message->serial)) {
+            return &all[i - 1];
         }
     }
-    return status;
+    return NULL;
 }
 
-void wave_case_mark(struct report *report, const struct rpc_triage_member *reported,
-                    struct wave_reading *reading)
+static void mark_members(struct earlier_case *earlier, struct wave_reading *reading)
 {
-    const struct finding found = find_case(report, reported, true);
-    if (found.choosing_id != 0 && !failed(report->status)) {
-        report->status = mark_members(report, found.choosing_id, reading);
+    /* A full plan offers only the newest copies, so nobody has decided on those before its oldest action. */
+    bool was_offered =
+        earlier->wave.held_count <= WAVE_COPIES_MAX && earlier->actions.count < WAVE_COPIES_MAX;
+    for (size_t i = 0; i < reading->member_count; i++) {
+        struct wave_member *member = &reading->members[i];
+        if (!has_seen(earlier, member)) {
+            continue;
+        }
+        const struct action_view *action = find_last_action(earlier->actions, &member->message);
+        was_offered |= action != NULL;
+        if (was_offered && has_choice(earlier->actions, member->message.serial)) {
+            member->seen_in = earlier->id;
+            member->is_left =
+                member->holds.count > 0 && (action == NULL || action->remedy != REMEDY_DELETE);
+        } else if (!member->is_left) {
+            member->seen_in = earlier->id;
+        }
     }
-    if (found.id != found.choosing_id && !failed(report->status)) {
-        report->status = mark_members(report, found.id, reading);
+}
+
+static void mark_by_case(struct report *report, struct earlier_case *earlier,
+                         struct wave_reading *reading, uint64_t end_at_ms)
+{
+    const struct rpc_wave *wave = &earlier->wave;
+    if (wave->last_ms < reading->wave.first_ms || wave->first_ms > reading->wave.last_ms) {
+        return;
+    }
+    report->status =
+        store_case_actions_flushed(report->store, &earlier->arena, earlier->id, &earlier->actions);
+    if (failed(report->status) || earlier->actions.count == 0) {
+        return;
+    }
+    if (wave->messages.count < wave->message_count) {
+        repeat_search(report, earlier, end_at_ms);
+    }
+    mark_members(earlier, reading);
+}
+
+void wave_case_mark(struct report *report, struct wave_reading *reading)
+{
+    const uint64_t since_ms = earliest_change(reading->wave.first_ms);
+    const uint64_t end_at_ms = clock_monotonic_ms() + FINDING_MS;
+    uint64_t id = 0;
+    for (bool has_more = true; has_more && !failed(report->status); has_more = id != 0) {
+        struct earlier_case earlier = {0};
+        struct slice stored;
+        report->status =
+            store_case_wave_next(report->store, &earlier.arena, since_ms, &id, &stored);
+        if (!failed(report->status) && id != 0 &&
+            !failed(
+                codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &earlier.arena, &earlier.wave))) {
+            earlier.id = id;
+            mark_by_case(report, &earlier, reading, end_at_ms);
+        }
+        buffer_release(&earlier.found);
+        arena_release(&earlier.arena);
     }
 }
 

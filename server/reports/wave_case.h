@@ -14,10 +14,9 @@
 /* The newest case whose search finds the reported mail; 0 if there is none. On a worker thread. */
 uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *reported);
 
-/* Set `seen_in` and `is_left` of the members, by the newest such case that has asked for an action. A message is
- * left if the newest that chose among copies did so at its gateway, and did not ask to delete it. On a worker thread. */
-void wave_case_mark(struct report *report, const struct rpc_triage_member *reported,
-                    struct wave_reading *reading);
+/* Set `seen_in` and `is_left` of each member, by the cases that have it and have asked for an action. A message is
+ * left if the newest case that chose among the copies at its gateway did not ask to delete it. On a worker thread. */
+void wave_case_mark(struct report *report, struct wave_reading *reading);
 
 /* Add the messages and people of `later` that `kept` lacks. Nothing is taken out, since retention may have
  * deleted the records meanwhile. The result borrows from both. */

@@ -25,6 +25,9 @@
 /* In the order of the table. */
 enum section { SECTION_TICKED, SECTION_UNTICKED, SECTION_NEARBY, SECTION_COUNT };
 
+/* What a person has decided about mail that would otherwise be ticked. */
+enum decision { DECISION_NONE, DECISION_LEFT, DECISION_RELEASED };
+
 /* A message, and what it is grouped by. */
 struct entry {
     struct wave_member *member;
@@ -33,8 +36,7 @@ struct entry {
     struct search_choice sender;
     bool is_new_sender;
     bool is_indirect;
-    /* It would be ticked, but a case has left it. */
-    bool is_left;
+    enum decision decision;
     /* Its group has no room in the table, and joins the others of its section that have none. */
     bool is_rest;
     uint8_t digest[SHA256_DIGEST_LENGTH];
@@ -46,6 +48,7 @@ struct group {
     size_t count;
     size_t held_count;
     bool has_model;
+    bool has_released;
 };
 
 struct table {
@@ -55,8 +58,6 @@ struct table {
     bool is_of_search;
     /* Mail outside the wave looks like the reported mail. It is in the same row, which then has no tick. */
     bool has_copy_outside;
-    /* Nor has it one if muster has released some of its mail. */
-    bool has_released_copy;
     /* Of its oldest message. */
     uint64_t first_ms;
     struct entry *entries;
@@ -119,7 +120,7 @@ static void print_look(const struct entry *entry, struct buffer *key)
         differences &= ~(unsigned)(WAVE_OTHER_SENDER | WAVE_OTHER_HEADER);
     }
     buffer_print(key, "%u %d %d %d %zu\n", differences, entry->is_new_sender, entry->is_indirect,
-                 entry->is_left, member->files.count);
+                 (int)entry->decision, member->files.count);
     if ((differences & WAVE_OTHER_SENDER) != 0) {
         buffer_append(key, entry->sender.text.data, entry->sender.text.size);
     }
@@ -192,9 +193,23 @@ static void form_groups(struct table *table)
         }
         group->count++;
         group->held_count += entry->member->holds.count > 0;
+        group->has_released |= entry->member->is_released;
         group->has_model |= entry->member == table->model->member;
     }
     qsort(table->groups, table->group_count, sizeof *table->groups, compare_groups);
+}
+
+/* A release speaks for all mail that looks the same, and a case only for the copies that it has left. */
+static void untick_decided(const struct group *group)
+{
+    for (size_t i = 0; i < group->count; i++) {
+        struct entry *entry = &group->entries[i];
+        if (entry->member->is_ticked && (entry->member->is_left || group->has_released)) {
+            entry->decision = entry->member->is_left ? DECISION_LEFT : DECISION_RELEASED;
+            entry->section = SECTION_UNTICKED;
+            entry->member->is_ticked = false;
+        }
+    }
 }
 
 static void join_last_groups(struct table *table)
@@ -225,9 +240,7 @@ static void say_of_model(const struct table *table, struct rpc_wave_group *row)
         return;
     }
     say(table, row, CODED_GROUP_REPORTED());
-    if (table->has_released_copy) {
-        say(table, row, CODED_GROUP_RELEASED());
-    } else if (table->model->familiarity == FAMILIARITY_KNOWN) {
+    if (table->model->familiarity == FAMILIARITY_KNOWN) {
         say(table, row, CODED_GROUP_NOTHING_NEW());
     } else if (table->model->familiarity == FAMILIARITY_UNKNOWN) {
         say(table, row, CODED_GROUP_PAST_UNKNOWN());
@@ -294,14 +307,18 @@ static void say_differences(const struct table *table, const struct group *group
     if (group->has_model || (table->model->is_reported && entry->differences == 0)) {
         say_of_model(table, row);
     }
-    if (entry->is_left) {
+    if (entry->decision == DECISION_RELEASED || (row->reported && group->has_released)) {
+        say(table, row, CODED_GROUP_RELEASED());
+    }
+    if (entry->decision == DECISION_LEFT) {
         say(table, row,
             CODED_LEFT_IN_CASE(view_text(&table->report->arena, "%llu",
                                          (unsigned long long)entry->member->seen_in)));
     }
     if (entry->is_indirect) {
         say(table, row, CODED_GROUP_INDIRECT());
-    } else if (table->is_of_search && !row->ticked && entry->differences == 0) {
+    } else if (table->is_of_search && !row->ticked && entry->differences == 0 &&
+               entry->decision == DECISION_NONE) {
         say(table, row, CODED_GROUP_NO_MAJORITY());
     }
     say_of_author(table, entry, row);
@@ -433,11 +450,8 @@ static struct entry make_entry(const struct table *table, struct wave_member *me
         return entry;
     }
     if (is_copy) {
-        const bool may_tick = model->familiarity == FAMILIARITY_NEW && !table->has_copy_outside &&
-                              !table->has_released_copy;
         entry.is_indirect = model->member->is_indirect;
-        entry.is_left = may_tick && member->is_left;
-        member->is_ticked = may_tick && !member->is_left;
+        member->is_ticked = model->familiarity == FAMILIARITY_NEW && !table->has_copy_outside;
     }
     entry.section = member->is_ticked ? SECTION_TICKED : SECTION_UNTICKED;
     return entry;
@@ -462,7 +476,6 @@ struct codec_list wave_groups_make(struct report *report, struct wave_reading *r
         struct search_choice sender;
         if (wave_model_compare(report, model, &reading->members[i], &sender) == 0) {
             table.has_copy_outside |= i >= reading->member_count;
-            table.has_released_copy |= reading->members[i].is_released;
         }
     }
     for (size_t i = 0; i < count; i++) {
@@ -472,6 +485,10 @@ struct codec_list wave_groups_make(struct report *report, struct wave_reading *r
         }
     }
     find_new_senders(&table);
+    form_groups(&table);
+    for (size_t i = 0; i < table.group_count; i++) {
+        untick_decided(&table.groups[i]);
+    }
     form_groups(&table);
     if (table.group_count > WAVE_GROUPS_MAX) {
         join_last_groups(&table);

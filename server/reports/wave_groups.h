@@ -3,8 +3,9 @@
  * (docs/reference/casebook.md). On a worker thread.
  *
  * Deleting is final, so muster does not judge whether a difference matters. Only the group that does not differ
- * from the reported mail (wave_model.h) is ticked, and only if something in it is new. Mail outside the wave,
- * and what a case has left, is never ticked. Without a reported mail, wave_majority.h decides.
+ * from the reported mail (wave_model.h) is ticked, and only if something in it is new. Without a reported mail,
+ * wave_majority.h decides. Mail outside the wave, what a case has left, and a group with a released message are
+ * never ticked.
  *
  * The other mail is grouped more coarsely, to keep the table short: all other subjects count as one, and so do all
  * new senders; other links count by their sites, and other files by their number.

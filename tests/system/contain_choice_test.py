@@ -127,3 +127,54 @@ def test_a_hang_up_stops_nothing(campaign: Campaign) -> None:
     terminal.wait()
     contains(campaign.node.muster("case", "progress", "1", "--wait"), "4 of 4 actions completed.")
     check_equal("deleted", campaign.deleted(), [11, 12, 13])
+
+
+def contain_search(campaign: Campaign, search: str, *options: str, expect: int = 0) -> dict:
+    return json.loads(campaign.node.muster("case", "contain", search, "--reason", "Phishing", "--yes", "-o", "json",
+                                           *options, expect=expect))
+
+
+def release(campaign: Campaign, mid: int) -> None:
+    campaign.node.muster("quarantine", "release", "Policy", "mx1", str(mid + 100), "--reason", "Expected", "--yes")
+    search = {"key": "query", "value": "result:released"}
+    wait_for("the message knows", lambda: campaign.node.call("records.search", search).get("records"), 60, PASSING)
+
+
+def test_a_search_spares_mail_like_a_released_copy(campaign: Campaign) -> None:
+    release(campaign, 21)
+    done = contain_search(campaign, f"sender:{SENDER}", expect=EXIT_LEFT)
+    check_equal("deleted", campaign.deleted(), [11, 12, 13])
+    spared, = (one for one in done["plan"]["groups"] if not one["ticked"])
+    check_equal("the reason", spared["differences"][0]["code"], "group_released")
+    contain_search(campaign, f"sender:{SENDER}", "--guessed")
+    check_equal("deleted by choice", campaign.deleted(), [11, 12, 13, 22])
+
+
+def test_a_search_releases_the_rest(campaign: Campaign) -> None:
+    release(campaign, 21)
+    contain_search(campaign, f"url:{LINKS[HONEST]}", "--held", "release")
+    check_equal("released", campaign.gateway.state()["released"], [121, 122])
+    contains(campaign.node.muster("case", "report"), f"{HONEST} | released |", f"{HONEST} | quarantined → released |",
+             "| Released or queued for delivery |")
+
+
+@pytest.mark.parametrize("earlier_count", [0, 600])
+def test_a_search_spares_what_a_case_has_left(campaign: Campaign, earlier_count: int) -> None:
+    """The case had another search. Of a large campaign, it keeps only the first messages."""
+    if earlier_count > 0:
+        earlier = "".join(lines(1000 + n, "ann", DELIVERED, subject=BAIT) for n in range(earlier_count))
+        Feed(campaign.node).mail("MX1", earlier, START_S)
+    contain_search(campaign, f"url:{LINK}", "--leave", "mx1:12", expect=EXIT_LEFT)
+    done = contain_search(campaign, f"sender:{SENDER}", expect=EXIT_LEFT)
+    check_equal("deleted", campaign.deleted(), [11, 13, 21, 22])
+    spared, = (one for one in done["plan"]["groups"] if not one["ticked"])
+    check_equal("the reason", spared["differences"][-1]["text"], "left in case 1")
+    contain_search(campaign, f"sender:{SENDER}", "--group", spared["id"])
+    check_equal("deleted by choice", campaign.deleted(), sorted(SUBJECTS))
+
+
+def test_a_new_block_outdates_its_removal(campaign: Campaign) -> None:
+    contain_search(campaign, f"sender:{SENDER}", "--held", "keep", "--block", "sender")
+    for verb, expected in ("remove", ["summary_blocked", "summary_unblocked"]), ("add", ["summary_blocked"]):
+        campaign.node.muster("dictionary", verb, SENDER, "--reason", "Checked", "--yes")
+        check_equal(verb, [one["code"] for one in campaign.node.call("case.wave", {"case": "1"})["summary"]], expected)

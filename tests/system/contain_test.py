@@ -432,7 +432,8 @@ def test_guesses_and_faults_are_told(site: Site) -> None:
     site.feed("MX2", lines(18, "hal", HELD))
     for fault, code in (("403", EXIT_FAILED), ("lost", 0)):
         site.two.state(quarantined=[held(107, 18, "hal")], requests=[], rest_fault=fault, rest_fault_on="DELETE")
-        done = site.contain(SEARCH, "--block", "none", *ACT, expect=code)
+        # After the release, mail that looks the same is deleted only by choice.
+        done = site.contain(SEARCH, "--copy", "mx2:18", "--block", "none", *ACT, expect=code)
         check_equal(f"sent with {fault}", site.two.state()["requests"].count("DELETE quarantine/messages"), 1)
         check_equal("a failure in the report", "| failed" in site.node.muster("case", "report", done["case"]), code > 0)
     check_equal("after a lost answer the quarantine tells",

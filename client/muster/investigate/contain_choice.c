@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "catalogue/groups.h"
 #include "cli/cli_output.h"
 #include "cmd_records_search.h"
 
@@ -365,6 +366,20 @@ static int tick_list(struct cli *cli, struct contain_choice *choice, const char 
     return exit_code;
 }
 
+/* Whether only a release keeps the group from being ticked. The reported mail's group may have further reasons. */
+static bool is_partly_released(const struct rpc_wave_group *group)
+{
+    const struct coded *phrases = group->differences.items;
+    bool is_released = false;
+    for (size_t i = 0; i < group->differences.count; i++) {
+        if (coded_is(&phrases[i], CODE_GROUP_REPORTED)) {
+            return false;
+        }
+        is_released |= coded_is(&phrases[i], CODE_GROUP_RELEASED);
+    }
+    return is_released;
+}
+
 static void tick_defaults(const struct cli *cli, struct contain_choice *choice)
 {
     const struct rpc_wave_group *groups = choice->plan.groups.items;
@@ -377,6 +392,11 @@ static void tick_defaults(const struct cli *cli, struct contain_choice *choice)
         const struct slice state = items[i].copy->state;
         items[i].is_ticked =
             !items[i].is_nearby && (is(state, "found") || (takes_all && is(state, "guessed")));
+    }
+    for (size_t i = 0; i < choice->plan.groups.count; i++) {
+        if (choice->held == CONTAIN_RELEASE && is_partly_released(&groups[i])) {
+            contain_choice_tick_group(cli, choice, i, true);
+        }
     }
 }
 
