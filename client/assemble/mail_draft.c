@@ -586,7 +586,8 @@ static void observe_link(struct observables *list, struct slice link)
     const bool has_host =
         scan_contains(host, ".") && (observables_add(list, RECORD_KEY_IP, host) ||
                                      observables_add(list, RECORD_KEY_DOMAIN, host));
-    if (has_host && (host.size < link.size || scan_begins(link, "www."))) {
+    if (has_host &&
+        (host.size < link.size || scan_is_caseless(slice_cut(link, strlen("www.")), "www."))) {
         struct buffer url = {0};
         buffer_print(&url, "http://%.*s", SLICE_ARG(link));
         observables_add_url(list, buffer_slice(&url));

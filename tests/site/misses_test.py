@@ -117,7 +117,7 @@ def test_class_of_requests(one: Gateway) -> None:
 
 def test_link_that_a_category_filter_logs(one: Gateway) -> None:
     rule = " matched category Online Trading Condition: URL Category Rule"
-    one.feed(at(0, *mail(1, f"URL www.shares.test {rule}"), *mail(2, f"URL https://shares.test/buy {rule}"),
+    one.feed(at(0, *mail(1, f"URL WWW.Shares.test {rule}"), *mail(2, f"URL https://shares.test/buy {rule}"),
                 *mail(3, f"Attachment offer.pdf URL www.shares.test/pdf {rule}"), *mail(4),
                 *mail(5, f"URL www.bait.test/{'a' * 900} {rule.replace('Online Trading', 'Phishing')}")))
     one.feed([web_request(60, "ann", "http://www.shares.test/pdf")])
