@@ -173,6 +173,15 @@ def test_a_search_spares_what_a_case_has_left(campaign: Campaign, earlier_count:
     check_equal("deleted by choice", campaign.deleted(), sorted(SUBJECTS))
 
 
+def test_a_search_releases_what_a_case_has_left(campaign: Campaign) -> None:
+    contain_search(campaign, f"url:{LINK}", "--leave", "mx1:12", expect=EXIT_LEFT)
+    code, _, said = campaign.world.muster(campaign.node, "case", "contain", f"url:{LINK}", "--reason", "Again", "--yes")
+    check_equal("a second deletion", (code, campaign.deleted()), (EXIT_LEFT, [11, 13]))
+    contains(said, "left in case 1", "with --group ID")
+    contain_search(campaign, f"url:{LINK}", "--held", "release")
+    check_equal("released", campaign.gateway.state()["released"], [112])
+
+
 def test_a_new_block_outdates_its_removal(campaign: Campaign) -> None:
     contain_search(campaign, f"sender:{SENDER}", "--held", "keep", "--block", "sender")
     for verb, expected in ("remove", ["summary_blocked", "summary_unblocked"]), ("add", ["summary_blocked"]):

@@ -127,6 +127,20 @@ static int print_outcomes(struct cli *cli, const struct contain_choice *choice,
                        sizeof columns / sizeof columns[0], "Nothing was done at the gateways.");
 }
 
+static void advise_on_unticked(const struct contain_choice *choice)
+{
+    const struct contain_item *items = choice->items.items;
+    for (size_t i = 0; choice->held != CONTAIN_KEEP && i < choice->items.count; i++) {
+        if (items[i].copy != NULL && !items[i].is_nearby && !items[i].is_ticked) {
+            (void)fflush(stdout);
+            (void)fputs(
+                "To include a group that is not ticked, repeat the command with --group ID.\n",
+                stderr);
+            return;
+        }
+    }
+}
+
 /* ---- Acting ---- */
 
 static struct slice new_request_id(struct cli *cli)
@@ -248,6 +262,9 @@ static int submit_choice(struct cli *cli, struct contain_choice *choice,
         exit_code = CLI_EXIT_WARNING;
     }
     const int printing = print_outcomes(cli, choice, &change.casebook);
+    if (exit_code == CLI_EXIT_WARNING && !cli->json) {
+        advise_on_unticked(choice);
+    }
     return printing != 0 ? printing : exit_code;
 }
 

@@ -366,18 +366,19 @@ static int tick_list(struct cli *cli, struct contain_choice *choice, const char 
     return exit_code;
 }
 
-/* Whether only a release keeps the group from being ticked. The reported mail's group may have further reasons. */
-static bool is_partly_released(const struct rpc_wave_group *group)
+/* Whether a search's group lacks its tick only because of an earlier decision, which protects it from deletion. */
+static bool is_spared(const struct rpc_wave_group *group)
 {
     const struct coded *phrases = group->differences.items;
-    bool is_released = false;
+    bool is_decided = false;
     for (size_t i = 0; i < group->differences.count; i++) {
         if (coded_is(&phrases[i], CODE_GROUP_REPORTED)) {
             return false;
         }
-        is_released |= coded_is(&phrases[i], CODE_GROUP_RELEASED);
+        is_decided |=
+            coded_is(&phrases[i], CODE_GROUP_RELEASED) || coded_is(&phrases[i], CODE_LEFT_IN_CASE);
     }
-    return is_released;
+    return is_decided;
 }
 
 static void tick_defaults(const struct cli *cli, struct contain_choice *choice)
@@ -394,7 +395,7 @@ static void tick_defaults(const struct cli *cli, struct contain_choice *choice)
             !items[i].is_nearby && (is(state, "found") || (takes_all && is(state, "guessed")));
     }
     for (size_t i = 0; i < choice->plan.groups.count; i++) {
-        if (choice->held == CONTAIN_RELEASE && is_partly_released(&groups[i])) {
+        if (choice->held == CONTAIN_RELEASE && is_spared(&groups[i])) {
             contain_choice_tick_group(cli, choice, i, true);
         }
     }
