@@ -72,6 +72,8 @@ add_library(daemon_harness STATIC daemon_harness.c)
 target_include_directories(daemon_harness PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} PRIVATE $<TARGET_PROPERTY:server,ROOM_FOLDERS>)
 target_link_libraries(daemon_harness PUBLIC server client test_support PkgConfig::UV PkgConfig::CURL PRIVATE room_flags)
 add_unit_test(server rpc_test NEEDS daemon_harness)
+# Alone, because its client gives up two seconds after a deadline, and a starved node may answer later.
+set_tests_properties(unit.server.rpc_test PROPERTIES RUN_SERIAL TRUE)
 add_unit_test(server messages_test NEEDS daemon_harness)
 add_unit_test(server saved_life_test NEEDS daemon_harness)
 add_unit_test(server certificates_test NEEDS daemon_harness)
