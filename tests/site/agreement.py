@@ -227,8 +227,4 @@ class Round:
         # The file has no period, and a delivery whose message is gone has no address.
         if has_remnants:
             told = {name: people for name, people in told.items() if "so no list has them" not in name}
-        # A record keeps a link without a scheme only as a domain, so connections to it are not found.
-        if self.truth.execute(f"SELECT 1 FROM records WHERE fate = 'bare-link' AND ({self.where})").fetchone():
-            told, expected = ({name: people for name, people in lists.items() if name not in ("same_host", "blocked")}
-                              for lists in (told, expected))
         check_people(self.text, told, expected)

@@ -148,7 +148,7 @@ def content_facts(message: Message) -> Facts:
     facts |= {("remark", REMARKS.get(finding, "")) for finding in message.findings}
     for link in mail.links if shows_content(message) else ():
         host_kind = "server_ip" if host_of(link).replace(".", "").isdigit() else "link_host"
-        facts |= {(host_kind, host_of(link)), ("url", link if "://" in link else "")}
+        facts |= {(host_kind, host_of(link)), ("url", link if "://" in link else f"http://{link}")}
     if "mail_logs" in message.gateway.logs:
         facts |= {("threat", mail.threat), ("verdict", "phishing" if Found.OUTBREAK in message.findings else "")}
     return facts
