@@ -40,6 +40,8 @@ struct copy {
     uint64_t exit_ms;
     /* The spam quarantine may show it, and count it, once for each recipient. */
     size_t row_count;
+    /* As in struct remedy_ask. */
+    struct codec_list held_for;
     struct status outcome;
     struct status remark;
 };
@@ -169,7 +171,7 @@ static bool is_meant(const struct copy_group *group, const struct copy *copy,
             slice_equal(remedy_sender(row->sender, room), copy->sender));
 }
 
-static void note_held(struct copy *copy, const struct sweep *sweep,
+static void note_held(struct copy_group *group, struct copy *copy, const struct sweep *sweep,
                       const struct quarantine_row *row)
 {
     copy->stage = COPY_HELD;
@@ -177,6 +179,9 @@ static void note_held(struct copy *copy, const struct sweep *sweep,
     copy->row_count = 0;
     for (size_t i = 0; i < sweep->count; i++) {
         copy->row_count += sweep->rows[i]->row.mid == copy->id;
+    }
+    if (group->quarantine.size == 0) {
+        copy->held_for = sweep_recipients(sweep, copy->id, &group->arena);
     }
 }
 
@@ -198,7 +203,7 @@ static struct status look(struct copy_group *group, struct visit *visit)
     sweep_find(&sweep, wants, count);
     for (size_t i = 0; i < count; i++) {
         if (wants[i].found != NULL && is_meant(group, wanted[i], &wants[i].found->row)) {
-            note_held(wanted[i], &sweep, &wants[i].found->row);
+            note_held(group, wanted[i], &sweep, &wants[i].found->row);
         } else if (wants[i].found != NULL) {
             decide(wanted[i], reason_of(CODED_REMEDY_COPY_DIFFERS()));
         } else if (wants[i].is_covered) {
@@ -339,12 +344,13 @@ struct codec_list copy_group_changes(const struct copy_group *group, struct slic
         const struct copy *copy = group->copies[i];
         if (copy->stage == COPY_DECIDED) {
             items[count++] = (struct remedy_settle){
-                copy->number, remedy_outcome_of(arena, appliance, &copy->outcome, &copy->remark)};
+                .number = copy->number,
+                .outcome = remedy_outcome_of(arena, appliance, &copy->outcome, &copy->remark)};
         } else if (copy->stage < COPY_DECIDED &&
                    (group->step == GROUP_SENDING || copy->is_disputed)) {
             const struct coded mark = mark_of(copy, arena);
-            items[count++] =
-                (struct remedy_settle){copy->number, {appliance, ACTION_ASKED, mark.text, mark}};
+            items[count++] = (struct remedy_settle){
+                copy->number, {appliance, ACTION_ASKED, mark.text, mark}, copy->held_for};
         }
     }
     return (struct codec_list){items, count};

@@ -312,15 +312,17 @@ static struct codec_list listing_changes(const struct remedy_job *job, struct ar
     size_t count = 0;
     if (failed(remark) || job->before == LISTING_ABSENT) {
         const struct coded mark = reason_show(arena, &remark);
-        items[count++] = (struct remedy_settle){job->number, {name, ACTION_ASKED, mark.text, mark}};
+        items[count++] = (struct remedy_settle){.number = job->number,
+                                                .outcome = {name, ACTION_ASKED, mark.text, mark}};
     }
     if (failed(remark) && job->number <= job->daemon->remedies->inherited) {
         /* The previous leader may have listed it. */
         remark = reason_of(CODED_BLOCK_INTERRUPTED());
     }
     items[count++] = (struct remedy_settle){
-        job->number, remedy_outcome_of(arena, name, &job->outcome,
-                                       failed(job->warning) ? &job->warning : &remark)};
+        .number = job->number,
+        .outcome = remedy_outcome_of(arena, name, &job->outcome,
+                                     failed(job->warning) ? &job->warning : &remark)};
     return (struct codec_list){items, count};
 }
 
@@ -336,7 +338,8 @@ static void settle(struct remedy_job *job)
     } else {
         command.type = COMMAND_REMEDY_SETTLE;
         command.body.remedy_settle = (struct remedy_settle){
-            job->number, remedy_outcome_of(&arena, name, &job->outcome, &job->warning)};
+            .number = job->number,
+            .outcome = remedy_outcome_of(&arena, name, &job->outcome, &job->warning)};
     }
     if (!failed(daemon_propose(job->daemon, &command, on_settled, job))) {
         job->phase = JOB_SETTLING;

@@ -67,6 +67,26 @@ void sweep_own(struct sweep *sweep, uint64_t id, const void *owner)
     }
 }
 
+struct codec_list sweep_recipients(const struct sweep *sweep, uint64_t id, struct arena *arena)
+{
+    _Static_assert(STORE_HELD_FOR_MAX <= QUARANTINE_RECIPIENTS_MAX, "a row that fits is whole");
+    struct slice *all = arena_alloc(arena, STORE_HELD_FOR_MAX, sizeof *all);
+    size_t count = 0;
+    for (size_t i = 0; i < sweep->count; i++) {
+        const struct quarantine_row *row = &sweep->rows[i]->row;
+        if (row->mid != id) {
+            continue;
+        }
+        if (count + row->recipient_total > STORE_HELD_FOR_MAX) {
+            return (struct codec_list){0};
+        }
+        for (size_t k = 0; k < row->recipient_count; k++) {
+            all[count++] = arena_copy(arena, row->recipients[k]);
+        }
+    }
+    return (struct codec_list){all, count};
+}
+
 /* ---- One search ---- */
 
 /* The spam quarantine may show a number once for each recipient. */

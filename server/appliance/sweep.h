@@ -60,6 +60,9 @@ void sweep_find(struct sweep *sweep, struct sweep_want *wants, size_t count);
 /* Set `owner` in the rows that have this number. */
 void sweep_own(struct sweep *sweep, uint64_t id, const void *owner);
 
+/* Texts, in `arena`: the recipients of the rows that have this number. Empty if an action cannot keep them all. */
+struct codec_list sweep_recipients(const struct sweep *sweep, uint64_t id, struct arena *arena);
+
 /* An `is_message` whose context points to the quarantine's number, a uint64_t. The want's own search
  * must fit the row, too. */
 bool sweep_has_number(const struct sweep_want *want, const struct sweep_row *row);

@@ -44,6 +44,8 @@ struct held_visit {
     struct status status;
     struct quarantine_rows found;
     struct held_headers headers;
+    /* Of one message, as in struct remedy_ask. */
+    struct codec_list held_for;
     /* Of the entry that was searched. */
     char serial[STORE_SERIAL_SIZE_MAX + 1];
     bool is_manager;
@@ -97,6 +99,7 @@ static struct status find_one(struct held_visit *own)
     }
     if (search->query.quarantine.size == 0) {
         add_spam_mid(own, &want.found->row);
+        own->held_for = sweep_recipients(&sweep, search->id, &own->arena);
     }
     return OK;
 }
@@ -344,6 +347,7 @@ static struct status ask_for_act(struct held_search *search, const struct quaran
         .serial = shown.serial,
         .recipient = row->recipient_count > 0 ? row->recipients[0] : slice_of(""),
         .received_ms = row->received_ms,
+        .held_for = search->visits[0].held_for,
         .generation = state->params.generation,
     };
     remedy_describe_message(&call->arena, row->sender, state->params.search.quarantine, &remedy);

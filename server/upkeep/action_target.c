@@ -85,6 +85,12 @@ static bool came_within(const struct search *search, const struct message_record
            message->last_ms + margin_ms >= search->arrival.from_ms;
 }
 
+static bool is_numbered_by_mid(const struct action_view *action,
+                               const struct message_record *message)
+{
+    return action->serial.size > 0 && message->mid == action->mid;
+}
+
 static enum fit judge_spam(struct search *search, const struct message_story *story)
 {
     const struct message_record *message = &story->whole;
@@ -92,7 +98,7 @@ static enum fit judge_spam(struct search *search, const struct message_story *st
     if (!record_answers(message, RECORD_KEY_QUARANTINE, slice_of(MESSAGE_SPAM_QUARANTINE))) {
         return FIT_NONE;
     }
-    if ((search->action->serial.size > 0 && message->mid == search->action->mid) ||
+    if (is_numbered_by_mid(search->action, message) ||
         answered_with(search, story, search->acceptance).count > 0) {
         return FIT_NUMBER;
     }
@@ -196,6 +202,33 @@ static struct status find(struct search *search, struct archive_reach *reach, bo
 
 /* ---- The part ---- */
 
+static bool has_outcome_for(const struct message_record *message, struct slice recipient)
+{
+    const struct message_outcome *outcomes = message->outcomes.items;
+    for (size_t i = 0; i < message->outcomes.count; i++) {
+        if (slice_compare_caseless(outcomes[i].recipient, recipient) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Texts: the recipients of the spam quarantine's copy. Empty if the copy stands for the whole message. */
+static struct codec_list recipients_of_copy(struct search *search)
+{
+    const struct message_record *message = &search->best->whole;
+    const struct codec_list logged = answered_with(search, search->best, search->acceptance);
+    if (logged.count > 0 || is_numbered_by_mid(search->action, message)) {
+        return logged;
+    }
+    const struct codec_list shown = search->action->held_for;
+    bool is_part = shown.count < message->outcomes.count;
+    for (size_t i = 0; is_part && i < shown.count; i++) {
+        is_part = has_outcome_for(message, ((const struct slice *)shown.items)[i]);
+    }
+    return is_part ? shown : (struct codec_list){0};
+}
+
 static struct message_action describe(struct search *search)
 {
     const struct action_view *action = search->action;
@@ -209,7 +242,7 @@ static struct message_action describe(struct search *search)
     }
     /* A roster keeps no responses. */
     if (is_spam(action) && search->best->whole.roster.size == 0) {
-        out.recipients = answered_with(search, search->best, search->acceptance);
+        out.recipients = recipients_of_copy(search);
     }
     return out;
 }

@@ -6,6 +6,8 @@
  * and the quarantine's number is the MID, or stands in the log as "ok: Message 7 accepted". A CEF log lacks that line;
  * then the message is the spam of that minute with the same sender and recipient. If two fit equally, none is taken.
  *
+ * Spam may have several copies. The log tells whose copy a number is; without that line, the quarantine does.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ACTION_TARGET_H

@@ -216,6 +216,7 @@ static const struct codec_field remedy_ask_fields[] = {
     CODEC_SINCE(struct remedy_ask, 13, expires_ms, CODEC_U64, UINT64_MAX, 5),
     CODEC_SINCE(struct remedy_ask, 14, recipient, CODEC_TEXT, STORE_TEXT_SIZE_MAX, 5),
     CODEC_SINCE(struct remedy_ask, 15, received_ms, CODEC_U64, UINT64_MAX, 5),
+    CODEC_SINCE(struct remedy_ask, 16, held_for, CODEC_TEXTS, STORE_HELD_FOR_MAX, 5),
 };
 COMMAND_CODEC(remedy_ask);
 
@@ -295,6 +296,7 @@ static void add_remedy(struct apply *apply, const struct remedy_ask *remedy, uin
                                     .serial = remedy->serial,
                                     .recipient = remedy->recipient,
                                     .received_ms = remedy->received_ms,
+                                    .held_for = remedy->held_for,
                                     .search = remedy->search,
                                     .term_id = remedy->term_id,
                                     .expires_ms = remedy->expires_ms,
@@ -336,6 +338,7 @@ enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *reme
 static const struct codec_field remedy_settle_fields[] = {
     CODEC_FIELD(struct remedy_settle, 1, number, CODEC_U64, UINT32_MAX),
     CODEC_NESTED(struct remedy_settle, 2, outcome, CODEC_MESSAGE, 0, &remedy_outcome_codec),
+    CODEC_SINCE(struct remedy_settle, 3, held_for, CODEC_TEXTS, STORE_HELD_FOR_MAX, 5),
 };
 COMMAND_CODEC(remedy_settle);
 
@@ -485,6 +488,10 @@ static void mark_sent(struct txn *txn, const struct remedy_settle *mark)
             slice_equal(all[i].appliance, mark->outcome.appliance)) {
             all[i] = mark->outcome;
         }
+    }
+    /* A later leader may not have seen the copy. */
+    if (mark->held_for.count > 0) {
+        row.held_for = mark->held_for;
     }
     if (coded_is(&mark->outcome.error_coded, CODE_BLOCK_PERMANENT)) {
         row.expires_ms = 0;

@@ -58,6 +58,7 @@ static const struct codec_field action_fields[] = {
     CODEC_OPTIONAL(struct action_view, 27, may_be_sent, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct action_view, 28, recipient, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct action_view, 29, received_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct action_view, 30, held_for, CODEC_TEXTS, STORE_HELD_FOR_MAX),
 };
 const struct codec action_view_codec = CODEC(struct action_view, "action", action_fields);
 

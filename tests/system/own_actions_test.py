@@ -171,6 +171,46 @@ def test_at_a_management_appliance(world: World, node: Node, feed: Feed) -> None
     assert "management appliance" not in world.muster(node, "report", "held")[2]
 
 
+@pytest.mark.parametrize("is_batch", [False, True])
+def test_spam_whose_number_is_not_logged(node: Node, feed: Feed, gateway: Appliance, is_batch: bool) -> None:
+    """Only the quarantine tells which recipients share the copy that was deleted."""
+    def arrival(mid: int) -> int:
+        return START_S + mid * 3600
+
+    def copy(number: int, mid: int, *names: str) -> dict:
+        return {**row(number, 0, "", ""), "received": arrival(mid),
+                "recipients": [f"{name}{mid}@corp.example" for name in names]}
+
+    def delete(number: int, mid: int) -> None:
+        if not is_batch:
+            node.muster("quarantine", "delete", "spam", "mx", str(number), *ACT)
+            return
+        search = {"quarantine": "spam", "appliance": "mx"}
+        item = {"what": "delete", "id": number, "appliance": "mx", "mid": mid, "sender": SENDER, "search": search,
+                "generation": node.call("quarantine.search", search, 60)["messages"][0]["generation"]}
+        node.call("remedy.delete", {"items": [item], "reason": "spam"})
+
+    def wait_for_held(mid: int, *expected: str) -> None:
+        wait_for(f"MID {mid} is held for {expected}", lambda: expected == tuple(
+            name for name in ("ann", "ben", "cat") if told(node, f"{name}{mid}")[0][0] == "quarantined"), 30, PASSING)
+
+    others = [f"u{index}." for index in range(20)]
+    for mid in range(1, 6):
+        more = "".join(f"MID {mid} ICID {mid} RID {rid} To: <{name}{mid}@corp.example>\n"
+                       for rid, name in enumerate(["ben", "cat", *(others if mid == 4 else [])], 1))
+        feed.mail("MX", mail(mid, f"ann{mid}", more + "ISQ: Quarantined MID {mid}"), arrival(mid))
+    gateway.state(quarantined=[
+        copy(11, 1, "ann", "BEN"), copy(12, 1, "cat"),
+        copy(21, 2, "ann"), copy(21, 2, "cat"), copy(22, 2, "ben"),
+        copy(31, 3, "ann", "ben", "cat"),
+        copy(41, 4, "ann", *others, "ben", "cat"),
+        copy(51, 5, "ann", "ben", "alias.of.cat")])
+    for number, mid, left in ((11, 1, ["cat"]), (12, 1, []), (21, 2, ["ben"]), (31, 3, []), (41, 4, []), (51, 5, [])):
+        delete(number, mid)
+        wait_for_held(mid, *left)
+    assert (held(node), found(node, "result:quarantined")) == ({"Spam": 1}, [2])
+
+
 def test_a_release_and_its_copy_are_one_alert(world: World) -> None:
     cluster = Cluster(world, 1)
     cluster.form()

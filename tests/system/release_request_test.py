@@ -88,6 +88,10 @@ def test_only_that_recipients_copy_is_released(world: World, node: Node, feed: F
     node.muster("alert", "release", "2", "--yes")
     assert gateway.state()["released"] == [12]
     wait_for_states(node, "waiting", "released")
+    contains(node.muster("delivery", "search", "--to", "ann@corp.example"), "Held for ann@corp.example")
+    node.muster("alert", "release", "1", "--yes")
+    assert gateway.state()["released"] == [12, 11]
+    wait_for_states(node, "released", "released")
 
 
 def test_a_threat_is_named_before_its_release(world: World, node: Node, feed: Feed) -> None:

@@ -777,6 +777,8 @@ struct remedy_search {
     uint64_t to_ms;
 };
 
+#define STORE_HELD_FOR_MAX 16
+
 /* As action_ask. For a message, refused while another action on it is not settled, and if its entry
  * was replaced. */
 struct remedy_ask {
@@ -794,6 +796,9 @@ struct remedy_ask {
     /* Of a single message, as the quarantine shows them: its first recipient, and when it came, or 0. */
     struct slice recipient;
     uint64_t received_ms;
+    /* Texts, of spam: all recipients that the quarantine showed under `mid`; empty if they are too many.
+     * A message in a batch gets them with its `may_be_sent`. */
+    struct codec_list held_for;
     /* Of a message in a batch. */
     struct remedy_search search;
     /* Of a listing or unlisting: STORE_HASH_SIZE bytes, the same for all values that have one term. */
@@ -806,6 +811,8 @@ struct remedy_ask {
 struct remedy_settle {
     uint64_t number;
     struct remedy_outcome outcome;
+    /* With ACTION_ASKED in a batch: see struct remedy_ask. */
+    struct codec_list held_for;
 };
 
 #define STORE_BATCH_ITEMS_MAX 600

@@ -637,6 +637,7 @@ struct action_view {
     struct slice serial;
     struct slice recipient;
     uint64_t received_ms;
+    struct codec_list held_for;
     struct remedy_search search;
     struct slice term_id;
     uint64_t expires_ms;

@@ -114,8 +114,10 @@ static struct command outcome_command(uint64_t number, const char *appliance, ui
 {
     struct command command = settle_command(number, state);
     command.type = COMMAND_REMEDY_SETTLE;
-    command.body.remedy_settle = (struct remedy_settle){
-        number, {slice_of(appliance), state, .error = slice_of(state == ACTION_DONE ? "" : "why")}};
+    command.body.remedy_settle =
+        (struct remedy_settle){.number = number,
+                               .outcome = {slice_of(appliance), state,
+                                           .error = slice_of(state == ACTION_DONE ? "" : "why")}};
     return command;
 }
 

@@ -327,7 +327,8 @@
                       REMEDY_RELEASE, {(struct slice[]){TEXT("n")}, 1}, TEXT("q"), 7, 3, .casebook = 0}},
     "018c84010102a26d6503a56c6f63616c04a377687986018701c4016902a17403a17604a16d05a16106a16c07a172"
     "02030391a16e04a17105070603"},
-{{.type = COMMAND_REMEDY_SETTLE, .body.remedy_settle = {7, {TEXT("n"), ACTION_UNKNOWN, .error = TEXT("e")}}},
+{{.type = COMMAND_REMEDY_SETTLE,
+  .body.remedy_settle = {7, .outcome = {TEXT("n"), ACTION_UNKNOWN, .error = TEXT("e")}}},
     "018d84010102a26d6503a56c6f63616c04a3776879820107028301a16e020403a165"},
 {{.type = COMMAND_REMEDIES_ASK, .body.remedies_ask = {{(struct remedy_ask[]){
       {{TEXT("i"), TEXT("t"), TEXT("v"), TEXT("m"), TEXT("a"), TEXT("l"), TEXT("r")}, REMEDY_DELETE,
@@ -336,8 +337,9 @@
     "019884010102a26d6503a56c6f63616c04a377687981019187018701c4016902a17403a17604a16d05a16106a16c07a172"
     "02040391a16e0aa1730b8401a16602a172030104020cc401680d09"},
 {{.type = COMMAND_REMEDIES_SETTLE,
-  .body.remedies_settle = {{(struct remedy_settle[]){{7, {TEXT("n"), .state = ACTION_ASKED}}}, 1}}},
-    "019984010102a26d6503a56c6f63616c04a3776879810191820107028201a16e0201"},
+  .body.remedies_settle = {{(struct remedy_settle[]){
+      {7, {TEXT("n"), .state = ACTION_ASKED}, {(struct slice[]){TEXT("r")}, 1}}}, 1}}},
+    "019984010102a26d6503a56c6f63616c04a3776879810191830107028201a16e02010391a172"},
 {{.type = COMMAND_JOIN_REFUSE, .body.join_refuse = {TEXT("t"), TEXT("n")}},
     "019684010102a26d6503a56c6f63616c04a37768798201a17402a16e"},
 {{.type = COMMAND_DIRECTORY_ENABLE,

@@ -534,13 +534,14 @@ static void live_actions(struct life *life)
                         0,
                         0,
                         .casebook = 0});
-    STEP(life, REMEDY_SETTLE, .remedy_settle = {2, {slice_of("esa1"), ACTION_DONE, .error = {0}}});
+    STEP(life, REMEDY_SETTLE,
+         .remedy_settle = {2, .outcome = {slice_of("esa1"), ACTION_DONE, .error = {0}}});
     struct remedy_ask block = {.ask = {.request_id = slice_of("a batch of one .")},
                                .remedy = REMEDY_LIST,
                                .appliances = {(struct slice[]){slice_of("esa1")}, 1},
                                .term_id = slice_of("the thirty-two bytes of its term"),
                                .expires_ms = 9};
-    struct remedy_settle listed = {3, {slice_of("esa1"), .state = ACTION_DONE}};
+    struct remedy_settle listed = {3, .outcome = {slice_of("esa1"), .state = ACTION_DONE}};
     STEP(life, REMEDIES_ASK, .remedies_ask = {{&block, 1}});
     STEP(life, REMEDIES_SETTLE, .remedies_settle = {{&listed, 1}});
     STEP(life, APPLIANCES_NOTE,
