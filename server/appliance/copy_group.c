@@ -171,7 +171,7 @@ static bool is_meant(const struct copy_group *group, const struct copy *copy,
             slice_equal(remedy_sender(row->sender, room), copy->sender));
 }
 
-static void note_held(struct copy_group *group, struct copy *copy, const struct sweep *sweep,
+static void note_held(struct copy *copy, const struct sweep *sweep,
                       const struct quarantine_row *row)
 {
     copy->stage = COPY_HELD;
@@ -180,9 +180,22 @@ static void note_held(struct copy_group *group, struct copy *copy, const struct 
     for (size_t i = 0; i < sweep->count; i++) {
         copy->row_count += sweep->rows[i]->row.mid == copy->id;
     }
-    if (group->quarantine.size == 0) {
-        copy->held_for = sweep_recipients(sweep, copy->id, &group->arena);
+}
+
+/* Spam whose number is its MID is the whole message, and needs no second search. */
+static void find_recipients(struct copy_group *group, struct visit *visit,
+                            const struct sweep_want *wants, struct copy *const *wanted,
+                            size_t count)
+{
+    struct sweep_spam spam[COPIES_MAX] = {0};
+    size_t spam_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (wanted[i]->stage == COPY_HELD && wanted[i]->id != wanted[i]->mid &&
+            wanted[i]->held_for.count == 0) {
+            spam[spam_count++] = (struct sweep_spam){wants[i].found, &wanted[i]->held_for};
+        }
     }
+    sweep_find_recipients(visit, spam, spam_count, &group->arena);
 }
 
 /* What one visit has no time for stays unseen, for the next. It fails only if it learns nothing. */
@@ -203,7 +216,7 @@ static struct status look(struct copy_group *group, struct visit *visit)
     sweep_find(&sweep, wants, count);
     for (size_t i = 0; i < count; i++) {
         if (wants[i].found != NULL && is_meant(group, wanted[i], &wants[i].found->row)) {
-            note_held(group, wanted[i], &sweep, &wants[i].found->row);
+            note_held(wanted[i], &sweep, &wants[i].found->row);
         } else if (wants[i].found != NULL) {
             decide(wanted[i], reason_of(CODED_REMEDY_COPY_DIFFERS()));
         } else if (wants[i].is_covered) {
@@ -211,6 +224,9 @@ static struct status look(struct copy_group *group, struct visit *visit)
         } else if (!failed(sweep.status)) {
             abandon(group, wanted[i], reason_of(CODED_QUARANTINE_SEARCH_CUT()));
         }
+    }
+    if (group->quarantine.size == 0) {
+        find_recipients(group, visit, wants, wanted, count);
     }
     arena_release(&sweep.arena);
     return count_at(group, COPY_UNSEEN) == count ? sweep.status : OK;

@@ -67,26 +67,6 @@ void sweep_own(struct sweep *sweep, uint64_t id, const void *owner)
     }
 }
 
-struct codec_list sweep_recipients(const struct sweep *sweep, uint64_t id, struct arena *arena)
-{
-    _Static_assert(STORE_HELD_FOR_MAX <= QUARANTINE_RECIPIENTS_MAX, "a row that fits is whole");
-    struct slice *all = arena_alloc(arena, STORE_HELD_FOR_MAX, sizeof *all);
-    size_t count = 0;
-    for (size_t i = 0; i < sweep->count; i++) {
-        const struct quarantine_row *row = &sweep->rows[i]->row;
-        if (row->mid != id) {
-            continue;
-        }
-        if (count + row->recipient_total > STORE_HELD_FOR_MAX) {
-            return (struct codec_list){0};
-        }
-        for (size_t k = 0; k < row->recipient_count; k++) {
-            all[count++] = arena_copy(arena, row->recipients[k]);
-        }
-    }
-    return (struct codec_list){all, count};
-}
-
 /* ---- One search ---- */
 
 /* The spam quarantine may show a number once for each recipient. */
@@ -249,4 +229,58 @@ void sweep_find(struct sweep *sweep, struct sweep_want *wants, size_t count)
             search_together(sweep, all, slice_of(""), QUARANTINE_ROWS_MAX);
         }
     }
+}
+
+/* ---- The recipients of spam ---- */
+
+static struct codec_list list_recipients(const struct sweep *sweep, uint64_t id,
+                                         struct arena *arena)
+{
+    _Static_assert(STORE_HELD_FOR_MAX <= QUARANTINE_RECIPIENTS_MAX, "a row that fits is whole");
+    struct slice *all = arena_alloc(arena, STORE_HELD_FOR_MAX, sizeof *all);
+    size_t count = 0;
+    for (size_t i = 0; i < sweep->count; i++) {
+        const struct quarantine_row *row = &sweep->rows[i]->row;
+        if (row->mid != id) {
+            continue;
+        }
+        if (count + row->recipient_total > STORE_HELD_FOR_MAX) {
+            return (struct codec_list){0};
+        }
+        for (size_t k = 0; k < row->recipient_count; k++) {
+            all[count++] = arena_copy(arena, row->recipients[k]);
+        }
+    }
+    return (struct codec_list){all, count};
+}
+
+/* An `is_message` that has the whole answer read. */
+static bool is_never_enough(const struct sweep_want *want, const struct sweep_row *row)
+{
+    (void)want;
+    (void)row;
+    return false;
+}
+
+void sweep_find_recipients(struct visit *visit, const struct sweep_spam *spam, size_t count,
+                           struct arena *arena)
+{
+    struct sweep sweep = {.visit = visit};
+    struct sweep_want *wants = arena_alloc(&sweep.arena, count, sizeof *wants);
+    for (size_t i = 0; i < count; i++) {
+        const struct sweep_row *found = spam[i].found;
+        wants[i].is_message = is_never_enough;
+        wants[i].query = (struct quarantine_query){.quarantine = slice_of(""),
+                                                   .sender = found->row.sender,
+                                                   .recipient = slice_of(""),
+                                                   .from_ms = found->from_ms,
+                                                   .to_ms = found->to_ms + MINUTE_MS};
+    }
+    sweep_find(&sweep, wants, count);
+    for (size_t i = 0; i < count; i++) {
+        if (wants[i].is_covered) {
+            *spam[i].recipients = list_recipients(&sweep, spam[i].found->row.mid, arena);
+        }
+    }
+    arena_release(&sweep.arena);
 }

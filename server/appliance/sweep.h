@@ -60,8 +60,16 @@ void sweep_find(struct sweep *sweep, struct sweep_want *wants, size_t count);
 /* Set `owner` in the rows that have this number. */
 void sweep_own(struct sweep *sweep, uint64_t id, const void *owner);
 
-/* Texts, in `arena`: the recipients of the rows that have this number. Empty if an action cannot keep them all. */
-struct codec_list sweep_recipients(const struct sweep *sweep, uint64_t id, struct arena *arena);
+/* Spam that was found, and where to put the texts of all recipients who share its number. */
+struct sweep_spam {
+    const struct sweep_row *found;
+    struct codec_list *recipients;
+};
+
+/* Searches again by sender and minute, because the first search may have shown only one recipient's row. The lists
+ * lie in `arena`. A list stays empty if that search fails, or if an action cannot keep so many recipients. */
+void sweep_find_recipients(struct visit *visit, const struct sweep_spam *spam, size_t count,
+                           struct arena *arena);
 
 /* An `is_message` whose context points to the quarantine's number, a uint64_t. The want's own search
  * must fit the row, too. */

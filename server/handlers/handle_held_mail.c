@@ -99,7 +99,8 @@ static struct status find_one(struct held_visit *own)
     }
     if (search->query.quarantine.size == 0) {
         add_spam_mid(own, &want.found->row);
-        own->held_for = sweep_recipients(&sweep, search->id, &own->arena);
+        sweep_find_recipients(&own->visit, &(struct sweep_spam){want.found, &own->held_for}, 1,
+                              &own->arena);
     }
     return OK;
 }

@@ -182,13 +182,15 @@ def test_spam_whose_number_is_not_logged(node: Node, feed: Feed, gateway: Applia
                 "recipients": [f"{name}{mid}@corp.example" for name in names]}
 
     def delete(number: int, mid: int) -> None:
-        if not is_batch:
-            node.muster("quarantine", "delete", "spam", "mx", str(number), *ACT)
-            return
-        search = {"quarantine": "spam", "appliance": "mx"}
-        item = {"what": "delete", "id": number, "appliance": "mx", "mid": mid, "sender": SENDER, "search": search,
-                "generation": node.call("quarantine.search", search, 60)["messages"][0]["generation"]}
-        node.call("remedy.delete", {"items": [item], "reason": "spam"})
+        """From a search for one recipient, which hides the rows of the others."""
+        search = {"quarantine": "spam", "appliance": "mx", "recipient": "cat" if number == 12 else "ann"}
+        target = {"id": number, "search": search,
+                  "generation": node.call("quarantine.search", search, 60)["messages"][0]["generation"]}
+        if is_batch:
+            item = {**target, "what": "delete", "appliance": "mx", "mid": mid, "sender": SENDER}
+            node.call("remedy.delete", {"items": [item], "reason": "spam"})
+        else:
+            node.call("quarantine.delete", {**target, "reason": "spam"}, 60)
 
     def wait_for_held(mid: int, *expected: str) -> None:
         wait_for(f"MID {mid} is held for {expected}", lambda: expected == tuple(

@@ -796,7 +796,7 @@ struct remedy_ask {
     /* Of a single message, as the quarantine shows them: its first recipient, and when it came, or 0. */
     struct slice recipient;
     uint64_t received_ms;
-    /* Texts, of spam: all recipients that the quarantine showed under `mid`; empty if they are too many.
+    /* Texts, of spam: all recipients that the quarantine showed under `mid`; empty if they are not known.
      * A message in a batch gets them with its `may_be_sent`. */
     struct codec_list held_for;
     /* Of a message in a batch. */
