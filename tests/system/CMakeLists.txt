@@ -213,3 +213,8 @@ add_test(NAME system.units
 
 add_library(visible_close MODULE visible_close.c)
 target_compile_definitions(visible_close PRIVATE _GNU_SOURCE)
+
+# Sanitized, one of its commands computes for too long to share a processor within its deadline.
+if(TEST system.feed)
+    set_tests_properties(system.feed PROPERTIES RUN_SERIAL TRUE)
+endif()
