@@ -26,7 +26,7 @@ pkg_check_modules(CMOCKA QUIET cmocka)
 if(BUILD_TESTING AND CMOCKA_FOUND)
     add_subdirectory(tests)
 else()
-    add_subdirectory(tests/cloudsim) # For the tutorial and the demo.
+    add_subdirectory(tests/standins/cloudsim tests/cloudsim) # For the tutorial and the demo.
     add_test(NAME tests_need_cmocka COMMAND ${CMAKE_COMMAND} -E false) # An empty suite must not pass.
 endif()
 add_subdirectory(deploy)

@@ -43,7 +43,7 @@ add_subdirectory(unit/consensus)
 add_subdirectory(unit/protocol)
 add_subdirectory(unit/client)
 add_subdirectory(unit/server)
-add_subdirectory(cloudsim)
+add_subdirectory(standins/cloudsim cloudsim) # Built where the earlier releases have it.
 add_subdirectory(unit/cloudsim)
 add_subdirectory(sim)
 add_subdirectory(fuzz)

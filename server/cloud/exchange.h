@@ -3,7 +3,7 @@
  * deregister, list.
  *
  * Frozen and deprecated. The service's real wire protocol is not public; this is muster's own
- * (tests/cloudsim/README.md, "Devices, contract v1"), which only the simulated cloud answers. The
+ * (tests/standins/cloudsim/README.md, "Devices, contract v1"), which only the simulated cloud answers. The
  * option `sse_url` switches it on. It stays because 0.1.0 released it, and gets no new features.
  *
  * A lost reply is never a second registration: the same token with the same CSR is the same

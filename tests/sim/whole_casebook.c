@@ -1,5 +1,5 @@
 /*
- * The cloud's casebooks, by the rules of tests/cloudsim/README.md: every POST makes one, `add` does not dedupe, and
+ * The cloud's casebooks, by the rules of tests/standins/cloudsim/README.md: every POST makes one, `add` does not dedupe, and
  * requests see only what the index has. A gateway may give up on a write that the cloud carries out later.
  *
  * A colleague writes there, too, but only while the index is up to date: of two writes within one refresh the cloud

@@ -1,5 +1,5 @@
 /*
- * The devices of the simulated cloud (tests/cloudsim/README.md, "Devices, contract v1"), and what
+ * The devices of the simulated cloud (tests/standins/cloudsim/README.md, "Devices, contract v1"), and what
  * its administrators do in the portal.
  *
  * All devices have one key, so that a run repeats to the byte; a line behind the certificate tells

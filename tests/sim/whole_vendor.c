@@ -1,6 +1,6 @@
 /*
  * The simulated cloud: token endpoint, bundle import, quota, and what goes wrong in front of them.
- * What it answers is that of tests/cloudsim/README.md, as far as the workers ask.
+ * What it answers is that of tests/standins/cloudsim/README.md, as far as the workers ask.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

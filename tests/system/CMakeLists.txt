@@ -50,7 +50,7 @@ add_test(NAME system.casebook_cloud COMMAND casebook_cloud_test)
 set_tests_properties(system.casebook_cloud PROPERTIES TIMEOUT 1200 LABELS "long;released" COST 95)
 add_executable(connector_rows_test connector_rows_test.c)
 target_compile_definitions(connector_rows_test
-    PRIVATE CONNECTOR_PATH="${PROJECT_SOURCE_DIR}/tests/connectorsim/connectorsim.py" PYTHON_PATH="${Python3_EXECUTABLE}")
+    PRIVATE CONNECTOR_PATH="${PROJECT_SOURCE_DIR}/tests/standins/connectorsim/connectorsim.py" PYTHON_PATH="${Python3_EXECUTABLE}")
 target_link_libraries(connector_rows_test PRIVATE cloud_world room_flags)
 add_test(NAME system.connector_rows_test COMMAND connector_rows_test)
 set_tests_properties(system.connector_rows_test PROPERTIES TIMEOUT 1200 LABELS "long;released" COST 30)

@@ -1,4 +1,4 @@
-"""Walks the rows of tests/cloudsim/README.md against a running muster-cloudsim, over real TLS.
+"""Walks the rows of tests/standins/cloudsim/README.md against a running muster-cloudsim, over real TLS.
 
 SPDX-License-Identifier: Apache-2.0
 """

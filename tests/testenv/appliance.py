@@ -1,4 +1,4 @@
-"""Starting and steering tests/appliancesim. The fields of its state are described there.
+"""Starting and steering tests/standins/appliancesim. The fields of its state are described there.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -9,7 +9,7 @@ import urllib.request
 from testenv.cluster import Node, World
 from testenv.wait import check_equal, wait_for
 
-PROGRAM = os.path.join(os.path.dirname(__file__), "..", "appliancesim", "appliancesim.py")
+PROGRAM = os.path.join(os.path.dirname(__file__), "..", "standins", "appliancesim", "appliancesim.py")
 PASSWORD = "simulated-passphrase"
 # The exit code of `muster appliance check`, by what it has seen.
 EXITS = {"not_registered": 0, "off": 0, "registered": 3, "unknown": 3, "unreachable": 4}

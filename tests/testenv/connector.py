@@ -1,4 +1,4 @@
-"""Starting and steering tests/connectorsim.
+"""Starting and steering tests/standins/connectorsim.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -9,7 +9,7 @@ import urllib.request
 
 from testenv.wait import wait_for
 
-PROGRAM = os.path.join(os.path.dirname(__file__), "..", "connectorsim", "connectorsim.py")
+PROGRAM = os.path.join(os.path.dirname(__file__), "..", "standins", "connectorsim", "connectorsim.py")
 
 
 class Connector:

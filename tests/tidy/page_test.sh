@@ -10,7 +10,7 @@ cd "$work"
 export NODE_DISABLE_COMPILE_CACHE=1 # npm would leave it in TMPDIR.
 
 tar -C "$root" --exclude=node_modules -c CMakeLists.txt cmake base catalogue client consensus deploy protocol server store \
-    tests/cloudsim docs mkdocs.yml | tar -x
+    tests/standins/cloudsim docs mkdocs.yml | tar -x
 # With the packages that BUILD has fetched, no network is needed.
 mkdir -p build/client/page
 [ ! -d "$build/client/page/node_modules" ] || cp -a "$build/client/page/node_modules" build/client/page
