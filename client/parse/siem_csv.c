@@ -12,6 +12,9 @@
 
 #define TITLE_LINES_MAX 10 /* Above the header. */
 
+/* Each possible header is judged by so many rows. An export may begin with the lines of other programs. */
+#define SAMPLE_ROWS_MAX 200
+
 /* The last stands for a header of one column, whose rows are not divided. */
 static const char delimiters[] = {',', ';', '\t', '|', '\n'};
 
@@ -309,12 +312,17 @@ static size_t count_titles(struct slice line, char delimiter)
     return count;
 }
 
-/* Whether `table`, which begins with its header, has log lines, and most of its rows fit. The last may be cut. */
+/* Whether the first rows below the header of `table` have log lines, and most of them fit. The last may be cut. */
 static bool has_lines(struct slice table, char delimiter)
 {
     struct siem_rows rows = {0};
     struct siem_csv csv = {.rows = &rows, .delimiter = delimiter};
-    siem_csv_read(&csv, table);
+    size_t row_count = 0;
+    for (size_t at = 0; at < table.size && row_count <= SAMPLE_ROWS_MAX;) {
+        const char *bytes = table.data;
+        at += step(&csv, (struct slice){bytes + at, table.size - at});
+        row_count += csv.state == SIEM_CSV_CELL && bytes[at - 1] == '\n';
+    }
     siem_csv_finish(&csv);
     siem_rows_release(&rows);
     return rows.line_sizes[0] > 0 && rows.damaged <= rows.count;

@@ -231,10 +231,36 @@ static void test_sorting(void **state)
     buffer_release(&expected);
 }
 
+static void test_a_header_is_judged_by_its_first_rows(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *other_row;
+        unsigned count;
+        bool is_export;
+    } cases[] = {
+        {"1,noise\n", 199, true},
+        {"1,noise\n", 200, false},
+        {" 1,\"a row of\n\nthree lines\"\r\n", 199, true},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct buffer text = {0};
+        CHECK(buffer_try_print(&text, "number,payload\n"));
+        for (unsigned row = 0; row < cases[i].count; row++) {
+            CHECK(buffer_try_print(&text, "%s", cases[i].other_row));
+        }
+        CHECK(buffer_try_print(&text, "2,Tue Jun  3 10:00:00 2025 Info: ICID 7 close\n"));
+        struct siem_csv csv = {0};
+        CHECK_U64(siem_csv_find_header(buffer_slice(&text), &csv), cases[i].is_export);
+        buffer_release(&text);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_decoding), cmocka_unit_test(test_limits),
-        cmocka_unit_test(test_completing), cmocka_unit_test(test_sorting)};
+        cmocka_unit_test(test_completing), cmocka_unit_test(test_sorting),
+        cmocka_unit_test(test_a_header_is_judged_by_its_first_rows)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
