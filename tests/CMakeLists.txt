@@ -1,9 +1,5 @@
-# `ctest -L long` are tests that tests/run --quick leaves out. `ctest -L released` are those that it runs on
-# what is built as it is released: they look for wrong answers, not for wrong memory, and need the speed.
-# Time-outs end what hangs; a busy machine takes ten times as long as a quiet one.
-
-# unit/<room>/*_test.c may see the private headers of its room, and links nothing above it.
-# Each folder below lists its own programs.
+# Each folder lists its own tests, with their depths: see README.md and cmake/Depths.cmake.
+include(Depths)
 pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
 
 # The system's, not the first in PATH: it has the modules that deploy/packages installs.
@@ -13,28 +9,45 @@ add_library(test_support STATIC unit/support/pki.c unit/support/scratch.c)
 target_include_directories(test_support PUBLIC unit/support)
 target_link_libraries(test_support PUBLIC base PkgConfig::CMOCKA PRIVATE room_flags)
 
-# add_unit_test(store apply_test [LONG] [NEEDS PkgConfig::LMDB] [SOURCES helper.c])
-#
-# A release, which has no fault points, builds them only when it is asked for one by name.
-function(add_unit_test room name)
-    cmake_parse_arguments(PARSE_ARGV 2 test "LONG" "" "SOURCES;NEEDS")
-    add_executable(${name} ${name}.c ${test_SOURCES})
-    target_include_directories(${name} PRIVATE $<TARGET_PROPERTY:${room},ROOM_FOLDERS>)
-    target_link_libraries(${name} PRIVATE ${room} test_support room_flags ${test_NEEDS})
-    add_test(NAME unit.${room}.${name} COMMAND ${name})
-    set_tests_properties(unit.${room}.${name} PROPERTIES TIMEOUT 600)
-    if(test_LONG)
-        set_tests_properties(unit.${room}.${name} PROPERTIES LABELS long COST 15)
-    endif()
-    if(NOT FAULTS)
+# The program of a test, from NAME.c. A release builds only the programs that it runs: the others need fault points.
+function(add_test_program name released) # More sources follow.
+    add_executable(${name} ${name}.c ${ARGN})
+    set_property(GLOBAL APPEND PROPERTY TEST_FILES ${CMAKE_CURRENT_SOURCE_DIR}/${name}.c)
+    # Optimising a test's own code takes longer than it saves.
+    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1 -Wno-format-truncation>)
+    if(NOT FAULTS AND released STREQUAL "-")
         set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL TRUE)
-        set_tests_properties(unit.${room}.${name} PROPERTIES DISABLED TRUE)
     endif()
 endfunction()
 
-# A file of Python tests, or one test of it, as one test of ctest.
-function(add_python_test name tests)
-    add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B -m pytest --quiet ${CMAKE_CURRENT_SOURCE_DIR}/${tests})
+# add_unit_test(store apply_test run ci [COST 15] [NEEDS PkgConfig::LMDB] [SOURCES helper.c])
+#
+# unit/<room>/*_test.c may see the private headers of its room, and links nothing above it.
+function(add_unit_test room name released sanitized)
+    cmake_parse_arguments(PARSE_ARGV 4 test "" "COST" "SOURCES;NEEDS")
+    add_test_program(${name} ${released} ${test_SOURCES})
+    target_include_directories(${name} PRIVATE $<TARGET_PROPERTY:${room},ROOM_FOLDERS>)
+    target_link_libraries(${name} PRIVATE ${room} test_support room_flags ${test_NEEDS})
+    add_check(unit.${room}.${name} ${released} ${sanitized} COST ${test_COST} COMMAND ${name})
+endfunction()
+
+# A file of Python tests, or one test of a file, as one test of ctest. Options of add_check() follow.
+#
+# Tests with the marker previous_release or older_releases need the git history. They become a test NAME.MARKER.
+function(add_python_test name tests released sanitized)
+    string(REGEX REPLACE "::.*" "" file ${CMAKE_CURRENT_SOURCE_DIR}/${tests})
+    set_property(GLOBAL APPEND PROPERTY TEST_FILES ${file})
+    set(pytest ${Python3_EXECUTABLE} -B -m pytest --quiet ${CMAKE_CURRENT_SOURCE_DIR}/${tests})
+    add_check(${name} ${released} ${sanitized} ${ARGN} COMMAND ${pytest} -m "not (previous_release or older_releases)")
+    file(READ ${file} text)
+    if(text MATCHES "pytest.mark.previous_release")
+        add_check(${name}.previous_release ci - COST 30 REQUIRES previous_release COMMAND ${pytest} -m previous_release)
+    endif()
+    if(text MATCHES "pytest.mark.older_releases")
+        string(REPLACE ci all sanitized ${sanitized})
+        add_check(${name}.older_releases all ${sanitized} COST 30 REQUIRES older_releases
+            COMMAND ${pytest} -m older_releases)
+    endif()
 endfunction()
 
 add_subdirectory(unit/base)
@@ -52,3 +65,23 @@ add_subdirectory(site)
 add_subdirectory(manual)
 add_subdirectory(benchmarks)
 add_subdirectory(tidy)
+add_subdirectory(web)
+add_python_test(runner.can_fail runner/runner_test.py run -)
+
+# The suites that have a script of their own.
+set(here ${CMAKE_CURRENT_SOURCE_DIR})
+add_check(archive.stories ci - COST 900 TIMEOUT 2400 SLOTS 4 REQUIRES opensearch ENVIRONMENT MUSTER_EVERY=4
+    COMMAND ${here}/archive/run -n 6 -k test_archive)
+add_check(archive.every_question all - COST 600 TIMEOUT 2400 REQUIRES opensearch
+    COMMAND ${here}/archive/run -n 0 -k "test_archive[site]")
+add_check(archive.restored all - COST 120 REQUIRES opensearch older_releases
+    COMMAND ${here}/archive/run -n 0 -k test_new_leader)
+add_check(archive.three_nodes all - COST 300 SLOTS 4 REQUIRES opensearch
+    COMMAND ${here}/archive/run -n 0 -m exploration)
+add_check(package.containers all - COST 900 TIMEOUT 3600 SLOTS 16 REQUIRES debian_packages COMMAND ${here}/package/run)
+add_check(sso.recipe all - COST 60 REQUIRES apache COMMAND ${here}/sso/run)
+add_check(sso.client all - COST 60 REQUIRES apache COMMAND ${here}/sso/run-client)
+
+require_depths(${PROJECT_SOURCE_DIR})
+require_tests_of(*/*_test.c unit/*/*_test.c manual/*_test.py site/*_test.py system/*_test.py
+    web/*_test.ts web/site/*_test.ts)

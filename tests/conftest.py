@@ -19,3 +19,9 @@ def pytest_runtest_makereport() -> Generator[None, Any, None]:
     if report.skipped and os.environ.get("CI"):
         report.outcome = "failed"
         report.longrepr = f"in CI, every test must run. {report.longrepr[2]}"
+
+
+def pytest_terminal_summary(terminalreporter: Any) -> None:
+    """Names each skipped test, in the form that tests/run looks for."""
+    for report in terminalreporter.stats.get("skipped", []):
+        terminalreporter.write_line(f"SKIPPED {report.nodeid}: {report.longrepr[2].removeprefix('Skipped: ')}")

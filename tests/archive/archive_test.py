@@ -4,7 +4,7 @@ MUSTER_SEED and MUSTER_MAILS choose the invented site; with MUSTER_EVERY=N only 
 
 SPDX-License-Identifier: Apache-2.0
 """
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 import pytest
 
@@ -50,7 +50,13 @@ def test_archive(world: World, ports: list[int], play: Callable[[World, list[int
     play(world, ports)
 
 
-@pytest.mark.exploration
-def test_killed_node(world: World) -> None:
+@pytest.fixture
+def three_nodes() -> Iterator[OpenSearch]:
     with OpenSearch(installed_home(), 3) as nodes:
-        writing.play_killed_node(world, nodes.ports, lambda: nodes.kill(0))
+        yield nodes
+
+
+@pytest.mark.exploration
+def test_killed_node(three_nodes: OpenSearch, world: World) -> None:
+    """The world ends first, because it deletes its indices."""
+    writing.play_killed_node(world, three_nodes.ports, lambda: three_nodes.kill(0))

@@ -17,14 +17,14 @@ function(add_fuzzer room name)
     target_compile_options(${name} PRIVATE -fsanitize=fuzzer)
     target_link_options(${name} PRIVATE -fsanitize=fuzzer)
     target_link_libraries(${name} PRIVATE ${room} room_flags ${fuzzer_NEEDS})
-    add_test(NAME fuzz.${name}
-        COMMAND ${name} -runs=20000 -max_total_time=10 -seed=1 -rss_limit_mb=2048)
-    set_tests_properties(fuzz.${name} PROPERTIES TIMEOUT 120)
+    add_check(fuzz.${name} - all SLOTS 4
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fuzz_for.sh 5 $<TARGET_FILE:${name}> ${PROJECT_BINARY_DIR}/findings)
     add_dependencies(fuzzers ${name})
 endfunction()
 
 if(FUZZERS)
     add_custom_target(fuzzers) # All of them, and nothing else.
+    add_check(explore.fuzz - all COST 300 SLOTS 16 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/long 5)
     foreach(room base store consensus protocol client mime server)
         target_compile_options(${room} PRIVATE -fsanitize=fuzzer-no-link)
     endforeach()

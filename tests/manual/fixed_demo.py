@@ -28,6 +28,7 @@ class Demo:
             "TMPDIR": tempfile.gettempdir(), "TZ": "UTC", "LC_ALL": "C.UTF-8", "PYTHONDONTWRITEBYTECODE": "1",
             "LD_PRELOAD": f"{BUILD}/tests/site/libshifted_clock.so", "SHIFTED_CLOCK": str(self.clock),
             "MUSTER_BUILD": str(BUILD), "MUSTER_DEMO_DIR": str(self.folder), "MUSTER_DEMO_NOW": START.isoformat(),
+            "MUSTER_ELECTION_TIMEOUT_MS": "4000",  # The examples name the leader, so a busy machine must not change it.
             "MUSTER_SOCKET": f"{self.folder}/mx1/rpc.sock"}
 
     def call(self, *words: str | pathlib.Path) -> str:

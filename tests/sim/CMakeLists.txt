@@ -44,9 +44,9 @@ target_include_directories(muster-sim PRIVATE
 target_link_libraries(muster-sim PRIVATE server consensus store test_support room_flags
     PkgConfig::RAFT PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON OpenSSL::Crypto)
 
-add_executable(history_test history_test.c history.c)
+add_test_program(history_test run history.c)
 target_link_libraries(history_test PRIVATE test_support room_flags)
-add_test(NAME sim.history_test COMMAND history_test)
+add_check(sim.history_test run ci COMMAND history_test)
 
 # Where a mutant of sim_mutant.c stands before what it mutates.
 foreach(name crc32c wal_record_decode wal_stage wal_set_term wal_set_vote wal_failure log_io_has_room
@@ -60,45 +60,47 @@ foreach(name random_bytes node_id_of_certificate key_wrap key_unwrap)
 endforeach()
 
 # A few seeds of everything, for the sanitizers.
-add_test(NAME sim.few COMMAND muster-sim --rot --members --seeds 1..2 --nodes 5)
-add_test(NAME sim.few_whole COMMAND muster-sim --whole --roles --seeds 1..2 --nodes 5)
-set_tests_properties(sim.few sim.few_whole PROPERTIES TIMEOUT 600 COST 60)
+add_check(sim.few - ci COST 60 COMMAND muster-sim --rot --members --seeds 1..2 --nodes 5)
+add_check(sim.few_whole - ci COST 60 COMMAND muster-sim --whole --roles --seeds 1..2 --nodes 5)
+
+# tests/run plays the first third of a setting's seeds, and CI the rest. Options of muster-sim follow.
+function(add_simulation name seeds)
+    math(EXPR third "(${seeds} + 2) / 3")
+    math(EXPR next "${third} + 1")
+    add_check(sim.${name} run - COST 10 COMMAND muster-sim --seeds 1..${third} ${ARGN})
+    add_check(sim.${name}.more ci - COST 20 COMMAND muster-sim --seeds ${next}..${seeds} ${ARGN})
+endfunction()
 
 # Over the real store.
-add_test(NAME sim.guarded COMMAND muster-sim --seeds 1..50 --nodes 3)
-add_test(NAME sim.guarded_five COMMAND muster-sim --seeds 1..25 --nodes 5)
-add_test(NAME sim.guarded_members COMMAND muster-sim --seeds 1..25 --nodes 5 --members)
+add_simulation(guarded 50 --nodes 3)
+add_simulation(guarded_five 25 --nodes 5)
+add_simulation(guarded_members 25 --nodes 5 --members)
 
 # Many more seeds over a digest.
-add_test(NAME sim.digest COMMAND muster-sim --machine digest --seeds 1..100 --nodes 3)
-add_test(NAME sim.digest_members COMMAND muster-sim --machine digest --members --seeds 1..100)
+add_simulation(digest 100 --machine digest --nodes 3)
+add_simulation(digest_members 100 --machine digest --members)
 
 # Bits rot in every seed, and who is hit is replaced while others come and go.
-add_test(NAME sim.rot COMMAND muster-sim --machine digest --rot --members --seeds 1..100 --nodes 5)
-add_test(NAME sim.rot_store COMMAND muster-sim --rot --members --seeds 1..15 --nodes 5)
+add_simulation(rot 100 --machine digest --rot --members --nodes 5)
+add_simulation(rot_store 15 --rot --members --nodes 5)
 
 # The members change as the membership worker decides.
-add_test(NAME sim.roles COMMAND muster-sim --machine digest --roles --seeds 1..60 --nodes 9)
-add_test(NAME sim.roles_five COMMAND muster-sim --machine digest --roles --seeds 1..60 --nodes 5)
-add_test(NAME sim.roles_fifty COMMAND muster-sim --machine digest --roles --seeds 1..30 --nodes 50)
-set(sim_tests sim.roles sim.roles_five sim.roles_fifty sim.guarded sim.guarded_five sim.guarded_members sim.digest sim.digest_members
-    sim.rot sim.rot_store)
+add_simulation(roles 60 --machine digest --roles --nodes 9)
+add_simulation(roles_five 60 --machine digest --roles --nodes 5)
+add_simulation(roles_fifty 30 --machine digest --roles --nodes 50)
 
 # Whole nodes: workers, keys, cloud, operators and feeds as well.
-add_test(NAME sim.whole COMMAND muster-sim --whole --seeds 1..30 --nodes 3)
-add_test(NAME sim.whole_five COMMAND muster-sim --whole --seeds 1..8 --nodes 5)
-add_test(NAME sim.whole_threats COMMAND muster-sim --whole --threats --seeds 1..2)
-add_test(NAME sim.whole_roles COMMAND muster-sim --whole --roles --seeds 1..6 --nodes 5)
-add_test(NAME sim.cases COMMAND muster-sim --cases --seeds 1..10 --nodes 3)
-list(APPEND sim_tests sim.whole sim.whole_five sim.whole_threats sim.whole_roles sim.cases)
+add_simulation(whole 30 --whole --nodes 3)
+add_simulation(whole_five 8 --whole --nodes 5)
+add_simulation(whole_threats 2 --whole --threats)
+add_simulation(whole_roles 6 --whole --roles --nodes 5)
+add_simulation(cases 10 --cases --nodes 3)
 
 # The checkers must be able to fail: bare libraft loses agreement within these seeds, and what the
 # soak itself does wrong with the store is noticed. To save time, some begin at a seed that is known to show it.
 function(add_control name finding)
-    add_test(NAME sim.${name}
+    add_check(sim.${name} ci - FINDS "seed [0-9]+: ${finding}"
         COMMAND muster-sim --seeds 1..300 --nodes 3 --data-only --stop-at-first ${ARGN})
-    set_tests_properties(sim.${name} PROPERTIES PASS_REGULAR_EXPRESSION "seed [0-9]+: ${finding}"
-        TIMEOUT 600 LABELS released)
 endfunction()
 add_control(unguarded_diverges diverged --members --guard off)
 add_control(sees_unsynced_snapshot "lost: node .: its store is at" --sabotage snapshot
@@ -144,10 +146,8 @@ add_control(sees_misreported_action "rule: action [0-9]+ is misreported" --cases
 # Each invariant of the log, and of what stands on it, is worth something: without it these seeds
 # come out wrong (docs/developers/testing.md).
 function(add_mutant name)
-    add_test(NAME sim.mutant_${name}
+    add_check(sim.mutant_${name} ci - FINDS "seed [0-9]+: (lost|diverged|crashed|unsettled)"
         COMMAND muster-sim --seeds 1..400 --mutant ${name} --stop-at-first ${ARGN})
-    set_tests_properties(sim.mutant_${name} PROPERTIES
-        PASS_REGULAR_EXPRESSION "seed [0-9]+: (lost|diverged|crashed|unsettled)" TIMEOUT 600 LABELS released)
 endfunction()
 foreach(name sync late-sync directory rewrite checksum tail term vote poison room commit)
     add_mutant(${name} --machine digest)
@@ -158,14 +158,9 @@ add_mutant(store-sync)
 add_mutant(image-sync --seeds 21..400)
 add_mutant(verify --rot --seeds 21..400)
 
+set(soak ${PROJECT_SOURCE_DIR}/tests/soak --simulation $<TARGET_FILE:muster-sim>)
 # A batch of each setting; the same seeds each time.
-add_test(NAME sim.soak
-    COMMAND ${PROJECT_SOURCE_DIR}/tests/soak --minutes 0 --jobs 15 --from 1
-            --simulation $<TARGET_FILE:muster-sim>)
-add_test(NAME sim.soak_can_fail
-    COMMAND ${PROJECT_SOURCE_DIR}/tests/soak --minutes 0 --jobs 1 --from 1
-            --simulation $<TARGET_FILE:muster-sim> -- --guard off)
-set_tests_properties(sim.soak_can_fail PROPERTIES
-    PASS_REGULAR_EXPRESSION "--guard off --trace [0-9]+.*[1-9][0-9]* seeds came out wrong")
-set_tests_properties(${sim_tests} sim.soak sim.soak_can_fail PROPERTIES TIMEOUT 600 LABELS released)
-set_tests_properties(sim.whole sim.whole_five sim.soak PROPERTIES COST 20)
+add_check(sim.soak all - COST 60 SLOTS 16 COMMAND ${soak} --minutes 0 --jobs 15 --from 1)
+add_check(sim.soak_can_fail ci - FINDS "--guard off --trace [0-9]+.*[1-9][0-9]* seeds came out wrong"
+    COMMAND ${soak} --minutes 0 --jobs 1 --from 1 -- --guard off)
+add_check(explore.simulation all - COST 300 SLOTS 16 COMMAND ${soak} --minutes 5)

@@ -195,6 +195,7 @@ def test_appliance_names(world: World, node: Node) -> None:
         node.call("report.count", {"serial": "mx"})
 
 
+@pytest.mark.older_releases
 def test_upgrade(world: World) -> None:
     """Searches are right at once. Only what needs the new keys has a note until the records have them."""
     cloud = Cloud(world)

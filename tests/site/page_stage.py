@@ -43,6 +43,7 @@ FROM records JOIN recipients ON record = id WHERE recipients.result = 'quarantin
 class Stage:
     def __init__(self, world: World) -> None:
         self.world = world
+        self.has_failed = False
         self.folder = pathlib.Path(world.directory)
         self.clock = Clock(world, NOW)
         self.appliances = {one.name: Appliance(world, f"gateway-{one.name}", one.serial) for one in GATEWAYS}
@@ -186,6 +187,10 @@ class Stage:
     def cloud(self, path: str, body: dict | None) -> object:
         return self.cluster.cloud.json(path) if body is None else self.cluster.cloud.post(path, body)
 
+    def note_failure(self) -> None:
+        """The folder with the logs is then kept at the end."""
+        self.has_failed = True
+
 
 def main() -> None:
     with World("page") as world:
@@ -197,6 +202,7 @@ def main() -> None:
             except (Failure, RpcError, OSError, sqlite3.Error):
                 answer = {"error": traceback.format_exc(-1)}
             print(json.dumps(answer, default=bytes.hex), flush=True)
+        check(not stage.has_failed, "a test in the browser has failed")
 
 
 if __name__ == "__main__":

@@ -1441,6 +1441,7 @@ def test_known_from_sdr(one: Gateway) -> None:
     one.same("the connections", one.offers("from:brand.test", "connections"), {"brand.test": 1})
 
 
+@pytest.mark.older_releases
 def test_wrappers_and_tags_while_held(world: World) -> None:
     """At the level of 0.3.0 no record has the keys of a link's target, or of an untagged sender."""
     link = "https://login.pay.test/sso"
@@ -1513,6 +1514,7 @@ def test_wrappers_and_tags_while_held(world: World) -> None:
     check_senders()
 
 
+@pytest.mark.older_releases
 def test_scanned_before_the_upgrade(world: World) -> None:
     """0.3.0 gave a copy no scan. It gets one when the scanner's log is read again."""
     cloud = Cloud(world)

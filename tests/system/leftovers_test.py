@@ -2,6 +2,8 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import pytest
+
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.connector import Connector
 from testenv.releases import release_build
@@ -78,6 +80,7 @@ def test_a_registration_after_the_snapshot_comes_back_with_any_member(world: Wor
     check_reported(spare)
 
 
+@pytest.mark.older_releases
 def test_a_cluster_of_the_previous_release_would_lose_it(world: World) -> None:
     current, world.build = world.build, release_build("0.4.0")
     cluster = Cluster(world, 1, sse_url="")

@@ -69,6 +69,7 @@ def test_the_cloud_refuses(node: Node, cloud: Cloud) -> None:
     check_equal("the code ends with the error", client().get("error_coded"), None)
 
 
+@pytest.mark.older_releases
 def test_no_code_is_stored_below_level_5(world: World, appliance: Appliance) -> None:
     """0.4.0 refuses a command or a row that has a field which it does not know."""
     current, new = world.build, world.program("musterd")

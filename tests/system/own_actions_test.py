@@ -257,6 +257,7 @@ def test_released_malware_alerts_once_it_is_delivered(world: World, people: int)
     assert affected() == {"stopped": people, "received": 1}
 
 
+@pytest.mark.older_releases
 def test_before_and_during_an_upgrade(world: World) -> None:
     current, world.build = world.build, release_build("0.4.0")
     cluster = Cluster(world, 1)

@@ -110,6 +110,7 @@ def test_a_script_that_knows_no_gateway(world: World) -> None:
     contains(register(server, expect=EXIT_REFUSED), "[registration_exists]")
 
 
+@pytest.mark.older_releases
 def test_a_script_at_the_previous_level(world: World) -> None:
     current, world.build = world.build, release_build("0.4.0")
     server = start_server(world)
@@ -154,6 +155,7 @@ def test_a_second_registration_outlasts_its_login(world: World) -> None:
 
 
 @pytest.mark.parametrize("serial", ["auto", "RACK-7"])
+@pytest.mark.older_releases
 def test_what_the_previous_release_recorded_for_a_server(world: World, serial: str) -> None:
     current, world.build = world.build, release_build("0.4.0")
     server = start_server(world, serial)

@@ -39,7 +39,7 @@ def name(monkeypatch: pytest.MonkeyPatch) -> str:
     """Of the relay that is installed."""
     monkeypatch.setenv("PATH", os.environ["PATH"] + ":/usr/sbin")
     names = [name for name, (command, _, _) in RELAYS.items() if shutil.which(command.split()[0])]
-    check(names, "neither rsyslog nor syslog-ng is installed: deploy/packages test")
+    check(names, "neither rsyslog nor syslog-ng is installed: deploy/packages ci")
     return names[0]
 
 

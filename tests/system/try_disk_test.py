@@ -8,7 +8,6 @@ Needs root, to mount a small file system; otherwise it is skipped.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import os
 import pathlib
 import shutil
 import subprocess
@@ -29,7 +28,7 @@ ROWS = (
 )
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="it needs root, to mount a small file system")
+@pytest.mark.usefixtures("own_mounts")
 @pytest.mark.parametrize("place, size_mib, has_data, starts", ROWS)
 def test_the_node_starts_only_with_room(world: World, place: str, size_mib: int, has_data: bool, starts: bool) -> None:
     folder = pathlib.Path(world.directory)

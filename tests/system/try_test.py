@@ -173,7 +173,7 @@ def test_killed(world: World, logs: pathlib.Path) -> None:
     check_equal("what is left", list(trial.scratch.iterdir()), [])
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="it needs root, to mount a small file system")
+@pytest.mark.usefixtures("own_mounts")
 def test_a_small_disk_is_refused(world: World, logs: pathlib.Path) -> None:
     """Too small for the node's log, and for its reserve."""
     scratch = pathlib.Path(world.directory) / "t"

@@ -10,6 +10,8 @@ SPDX-License-Identifier: Apache-2.0
 import os
 import subprocess
 
+import pytest
+
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import Ledger, check_replicas, wait_delivered
 from testenv.releases import PREVIOUS, release_build
@@ -189,6 +191,7 @@ def test_to_the_next_version(world: World) -> None:
     print(f"upgraded under load: {count} records, each once; replicas agree at {index}")
 
 
+@pytest.mark.previous_release
 def test_from_the_previous_release(world: World) -> None:
     """The old programs form the cluster. Each version then leads the other, under load."""
     current, world.build = world.build, release_build(PREVIOUS)

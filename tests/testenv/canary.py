@@ -7,6 +7,7 @@ import contextlib
 import os
 
 from testenv.raft_log import read_expanded
+from testenv.privileges import require
 from testenv.wait import Failure, check
 
 PEM_WORDS = [b"PRIVATE KEY-----"]
@@ -54,6 +55,7 @@ class Search:
 
 def dumped_memory(pid):
     """The memory that a core of the process would hold: private pages that are not left out of dumps (dd)."""
+    require("tracing")
     found, area, size, held = [], None, 0, 0
     with open(f"/proc/{pid}/smaps") as file:
         for line in file:

@@ -8,6 +8,7 @@ import signal
 import subprocess
 import time
 
+from testenv.privileges import require
 from testenv.wait import Failure, wait_for
 
 SIZE_MIB = 160
@@ -78,6 +79,7 @@ class Strace:
     """Makes calls of a running node fail, until it is ended."""
 
     def __init__(self, world, node, calls, error, when):
+        require("tracing")
         self.log = os.path.join(node.directory, f"strace-{time.monotonic_ns()}.out")
         argv = ["strace", "-f", "-p", str(node.process.pid), "-o", self.log]
         for call in calls.split(","):
@@ -105,6 +107,7 @@ class Strace:
 
 def enter_own_mounts() -> None:
     """Moves this process into a mount namespace of its own, so that no mount outlives it."""
+    require("mounts")
     if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS) != 0:
         raise Failure(f"no mount namespace, which needs root: {os.strerror(ctypes.get_errno())}")
     subprocess.run(["mount", "--make-rprivate", "/"], check=True)

@@ -5,6 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import subprocess
 
+from testenv.privileges import require
 from testenv.wait import Failure
 
 RULES = """
@@ -20,6 +21,7 @@ class Network:
     """A bridge of our own, and a namespace for each node."""
 
     def __init__(self, world, names):
+        require("network namespaces")
         self.tag = f"mt{world.share}-"
         self.subnet = f"198.18.{world.share + 1}"
         self.names = names

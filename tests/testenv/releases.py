@@ -1,8 +1,9 @@
 """The programs of earlier releases, built from this repository's history, for tests of upgrades.
 
-    python3 tests/testenv/releases.py      builds them all; tests/run does so before its tests
+    python3 tests/testenv/releases.py [VERSION...]    builds these, or all
 
-A test that finds one missing builds it. Each stays in build/releases/VERSION.
+tests/run builds them before the tests that say that they need them. A test that is run by hand builds what it misses.
+Each stays in build/releases/VERSION.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -11,6 +12,7 @@ import os
 import pathlib
 import shutil
 import subprocess
+import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 COMMITS = {"0.3.0": "019c078b", "0.4.0": "19db8911", "0.5.0": "f76d144e"}
@@ -29,18 +31,29 @@ def run(*argv: object) -> None:
         raise RuntimeError(f"{' '.join(map(str, argv))}:\n{done.stdout[-4000:]}")
 
 
+def unpack(version: str, source: pathlib.Path) -> None:
+    """Puts the sources of a release into a folder."""
+    archive = subprocess.run(["git", "archive", COMMITS[version]], cwd=ROOT, capture_output=True, check=False)
+    if archive.returncode != 0:
+        raise RuntimeError(f"muster {version} is built from the commit {COMMITS[version]}, so this needs a clone with "
+                           f"the whole history (git fetch --unshallow). git says: {archive.stderr.decode()}")
+    shutil.rmtree(source, ignore_errors=True)
+    source.mkdir(parents=True)
+    subprocess.run(["tar", "-C", source, "-x"], input=archive.stdout, check=True)
+
+
 def release_build(version: str) -> str:
     """The build folder of that release. It needs a clone with the whole history."""
+    requirement = "previous_release" if version == PREVIOUS else "older_releases"
+    if requirement not in os.environ.get("MUSTER_PREPARED", requirement).split():
+        raise RuntimeError(f"a test that runs muster {version} needs @pytest.mark.{requirement}")
     folder = ROOT / "build/releases" / version
     source, build, done = folder / "source", folder / "build", folder / "done"
     folder.mkdir(parents=True, exist_ok=True)
     with open(folder / "lock", "wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not done.exists():
-            shutil.rmtree(source, ignore_errors=True)
-            source.mkdir()
-            run("git", "archive", f"--output={folder}/source.tar", COMMITS[version])
-            run("tar", "-C", source, "-xf", folder / "source.tar")
+            unpack(version, source)
             run("cmake", "-S", source, "-B", build, "-G", "Ninja", *OPTIONS)
             run("cmake", "--build", build, "-j", os.environ.get("JOBS", os.cpu_count()), "--target", *TARGETS)
             done.touch()
@@ -48,5 +61,8 @@ def release_build(version: str) -> str:
 
 
 if __name__ == "__main__":
-    for one in COMMITS:
-        release_build(one)
+    try:
+        for one in sys.argv[1:] or COMMITS:
+            release_build(one)
+    except RuntimeError as problem:
+        sys.exit(str(problem))

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Print the folder that has version 14 of clang-format, clang-tidy and clang-scan-deps.
+# Print the folder that has version 14 of a tool of clang: clang_14.sh [clang-format | clang-tidy]
 #
 # Each version lays code out differently and has other checks, so everybody lints with the one of Debian 12. Where
 # the system lacks it, micromamba installs it from conda-forge the first time, into $XDG_CACHE_HOME/muster-clang-14.
@@ -7,7 +7,7 @@
 # SPDX-License-Identifier: Apache-2.0
 set -eu
 debian=/usr/lib/llvm-14/bin
-if [ -x $debian/clang-format ] && [ -x $debian/clang-tidy ]; then
+if [ -x "$debian/${1:-clang-format}" ]; then
     echo $debian
     exit
 fi

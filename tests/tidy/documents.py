@@ -77,7 +77,7 @@ class Program:
         self.options = functools.cache(lambda command: output_of(self.muster, *command.split(), "--help"))
 
     def bad_tests(self, text: str) -> Iterator[str]:
-        for name in re.findall(r"`((?:unit|system|sim|tidy)\.[\w.]+\*?)`", text):
+        for name in re.findall(r"`((?:unit|system|sim|site|tidy|browser|lint)\.[\w.]+\*?)`", text):
             if name not in self.tests and not (name[-1] == "*" and any(t.startswith(name[:-1]) for t in self.tests)):
                 yield f"names the test {name}, which does not exist"
 

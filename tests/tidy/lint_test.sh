@@ -25,7 +25,7 @@ printf 'int fine;\n' >"$work/fine.c"
 "$lint" "$work/fine.c"
 
 # A pass is remembered, but not beyond a change of a header or of the settings.
-PATH=$("${lint%/*}/tidy/clang_14.sh"):$PATH
+PATH=$("${lint%/*}/tidy/clang_14.sh" clang-tidy):$PATH
 cached() { XDG_CACHE_HOME=$work /usr/bin/python3 -B "${lint%/*}/tidy/cached_tidy.py" "$work" "$work" "$work/user.c"; }
 cp "${lint%/*}/../.clang-tidy" "$work"
 printf '[{"directory": "%s", "file": "%s", "command": "clang -o user.o -c user.c"}]' "$work" "$work/user.c" \

@@ -181,17 +181,7 @@ MUST_USE struct status fault_open(void);
 #define fault_open() (OK)
 #define fault_leave() ((void)0)
 
-static inline void fault_arm(enum fault_point point, int after, int times)
-{
-    (void)point;
-    (void)after;
-    (void)times;
-}
-
-static inline int fault_reset(void)
-{
-    return 0;
-}
+/* fault_arm() is missing on purpose: a test that arms a point would pass without having tested. */
 
 #endif
 

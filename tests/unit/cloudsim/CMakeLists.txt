@@ -1,4 +1,4 @@
-add_unit_test(cloudsim sim_scan_test)
-add_unit_test(cloudsim sim_import_test)
-add_unit_test(cloudsim sim_rules_test)
-add_unit_test(cloudsim sim_http_test)
+add_unit_test(cloudsim sim_scan_test run ci)
+add_unit_test(cloudsim sim_import_test run ci)
+add_unit_test(cloudsim sim_rules_test run ci)
+add_unit_test(cloudsim sim_http_test run ci)

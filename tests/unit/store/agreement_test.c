@@ -6,7 +6,6 @@
  */
 #include <string.h>
 
-#include "base/fault.h"
 #include "search_block.h"
 #include "store_fixture.h"
 #include "store_script.h"

@@ -113,6 +113,16 @@ for (const { name: by, press, write } of hands) {
   });
 }
 
+test('cloud: the Casebook button is at the bottom right of a report', async () => {
+  await site.visit({ at: 'reports', width: 1400, height: 800 }, async page => {
+    const box = await page.getByRole('button', { name: /^Casebook/ }).boundingBox();
+    assert.ok(box);
+    for (const gap of [1400 - box.x - box.width, 800 - box.y - box.height]) {
+      assert.ok(gap >= 0 && gap < 50, `${gap} px from the edge`);
+    }
+  });
+});
+
 test('cloud: a right click on the Casebook button edits the API client in use', async () => {
   await site.willChange({ connected: false });
   await site.cloud('/clients', { id: 'client-1', password: 'right', region: 'nam', scopes: SCOPES });

@@ -146,6 +146,7 @@ class Site {
       await work(page);
       assert.deepEqual(complaints.get(page), []);
     } catch (error) {
+      await this.send('note_failure');
       console.error(`${page.url()} shows: ${(await page.innerText('body')).replace(/\s+/g, ' ')}`);
       throw error;
     } finally {

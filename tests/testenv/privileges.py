@@ -1,0 +1,22 @@
+"""What some tests need, and a container or an ordinary user may lack.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import subprocess
+
+import pytest
+
+# Each trial changes only namespaces that end with it.
+TRIALS = {
+    "mounts": "unshare --mount mount -t tmpfs tmpfs /tmp",
+    "network namespaces": "unshare --net --mount sh -ec "
+                          "'ip link add type bridge; ip link add type veth; nft add table inet trial'",
+    # muster's programs make themselves undumpable, so tracing them takes this capability.
+    "tracing": "setpriv --inh-caps +sys_ptrace --ambient-caps +sys_ptrace setpriv --dump | grep ^Ambient.*sys_ptrace",
+}
+
+
+def require(privilege: str) -> None:
+    """Skips the test if the machine refuses the privilege. In CI, a skipped test fails."""
+    if subprocess.run(["sh", "-c", TRIALS[privilege]], capture_output=True, check=False).returncode != 0:
+        pytest.skip(f"this machine or user is allowed no {privilege}")

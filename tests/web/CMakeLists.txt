@@ -1,0 +1,22 @@
+# The web page in chromium. The files of a row share one browser, and one real node or one mock.
+function(add_browser_test name depth)
+    cmake_parse_arguments(PARSE_ARGV 2 test "" "COST" "SITE;MOCK")
+    list(TRANSFORM test_SITE PREPEND site/)
+    set(files ${test_SITE} ${test_MOCK})
+    list(TRANSFORM files APPEND _test.ts)
+    add_check(browser.${name} ${depth} - COST ${test_COST} TIMEOUT 2400 REQUIRES browser
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${files})
+    list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
+    set_property(GLOBAL APPEND PROPERTY TEST_FILES ${files})
+endfunction()
+
+add_browser_test(main_flows run COST 300 SITE helpdesk cloud contain)
+add_browser_test(views ci COST 900 SITE views)
+add_browser_test(searching ci COST 500 SITE messages search_box composition overview reports waiting daily manual)
+add_browser_test(responding ci COST 600 SITE alerts pivot held triage remedy casebook)
+add_browser_test(administering ci COST 400 SITE retention system first_steps people backup axe safeguards)
+add_browser_test(failures ci COST 600
+    MOCK units answers triage retention backup remedy held contain alerts entries japanese outcomes periods states
+        hostile axe)
+
+add_check(lint.page run - COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --lint)
