@@ -16,6 +16,7 @@ from collections.abc import Callable
 
 import pytest
 
+from testenv.clock import ClusterClocks
 from testenv.cluster import STEADY, Cluster, World
 from testenv.exploration import SEED
 from testenv.ledger import Ledger, check_replicas, record, wait_delivered, wait_quiet
@@ -285,9 +286,8 @@ def refuse_configuration(world, path, word, what):
 DOORS = (local_garbage, unknown_methods, wrong_types, bad_records, network_garbage, strangers, bad_configurations)
 
 
-def fed_ledger(world: World) -> Ledger:
-    """Of a cluster that has stored and exported records."""
-    cluster = Cluster(world, 3, **STEADY)
+def fed_ledger(cluster: Cluster) -> Ledger:
+    """Forms the cluster, and lets it store and export records."""
     cluster.form()
     cluster.register()
     cluster.add_credentials()
@@ -310,8 +310,10 @@ def check_goes_on(ledger: Ledger, term: int) -> None:
 @pytest.fixture(scope="module")
 def quiet(module_world: World) -> tuple[Cluster, list[dict]]:
     """A cluster whose state no longer moves, and its digests. After the last test it must still work."""
-    ledger = fed_ledger(module_world)
-    digests = wait_quiet(ledger.cluster)
+    cluster = Cluster(module_world, 3, **STEADY)
+    clocks = ClusterClocks(cluster)
+    ledger = fed_ledger(cluster)
+    digests = wait_quiet(clocks)
     term = ledger.cluster.leader().status()["term"]
     module_world.final_checks.append(lambda: check_goes_on(ledger, term))
     return ledger.cluster, digests
@@ -319,7 +321,7 @@ def quiet(module_world: World) -> tuple[Cluster, list[dict]]:
 
 def test_strange_certificates_and_broken_tokens(world: World) -> None:
     """An operator and a join token are made for them, so they change the state."""
-    ledger = fed_ledger(world)
+    ledger = fed_ledger(Cluster(world, 3, **STEADY))
     term = ledger.cluster.leader().status()["term"]
     for door in (peers, bad_tokens):
         print(door(ledger.cluster, random.Random(SEED)))

@@ -8,6 +8,7 @@ import pathlib
 import subprocess
 import tempfile
 
+from testenv.clock import Clock, HostClock
 from testenv.cluster import Cluster, Node, World
 from testenv.fake_node import Checker
 from testenv.hosts import Host
@@ -26,8 +27,9 @@ eval "$(tr -d @)"
 ALL_IS_NFS = "int statfs(const char *path, long *type) { *type = 0x6969; return 0; }"
 
 
-def wait_problems(host: Host, *topics: str) -> dict[str, str]:
-    """Until `muster status` has just these problems of hosts and copies. Their sentences, by topic."""
+def wait_problems(host: Host, *topics: str, clock: Clock | None = None) -> dict[str, str]:
+    """Until `muster status` has just these problems of hosts and copies. Their sentences, by topic.
+    With its `clock`, the host learns sooner of another's problems."""
     found: dict[str, str] = {}
 
     def has_them() -> bool:
@@ -36,15 +38,20 @@ def wait_problems(host: Host, *topics: str) -> dict[str, str]:
         found.update({one["topic"]: one["what"] for one in problems
                       if one["about"] == "host" or one["topic"] == "backup-copy"})
         if sorted(found) != sorted(topics):
+            if clock:
+                clock.nudge()
             raise ValueError(found)
         return True
     wait_for(f"the problems {topics}", has_them, 90, (ValueError,), poll_s=0.5)
+    if clock:
+        clock.shift(0)
     return found
 
 
 def test_a_member_knows_what_fails_on_another_host(world: World) -> None:
     network = Network(world, ["a", "b"])
     first, second = Host(world, network, "a", "mx1"), Host(world, network, "b", "mx2")
+    clock = HostClock(world, first)
     first.run("muster setup --cluster hq --gateway esa1=SERIAL-1 --timezone UTC --yes")
     wait_problems(first, "key-file:mx1", "backup-copy")
     first.run("rm /root/muster-recovery.key; muster snapshot copied /var/backups/muster --to vault")
@@ -53,19 +60,19 @@ def test_a_member_knows_what_fails_on_another_host(world: World) -> None:
     second.run("python3 -c 'import os, signal, socket; s = socket.create_server((\"\", 514)); "
                "print(os.fork() or signal.pause())' >/run/squatter 2>&1")
     contains(second.attempt("muster setup --join - --yes", token).stderr, "another program does")
-    contains(wait_problems(first, "setup:mx2")["setup:mx2"], *UNITS)
+    contains(wait_problems(first, "setup:mx2", clock=clock)["setup:mx2"], *UNITS)
 
     second.run("kill $(cat /run/squatter); muster setup --yes")
     second.run("; ".join(f"systemctl stop {unit}" for unit in [*UNITS, "musterd", "muster-duties"]))
     second.run("systemctl start musterd; echo FOLDER=/nowhere/x >/etc/muster/snapshot.conf; "
                "! systemctl start muster-snapshot")
-    found = wait_problems(first, "services:mx2", "host-backup:mx2")
+    found = wait_problems(first, "services:mx2", "host-backup:mx2", clock=clock)
     contains(found["services:mx2"], *UNITS)
     contains(first.attempt("muster doctor -o json").stdout, *found.values())
 
     second.run("rm /etc/muster/snapshot.conf; muster setup --yes; systemctl start muster-snapshot")
     first.run("muster setup --gateway esa2=SERIAL-2 --page 9443 --yes")
-    contains(wait_problems(first, "settings:mx2")["settings:mx2"], "muster-syslog@mail", "muster-web")
+    contains(wait_problems(first, "settings:mx2", clock=clock)["settings:mx2"], "muster-syslog@mail", "muster-web")
     second.run("muster setup --yes")
     wait_problems(second)
     contains(first.run("muster status"), "the copy on vault")
@@ -117,6 +124,7 @@ class Notifiers:
 
     def __init__(self, world: World) -> None:
         self.cluster = Cluster(world, 3, election_timeout_ms=5000)
+        self.clocks = {node: Clock(node) for node in self.cluster.nodes}
         self.cluster.form()
         self.leader, self.followers = self.cluster.leader(), self.cluster.followers()
 
@@ -124,6 +132,7 @@ class Notifiers:
         for node in nodes:
             node.world.muster(node, "notify", "once", "--delay=0", f"--state-file={node.directory}/state",
                               f"--run=cd {node.directory} && test ! -e broken && cat >>sent")
+        self.clocks[self.leader].nudge()
 
     def senders(self, words: str) -> list[Node]:
         files = {node: pathlib.Path(node.directory, "sent") for node in self.cluster.nodes}

@@ -11,6 +11,7 @@ import random
 import shutil
 import time
 
+from testenv.clock import Clock
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, SLOWNESS, Cluster, Node, World
 from testenv.data_folder import lineages
@@ -39,10 +40,16 @@ class Refusals:
         self.world = world
         self.cluster = Cluster(world, 2, join_timeout_s=5)
         self.cloud = self.cluster.cloud
+        # The cluster begins a minute ago, so that no test waits for the token to expire.
+        clocks = [Clock(node) for node in self.cluster.nodes]
+        for clock in clocks:
+            clock.shift(-60)
         self.cluster.form()
-        self.cluster.add_credentials()
         self.a = self.cluster.nodes[0]
         self.short_lived = self.token("--ttl", "60")
+        for clock in clocks:
+            clock.shift(0)
+        self.cluster.add_credentials()
 
     def node(self, name, **settings):
         node = Node(self.world, name, self.cloud, join_timeout_s=5, **settings)

@@ -7,6 +7,7 @@ import random
 import threading
 import time
 
+from testenv.clock import ClusterClocks
 from testenv.cluster import PASSING
 from testenv.rpc import INVALID, PROMISES_NOTHING, Lost, RpcClient, RpcError
 from testenv.wait import Failure, check, check_equal, wait_for
@@ -194,15 +195,28 @@ QUIET_S = 12  # Two checkpoints follow the last change, at most five seconds apa
 ALERT_MARK_S = 60  # So long after records that raise no alert, the leader saves that it has looked at them.
 
 
-def wait_quiet(cluster, deadline_s=150):
+def skip_alert_mark(clocks: ClusterClocks, deadline_s: float) -> None:
+    """Until one leader has led for ALERT_MARK_S: each new leader starts that timer again."""
+    first_seen_s: dict[int, float] = {}
+
+    def is_due() -> bool:
+        clocks.skip_second()
+        term = clocks.cluster.leader().status()["term"]
+        return clocks.monotonic() > first_seen_s.setdefault(term, clocks.monotonic()) + ALERT_MARK_S
+    wait_for("the mark of the alerts is due", is_due, deadline_s, PASSING, poll_s=0.2)
+
+
+def wait_quiet(clocks: ClusterClocks, deadline_s: float = 150) -> list[dict]:
     """Until no replica's state has moved for so long that it will not by itself."""
-    seen = {"digests": None, "since": time.monotonic() + ALERT_MARK_S}
+    cluster = clocks.cluster
+    skip_alert_mark(clocks, deadline_s)
+    seen = {"digests": None, "since": time.monotonic()}
 
     def quiet():
         cluster.check_alive()
         digests = [node.call("node.digest") for node in cluster.running()]
         if digests != seen["digests"]:
-            seen.update(digests=digests, since=max(seen["since"], time.monotonic()))
+            seen.update(digests=digests, since=time.monotonic())
         return digests if time.monotonic() - seen["since"] > QUIET_S else None
     return wait_for("the replicas are quiet", quiet, deadline_s, PASSING)
 
