@@ -7,13 +7,13 @@ import pathlib
 
 from testenv.cluster import Cluster, World
 from testenv.feed import Feed, write
-from testenv.log_lines import bare_lines, stamped
+from testenv.log_lines import START_S, bare_lines, stamped
 from testenv.rpc import RpcError
 from testenv.wait import Failure, check, check_equal, wait_for
 
 OUTBOX_MAX = 4500  # More than one step discards.
 BATCH = 500
-AT_MS = 1_767_225_600_000
+AT_MS = START_S * 1000  # Retention distrusts a date that is over ten years old.
 DISCARD = ("export", "discard-pending")
 
 

@@ -33,6 +33,7 @@ def c(world: World) -> Checker:
 
 def test_the_status_fits_its_width(c: Checker, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("COLUMNS", raising=False)
+    monkeypatch.setenv("TZ", "UTC")  # The terminal gets the zone that Checker gives the pipe.
     piped = c.run("in a pipe", ["status"], answers=answers(WARNING, FAILURE), out=[
         f"! FAILURE: {FAILURE['what']}\n  {FAILURE['remedy']}\n! warning: {WARNING['what']}\n"]).stdout
     named = c.run("by COLUMNS", ["status"], answers=answers(WARNING, FAILURE), environment={"COLUMNS": "80"}).stdout

@@ -7,6 +7,7 @@
 #include "input.h"
 #include "mail_logs_harness.h"
 #include "merge_harness.h"
+#include "time_zone.h"
 
 #define DIGEST "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 #define HEAD(release)                                                                              \
@@ -14,7 +15,7 @@
     "|ESA_CONSOLIDATED_LOG_EVENT|Consolidated Log Event|5|deviceExternalId=0A1B ESAMID=5 "         \
     "ESAICID=7 "
 
-/* Options: a zone, UTC, so that the machine's own zone does not matter. */
+/* The options give the zone of the process, which use_utc() sets. */
 static void read_cef(struct harness *harness, const char *text, size_t chunk_size)
 {
     static const struct mail_logs_options options = {.zones.others.rank = MAIL_ZONE_OVER_HEADER,
@@ -213,6 +214,13 @@ static void test_cut_lines(void **state)
     }
 }
 
+static int use_utc(void **state)
+{
+    (void)state;
+    CHECK_OK(time_zone_set("UTC"));
+    return 0;
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -220,5 +228,5 @@ int main(void)
         cmocka_unit_test(test_with_mail_logs), cmocka_unit_test(test_a_bounce_outlives_delivered),
         cmocka_unit_test(test_cut_lines),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, use_utc, NULL);
 }

@@ -8,6 +8,7 @@
 #include "merge_harness.h"
 #include "protocol/sighting.h"
 #include "text_scan.h"
+#include "time_zone.h"
 
 #define SHA "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 #define AT "Mon Mar  2 10:00:00 2020 Info: "
@@ -208,6 +209,13 @@ static void test_verdicts(void **state)
     }
 }
 
+static int use_utc(void **state)
+{
+    (void)state;
+    CHECK_OK(time_zone_set("UTC"));
+    return 0;
+}
+
 int main(void)
 {
     struct row states[ROW_COUNT];
@@ -221,5 +229,5 @@ int main(void)
         tests[i] = (struct CMUnitTest){
             .name = rows[i].name, .test_func = test_row, .initial_state = &states[i]};
     }
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, use_utc, NULL);
 }
