@@ -7,6 +7,7 @@ import pytest
 import compare
 import life
 import outages
+from testenv.releases import PREVIOUS
 
 # Together these lives play every operation that needs no OpenSearch; one fails if it leaves out any that it names.
 LIVES = {
@@ -27,7 +28,8 @@ LIVES = {
     # With this seed, a case and a closed alert outlast a restore, and the deletion of their waves.
     "waves": "--seed 33394 --steps 7 --also retention,wave,contain,watch,done,snapshot --without dead-letters,copies",
     "upgraded": "--seed 5 --steps 6 --previous 0.3.0 --also upgrade,retention",
-    "upgraded_from_previous": "--seed 5 --steps 6 --previous 0.4.0 --also upgrade,retention",
+    "upgraded_from_0_4": "--seed 5 --steps 6 --previous 0.4.0 --also upgrade,retention",
+    "upgraded_from_previous": f"--seed 5 --steps 6 --previous {PREVIOUS} --also upgrade,retention",
 }
 
 

@@ -277,6 +277,10 @@ def upgrade(site: Site, _chance: random.Random) -> str:
         site.model.allow()
     site.restart([last])
     # Until the last member has announced its new level, the cluster already has the level of its members.
+    version = last.call("node.version")["version"]
+    wait_for(f"all members have announced {version}", lambda: all(
+        member["version"] == version for member in site.cluster.call("cluster.status")["members"]
+        if member["standing"] != "removed"))
     wait_for("the level has risen", site.has_answers)
     site.wait_level()
     return f"with mail {days}"
