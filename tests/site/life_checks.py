@@ -1,10 +1,14 @@
 """The checks after each step of a life.
 
-1. Wait until muster has done what it must: export, archive, verdicts, and deleting.
-2. Read all rows of a search. The model judges what is missing, and each row must equal its item.
-3. Put the other questions, and compare their answers with the truth of the items that are left.
-4. If the cluster has changed meanwhile, begin again.
+1. Wait for the work that muster shows: the feature level, indexing, the export, the archive and alerts.
+2. Read all rows of a search, once. The model judges what is missing, and each row must equal its item.
+3. Wait for the work that shows only by its result: deleting, late verdicts, and the problems that the deleter raises.
+   The model says what is due. The rows are not read again unless the records change.
+4. Put each of the other questions once, and compare its answer with the truth of the items that are left.
 5. Compare the registration with the simulators, read what the cloud has received, and open a new snapshot.
+
+A wrong answer fails the life. Steps 1 to 4 begin again only if a record was stored or deleted meanwhile, or if a
+question got no answer (life_answers.py) and no answer before it was wrong.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -24,12 +28,13 @@ from typing import Any
 import difference
 from answers import csv_cells, csv_row, flow_rows, history_rows, record_row, search_params, top_rows, without_empty
 from company import PROXY1
-from true_answers import CLOCK_SLACK_MS, LISTS, People, people_in_csv, with_familiar
+from true_answers import CLOCK_SLACK_MS, LISTS, UNKNOWN, People, people_in_csv, with_familiar
 from events import Message
 from expected import CLASSES, Expected, Row, condition, in_network
 from fates import DAY, HOUR
 from installation import PASSING, Failure, check, wait_for
 from life_alerts import check_alerts
+from life_answers import CheckedNode, NoAnswer, is_unanswered, lacks_archive, run_tool
 from life_cases import check_reports
 from life_meanings import check_meanings
 from life_model import (KINDS, PAUSE_S, STEP_S, WEEK, DeletedDay, Outlet, Stored, has_expired_in_quarantine,
@@ -39,7 +44,7 @@ from life_searches import AskedNode, check_random_search
 from life_site import Site
 from life_traffic import BULK, GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Key, lacks_connection
 from life_triage import check_triage
-from testenv.cluster import ELECTING, Node
+from testenv.cluster import Node
 from questions import Criterion, Flow, Search, Top
 from truth import FINISH, Facts, Truth, fold
 
@@ -53,10 +58,15 @@ FROM_SUPPLIER = Criterion("sender", SUPPLIER, SUPPLIER)
 TO_SUPPLIER = Criterion("url", SUPPLIER_LINK, SUPPLIER_LINK)
 
 Json = dict[str, Any]
+Fingerprint = tuple[int, ...]  # The count of all records ever stored, and the counts of those kept, by kind.
 
 
 class NotYet(Failure):
-    """What may still come right by itself."""
+    """muster has background work left to do."""
+
+
+class RecordsChanged(Exception):
+    """A record was stored or deleted, so the answers need not agree with each other."""
 
 
 class ItemTruth(Truth):
@@ -114,6 +124,7 @@ class View:
     own_remnants: set[Key] = dataclasses.field(default_factory=set)  # That the cluster itself may have.
     csv_rows: list[Row] = dataclasses.field(default_factory=list)
     states: dict[Item, Stored] = dataclasses.field(default_factory=dict)  # For each of `rows`, without a doubt left.
+    unconvicted: list[Item] = dataclasses.field(default_factory=list)  # A late verdict has yet to reach these.
     logged: dict[str, int] | None = None  # The messages in the deletion log, by kind.
     discarded: int | None = None  # By the export, if it is enabled.
     record_count: int = 0  # A message may have several.
@@ -133,15 +144,20 @@ def differences(what: str, expected: list[Row], actual: list[Row]) -> Iterator[s
 
 
 def require(faults: Iterator[str], kind: type[Failure] = Failure) -> None:
-    if text := "\n".join(faults):
-        raise kind(text)
+    """A fault counts even if a later question gets no answer."""
+    found = []
+    try:
+        for fault in faults:
+            found.append(fault)
+    finally:
+        if found:
+            raise kind("\n".join(found))
 
 
 class Checker:
     def __init__(self, site: Site) -> None:
         self.site, self.model = site, site.model
         self.truth = ItemTruth()
-        self.deadline_s = SETTLE_S
         self.backs_up = False
         self.known: Known = {}
         self.csv_rows: dict[tuple[str, ...], Row] = {}  # By their cells. Few change in a step.
@@ -150,10 +166,10 @@ class Checker:
 
     def run(self, node: Node, *words: str) -> str:
         """The tool. While the archive fails, its answers must say so."""
-        code, out, err = self.site.world.muster(node, *words)
+        code, out, err = run_tool(node, *words)
         self.site.world.cli_outputs.clear()
         if code != 0 and not (code == ARCHIVE_MISSING and "incomplete:" in err and not self.is_archive_read):
-            raise (NotYet if err.startswith(ELECTING) or code == ARCHIVE_MISSING else Failure)(
+            raise (NoAnswer if code == ARCHIVE_MISSING else Failure)(
                 f"muster {' '.join(words)} on {node.name}: exit code {code}\n{err}")
         return out
 
@@ -165,8 +181,8 @@ class Checker:
 
     def listed_rows(self, node: Node, **params: object) -> Iterator[tuple[Key, Row]]:
         for page in pages(node, params, self.known):
-            if (missing := page["freshness"].get("missing")) and self.is_archive_read and any(missing.values()):
-                raise NotYet(f"a search is incomplete: {missing}")
+            if self.is_archive_read and lacks_archive(page):
+                raise NoAnswer(f"a search is incomplete: {page['freshness']}")
             yield from ((key_of(row), row) for row in page.get("records", []))
 
     def read_csv(self, text: str) -> Iterator[Row]:
@@ -222,14 +238,16 @@ class Checker:
         return dataclasses.replace(one, has_digests=(has_digests,), is_convicted=is_convicted)
 
     def check_rows(self, view: View) -> Iterator[str]:
-        """Each item is whole and in its latest state."""
+        """Each item is whole and in its latest state, unless a late verdict is still on its way."""
         for item in self.truth.ids.keys() - view.rows.keys():
             self.truth.remove(item)
         wrong: list[Item] = []
         for item, row in view.rows.items():
             one = view.states[item] = self.state_of(item, view)
             if difference.wrong_columns(self.truth.put(item, one.has_digests[0], one.is_convicted), row):
-                wrong.append(item)
+                known = self.model.state.stored.get(item) or self.model.archived[item]
+                is_verdict_due = one.is_convicted and (known.was_fed or not known.is_convicted)
+                (view.unconvicted if is_verdict_due else wrong).append(item)
         yield from differences("the rows of a search", [self.truth.rows[item] for item in wrong],
                                [view.rows[item] for item in wrong])
         if split := [item for key, item in self.model.state.remnants.items()
@@ -270,6 +288,8 @@ class Checker:
         for criterion in (FROM_SUPPLIER, *(Criterion("class", word, word) for word in ("incoming threat", "web"))):
             for search in (Search((criterion,)), Search((criterion,), since_ms)):
                 told = view.node.call("report.count", search_params(search))["count"]
+                if told == UNKNOWN:
+                    raise NoAnswer(f"{search} was not counted in time")
                 yield from differences(f"the count of {search}", self.truth.expected.count(search), [{"count": told}])
 
     def period(self) -> Flow:
@@ -301,8 +321,6 @@ class Checker:
         kind, direction = chance.choice((("sender", "incoming"), ("recipient", "incoming"), ("user", "web")))
         question = Top(kind, "messages", edges[0], edges[-1], 10, direction)
         rows = top_rows(view.node.call("report.top", without_empty(dataclasses.asdict(question))))
-        if not all(row["exact"] for row in rows):
-            raise NotYet(f"{question} is not proven")
         yield from differences(f"{question}", self.truth.expected.top(question), rows)
 
     def ask_histories(self, view: View, chance: random.Random) -> Iterator[str]:
@@ -313,8 +331,9 @@ class Checker:
         for serial, mid in chance.choices(mids, k=HISTORIES // 2) + chance.choices(special or mids, k=HISTORIES // 2):
             true = [self.truth.rows[relative] for item in by_mid[serial, mid] if item in view.rows
                     for relative in item.family if relative in view.rows]
-            code, out, err = self.site.world.muster(view.node, "records", "show", str(mid), "--serial", serial,
-                                                    "-o", "json")
+            code, out, err = run_tool(view.node, "records", "show", str(mid), "--serial", serial, "-o", "json")
+            if code == ARCHIVE_MISSING and self.is_archive_read:
+                raise NoAnswer(f"the history of {mid} is incomplete: {err}")
             rows = history_rows(json.loads(out)) if out else []
             rows = [{name: row[name] for name in row if name != "history"} for row in rows
                     if row["sender"] or (serial, mid, row["at_ms"]) not in view.remnants]
@@ -331,6 +350,8 @@ class Checker:
         for told in view.node.call("case.show", {"case": self.site.case})["observables"]:
             if told["value"] == domain and not self.site.has_gate():
                 continue
+            if told.get("messages") == UNKNOWN:
+                raise NoAnswer(f"{told['value']} of the case was not counted in time")
             any_of = " OR ".join(map(condition, criteria[told["value"]]))
             true = self.truth.expected.rows(f"SELECT count(*) AS count FROM records WHERE {any_of}")
             true[0]["count"] += sum(told["value"] in (address, address.partition("@")[2]) for address in headers)
@@ -385,6 +406,9 @@ class Checker:
         stored = {item for item, one in state.stored.items() if not one.may_be_refused}
         return list((state.deleted | stored) - view.left)
 
+    def is_to_come(self, mark: float) -> bool:
+        return self.model.are_clocks_right and mark > self.model.now + DAY + 2 * HOUR
+
     def check_completeness(self, view: View, _chance: random.Random) -> Iterator[str]:
         """A time that is still to come is a clock's mistake, and spoils the mark only until somebody confirms that."""
         model, gone = self.model, self.gone(view)
@@ -393,10 +417,9 @@ class Checker:
             kind, mark = told["kind"], told.get("complete_from_ms", 0) / 1000
             if late := [item for item in gone if item.kind == kind and mark <= item.at <= model.fed[item]]:
                 yield f"{kind} is called complete from {mark}, but these are gone: {some(late)}"
-            if model.are_clocks_right and mark > model.now + DAY + 2 * HOUR and not (
-                    any(item.kind == kind and mark <= max([item.at, *model.counted_at.get(item, ())]) + STEP_S
-                        for item in model.fed)
-                    and f"deletion:future:{kind}" in self.topics(view.node)):
+            if self.is_to_come(mark) and not any(
+                    item.kind == kind and mark <= max([item.at, *model.counted_at.get(item, ())]) + STEP_S
+                    for item in model.fed):
                 yield f"{kind} is called complete only from {mark}, which is still to come"
             own = [item for item in left if item.kind == kind]
             if not len(own) <= told["records"] <= model.records_at_most(own):
@@ -452,12 +475,39 @@ class Checker:
             yield f"the export is enabled, and {told['discarded'] - self.discarded} more records are discarded"
         view.discarded = None if model.export is Outlet.OFF else told["discarded"]
 
-    def check_problems(self, view: View, _chance: random.Random) -> Iterator[str]:
-        """Somebody is told of a plan that waits, and of records that arrive long expired."""
+    # ---- Background work ----
+
+    def shown_work(self, node: Node) -> Iterator[str]:
+        """The work that muster says it has left."""
+        site, model = self.site, self.model
+        if not site.has_level():
+            yield "the cluster lacks the level of its members, or has not counted its records"
+        if site.is_reindexing():
+            yield "older records are being indexed"
+        if model.export is Outlet.ON and model.are_clocks_right and (export := node.call("export.status"))["pending"]:
+            yield f"the export has not sent everything: {export}"
+        if model.archive is Outlet.ON and (archive := node.call("archive.status"))["waiting"]:
+            yield f"the archive lacks records: {archive}"
+        if model.state.alerts and (waiting := node.call("alert.list").get("waiting")):
+            yield f"the watches have not seen {waiting} records"
+
+    def due_work(self, view: View, days: list[DeletedDay]) -> Iterator[str]:
+        """The work that the model expects. No status says whether the deleter and the worker for verdicts are idle."""
+        topics = self.topics(view.node)
+        yield from self.model.overdue(view.left, topics, days)
+        yield from differences("the rows with a late verdict", [self.truth.rows[item] for item in view.unconvicted],
+                               [view.rows[item] for item in view.unconvicted])
+        yield from self.missing_problems(view, topics)
+
+    def missing_problems(self, view: View, topics: set[str]) -> Iterator[str]:
+        """Somebody is told of a mark in the future, of a plan that waits, and of records that arrive long expired."""
         model = self.model
+        for told in view.node.call("retention.status")["kinds"]:
+            kind, mark = told["kind"], told.get("complete_from_ms", 0) / 1000
+            if self.is_to_come(mark) and f"deletion:future:{kind}" not in topics:
+                yield f"{kind} is called complete only from {mark}, which is still to come, and that is no problem"
         if not self.site.has_gate():
             return
-        topics = self.topics(view.node)
         for kind in KINDS:
             if all(model.must_wait(kind, clock) for clock in model.clocks()) and f"deletion:age:{kind}" not in topics:
                 yield f"much {kind} is too old, and no plan waits: {topics}"
@@ -472,52 +522,67 @@ class Checker:
         for serial in serials - {topic.removeprefix("expired:") for topic in topics}:
             yield f"records of {serial} have arrived already expired, and that is no problem"
 
-    # ---- All of it ----
-
     def topics(self, node: Node) -> set[str]:
         return {problem.get("topic", "") for problem in node.status(stale=False).get("problems", [])}
 
-    def fingerprint(self, node: Node) -> tuple[object, ...]:
-        """Changes with the records. Raises NotYet while muster has work to do."""
-        model = self.model
-        export, retention = node.call("export.status"), node.call("retention.status")
-        if model.export is Outlet.ON and model.are_clocks_right and export["pending"]:
-            raise NotYet(f"the export has not sent everything: {export}")
-        if model.archive is Outlet.ON and (archive := node.call("archive.status"))["waiting"]:
-            raise NotYet(f"the archive lacks records: {archive}")
+    def fingerprint(self) -> Fingerprint:
+        """These calls outlast an election, so that an election excuses no wrong answer."""
+        export, retention = map(self.site.cluster.call, ("export.status", "retention.status"))
         return export["produced"], *(kind["records"] for kind in retention["kinds"])
+
+    def require_unchanged(self, before: Fingerprint) -> None:
+        if (after := self.fingerprint()) != before:
+            raise RecordsChanged(f"the records keep changing, from {before} to {after}")
+
+    def wait_done(self, work: Callable[[], Iterator[str]], before: Fingerprint, deadline_s: float) -> None:
+        def is_done() -> bool:
+            self.site.check_service()
+            self.require_unchanged(before)
+            require(work(), NotYet)
+            return True
+        wait_for("muster has done its background work", is_done, deadline_s, (NotYet,))
+
+    # ---- All of it ----
 
     def questions(self) -> list[Callable[[View, random.Random], Iterator[str]]]:
         """While the archive fails, reports say that they are incomplete."""
         reports = [self.ask_counts, self.ask_flow, self.ask_top, self.ask_histories, self.ask_case, self.ask_affected,
                    self.ask_random_search, self.ask_meanings]
         return [self.ask_csv, self.ask_json, *(reports if self.model.archive is not Outlet.FAILING else ()),
-                self.check_completeness, self.check_deletion_log, self.check_export, self.check_problems,
-                self.check_waves]
+                self.check_completeness, self.check_deletion_log, self.check_export, self.check_waves]
 
-    def attempt(self) -> View:
+    def attempt(self, due_s: float) -> View:
         self.site.check_service()
         chance = random.Random(self.model.now)
-        node = chance.choice(self.site.nodes[:-1] if self.model.is_mixed else self.site.nodes)
-        before = self.fingerprint(node)
+        node = CheckedNode(chance.choice(self.site.nodes[:-1] if self.model.is_mixed else self.site.nodes),
+                           self.is_archive_read)
+        # The fingerprint comes first, because a record that is stored after the wait would bring new work.
+        before = self.fingerprint()
         try:
+            self.wait_done(lambda: self.shown_work(node), before, SETTLE_S)
             view = self.look(node)
-            view.record_count = sum(kind["records"] for kind in node.call("retention.status")["kinds"])
+            view.record_count = sum(before[1:])
             require(self.model.judge(view.left))
             require(self.check_archive(view))
             days = self.deleted_days(node)
             # What was deleted and is read again counts twice as an arrival.
             require(self.model.judge_rate([] if self.site.has_read_again else days))
-            require(self.model.overdue(view.left, self.topics(node), days), NotYet)
-            require(self.check_rows(view), NotYet)
-            require((fault for question in self.questions() for fault in question(view, chance)), NotYet)
+            require(self.check_rows(view))
+            self.wait_done(lambda: self.due_work(view, days), before, due_s)
+            require(fault for question in self.questions() for fault in question(view, chance))
+        except PASSING as problem:
+            raise (NoAnswer if is_unanswered(problem) else Failure)(f"{node.name}: {problem!r}") from problem
         finally:
-            if self.fingerprint(node) != before:
-                raise NotYet("the records keep changing")
+            self.require_unchanged(before)
         return view
 
+    def compare(self, due_s: float = SETTLE_S) -> View:
+        """Steps 1 to 4, which leave the model as it is. `due_s` is the deadline of step 3."""
+        return wait_for("the records rest and all questions are answered", lambda: self.attempt(due_s), SETTLE_S,
+                        (RecordsChanged, NoAnswer))
+
     def check(self) -> None:
-        view = wait_for("the cluster agrees with the model", self.attempt, self.deadline_s, (NotYet, *PASSING))
+        view = self.compare()
         model = self.model
         for item, one in view.states.items():
             (model.archived if item in view.archived else model.state.stored)[item] = one

@@ -173,13 +173,18 @@ class Site:
             {"type": "email", "value": SUPPLIER}, {"type": "url", "value": SUPPLIER_LINK},
             {"type": "domain", "value": self.case_domain}]})["case"]["id"]
 
+    def has_level(self) -> bool:
+        status = self.cluster.call("cluster.status")
+        levels = [member["level"] for member in status["members"] if member["standing"] != "removed"]
+        return status["level"] == min(levels) and self.cluster.call("retention.status")["outlook"] != "converting"
+
     def wait_level(self) -> None:
-        def is_raised() -> bool:
-            status = self.cluster.call("cluster.status")
-            return (status["level"] == min(member["level"] for member in status["members"]
-                                           if member["standing"] != "removed")
-                    and self.cluster.call("retention.status")["outlook"] != "converting")
-        wait_for("the cluster has the level of its members", is_raised)
+        wait_for("the cluster has the level of its members", self.has_level)
+
+    def is_reindexing(self) -> bool:
+        """Only a triage tells of every pass over older records. Other answers tell of a pass that can change them."""
+        query = {"mails": [{"from": "nobody@nowhere.example", "subject": "Never sent"}]}
+        return self.has_gate() and bool(self.cluster.call("report.triage", query)["freshness"].get("reindexing"))
 
     def restart(self, nodes: Iterable[Node]) -> None:
         """One after the other."""

@@ -5,6 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 import dataclasses
 import random
 from collections.abc import Callable
+from unittest import mock
 
 from events import Action, Message, Step
 from fates import DAY
@@ -12,7 +13,7 @@ from installation import World, check
 from life import LARGE_STORE_MIB, Life, begin
 from life_alerts import check_alerts, watch_wave
 from life_cases import check_reports, contain
-from life_checks import Checker, require
+from life_checks import Checker, Json, require
 from life_dead_letters import begin_refusal, end_refusal, retry
 from life_failure import expect_failure
 from life_model import DeletedDay, Model
@@ -24,6 +25,7 @@ from life_triage import check_incomplete_triage, check_triage
 from life_withheld import OMISSIONS
 from registration_operations import forget, register
 from registration_site import Equipment
+from testenv.rpc import INTERNAL, NO_QUORUM, RpcClient, RpcError
 
 MAIL_DAYS = 40
 
@@ -82,7 +84,7 @@ def check_lies(site: Site, checker: Checker) -> None:
     for lie, words in LIES:
         kept = model.state.clone(), model.records_max, checker.logged
         lie(site, checker)
-        expect_failure(lie.__name__, checker.attempt, words)
+        expect_failure(lie.__name__, lambda: checker.compare(due_s=0), words)
         model.state, model.records_max, checker.logged = kept
         model.lowered.clear()
         model.begin_step()
@@ -90,7 +92,7 @@ def check_lies(site: Site, checker: Checker) -> None:
 
 def check_questions(checker: Checker) -> None:
     """Each way of asking notices a truth without the newest half of the items."""
-    view = checker.attempt()
+    view = checker.compare()
     for item in sorted(view.rows, key=lambda item: item.at)[len(view.rows) // 2:]:
         checker.truth.remove(item)
         del view.rows[item]
@@ -146,11 +148,11 @@ def check_order_of_an_import(site: Site) -> None:
 def check_registration(site: Site) -> None:
     estate, machine = site.estate, site.nodes[0]
     machine.appliance.state(registration="registered")
-    expect_failure("a registration that muster cannot see", estate.compare, "without reporting it")
+    expect_failure("a registration that muster cannot see", estate.check, "without reporting it")
     register(site, random.Random(1), "appliance")
     estate.check()
     machine.appliance.state(registration="not_registered")
-    expect_failure("a registration that is gone", estate.compare, "the simulators hold []")
+    expect_failure("a registration that is gone", estate.check, "the simulators hold []")
     forget(site, random.Random(1))
 
 
@@ -226,4 +228,54 @@ def test_each_check_can_fail(world: World) -> None:
     expect_failure("the cluster is not paused", lambda: check_pause(site), "sent to the cloud", "deleted")
     with open(site.nodes[0].log, "a") as log:
         log.write("suspended\n")
-    expect_failure("a suspension", checker.attempt, "was suspended")
+    expect_failure("a suspension", checker.compare, "was suspended")
+
+
+def check_with(checking: Callable[[], None], *changes: tuple[str, Callable[[Json], None]]) -> None:
+    """Each change is made to one answer of its method, in the order given."""
+    left, true_call = list(changes), RpcClient.call
+
+    def call(client: RpcClient, method: str, *arguments: object) -> Json:
+        answer = true_call(client, method, *arguments)
+        if left and left[0][0] == method:
+            left.pop(0)[1](answer)
+        return answer
+    with mock.patch.object(RpcClient, "call", call):
+        checking()
+    check(not left, f"these were not asked: {left}")
+
+
+def test_a_wrong_answer_is_not_asked_again(world: World) -> None:
+    """Nothing is deleted here, so the records change only when the test feeds some."""
+    site, checker = begin(world, Life(1, 1, LARGE_STORE_MIB, []))
+
+    def miscount(answer: Json) -> None:
+        answer["count"] = 1_000_000
+
+    def change_sender(answer: Json) -> None:
+        answer["records"][0]["record"]["sender"] = "wrong@example.org"
+
+    def fail(_answer: Json) -> None:
+        raise RpcError(INTERNAL, "a defect")
+
+    def elect(_answer: Json) -> None:
+        raise RpcError(NO_QUORUM, "an election")
+
+    def feed(_answer: Json) -> None:
+        site.feed_new([site.appliances.access_log(site.model.now - DAY, site.model.now, 5)])
+
+    def doubt(answer: Json) -> None:
+        answer["outdated"] = True
+
+    count = "report.count", miscount
+    for name, changes, words in (
+            ("a wrong count", [count], "the count of"),
+            ("a wrong row", [("records.search", change_sender)], "the rows of a search"),
+            ("an error", [("report.flow", fail)], "a defect"),
+            ("an election after a wrong count", [count, ("report.count", elect), ("export.status", elect)],
+             "the count of")):
+        expect_failure(name, lambda: check_with(checker.check, *changes), words)
+    expect_failure("a wrong registration", lambda: check_with(site.estate.check, ("registration.status", doubt)),
+                   "without a reason")
+    check_with(checker.check, ("report.count", elect))
+    check_with(checker.check, ("report.count", feed))

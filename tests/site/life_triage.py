@@ -13,6 +13,7 @@ from company import BY_ADDRESS, DOMAINS, PEOPLE
 from true_answers import LISTS
 from events import Action, Host, Mail
 from fates import HOUR
+from life_answers import NoAnswer, lacks_archive, run_tool
 from life_model import Outlet
 from life_site import Site
 from life_traffic import GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Log, Wave, message_of
@@ -98,7 +99,7 @@ def check_incomplete_triage(wave: Wave, told: Json) -> Iterator[str]:
 
 def check_triage(site: Site, node: Node, wave: Wave, kept: Container[Item]) -> Iterator[str]:
     items = [item for item in wave.items if item in kept and wave.reported in kept]
-    code, out, err = site.world.muster(node, "triage", str(wave.file), "-o", "json")
+    code, out, err = run_tool(node, "triage", str(wave.file), "-o", "json")
     if not out:
         yield f"the triage of {wave.file.name} has no answer: {err}"
         return
@@ -106,6 +107,8 @@ def check_triage(site: Site, node: Node, wave: Wave, kept: Container[Item]) -> I
     if code == INCOMPLETE and site.model.archive is Outlet.FAILING:
         yield from check_incomplete_triage(wave, told)
         return
+    if code == INCOMPLETE and (told.get("limited") or (site.model.archive is Outlet.ON and lacks_archive(told))):
+        raise NoAnswer(f"the triage of {wave.file.name} is incomplete: {err}")
     yield from mismatches(f"the triage of {wave.file.name}", {
         "exit code": 0 if items else NOT_FOUND, "found": bool(items), "count": len(items),
         "messages": sorted(item.key[:2] for item in items),

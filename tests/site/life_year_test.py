@@ -23,6 +23,7 @@ OFF = range(57, 64)
 HOLIDAYS = (*range(84, 98), *range(326, 338))
 HOLIDAY_SHARE = 0.04
 LATE_S_MAX = 9 * DAY
+WARNINGS = ("deletion", "expired", "retention")  # The topics of problems begin with these.
 STEPS = sorted({*range(1, 16), *range(OFF.stop, OFF.stop + 14), *range(2, 367, 2)} - set(OFF))
 
 
@@ -62,15 +63,13 @@ class Year:
         return all(told["oldest_ms"] >= self.gone_before[told["kind"]] * 1000
                    for told in status["kinds"] if told["records"])
 
-    def is_calm(self) -> bool:
-        return not any(topic.startswith(("deletion", "expired", "retention")) for topic in self.site.estate.problems())
-
     def live(self, day: int) -> None:
         self.feed(HOLIDAY_SHARE if day in HOLIDAYS else 1, NEWSLETTER_MAILS if day == NEWSLETTER_DAY else 0)
         for kind in KINDS:
             self.expect_deleting(kind)
         wait_for(f"day {day}: all before {self.gone_before} is gone", self.has_deleted, ignore=PASSING)
-        wait_for(f"day {day}: nobody is warned", self.is_calm, ignore=PASSING)
+        warnings = [topic for topic in self.site.estate.problems() if topic.startswith(WARNINGS)]
+        check(not warnings, f"day {day}: somebody is warned of {warnings}")
 
 
 def test_nobody_confirms_anything(world: World) -> None:

@@ -21,7 +21,7 @@ from testenv.wait import check_equal
 Place = tuple[str, str]
 CLIENTS = {"main": "org-1", "second": "org-1", "foreign": "org-2"}
 EXCHANGES = {"AMERICAS": "api-sse.cisco.com", "EUROPE": "api.eu.sse.itd.cisco.com"}
-AGREEMENT_S = 10
+SETTLE_S = 10
 ON_APPLIANCES = ("b", "e")  # These nodes are never servers.
 
 
@@ -177,10 +177,7 @@ class Estate:
         if said["through"] == "connector" and context and not said.get("unconfirmed") and not self.may_be_outdated:
             check_equal("the connector's region", context["settings"]["exchange"]["fqdn"], EXCHANGES[said["region"]])
         module = self.modules().get(said["device_id"])
-        if module and module["org_id"] == self.organisation:
-            check(said["serial"] in [one["external_id"] for one in module["external_references"]],
-                  f"the module does not name {machine.name}")
-        elif module:
+        if module and module["org_id"] != self.organisation:
             check("organisation" in problems, "nothing says that the module is in another organisation")
 
     def is_reported(self, place: Place, said: dict, problems: dict[str, dict]) -> bool:
@@ -194,11 +191,30 @@ class Estate:
             is_listed and any(f"leftover:{method} {name}" in problems
                               for name in (machine.name, machine.appliance.name, where)))
 
-    def compare(self) -> bool:
-        said, problems, held = self.cluster.registration(), self.problems(), self.held()
+    def settled_registration(self) -> dict:
+        """Fails while the leader has work left in the cloud: to register or deregister, to write a new machine into the
+        module, to delete a second module, or to learn the organisation of a new API client."""
+        said = self.cluster.registration()
+        check(said["state"] not in ("registering", "deregistering"), f"the registration is {said}")
+        modules = self.modules()
+        organisations = [one["org_id"] for one in modules.values()]
+        check(len(set(organisations)) == len(modules), f"an organisation has two modules: {organisations}")
+        module = modules.get(said["device_id"]) if said["serial"] and said["state"] != "enabled" else None
+        if module and module["org_id"] == self.organisation:
+            check(said["serial"] in [one["external_id"] for one in module["external_references"]],
+                  f"the module does not name {said['machine']}")
+        elif module:
+            clients = self.cluster.call("credentials.list")["credentials"]
+            check_equal("the organisation of the selected API client",
+                        [one.get("organisation") for one in clients if one["selected"]], [self.organisation])
+        return said
+
+    def check(self) -> None:
+        """Waits for the leader's work, and then compares once."""
+        said = wait_for("the registration has settled", self.settled_registration, SETTLE_S, (Failure,))
+        problems, held = self.problems(), self.held()
         claimed = self.place_of(said) if said["serial"] and said["state"] != "enabled" else None
-        check(said["state"] not in ("registering", "deregistering", "failed"), f"the registration is {said}")
-        check(len(set(held)) == len(held), f"an organisation has two modules: {held}")
+        check(said["state"] != "failed", f"the registration is {said}")
         if claimed:
             self.check_machine(said, problems)
         is_doubted = said.get("outdated", False)
@@ -210,7 +226,3 @@ class Estate:
                   f"{place} is registered, and muster says {claimed} without reporting it: {said}, {list(problems)}")
         check(claimed is None or claimed in held or is_doubted,
               f"muster says {claimed}, and the simulators hold {held}")
-        return True
-
-    def check(self) -> None:
-        wait_for("muster and the simulators agree", self.compare, AGREEMENT_S, (Failure,))
