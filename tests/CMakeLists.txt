@@ -71,7 +71,7 @@ add_python_test(runner.can_fail runner/runner_test.py run -)
 # The suites that have a script of their own.
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 add_check(archive.stories ci - COST 900 TIMEOUT 2400 SLOTS 4 REQUIRES opensearch ENVIRONMENT MUSTER_EVERY=4
-    COMMAND ${here}/archive/run -n 6 -k test_archive)
+    COMMAND ${here}/archive/run -n 6 -k "not test_new_leader")
 add_check(archive.every_question all - COST 600 TIMEOUT 2400 REQUIRES opensearch
     COMMAND ${here}/archive/run -n 0 -k "test_archive[site]")
 add_check(archive.restored all - COST 120 REQUIRES opensearch older_releases

@@ -103,6 +103,8 @@ def chosen(choice: plan.Choice, names: list[str]) -> list[Job]:
     for name in names:
         if not any(plan.matches(test, name) for test in tests):
             refuse(f"no test is named {name}. A test with fault points is asan/NAME; tests/run --list --all names all.")
+    if unknown := {name for test in tests for name in test.requires} - plan.PREPARATIONS.keys():
+        refuse(f"a test requires {', '.join(unknown)}, which tests/runner/plan.py cannot prepare")
     if not tests:
         refuse("no test matches; tests/run --list --all names all.")
     return tests

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from runner import job, plan
-from runner.__main__ import Run, parse
+from runner.__main__ import Run, chosen, parse
 from runner.job import ROOT, Job, Outcome, run_job
 from runner.report import Report
 from runner.scheduler import run_jobs, slots_for
@@ -102,6 +102,12 @@ def test_one_list_has_the_failures_of_all_phases_and_runs(scratch: pathlib.Path,
     last_list = capsys.readouterr().out.rpartition("== failures\n")[2]
     assert re.findall("repeat: tests/run (.*)", last_list) == ["linter", "bad", "prepare: asan"]
     assert last_list.endswith("\n1 passed, 3 failed\n")
+
+
+def test_a_misspelt_requirement_drops_no_test(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(plan, "tests_of", lambda _: [script("false", depth="run", requires=("browsr",))])
+    with pytest.raises(SystemExit, match="2"):
+        chosen(plan.choose(parse([])), [])
 
 
 def test_an_unmarked_test_gets_no_earlier_release(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -160,7 +160,7 @@ add_mutant(verify --rot --seeds 21..400)
 
 set(soak ${PROJECT_SOURCE_DIR}/tests/soak --simulation $<TARGET_FILE:muster-sim>)
 # A batch of each setting; the same seeds each time.
-add_check(sim.soak all - COST 60 SLOTS 16 COMMAND ${soak} --minutes 0 --jobs 15 --from 1)
+add_check(sim.soak all - COST 60 SLOTS 16 COMMAND ${soak} --minutes 0 --jobs 17 --from 1)
 add_check(sim.soak_can_fail ci - FINDS "--guard off --trace [0-9]+.*[1-9][0-9]* seeds came out wrong"
     COMMAND ${soak} --minutes 0 --jobs 1 --from 1 -- --guard off)
 add_check(explore.simulation all - COST 300 SLOTS 16 COMMAND ${soak} --minutes 5)
