@@ -70,13 +70,14 @@ add_python_test(runner.can_fail runner/runner_test.py run -)
 
 # The suites that have a script of their own.
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
-add_check(archive.stories ci - COST 900 TIMEOUT 2400 SLOTS 4 REQUIRES opensearch ENVIRONMENT MUSTER_EVERY=4
-    COMMAND ${here}/archive/run -n 6 -k "not test_new_leader")
-add_check(archive.every_question all - COST 600 TIMEOUT 2400 REQUIRES opensearch
+# The archive has the machine to itself: if OpenSearch waits for a processor, muster rightly calls its answers incomplete.
+add_check(archive.stories ci - COST 1000 TIMEOUT 2400 SLOTS 16 REQUIRES opensearch ENVIRONMENT MUSTER_EVERY=4
+    COMMAND ${here}/archive/run -k "not test_new_leader")
+add_check(archive.every_question all - COST 600 TIMEOUT 2400 SLOTS 16 REQUIRES opensearch
     COMMAND ${here}/archive/run -n 0 -k "test_archive[site]")
-add_check(archive.restored all - COST 120 REQUIRES opensearch older_releases
+add_check(archive.restored all - COST 120 SLOTS 16 REQUIRES opensearch older_releases
     COMMAND ${here}/archive/run -n 0 -k test_new_leader)
-add_check(archive.three_nodes all - COST 300 SLOTS 4 REQUIRES opensearch
+add_check(archive.three_nodes all - COST 300 SLOTS 16 REQUIRES opensearch
     COMMAND ${here}/archive/run -n 0 -m exploration)
 add_check(package.containers all - COST 900 TIMEOUT 3600 SLOTS 16 REQUIRES debian_packages COMMAND ${here}/package/run)
 add_check(sso.recipe all - COST 60 REQUIRES apache COMMAND ${here}/sso/run)
