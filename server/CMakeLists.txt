@@ -77,24 +77,24 @@ add_room(server
         node/view_text.c
         appliance/dialogue.c
         appliance/entry_form.c
-        appliance/gateway.c
-        appliance/gateway_reply.c
         appliance/rest.c
         appliance/shell.c
         appliance/survey.c
-        appliance/term.c
-        appliance/filters.c
-        appliance/held_copies.c
-        appliance/held_headers.c
-        appliance/held_likeness.c
-        appliance/sweep.c
-        appliance/listing.c
-        appliance/origin.c
-        appliance/readiness.c
-        appliance/remedies.c
-        appliance/remedy_form.c
-        appliance/copy_group.c
         appliance/visit.c
+        response/gateway.c
+        response/gateway_reply.c
+        response/term.c
+        response/filters.c
+        response/held_copies.c
+        response/held_headers.c
+        response/held_likeness.c
+        response/sweep.c
+        response/listing.c
+        response/origin.c
+        response/readiness.c
+        response/remedies.c
+        response/remedy_form.c
+        response/copy_group.c
         cluster/admission.c
         cluster/registration_advice.c
         cluster/announce.c
@@ -196,14 +196,6 @@ add_room(server
         reports/link_history.c
         reports/malware.c
         reports/message_sample.c
-        reports/wave_author.c
-        reports/wave_blocks.c
-        reports/wave_case.c
-        reports/wave_groups.c
-        reports/wave_majority.c
-        reports/wave_model.c
-        reports/wave_past.c
-        reports/wave_reading.c
         reports/held_mail.c
         reports/ranked_values.c
         reports/person_addresses.c
@@ -216,16 +208,6 @@ add_room(server
         reports/reporter.c
         reports/summary_maker.c
         reports/tiles.c
-        reports/triage_features.c
-        reports/triage_plan.c
-        reports/triage_judge.c
-        reports/triage_links.c
-        reports/triage_collect.c
-        reports/triage_search.c
-        reports/triage_doubts.c
-        reports/triage_others.c
-        reports/triage_identify.c
-        reports/triage_wave.c
         reports/row_tally.c
         reports/search_count.c
         reports/search_gaps.c
@@ -238,6 +220,24 @@ add_room(server
         reports/search_refused.c
         reports/search_reply_to.c
         reports/search_select.c
+        campaign/wave_author.c
+        campaign/wave_blocks.c
+        campaign/wave_case.c
+        campaign/wave_groups.c
+        campaign/wave_majority.c
+        campaign/wave_model.c
+        campaign/wave_past.c
+        campaign/wave_reading.c
+        campaign/triage_features.c
+        campaign/triage_plan.c
+        campaign/triage_judge.c
+        campaign/triage_links.c
+        campaign/triage_collect.c
+        campaign/triage_search.c
+        campaign/triage_doubts.c
+        campaign/triage_others.c
+        campaign/triage_identify.c
+        campaign/triage_wave.c
         alerts/account_habit.c
         alerts/alert_look.c
         alerts/alert_text.c

@@ -11,7 +11,6 @@
 #include "base/clock.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "readiness.h"
 #include "shell.h"
 
 /* Visits of a round that one step begins: many handshakes at once would take the loop's processor. */
@@ -23,13 +22,14 @@
 struct round_visit {
     struct visit visit; /* First. */
     struct survey_rounds *rounds;
+    void (*check_rest)(struct visit *visit);
 };
 
 /* A login that has never been tried waits for the administrator, who must first create the user. */
 static void run_round(struct visit *visit)
 {
     if (visit->entry.reply.is_tried) {
-        readiness_watch(visit);
+        ((struct round_visit *)visit)->check_rest(visit);
     }
     if (visit->entry.look.sight != SIGHT_NONE) {
         shell_look(visit, NULL);
@@ -44,7 +44,7 @@ static void on_round_visited(struct visit *visit)
 }
 
 static void continue_round(struct survey_rounds *rounds, struct daemon *daemon,
-                           const struct entries_view *view)
+                           const struct entries_view *view, void (*check_rest)(struct visit *visit))
 {
     const struct appliance_entry *all = view->entries.items;
     unsigned begun_count = 0;
@@ -56,7 +56,8 @@ static void continue_round(struct survey_rounds *rounds, struct daemon *daemon,
             return;
         }
         struct round_visit *own = alloc_zeroed(1, sizeof *own);
-        *own = (struct round_visit){{.run = run_round, .done = on_round_visited}, rounds};
+        *own =
+            (struct round_visit){{.run = run_round, .done = on_round_visited}, rounds, check_rest};
         (void)slice_to_text(all[i].access.name, rounds->name, sizeof rounds->name);
         memcpy(own->visit.name, rounds->name, sizeof rounds->name);
         rounds->visit_count++;
@@ -65,7 +66,8 @@ static void continue_round(struct survey_rounds *rounds, struct daemon *daemon,
     rounds->is_under_way = false;
 }
 
-void survey_step(struct survey_rounds *rounds, struct daemon *daemon)
+void survey_step(struct survey_rounds *rounds, struct daemon *daemon,
+                 void (*check_rest)(struct visit *visit))
 {
     const uint64_t now_ms = clock_monotonic_ms();
     struct arena arena = {0};
@@ -85,7 +87,7 @@ void survey_step(struct survey_rounds *rounds, struct daemon *daemon)
         rounds->is_under_way = true;
     }
     if (rounds->is_under_way && !failed(store_entries(daemon->store, &arena, &view))) {
-        continue_round(rounds, daemon, &view);
+        continue_round(rounds, daemon, &view, check_rest);
     }
     arena_release(&arena);
 }

@@ -25,7 +25,9 @@ struct survey_rounds {
     unsigned visit_count;
 };
 
-void survey_step(struct survey_rounds *rounds, struct daemon *daemon);
+/* `check_rest` checks the REST API of an appliance, on the visit's thread. */
+void survey_step(struct survey_rounds *rounds, struct daemon *daemon,
+                 void (*check_rest)(struct visit *visit));
 
 /* A visit's deadline that leaves time to store its result and to answer the call. */
 uint64_t survey_deadline_ms(const struct call *call);

@@ -7,9 +7,9 @@
 #ifndef SERVER_ACTION_REQUEST_H
 #define SERVER_ACTION_REQUEST_H
 
-#include "appliance/remedies.h"
 #include "protocol/cases.h"
 #include "protocol/pivot.h"
+#include "response/remedies.h"
 #include "store/store.h"
 
 struct action_request {

@@ -1,15 +1,12 @@
 /*
  * Handlers of dictionary.*: muster's dictionaries on the gateways.
  *
- *     a term for the value? ─► not an own domain? ─► a remedy for all gateways (appliance/remedies.h)
+ *     a term for the value? ─► not an own domain? ─► a remedy for all gateways (response/remedies.h)
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "action_request.h"
-#include "appliance/gateway.h"
-#include "appliance/remedy_form.h"
 #include "appliance/survey.h"
-#include "appliance/term.h"
 #include "catalogue/actions.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/requests.h"
@@ -19,6 +16,9 @@
 #include "node/view_text.h"
 #include "protocol/own_domains.h"
 #include "protocol/remedy.h"
+#include "response/gateway.h"
+#include "response/remedy_form.h"
+#include "response/term.h"
 #include "store/block_expiry.h"
 
 /* ---- dictionary.add and dictionary.remove ---- */

@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "appliance/entry_form.h"
-#include "appliance/readiness.h"
 #include "appliance/rest.h"
 #include "appliance/shell.h"
 #include "appliance/survey.h"
@@ -15,6 +14,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "response/readiness.h"
 
 _Static_assert(RPC_ENTRIES_MAX == STORE_ENTRIES_MAX, "an answer has all entries");
 _Static_assert(RPC_ENTRY_CA_SIZE_MAX == STORE_ENTRY_CA_SIZE_MAX, "each CA can be stored");

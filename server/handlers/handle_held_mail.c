@@ -1,7 +1,7 @@
 /*
  * Handlers of quarantine.*: the mail that the gateways and management appliances hold now.
  *
- *     the caller's search, again ─► finds the message? ─► a remedy for its gateway (appliance/remedies.h)
+ *     the caller's search, again ─► finds the message? ─► a remedy for its gateway (response/remedies.h)
  *
  * So only a number that the quarantine has just given is sent back, and the audit names the sender.
  *
@@ -14,11 +14,7 @@
 #include <stdlib.h>
 
 #include "action_request.h"
-#include "appliance/gateway.h"
-#include "appliance/origin.h"
-#include "appliance/remedy_form.h"
 #include "appliance/survey.h"
-#include "appliance/sweep.h"
 #include "base/clock.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/requests.h"
@@ -27,6 +23,10 @@
 #include "node/daemon.h"
 #include "node/view_text.h"
 #include "protocol/remedy.h"
+#include "response/gateway.h"
+#include "response/origin.h"
+#include "response/remedy_form.h"
+#include "response/sweep.h"
 
 #define SPAN_DEFAULT_MS (30ULL * 24 * 3600 * 1000)
 

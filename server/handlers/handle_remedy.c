@@ -2,13 +2,11 @@
  * Handlers of remedy.*: batches of blocks, releases and deletions.
  *
  *     asked before? ─► its progress
- *     every item valid? ─► all into the state ─► answered; the leader goes on alone (appliance/remedies.h)
+ *     every item valid? ─► all into the state ─► answered; the leader goes on alone (response/remedies.h)
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "action_request.h"
-#include "appliance/gateway.h"
-#include "appliance/remedy_form.h"
 #include "case_view.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/remedies.h"
@@ -16,6 +14,8 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/remedy_batch.h"
+#include "response/gateway.h"
+#include "response/remedy_form.h"
 
 _Static_assert(REMEDY_ITEMS_MAX == STORE_BATCH_ITEMS_MAX, "a request fits a command");
 

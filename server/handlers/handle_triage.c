@@ -5,6 +5,8 @@
  */
 
 #include "base/clock.h"
+#include "campaign/triage_wave.h"
+#include "campaign/wave_case.h"
 #include "catalogue/requests.h"
 #include "contained.h"
 #include "handlers.h"
@@ -12,8 +14,6 @@
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
 #include "reports/report_read.h"
-#include "reports/triage_wave.h"
-#include "reports/wave_case.h"
 #include "search/reads.h"
 
 struct triage_job {

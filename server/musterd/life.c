@@ -50,6 +50,7 @@
 #include "repair/resetter.h"
 #include "repair/restorer.h"
 #include "repair/snapshotter.h"
+#include "response/readiness.h"
 #include "rpc/dispatch.h"
 #include "rpc/forward.h"
 #include "rpc/rpc_server.h"
@@ -132,7 +133,7 @@ static void step_outside(struct life *life)
     }
     archiver_share_mark(&life->archiver);
     remedies_step(daemon);
-    survey_step(&life->rounds, daemon);
+    survey_step(&life->rounds, daemon, readiness_watch);
 }
 
 static void ask_members(struct life *life, uint64_t now_ms)

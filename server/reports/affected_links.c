@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "protocol/link.h"
 #include "protocol/sender_tag.h"
+#include "public_suffix.h"
 #include "search/search_archive.h"
 
 /* Records of one step of a probe. Nearly always the first one answers. */
@@ -71,6 +72,36 @@ struct slice affected_link_target(struct slice url, char buffer[RECORD_KEY_SIZE_
         return target;
     }
     return url;
+}
+
+bool affected_link_find_foreign(struct slice url, char buffer[RECORD_KEY_SIZE_MAX + 1],
+                                struct slice *out)
+{
+    return link_find_carried(url, buffer, out) &&
+           !slice_equal(public_suffix_site(record_url_host(url)),
+                        public_suffix_site(record_url_host(*out)));
+}
+
+bool affected_link_is_carrier(struct slice url)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice carried;
+    return link_is_wrapper(url) || affected_link_find_foreign(url, buffer, &carried);
+}
+
+bool affected_is_own_domain(struct slice domain, const struct codec_list *recipients)
+{
+    bool found = false;
+    for (size_t i = 0; i < recipients->count && !found; i++) {
+        const struct slice own =
+            record_address_domain(((const struct slice *)recipients->items)[i]);
+        const struct slice upper = own.size < domain.size ? own : domain;
+        const struct slice lower = own.size < domain.size ? domain : own;
+        /* Nobody owns all that lies below a top-level domain. */
+        found = record_is_in_domain(lower, upper) &&
+                (lower.size == upper.size || memchr(upper.data, '.', upper.size) != NULL);
+    }
+    return found;
 }
 
 struct search_choice affected_host_choice(struct slice host)

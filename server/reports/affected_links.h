@@ -75,6 +75,16 @@ struct affected_link *affected_links_find_host(const struct affected_links *host
 /* A link without its wrappers. It may lie in `buffer`. */
 struct slice affected_link_target(struct slice url, char buffer[RECORD_KEY_SIZE_MAX + 1]);
 
+/* Find a link to another site within `url`. `*out` may lie in `buffer`. */
+bool affected_link_find_foreign(struct slice url, char buffer[RECORD_KEY_SIZE_MAX + 1],
+                                struct slice *out);
+
+/* Whether the link is a wrapper, or carries a link to another site. */
+bool affected_link_is_carrier(struct slice url);
+
+/* Whether `domain` is that of one of the recipients, which are texts, or lies below or above theirs. */
+bool affected_is_own_domain(struct slice domain, const struct codec_list *recipients);
+
 /* The key that finds a host with its subdomains, or the address that stands in its place. */
 struct search_choice affected_host_choice(struct slice host);
 

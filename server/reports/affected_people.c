@@ -21,8 +21,6 @@
 #include "protocol/record_result.h"
 #include "protocol/sender_tag.h"
 #include "search/message_copies.h"
-#include "triage_identify.h"
-#include "triage_links.h"
 
 /* The clocks of a gateway and a proxy differ, so a click may seem to come before its message. */
 #define CLOCK_SLACK_MS UINT64_C(900000)
@@ -354,7 +352,7 @@ static struct mention add_link(struct gathering *gathering, struct slice link, u
     mention.host = add_host(gathering, url, at_ms);
     /* A host that may only redirect does not stand for its links. */
     if (gathering->wave != NULL && mention.host != NULL &&
-        mention.host->familiarity == FAMILIARITY_UNKNOWN && triage_links_is_carrier(url)) {
+        mention.host->familiarity == FAMILIARITY_UNKNOWN && affected_link_is_carrier(url)) {
         mention.host->familiarity = FAMILIARITY_KNOWN;
     }
     if (!is_covered_by(gathering, mention.host, url)) {
@@ -367,8 +365,8 @@ static struct mention add_link(struct gathering *gathering, struct slice link, u
 static bool leads_to_sender(struct slice link, struct slice sender)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
-    return triage_is_own_domain(record_url_host(affected_link_target(link, buffer)),
-                                &(struct codec_list){&sender, 1});
+    return affected_is_own_domain(record_url_host(affected_link_target(link, buffer)),
+                                  &(struct codec_list){&sender, 1});
 }
 
 /* A warning that quotes the bait also links to its author's site. */

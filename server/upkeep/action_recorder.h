@@ -2,7 +2,7 @@
  * The leader's chore that tells a message of muster's own release or deletion.
  *
  *     the action is done ─► its message is found ─► one more part goes through ingest
- *     (appliance/remedies.h)  (action_target.h)      (merge/ingest.h)
+ *     (response/remedies.h)  (action_target.h)      (merge/ingest.h)
  *
  * The message then has a new revision, as after a log line. So searches, counts, alerts, the archive and the export
  * need know nothing of actions. protocol/record_action.h says what becomes of its outcomes.

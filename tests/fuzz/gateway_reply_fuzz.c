@@ -4,9 +4,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "appliance/filters.h"
-#include "appliance/gateway_reply.h"
 #include "fuzz_input.h"
+#include "response/filters.h"
+#include "response/gateway_reply.h"
 
 #define FILTER "{\"data\":[{\"active\":\"true\",\"valid\":\"false\",\"rules_and_actions\":\""
 #define ROW "{\"data\":[{\"mid\":1,\"attributes\":{"

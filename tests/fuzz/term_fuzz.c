@@ -6,8 +6,8 @@
  */
 #include <string.h>
 
-#include "appliance/term.h"
 #include "fuzz_input.h"
+#include "response/term.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

@@ -1,5 +1,5 @@
 /*
- * Makes the calls of appliance/gateway.h without a daemon, for appliance_rest_test.py. Each line of
+ * Makes the calls of response/gateway.h without a daemon, for appliance_rest_test.py. Each line of
  * stdin is a JSON object with an entry's access and one call; each line of stdout is its result.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -8,9 +8,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "appliance/gateway.h"
 #include "base/clock.h"
 #include "https/json_read.h"
+#include "response/gateway.h"
 
 static json_t *text_of(struct slice text)
 {

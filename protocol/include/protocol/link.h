@@ -11,7 +11,7 @@
  * The form does not say which of the two links matters: a phishing page with
  * "?next=https://honest.example" looks just like a redirect. So the carried link replaces its carrier
  * only if that is a *wrapper*, a link of a well-known service that does nothing but redirect. Of any other
- * carrier both links are kept, and triage decides by the logs (server/reports/triage_links.h).
+ * carrier both links are kept, and triage decides by the logs (server/campaign/triage_links.h).
  *
  * No signature is checked, so the target is where the link claims to lead.
  *

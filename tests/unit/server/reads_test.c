@@ -8,9 +8,9 @@
 
 #include <string.h>
 
+#include "campaign/wave_groups.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "reports/wave_groups.h"
 #include "store_fixture.h"
 
 #define JOBS 8

@@ -9,8 +9,7 @@
 
 #include "protocol/header_address.h"
 #include "protocol/sender_tag.h"
-#include "public_suffix.h"
-#include "triage_links.h"
+#include "reports/public_suffix.h"
 #include "wave_past.h"
 
 struct slice wave_model_sender(struct report *report, struct slice sender, bool ignores_tags)
@@ -202,7 +201,7 @@ static bool is_on_new_host(const struct study *study, struct slice link)
     const struct search_choice host = affected_host_choice(record_url_host(link));
     return wave_past_is_named(model->observables, host.kind == RECORD_KEY_IP ? "ip" : "domain",
                               host.text) &&
-           !triage_links_is_carrier(link) &&
+           !affected_link_is_carrier(link) &&
            wave_past_probe(study->report, host, model->since_ms) == FAMILIARITY_NEW;
 }
 

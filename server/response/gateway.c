@@ -9,6 +9,7 @@
 #include <strings.h>
 #include <time.h>
 
+#include "appliance/rest.h"
 #include "base/clock.h"
 #include "catalogue/appliance_calls.h"
 #include "gateway_reply.h"
@@ -16,7 +17,6 @@
 #include "https/json_read.h"
 #include "https/reason.h"
 #include "protocol/remedy.h"
-#include "rest.h"
 
 #define MINUTE_MS UINT64_C(60000)
 #define DAY_MS (MINUTE_MS * 60 * 24)

@@ -15,8 +15,8 @@
 #ifndef SERVER_COPY_GROUP_H
 #define SERVER_COPY_GROUP_H
 
+#include "appliance/visit.h"
 #include "store/store.h"
-#include "visit.h"
 
 struct copy_group;
 

@@ -8,7 +8,7 @@
 #define SERVER_WAVE_READING_H
 
 #include "protocol/wave.h"
-#include "report.h"
+#include "reports/report.h"
 
 /* Messages that are read. A larger wave is not complete. */
 #define WAVE_MEMBERS_MAX 20000

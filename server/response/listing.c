@@ -5,10 +5,10 @@
  */
 #include "listing.h"
 
+#include "appliance/rest.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/quarantines.h"
 #include "gateway.h"
-#include "rest.h"
 
 /* A gateway may keep each of a term's three forms twice, and delete one at a time. */
 #define DELETES_MAX 8

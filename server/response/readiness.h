@@ -15,9 +15,9 @@
 #ifndef SERVER_READINESS_H
 #define SERVER_READINESS_H
 
+#include "appliance/visit.h"
 #include "gateway.h"
 #include "term.h"
-#include "visit.h"
 
 /* With the spam quarantine. More are not tried, which is said. */
 #define READINESS_QUARANTINES_MAX 8

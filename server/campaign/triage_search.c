@@ -11,7 +11,7 @@
 
 #include <stdio.h>
 
-#include "search_count.h"
+#include "reports/search_count.h"
 #include "triage_plan.h"
 
 /* Bytes of the search that may exclude outsiders. */

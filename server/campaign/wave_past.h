@@ -7,7 +7,7 @@
 #ifndef SERVER_WAVE_PAST_H
 #define SERVER_WAVE_PAST_H
 
-#include "affected_links.h"
+#include "reports/affected_links.h"
 
 /* Whether a list of struct observable has the value with this type. A domain includes those below it. */
 bool wave_past_is_named(struct codec_list observables, const char *type, struct slice value);

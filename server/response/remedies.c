@@ -15,6 +15,7 @@
 
 #include <stdlib.h>
 
+#include "appliance/survey.h"
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
@@ -31,7 +32,6 @@
 #include "node/daemon.h"
 #include "remedy_form.h"
 #include "store/block_expiry.h"
-#include "survey.h"
 
 /* Actions that one step reads. It never stops within a batch, whose copies are grouped. */
 #define FOLLOW_MAX 100

@@ -22,9 +22,9 @@
 #ifndef SERVER_GATEWAY_H
 #define SERVER_GATEWAY_H
 
+#include "appliance/visit.h"
 #include "held_headers.h"
 #include "protocol/remedy.h"
-#include "visit.h"
 
 /* ---- Dictionaries ---- */
 

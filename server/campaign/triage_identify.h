@@ -8,7 +8,7 @@
 #define SERVER_TRIAGE_IDENTIFY_H
 
 #include "protocol/triage.h"
-#include "report.h"
+#include "reports/report.h"
 
 enum triage_key {
     TRIAGE_NOT_FOUND,
@@ -36,10 +36,7 @@ struct triage_identity triage_identify(struct report *report, const struct codec
 /* When the mail arrived, as far as the file tells; 0 if it does not. */
 uint64_t triage_time_of(const struct rpc_reported_mail *mail);
 
-/* Whether it is the domain of one of the recipients, which are texts, or lies below or above that. */
-bool triage_is_own_domain(struct slice domain, const struct codec_list *recipients);
-
-/* The same for the domain of an address. */
+/* Whether affected_is_own_domain() holds for the domain of an address. */
 bool triage_is_own(struct slice address, const struct codec_list *recipients);
 
 #endif

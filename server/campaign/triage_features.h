@@ -17,9 +17,9 @@
 #ifndef SERVER_TRIAGE_FEATURES_H
 #define SERVER_TRIAGE_FEATURES_H
 
-#include "affected_people.h"
 #include "protocol/own_domains.h"
 #include "protocol/triage.h"
+#include "reports/affected_people.h"
 
 /* Each takes a term of the wave's search. The mail of further ones stays in the wave. */
 #define TRIAGE_OUTSIDERS_MAX 10

@@ -12,7 +12,7 @@
 
 #include "protocol/own_domains.h"
 #include "protocol/triage.h"
-#include "report.h"
+#include "reports/report.h"
 
 /* `asked` has at least one mail, and the answer borrows from it. A failure becomes the report's;
  * lack of time is none, but an incomplete answer. */

@@ -5,7 +5,7 @@
  */
 #include "triage_doubts.h"
 
-#include "malware.h"
+#include "reports/malware.h"
 #include "triage_others.h"
 #include "triage_plan.h"
 

@@ -5,8 +5,8 @@
  */
 #include "triage_judge.h"
 
-#include "public_suffix.h"
-#include "search_count.h"
+#include "reports/public_suffix.h"
+#include "reports/search_count.h"
 #include "triage_others.h"
 #include "triage_plan.h"
 

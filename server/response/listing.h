@@ -11,8 +11,8 @@
 #ifndef SERVER_LISTING_H
 #define SERVER_LISTING_H
 
+#include "appliance/visit.h"
 #include "term.h"
-#include "visit.h"
 
 /* Whether the dictionary had the term, in any of its forms, before the change. */
 enum listing_before { LISTING_UNREAD, LISTING_ABSENT, LISTING_PRESENT };

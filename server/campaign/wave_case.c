@@ -8,10 +8,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "affected_links.h"
 #include "base/clock.h"
 #include "node/view_text.h"
 #include "protocol/search_results.h"
+#include "reports/affected_links.h"
 #include "store/case_flushed.h"
 #include "store/entry.h"
 

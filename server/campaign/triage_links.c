@@ -6,7 +6,6 @@
 #include "triage_links.h"
 
 #include "protocol/link.h"
-#include "public_suffix.h"
 #include "triage_plan.h"
 
 /* So many of a host's earlier records show whether it redirects. */
@@ -20,20 +19,6 @@ struct listing {
     struct triage_link *links;
     size_t count;
 };
-
-static bool find_foreign(struct slice url, char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out)
-{
-    return link_find_carried(url, buffer, out) &&
-           !slice_equal(public_suffix_site(record_url_host(url)),
-                        public_suffix_site(record_url_host(*out)));
-}
-
-bool triage_links_is_carrier(struct slice url)
-{
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice carried;
-    return link_is_wrapper(url) || find_foreign(url, buffer, &carried);
-}
 
 static bool has_host(struct codec_list urls, struct slice host)
 {
@@ -72,7 +57,7 @@ static struct status visit_sample(void *context, const struct message_story *sto
         if (url.size == 0 || !slice_equal(record_url_host(url), sample->host)) {
             continue;
         }
-        if (!find_foreign(url, buffers[1], &carried)) {
+        if (!affected_link_find_foreign(url, buffers[1], &carried)) {
             sample->plain_count++;
         } else if (!slice_equal(record_url_host(carried), sample->target_host)) {
             sample->carrier_count++;
@@ -111,7 +96,7 @@ static bool hides_nothing(const struct listing *listing, struct slice host)
     for (size_t i = 0; i < listing->logged.count; i++) {
         struct slice carried;
         if (slice_equal(record_url_host(urls[i]), host) &&
-            find_foreign(urls[i], buffer, &carried) &&
+            affected_link_find_foreign(urls[i], buffer, &carried) &&
             !is_familiar(listing->features, record_url_host(carried))) {
             return false;
         }
@@ -148,8 +133,8 @@ static struct slice follow_redirects(const struct listing *listing, struct slice
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice carried;
-    for (size_t i = 0;
-         i < LINK_CARRIED_MAX && !link_is_wrapper(url) && find_foreign(url, buffer, &carried);
+    for (size_t i = 0; i < LINK_CARRIED_MAX && !link_is_wrapper(url) &&
+                       affected_link_find_foreign(url, buffer, &carried);
          i++) {
         const struct slice host = record_url_host(url);
         if (!is_wrapped_after_gateway(listing, host, record_url_host(carried)) &&
@@ -168,7 +153,7 @@ static void add_link(struct listing *listing, struct slice link)
     struct slice url = follow_redirects(listing, link);
     if (link_is_wrapper(url)) {
         add_wrapper(listing, url);
-    } else if (!triage_links_is_carrier(url) || hides_nothing(listing, record_url_host(url))) {
+    } else if (!affected_link_is_carrier(url) || hides_nothing(listing, record_url_host(url))) {
         add(listing, url, LINK_PLAIN);
     } else {
         add(listing, url, LINK_CARRIER);

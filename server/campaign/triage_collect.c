@@ -277,7 +277,7 @@ static void set_aside_own_links(struct triage_features *features)
         const struct slice host = is_link ? record_url_host(feature->value) : feature->value;
         if (feature->is_used && (is_link || feature->kind == FEATURE_HOST) &&
             (is_own_domain(features, host) ||
-             (!is_outgoing && triage_is_own_domain(host, &features->record->recipients)))) {
+             (!is_outgoing && affected_is_own_domain(host, &features->record->recipients)))) {
             set_aside(feature, REASON_FOOTER);
         }
     }

@@ -13,7 +13,7 @@
 #ifndef SERVER_WAVE_MODEL_H
 #define SERVER_WAVE_MODEL_H
 
-#include "affected_links.h"
+#include "reports/affected_links.h"
 #include "wave_reading.h"
 
 enum wave_difference {

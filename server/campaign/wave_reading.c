@@ -7,15 +7,15 @@
 
 #include <stdlib.h>
 
-#include "affected_people.h"
 #include "base/clock.h"
 #include "catalogue/requests.h"
-#include "malware.h"
 #include "merge/message_inherit.h"
 #include "protocol/header_address.h"
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
+#include "reports/affected_people.h"
+#include "reports/malware.h"
 #include "search/message_copies.h"
 #include "search/message_finder.h"
 #include "triage_features.h"

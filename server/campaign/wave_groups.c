@@ -12,7 +12,7 @@
 #include "catalogue/groups.h"
 #include "node/view_text.h"
 #include "protocol/sender_tag.h"
-#include "public_suffix.h"
+#include "reports/public_suffix.h"
 #include "wave_author.h"
 #include "wave_majority.h"
 #include "wave_past.h"

@@ -5,6 +5,7 @@
  */
 #include "held_copies.h"
 
+#include "appliance/survey.h"
 #include "base/clock.h"
 #include "catalogue/appliance_calls.h"
 #include "held_likeness.h"
@@ -12,7 +13,6 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "store/entry.h"
-#include "survey.h"
 
 /* Headers take a request for each message, and somebody waits. What is left then stays a guess. */
 #define HEADERS_MS_MAX 5000

@@ -7,10 +7,10 @@
 
 #include <strings.h>
 
-#include "affected_links.h"
 #include "base/clock.h"
 #include "protocol/sender_tag.h"
-#include "search_gaps.h"
+#include "reports/affected_links.h"
+#include "reports/search_gaps.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -348,24 +348,9 @@ static struct triage_identity identify(struct report *report, const struct rpc_r
 
 /* ---- The mails of a file ---- */
 
-bool triage_is_own_domain(struct slice domain, const struct codec_list *recipients)
-{
-    bool found = false;
-    for (size_t i = 0; i < recipients->count && !found; i++) {
-        const struct slice own =
-            record_address_domain(((const struct slice *)recipients->items)[i]);
-        const struct slice upper = own.size < domain.size ? own : domain;
-        const struct slice lower = own.size < domain.size ? domain : own;
-        /* Nobody owns all that lies below a top-level domain. */
-        found = record_is_in_domain(lower, upper) &&
-                (lower.size == upper.size || memchr(upper.data, '.', upper.size) != NULL);
-    }
-    return found;
-}
-
 bool triage_is_own(struct slice address, const struct codec_list *recipients)
 {
-    return triage_is_own_domain(record_address_domain(address), recipients);
+    return affected_is_own_domain(record_address_domain(address), recipients);
 }
 
 static bool is_from_outside(const struct triage_identity *mail)
