@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/text.h"
+
 #define UTF8_SIZE_MAX 4
 
 static const struct codec_field value_fields[] = {
@@ -252,12 +254,6 @@ struct coded coded_of_status(struct arena *arena, const struct status *status)
 
 /* ---- From a draft ---- */
 
-static struct slice first_line(struct slice text)
-{
-    const char *end = text.size == 0 ? NULL : memchr(text.data, '\n', text.size);
-    return end == NULL ? text : (struct slice){text.data, (size_t)(end - (const char *)text.data)};
-}
-
 static struct slice english_of(struct arena *arena, const struct coded *coded)
 {
     const struct coded_words words = coded_word(arena, coded, &(struct coded_style){0});
@@ -288,7 +284,7 @@ struct coded coded_make(struct arena *arena, const struct coded_draft *draft)
             add_value(arena, &coded.values, argument->value);
             continue;
         }
-        cause.text = first_line(cause.text);
+        cause.text = slice_before_any(cause.text, "\n");
         add_cause(arena, &coded.values, argument->value.name, &cause, &spare_count);
     }
     coded.text = english_of(arena, &coded);

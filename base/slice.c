@@ -13,19 +13,15 @@
 
 #include "base/alloc.h"
 #include "base/secret.h"
+#include "base/text.h"
 
 #define BUFFER_CAPACITY_MIN 256
 
-static int lower(uint8_t byte)
-{
-    return byte >= 'A' && byte <= 'Z' ? byte - 'A' + 'a' : byte;
-}
-
 int slice_compare_caseless(struct slice left, struct slice right)
 {
-    const uint8_t *bytes[] = {left.data, right.data};
+    const char *bytes[] = {left.data, right.data};
     for (size_t i = 0; i < left.size && i < right.size; i++) {
-        const int order = lower(bytes[0][i]) - lower(bytes[1][i]);
+        const int order = (uint8_t)byte_lower(bytes[0][i]) - (uint8_t)byte_lower(bytes[1][i]);
         if (order != 0) {
             return order;
         }

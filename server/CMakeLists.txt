@@ -61,7 +61,6 @@ add_room(server
         node/daemon_no_leader.c
         node/daemon_tls.c
         node/disk_watch.c
-        node/file.c
         node/filter_maker.c
         node/identity.c
         node/identity_make.c

@@ -8,19 +8,15 @@
 #include <sys/stat.h>
 
 #include "apply/audit.h"
+#include "base/text.h"
 #include "query_records.h"
 #include "store/store.h"
 #include "store_state.h"
 
-static bool contains(struct slice text, struct slice part)
-{
-    return part.size == 0 || memmem(text.data, text.size, part.data, part.size) != NULL;
-}
-
 /* Root is stored as "uid 0", and shown and searched for as "root". */
 static bool is_by(struct slice actor, struct slice wanted)
 {
-    return contains(actor, wanted) ||
+    return slice_contains(actor, wanted) ||
            (slice_equal(wanted, slice_of("root")) && slice_equal(actor, slice_of("uid 0")));
 }
 

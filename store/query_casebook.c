@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "rows/case_row.h"
 #include "rows/rows.h"
 #include "store/store.h"
@@ -35,24 +36,6 @@ static int compare_changes(const void *left, const void *right)
         return a->changed_ms > b->changed_ms ? -1 : 1;
     }
     return (a->id < b->id) - (a->id > b->id);
-}
-
-/* In any case, as far as ASCII has cases. */
-static bool has_part(struct slice text, struct slice part)
-{
-    const char *at = text.data;
-    const char *wanted = part.data;
-    for (size_t from = 0; from + part.size <= text.size; from++) {
-        size_t same = 0;
-        while (same < part.size &&
-               tolower((unsigned char)at[from + same]) == tolower((unsigned char)wanted[same])) {
-            same++;
-        }
-        if (same == part.size) {
-            return true;
-        }
-    }
-    return part.size == 0;
 }
 
 static bool is_among(const uint64_t *ids, size_t count, uint64_t id)
@@ -90,8 +73,8 @@ static void list_cases(struct txn *txn, const struct case_filter *filter, struct
     out->items = listing.all;
     for (size_t i = 0; i < listing.count; i++) {
         const struct case_brief brief = listing.all[i];
-        bool wanted =
-            begun && (has_part(brief.title, text) || is_among(having, having_count, brief.id));
+        bool wanted = begun && (slice_contains_caseless(brief.title, text) ||
+                                is_among(having, having_count, brief.id));
         if (wanted && out->count == filter->count_max) {
             *more = true;
             return;

@@ -33,22 +33,22 @@ struct access {
 
 static enum message_disposition disposition_of(const struct access_line *line)
 {
-    if (scan_begins(line->decision, "BLOCK") || scan_begins(line->decision, "DROP")) {
+    if (slice_begins(line->decision, "BLOCK") || slice_begins(line->decision, "DROP")) {
         return MESSAGE_DROPPED;
     }
-    if (scan_contains(line->result, "_DENIED")) {
+    if (slice_has(line->result, "_DENIED")) {
         return MESSAGE_REJECTED;
     }
     /* NONE: the proxy gave up, as when a name does not resolve or a site does not answer. */
     bool has_failed =
-        scan_begins(line->result, "NONE") && (line->status == 0 || line->status >= 400);
+        slice_begins(line->result, "NONE") && (line->status == 0 || line->status >= 400);
     return has_failed ? MESSAGE_ABORTED : MESSAGE_DELIVERED;
 }
 
 /* A malware scanner objected, whether the policy then blocked the request or only monitored it. */
 static bool has_malware(const struct access_line *line)
 {
-    return scan_begins(line->decision, "BLOCK_AMW") || scan_begins(line->decision, "MONITOR_AMW");
+    return slice_begins(line->decision, "BLOCK_AMW") || slice_begins(line->decision, "MONITOR_AMW");
 }
 
 static struct slice malware_of(const struct access_line *line)
@@ -72,10 +72,10 @@ static struct slice threat_type_of(const struct access_line *line)
     if (type.size == 0) {
         return type;
     }
-    bool is_bad = scan_literal(&score, "-") && scan_number(&score, 10, &points) && points >= 6;
-    bool is_type = *(const char *)type.data >= 'a' && !scan_is(type, "unknown");
-    bool is_suspect = is_bad || scan_begins(line->reputation, "-") || is_type ||
-                      scan_contains(line->decision, "_WBRS") || line->reputation.size == 0;
+    bool is_bad = slice_skip(&score, "-") && scan_number(&score, 10, &points) && points >= 6;
+    bool is_type = *(const char *)type.data >= 'a' && !slice_is(type, "unknown");
+    bool is_suspect = is_bad || slice_begins(line->reputation, "-") || is_type ||
+                      slice_has(line->decision, "_WBRS") || line->reputation.size == 0;
     return (is_bad && is_type) || (is_suspect && scan_mentions_any(type, types))
                ? type
                : (struct slice){0};
@@ -115,7 +115,7 @@ static void add_host(struct observables *list, struct slice url)
     char room[sizeof(TUNNEL) + RECORD_KEY_SIZE_MAX];
     struct slice rest = url;
     struct slice scheme;
-    bool has_scheme = scan_until(&rest, "://", &scheme) && !scan_contains(scheme, "/");
+    bool has_scheme = scan_until(&rest, "://", &scheme) && !slice_has(scheme, "/");
     rest = slice_cut(has_scheme ? rest : url, RECORD_KEY_SIZE_MAX);
     char *end = mempcpy(stpcpy(room, TUNNEL), rest.data, rest.size);
     struct slice host = record_url_host((struct slice){.data = room, .size = (size_t)(end - room)});
@@ -127,7 +127,7 @@ static void add_host(struct observables *list, struct slice url)
 /* A transparent proxy logs an address as the URL of HTTPS. Then only the server names the site. */
 static bool has_domain(const struct observables *list)
 {
-    return list->count > 0 && scan_is(list->items[list->count - 1].type, "domain");
+    return list->count > 0 && slice_is(list->items[list->count - 1].type, "domain");
 }
 
 static void add_observables(struct access *access, const struct access_line *line)
@@ -135,7 +135,7 @@ static void add_observables(struct access *access, const struct access_line *lin
     struct observables list = {.items = access->observables, .arena = &access->arena};
     observables_add(&list, RECORD_KEY_IP, line->client);
     access->record.sender_ip = list.count > 0 ? list.items[0].value : (struct slice){0};
-    if (scan_begins(line->url, TUNNEL) || !observables_add_url(&list, line->url)) {
+    if (slice_begins(line->url, TUNNEL) || !observables_add_url(&list, line->url)) {
         add_host(&list, line->url);
     }
     if (!has_domain(&list)) {
@@ -148,7 +148,7 @@ static void add_observables(struct access *access, const struct access_line *lin
 
 static struct proxy_request request_of(const struct access_line *line)
 {
-    bool has_score = !scan_is(line->reputation, "ns");
+    bool has_score = !slice_is(line->reputation, "ns");
     return (struct proxy_request){
         .user = slice_cut(line->user, MESSAGE_TEXT_SIZE_MAX),
         .method = slice_cut(line->method, MESSAGE_TEXT_SIZE_MAX),
@@ -226,8 +226,7 @@ static struct slice scan_header(struct slice *line)
     if (syslog_scan_new_header(line, &header)) {
         return header.host;
     }
-    if (scan_literal(&rest, "<") && scan_number(&rest, 191, &priority) &&
-        scan_literal(&rest, ">")) {
+    if (slice_skip(&rest, "<") && scan_number(&rest, 191, &priority) && slice_skip(&rest, ">")) {
         scan_blanks(&rest);
     }
     bool has_time = mail_time_scan(&rest, &time);
@@ -235,7 +234,7 @@ static struct slice scan_header(struct slice *line)
     if (has_time && !is_header && scan_word(&rest, &host)) {
         is_header = time.kind == MAIL_TIME_NO_YEAR;
     }
-    while (!scan_begins(rest, "#") && scan_label(&rest)) {
+    while (!slice_begins(rest, "#") && scan_label(&rest)) {
         is_header = true;
     }
     *line = is_header ? rest : *line;
@@ -258,7 +257,7 @@ static struct status on_system(struct line_log *log, struct slice host, struct s
 static struct status on_fields(struct line_log *log, struct slice host, struct slice names)
 {
     char columns[MAIL_COLUMNS_MAX + 1] = "";
-    if (scan_contains(names, " %") || !access_w3c_columns(names, columns)) {
+    if (slice_has(names, " %") || !access_w3c_columns(names, columns)) {
         if (log->options.is_open) {
             return OK;
         }
@@ -279,10 +278,10 @@ static struct status on_fields(struct line_log *log, struct slice host, struct s
 static struct status on_directive(struct line_log *log, struct slice host, struct slice text)
 {
     struct slice address;
-    if (scan_literal(&text, "#System: ") && scan_until(&text, " - ", &address)) {
+    if (slice_skip(&text, "#System: ") && scan_until(&text, " - ", &address)) {
         return on_system(log, host, text);
     }
-    return scan_literal(&text, "#Fields:") ? on_fields(log, host, text) : OK;
+    return slice_skip(&text, "#Fields:") ? on_fields(log, host, text) : OK;
 }
 
 static bool fits(const char *columns, struct slice text, struct access_line *out)
@@ -296,12 +295,12 @@ static struct status read_line(struct line_log *log, void *state, struct slice w
     struct slice text = scan_trim(whole);
     struct slice host = {0};
     /* A relay puts its header before the appliance's. */
-    for (size_t size = 0; size != text.size && !scan_begins(text, "#");) {
+    for (size_t size = 0; size != text.size && !slice_begins(text, "#");) {
         size = text.size;
         struct slice named = scan_header(&text);
         host = named.size > 0 ? named : host;
     }
-    if (scan_begins(text, "#")) {
+    if (slice_begins(text, "#")) {
         return on_directive(log, host, text);
     }
     const struct mail_appliance *known = mail_appliances_known(&log->appliances, host);

@@ -50,7 +50,7 @@ static void add(struct cef *cef, struct mail_event event)
 static struct slice plain(struct cef *cef, struct slice value)
 {
     const char *bytes = value.data;
-    if (!scan_contains(value, "\\=")) {
+    if (!slice_has(value, "\\=")) {
         return value;
     }
     buffer_clear(&cef->texts);
@@ -69,7 +69,7 @@ static struct slice known(struct slice value)
 {
     static const char *const nothing[] = {"unknown", "None", "N/A", "NOT_EVALUATED"};
     for (size_t i = 0; i < sizeof(nothing) / sizeof(nothing[0]); i++) {
-        if (scan_is(value, nothing[i])) {
+        if (slice_is(value, nothing[i])) {
             return (struct slice){0};
         }
     }
@@ -86,7 +86,7 @@ static uint64_t number_of(const struct cef *cef, const char *key)
 /* Empty if the line names none, which it also does when it is not set to. */
 static struct slice tls_out_protocol(const struct cef *cef)
 {
-    return scan_mentions(cef_value(&cef->line, "ESATLSOutConnStatus", NULL), "fail")
+    return slice_has_caseless(cef_value(&cef->line, "ESATLSOutConnStatus", NULL), "fail")
                ? (struct slice){0}
                : known(cef_value(&cef->line, "ESATLSOutProtocol", NULL));
 }
@@ -98,9 +98,10 @@ static void add_tls_in(struct cef *cef)
     struct mail_event event = {.kind = MAIL_ICID_TLS,
                                .text = known(cef_value(&cef->line, "ESATLSInProtocol", NULL)),
                                .more = known(cef_value(&cef->line, "ESATLSInCipher", NULL))};
-    if (scan_mentions(status, "fail")) {
+    if (slice_has_caseless(status, "fail")) {
         event = (struct mail_event){.kind = MAIL_ICID_TLS, .text = slice_of(MESSAGE_WITHOUT_TLS)};
-    } else if (event.text.size == 0 && (event.more.size > 0 || scan_mentions(status, "success"))) {
+    } else if (event.text.size == 0 &&
+               (event.more.size > 0 || slice_has_caseless(status, "success"))) {
         event.text = slice_of("TLS");
     }
     if (event.text.size > 0) {
@@ -186,7 +187,7 @@ static void add_texts(struct cef *cef)
     add(cef,
         (struct mail_event){.kind = MAIL_SUBJECT,
                             .text = mail_scan_said(subject),
-                            .flag = !scan_begins(subject, "'") && !scan_begins(subject, "\"")});
+                            .flag = !slice_begins(subject, "'") && !slice_begins(subject, "\"")});
     struct slice from = plain(cef, cef_value(line, "ESAFriendlyFrom", NULL));
     add(cef, (struct mail_event){.kind = MAIL_HEADER_FROM, .text = from});
     struct slice reply_to = plain(cef, cef_value(line, "ESAReplyTo", NULL));
@@ -269,7 +270,7 @@ static void add_link_score(struct cef *cef, struct slice link, struct slice scor
 {
     char text[32];
     char *end = NULL;
-    if (!scan_begins(score, "-") || !slice_to_text(score, text, sizeof(text))) {
+    if (!slice_begins(score, "-") || !slice_to_text(score, text, sizeof(text))) {
         return;
     }
     double number = strtod(text, &end);
@@ -352,7 +353,7 @@ static void add_spf(struct cef *cef)
     char words[3][WORD_SIZE];
     struct cef_entry entry;
     struct slice rest = known(plain(cef, cef_value(&cef->line, "ESASPFVerdict", NULL)));
-    if (rest.size > 0 && !scan_begins(rest, "{")) {
+    if (rest.size > 0 && !slice_begins(rest, "{")) {
         add(cef, (struct mail_event){
                      .kind = MAIL_VERDICT, .text = mail_scan_said(rest), .more = slice_of("SPF:")});
         return;
@@ -373,7 +374,7 @@ static void add_spf(struct cef *cef)
 static void add_remediation(struct cef *cef)
 {
     struct slice action = known(plain(cef, cef_value(&cef->line, "ESAMARAction", NULL)));
-    if (scan_literal(&action, "{") && action.size > 0) {
+    if (slice_skip(&action, "{") && action.size > 0) {
         action.size -= ((const char *)action.data)[action.size - 1] == '}';
     }
     if (action.size > 0) {
@@ -384,7 +385,7 @@ static void add_remediation(struct cef *cef)
 
 static void add_dane_failure(struct cef *cef)
 {
-    if (scan_mentions(cef_value(&cef->line, "ESADaneStatus", NULL), "fail")) {
+    if (slice_has_caseless(cef_value(&cef->line, "ESADaneStatus", NULL), "fail")) {
         add(cef, (struct mail_event){.kind = MAIL_VERDICT,
                                      .text = cef_value(&cef->line, "ESADaneHost", NULL),
                                      .more = slice_of("DANE failed:")});
@@ -408,7 +409,7 @@ static void add_outcome(struct cef *cef, size_t recipients)
     for (size_t i = 0; i < recipients && i < ROSTER_COUNT_MAX; i++) {
         size += (size_t)snprintf(rids + size, sizeof(rids) - size, "%s%zu", i > 0 ? ", " : "", i);
     }
-    if (scan_is_caseless(act, "DELIVERED")) {
+    if (slice_is_caseless(act, "DELIVERED")) {
         add(cef, (struct mail_event){.kind = MAIL_DELIVERED,
                                      .dcid = number_of(cef, "ESADCID"),
                                      .number = recipients,
@@ -416,7 +417,7 @@ static void add_outcome(struct cef *cef, size_t recipients)
                                      .fourth = tls_out_protocol(cef)});
     }
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        if (scan_is_caseless(act, rows[i].act)) {
+        if (slice_is_caseless(act, rows[i].act)) {
             enum mail_event_kind kind =
                 rows[i].kind == MAIL_ABORTED ? mail_failure_kind(why) : rows[i].kind;
             add(cef, (struct mail_event){.kind = kind, .text = why});

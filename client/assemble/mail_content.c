@@ -56,8 +56,8 @@ void mail_content_add_link_verdict(struct mail_draft *draft, struct slice text)
     struct slice rest = text;
     struct slice link;
     struct slice category;
-    if (scan_literal(&rest, "URL ") && scan_word(&rest, &link) &&
-        scan_literal(&rest, "matched category ") && scan_until(&rest, " Condition:", &category)) {
+    if (slice_skip(&rest, "URL ") && scan_word(&rest, &link) &&
+        slice_skip(&rest, "matched category ") && scan_until(&rest, " Condition:", &category)) {
         struct buffer usual = {0};
         char room[MESSAGE_TEXT_SIZE_MAX];
         buffer_print(&usual, "URL %.*s has category %.*s matched Condition:%.*s", SLICE_ARG(link),

@@ -147,14 +147,14 @@ static bool next_address(struct slice *rest, struct slice *out)
     while (rest->size > 0) {
         bool is_whole = true;
         *out = (struct slice){0};
-        if (scan_literal(rest, "'")) {
+        if (slice_skip(rest, "'")) {
             is_whole = scan_until(rest, "'", out);
-        } else if (scan_literal(rest, "\"")) {
+        } else if (slice_skip(rest, "\"")) {
             is_whole = scan_until(rest, "\"", out);
         } else {
             *out = take_unquoted(rest);
         }
-        if (!is_whole || scan_contains(*out, "@")) {
+        if (!is_whole || slice_has(*out, "@")) {
             return is_whole;
         }
     }
@@ -258,7 +258,7 @@ static bool take_relation(struct mail_draft *draft, const struct mail_fact *fact
         mail_outcome_split(draft, fact);
     } else if (fact->kind == MAIL_REWRITTEN) {
         mail_outcome_rewrite(draft, fact);
-    } else if (scan_is(fact->text, MAIL_CENTRAL_RELEASE)) {
+    } else if (slice_is(fact->text, MAIL_CENTRAL_RELEASE)) {
         mail_origin_return(draft);
     }
     if (!relation_rows[row].is_beginning && fact->flag) {
@@ -473,7 +473,7 @@ static bool take_not_received(struct mail_draft *draft, const struct mail_fact *
     enum message_disposition disposition =
         fact->kind == MAIL_REFUSED ? MESSAGE_REJECTED : MESSAGE_ABORTED;
     if (!slice_equal(overall->disposition, mail_outcome_word(disposition)) ||
-        overall->response.size == 0 || scan_begins(overall->response, "Receiving aborted")) {
+        overall->response.size == 0 || slice_begins(overall->response, "Receiving aborted")) {
         mail_outcome_settle(draft, fact, disposition);
     }
     return true;
@@ -500,7 +500,7 @@ static bool take_extra(struct mail_draft *draft, const struct mail_fact *fact)
     for (scan_blanks(&rids); scan_number(&rids, RECORD_NUMBER_MAX, &rid); scan_blanks(&rids)) {
         mail_roster_note(draft, rid,
                          &(struct message_outcome){.disposition = mail_outcome_word(disposition)});
-        scan_literal(&rids, ",");
+        slice_skip(&rids, ",");
     }
     return true;
 }
@@ -583,11 +583,10 @@ static void observe_link(struct observables *list, struct slice link)
     for (host.size = 0; host.size < link.size && strchr("/?#:", bytes[host.size]) == NULL;) {
         host.size++;
     }
-    const bool has_host =
-        scan_contains(host, ".") && (observables_add(list, RECORD_KEY_IP, host) ||
-                                     observables_add(list, RECORD_KEY_DOMAIN, host));
+    const bool has_host = slice_has(host, ".") && (observables_add(list, RECORD_KEY_IP, host) ||
+                                                   observables_add(list, RECORD_KEY_DOMAIN, host));
     if (has_host &&
-        (host.size < link.size || scan_is_caseless(slice_cut(link, strlen("www.")), "www."))) {
+        (host.size < link.size || slice_is_caseless(slice_cut(link, strlen("www.")), "www."))) {
         struct buffer url = {0};
         buffer_print(&url, "http://%.*s", SLICE_ARG(link));
         observables_add_url(list, buffer_slice(&url));

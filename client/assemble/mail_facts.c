@@ -296,7 +296,7 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
     }
     struct buffer plain = {0};
     struct slice texts[TEXTS] = {event->text, event->more, event->third, event->fourth};
-    if (has_escapes(event->kind) && scan_contains(event->text, "\\")) {
+    if (has_escapes(event->kind) && slice_has(event->text, "\\")) {
         if (!mail_unescape(event->text, &plain)) {
             buffer_release(&plain);
             return false;

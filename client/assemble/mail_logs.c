@@ -200,7 +200,7 @@ static bool may_be_copy(const struct mail_memory *memory, const struct message *
 
 static bool is_spam_release(const struct mail_event *event)
 {
-    return event->kind == MAIL_REWRITTEN && scan_is(event->text, MAIL_SPAM_RELEASE);
+    return event->kind == MAIL_REWRITTEN && slice_is(event->text, MAIL_SPAM_RELEASE);
 }
 
 /* One message was made out of another: each is told, and the new one has what is known of the old
@@ -353,7 +353,7 @@ static bool says_nothing(struct mail_logs *logs, const struct mail_event *event)
  * means some other message. */
 static bool names_foreign_original(struct mail_logs *logs, const struct mail_event *event)
 {
-    if (event->kind != MAIL_REWRITTEN || !scan_is(event->text, MAIL_CENTRAL_RELEASE)) {
+    if (event->kind != MAIL_REWRITTEN || !slice_is(event->text, MAIL_CENTRAL_RELEASE)) {
         return false;
     }
     const struct message *known = mail_memory_find(&logs->memory, event->mid);

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "base/number.h"
 #include "mail_logs.h"
 #include "parse/time_zone.h"
 
@@ -51,11 +52,6 @@ static int64_t in_year(int64_t yearless_ms, uint64_t year)
     return year_start_ms(year) + since_ms - (!leap && since_ms >= march_ms ? DAY_MS : 0);
 }
 
-static uint64_t distance(uint64_t left, uint64_t right)
-{
-    return left > right ? left - right : right - left;
-}
-
 static bool resolve_yearless(int64_t yearless_ms, struct mail_logs_context *context,
                              const uint64_t *last_ms, uint64_t *out_ms)
 {
@@ -67,11 +63,11 @@ static bool resolve_yearless(int64_t yearless_ms, struct mail_logs_context *cont
         return false;
     }
     /* Trying another year asks the time zone's rules anew, which is too slow for every line. */
-    bool is_far = last_ms != NULL && distance(*out_ms, *last_ms) > NEAR_MS;
+    bool is_far = last_ms != NULL && number_distance(*out_ms, *last_ms) > NEAR_MS;
     for (uint64_t other = year - 1; is_far && other <= year + 1; other += 2) {
         uint64_t other_ms = 0;
         if (local_to_utc(context, in_year(yearless_ms, other), last_ms, &other_ms) &&
-            distance(other_ms, *last_ms) < distance(*out_ms, *last_ms)) {
+            number_distance(other_ms, *last_ms) < number_distance(*out_ms, *last_ms)) {
             *out_ms = other_ms;
             context->year = other;
         }

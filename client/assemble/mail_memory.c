@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "base/number.h"
 #include "protocol/roster.h"
 
 #define DAY_MS UINT64_C(86400000)
@@ -508,11 +509,6 @@ size_t mail_memory_open_count(const struct mail_memory *memory)
     return count;
 }
 
-static uint64_t lower(uint64_t one, uint64_t other)
-{
-    return one < other ? one : other;
-}
-
 /* Whether more lines of the appliance's last second are to be expected. */
 static bool is_writing(const struct mail_memory *memory, const struct appliance_memory *owner)
 {
@@ -529,7 +525,7 @@ static uint64_t position_of(const struct mail_memory *memory, const struct messa
     for (const struct message *m = list->last; matters && m != NULL; m = m->before) {
         bool counts = m->has_news || (is_writing(memory, m->owner) &&
                                       m->position >= memory->saved && may_repeat(memory, m));
-        lowest = counts ? lower(m->position, lowest) : lowest;
+        lowest = counts ? number_min(m->position, lowest) : lowest;
         matters = counts || message_is_open(m) || memory->options.once ||
                   m->heard_ms + MAIL_LOGS_SETTLED_MS >= m->owner->clock.elapsed_ms;
     }
@@ -542,10 +538,11 @@ uint64_t mail_memory_position(const struct mail_memory *memory)
     for (size_t i = 0; i < memory->appliances.count; i++) {
         const struct appliance_memory *owner = &memory->owners[i];
         for (size_t state = 0; state < MESSAGE_STATE_COUNT; state++) {
-            lowest = lower(lowest, position_of(memory, &owner->lists[state]));
+            lowest = number_min(lowest, position_of(memory, &owner->lists[state]));
         }
         if (!owner->is_idle || owner->is_awaited) {
-            lowest = lower(lowest, mail_connections_position(&owner->connections, memory->saved));
+            lowest =
+                number_min(lowest, mail_connections_position(&owner->connections, memory->saved));
         }
     }
     return lowest;

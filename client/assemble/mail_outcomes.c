@@ -75,7 +75,7 @@ void mail_outcome_settle(struct mail_draft *draft, const struct mail_fact *fact,
     next.recipient = fact->fourth;
     for (scan_blanks(&rids); scan_number(&rids, RECORD_NUMBER_MAX, &rid); scan_blanks(&rids)) {
         mail_outcome_set(draft, rid, &next);
-        scan_literal(&rids, ",");
+        slice_skip(&rids, ",");
     }
 }
 
@@ -94,7 +94,7 @@ void mail_outcome_answer(struct mail_draft *draft, const struct mail_fact *fact)
             draft->record.outcomes.count--;
             draft->record.cut = true;
         }
-        scan_literal(&rids, ",");
+        slice_skip(&rids, ",");
     }
 }
 
@@ -155,8 +155,8 @@ static bool repeats(const struct quarantine_event *last, const struct quarantine
 {
     return slice_equal(last->action, next->action) &&
            (slice_equal(last->text, next->text) ||
-            (last->at_ms == next->at_ms && (scan_begins(next->text, "released from all ") ||
-                                            scan_begins(next->text, "deleted from all "))));
+            (last->at_ms == next->at_ms && (slice_begins(next->text, "released from all ") ||
+                                            slice_begins(next->text, "deleted from all "))));
 }
 
 static void add_quarantine_event(struct mail_draft *draft, const struct mail_fact *fact)
@@ -196,7 +196,7 @@ bool mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *f
     add_quarantine_event(draft, fact);
     draft->is_in_transfer =
         fact->kind == MAIL_QUARANTINED &&
-        (draft->is_in_transfer || scan_begins(fact->text, MAIL_QUARANTINE_TRANSFER));
+        (draft->is_in_transfer || slice_begins(fact->text, MAIL_QUARANTINE_TRANSFER));
     if (fact->kind == MAIL_QUARANTINED) {
         draft->quarantines += fact->flag ? 1 : 0;
         mail_outcome_settle(draft, fact, MESSAGE_QUARANTINED);

@@ -5,19 +5,15 @@
  */
 #include "mail_zones.h"
 
-#include <strings.h>
-
-static bool is_serial(struct slice name, struct slice serial)
-{
-    return name.size == serial.size && strncasecmp(name.data, serial.data, name.size) == 0;
-}
+#include "base/text.h"
 
 const struct mail_zone *mail_zones_find(const struct mail_zones *zones, struct slice host,
                                         struct slice serial)
 {
     for (size_t i = 0; i < zones->count; i++) {
         const struct mail_zone *zone = &zones->items[i];
-        if (is_serial(zone->appliance, serial) || mail_host_is_same(zone->appliance, host)) {
+        if (slice_equal_caseless(zone->appliance, serial) ||
+            mail_host_is_same(zone->appliance, host)) {
             return zone;
         }
     }

@@ -10,13 +10,7 @@
 
 #include "base/clock.h"
 #include "base/hex.h"
-
-static bool ends_with(const char *text, const char *end)
-{
-    size_t size = strlen(text);
-    size_t end_size = strlen(end);
-    return size >= end_size && strcmp(text + size - end_size, end) == 0;
-}
+#include "base/text.h"
 
 enum json_view_number json_view_number_of(const char *field_name)
 {
@@ -30,7 +24,7 @@ enum json_view_number json_view_number_of(const char *field_name)
     if (strcmp(field_name, "node_id") == 0 || strcmp(field_name, "used_by") == 0) {
         return JSON_VIEW_NODE;
     }
-    return ends_with(field_name, "_ms") ? JSON_VIEW_TIME : JSON_VIEW_COUNT;
+    return slice_ends(slice_of(field_name), "_ms") ? JSON_VIEW_TIME : JSON_VIEW_COUNT;
 }
 
 static json_t *number_view(const char *field_name, uint64_t number)

@@ -149,8 +149,8 @@ bool feed_mixture_read(struct feed_mixture *mixture, struct slice chunk)
     mixture->sampled_size += is_sample ? chunk.size : 0;
     mixture->is_suspect = false;
     while (scan_until(&chunk, "\n", &line)) {
-        if (is_sample || scan_contains(line, "Start MID ") || scan_contains(line, "Version: ") ||
-            scan_contains(line, "UTC: ")) {
+        if (is_sample || slice_has(line, "Start MID ") || slice_has(line, "Version: ") ||
+            slice_has(line, "UTC: ")) {
             is_mixed |= read_line(mixture, line);
         }
     }

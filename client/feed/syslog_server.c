@@ -318,7 +318,7 @@ static struct status finish_sender(struct sender *sender, struct status reason)
     struct slice rest = scan_trim(buffer_slice(&sender->reader.bytes));
     struct slice text = rest;
     uint64_t size = 0;
-    bool is_counted = scan_number(&text, UINT32_MAX, &size) && scan_begins(text, " <");
+    bool is_counted = scan_number(&text, UINT32_MAX, &size) && slice_begins(text, " <");
     if (failed(reason) || rest.size == 0) {
         return reason;
     }

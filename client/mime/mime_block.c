@@ -6,8 +6,8 @@
 #include "mime_block.h"
 
 #include <glib.h>
-#include <strings.h>
 
+#include "base/text.h"
 #include "mime_date.h"
 #include "mime_text.h"
 
@@ -64,31 +64,6 @@ struct lines {
     const char *end;
 };
 
-static struct slice between(const char *first, const char *end)
-{
-    return (struct slice){first, (size_t)(end - first)};
-}
-
-static bool begins(const char *text, const char *word)
-{
-    return strncasecmp(text, word, strlen(word)) == 0;
-}
-
-static bool has(struct slice text, const char *part)
-{
-    return text.size > 0 && memmem(text.data, text.size, part, strlen(part)) != NULL;
-}
-
-static bool has_caseless(struct slice text, struct slice part)
-{
-    for (size_t i = 0; part.size > 0 && i + part.size <= text.size; i++) {
-        if (strncasecmp((const char *)text.data + i, part.data, part.size) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* ---- Values ---- */
 
 /* Blanks, the marks of quoting and of writing direction, and the stars that Gmail puts around a label. */
@@ -125,8 +100,9 @@ static struct slice after_prefix(struct slice subject)
 {
     const char *text = subject.data;
     for (size_t i = 1; i < subject.size && i <= PREFIX_SIZE_MAX; i++) {
-        if (text[i] == ':' || text[i] == ']' || begins(text + i, "：") || begins(text + i, "】")) {
-            return between(g_utf8_find_next_char(text + i, NULL), text + subject.size);
+        if (text[i] == ':' || text[i] == ']' || text_begins_caseless(text + i, "：") ||
+            text_begins_caseless(text + i, "】")) {
+            return slice_between(g_utf8_find_next_char(text + i, NULL), text + subject.size);
         }
     }
     return (struct slice){0};
@@ -147,16 +123,16 @@ static bool repeats_subject(struct slice value, struct slice subject)
 static bool is_mailbox(struct slice value)
 {
     const char *sign = memchr(value.data, '@', value.size);
-    const struct slice front = between(value.data, sign != NULL ? sign : value.data);
-    return has(front, "<") || has(front, "[mailto:");
+    const struct slice front = slice_between(value.data, sign != NULL ? sign : value.data);
+    return slice_has(front, "<") || slice_has(front, "[mailto:");
 }
 
 /* Not a sentence with an address in it. */
 static bool is_addresses(struct slice value)
 {
     const char *sign = memchr(value.data, '@', value.size);
-    const struct slice front = between(value.data, sign != NULL ? sign : value.data);
-    return sign != NULL && (is_mailbox(value) || !has(front, " ") || has(front, ";"));
+    const struct slice front = slice_between(value.data, sign != NULL ? sign : value.data);
+    return sign != NULL && (is_mailbox(value) || !slice_has(front, " ") || slice_has(front, ";"));
 }
 
 /* ---- Lines ---- */
@@ -176,7 +152,7 @@ static enum role role_of_label(struct slice label)
             return (enum role)role;
         }
     }
-    return has(label, "-") && !has(label, " ") ? ROLE_OTHER : ROLE_UNKNOWN;
+    return slice_has(label, "-") && !slice_has(label, " ") ? ROLE_OTHER : ROLE_UNKNOWN;
 }
 
 /* A label is a few words before a colon. Returns that colon, or NULL. */
@@ -188,8 +164,9 @@ static const char *read_label(const char *first, const char *end, struct slice *
          at < end && at - first < LABEL_SIZE_MAX && blank_count <= LABEL_BLANKS_MAX;
          at = g_utf8_find_next_char(at, NULL)) {
         const gunichar character = g_utf8_get_char(at);
-        if (last > first && (*at == ':' || begins(at, "：")) && !begins(at, "://")) {
-            *out = between(first, last);
+        if (last > first && (*at == ':' || text_begins_caseless(at, "：")) &&
+            !text_begins_caseless(at, "://")) {
+            *out = slice_between(first, last);
             return at;
         }
         if (g_unichar_isalpha(character) || g_unichar_ismark(character) ||
@@ -216,7 +193,7 @@ static struct line read_line(const char *at)
         first += *first == '*';
         first += strspn(first, " \t\r");
     }
-    line.value = between(first, end);
+    line.value = slice_between(first, end);
     return line;
 }
 
@@ -229,7 +206,8 @@ static bool continues(struct slice previous, const struct line *line)
         size--;
     }
     return previous.size >= WRAPPED_SIZE_MIN || text[size - 1] == '<' ||
-           begins(line->value.data, "<") || begins(line->value.data, "=?");
+           text_begins_caseless(line->value.data, "<") ||
+           text_begins_caseless(line->value.data, "=?");
 }
 
 /* Read a line with its continuation lines. */
@@ -239,10 +217,11 @@ static struct line read_folded(const char *at)
     while (line.label.size > 0) {
         const struct line more = read_line(line.next);
         if (more.label.size > 0 || more.value.size == 0 ||
-            !continues(between(at, line.next - 1), &more)) {
+            !continues(slice_between(at, line.next - 1), &more)) {
             break;
         }
-        line.value = between(line.value.data, (const char *)more.value.data + more.value.size);
+        line.value =
+            slice_between(line.value.data, (const char *)more.value.data + more.value.size);
         at = line.next;
         line.next = more.next;
     }
@@ -278,7 +257,8 @@ static bool belongs(const struct lines *lines, const struct line *line, bool fol
     if (line->label.size == 0 || (lines->count > 1 && follows_blank != lines->is_spaced)) {
         return false;
     }
-    return !(has(line->value, "://") || (line->role == ROLE_UNKNOWN && has(line->value, "www."))) ||
+    return !(slice_has(line->value, "://") ||
+             (line->role == ROLE_UNKNOWN && slice_has(line->value, "www."))) ||
            repeats_subject(line->value, subject);
 }
 
@@ -362,7 +342,7 @@ static void assign_subject(struct lines *lines)
     struct line *subject = NULL;
     for (size_t i = 1; i < lines->count; i++) {
         if (lines->items[i].role == ROLE_UNKNOWN &&
-            (subject == NULL || subject[-1].role == ROLE_DATE || has(subject->value, ";"))) {
+            (subject == NULL || subject[-1].role == ROLE_DATE || slice_has(subject->value, ";"))) {
             subject = &lines->items[i];
         }
     }
@@ -411,7 +391,7 @@ static bool is_signature(const struct lines *lines, const struct line *from,
         has_rival |= line < date && line->role != ROLE_SUBJECT;
         has_later_recipients |= line > date && line->role == ROLE_RECIPIENTS;
     }
-    const bool is_own = has_caseless(from->value, reporter);
+    const bool is_own = reporter.size > 0 && slice_contains_caseless(from->value, reporter);
     return has_rival && is_own + !is_mailbox(from->value) + has_later_recipients >= 2;
 }
 

@@ -7,6 +7,8 @@
 
 #include <strings.h>
 
+#include "base/text.h"
+
 /* The local file header of PKWARE's APPNOTE, 4.3.7. The file's name follows it. */
 #define ZIP_MAGIC "PK\x03\x04"
 #define ZIP_HEADER_SIZE 30
@@ -19,25 +21,9 @@
 
 #define PGP_ARMOUR "-----BEGIN PGP MESSAGE-----"
 
-static bool begins(struct slice bytes, const char *magic)
-{
-    return bytes.size >= strlen(magic) && memcmp(bytes.data, magic, strlen(magic)) == 0;
-}
-
-static bool ends(const char *name, const char *ending)
-{
-    return name != NULL && strlen(name) >= strlen(ending) &&
-           strcasecmp(name + strlen(name) - strlen(ending), ending) == 0;
-}
-
-static bool holds(struct slice bytes, struct slice part)
-{
-    return bytes.size > 0 && memmem(bytes.data, bytes.size, part.data, part.size) != NULL;
-}
-
 bool mime_container_is_compound(struct slice bytes)
 {
-    return begins(bytes, COMPOUND_MAGIC);
+    return slice_begins(bytes, COMPOUND_MAGIC);
 }
 
 bool mime_container_is_zip(struct slice bytes)
@@ -74,26 +60,29 @@ const char *mime_container_format(struct slice content, const char *type, const 
 {
     /* How the names of a message's streams begin, in UTF-16 (MS-OXMSG). */
     static const char stream[] = "_\0_\0s\0u\0b\0s\0t\0g";
-    if (begins(content, TNEF_MAGIC)) {
+    if (slice_begins(content, TNEF_MAGIC)) {
         return "tnef";
     }
-    if (begins(content, RPMSG_MAGIC)) {
+    if (slice_begins(content, RPMSG_MAGIC)) {
         return "rpmsg";
     }
     if (mime_container_is_compound(content) &&
-        (holds(content, (struct slice){stream, sizeof stream}) || ends(name, ".msg") ||
-         ends(type, "/vnd.ms-outlook"))) {
+        (slice_contains(content, (struct slice){stream, sizeof stream}) ||
+         slice_ends_caseless(slice_of(name), ".msg") ||
+         slice_ends_caseless(slice_of(type), "/vnd.ms-outlook"))) {
         return "msg";
     }
     if (is_zipped_mail(content)) {
         return "zip";
     }
     /* A signature beside the content hides nothing, and has another type. */
-    if (ends(type, "pkcs7-mime") || ends(name, ".p7m")) {
+    if (slice_ends_caseless(slice_of(type), "pkcs7-mime") ||
+        slice_ends_caseless(slice_of(name), ".p7m")) {
         return "smime";
     }
-    if (begins(content, PGP_ARMOUR) || holds(content, slice_of("\n" PGP_ARMOUR)) ||
-        ends(name, ".pgp") || ends(name, ".gpg")) {
+    if (slice_begins(content, PGP_ARMOUR) || slice_contains(content, slice_of("\n" PGP_ARMOUR)) ||
+        slice_ends_caseless(slice_of(name), ".pgp") ||
+        slice_ends_caseless(slice_of(name), ".gpg")) {
         return "pgp";
     }
     return NULL;

@@ -7,9 +7,9 @@
 
 #include <ctype.h>
 #include <glib.h>
-#include <strings.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define TEXT_SIZE 128
@@ -41,11 +41,6 @@ struct date {
     int offset_s;
 };
 
-static bool begins(const char *text, const char *word)
-{
-    return strncasecmp(text, word, strlen(word)) == 0;
-}
-
 static void read_word(struct date *date, const char *word)
 {
     static const char *const months[][3] = {
@@ -60,15 +55,17 @@ static void read_word(struct date *date, const char *word)
     }
     /* The last match counts: the Finnish "marraskuu" is not March. */
     for (size_t i = 0; i < COUNT(months); i++) {
-        if (begins(word, months[i][0]) || begins(word, months[i][1]) ||
-            begins(word, months[i][2])) {
+        if (text_begins_caseless(word, months[i][0]) || text_begins_caseless(word, months[i][1]) ||
+            text_begins_caseless(word, months[i][2])) {
             date->named_month = (int)i + 1;
             date->is_month_before_day = date->number_count == 0;
         }
     }
-    if ((begins(word, "pm") && date->clock_count > 0) || begins(word, "午後")) {
+    if ((text_begins_caseless(word, "pm") && date->clock_count > 0) ||
+        text_begins_caseless(word, "午後")) {
         date->half = HALF_PM;
-    } else if ((begins(word, "am") && date->clock_count > 0) || begins(word, "午前")) {
+    } else if ((text_begins_caseless(word, "am") && date->clock_count > 0) ||
+               text_begins_caseless(word, "午前")) {
         date->half = HALF_AM;
     }
 }
@@ -92,7 +89,8 @@ static bool has_day(const struct date *date)
 /* Whether the number that ends at `end` belongs to the time of day. After the date, that may be written "14.25". */
 static bool is_of_clock(const struct date *date, char before, const char *end)
 {
-    if (*end == ':' || before == ':' || begins(end, "時") || begins(end, "分")) {
+    if (*end == ':' || before == ':' || text_begins_caseless(end, "時") ||
+        text_begins_caseless(end, "分")) {
         return true;
     }
     if (date->clock_count > 0) {

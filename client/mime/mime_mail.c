@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "base/hex.h"
+#include "base/text.h"
 #include "base/typed_text.h"
 #include "catalogue/mail.h"
 #include "mime_container.h"
@@ -62,11 +63,6 @@ static struct slice take_line(struct slice *rest)
     return (struct slice){first, size};
 }
 
-static bool begins(struct slice text, const char *word)
-{
-    return text.size >= strlen(word) && strncasecmp(text.data, word, strlen(word)) == 0;
-}
-
 static bool begins_header(struct slice text)
 {
     const char *line = text.data;
@@ -79,13 +75,13 @@ static bool begins_header(struct slice text)
 
 static bool is_blank(struct slice line)
 {
-    return begins(line, "\r") || begins(line, "\n");
+    return slice_begins_caseless(line, "\r") || slice_begins_caseless(line, "\n");
 }
 
 /* Whether the text begins with a line such as "From ann@example.com Tue Jun  3 10:00:00 2025", and then a header. */
 static bool begins_mbox(struct slice text)
 {
-    if (!begins(text, "From ")) {
+    if (!slice_begins_caseless(text, "From ")) {
         return false;
     }
     const struct slice line = take_line(&text);
@@ -110,7 +106,7 @@ static struct slice first_of_mbox(struct slice file)
 static bool has_header(struct slice text, const char *name)
 {
     while (text.size > 0 && !is_blank(text)) {
-        if (begins(take_line(&text), name)) {
+        if (slice_begins_caseless(take_line(&text), name)) {
             return true;
         }
     }
@@ -124,7 +120,7 @@ static bool is_source_header(struct slice line)
                                         "MIME-Version:", "X-IronPort-", "Content-Type:"};
     bool found = false;
     for (size_t i = 0; i < COUNT(names) && !found; i++) {
-        found = begins(line, names[i]);
+        found = slice_begins_caseless(line, names[i]);
     }
     return found;
 }
@@ -292,12 +288,6 @@ static bool has_type(GMimeObject *part, const char *type, const char *subtype)
     return g_mime_content_type_is_type(g_mime_object_get_content_type(part), type, subtype) != 0;
 }
 
-static bool has_ending(const char *name, const char *ending)
-{
-    return name != NULL && strlen(name) >= strlen(ending) &&
-           strcasecmp(name + strlen(name) - strlen(ending), ending) == 0;
-}
-
 static void add_unread(struct mime_reading *reading, struct rpc_reported_mail *mail,
                        const char *format, const char *name)
 {
@@ -431,7 +421,8 @@ static bool is_page(GMimeObject *part)
     static const char *const endings[] = {".html", ".htm", ".shtml", ".xhtml", ".svg"};
     bool found = has_type(part, "text", "html");
     for (size_t i = 0; i < COUNT(endings) && !found; i++) {
-        found = has_ending(g_mime_part_get_filename(GMIME_PART(part)), endings[i]);
+        found =
+            slice_ends_caseless(slice_of(g_mime_part_get_filename(GMIME_PART(part))), endings[i]);
     }
     return found;
 }
@@ -439,7 +430,7 @@ static bool is_page(GMimeObject *part)
 static bool is_calendar(GMimeObject *part)
 {
     return has_type(part, "text", "calendar") ||
-           has_ending(g_mime_part_get_filename(GMIME_PART(part)), ".ics");
+           slice_ends_caseless(slice_of(g_mime_part_get_filename(GMIME_PART(part))), ".ics");
 }
 
 static void read_text(struct body *body, GMimeObject *part, struct slice content, bool is_file)
@@ -492,10 +483,10 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
     GByteArray *bytes = decode_content(wrapper);
     const struct slice content = {bytes->data, bytes->len};
     const bool is_file = name != NULL || !is_a(object, GMIME_TYPE_TEXT_PART);
-    const bool is_mail = has_ending(name, ".eml") || has_type(object, "message", "rfc822") ||
-                         has_type(object, "message", "global") ||
-                         has_type(object, "text", "rfc822-headers") ||
-                         (is_file && !is_page(object) && is_source(content));
+    const bool is_mail =
+        slice_ends_caseless(slice_of(name), ".eml") || has_type(object, "message", "rfc822") ||
+        has_type(object, "message", "global") || has_type(object, "text", "rfc822-headers") ||
+        (is_file && !is_page(object) && is_source(content));
     /* Shorter ones are the empty lines after headers. */
     const bool has_content = content.size > strlen("\r\n\r\n");
     const struct slice first = first_of_mbox(content);

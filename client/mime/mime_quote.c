@@ -6,8 +6,8 @@
 #include "mime_quote.h"
 
 #include <glib.h>
-#include <strings.h>
 
+#include "base/text.h"
 #include "mime_block.h"
 #include "mime_date.h"
 #include "parse/encoded_words.h"
@@ -31,16 +31,6 @@ static const char author_pattern[] =
 static const char joint_pattern[] =
     "(?:--- |>)(?=\\pL[\\pL\\pM -]{0,24}\\h?[:：])|"
     "\\d[:.]\\d\\d[^:]{0,20}?(?<! )(?=(?:\\p{Lu}\\p{Ll}{1,20}|\\p{Lo}{1,8})\\h?[:：])";
-
-static struct slice between(const char *first, const char *end)
-{
-    return (struct slice){first, (size_t)(end - first)};
-}
-
-static bool begins(const char *text, const char *word)
-{
-    return strncasecmp(text, word, strlen(word)) == 0;
-}
 
 static const char *next_line(const char *at)
 {
@@ -76,7 +66,7 @@ static bool ends_with_colon(const char *line)
         end--;
     }
     const char *last = g_utf8_find_prev_char(line, end);
-    return last != NULL && (*last == ':' || begins(last, "："));
+    return last != NULL && (*last == ':' || text_begins_caseless(last, "："));
 }
 
 /* The start of the line above; NULL if that is blank, or lies before `top`. */
@@ -118,19 +108,20 @@ static bool read_attribution(const GRegex *author, const char *top, const char *
     for (size_t i = 0;
          i < ATTRIBUTION_LINES_MAX && line != NULL && end - line <= ATTRIBUTION_SIZE_MAX;
          i++, line = find_line_above(top, line)) {
-        const struct slice text = between(line, end);
+        const struct slice text = slice_between(line, end);
         const char *date_end = mime_date_find_end(text);
         const char *author_end = date_end != NULL ? find_author(author, text) : NULL;
         if (author_end != NULL) {
             /* Without the name, which might be taken for a month. */
-            const struct slice date = between(author_end < date_end ? author_end : line, date_end);
+            const struct slice date =
+                slice_between(author_end < date_end ? author_end : line, date_end);
             *out = (struct mime_block){
                 .from = text, .date = date, .subject = outer->mail->subject, .end = end};
             return true;
         }
         if (date_end != NULL && is_above_quote && !found) {
             *out = (struct mime_block){.from = text,
-                                       .date = between(line, date_end),
+                                       .date = slice_between(line, date_end),
                                        .subject = outer->mail->subject,
                                        .end = end};
             found = true;
@@ -149,7 +140,7 @@ static struct slice unfold(struct mime_reading *reading, struct slice value, siz
     const char *end = at + value.size;
     size_t size = 0;
     while (at < end && size < sizeof text) {
-        size_t blank = begins(at, "\u00A0") ? strlen("\u00A0") : 0;
+        size_t blank = text_begins_caseless(at, "\u00A0") ? strlen("\u00A0") : 0;
         if (*at == '\r' || *at == '\n') {
             blank = strspn(at, "\r\n> \t");
         }

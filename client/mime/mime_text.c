@@ -8,16 +8,12 @@
 #include <ctype.h>
 #include <glib.h>
 
+#include "base/text.h"
 #include "base/typed_text.h"
 #include "protocol/link.h"
 #include "protocol/text_links.h"
 
 #define IDEOGRAPHIC_FULL_STOP 0x3002U
-
-static struct slice between(const char *first, const char *end)
-{
-    return (struct slice){first, (size_t)(end - first)};
-}
 
 /* ---- The fields of a mail ---- */
 
@@ -97,13 +93,13 @@ static struct slice next_address(struct slice *rest, char buffer[RECORD_KEY_SIZE
         while (at < end && strchr(marks, *at) == NULL) {
             at++;
         }
-        const struct slice word = between(first, at - (at > first && at[-1] == '\''));
+        const struct slice word = slice_between(first, at - (at > first && at[-1] == '\''));
         if (word.size <= MESSAGE_ADDRESS_SIZE_MAX && memchr(word.data, '@', word.size) != NULL) {
             (void)record_key_normalise(RECORD_KEY_SENDER, word, buffer, &address);
         }
         at += at < end;
     }
-    *rest = between(at, end);
+    *rest = slice_between(at, end);
     return address;
 }
 

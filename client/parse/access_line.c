@@ -34,7 +34,7 @@ enum { FIELD_BEFORE_AMP = 29 };
 /* Takes a word, or a text in quotes, without them. */
 static bool take(struct slice *rest, struct slice *out)
 {
-    if (scan_literal(rest, "\"")) {
+    if (slice_skip(rest, "\"")) {
         bool is_closed = scan_until(rest, "\"", out);
         if (!is_closed) { /* The line was cut. */
             *out = *rest;
@@ -49,7 +49,7 @@ static bool take(struct slice *rest, struct slice *out)
 /* "-" says that there is nothing. */
 static struct slice said(struct slice text)
 {
-    return scan_is(text, "-") ? (struct slice){0} : text;
+    return slice_is(text, "-") ? (struct slice){0} : text;
 }
 
 bool access_scan_field(struct slice *rest, struct slice *out)
@@ -64,7 +64,7 @@ bool access_take_epoch(struct slice word, struct access_line *out)
     uint64_t seconds = 0;
     uint64_t ms = 0;
     if (!scan_number(&word, SECONDS_MAX, &seconds) || seconds < SECONDS_MIN ||
-        !scan_literal(&word, ".") || word.size != 3 || !scan_number(&word, 999, &ms) ||
+        !slice_skip(&word, ".") || word.size != 3 || !scan_number(&word, 999, &ms) ||
         word.size > 0) {
         return false;
     }
@@ -78,7 +78,7 @@ static bool scan_front(struct slice *rest, struct access_line *out)
     struct mail_time time;
     struct slice word;
     const char *first = rest->data;
-    if (scan_begins(*rest, "<")) {
+    if (slice_begins(*rest, "<")) {
         (void)scan_until(rest, ">", &word);
     }
     for (;;) {
@@ -87,7 +87,7 @@ static bool scan_front(struct slice *rest, struct access_line *out)
             continue;
         }
         out->text = *rest;
-        if (!scan_word(rest, &word) || scan_is(word, "MID")) { /* A subject may quote a request. */
+        if (!scan_word(rest, &word) || slice_is(word, "MID")) { /* A subject may quote a request. */
             return false;
         }
         if (access_take_epoch(word, out)) {
@@ -103,13 +103,13 @@ static bool scan_front(struct slice *rest, struct access_line *out)
 bool access_take_result(struct slice word, struct access_line *out)
 {
     return scan_until(&word, "/", &out->result) && out->result.size > 0 &&
-           (word.size == 3 || scan_is(word, "0")) && scan_number(&word, 999, &out->status) &&
+           (word.size == 3 || slice_is(word, "0")) && scan_number(&word, 999, &out->status) &&
            word.size == 0;
 }
 
 bool access_take_server(struct slice word, struct access_line *out)
 {
-    bool is_direct = scan_literal(&word, "DIRECT/");
+    bool is_direct = slice_skip(&word, "DIRECT/");
     out->server = is_direct ? said(word) : out->server;
     return is_direct;
 }
@@ -204,14 +204,14 @@ static bool scan_file(struct slice *rest, struct slice threat, struct access_lin
 static bool is_fraction(struct slice text)
 {
     uint64_t whole = 0;
-    return scan_number(&text, SIZE_MAX_SAID, &whole) && scan_literal(&text, ".") && is_number(text);
+    return scan_number(&text, SIZE_MAX_SAID, &whole) && slice_skip(&text, ".") && is_number(text);
 }
 
 /* Take field `i` if its place says what it is. `*upload_field` is 0 until that place is known. */
 static void take_by_place(struct slice field, size_t i, size_t *upload_field,
                           struct access_line *out)
 {
-    if (scan_is(field, "-")) {
+    if (slice_is(field, "-")) {
         return;
     }
     if (i < 2) {
@@ -242,21 +242,21 @@ bool access_scan_verdicts(struct slice *rest, struct access_line *out)
 {
     struct slice fields[RING_SIZE];
     struct slice at = *rest;
-    if (!scan_literal(&at, "<") && !scan_literal(&at, "&lt;")) {
+    if (!slice_skip(&at, "<") && !slice_skip(&at, "&lt;")) {
         return false;
     }
-    out->has_escaped_brackets = scan_begins(*rest, "&");
+    out->has_escaped_brackets = slice_begins(*rest, "&");
     bool goes_on = true;
     bool has_amp = false;
     bool has_file = false;
     size_t upload_field = 0;
     for (size_t i = 0; goes_on; i++) {
         struct slice *field = &fields[i % RING_SIZE];
-        if (scan_literal(&at, "-,")) { /* Most fields are empty. */
+        if (slice_skip(&at, "-,")) { /* Most fields are empty. */
             *field = slice_of("-");
             continue;
         }
-        if (!has_amp && scan_begins(at, "\"") && follows_amp(fields, i)) {
+        if (!has_amp && slice_begins(at, "\"") && follows_amp(fields, i)) {
             has_amp = true;
             has_file = scan_file(&at, fields[(i - 3) % RING_SIZE], out);
         }
@@ -278,8 +278,8 @@ bool access_scan_verdicts(struct slice *rest, struct access_line *out)
 static bool take_foreign(struct slice *rest, struct slice *out)
 {
     struct slice at = *rest;
-    bool is_quoted = scan_literal(&at, "\"") && scan_until(&at, "\"", out) &&
-                     (at.size == 0 || scan_begins(at, " "));
+    bool is_quoted = slice_skip(&at, "\"") && scan_until(&at, "\"", out) &&
+                     (at.size == 0 || slice_begins(at, " "));
     return is_quoted ? take(rest, out) : scan_word(rest, out);
 }
 
@@ -290,14 +290,14 @@ static void take_decision(struct slice rest, struct access_line *out)
     bool has_tag = false;
     for (size_t count = 0; !(has_tag && access_scan_verdicts(&rest, out)); count++) {
         if (!take_foreign(&rest, &word)) {
-            out->has_unnamed_fields = count > SQUID_FIELDS_MAX && !scan_contains(out->text, " <");
+            out->has_unnamed_fields = count > SQUID_FIELDS_MAX && !slice_has(out->text, " <");
             return;
         }
         if (!has_tag && out->server.size == 0 && access_take_server(word, out)) {
             continue;
         }
         /* The one next to the brackets wins: a site may give a content type that looks like one. */
-        if (!has_tag || scan_begins(rest, "<") || scan_begins(rest, "&lt;")) {
+        if (!has_tag || slice_begins(rest, "<") || slice_begins(rest, "&lt;")) {
             has_tag = access_take_tag(word, out) || has_tag;
         }
     }
@@ -308,7 +308,7 @@ static void take_user(struct slice *rest, struct access_line *out)
     struct slice word;
     (void)access_scan_field(rest, &out->user);
     struct slice next = *rest;
-    if (scan_word(&next, &word) && next.size > 0 && !scan_contains(word, "/")) {
+    if (scan_word(&next, &word) && next.size > 0 && !slice_has(word, "/")) {
         out->user = (struct slice){0}; /* "DIRECT/host" follows a user: this was another field. */
     }
 }
@@ -318,7 +318,7 @@ static bool is_address(struct slice word)
     char text[INET6_ADDRSTRLEN];
     struct in6_addr address;
     return !is_number(word) && slice_to_text(word, text, sizeof(text)) &&
-           inet_pton(scan_contains(word, ":") ? AF_INET6 : AF_INET, text, &address) == 1;
+           inet_pton(slice_has(word, ":") ? AF_INET6 : AF_INET, text, &address) == 1;
 }
 
 /* The client is the first address. "192.0.2.1:51733" has its port attached. */
@@ -359,7 +359,7 @@ static bool take_apache_front(struct slice front, struct access_line *out)
     struct slice words[3] = {{0}};
     struct slice word;
     const char *first = front.data;
-    while (take_foreign(&front, &word) && !scan_is(word, "MID")) {
+    while (take_foreign(&front, &word) && !slice_is(word, "MID")) {
         words[0] = words[1];
         words[1] = words[2];
         words[2] = word;
@@ -377,7 +377,7 @@ static bool scan_apache_time(struct slice *rest, struct slice *front, struct mai
     struct slice before;
     while (scan_until(rest, "[", &before)) {
         struct slice at = *rest;
-        if (mail_time_scan(&at, out) && out->kind == MAIL_TIME_UTC && scan_literal(&at, "] ")) {
+        if (mail_time_scan(&at, out) && out->kind == MAIL_TIME_UTC && slice_skip(&at, "] ")) {
             *front = (struct slice){first, (size_t)((const char *)rest->data - 1 - first)};
             *rest = at;
             return true;
@@ -390,12 +390,12 @@ static bool scan_apache_time(struct slice *rest, struct slice *front, struct mai
 static bool scan_apache_request(struct slice *rest, struct access_line *out)
 {
     struct slice part;
-    if (scan_literal(rest, "\"")) {
+    if (slice_skip(rest, "\"")) {
         return scan_word(rest, &out->method) && scan_until(rest, "\" ", &part) &&
                scan_word(&part, &out->url);
     }
     return scan_word(rest, &out->method) && scan_word(rest, &out->url) &&
-           (!scan_begins(*rest, "HTTP/") || scan_word(rest, &part));
+           (!slice_begins(*rest, "HTTP/") || scan_word(rest, &part));
 }
 
 /* 192.0.2.1 "user" - [03/Jun/2025:12:00:00 +0200] "GET http://a/" 200 812 TCP_MISS:DIRECT 31 TAG <...> */
@@ -407,12 +407,12 @@ static bool parse_apache(struct slice line, struct access_line *out)
     struct mail_time time;
     if (!scan_apache_time(&rest, &front, &time) || !take_apache_front(front, out) ||
         !scan_apache_request(&rest, out) || !scan_number(&rest, 999, &out->status) ||
-        !scan_literal(&rest, " ") || !scan_word(&rest, &part)) {
+        !slice_skip(&rest, " ") || !scan_word(&rest, &part)) {
         return false;
     }
     (void)scan_number(&part, SIZE_MAX_SAID, &out->size);
     /* The log of a web server has no such result. */
-    if (!scan_word(&rest, &part) || scan_begins(part, "\"") ||
+    if (!scan_word(&rest, &part) || slice_begins(part, "\"") ||
         !scan_until(&part, ":", &out->result)) {
         return false;
     }

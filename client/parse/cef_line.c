@@ -60,7 +60,7 @@ static bool is_key(struct slice word)
     }
 #pragma GCC unroll 64 /* The compiler then compares with constants. */
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
-        if (scan_is(word, keys[i])) {
+        if (slice_is(word, keys[i])) {
             return true;
         }
     }
@@ -151,16 +151,16 @@ static size_t skip_enclosed(struct slice text, struct slice key, size_t from)
 {
     const char *bytes = text.data;
     struct slice value = {.data = bytes + from, .size = text.size - from};
-    if ((scan_begins(value, "'") || scan_begins(value, "\"")) &&
-        (scan_is(key, "msg") || scan_is(key, "cs4"))) {
+    if ((slice_begins(value, "'") || slice_begins(value, "\"")) &&
+        (slice_is(key, "msg") || slice_is(key, "cs4"))) {
         size_t end = skip_quoted(text, from);
         return end == text.size || bytes[end] == ' ' ? end : from;
     }
     size_t at = from;
-    if (scan_begins(value, "{") &&
-        (scan_is(key, "ESAAttachmentDetails") || scan_is(key, "ESAURLDetails") ||
-         scan_is(key, "ESALogHeaders") || scan_is(key, "ESASPFVerdict") ||
-         scan_is(key, "ESAMARAction"))) {
+    if (slice_begins(value, "{") &&
+        (slice_is(key, "ESAAttachmentDetails") || slice_is(key, "ESAURLDetails") ||
+         slice_is(key, "ESALogHeaders") || slice_is(key, "ESASPFVerdict") ||
+         slice_is(key, "ESAMARAction"))) {
         do {
             at = skip_value(text, at + 1);
         } while (at < text.size && bytes[at] == ',');
@@ -186,14 +186,14 @@ static bool find_version(struct slice line, struct slice *before)
         before->size = end - strlen("CEF:");
         return true;
     }
-    return (before->size == 0 || end < before->size) && scan_begins(rest, "Cisco|");
+    return (before->size == 0 || end < before->size) && slice_begins(rest, "Cisco|");
 }
 
 bool cef_line_find(struct slice line, struct slice *before)
 {
     /* With a MID in front, it is a line of mail_logs that quotes a sender. */
     return find_version(line, before) &&
-           (before->size == 0 || (!scan_contains(*before, " MID ") && !scan_is_wrapping(*before)));
+           (before->size == 0 || (!slice_has(*before, " MID ") && !scan_is_wrapping(*before)));
 }
 
 bool cef_line_parse(struct slice line, struct cef_line *out)
@@ -238,7 +238,7 @@ struct slice cef_labelled(const struct cef_line *line, const char *label)
         bool is_label = key.size >= 8 && key.size < sizeof(name) + 5 &&
                         memcmp((const char *)key.data + key.size - 5, "Label", 5) == 0;
         key.size -= is_label ? 5 : 0;
-        if (is_label && scan_is(line->fields[i].value, label) &&
+        if (is_label && slice_is(line->fields[i].value, label) &&
             slice_to_text(key, name, sizeof(name))) {
             return cef_value(line, name, NULL);
         }
@@ -291,7 +291,7 @@ struct slice cef_entry_find(struct slice table, const char *name)
 {
     struct cef_entry entry;
     while (cef_entry_next(&table, &entry)) {
-        if (scan_is_caseless(entry.name, name)) {
+        if (slice_is_caseless(entry.name, name)) {
             return entry.value;
         }
     }

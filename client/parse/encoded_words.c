@@ -15,6 +15,7 @@
 #include <strings.h>
 
 #include "base/hex.h"
+#include "base/text.h"
 #include "line_reader.h"
 
 #define CHARSET_SIZE_MAX 40
@@ -251,11 +252,6 @@ static size_t count_blanks(struct slice text)
     return count;
 }
 
-static struct slice skip(struct slice text, size_t size)
-{
-    return (struct slice){.data = (const char *)text.data + size, .size = text.size - size};
-}
-
 /* Take the words off the front of `*rest` that are of one character set. */
 static bool decode_run(struct text_decoder *decoder, const struct word *first, struct slice *rest)
 {
@@ -270,8 +266,8 @@ static bool decode_run(struct text_decoder *decoder, const struct word *first, s
                                    : append_quoted(&decoder->bytes, word.text))) {
             return false;
         }
-        after = skip(after, word.whole.size);
-        struct slice next = skip(after, count_blanks(after));
+        after = slice_after(after, word.whole.size);
+        struct slice next = slice_after(after, count_blanks(after));
         more = parse_word(next, &word);
         if (more) {
             after = next; /* Blanks between two words are none of the text's. */
@@ -296,7 +292,7 @@ static bool decode_next(struct text_decoder *decoder, struct slice *rest)
     const char *next = memmem((const char *)rest->data + 1, rest->size - 1, "=?", 2);
     size_t size = next == NULL ? rest->size : (size_t)(next - (const char *)rest->data);
     bool done = buffer_try_append(&decoder->text, rest->data, size);
-    *rest = skip(*rest, size);
+    *rest = slice_after(*rest, size);
     return done;
 }
 
@@ -324,22 +320,22 @@ static bool take_printable(struct slice *rest, uint8_t *out)
     const char *bytes = rest->data;
     *out = (uint8_t)bytes[0];
     if (*out != '=') {
-        *rest = skip(*rest, 1);
+        *rest = slice_after(*rest, 1);
         return *out > ' ' && *out < 0x7F;
     }
     if (rest->size < 3 || bytes[1] > 'F' || bytes[2] > 'F' ||
         !hex_decode((struct slice){bytes + 1, 2}, out, 1)) {
         return false;
     }
-    *rest = skip(*rest, 3);
+    *rest = slice_after(*rest, 3);
     return *out <= ' ' || *out == '=' || *out >= 0x7F;
 }
 
 /* The line end of a soft line break has become one or two blanks. */
 static bool skip_soft_break(struct slice *rest)
 {
-    size_t blanks = *(const char *)rest->data == '=' ? count_blanks(skip(*rest, 1)) : 0;
-    *rest = skip(*rest, blanks > 0 ? blanks + 1 : 0);
+    size_t blanks = *(const char *)rest->data == '=' ? count_blanks(slice_after(*rest, 1)) : 0;
+    *rest = slice_after(*rest, blanks > 0 ? blanks + 1 : 0);
     return blanks > 0;
 }
 

@@ -30,14 +30,14 @@ static uint32_t character_of(struct slice name)
                                            {"quot", "\""}, {"apos", "'"}, {"nbsp", " "}};
     char text[REFERENCE_SIZE];
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        if (scan_is(name, names[i][0])) {
+        if (slice_is(name, names[i][0])) {
             return (uint32_t)names[i][1][0];
         }
     }
-    if (!scan_literal(&name, "#")) {
+    if (!slice_skip(&name, "#")) {
         return 0;
     }
-    const int base = scan_literal(&name, "x") || scan_literal(&name, "X") ? 16 : 10;
+    const int base = slice_skip(&name, "x") || slice_skip(&name, "X") ? 16 : 10;
     if (!slice_to_text(name, text, sizeof(text)) || isxdigit((unsigned char)text[0]) == 0) {
         return 0;
     }
@@ -94,7 +94,7 @@ static enum look look_of(struct slice rest)
         const uint32_t character = scan_reference(&rest);
         if (character == '<' || character == '"' || character == '\'') {
             look = LOOK_ESCAPED;
-        } else if (character == 0 && !scan_contains(slice_cut(rest, REFERENCE_SIZE), ";")) {
+        } else if (character == 0 && !slice_has(slice_cut(rest, REFERENCE_SIZE), ";")) {
             return LOOK_PLAIN;
         }
     }
@@ -103,7 +103,7 @@ static enum look look_of(struct slice rest)
 
 static bool begins_with_escaped_quote(struct slice text)
 {
-    return scan_literal(&text, "&") && scan_reference(&text) == '\'';
+    return slice_skip(&text, "&") && scan_reference(&text) == '\'';
 }
 
 /* The appliance quotes the Message-ID and the names in tables. Not every release quotes the subject. */
@@ -111,12 +111,12 @@ static bool is_escaped_cef(struct slice line)
 {
     static const char *const tables[] = {"ESAAttachmentDetails", "ESAURLDetails", "ESASPFVerdict"};
     struct cef_line cef;
-    if (scan_contains(line, "'") || scan_contains(line, "\"") || !cef_line_parse(line, &cef)) {
+    if (slice_has(line, "'") || slice_has(line, "\"") || !cef_line_parse(line, &cef)) {
         return false;
     }
     for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
         struct slice value = cef_value(&cef, tables[i], NULL);
-        if (scan_literal(&value, "{") && begins_with_escaped_quote(value)) {
+        if (slice_skip(&value, "{") && begins_with_escaped_quote(value)) {
             return true;
         }
     }
@@ -133,8 +133,8 @@ static bool has_escaped_envelope(const struct line_kind *what)
         event != MAIL_READY && event != MAIL_ICID_SENDER) {
         return false;
     }
-    return scan_until(&rest, " &lt;", &front) && !scan_contains(front, "\"") &&
-           !scan_contains(front, "@") && scan_contains(rest, "&gt;");
+    return scan_until(&rest, " &lt;", &front) && !slice_has(front, "\"") &&
+           !slice_has(front, "@") && slice_has(rest, "&gt;");
 }
 
 static bool is_escaped(struct html_escapes *escapes, struct slice line,
@@ -166,8 +166,8 @@ bool html_escapes_undo(struct html_escapes *escapes, struct slice *line)
         escapes->doubtful_count = 0;
     }
     /* Some programs escape only the brackets. */
-    if (has_bracket || !scan_contains(*line, "&") ||
-        (look != LOOK_ESCAPED && !escapes->is_escaped && !scan_contains(*line, "&lt;"))) {
+    if (has_bracket || !slice_has(*line, "&") ||
+        (look != LOOK_ESCAPED && !escapes->is_escaped && !slice_has(*line, "&lt;"))) {
         return true;
     }
     const struct line_kind what = line_kind_of(*line);

@@ -17,7 +17,7 @@ static bool is_wrapped(struct slice line)
         struct slice rest = line;
         struct slice front;
         if (scan_until(&rest, signs[i], &front) && scan_is_wrapping(front) &&
-            (i > 0 || scan_contains(rest, "MID ") || scan_contains(rest, "ICID "))) {
+            (i > 0 || slice_has(rest, "MID ") || slice_has(rest, "ICID "))) {
             return true;
         }
     }
@@ -41,7 +41,7 @@ bool access_has_line(struct slice line, const struct mail_event *event)
 {
     struct access_line access;
     return !event->by_scanner &&
-           (scan_begins(line, "#Fields: ") || access_line_parse(line, &access));
+           (slice_begins(line, "#Fields: ") || access_line_parse(line, &access));
 }
 
 bool scanner_has_line(struct slice line, const struct mail_event *event)

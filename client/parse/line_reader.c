@@ -219,7 +219,7 @@ static bool may_begin_table(struct slice text)
 {
     const char *bytes = text.data;
     return text.size > 3 && bytes[3] != ' ' && bytes[3] != ':' && bytes[0] != '{' &&
-           (bytes[0] > '<' || bytes[0] == '"') && !scan_contains(text, "Info: ");
+           (bytes[0] > '<' || bytes[0] == '"') && !slice_has(text, "Info: ");
 }
 
 /* A table lasts from its header to the first line with fewer columns. */
@@ -263,7 +263,7 @@ static struct status hand_out(struct line_reader *reader, struct slice text, uin
     if (is_in_table(reader, text)) {
         text = slice_of(LINE_OF_TABLE);
     }
-    if (is_plain(text) && !scan_begins(text, "{")) {
+    if (is_plain(text) && !slice_begins(text, "{")) {
         return hand_out_plain(reader, text, start, end);
     }
     buffer_clear(&reader->unwrapped);

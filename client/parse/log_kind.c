@@ -107,18 +107,18 @@ static bool is_table(struct slice head)
 static bool is_column(struct slice rest)
 {
     struct slice remark;
-    if (scan_literal(&rest, " (") && !scan_until(&rest, ")", &remark)) {
+    if (slice_skip(&rest, " (") && !scan_until(&rest, ")", &remark)) {
         return false;
     }
     rest = scan_trim(rest);
-    return rest.size > 0 && !scan_is(rest, "\t") && !scan_is(rest, "\r");
+    return rest.size > 0 && !slice_is(rest, "\t") && !slice_is(rest, "\r");
 }
 
 /* Whether what follows `front` may be a stranger's text within another line. */
 static bool is_within_line(struct slice front)
 {
-    return scan_contains(front, "MID") || line_kind_of(front).kind != LOG_KIND_UNKNOWN ||
-           scan_contains(front, "://");
+    return slice_has(front, "MID") || line_kind_of(front).kind != LOG_KIND_UNKNOWN ||
+           slice_has(front, "://");
 }
 
 static bool has_columns_behind(struct slice head)
@@ -128,8 +128,8 @@ static bool has_columns_behind(struct slice head)
     uint64_t number = 0;
     for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
         line = text_without_written_end(line, true);
-        if (scan_until(&line, "Info: ", &front) && scan_literal(&line, "Start MID ") &&
-            scan_number(&line, UINT64_MAX, &number) && scan_literal(&line, " ICID ") &&
+        if (scan_until(&line, "Info: ", &front) && slice_skip(&line, "Start MID ") &&
+            scan_number(&line, UINT64_MAX, &number) && slice_skip(&line, " ICID ") &&
             scan_number(&line, UINT64_MAX, &number) && !is_within_line(front)) {
             return is_column(line);
         }
@@ -142,11 +142,11 @@ static bool has_unknown_escapes(struct slice head)
 {
     struct slice line;
     for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
-        const char *at = scan_contains(line, " From: ") ? memrchr(line.data, '@', line.size) : NULL;
+        const char *at = slice_has(line, " From: ") ? memrchr(line.data, '@', line.size) : NULL;
         if (at != NULL && line_kind_of(line).event.kind == MAIL_FROM) {
             const struct slice domain = {at, line.size - (size_t)(at - (const char *)line.data)};
-            return !scan_contains(domain, ">") &&
-                   (scan_mentions(domain, "\\u003e") || scan_contains(domain, "&amp;gt;"));
+            return !slice_has(domain, ">") &&
+                   (slice_has_caseless(domain, "\\u003e") || slice_has(domain, "&amp;gt;"));
         }
     }
     return false;
@@ -162,7 +162,7 @@ static bool has_tabs_behind_cef(struct slice head)
         if (!scan_until(&line, "CEF:0|", &front) || is_within_line(front)) {
             continue;
         }
-        if (!scan_until(&line, "\t", &front) || line.size == 0 || scan_is(line, "\r")) {
+        if (!scan_until(&line, "\t", &front) || line.size == 0 || slice_is(line, "\r")) {
             return false;
         }
         count++;
@@ -178,8 +178,8 @@ static enum log_kind kind_of_lines(struct slice head)
     struct slice line;
     size_t asides = 0;
     for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
-        (void)scan_literal(&line, "\xEF\xBB\xBF");
-        if (scan_begins(scan_trim(line), "MESSAGE=")) {
+        (void)slice_skip(&line, "\xEF\xBB\xBF");
+        if (slice_begins(scan_trim(line), "MESSAGE=")) {
             return LOG_KIND_JOURNAL;
         }
         const struct line_kind what = line_kind_of(line);
@@ -241,7 +241,7 @@ static bool is_reversed(struct slice head)
     size_t early = 0;
     size_t forward = 0;
     size_t back = 0;
-    (void)scan_literal(&head, "\xEF\xBB\xBF");
+    (void)slice_skip(&head, "\xEF\xBB\xBF");
     for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
         const struct line_kind what = line_kind_of(text_without_written_end(line, false));
         const struct landmark mark = landmark_of(&what.event);
@@ -266,11 +266,10 @@ static enum log_kind kind_of_text(struct slice head)
     if (siem_json_begins(head)) {
         return LOG_KIND_JSON;
     }
-    if (head.size > 0 && !scan_contains(head, "\n") &&
-        memchr(head.data, '\r', head.size - 1) != NULL) {
+    if (head.size > 0 && !slice_has(head, "\n") && memchr(head.data, '\r', head.size - 1) != NULL) {
         return LOG_KIND_CR;
     }
-    if (scan_begins(head, "__CURSOR=")) {
+    if (slice_begins(head, "__CURSOR=")) {
         return LOG_KIND_JOURNAL;
     }
     if (siem_text_begins(head)) {
@@ -306,11 +305,11 @@ enum log_kind log_kind_of_marks(struct slice head)
     if (is_tar(head)) {
         return LOG_KIND_TAR;
     }
-    if (scan_begins(head, "\x50\x2a\x4d\x18")) { /* pzstd begins with a skippable frame. */
+    if (slice_begins(head, "\x50\x2a\x4d\x18")) { /* pzstd begins with a skippable frame. */
         return LOG_KIND_ZSTD;
     }
     for (unsigned kind = 0; kind < LOG_KIND_COUNT; kind++) {
-        if (kinds[kind].mark != NULL && scan_begins(head, kinds[kind].mark)) {
+        if (kinds[kind].mark != NULL && slice_begins(head, kinds[kind].mark)) {
             return (enum log_kind)kind;
         }
     }
@@ -356,7 +355,7 @@ enum log_kind log_kind_within(struct slice head)
     struct slice line;
     for (size_t i = 0; kind == LOG_KIND_JSON && i < LINES_MAX && scan_line(&head, &line); i++) {
         if (!siem_line_unwrap(line, &lines) && i == 0 &&
-            (!scan_begins(line, "{") || !scan_contains(line, "}"))) {
+            (!slice_begins(line, "{") || !slice_has(line, "}"))) {
             break;
         }
     }

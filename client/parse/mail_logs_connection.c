@@ -17,11 +17,11 @@ bool mail_new_icid_parse(struct slice rest, struct mail_event *out)
         !scan_word(&rest, &out->text)) {
         return false;
     }
-    if ((!scan_literal(&rest, "reverse dns host ") && !scan_literal(&rest, "reverse DNS host ")) ||
+    if ((!slice_skip(&rest, "reverse dns host ") && !slice_skip(&rest, "reverse DNS host ")) ||
         !scan_word(&rest, &out->more)) {
         return true;
     }
-    out->flag = scan_begins(rest, "verified yes");
+    out->flag = slice_begins(rest, "verified yes");
     return true;
 }
 
@@ -51,7 +51,7 @@ static bool parse_group(struct slice whole, struct mail_event *out)
     struct slice rest = whole;
     struct slice group;
     if (!scan_word(&rest, &out->text) || out->text.size > RECORD_WORD_SIZE_MAX ||
-        !scan_literal(&rest, "SG ")) {
+        !slice_skip(&rest, "SG ")) {
         return false;
     }
     out->kind = MAIL_ICID_GROUP;
@@ -69,7 +69,7 @@ static bool parse_group(struct slice whole, struct mail_event *out)
 static bool parse_icid_tls(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_ICID_TLS;
-    return scan_word(&rest, &out->text) && scan_literal(&rest, "cipher ") &&
+    return scan_word(&rest, &out->text) && slice_skip(&rest, "cipher ") &&
            scan_word(&rest, &out->more);
 }
 
@@ -77,8 +77,8 @@ static bool parse_icid_tls(struct slice rest, struct mail_event *out)
  * these can be logged. */
 static bool parse_delayed_reject(struct slice rest, struct mail_event *out)
 {
-    bool is_sender = scan_literal(&rest, "Message from: ");
-    if (!is_sender && !scan_literal(&rest, "Message recipient: ")) {
+    bool is_sender = slice_skip(&rest, "Message from: ");
+    if (!is_sender && !slice_skip(&rest, "Message recipient: ")) {
         return false;
     }
     out->kind = is_sender ? MAIL_ICID_SENDER : MAIL_ICID_RECIPIENT;
@@ -103,12 +103,12 @@ static bool parse_sender_check(struct slice rest, struct mail_event *out)
     out->kind = MAIL_ICID_SENDER;
     out->text = mail_scan_address(&address);
     out->more = after;
-    return scan_begins(after, "sender rejected") || scan_begins(after, "rejected");
+    return slice_begins(after, "sender rejected") || slice_begins(after, "rejected");
 }
 
 static bool parse_invalid_sender(struct slice rest, struct mail_event *out)
 {
-    (void)scan_literal(&rest, ":");
+    (void)slice_skip(&rest, ":");
     out->kind = MAIL_ICID_SENDER;
     out->text = mail_scan_address(&rest);
     out->more = slice_of("Invalid sender address");
@@ -153,7 +153,7 @@ static const struct mail_shape shapes[] = {
 static bool is_tls_failure(struct slice text)
 {
     static const char *const words[] = {"fail", "error", "required", NULL};
-    return (scan_begins(text, "TLS ") || scan_begins(text, "STARTTLS ")) &&
+    return (slice_begins(text, "TLS ") || slice_begins(text, "STARTTLS ")) &&
            scan_mentions_any(text, words);
 }
 
@@ -173,7 +173,7 @@ bool mail_icid_parse(struct slice rest, struct mail_event *out)
     if (shape != NULL) {
         is_known = shape->parse(
             (struct slice){(const char *)rest.data + shape->size, rest.size - shape->size}, out);
-    } else if (scan_begins(rest, "Receiving ") || scan_begins(rest, "Invalid recipient ")) {
+    } else if (slice_begins(rest, "Receiving ") || slice_begins(rest, "Invalid recipient ")) {
         is_known = mail_message_parse(rest, out);
     } else if (is_tls_failure(rest) || mail_failure_kind(rest) == MAIL_REFUSED) {
         out->kind = MAIL_ICID_FAILED;
@@ -196,14 +196,14 @@ bool mail_login_parse(struct slice rest, struct mail_event *out)
         !scan_until(&rest, " for user", &result)) {
         return true;
     }
-    (void)scan_literal(&rest, ":");
+    (void)slice_skip(&rest, ":");
     struct slice user = scan_trim(scan_until(&rest, " using ", &before) ? before : rest);
     before = user;
     (void)scan_quoted(&before, &user);
-    if (scan_mentions(result, "succe")) {
+    if (slice_has_caseless(result, "succe")) {
         out->kind = MAIL_ICID_USER;
         out->text = user;
-    } else if (scan_mentions(result, "fail")) {
+    } else if (slice_has_caseless(result, "fail")) {
         out->kind = MAIL_ICID_FAILED;
         out->text = slice_of("SMTP authentication failed");
         out->more = user;
@@ -217,10 +217,10 @@ bool mail_dcid_parse(struct slice rest, struct mail_event *out)
     if (!mail_scan_id(&rest, "", &out->dcid)) {
         return false;
     }
-    if (scan_literal(&rest, "TLS success protocol ") && scan_word(&rest, &out->text)) {
+    if (slice_skip(&rest, "TLS success protocol ") && scan_word(&rest, &out->text)) {
         out->kind = MAIL_DCID_TLS;
         return true;
     }
-    out->kind = scan_begins(rest, "close") ? MAIL_DCID_CLOSE : MAIL_CONNECTION_NOTE;
+    out->kind = slice_begins(rest, "close") ? MAIL_DCID_CLOSE : MAIL_CONNECTION_NOTE;
     return true;
 }

@@ -94,7 +94,7 @@ bool mail_scan_id_at(struct slice *rest, size_t offset, uint64_t *out)
     if (!scan_number(&at, RECORD_NUMBER_MAX, out)) {
         return false;
     }
-    if (at.size > 0 && !scan_literal(&at, " ")) {
+    if (at.size > 0 && !slice_skip(&at, " ")) {
         return false;
     }
     scan_blanks(&at);
@@ -119,8 +119,8 @@ bool mail_scan_rids(struct slice *rest, struct mail_event *out)
 {
     struct slice at = *rest;
     uint64_t rid = 0;
-    scan_literal(&at, "RID ");
-    bool is_list = scan_literal(&at, "[");
+    slice_skip(&at, "RID ");
+    bool is_list = slice_skip(&at, "[");
     struct slice rids = at;
     if (is_list ? !scan_until(&at, "]", &rids) : !scan_number(&at, RECORD_NUMBER_MAX, &rid)) {
         return false;
@@ -142,8 +142,8 @@ struct slice mail_scan_said(struct slice rest)
     if (scan_quoted(&rest, &said)) {
         return said;
     }
-    if (!scan_literal(&rest, "'")) {
-        scan_literal(&rest, "\"");
+    if (!slice_skip(&rest, "'")) {
+        slice_skip(&rest, "\"");
     }
     return scan_trim(rest);
 }
@@ -153,9 +153,9 @@ struct slice mail_scan_address(struct slice *rest)
     struct slice address = {0};
     scan_blanks(rest);
     struct slice at = *rest;
-    if (scan_literal(&at, "&lt;") && scan_until(&at, "&gt;", &address)) {
+    if (slice_skip(&at, "&lt;") && scan_until(&at, "&gt;", &address)) {
         *rest = at;
-    } else if (!scan_brackets(rest, &address) && !scan_begins(*rest, "<")) {
+    } else if (!scan_brackets(rest, &address) && !slice_begins(*rest, "<")) {
         (void)scan_word(rest, &address);
     }
     return address;
@@ -171,7 +171,7 @@ enum mail_event_kind mail_failure_kind(struct slice reason)
 
 bool mail_rewrite_is_release(struct slice reason)
 {
-    return scan_is(reason, MAIL_SPAM_RELEASE) || scan_is(reason, MAIL_CENTRAL_RELEASE);
+    return slice_is(reason, MAIL_SPAM_RELEASE) || slice_is(reason, MAIL_CENTRAL_RELEASE);
 }
 
 bool mail_event_is_release(const struct mail_event *event)
@@ -198,22 +198,22 @@ static bool parse_aside(struct slice rest, struct mail_event *out)
 static bool parse_alert(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_ASIDE;
-    return scan_contains(rest, " alert was sent to ");
+    return slice_has(rest, " alert was sent to ");
 }
 
 static bool parse_version(struct slice rest, struct mail_event *out)
 {
     struct slice version;
     out->kind = MAIL_VERSION;
-    return scan_word(&rest, &version) && scan_literal(&rest, "SN: ") &&
+    return scan_word(&rest, &version) && slice_skip(&rest, "SN: ") &&
            scan_word(&rest, &out->text) && out->text.size <= RECORD_SERIAL_SIZE_MAX;
 }
 
 static bool parse_offset(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_OFFSET;
-    out->flag = scan_literal(&rest, "-");
-    return scan_number(&rest, MAIL_OFFSET_MAX_S, &out->number) && scan_literal(&rest, " seconds");
+    out->flag = slice_skip(&rest, "-");
+    return scan_number(&rest, MAIL_OFFSET_MAX_S, &out->number) && slice_skip(&rest, " seconds");
 }
 
 static bool parse_start(struct slice rest, struct mail_event *out)
@@ -230,7 +230,7 @@ static bool parse_delivery_start(struct slice rest, struct mail_event *out)
     if (!mail_scan_id(&rest, "", &out->dcid) || !scan_mid(&rest, out)) {
         return false;
     }
-    out->flag = scan_mentions(rest, "quarantine");
+    out->flag = slice_has_caseless(rest, "quarantine");
     return true;
 }
 
@@ -259,8 +259,8 @@ static struct slice logged_from(struct slice rest)
         struct slice at = rest;
         struct slice before;
         if (scan_until(&at, names[i], &before)) {
-            bool is_double = scan_begins(at, "\"");
-            scan_literal(&at, is_double ? "\"" : "'");
+            bool is_double = slice_begins(at, "\"");
+            slice_skip(&at, is_double ? "\"" : "'");
             return scan_until(&at, is_double ? "\")" : "')", &value) ? value : (struct slice){0};
         }
     }
@@ -270,17 +270,17 @@ static struct slice logged_from(struct slice rest)
 static bool parse_done(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_DELIVERED;
-    if (!scan_dcid(&rest, out) || !scan_mid(&rest, out) || !scan_literal(&rest, "to ") ||
+    if (!scan_dcid(&rest, out) || !scan_mid(&rest, out) || !slice_skip(&rest, "to ") ||
         !mail_scan_rids(&rest, out)) {
         return false;
     }
     struct slice remark;
-    if (scan_literal(&rest, "(") && scan_until(&rest, ")", &remark)) {
-        out->flag = scan_mentions(remark, "quarantine");
-        out->fourth = out->flag && !scan_is(remark, "external quarantine") ? remark : out->fourth;
+    if (slice_skip(&rest, "(") && scan_until(&rest, ")", &remark)) {
+        out->flag = slice_has_caseless(remark, "quarantine");
+        out->fourth = out->flag && !slice_is(remark, "external quarantine") ? remark : out->fourth;
         scan_blanks(&rest);
     }
-    out->text = scan_begins(rest, "[(") ? logged_from(rest) : (struct slice){0};
+    out->text = slice_begins(rest, "[(") ? logged_from(rest) : (struct slice){0};
     return true;
 }
 
@@ -292,7 +292,7 @@ static void scan_addresses(struct slice *rest, struct mail_event *out)
     if (!scan_until(&at, "To:", &before)) {
         return;
     }
-    if (scan_literal(&before, "From:")) {
+    if (slice_skip(&before, "From:")) {
         out->sender = mail_scan_address(&before);
     }
     out->fourth = mail_scan_address(&at);
@@ -303,7 +303,7 @@ static void scan_addresses(struct slice *rest, struct mail_event *out)
 static bool parse_short_failure(struct slice rest, struct mail_event *out)
 {
     struct slice addresses;
-    out->has_mid = scan_number(&rest, RECORD_NUMBER_MAX, &out->mid) && scan_literal(&rest, ":") &&
+    out->has_mid = scan_number(&rest, RECORD_NUMBER_MAX, &out->mid) && slice_skip(&rest, ":") &&
                    mail_scan_rids(&rest, out);
     if (!out->has_mid) {
         return false;
@@ -331,10 +331,10 @@ static bool parse_failure(struct slice rest, struct mail_event *out)
         struct slice rids = before;
         scan_addresses(&rids, out);
         scan_blanks(&rids);
-        scan_literal(&rids, "to ");
+        slice_skip(&rids, "to ");
         rest = mail_scan_rids(&rids, out) ? at : rest;
     }
-    scan_literal(&rest, "- ");
+    slice_skip(&rest, "- ");
     out->text = rest;
     return true;
 }
@@ -365,7 +365,7 @@ static bool parse_possible(struct slice rest, struct mail_event *out)
         }
     }
     struct slice at = out->text;
-    if (out->more.size == 0 && scan_literal(&at, "to ") && mail_scan_rids(&at, out)) {
+    if (out->more.size == 0 && slice_skip(&at, "to ") && mail_scan_rids(&at, out)) {
         out->text = at;
     }
     return true;
@@ -379,9 +379,9 @@ static bool parse_aborted(struct slice rest, struct mail_event *out)
     }
     out->kind = mail_failure_kind(rest);
     out->text = rest;
-    if (scan_begins(rest, "Dropped") || scan_begins(rest, "dropped")) {
+    if (slice_begins(rest, "Dropped") || slice_begins(rest, "dropped")) {
         out->kind = MAIL_DROPPED;
-    } else if (scan_begins(rest, "Bounced") || scan_begins(rest, "bounced")) {
+    } else if (slice_begins(rest, "Bounced") || slice_begins(rest, "bounced")) {
         out->kind = MAIL_BOUNCED;
     }
     return true;
@@ -402,7 +402,7 @@ static bool parse_deleted(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_DROPPED;
     out->text = slice_of("deleted from the queue");
-    return scan_mid(&rest, out) && scan_literal(&rest, "to ") && mail_scan_rids(&rest, out);
+    return scan_mid(&rest, out) && slice_skip(&rest, "to ") && mail_scan_rids(&rest, out);
 }
 
 /* "Drop query Corp.accept MID 5 RID 0 address bob@corp.example", behind "LDAP: "; it may also say
@@ -417,16 +417,16 @@ static bool parse_ldap(struct slice rest, struct mail_event *out)
     }
     out->has_mid = true;
     out->kind = MAIL_NOTE;
-    if (scan_begins(whole, "Drop query ") || scan_begins(whole, "Bounce query ")) {
-        out->kind = scan_begins(whole, "Drop") ? MAIL_DROPPED : MAIL_BOUNCED;
+    if (slice_begins(whole, "Drop query ") || slice_begins(whole, "Bounce query ")) {
+        out->kind = slice_begins(whole, "Drop") ? MAIL_DROPPED : MAIL_BOUNCED;
         out->text = scan_trim((struct slice){.data = (const char *)whole.data - strlen("LDAP: "),
                                              .size = before.size + strlen("LDAP: ")});
         mail_scan_rids(&rest, out);
-        out->fourth = scan_literal(&rest, "address ") ? scan_trim(rest) : (struct slice){0};
-    } else if (scan_begins(rest, "bouncing recipients")) {
+        out->fourth = slice_skip(&rest, "address ") ? scan_trim(rest) : (struct slice){0};
+    } else if (slice_begins(rest, "bouncing recipients")) {
         out->kind = MAIL_BOUNCED;
         out->text = whole;
-    } else if (scan_begins(whole, "Reroute query ") && mail_scan_rids(&rest, out) &&
+    } else if (slice_begins(whole, "Reroute query ") && mail_scan_rids(&rest, out) &&
                scan_until(&rest, " to [", &before)) {
         out->kind = MAIL_ALIAS;
         out->text = rest;
@@ -444,7 +444,7 @@ static bool parse_alias(struct slice rest, struct mail_event *out)
     bool is_mapped = mail_scan_rids(&rest, out) && scan_until(&rest, " mapped to ", &before);
     if (is_mapped) {
         scan_blanks(&before);
-        out->fourth = scan_literal(&before, "recipient ") ? scan_trim(before) : (struct slice){0};
+        out->fourth = slice_skip(&before, "recipient ") ? scan_trim(before) : (struct slice){0};
     }
     out->kind = is_mapped ? MAIL_ALIAS : MAIL_NOTE;
     out->text = rest;
@@ -476,7 +476,7 @@ static bool parse_reinjected(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_REWRITTEN;
     out->text = slice_of(MAIL_SPAM_RELEASE);
-    return scan_mid(&rest, out) && scan_literal(&rest, "as ") &&
+    return scan_mid(&rest, out) && slice_skip(&rest, "as ") &&
            mail_scan_id(&rest, "MID ", &out->other_mid);
 }
 
@@ -486,7 +486,7 @@ static bool parse_rpc_completed(struct slice rest, struct mail_event *out)
     out->kind = MAIL_QUARANTINED;
     out->text = slice_of("spam quarantine");
     out->has_mid = mail_scan_id(&rest, "", &out->mid);
-    return out->has_mid && scan_begins(rest, "over RPC completed");
+    return out->has_mid && slice_begins(rest, "over RPC completed");
 }
 
 /* Known, about a message that the line names further on. */
@@ -527,7 +527,7 @@ static bool parse_dropped_connection(struct slice rest, struct mail_event *out)
     struct slice host = rest;
     out->kind = MAIL_REFUSED;
     out->text = rest;
-    if (scan_until(&host, " from host=", &out->text) && scan_literal(&host, "('")) {
+    if (scan_until(&host, " from host=", &out->text) && slice_skip(&host, "('")) {
         (void)scan_until(&host, "'", &out->sender);
     }
     if (find_icid(rest, out)) {
@@ -539,9 +539,8 @@ static bool parse_dropped_connection(struct slice rest, struct mail_event *out)
 
 static bool parse_mid(struct slice rest, struct mail_event *out)
 {
-    out->has_mid =
-        scan_number(&rest, RECORD_NUMBER_MAX, &out->mid) &&
-        (scan_literal(&rest, " ") || scan_literal(&rest, ", ") || scan_literal(&rest, ": "));
+    out->has_mid = scan_number(&rest, RECORD_NUMBER_MAX, &out->mid) &&
+                   (slice_skip(&rest, " ") || slice_skip(&rest, ", ") || slice_skip(&rest, ": "));
     scan_blanks(&rest);
     return out->has_mid && mail_message_parse(rest, out);
 }

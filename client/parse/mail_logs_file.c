@@ -19,7 +19,7 @@ static bool find_value(struct slice text, const char *key, struct slice *out)
         return false;
     }
     scan_blanks(&text);
-    if (!scan_literal(&text, "=") && !scan_literal(&text, ":")) {
+    if (!slice_skip(&text, "=") && !slice_skip(&text, ":")) {
         return false;
     }
     scan_blanks(&text);
@@ -71,7 +71,7 @@ static struct slice from_mid(struct slice text)
     struct slice last = {0};
     struct slice before;
     while (scan_until(&text, "MID", &before)) {
-        if (scan_begins(text, " =") || scan_begins(text, "=") || scan_begins(text, ":")) {
+        if (slice_begins(text, " =") || slice_begins(text, "=") || slice_begins(text, ":")) {
             last = (struct slice){.data = (const char *)text.data - 3, .size = text.size + 3};
         }
     }
@@ -110,7 +110,7 @@ bool mail_file_parse(struct slice rest, struct mail_event *out)
     out->text = file_name(rest);
     out->more = file_digest(facts);
     out->third = word_of(facts, "Disposition");
-    out->fourth = scan_is(threat, "None") ? (struct slice){0} : threat;
+    out->fourth = slice_is(threat, "None") ? (struct slice){0} : threat;
     return true;
 }
 
@@ -130,7 +130,7 @@ static struct slice after_last(struct slice text, const char *key)
 static struct slice first_value(struct slice text)
 {
     struct slice value;
-    if (scan_literal(&text, "[")) {
+    if (slice_skip(&text, "[")) {
         return scan_until(&text, "]", &value) ? value : text;
     }
     struct slice at = text;
@@ -149,7 +149,7 @@ static struct slice threat_name(struct slice text)
     for (size_t i = 0; name.size == 0 && i < sizeof(keys) / sizeof(keys[0]); i++) {
         name = first_value(after_last(text, keys[i]));
     }
-    return scan_is(name, "None") ? (struct slice){0} : name;
+    return slice_is(name, "None") ? (struct slice){0} : name;
 }
 
 /* Whether the text begins with one of AMP's words for a file that is not malicious. */
@@ -158,7 +158,7 @@ static bool is_harmless(struct slice result)
     static const char *const words[] = {"CLEAN",           "UNKNOWN", "FILE UNKNOWN",
                                         "VERDICT UNKNOWN", "LOWRISK", "LOW RISK"};
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        if (scan_is_caseless(slice_cut(result, strlen(words[i])), words[i])) {
+        if (slice_is_caseless(slice_cut(result, strlen(words[i])), words[i])) {
             return true;
         }
     }
@@ -177,8 +177,8 @@ static bool parse_late_verdict(struct slice rest, bool is_retrospective, struct 
     struct slice verdict = first_value(result);
     (void)mail_file_aside_parse(rest, out);
     out->flag = is_retrospective && is_harmless(result);
-    if (out->flag || scan_is_caseless(verdict, "MALICIOUS") ||
-        scan_is_caseless(verdict, "MALWARE") || scan_is(verdict, "3")) {
+    if (out->flag || slice_is_caseless(verdict, "MALICIOUS") ||
+        slice_is_caseless(verdict, "MALWARE") || slice_is(verdict, "3")) {
         out->kind = MAIL_FILE_VERDICT;
         out->text = file_name(rest);
         out->more = file_digest(rest);
@@ -197,7 +197,7 @@ bool mail_retrospective_parse(struct slice rest, struct mail_event *out)
 /* "complete. SHA256: 0a..., ... Disposition: 3 Score: 100, ... Spyname:[W32.A]" */
 bool mail_analysis_parse(struct slice rest, struct mail_event *out)
 {
-    return scan_begins(rest, "complete") || scan_begins(rest, "Complete")
+    return slice_begins(rest, "complete") || slice_begins(rest, "Complete")
                ? parse_late_verdict(rest, false, out)
                : mail_file_aside_parse(rest, out);
 }
@@ -212,14 +212,14 @@ bool mail_antivirus_parse(struct slice rest, struct mail_event *out)
     }
     out->has_mid = true;
     out->by_scanner = true;
-    out->kind = scan_begins(rest, "Result 'CLEAN'") ? MAIL_NOTE : MAIL_FILE;
-    if (scan_literal(&rest, "Virus '") && scan_until(&rest, "' ", &out->fourth)) {
+    out->kind = slice_begins(rest, "Result 'CLEAN'") ? MAIL_NOTE : MAIL_FILE;
+    if (slice_skip(&rest, "Virus '") && scan_until(&rest, "' ", &out->fourth)) {
         out->third = slice_of("antivirus positive");
         out->text = mail_scan_said(rest);
-        (void)scan_literal(&out->text, "body.scan/");
+        (void)slice_skip(&out->text, "body.scan/");
     } else {
         out->third =
-            slice_of(scan_begins(rest, "Result 'VIRAL'") ? "antivirus positive" : "antivirus");
+            slice_of(slice_begins(rest, "Result 'VIRAL'") ? "antivirus positive" : "antivirus");
         out->fourth = scan_until(&rest, " 'body.scan", &part) ? part : rest;
     }
     return true;

@@ -41,7 +41,7 @@ static bool scan_month(struct slice *rest, unsigned *out)
         return false;
     }
     *out = month;
-    return scan_literal(rest, month_names[month - 1]);
+    return slice_skip(rest, month_names[month - 1]);
 }
 
 static unsigned days_in_month(uint64_t year, unsigned month)
@@ -86,8 +86,8 @@ static bool scan_time_of_day(struct slice *rest, uint64_t *out_ms)
     if (scan_usual_time(rest, out_ms)) {
         return true;
     }
-    if (!scan_number(rest, 23, &hour) || !scan_literal(rest, ":") ||
-        !scan_number(rest, 59, &minute) || !scan_literal(rest, ":") ||
+    if (!scan_number(rest, 23, &hour) || !slice_skip(rest, ":") ||
+        !scan_number(rest, 59, &minute) || !slice_skip(rest, ":") ||
         !scan_number(rest, 60, &second)) {
         return false;
     }
@@ -103,14 +103,14 @@ static bool scan_zone(struct slice *rest, int64_t *out_ms)
     uint64_t hours = 0;
     uint64_t minutes = 0;
     *out_ms = 0;
-    scan_literal(&at, " ");
-    if (scan_literal(&at, "Z") || scan_literal(&at, "UTC") || scan_literal(&at, "GMT")) {
-        bool is_word = at.size == 0 || scan_begins(at, " "); /* Not the host "Zeus". */
+    slice_skip(&at, " ");
+    if (slice_skip(&at, "Z") || slice_skip(&at, "UTC") || slice_skip(&at, "GMT")) {
+        bool is_word = at.size == 0 || slice_begins(at, " "); /* Not the host "Zeus". */
         *rest = is_word ? at : *rest;
         return is_word;
     }
-    bool is_west = scan_begins(at, "-");
-    if ((!is_west && !scan_begins(at, "+")) || at.size < 5) {
+    bool is_west = slice_begins(at, "-");
+    if ((!is_west && !slice_begins(at, "+")) || at.size < 5) {
         return false;
     }
     struct slice digits = {.data = (const char *)at.data + 1, .size = 2};
@@ -154,7 +154,7 @@ static bool scan_year(struct slice *rest, uint64_t *out)
     if (at.size < 4 || ((const char *)at.data)[2] > '9') {
         return false;
     }
-    if (!scan_number(&at, 9999, &year) || year < 1900 || (at.size > 0 && !scan_literal(&at, " "))) {
+    if (!scan_number(&at, 9999, &year) || year < 1900 || (at.size > 0 && !slice_skip(&at, " "))) {
         return false;
     }
     *out = year < 1970 ? 1970 : year;
@@ -174,9 +174,9 @@ static bool scan_date(struct slice *rest, struct civil_date *out)
 {
     (void)scan_year(rest, &out->year);
     if (scan_month(rest, &out->month)) {
-        bool has_blank = scan_literal(rest, " ");
+        bool has_blank = slice_skip(rest, " ");
         scan_blanks(rest);
-        if (!has_blank || !scan_number(rest, 31, &out->day) || !scan_literal(rest, " ")) {
+        if (!has_blank || !scan_number(rest, 31, &out->day) || !slice_skip(rest, " ")) {
             return false;
         }
         if (out->year == 0) {
@@ -187,11 +187,11 @@ static bool scan_date(struct slice *rest, struct civil_date *out)
     if (out->year != 0 || !scan_number(rest, 31, &out->day)) {
         return false;
     }
-    if (scan_literal(rest, "/")) {
-        return scan_month(rest, &out->month) && scan_literal(rest, "/") &&
-               scan_number(rest, 9999, &out->year) && out->year >= 1970 && scan_literal(rest, ":");
+    if (slice_skip(rest, "/")) {
+        return scan_month(rest, &out->month) && slice_skip(rest, "/") &&
+               scan_number(rest, 9999, &out->year) && out->year >= 1970 && slice_skip(rest, ":");
     }
-    return scan_literal(rest, " ") && scan_month(rest, &out->month) && scan_literal(rest, " ") &&
+    return slice_skip(rest, " ") && scan_month(rest, &out->month) && slice_skip(rest, " ") &&
            scan_year(rest, &out->year);
 }
 
@@ -210,7 +210,7 @@ static bool scan_civil(struct slice *rest, struct mail_time *out)
     scan_blanks(&at);
     bool has_year = date.year != 0 || scan_year(&at, &date.year);
     uint64_t year = has_year ? date.year : YEARLESS;
-    if (date.day == 0 || date.day > days_in_month(year, date.month) || scan_begins(at, "(GMT")) {
+    if (date.day == 0 || date.day > days_in_month(year, date.month) || slice_begins(at, "(GMT")) {
         return false;
     }
     int64_t days = clock_days_from_civil((int64_t)year, date.month, (unsigned)date.day);
@@ -252,7 +252,7 @@ static bool scan_usual_civil(struct slice *rest, struct mail_time *out)
 
 static bool scan_date_separator(struct slice *rest)
 {
-    return scan_literal(rest, "-") || scan_literal(rest, "/");
+    return slice_skip(rest, "-") || slice_skip(rest, "/");
 }
 
 /* "2025-03-10 09:46:40", as collectors write it: with a blank or a T, with or without a zone. */
@@ -267,18 +267,17 @@ static bool scan_iso(struct slice *rest, struct mail_time *out)
     if (!scan_number(&at, 9999, &year) || year < 1900 || !scan_date_separator(&at) ||
         !scan_number(&at, 12, &month) || month == 0 || !scan_date_separator(&at) ||
         !scan_number(&at, 31, &day) || day == 0 || day > days_in_month(year, (unsigned)month) ||
-        (!scan_literal(&at, "T") && !scan_literal(&at, " ")) ||
-        !scan_time_of_day(&at, &of_day_ms)) {
+        (!slice_skip(&at, "T") && !slice_skip(&at, " ")) || !scan_time_of_day(&at, &of_day_ms)) {
         return false;
     }
     of_day_ms += scan_fraction(&at);
-    const bool has_no_offset = scan_begins(at, "-00:00");
+    const bool has_no_offset = slice_begins(at, "-00:00");
     out->kind = scan_zone(&at, &offset_ms) ? MAIL_TIME_UTC : MAIL_TIME_LOCAL;
     int64_t days = clock_days_from_civil((int64_t)year, (unsigned)month, (unsigned)day);
     int64_t ms = days * (int64_t)DAY_MS + (int64_t)of_day_ms - offset_ms;
     out->offset_s = has_no_offset ? MAIL_TIME_NO_OFFSET : (int32_t)(offset_ms / 1000);
     out->ms = ms < 0 ? 0 : (uint64_t)ms;
-    if (at.size > 0 && !scan_literal(&at, " ")) {
+    if (at.size > 0 && !slice_skip(&at, " ")) {
         return false;
     }
     *rest = at;
@@ -297,7 +296,7 @@ const char *mail_time_offset_of(struct slice name)
         {"PDT", "-0700"},
     };
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        if (scan_is(name, rows[i][0])) {
+        if (slice_is(name, rows[i][0])) {
             return rows[i][1];
         }
     }
@@ -359,7 +358,7 @@ static bool scan_level(struct slice *rest, struct slice *out)
     }
     for (size_t i = 0; i < COUNT(level_names); i++) {
         struct slice at = *rest;
-        if (scan_literal(&at, level_names[i])) {
+        if (slice_skip(&at, level_names[i])) {
             *out = (struct slice){.data = rest->data, .size = strlen(level_names[i]) - 2};
             *rest = at;
             return true;
@@ -373,10 +372,10 @@ static void scan_priority(struct slice *rest)
 {
     struct slice at = *rest;
     uint64_t priority = 0;
-    if (!scan_literal(&at, "<") || !scan_number(&at, 191, &priority) || !scan_literal(&at, ">")) {
+    if (!slice_skip(&at, "<") || !scan_number(&at, 191, &priority) || !slice_skip(&at, ">")) {
         return;
     }
-    scan_literal(&at, "1 ");
+    slice_skip(&at, "1 ");
     scan_blanks(&at);
     *rest = at;
 }

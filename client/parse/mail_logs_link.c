@@ -18,7 +18,7 @@ static bool scan_link(struct slice *rest, struct slice *out)
         return false;
     }
     struct slice at = word;
-    (void)scan_literal(&at, "u");
+    (void)slice_skip(&at, "u");
     if (!scan_quoted(&at, out)) {
         *out = word;
     }
@@ -27,7 +27,7 @@ static bool scan_link(struct slice *rest, struct slice *out)
 
 static bool begins_with_verdict(struct slice rest)
 {
-    return scan_begins(rest, "has ") || scan_begins(rest, "matched category ");
+    return slice_begins(rest, "has ") || slice_begins(rest, "matched category ");
 }
 
 /* "URL http://x has reputation 0.0 matched Condition: URL Reputation Rule", "URL www.x  matched category
@@ -36,14 +36,14 @@ static bool begins_with_verdict(struct slice rest)
 bool mail_link_parse(struct slice whole, struct mail_event *out)
 {
     struct slice rest = whole;
-    scan_literal(&rest, "URL");
-    scan_literal(&rest, ":");
+    slice_skip(&rest, "URL");
+    slice_skip(&rest, ":");
     scan_blanks(&rest);
     out->kind = MAIL_URL;
     out->more = whole;
     return scan_link(&rest, &out->text) &&
-           (scan_contains(out->text, "://") || begins_with_verdict(rest) ||
-            scan_begins(rest, ", URL "));
+           (slice_has(out->text, "://") || begins_with_verdict(rest) ||
+            slice_begins(rest, ", URL "));
 }
 
 /* "Attachment a.pdf URL http://x has reputation -8.8 ...". The sender chooses the file's name, so
@@ -54,8 +54,8 @@ bool mail_link_in_file_parse(struct slice whole, struct mail_event *out)
     struct slice word;
     while (scan_until(&whole, " URL", &word)) {
         struct slice at = whole;
-        (void)scan_literal(&at, ":");
-        if (scan_literal(&at, " ") && scan_word(&at, &word) && begins_with_verdict(at)) {
+        (void)slice_skip(&at, ":");
+        if (slice_skip(&at, " ") && scan_word(&at, &word) && begins_with_verdict(at)) {
             verdict = (struct slice){(const char *)whole.data - 3, whole.size + 3};
         }
     }
@@ -78,8 +78,8 @@ bool mail_threat_feed_parse(struct slice whole, struct mail_event *out)
         while (word.size > 0 && strchr(".,", ((const char *)word.data)[word.size - 1]) != NULL) {
             word.size--;
         }
-        bool has_dot = scan_contains(word, ".");
-        if (scan_contains(word, "://") ||
+        bool has_dot = slice_has(word, ".");
+        if (slice_has(word, "://") ||
             (has_dot ? scan_mentions_any(label, labels) : word.size == SHA256_DIGITS)) {
             out->text = word;
             break;
@@ -105,7 +105,7 @@ bool mail_link_expanded_parse(struct slice rest, struct mail_event *out)
 /* "u'http://x'", behind "rewritten URL": the outbreak filter redirected this link. */
 bool mail_link_rewritten_parse(struct slice rest, struct mail_event *out)
 {
-    (void)scan_literal(&rest, ":");
+    (void)slice_skip(&rest, ":");
     scan_blanks(&rest);
     out->kind = MAIL_URL;
     return scan_link(&rest, &out->text);

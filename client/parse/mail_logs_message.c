@@ -42,14 +42,14 @@ static bool parse_recipient(struct slice rest, struct mail_event *out)
     out->more = scan_trim(rest);
     bool is_rejected = out->more.size > 0 && mail_failure_kind(out->more) == MAIL_REFUSED;
     out->kind = is_rejected ? MAIL_TO_REJECTED : MAIL_TO;
-    return !scan_begins(out->more, "<");
+    return !slice_begins(out->more, "<");
 }
 
 /* Behind a "To:" without a RID. The reason may quote a server, with brackets of its own. */
 static bool parse_unnumbered(struct slice rest, struct mail_event *out)
 {
     struct slice at = scan_trim(rest);
-    if (!scan_literal(&at, "<") || !scan_until(&at, "> Rejected by ", &out->text)) {
+    if (!slice_skip(&at, "<") || !scan_until(&at, "> Rejected by ", &out->text)) {
         return parse_recipient(rest, out);
     }
     out->kind = MAIL_TO_REJECTED;
@@ -64,19 +64,19 @@ static bool parse_envelope(struct slice rest, struct mail_event *out)
     if (!mail_scan_id(&rest, "", &out->icid)) {
         return false;
     }
-    if (scan_literal(&rest, "invalid bounce, ")) {
+    if (slice_skip(&rest, "invalid bounce, ")) {
         return parse_invalid_bounce(rest, out);
     }
     bool has_rid = mail_scan_id(&rest, "RID ", &out->number);
-    if (scan_literal(&rest, "From:") && rest.size > 0) {
+    if (slice_skip(&rest, "From:") && rest.size > 0) {
         out->kind = MAIL_FROM;
         out->text = mail_scan_address(&rest);
-        return !scan_begins(rest, "<");
+        return !slice_begins(rest, "<");
     }
-    if (scan_literal(&rest, "To:")) {
+    if (slice_skip(&rest, "To:")) {
         return has_rid ? parse_recipient(rest, out) : parse_unnumbered(rest, out);
     }
-    return !scan_begins(rest, "ICID ") && mail_message_parse(rest, out);
+    return !slice_begins(rest, "ICID ") && mail_message_parse(rest, out);
 }
 
 static bool parse_rejected(struct slice rest, struct mail_event *out)
@@ -88,7 +88,7 @@ static bool parse_rejected(struct slice rest, struct mail_event *out)
 
 static bool parse_invalid_recipient(struct slice rest, struct mail_event *out)
 {
-    (void)scan_literal(&rest, ":");
+    (void)slice_skip(&rest, ":");
     out->kind = MAIL_TO_REJECTED;
     out->text = mail_scan_address(&rest);
     out->more = slice_of("Invalid recipient address");
@@ -108,7 +108,7 @@ static bool parse_own_mail(struct slice rest, struct mail_event *out)
 {
     struct slice before;
     out->kind = MAIL_FROM;
-    return scan_literal(&rest, "<") && scan_until(&rest, "> To: <", &out->text) &&
+    return slice_skip(&rest, "<") && scan_until(&rest, "> To: <", &out->text) &&
            scan_until(&rest, ">", &out->fourth) && scan_until(&rest, "total recipients", &before);
 }
 
@@ -133,8 +133,7 @@ static bool parse_subject(struct slice rest, struct mail_event *out)
 static bool parse_ready(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_READY;
-    if (!scan_number(&rest, RECORD_NUMBER_MAX, &out->number) ||
-        !scan_literal(&rest, " bytes from")) {
+    if (!scan_number(&rest, RECORD_NUMBER_MAX, &out->number) || !slice_skip(&rest, " bytes from")) {
         return false;
     }
     out->text = mail_scan_address(&rest);
@@ -151,7 +150,7 @@ static bool parse_policy(struct slice rest, struct mail_event *out)
 /* Behind "using engine: ". A cached verdict is said again on the line that names it. */
 static bool parse_engine(struct slice rest, struct mail_event *out)
 {
-    out->kind = scan_contains(rest, "using cached verdict") ? MAIL_NOTE : MAIL_VERDICT;
+    out->kind = slice_has(rest, "using cached verdict") ? MAIL_NOTE : MAIL_VERDICT;
     out->text = rest;
     return rest.size > 0;
 }
@@ -174,7 +173,7 @@ static bool parse_whole(struct slice whole, struct mail_event *out)
 
 static bool parse_signature(struct slice whole, struct mail_event *out)
 {
-    out->kind = scan_contains(whole, "cannot sign") ? MAIL_NOTE : MAIL_VERDICT;
+    out->kind = slice_has(whole, "cannot sign") ? MAIL_NOTE : MAIL_VERDICT;
     out->text = whole;
     return true;
 }
@@ -187,7 +186,7 @@ static bool parse_attachment(struct slice rest, struct mail_event *out)
     if (!is_only_name && mail_link_in_file_parse(whole, out)) {
         return true;
     }
-    out->kind = scan_begins(rest, "types ") ? MAIL_NOTE : MAIL_ATTACHMENT;
+    out->kind = slice_begins(rest, "types ") ? MAIL_NOTE : MAIL_ATTACHMENT;
     out->text = mail_scan_said(rest);
     return true;
 }
@@ -196,7 +195,7 @@ static bool parse_attachment(struct slice rest, struct mail_event *out)
 static bool parse_queued_file(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_FILE;
-    if (!scan_word(&rest, &out->more) || !scan_literal(&rest, "filename ")) {
+    if (!scan_word(&rest, &out->more) || !slice_skip(&rest, "filename ")) {
         return false;
     }
     struct slice name = rest;
@@ -219,7 +218,7 @@ static bool parse_sender_domains(struct slice whole, struct mail_event *out)
 {
     struct slice rest = whole;
     struct slice before;
-    if (scan_contains(whole, "header-from: ")) {
+    if (slice_has(whole, "header-from: ")) {
         out->kind = MAIL_DOMAINS;
         out->text = value_of(whole, "header-from: ");
         out->more = value_of(whole, "reply-to: ");
@@ -261,7 +260,7 @@ static bool parse_split(struct slice rest, struct mail_event *out)
         return false;
     }
     out->text = rest;
-    if (scan_literal(&rest, "due to a per-recipient policy ")) {
+    if (slice_skip(&rest, "due to a per-recipient policy ")) {
         out->more = rest;
         (void)(scan_until(&rest, " in the ", &out->more) && scan_word(&rest, &out->third));
     }
@@ -275,7 +274,7 @@ static bool parse_returned(struct slice rest, struct mail_event *out)
     struct slice before;
     uint64_t original = 0;
     if (!scan_until(&rest, "(MID originally ", &before) ||
-        !scan_number(&rest, RECORD_NUMBER_MAX, &original) || !scan_begins(rest, ") on release")) {
+        !scan_number(&rest, RECORD_NUMBER_MAX, &original) || !slice_begins(rest, ") on release")) {
         return false;
     }
     *out = (struct mail_event){.kind = MAIL_REWRITTEN,
@@ -291,15 +290,15 @@ static bool parse_returned(struct slice rest, struct mail_event *out)
 static bool parse_generated(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_GENERATED;
-    scan_literal(&rest, "was ");
-    out->flag = scan_literal(&rest, "generated for bounce of MID ");
-    if (!out->flag && !scan_literal(&rest, "generated based on MID ")) {
+    slice_skip(&rest, "was ");
+    out->flag = slice_skip(&rest, "generated for bounce of MID ");
+    if (!out->flag && !slice_skip(&rest, "generated based on MID ")) {
         return false;
     }
     if (!mail_scan_id(&rest, "", &out->other_mid)) {
         return false;
     }
-    if (!out->flag && scan_begins(rest, "by PXE encryption")) {
+    if (!out->flag && slice_begins(rest, "by PXE encryption")) {
         /* The encrypted envelope takes the original's place, as a rewritten message does. */
         *out = (struct mail_event){.kind = MAIL_REWRITTEN,
                                    .mid = out->other_mid,
@@ -309,7 +308,7 @@ static bool parse_generated(struct slice rest, struct mail_event *out)
         return true;
     }
     out->text = out->flag ? slice_of("for its bounce") : rest;
-    out->flag = out->flag || scan_begins(rest, "by notify") || scan_begins(rest, "by antivirus");
+    out->flag = out->flag || slice_begins(rest, "by notify") || slice_begins(rest, "by antivirus");
     return true;
 }
 
@@ -317,12 +316,12 @@ static bool parse_generated(struct slice rest, struct mail_event *out)
 static bool parse_was(struct slice whole, struct mail_event *out)
 {
     struct slice rest = whole;
-    scan_literal(&rest, "was ");
+    slice_skip(&rest, "was ");
     out->text = rest;
-    out->kind = scan_begins(rest, "dropped by ")    ? MAIL_DROPPED
-                : scan_begins(rest, "bounced by ")  ? MAIL_BOUNCED
-                : scan_begins(rest, "rejected by ") ? MAIL_REFUSED
-                                                    : MAIL_UNKNOWN;
+    out->kind = slice_begins(rest, "dropped by ")    ? MAIL_DROPPED
+                : slice_begins(rest, "bounced by ")  ? MAIL_BOUNCED
+                : slice_begins(rest, "rejected by ") ? MAIL_REFUSED
+                                                     : MAIL_UNKNOWN;
     return out->kind != MAIL_UNKNOWN;
 }
 
@@ -330,7 +329,7 @@ static bool parse_was(struct slice whole, struct mail_event *out)
 static bool parse_unsubscribed(struct slice rest, struct mail_event *out)
 {
     struct slice before;
-    out->kind = scan_contains(rest, "Action bounced") ? MAIL_BOUNCED : MAIL_DROPPED;
+    out->kind = slice_has(rest, "Action bounced") ? MAIL_BOUNCED : MAIL_DROPPED;
     out->text = slice_of("global unsubscribe");
     return scan_until(&rest, "RID ", &before) && mail_scan_rids(&rest, out);
 }
@@ -338,7 +337,7 @@ static bool parse_unsubscribed(struct slice rest, struct mail_event *out)
 static bool parse_rewritten(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_REWRITTEN;
-    scan_literal(&rest, "MID "); /* Older releases say "rewritten to 3". */
+    slice_skip(&rest, "MID "); /* Older releases say "rewritten to 3". */
     if (!mail_scan_id(&rest, "", &out->other_mid)) {
         return false;
     }
@@ -350,7 +349,7 @@ static bool parse_rewritten(struct slice rest, struct mail_event *out)
 static bool parse_response(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_RESPONSE;
-    if (!mail_scan_rids(&rest, out) || !scan_literal(&rest, "Response ")) {
+    if (!mail_scan_rids(&rest, out) || !slice_skip(&rest, "Response ")) {
         return false;
     }
     out->text = mail_scan_said(rest);
@@ -365,7 +364,7 @@ static bool parse_waiting(struct slice rest, struct mail_event *out)
         return false;
     }
     out->text = rest;
-    return scan_begins(rest, "pending ");
+    return slice_begins(rest, "pending ");
 }
 
 static bool parse_quarantined(struct slice whole, struct mail_event *out)
@@ -384,16 +383,16 @@ static bool parse_left(struct slice whole, struct mail_event *out)
     if (!scan_until(&rest, " from ", &what)) {
         return false;
     }
-    out->kind = scan_begins(what, "released") ? MAIL_RELEASED : MAIL_DELETED;
-    out->flag = !scan_begins(rest, "all ");
+    out->kind = slice_begins(what, "released") ? MAIL_RELEASED : MAIL_DELETED;
+    out->flag = !slice_begins(rest, "all ");
     out->text = whole;
     return true;
 }
 
 static bool parse_transfer(struct slice whole, struct mail_event *out)
 {
-    return scan_mentions(whole, "quarantine") ? parse_quarantined(whole, out)
-                                              : parse_note(whole, out);
+    return slice_has_caseless(whole, "quarantine") ? parse_quarantined(whole, out)
+                                                   : parse_note(whole, out);
 }
 
 static bool parse_unscanned(struct slice whole, struct mail_event *out)
@@ -406,7 +405,7 @@ static bool parse_unscanned(struct slice whole, struct mail_event *out)
 static bool parse_remediated(struct slice rest, struct mail_event *out)
 {
     out->more = slice_of(MAIL_REMEDIATION);
-    return scan_mentions(rest, "remedia") && parse_whole(rest, out);
+    return slice_has_caseless(rest, "remedia") && parse_whole(rest, out);
 }
 
 /* Engines word their failures in many ways, and releases differ. Such a line is kept as it is. */
@@ -419,14 +418,13 @@ static bool parse_by_keywords(struct slice whole, struct mail_event *out)
     struct slice at = whole;
     /* What follows a quote may be the sender's. */
     (void)scan_until(&at, "'", &head);
-    if (scan_mentions(head, "scan") && scan_mentions_any(head, failures)) {
+    if (slice_has_caseless(head, "scan") && scan_mentions_any(head, failures)) {
         return parse_unscanned(whole, out);
     }
-    if (scan_mentions(head, "remedia")) {
+    if (slice_has_caseless(head, "remedia")) {
         return parse_remediated(whole, out);
     }
-    return (scan_contains(head, "DANE ") || scan_contains(head, "MTA-STS ")) &&
-           parse_whole(whole, out);
+    return (slice_has(head, "DANE ") || slice_has(head, "MTA-STS ")) && parse_whole(whole, out);
 }
 
 /* Rows whose function is given what follows; those below it are given the whole. */

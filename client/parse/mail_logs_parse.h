@@ -35,7 +35,7 @@ bool mail_scan_id_at(struct slice *rest, size_t offset, uint64_t *out);
 /* `literal`, a number, and the blanks after it. Nothing moves if it is not there. */
 static inline bool mail_scan_id(struct slice *rest, const char *literal, uint64_t *out)
 {
-    return rest->size > 0 && scan_begins(*rest, literal) &&
+    return rest->size > 0 && slice_begins(*rest, literal) &&
            mail_scan_id_at(rest, strlen(literal), out);
 }
 

@@ -74,7 +74,7 @@ static struct slice without_backslashes(struct slice name, char room[TITLE_SIZE_
 {
     const char *bytes = name.data;
     size_t size = 0;
-    if (name.size > TITLE_SIZE_MAX || !scan_contains(name, "\\")) {
+    if (name.size > TITLE_SIZE_MAX || !slice_has(name, "\\")) {
         return name;
     }
     for (size_t i = 0; i < name.size; i++) {
@@ -143,7 +143,7 @@ struct siem_column siem_column_of(struct slice name)
     size_t letter_count = 0;
     name = without_keyword(without_backslashes(name, room));
     for (size_t i = 0; i < COUNT(containers); i++) {
-        (void)scan_literal(&name, containers[i]);
+        (void)slice_skip(&name, containers[i]);
     }
     struct siem_column column = {.hash = scan_hash(name) | UINT64_C(1) << 63};
     (void)slice_to_text(slice_cut(name, SIEM_NAME_SIZE - 1), column.name, SIEM_NAME_SIZE);

@@ -38,7 +38,7 @@ static bool scan_title(struct slice *rest, char delimiter, struct slice *out)
         size++;
     }
     *out = scan_trim((struct slice){bytes, size});
-    if (out->size >= 2 && scan_literal(out, "\"")) {
+    if (out->size >= 2 && slice_skip(out, "\"")) {
         *out = scan_trim((struct slice){out->data, out->size - 1});
     }
     *rest = size == rest->size ? (struct slice){0}
@@ -57,7 +57,7 @@ static bool is_line_title(struct slice title)
     while (scan_until(&word, "_", &front)) {
     }
     for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-        if (scan_is_caseless(word, words[i])) {
+        if (slice_is_caseless(word, words[i])) {
             return strpbrk(column.name, " /,;|\t") == NULL;
         }
     }
@@ -85,7 +85,7 @@ static char delimiter_of(struct slice line)
 
 static struct slice bare(struct slice line)
 {
-    (void)scan_literal(&line, "\xEF\xBB\xBF");
+    (void)slice_skip(&line, "\xEF\xBB\xBF");
     return without_return(line);
 }
 
@@ -153,7 +153,7 @@ static void note_title(struct siem_csv *csv, struct slice cell, bool is_usual)
     (void)scan_title(&rest, '\n', &title);
     const struct siem_column column = siem_column_of(title);
     const bool names_line = column.hash == csv->rows->usual_hash || is_line_title(title);
-    csv->is_data = !names_line && ((is_usual && scan_contains(title, " ")) || is_data(title));
+    csv->is_data = !names_line && ((is_usual && slice_has(title, " ")) || is_data(title));
     csv->names_line = csv->names_line || (names_line && title.size > 0);
     add_column(csv, &csv->titles, &column);
 }
@@ -294,7 +294,7 @@ bool siem_csv_may_be_header(struct slice line)
 {
     struct mail_time time;
     struct line_kind what = line_kind_of(line);
-    return what.kind == LOG_KIND_UNKNOWN && !what.has_frame && !scan_begins(line, "<") &&
+    return what.kind == LOG_KIND_UNKNOWN && !what.has_frame && !slice_begins(line, "<") &&
            !mail_time_scan(&line, &time);
 }
 
@@ -304,7 +304,7 @@ static size_t count_titles(struct slice line, char delimiter)
     struct slice title;
     size_t count = 0;
     while (scan_title(&line, delimiter, &title)) {
-        if (is_data(title) || scan_is(title, "-") || scan_contains(title, "=")) {
+        if (is_data(title) || slice_is(title, "-") || slice_has(title, "=")) {
             return 0;
         }
         count += title.size > 0;
@@ -336,10 +336,10 @@ static size_t rate_header(struct slice line, struct slice rest, char delimiter)
     if (delimiter == delimiter_of(line)) {
         return 2 * siem_csv_count(line, delimiter) + 3;
     }
-    const bool has_columns = delimiter == '\n'
-                                 ? scan_contains(table, "\n\"") && count_titles(line, ',') == 1 &&
-                                       !scan_begins(line, "[")
-                                 : siem_csv_count(line, delimiter) > 0;
+    const bool has_columns =
+        delimiter == '\n'
+            ? slice_has(table, "\n\"") && count_titles(line, ',') == 1 && !slice_begins(line, "[")
+            : siem_csv_count(line, delimiter) > 0;
     const size_t count = has_columns ? count_titles(line, delimiter) : 0;
     return count > 0 && has_lines(table, delimiter) ? 2 * count : 0;
 }

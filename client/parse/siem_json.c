@@ -25,15 +25,10 @@ static bool is_blank(char byte)
     return byte == ' ' || byte == '\n' || byte == '\r' || byte == '\t';
 }
 
-static bool is_one_of(char byte, const char *set)
-{
-    return byte != '\0' && strchr(set, byte) != NULL;
-}
-
 static struct slice skip_any(struct slice text, const char *set)
 {
-    (void)scan_literal(&text, "\xEF\xBB\xBF");
-    while (text.size > 0 && is_one_of(*(const char *)text.data, set)) {
+    (void)slice_skip(&text, "\xEF\xBB\xBF");
+    while (text.size > 0 && byte_is_among(*(const char *)text.data, set)) {
         text = (struct slice){(const char *)text.data + 1, text.size - 1};
     }
     return text;
@@ -46,19 +41,18 @@ static bool scan_front(struct slice front, struct slice *time)
     struct slice rest = front;
     if (scan_until(&rest, "\t", time) && scan_until(&rest, "\t", &tag)) {
         return rest.size == 0 && time->size > 0 && isdigit(*(const unsigned char *)time->data) &&
-               !scan_contains(*time, ": ") && !scan_contains(tag, " ");
+               !slice_has(*time, ": ") && !slice_has(tag, " ");
     }
     /* Fluentd's standard output: "2025-06-03 10:00:00.000000000 +0000 tag: ". */
     struct mail_time shown;
     rest = front;
-    if (scan_contains(front, " +") || scan_contains(front, " -")) {
+    if (slice_has(front, " +") || slice_has(front, " -")) {
         const bool has_time = mail_time_scan(&rest, &shown);
         *time = (struct slice){front.data, front.size - rest.size};
-        return has_time && scan_until(&rest, ": ", &tag) && rest.size == 0 &&
-               !scan_contains(tag, " ");
+        return has_time && scan_until(&rest, ": ", &tag) && rest.size == 0 && !slice_has(tag, " ");
     }
-    return scan_until(&front, ": [", &tag) && !scan_contains(tag, " ") &&
-           scan_until(&front, ", ", time) && front.size == 0 && !scan_contains(*time, " ");
+    return scan_until(&front, ": [", &tag) && !slice_has(tag, " ") &&
+           scan_until(&front, ", ", time) && front.size == 0 && !slice_has(*time, " ");
 }
 
 bool siem_json_begins(struct slice head)
@@ -68,13 +62,13 @@ bool siem_json_begins(struct slice head)
     struct slice front;
     struct slice time;
     struct slice rest = skip_any(head, blanks);
-    bool is_array = scan_literal(&rest, "[");
+    bool is_array = slice_skip(&rest, "[");
     rest = skip_any(rest, blanks);
-    if (scan_literal(&rest, "{")) {
-        return scan_begins(skip_any(rest, blanks), "\"");
+    if (slice_skip(&rest, "{")) {
+        return slice_begins(skip_any(rest, blanks), "\"");
     }
     rest.size = rest.size < FRONT_SIZE_MAX ? rest.size : FRONT_SIZE_MAX;
-    return !is_array && scan_until(&rest, "{\"", &front) && !scan_contains(front, "\n") &&
+    return !is_array && scan_until(&rest, "{\"", &front) && !slice_has(front, "\n") &&
            scan_front(front, &time);
 }
 
@@ -99,7 +93,7 @@ static struct slice path_in_row(struct siem_json *json)
 {
     size_t begin = innermost(json)->path_begin;
     struct slice path = {json->path + begin, json->path_size - begin};
-    (void)scan_literal(&path, ".");
+    (void)slice_skip(&path, ".");
     return path;
 }
 
@@ -108,7 +102,7 @@ static bool is_at(const struct siem_json *json, const char *const *keys, size_t 
 {
     const struct slice key = siem_column_last_name((struct slice){json->path, json->path_size});
     for (size_t i = 0; i < count; i++) {
-        if (scan_is_caseless(key, keys[i])) {
+        if (slice_is_caseless(key, keys[i])) {
             return true;
         }
     }
@@ -232,7 +226,7 @@ static void end_word(struct siem_json *json)
     uint64_t number = 0;
     json->state = SIEM_JSON_AFTER_VALUE;
     /* Without --all, journalctl writes null for a field of more than 4096 bytes. */
-    if (scan_is(word, "null") && scan_is(path_in_row(json), "MESSAGE")) {
+    if (slice_is(word, "null") && slice_is(path_in_row(json), "MESSAGE")) {
         json->rows->open[json->rows->depth].is_omitted = true;
     }
     if (word.size == 0 || !isdigit(*(const unsigned char *)word.data)) {
@@ -372,7 +366,7 @@ static void read_escape(struct siem_json *json, char byte)
         return;
     }
     end_pair(json);
-    if (is_one_of(byte, names)) {
+    if (byte_is_among(byte, names)) {
         keep(json, &meanings[strchr(names, byte) - names], 1);
         json->state = SIEM_JSON_STRING;
     } else {

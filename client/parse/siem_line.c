@@ -37,8 +37,8 @@ static struct mail_time read_column_date(struct slice column, struct mail_time o
     uint64_t numbers[3] = {0};
     for (size_t i = 0; i < 3; i++) {
         if (!scan_number(&column, 9999, &numbers[i]) ||
-            (i < 2 && !scan_literal(&column, "/") && !scan_literal(&column, ".") &&
-             !scan_literal(&column, "-"))) {
+            (i < 2 && !slice_skip(&column, "/") && !slice_skip(&column, ".") &&
+             !slice_skip(&column, "-"))) {
             return (struct mail_time){0};
         }
     }
@@ -129,7 +129,7 @@ static struct slice without_repetition(struct slice event)
 {
     struct slice rest = event;
     struct slice first;
-    if (!scan_literal(&rest, "CEF:") || !scan_until(&rest, "CEF:0|", &first)) {
+    if (!slice_skip(&rest, "CEF:") || !scan_until(&rest, "CEF:0|", &first)) {
         return event;
     }
     const char *bytes = event.data;
@@ -192,10 +192,10 @@ static enum siem_header header_of(const struct line_kind *what, struct slice tex
     if (what->event.kind == MAIL_OFFSET) {
         return SIEM_HEADER_OFFSET;
     }
-    if (scan_begins(text, "#System: ")) {
+    if (slice_begins(text, "#System: ")) {
         return SIEM_HEADER_SYSTEM;
     }
-    return scan_begins(text, "#Fields: ") ? SIEM_HEADER_FIELDS : SIEM_HEADER_NONE;
+    return slice_begins(text, "#Fields: ") ? SIEM_HEADER_FIELDS : SIEM_HEADER_NONE;
 }
 
 /* A line that has a time takes only its year from a date such as 6/3/2025, and needs no order for that. */
@@ -226,8 +226,8 @@ static struct status complete(const struct siem_row *row, struct slice text, str
     const bool has_own_time = parts.time.kind != MAIL_TIME_NONE;
     const bool needs_time =
         !has_own_time &&
-        (parts.level.size > 0 || (kind == LOG_KIND_CEF && !scan_contains(text, " start=") &&
-                                  !scan_contains(text, " end=")));
+        (parts.level.size > 0 ||
+         (kind == LOG_KIND_CEF && !slice_has(text, " start=") && !slice_has(text, " end=")));
     parts.time = complete_time(parts.time, read_column(row, needs_time, out), row->time);
     if (parts.host.size == 0) {
         parts.host = row->host;

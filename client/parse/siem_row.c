@@ -33,7 +33,7 @@ void siem_rows_append(struct siem_rows *rows, struct buffer *value, const void *
 static bool is_placeholder(struct slice value)
 {
     for (size_t i = 0; i < COUNT(placeholders); i++) {
-        if (scan_is(value, placeholders[i])) {
+        if (slice_is(value, placeholders[i])) {
             return true;
         }
     }
@@ -45,11 +45,11 @@ static struct slice without_port(struct slice host)
 {
     struct slice rest = host;
     struct slice address;
-    if (scan_literal(&rest, "[")) {
+    if (slice_skip(&rest, "[")) {
         return scan_until(&rest, "]", &address) ? address : host;
     }
-    return scan_until(&rest, ":", &address) && !scan_contains(rest, ":") && rest.size > 0 ? address
-                                                                                          : host;
+    return scan_until(&rest, ":", &address) && !slice_has(rest, ":") && rest.size > 0 ? address
+                                                                                      : host;
 }
 
 /* Pages put no-break spaces for blanks. The kind and the time of a line are found by its words. */
@@ -57,11 +57,11 @@ static void unbreak_blanks(struct buffer *line)
 {
     const struct slice text = buffer_slice(line);
     size_t size = 0;
-    if (!scan_contains(text, NO_BREAK) || !slice_is_text(text)) {
+    if (!slice_has(text, NO_BREAK) || !slice_is_text(text)) {
         return;
     }
     for (size_t at = 0; at < text.size; at++) {
-        if (scan_begins((struct slice){line->data + at, text.size - at}, NO_BREAK)) {
+        if (slice_begins((struct slice){line->data + at, text.size - at}, NO_BREAK)) {
             line->data[++at] = ' ';
         }
         line->data[size++] = line->data[at];
@@ -69,23 +69,17 @@ static void unbreak_blanks(struct buffer *line)
     line->size = size;
 }
 
-static bool includes(struct slice text, struct slice part)
-{
-    return part.size == 0 ||
-           (text.size >= part.size && memmem(text.data, text.size, part.data, part.size) != NULL);
-}
-
 /* A header line, or a URL and a word that begins like a date or a count since 1970. */
 static bool may_be_w3c(struct slice line)
 {
     struct slice word;
     uint64_t number = 0;
-    if (!scan_contains(line, "://")) {
-        return scan_begins(line, "#System: ");
+    if (!slice_has(line, "://")) {
+        return slice_begins(line, "#System: ");
     }
     while (scan_word(&line, &word)) {
         if (scan_number(&word, UINT32_MAX, &number) &&
-            (number > 900000000 || (number > 1997 && scan_begins(word, "-")))) {
+            (number > 900000000 || (number > 1997 && slice_begins(word, "-")))) {
             return true;
         }
     }
@@ -111,7 +105,7 @@ enum siem_grade siem_grade_of(struct slice value)
 {
     enum siem_grade best = SIEM_GRADE_NONE;
     struct slice line;
-    if (!scan_contains(value, " ")) {
+    if (!slice_has(value, " ")) {
         return best;
     }
     for (size_t i = 0; i < GRADED_LINES_MAX && best != SIEM_GRADE_LINE && scan_line(&value, &line);
@@ -149,7 +143,7 @@ static void choose(struct siem_rows *rows, struct siem_choice *choice,
 static bool has_part(struct siem_open_row *row, struct slice whole, struct slice part)
 {
     row->compared_size += whole.size;
-    return row->compared_size <= 16 * SIEM_VALUE_SIZE_MAX && includes(whole, part);
+    return row->compared_size <= 16 * SIEM_VALUE_SIZE_MAX && slice_contains(whole, part);
 }
 
 static bool is_better_line(struct siem_open_row *row, const struct siem_column *column,
@@ -265,11 +259,11 @@ static void offer_host(struct siem_rows *rows, const struct siem_column *column,
     }
     (void)scan_until(&value, " @ ", &type); /* QRadar: "IronPort @ esa1". */
     value = slice_trim(value, is_around_label);
-    value = scan_contains(value, " ") ? value : without_port(value);
+    value = slice_has(value, " ") ? value : without_port(value);
     if (is_named || (rank == 0 && syslog_is_host(value))) {
         add_word(rows, column, value);
     }
-    if (is_named && scan_contains(value, " ")) {
+    if (is_named && slice_has(value, " ")) {
         value = host_of_display_name(value, room);
         rank = SIEM_HOST_DISPLAYED;
     }
@@ -296,12 +290,12 @@ void siem_rows_offer_labels(struct siem_rows *rows, struct slice labels)
 void siem_rows_offer(struct siem_rows *rows, const struct siem_column *column, struct slice value)
 {
     struct buffer plain = {0};
-    if (scan_contains(value, NO_BREAK)) {
+    if (slice_has(value, NO_BREAK)) {
         siem_rows_append(rows, &plain, value.data, value.size);
         unbreak_blanks(&plain);
         value = buffer_slice(&plain);
     }
-    if (scan_begins(value, "{") && scan_is_caseless(slice_of(column->name), "labels")) {
+    if (slice_begins(value, "{") && slice_is_caseless(slice_of(column->name), "labels")) {
         siem_rows_offer_labels(rows, value);
     } else if (!is_placeholder(value) && !offer_line(rows, column, value)) {
         offer_time(rows, column, value);
@@ -359,7 +353,7 @@ static bool is_appliance(const struct siem_choice *host, const struct siem_choic
     for (size_t i = 0; i < COUNT(fronts); i++) {
         if (snprintf(word, sizeof(word), "%s%.*s", fronts[i],
                      SLICE_ARG(buffer_slice(&host->value))) > 0 &&
-            scan_contains(buffer_slice(&line->value), word)) {
+            slice_has(buffer_slice(&line->value), word)) {
             return false;
         }
     }
@@ -370,7 +364,7 @@ static void hand_out(struct siem_rows *rows, const struct siem_open_row *open)
 {
     struct siem_row row = {.line = buffer_slice(&open->line.value),
                            .time = buffer_slice(&open->time.value),
-                           .is_utc = scan_mentions(slice_of(open->time.column.name), "UTC") &&
+                           .is_utc = slice_has_caseless(slice_of(open->time.column.name), "UTC") &&
                                      strpbrk(open->time.column.name, "+-") == NULL,
                            .path_hash = open->path_hash};
     for (size_t i = 0; i <= rows->depth; i++) {

@@ -24,8 +24,7 @@ static bool scan_time(struct slice *line, const char *end, struct slice *out)
         return false;
     }
     struct slice of_day = time;
-    if (scan_until(&of_day, " ", &date) &&
-        (scan_contains(date, ":") || scan_contains(of_day, " "))) {
+    if (scan_until(&of_day, " ", &date) && (slice_has(date, ":") || slice_has(of_day, " "))) {
         return false;
     }
     *line = rest;
@@ -49,11 +48,11 @@ bool siem_text_begins(struct slice head)
     struct slice line;
     struct front front;
     size_t title_count = 0;
-    (void)scan_literal(&head, "\xEF\xBB\xBF");
+    (void)slice_skip(&head, "\xEF\xBB\xBF");
     while (title_count <= TITLE_LINES_MAX && scan_line(&head, &line)) {
         const bool is_row = scan_front(&line, &front);
         /* A further tab shows a table. */
-        if (scan_contains(line, "\t")) {
+        if (slice_has(line, "\t")) {
             return false;
         }
         if (siem_grade_of(line) == SIEM_GRADE_LINE) {
@@ -69,9 +68,9 @@ void siem_text_read_line(struct siem_rows *rows, struct slice line)
     static const struct siem_column time = {.hash = 1, .time_rank = SIEM_TIME_FRONT};
     static const struct siem_column text = {.hash = 2};
     struct front front;
-    (void)scan_literal(&line, "\xEF\xBB\xBF");
+    (void)slice_skip(&line, "\xEF\xBB\xBF");
     line.size -= line.size > 0 && ((const char *)line.data)[line.size - 1] == '\r';
-    if (scan_literal(&line, "Common labels: ")) {
+    if (slice_skip(&line, "Common labels: ")) {
         siem_rows_clear(rows);
         siem_rows_offer_labels(rows, line);
         return;

@@ -89,9 +89,8 @@ static bool scan_numeric_date(struct slice *rest, enum siem_date_order order, st
     uint64_t numbers[3] = {0};
     bool has_dots = false;
     for (size_t i = 0; i < 3; i++) {
-        has_dots = i > 0 && scan_literal(rest, ".");
-        const bool is_apart =
-            i == 0 || has_dots || scan_literal(rest, "/") || scan_literal(rest, "-");
+        has_dots = i > 0 && slice_skip(rest, ".");
+        const bool is_apart = i == 0 || has_dots || slice_skip(rest, "/") || slice_skip(rest, "-");
         if (!is_apart || !scan_number(rest, 9999, &numbers[i])) {
             return false;
         }
@@ -118,10 +117,9 @@ static bool scan_meridiem(struct slice *rest, uint64_t *hour)
 {
     static const char *const names[] = {"AM", "PM", "am", "pm", "a.m.", "p.m."};
     struct slice at = *rest;
-    (void)(scan_literal(&at, " ") || scan_literal(&at, NO_BREAK) ||
-           scan_literal(&at, NARROW_NO_BREAK));
+    (void)(slice_skip(&at, " ") || slice_skip(&at, NO_BREAK) || slice_skip(&at, NARROW_NO_BREAK));
     for (size_t i = 0; *hour <= 12 && i < sizeof(names) / sizeof(names[0]); i++) {
-        if (scan_literal(&at, names[i])) {
+        if (slice_skip(&at, names[i])) {
             *hour = *hour % 12 + 12 * (i % 2);
             *rest = at;
             return true;
@@ -163,7 +161,8 @@ struct siem_time siem_time_read(struct slice column, enum siem_date_order order)
     spell_date(text, order, &found);
     spell_zone(text);
     struct slice rest = slice_of(text);
-    if (mail_time_scan(&rest, &time) && !scan_mentions(rest, "PM") && !scan_mentions(rest, "AM")) {
+    if (mail_time_scan(&rest, &time) && !slice_has_caseless(rest, "PM") &&
+        !slice_has_caseless(rest, "AM")) {
         if (!found.is_ambiguous || order != SIEM_DATE_UNKNOWN) {
             found.time = time;
             found.us = time.ms * 1000;

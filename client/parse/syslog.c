@@ -14,11 +14,6 @@
 #define COUNT_MAX 9999999U /* Bytes of a message, as a sender may say them. */
 #define HOST_SIZE_MAX 255  /* RFC 5424, 6.2.4. */
 
-static struct slice after(struct slice bytes, size_t size)
-{
-    return (struct slice){.data = (const char *)bytes.data + size, .size = bytes.size - size};
-}
-
 /* --------------------------------------------------------------------------------------- framing */
 
 /* The byte that ends the first message, or NULL. The first one found decides for the connection. */
@@ -47,15 +42,15 @@ static struct slice skip(struct syslog_reader *reader, struct slice bytes)
 {
     size_t size = reader->skips < bytes.size ? (size_t)reader->skips : bytes.size;
     reader->skips -= size;
-    bytes = after(bytes, size);
+    bytes = slice_after(bytes, size);
     if (reader->skips_line && bytes.size > 0) {
         const char *end = find_end(reader, bytes);
         reader->skips_line = end == NULL;
-        bytes =
-            after(bytes, end == NULL ? bytes.size : (size_t)(end + 1 - (const char *)bytes.data));
+        bytes = slice_after(bytes, end == NULL ? bytes.size
+                                               : (size_t)(end + 1 - (const char *)bytes.data));
     }
     while (bytes.size > 0 && *(const char *)bytes.data == '\0') {
-        bytes = after(bytes, 1);
+        bytes = slice_after(bytes, 1);
     }
     return bytes;
 }
@@ -69,8 +64,8 @@ static bool take(struct syslog_reader *reader, struct slice *bytes, struct slice
     if (has_number && text.size < 2) {
         return false; /* What follows says whether it is a size. */
     }
-    bool is_counted = has_number && scan_begins(text, " <");
-    text = is_counted ? after(text, 1) : *bytes;
+    bool is_counted = has_number && slice_begins(text, " <");
+    text = is_counted ? slice_after(text, 1) : *bytes;
     const char *end = is_counted ? NULL : find_end(reader, text);
     size_t size = is_counted    ? (size_t)count
                   : end != NULL ? (size_t)(end - (const char *)text.data)
@@ -80,7 +75,7 @@ static bool take(struct syslog_reader *reader, struct slice *bytes, struct slice
         return false;
     }
     *message = (struct slice){.data = text.data, .size = is_long ? SYSLOG_MESSAGE_SIZE_MAX : size};
-    *bytes = after(text, message->size);
+    *bytes = slice_after(text, message->size);
     if (is_long) {
         reader->cuts++;
         reader->skips = is_counted ? count - SYSLOG_MESSAGE_SIZE_MAX : 0;
@@ -112,8 +107,8 @@ bool syslog_finish(struct syslog_reader *reader, void *context, syslog_fn on_mes
     struct slice rest = buffer_slice(&reader->bytes);
     struct slice text = rest;
     uint64_t count = 0;
-    if (scan_number(&text, COUNT_MAX, &count) && scan_begins(text, " <")) {
-        rest = after(text, 1);
+    if (scan_number(&text, COUNT_MAX, &count) && slice_begins(text, " <")) {
+        rest = slice_after(text, 1);
     }
     bool done = rest.size == 0 || on_message(context, rest);
     syslog_release(reader);
@@ -133,7 +128,7 @@ bool syslog_is_host(struct slice word)
     unsigned dots = 0;
     bool is_number = true;
     if (word.size == 0 || word.size > HOST_SIZE_MAX || bytes[word.size - 1] == ':' ||
-        scan_begins(word, "CEF:")) {
+        slice_begins(word, "CEF:")) {
         return false;
     }
     for (size_t i = 0; i < word.size; i++) {
@@ -160,7 +155,7 @@ static bool is_priority(struct slice word)
         return false;
     }
     for (size_t i = 0; i < sizeof(severities) / sizeof(severities[0]); i++) {
-        if (scan_is(word, severities[i])) {
+        if (slice_is(word, severities[i])) {
             return true;
         }
     }
@@ -180,8 +175,8 @@ struct slice syslog_collected_host(struct slice front, struct slice host)
         return host;
     }
     if (is_kiwi) {
-        front = scan_trim(
-            after(front, (size_t)((const char *)host.data - (const char *)front.data) + host.size));
+        front = scan_trim(slice_after(
+            front, (size_t)((const char *)host.data - (const char *)front.data) + host.size));
     }
     return (is_kiwi || scan_until(&front, "->", &before)) && scan_word(&front, &sender) &&
                    syslog_is_host(sender)
@@ -192,7 +187,7 @@ struct slice syslog_collected_host(struct slice front, struct slice host)
 /* "[id name="value" ...]", any number of them, or "-": nobody here needs them. */
 static void skip_structured(struct slice *rest)
 {
-    while (scan_begins(*rest, "[")) {
+    while (slice_begins(*rest, "[")) {
         const char *bytes = rest->data;
         bool is_quoted = false;
         size_t i = 1;
@@ -200,11 +195,11 @@ static void skip_structured(struct slice *rest)
             is_quoted = is_quoted != (bytes[i] == '"');
             i += bytes[i] == '\\' ? 2 : 1;
         }
-        *rest = after(*rest, i < rest->size ? i + 1 : rest->size);
+        *rest = slice_after(*rest, i < rest->size ? i + 1 : rest->size);
     }
-    (void)scan_literal(rest, "-");
-    (void)scan_literal(rest, " ");
-    (void)scan_literal(rest, "\xEF\xBB\xBF");
+    (void)slice_skip(rest, "-");
+    (void)slice_skip(rest, " ");
+    (void)slice_skip(rest, "\xEF\xBB\xBF");
 }
 
 /* "1 2026-03-02T10:00:00Z esa1 mail_logs - - - text"; "-" is nothing. False if a part is missing. */
@@ -214,7 +209,7 @@ static bool read_new_header(struct slice *rest, struct syslog_header *out)
     for (size_t i = 0; i < 5; i++) {
         (void)scan_word(rest, &words[i]);
     }
-    bool is_whole = scan_begins(*rest, "[") || scan_begins(*rest, "- ");
+    bool is_whole = slice_begins(*rest, "[") || slice_begins(*rest, "- ");
     skip_structured(rest);
     struct slice at = words[0];
     struct mail_time time;
@@ -229,8 +224,8 @@ bool syslog_scan_new_header(struct slice *line, struct syslog_header *out)
 {
     struct slice rest = *line;
     uint64_t priority = 0;
-    bool found = scan_literal(&rest, "<") && scan_number(&rest, 191, &priority) &&
-                 scan_literal(&rest, ">1 ") && read_new_header(&rest, out);
+    bool found = slice_skip(&rest, "<") && scan_number(&rest, 191, &priority) &&
+                 slice_skip(&rest, ">1 ") && read_new_header(&rest, out);
     *line = found ? rest : *line;
     return found;
 }
@@ -271,7 +266,8 @@ struct slice syslog_line_host(struct slice line)
 {
     struct mail_time time;
     struct slice host;
-    bool found = mail_time_scan(&line, &time) && scan_word(&line, &host) && scan_begins(line, "-:");
+    bool found =
+        mail_time_scan(&line, &time) && scan_word(&line, &host) && slice_begins(line, "-:");
     return found ? host : (struct slice){0};
 }
 
@@ -280,12 +276,11 @@ struct syslog_header syslog_scan_header(struct slice *message)
     struct syslog_header header = {{0}, {0}};
     uint64_t priority = 0;
     struct slice rest = *message;
-    if (!scan_literal(&rest, "<") || !scan_number(&rest, 191, &priority) ||
-        !scan_literal(&rest, ">")) {
+    if (!slice_skip(&rest, "<") || !scan_number(&rest, 191, &priority) || !slice_skip(&rest, ">")) {
         rest = *message;
     }
     scan_blanks(&rest);
-    if (scan_literal(&rest, "1 ")) {
+    if (slice_skip(&rest, "1 ")) {
         (void)read_new_header(&rest, &header);
     } else {
         read_old_header(&rest, &header);

@@ -7,7 +7,6 @@
 
 #include <endian.h>
 #include <string.h>
-#include <strings.h>
 
 #include "protocol/header_address.h"
 
@@ -72,26 +71,9 @@ struct slice scan_trim(struct slice text)
     return slice_trim(text, is_space);
 }
 
-bool scan_is_caseless(struct slice text, const char *literal)
-{
-    return text.size == strlen(literal) &&
-           (text.size == 0 || strncasecmp(text.data, literal, text.size) == 0);
-}
-
-bool scan_mentions(struct slice text, const char *literal)
-{
-    for (size_t size = strlen(literal); text.size >= size && size > 0; advance(&text, 1)) {
-        if ((*bytes_of(&text) | ' ') == (literal[0] | ' ') &&
-            strncasecmp(text.data, literal, size) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool scan_mentions_any(struct slice text, const char *const *literals)
 {
-    while (*literals != NULL && !scan_mentions(text, *literals)) {
+    while (*literals != NULL && !slice_has_caseless(text, *literals)) {
         literals++;
     }
     return *literals != NULL;

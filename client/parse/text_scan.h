@@ -11,33 +11,9 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "base/slice.h"
+#include "base/text.h"
 
 /* Functions that take a literal are inline: the compiler then knows its size, and compares in place. */
-
-/* The beginning of `text` is `literal`; nothing moves. */
-static inline bool scan_begins(struct slice text, const char *literal)
-{
-    return literal[0] == '\0' ||
-           (text.size > 0 && *(const char *)text.data == literal[0] &&
-            text.size >= strlen(literal) && memcmp(text.data, literal, strlen(literal)) == 0);
-}
-
-/* All of `text` is `literal`. */
-static inline bool scan_is(struct slice text, const char *literal)
-{
-    return scan_begins(text, literal) && text.size == strlen(literal);
-}
-
-static inline bool scan_literal(struct slice *rest, const char *literal)
-{
-    if (!scan_begins(*rest, literal)) {
-        return false;
-    }
-    size_t size = strlen(literal);
-    *rest = (struct slice){.data = (const char *)rest->data + size, .size = rest->size - size};
-    return true;
-}
 
 /* Decimal digits up to `max`; more than that is no number. */
 static inline bool scan_number(struct slice *rest, uint64_t max, uint64_t *out)
@@ -101,23 +77,13 @@ bool scan_quoted(struct slice *rest, struct slice *out);
 
 static inline void scan_blanks(struct slice *rest)
 {
-    while (scan_literal(rest, " ")) {
+    while (slice_skip(rest, " ")) {
     }
 }
 
 struct slice scan_trim(struct slice text); /* Without blanks at either end. */
 
-static inline bool scan_contains(struct slice text, const char *literal)
-{
-    struct slice before;
-    return scan_until(&text, literal, &before);
-}
-
-/* As scan_is() and scan_contains(), in any letter case. */
-bool scan_is_caseless(struct slice text, const char *literal);
-bool scan_mentions(struct slice text, const char *literal);
-
-/* Whether scan_mentions() holds for one of the literals, which end with NULL. */
+/* Whether slice_has_caseless() holds for one of the literals, which end with NULL. */
 bool scan_mentions_any(struct slice text, const char *const *literals);
 
 /* The domain of "a@x" or "Ann <a@x>"; empty if there is none. */

@@ -220,7 +220,7 @@ static struct status on_raw_line(void *context, const struct siem_line *line)
 static void end_line(struct walk *walk, enum log_kind kind, struct buffer *line)
 {
     struct siem_row row = {.line = buffer_slice(line)};
-    (void)scan_literal(&row.line, "\xEF\xBB\xBF");
+    (void)slice_skip(&row.line, "\xEF\xBB\xBF");
     if (kind == LOG_KIND_TEXT) {
         siem_text_read_line(&walk->rows, row.line);
     } else if (!failed(walk->rows.status)) {
@@ -353,11 +353,11 @@ static bool is_litter(const char *path)
                                         "desktop.ini"};
     const struct slice name = slice_of(name_of(path));
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        if (scan_is(name, names[i])) {
+        if (slice_is(name, names[i])) {
             return true;
         }
     }
-    return scan_begins(name, "._");
+    return slice_begins(name, "._");
 }
 
 static bool is_hidden(const char *path)
@@ -407,7 +407,7 @@ static bool is_left_out(struct walk *walk)
     const struct log_member *member = &walk->member;
     const char *subfolder = walk->visitor->subfolder;
     const bool is_named =
-        subfolder != NULL && scan_is(log_contents_subfolder(member->path), subfolder);
+        subfolder != NULL && slice_is(log_contents_subfolder(member->path), subfolder);
     const bool is_counted =
         subfolder == NULL || is_named || strcmp(subfolder, LOG_SUBFOLDER_TOP) == 0;
     if (is_litter(member->path)) {

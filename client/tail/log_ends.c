@@ -99,7 +99,7 @@ static struct mail_time first_time(struct slice text)
     struct access_line access;
     struct mail_time of_header = {0};
     for (size_t i = 0; i < HEADER_LINES_MAX && scan_line(&text, &line); i++) {
-        (void)scan_literal(&line, "\xEF\xBB\xBF");
+        (void)slice_skip(&line, "\xEF\xBB\xBF");
         if (access_line_parse(line, &access)) {
             return (struct mail_time){.kind = MAIL_TIME_UTC, .ms = access.at_ms};
         }
@@ -137,11 +137,11 @@ int64_t log_ends_begin_ms(const struct log_head *head, uint64_t mtime_ms)
 struct log_head log_ends_read_head(struct slice text)
 {
     struct log_head head = {
-        .kind = log_kind_of(text), .has_header = scan_begins(text, "#"), .time = first_time(text)};
+        .kind = log_kind_of(text), .has_header = slice_begins(text, "#"), .time = first_time(text)};
     struct slice line;
     struct mail_frame frame;
     for (size_t i = 0; i < HEADER_LINES_MAX && scan_line(&text, &line); i++) {
-        (void)scan_literal(&line, "\xEF\xBB\xBF");
+        (void)slice_skip(&line, "\xEF\xBB\xBF");
         if (!mail_frame_parse(line, &frame)) {
             continue;
         }

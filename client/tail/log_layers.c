@@ -443,7 +443,7 @@ static void name_member(struct log_layers *layers, struct archive_entry *entry)
     struct slice rest = slice_of(name != NULL ? name : "?");
     struct buffer clean = {0};
     size_t size = top(layers)->path_size;
-    while (scan_literal(&rest, "./") || scan_literal(&rest, "/")) {
+    while (slice_skip(&rest, "./") || slice_skip(&rest, "/")) {
     }
     (void)buffer_try_append(&clean, "/", size > 0); /* A part of the name serves, too. */
     (void)member_name_append(&clean, slice_cut(rest, LOG_LAYERS_PATH_SIZE), layers->charset);

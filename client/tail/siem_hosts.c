@@ -19,7 +19,7 @@ static bool may_be_host(const struct siem_word *word, struct slice line)
     return strcmp(word->column, "_index") != 0 && strstr(word->column, "date") == NULL &&
            text_is_clean(slice_of(word->column)) && word->value[0] != '\0' &&
            text_is_clean(slice_of(word->value)) && strchr(word->value, ':') == NULL &&
-           (strlen(word->value) < 3 || !scan_contains(line, word->value));
+           (strlen(word->value) < 3 || !slice_has(line, word->value));
 }
 
 /* Whether the column tells where a SIEM has received or keeps the row. */
@@ -27,7 +27,7 @@ static bool is_bookkeeping(const struct siem_word *word)
 {
     static const char *const parts[] = {"splunk_", "gl2_", "index", "shard", "stream",
                                         "agent.",  "file", "path",  "punct"};
-    bool found = word->column[0] == '_' && !scan_begins(slice_of(word->column), "_source");
+    bool found = word->column[0] == '_' && !slice_begins(slice_of(word->column), "_source");
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
         found |= strcasestr(word->column, parts[i]) != NULL;
     }

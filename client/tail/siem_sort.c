@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "base/number.h"
 #include "parse/line_reader.h"
 #include "parse/mail_appliances.h"
 #include "parse/syslog.h"
@@ -104,16 +105,11 @@ struct siem_sort {
 
 /* ------------------------------------------------------------------------------------------ order */
 
-static int compare_numbers(uint64_t left, uint64_t right)
-{
-    return (left > right) - (left < right);
-}
-
 static int compare_times(const struct siem_sort *sort, const struct key *left,
                          const struct key *right)
 {
-    const int by_own = compare_numbers(left->own_us, right->own_us);
-    const int by_column = compare_numbers(left->column_us, right->column_us);
+    const int by_own = number_compare(left->own_us, right->own_us);
+    const int by_column = number_compare(left->column_us, right->column_us);
     if (sort->trusts_column) {
         return by_column != 0 ? by_column : by_own;
     }
@@ -123,13 +119,13 @@ static int compare_times(const struct siem_sort *sort, const struct key *left,
 static int compare_contents(const struct key *left, const struct key *right)
 {
     if (left->phase != right->phase) {
-        return compare_numbers(left->phase, right->phase);
+        return number_compare(left->phase, right->phase);
     }
     if (left->number != right->number) {
-        return compare_numbers(left->number, right->number);
+        return number_compare(left->number, right->number);
     }
-    return left->event != right->event ? compare_numbers(left->event, right->event)
-                                       : compare_numbers(left->detail, right->detail);
+    return left->event != right->event ? number_compare(left->event, right->event)
+                                       : number_compare(left->detail, right->detail);
 }
 
 static int compare(const struct siem_sort *sort, const struct key *left, const struct key *right)
@@ -141,8 +137,8 @@ static int compare(const struct siem_sort *sort, const struct key *left, const s
     if (order != 0) {
         return order;
     }
-    return sort->tie_order == TIE_BACKWARD ? compare_numbers(right->row, left->row)
-                                           : compare_numbers(left->row, right->row);
+    return sort->tie_order == TIE_BACKWARD ? number_compare(right->row, left->row)
+                                           : number_compare(left->row, right->row);
 }
 
 static size_t line_count(const struct siem_sort *sort)

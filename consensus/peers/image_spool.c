@@ -22,6 +22,7 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "image_bytes.h"
 
 #define COPY_SIZE (1U << 20U)
@@ -148,12 +149,6 @@ static void temporary_path(const struct image_spool *spool, char out[IMAGE_PATH_
     (void)snprintf(out, IMAGE_PATH_SIZE, "%s/image.tmp", spool->directory);
 }
 
-static bool ends_with(const char *text, const char *end)
-{
-    size_t size = strlen(text);
-    return size >= strlen(end) && strcmp(text + size - strlen(end), end) == 0;
-}
-
 /* Remove the images, but the one at `kept` (NULL: none), and what a crash left of removing others;
  * later, on the loop's pool, if a loop is given. The lock is held. */
 static void remove_others(const struct image_spool *spool, const char *kept, struct uv_loop_s *loop)
@@ -162,9 +157,9 @@ static void remove_others(const struct image_spool *spool, const char *kept, str
     DIR *directory = opendir(spool->directory);
     const struct dirent *entry = NULL;
     while (directory != NULL && (entry = readdir(directory)) != NULL) {
-        bool is_gone = ends_with(entry->d_name, NAME_SUFFIX IMAGE_GONE_SUFFIX);
+        bool is_gone = slice_ends(slice_of(entry->d_name), NAME_SUFFIX IMAGE_GONE_SUFFIX);
         if (strncmp(entry->d_name, NAME_PREFIX, sizeof NAME_PREFIX - 1) != 0 ||
-            (!is_gone && !ends_with(entry->d_name, NAME_SUFFIX))) {
+            (!is_gone && !slice_ends(slice_of(entry->d_name), NAME_SUFFIX))) {
             continue;
         }
         (void)snprintf(path, sizeof path, "%s/%s", spool->directory, entry->d_name);

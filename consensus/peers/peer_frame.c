@@ -9,6 +9,7 @@
 #include <raft.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "raft_wire.h"
 
 static const size_t size_max[FRAME_KIND_COUNT] = {
@@ -30,11 +31,6 @@ static void take(struct slice *input, void *out, size_t size)
     memcpy(out, input->data, size);
     input->data = (const uint8_t *)input->data + size;
     input->size -= size;
-}
-
-static size_t smaller(size_t left, size_t right)
-{
-    return left < right ? left : right;
 }
 
 /* The header is complete: is it one that may come? Then make room for the frame. */
@@ -68,7 +64,7 @@ struct status frame_read(struct frame_reader *reader, unsigned allowed, struct s
 {
     *out = (struct frame){0};
     if (reader->header_size < FRAME_HEADER_SIZE) {
-        size_t size = smaller(FRAME_HEADER_SIZE - reader->header_size, input->size);
+        size_t size = number_min(FRAME_HEADER_SIZE - reader->header_size, input->size);
         take(input, reader->header + reader->header_size, size);
         reader->header_size += size;
         if (reader->header_size < FRAME_HEADER_SIZE) {
@@ -79,7 +75,7 @@ struct status frame_read(struct frame_reader *reader, unsigned allowed, struct s
             return status;
         }
     }
-    size_t size = smaller(reader->frame.size - reader->filled, input->size);
+    size_t size = number_min(reader->frame.size - reader->filled, input->size);
     if (size > 0) {
         take(input, (uint8_t *)reader->frame.bytes + reader->filled, size);
         reader->filled += size;
@@ -152,7 +148,7 @@ bool frame_put_begin(struct buffer *out, enum frame_kind kind, uint64_t offset, 
 
 bool frame_put_refused(struct buffer *out, enum frame_refusal refusal, const char *words)
 {
-    size_t size = smaller(strlen(words), FRAME_TEXT_SIZE_MAX);
+    size_t size = number_min(strlen(words), FRAME_TEXT_SIZE_MAX);
     uint8_t bytes[FRAME_HEADER_SIZE + 1];
     frame_header(FRAME_REFUSED, 1 + size, bytes);
     bytes[FRAME_HEADER_SIZE] = (uint8_t)refusal;

@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "base/hex.h"
+#include "base/text.h"
 #include "protocol/link.h"
 #include "protocol/sender_tag.h"
 
@@ -484,11 +485,6 @@ static size_t withheld_at(const struct withheld *withheld, struct slice text, si
 
 /* ---- Values ---- */
 
-static bool is_type(struct slice type, const char *name)
-{
-    return slice_equal(type, slice_of(name));
-}
-
 /* Of an address, or of a Message-ID with or without its brackets. */
 static struct slice host_after_sign(struct slice value)
 {
@@ -534,20 +530,20 @@ static uint64_t omissions_of_type(const struct message_record *record, struct sl
 {
     uint64_t found = 0;
     struct slice host = {0};
-    if (is_type(type, "url")) {
+    if (slice_is(type, "url")) {
         bool may_be_request = record == NULL || record_form_of(record)->kind == RECORD_WEB;
         found = may_be_request ? SIGHTING_OMIT_WEB_URLS : 0;
         found |= omissions_of_hosts(value);
         host = record_url_host(value);
-    } else if (is_type(type, "email") || is_type(type, "email_messageid")) {
-        found = record == NULL && is_type(type, "email") ? SIGHTING_OMIT_RECIPIENTS : 0;
+    } else if (slice_is(type, "email") || slice_is(type, "email_messageid")) {
+        found = record == NULL && slice_is(type, "email") ? SIGHTING_OMIT_RECIPIENTS : 0;
         host = host_after_sign(value);
-    } else if (is_type(type, "file_name") && record != NULL &&
+    } else if (slice_is(type, "file_name") && record != NULL &&
                record_form_of(record)->kind != RECORD_WEB) {
         found = omissions_of_attachment(record, value);
-    } else if (is_type(type, "email_subject")) {
+    } else if (slice_is(type, "email_subject")) {
         found = SIGHTING_OMIT_SUBJECTS;
-    } else if (is_type(type, "domain") || is_type(type, "hostname")) {
+    } else if (slice_is(type, "domain") || slice_is(type, "hostname")) {
         host = value;
     }
     return found | (is_internal_host(host) ? SIGHTING_OMIT_INTERNAL : 0);
@@ -558,11 +554,11 @@ static uint64_t omissions_of_value(const struct withheld *withheld, struct slice
 {
     uint64_t found = omissions_of_type(withheld->record, type, value) & withheld->omitted;
     struct withheld within = *withheld;
-    if (!is_type(type, "file_name")) { /* A subject that names the sender does not withhold it. */
+    if (!slice_is(type, "file_name")) { /* A subject that names the sender does not withhold it. */
         within.omitted &= ~(uint64_t)SIGHTING_OMIT_SUBJECTS;
     }
     /* An "@" alone does not make a sender or a Message-ID a recipient. */
-    if ((is_type(type, "email") || is_type(type, "email_messageid")) &&
+    if ((slice_is(type, "email") || slice_is(type, "email_messageid")) &&
         (within.omitted & SIGHTING_OMIT_RECIPIENTS) != 0) {
         within.omitted &= ~(uint64_t)SIGHTING_OMIT_RECIPIENTS;
         found |= names_recipient(withheld->record, value) ? SIGHTING_OMIT_RECIPIENTS : 0;
@@ -631,8 +627,8 @@ uint64_t withheld_by(const struct withheld *withheld, struct slice type, struct 
     if (withheld->omitted == 0 || value.size == 0) {
         return 0;
     }
-    return is_type(type, "url") ? omissions_of_link(withheld, value)
-                                : omissions_of_value(withheld, type, value);
+    return slice_is(type, "url") ? omissions_of_link(withheld, value)
+                                 : omissions_of_value(withheld, type, value);
 }
 
 /* ---- Texts ---- */

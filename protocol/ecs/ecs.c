@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "protocol/header_address.h"
 #include "protocol/record_names.h"
 
@@ -186,25 +187,11 @@ static struct slice normal_form(enum record_key_kind kind, struct slice text,
 
 /* ---- Values ---- */
 
-static bool is(struct slice text, const char *word)
-{
-    return slice_equal(text, slice_of(word));
-}
-
-/* What follows the last `mark`; empty without one. */
-static struct slice after_last(struct slice text, char mark)
-{
-    const char *at = text.size > 0 ? memrchr(text.data, mark, text.size) : NULL;
-    return at == NULL
-               ? (struct slice){0}
-               : (struct slice){at + 1, text.size - (size_t)(at + 1 - (const char *)text.data)};
-}
-
 static void put_attachment(struct json_writer *json, const struct message_attachment *attachment)
 {
     struct writer writer = {.json = json, .path = ""};
     const char *const paths[] = {"file.extension", "file.hash.sha256", "file.name"};
-    const struct slice values[] = {after_last(attachment->name, '.'), attachment->sha256,
+    const struct slice values[] = {slice_after_last(attachment->name, '.'), attachment->sha256,
                                    attachment->name};
     json_open(json, '{');
     for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
@@ -230,9 +217,9 @@ static void put_email(struct writer *writer, const struct message_record *record
         }
         put_end(writer, FIELD_EMAIL_ATTACHMENTS);
     }
-    const char *outbound = is(record->direction, "outgoing") ? "outbound" : "";
+    const char *outbound = slice_is(record->direction, "outgoing") ? "outbound" : "";
     put_text(writer, FIELD_EMAIL_DIRECTION,
-             slice_of(is(record->direction, "incoming") ? "inbound" : outbound));
+             slice_of(slice_is(record->direction, "incoming") ? "inbound" : outbound));
     const struct slice header = header_address(record->from);
     const bool is_name = header_in_brackets(record->from).size == record->from.size &&
                          record_address_domain(header).size == 0;
@@ -257,11 +244,11 @@ static const char *outcome_of(const struct message_record *record)
 {
     static const char *const failures[] = {"dropped", "bounced", "rejected", "aborted"};
     for (size_t i = 0; i < sizeof failures / sizeof failures[0]; i++) {
-        if (is(record->disposition, failures[i])) {
+        if (slice_is(record->disposition, failures[i])) {
             return "failure";
         }
     }
-    return is(record->disposition, "delivered") ? "success" : "unknown";
+    return slice_is(record->disposition, "delivered") ? "success" : "unknown";
 }
 
 static bool has_malware(const struct message_record *record)
@@ -272,10 +259,10 @@ static bool has_malware(const struct message_record *record)
 
 static void put_event(struct writer *writer, const struct message_record *record, bool is_web)
 {
-    const bool is_allowed = is(record->disposition, "delivered");
+    const bool is_allowed = slice_is(record->disposition, "delivered");
     const bool is_alert = record_is_threat(record);
     const char *mail_category = record_is_file_verdict(record) ? "malware" : "email";
-    const char *web_action = is(record->disposition, "dropped") ? "blocked" : "denied";
+    const char *web_action = slice_is(record->disposition, "dropped") ? "blocked" : "denied";
     put_text(writer, FIELD_EVENT_ACTION,
              is_web ? slice_of(is_allowed ? "allowed" : web_action) : record->disposition);
     put_item(writer, FIELD_EVENT_CATEGORY, slice_of(is_web ? "web" : mail_category));
@@ -300,7 +287,7 @@ struct user {
 /* A proxy logs "DOMAIN\name@realm". A name without a domain stays whole: it may be an address. */
 static struct user split_user(struct slice logged)
 {
-    const struct slice rest = after_last(logged, '\\');
+    const struct slice rest = slice_after_last(logged, '\\');
     if (rest.size == 0) {
         return (struct user){.name = logged};
     }

@@ -20,8 +20,8 @@
 
 #include <ctype.h>
 #include <string.h>
-#include <strings.h>
 
+#include "base/text.h"
 #include "catalogue/search_text.h"
 #include "protocol/search_terms.h"
 #include "search_pattern.h"
@@ -74,16 +74,6 @@ static struct status refuse_count(void)
     return fail_as(STATUS_INVALID, CODED_DELIVERY_COUNT(RPC_DELIVERY_WORDS_MAX));
 }
 
-static bool has(struct slice text, char byte)
-{
-    return text.size > 0 && memchr(text.data, byte, text.size) != NULL;
-}
-
-static bool says(struct slice text, const char *word)
-{
-    return text.size == strlen(word) && strncasecmp(text.data, word, text.size) == 0;
-}
-
 /* ---- 1. Plain characters ---- */
 
 static void replace_all(char *text, const char *mark, char plain)
@@ -132,22 +122,11 @@ static const char *find_key(struct slice name)
         {"message-id", "message_id"},
     };
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        if (says(name, names[i][0])) {
+        if (slice_is_caseless(name, names[i][0])) {
             return names[i][1];
         }
     }
     return NULL;
-}
-
-static struct slice trim(const char *first, const char *end, const char *before, const char *after)
-{
-    while (first < end && strchr(before, *first) != NULL) {
-        first++;
-    }
-    while (end > first && strchr(after, end[-1]) != NULL) {
-        end--;
-    }
-    return (struct slice){first, (size_t)(end - first)};
 }
 
 /* Moves over the bytes that are in `set`, and returns them. */
@@ -167,7 +146,7 @@ static struct slice read_enclosed(struct reader *reader, char closer, const char
         end++;
     }
     reader->at = *end == closer ? end + 1 : end;
-    return trim(first, end, " ", " \r");
+    return slice_strip(slice_between(first, end), " ", " \r");
 }
 
 /* Brackets around anything but an address, as in "(Sales)", stay a part of the value. */
@@ -176,7 +155,7 @@ static void read_bracketed(struct reader *reader, char closer, const char *ends,
 {
     const char *first = reader->at;
     const struct slice inner = read_enclosed(reader, closer, ends);
-    if (has(inner, '@') && !has(inner, ' ')) {
+    if (slice_has(inner, "@") && !slice_has(inner, " ")) {
         word->form = WORD_BRACKETED;
         word->value = inner;
     } else {
@@ -199,7 +178,7 @@ static void read_value(struct reader *reader, struct delivery_word *word)
         read_bracketed(reader, ')', "\n", word);
     } else {
         reader->at += strcspn(first, GAPS "<");
-        word->value = trim(first, reader->at, "'", "'.");
+        word->value = slice_strip(slice_between(first, reader->at), "'", "'.");
     }
 }
 
@@ -223,7 +202,7 @@ static void add_word(struct reader *reader, struct delivery_word word)
 /* "from:ann <1@example.com>" has two criteria, and "From: Ann <ann@example.com>" has one. */
 static bool may_be_name(const struct delivery_word *word, bool touches_key)
 {
-    const bool is_address = has(word->value, '@');
+    const bool is_address = slice_has(word->value, "@");
     if (word->form == WORD_QUOTED) {
         return !touches_key || !is_address;
     }
@@ -233,10 +212,10 @@ static bool may_be_name(const struct delivery_word *word, bool touches_key)
 /* A comma means "or" in "to:ann, bob" and in "to:ann, to:bob", but not in "from:ann, to:bob". */
 static bool continues_list(const struct reader *reader, struct slice gap, const char *key)
 {
-    if (reader->count == 0 || (!has(gap, ',') && !has(gap, ';'))) {
+    if (reader->count == 0 || (!slice_has(gap, ",") && !slice_has(gap, ";"))) {
         return false;
     }
-    return key == NULL || says(slice_of(reader->words[reader->count - 1].key), key);
+    return key == NULL || slice_is_caseless(slice_of(reader->words[reader->count - 1].key), key);
 }
 
 /* Reads "value", "key:value" or "key: value". `gap` is what stood before it. */
@@ -245,7 +224,7 @@ static struct status read_word(struct reader *reader, struct slice gap, bool fol
     struct delivery_word word = {.joint = JOINT_BLANK};
     if (follows_or) {
         word.joint = JOINT_OR;
-    } else if (reader->count == 0 || has(gap, '\n')) {
+    } else if (reader->count == 0 || slice_has(gap, "\n")) {
         word.joint = JOINT_LINE;
     }
 
@@ -280,8 +259,9 @@ static struct status read_words(struct reader *reader)
     bool follows_or = false;
     for (struct slice gap = skip(reader, GAPS); *reader->at != '\0'; gap = skip(reader, GAPS)) {
         const struct slice next = {reader->at, strcspn(reader->at, GAPS)};
-        if (reader->count > 0 && (says(next, "or") || says(next, "and"))) {
-            follows_or = says(next, "or");
+        if (reader->count > 0 &&
+            (slice_is_caseless(next, "or") || slice_is_caseless(next, "and"))) {
+            follows_or = slice_is_caseless(next, "or");
             reader->at += next.size;
             continue;
         }
@@ -339,7 +319,8 @@ static bool is_value(const struct delivery_word *word)
     if (word->form != WORD_PLAIN) {
         return true;
     }
-    const bool is_operator = word->key == NULL && (says(value, "not") || find_key(value) != NULL);
+    const bool is_operator =
+        word->key == NULL && (slice_is_caseless(value, "not") || find_key(value) != NULL);
     return !is_operator && strchr("-([", *(const char *)value.data) == NULL;
 }
 
@@ -349,10 +330,10 @@ static bool has_wildcard(const struct delivery_word *word)
     const char *first = word->value.data;
     const char *at = memchr(first, '@', word->value.size);
     if (word->form == WORD_PLAIN || at == NULL || at == first) {
-        return has(word->value, '*');
+        return slice_has(word->value, "*");
     }
     const struct slice domain = {at, word->value.size - (size_t)(at - first)};
-    return *first == '*' || at[-1] == '*' || has(domain, '*');
+    return *first == '*' || at[-1] == '*' || slice_has(domain, "*");
 }
 
 static bool is_message_id(const struct delivery_word *word)
@@ -376,8 +357,8 @@ static struct status check_value(struct delivery_word *word, struct arena *arena
 /* "Ann B. Lee" may be a name, and "ann.lee" is none. */
 static bool looks_like_name(struct slice text)
 {
-    return text.size > 0 && !has(text, '@') && !has(text, '*') && !has(text, ':') &&
-           (has(text, ' ') || !has(text, '.'));
+    return text.size > 0 && !slice_has(text, "@") && !slice_has(text, "*") &&
+           !slice_has(text, ":") && (slice_has(text, " ") || !slice_has(text, "."));
 }
 
 static bool is_name_part(const struct delivery_word *word)
@@ -389,7 +370,8 @@ static bool is_name_part(const struct delivery_word *word)
 static size_t count_name_words(const struct delivery_word *words, size_t count)
 {
     if (words->form == WORD_QUOTED) {
-        return !is_message_id(words) && has(words->value, ' ') && looks_like_name(words->value);
+        return !is_message_id(words) && slice_has(words->value, " ") &&
+               looks_like_name(words->value);
     }
     size_t taken = 1;
     while (taken < count && words[taken].joint == JOINT_BLANK && words[taken].key == NULL &&
@@ -448,7 +430,8 @@ static struct status read_field(struct delivery_query *query, const char *key, s
     make_plain(text);
 
     struct reader reader = {.at = text};
-    const struct slice whole = trim(text, text + strlen(text), GAPS "\"'", GAPS "\"'");
+    const struct slice whole =
+        slice_strip(slice_between(text, text + strlen(text)), GAPS "\"'", GAPS "\"'");
     const bool is_name = key != NULL && looks_like_name(whole);
     struct status status = OK;
     if (is_name) {
@@ -529,7 +512,7 @@ static void print_word(struct buffer *out, const struct delivery_word *word)
     print_criterion(out, joint, "from", word->value);
     print_criterion(out, " or ", "to", word->value);
     /* A search refuses a Message-ID with a blank. */
-    if (!has(word->value, ' ')) {
+    if (!slice_has(word->value, " ")) {
         print_criterion(out, " or ", "message_id", word->value);
     }
 }

@@ -43,7 +43,7 @@ static struct finding found_if(bool is_found, enum finding_kind kind, struct sli
 static struct slice ending_of(struct slice name)
 {
     const char *dot = name.size > 0 ? memrchr(name.data, '.', name.size) : NULL;
-    return after(name, dot == NULL ? name.size : (size_t)(dot + 1 - (const char *)name.data));
+    return slice_after(name, dot == NULL ? name.size : (size_t)(dot + 1 - (const char *)name.data));
 }
 
 /* "1.5", "e.g" and "invoice.pdf" are no domains. */
@@ -51,7 +51,8 @@ static bool is_domain(struct slice name)
 {
     const struct slice ending = ending_of(name);
     return ending.size >= 2 && !is_listed(ending, file_endings) &&
-           (begins(ending, "xn--") || before(ending, TEXT_DIGITS "_").size == ending.size) &&
+           (slice_begins_caseless(ending, "xn--") ||
+            slice_before_any(ending, TEXT_DIGITS "_").size == ending.size) &&
            is_of(RECORD_KEY_DOMAIN, name);
 }
 
@@ -61,7 +62,7 @@ static const char *doubt_of_domain(struct slice name)
     if (plain_text_dense_end(name) > 0 || !unicode_is_ascii(ending)) {
         return PIVOT_DOUBT_WORDS;
     }
-    if (begins(name, "www.") || begins(ending, "xn--")) {
+    if (slice_begins_caseless(name, "www.") || slice_begins_caseless(ending, "xn--")) {
         return NULL;
     }
     if (is_listed(ending, shared_endings)) {
@@ -73,22 +74,22 @@ static const char *doubt_of_domain(struct slice name)
 /* Without the port of "evil.example:8080", "192.0.2.7|443" or "[2001:db8::1]:443". */
 static struct slice without_port(struct slice text)
 {
-    const struct slice host = trim(text, "", TEXT_DIGITS);
-    if (host.size < text.size && ends_among(host, ":|")) {
+    const struct slice host = slice_strip(text, "", TEXT_DIGITS);
+    if (host.size < text.size && slice_ends_among(host, ":|")) {
         text.size = host.size - 1;
     }
-    return trim(text, "[", "]");
+    return slice_strip(text, "[", "]");
 }
 
 static struct finding find_host(struct slice text)
 {
-    const struct slice whole = trim(text, "[", "]");
+    const struct slice whole = slice_strip(text, "[", "]");
     const struct slice host =
-        is_of(RECORD_KEY_IP, whole) ? whole : trim(without_port(text), "*.@", ".:");
+        is_of(RECORD_KEY_IP, whole) ? whole : slice_strip(without_port(text), "*.@", ".:");
     if (!is_domain(host)) {
         return found_if(is_of(RECORD_KEY_IP, host), FINDING_IP, host);
     }
-    const struct slice tail = after(host, plain_text_dense_end(host));
+    const struct slice tail = slice_after(host, plain_text_dense_end(host));
     return (struct finding){FINDING_DOMAIN, host, doubt_of_domain(host),
                             tail.size < host.size && is_domain(tail) ? tail : (struct slice){0}};
 }
@@ -96,12 +97,13 @@ static struct finding find_host(struct slice text)
 /* A range of addresses, or a link without its scheme. */
 static struct finding find_path(struct slice text)
 {
-    const struct slice start = before(text, "/");
-    const struct slice path = after(text, start.size);
+    const struct slice start = slice_before_any(text, "/");
+    const struct slice path = slice_after(text, start.size);
     const struct finding host = find_host(start);
-    const bool is_range = is_of(RECORD_KEY_IP, start) && trim(path, "/" TEXT_DIGITS, "").size == 0;
+    const bool is_range =
+        is_of(RECORD_KEY_IP, start) && slice_strip(path, "/" TEXT_DIGITS, "").size == 0;
     if (path.size == 1 || host.kind == FINDING_NONE ||
-        (is_range && slice_equal(path, slice_of(has(start, ":") ? "/128" : "/32")))) {
+        (is_range && slice_equal(path, slice_of(slice_has(start, ":") ? "/128" : "/32")))) {
         return host;
     }
     return (struct finding){.kind = is_range ? FINDING_NETWORK : FINDING_BARE_LINK, .value = text};
@@ -124,17 +126,18 @@ static struct finding find_url(struct slice text)
 struct finding finding_of(struct slice word)
 {
     /* The replacement character stands for a letter that was lost with the text's encoding. */
-    if (word.size > RECORD_KEY_SIZE_MAX || has(word, "\uFFFD")) {
+    if (word.size > RECORD_KEY_SIZE_MAX || slice_has(word, "\uFFFD")) {
         return (struct finding){0};
     }
-    if (has(word, "://")) {
+    if (slice_has(word, "://")) {
         return find_url(word);
     }
-    if (has(word, "/")) {
+    if (slice_has(word, "/")) {
         return find_path(word);
     }
-    if (has(trim(word, "*@", ""), "@")) {
-        const struct slice address = after(word, has(word, ":") ? before(word, ":").size + 1 : 0);
+    if (slice_has(slice_strip(word, "*@", ""), "@")) {
+        const struct slice address =
+            slice_after(word, slice_has(word, ":") ? slice_before_any(word, ":").size + 1 : 0);
         return found_if(is_of(RECORD_KEY_SENDER, address), FINDING_EMAIL, address);
     }
     return is_of(RECORD_KEY_SHA256, word) ? found_if(true, FINDING_SHA256, word) : find_host(word);
@@ -143,11 +146,13 @@ struct finding finding_of(struct slice word)
 /* A closing bracket that the word itself has opened stays, and so do the colons that end "2001:db8::". */
 struct slice finding_trim(struct slice word)
 {
-    word = trim(word, "\"'<([{`=", "");
-    const bool has_round = has(word, "(");
-    const bool has_square = has(word, "[");
-    while (ends_among(word, "\"'>}`.,;!?") || (ends(word, ":") && !ends(word, "::")) ||
-           (ends(word, ")") && !has_round) || (ends(word, "]") && !has_square)) {
+    word = slice_strip(word, "\"'<([{`=", "");
+    const bool has_round = slice_has(word, "(");
+    const bool has_square = slice_has(word, "[");
+    while (slice_ends_among(word, "\"'>}`.,;!?") ||
+           (slice_ends_caseless(word, ":") && !slice_ends_caseless(word, "::")) ||
+           (slice_ends_caseless(word, ")") && !has_round) ||
+           (slice_ends_caseless(word, "]") && !has_square)) {
         word.size--;
     }
     return word;
@@ -155,19 +160,20 @@ struct slice finding_trim(struct slice word)
 
 static bool ends_link(struct slice rest)
 {
-    const struct slice next = after(rest, 1);
-    return begins_among(rest, TEXT_BLANKS "\"<>") || begins(rest, "](http") ||
-           (begins_among(rest, ",;") && (begins(next, "http://") || begins(next, "https://")));
+    const struct slice next = slice_after(rest, 1);
+    return slice_begins_among(rest, TEXT_BLANKS "\"<>") || slice_begins_caseless(rest, "](http") ||
+           (slice_begins_among(rest, ",;") &&
+            (slice_begins_caseless(next, "http://") || slice_begins_caseless(next, "https://")));
 }
 
 struct slice finding_link_at(struct slice text, size_t from)
 {
     const char *bytes = text.data;
-    const bool is_enclosed = ends_among((struct slice){bytes, from}, "([");
+    const bool is_enclosed = slice_ends_among((struct slice){bytes, from}, "([");
     const char *pair = is_enclosed && bytes[from - 1] == '(' ? "()" : "[]";
     size_t depth = 1;
     size_t end = from;
-    for (; end < text.size && !ends_link(after(text, end)); end++) {
+    for (; end < text.size && !ends_link(slice_after(text, end)); end++) {
         depth += bytes[end] == pair[0];
         if (is_enclosed && bytes[end] == pair[1] && --depth == 0) {
             break;

@@ -77,17 +77,18 @@ static bool add_value(struct indicator_cells *cells, struct slice word, unsigned
 static void add_word(struct indicator_cells *cells, struct slice word, unsigned kinds)
 {
     word = finding_trim(word);
-    const struct slice label = before(word, ":=");
+    const struct slice label = slice_before_any(word, ":=");
     if (add_value(cells, word, kinds)) {
         return;
     }
     if (label.size < word.size && (label.size == 0 || indicator_type_is_searchable(label))) {
-        word = finding_trim(after(word, label.size + 1));
+        word = finding_trim(slice_after(word, label.size + 1));
         if (add_value(cells, word, kinds)) {
             return;
         }
     }
-    const bool is_hash = word.size >= 32 && trim(word, TEXT_DIGITS "abcdefABCDEF", "").size == 0;
+    const bool is_hash =
+        word.size >= 32 && slice_strip(word, TEXT_DIGITS "abcdefABCDEF", "").size == 0;
     if (is_hash || finding_of(word).kind != FINDING_NONE) {
         cells->unread = word;
         cells->has_other_hash |= is_hash;
@@ -100,12 +101,13 @@ static size_t word_size(struct slice text)
     const char *bytes = text.data;
     bool is_link = false;
     size_t size = 0;
-    for (; size < text.size && !is_among(bytes[size], TEXT_BLANKS "\"<>"); size++) {
-        is_link = is_link || begins(after(text, size), "://");
-        if (begins(after(text, size), "](http")) {
+    for (; size < text.size && !byte_is_among(bytes[size], TEXT_BLANKS "\"<>"); size++) {
+        is_link = is_link || slice_begins_caseless(slice_after(text, size), "://");
+        if (slice_begins_caseless(slice_after(text, size), "](http")) {
             return size + 1;
         }
-        if (is_among(bytes[size], ",;|") && (!is_link || begins(after(text, size + 1), "http"))) {
+        if (byte_is_among(bytes[size], ",;|") &&
+            (!is_link || slice_begins_caseless(slice_after(text, size + 1), "http"))) {
             break;
         }
     }
@@ -116,37 +118,41 @@ static size_t word_size(struct slice text)
 static void add_readings(struct indicator_cells *cells, struct slice word, unsigned kinds)
 {
     add_word(cells, word, kinds);
-    if (before(word, ",;|").size == word.size) {
+    if (slice_before_any(word, ",;|").size == word.size) {
         return;
     }
     while (word.size > 0) {
-        const struct slice part = before(word, ",;|");
+        const struct slice part = slice_before_any(word, ",;|");
         add_word(cells, part, kinds);
-        word = after(word, part.size + 1);
+        word = slice_after(word, part.size + 1);
     }
 }
 
 /* A hosts file puts one of these before each name. */
 static bool is_filler(struct slice word, struct slice behind)
 {
-    return is_listed(word, " 0.0.0.0 127.0.0.1 ") && begins_among(behind, TEXT_BLANKS) &&
-           trim(behind, TEXT_BLANKS, "").size > 0;
+    return is_listed(word, " 0.0.0.0 127.0.0.1 ") && slice_begins_among(behind, TEXT_BLANKS) &&
+           slice_strip(behind, TEXT_BLANKS, "").size > 0;
 }
 
 /* A semicolon also separates values: "a.example ; b.example", or ";a.example" after an empty cell. */
 static bool is_comment(struct slice line, struct slice rest)
 {
     const struct slice left = {line.data, line.size - rest.size};
-    if (!begins_among(rest, ";!") || (left.size > 0 && !ends_among(left, TEXT_BLANKS))) {
-        return begins(rest, "#") || begins(rest, "//");
+    if (!slice_begins_among(rest, ";!") ||
+        (left.size > 0 && !slice_ends_among(left, TEXT_BLANKS))) {
+        return slice_begins_caseless(rest, "#") || slice_begins_caseless(rest, "//");
     }
-    if (left.size == 0 && (begins(rest, "!") || begins_among(trim(rest, ";", ""), TEXT_BLANKS))) {
+    if (left.size == 0 && (slice_begins_caseless(rest, "!") ||
+                           slice_begins_among(slice_strip(rest, ";", ""), TEXT_BLANKS))) {
         return true;
     }
-    const struct slice next = trim(after(rest, 1), TEXT_BLANKS, "");
-    const enum finding_kind kind = finding_of(finding_trim(before(next, TEXT_BLANKS ";"))).kind;
-    const bool is_reference = kind == FINDING_URL && left.size > 0 && !has(left, "://");
-    return begins(rest, ";") && !has(after(rest, 1), ";") && (kind == FINDING_NONE || is_reference);
+    const struct slice next = slice_strip(slice_after(rest, 1), TEXT_BLANKS, "");
+    const enum finding_kind kind =
+        finding_of(finding_trim(slice_before_any(next, TEXT_BLANKS ";"))).kind;
+    const bool is_reference = kind == FINDING_URL && left.size > 0 && !slice_has(left, "://");
+    return slice_begins_caseless(rest, ";") && !slice_has(slice_after(rest, 1), ";") &&
+           (kind == FINDING_NONE || is_reference);
 }
 
 /* Nothing shows where the name in "詳細は日本語.jpです" begins. The blank after it is not in the source. */
@@ -155,19 +161,20 @@ static bool is_lost_in_sentence(const struct plain_text *plain, struct slice wor
 {
     return behind.size > 0 && plain_text_source(plain, (struct slice){behind.data, 1}).size == 0 &&
            plain_text_dense_end(slice_cut(behind, sizeof " あ")) > 0 &&
-           plain_text_dense_end(before(word, ".")) > 0 && finding_of(word).kind == FINDING_DOMAIN;
+           plain_text_dense_end(slice_before_any(word, ".")) > 0 &&
+           finding_of(word).kind == FINDING_DOMAIN;
 }
 
 /* A label holds up to the next, as in "Subject: Invoice, Sender: eve@evil.example". */
 static unsigned kinds_from(struct slice rest, unsigned kinds)
 {
-    if (!begins_among(rest, ",;|\t")) {
+    if (!slice_begins_among(rest, ",;|\t")) {
         return kinds;
     }
-    const struct slice field = slice_cut(after(rest, 1), INDICATOR_NAME_SIZE);
-    const struct slice label = before(field, ":,;|\t");
-    const bool is_label =
-        begins(after(field, label.size), ":") && indicator_type_kinds(label) != INDICATOR_KINDS_ANY;
+    const struct slice field = slice_cut(slice_after(rest, 1), INDICATOR_NAME_SIZE);
+    const struct slice label = slice_before_any(field, ":,;|\t");
+    const bool is_label = slice_begins_caseless(slice_after(field, label.size), ":") &&
+                          indicator_type_kinds(label) != INDICATOR_KINDS_ANY;
     return is_label ? indicator_type_kinds_behind(label) : kinds;
 }
 
@@ -175,21 +182,21 @@ static void add_words(struct indicator_cells *cells, struct slice source, unsign
 {
     const size_t found_size = cells->found.size;
     const struct plain_text plain = plain_text_of(source, cells->arena);
-    const struct slice line = trim(plain.text, TEXT_BLANKS, "");
+    const struct slice line = slice_strip(plain.text, TEXT_BLANKS, "");
     bool has_word = false;
     for (struct slice rest = line; rest.size > 0 && !is_comment(line, rest);) {
         const struct slice word = {rest.data, word_size(rest)};
         kinds = kinds_from(rest, kinds);
-        if (is_lost_in_sentence(&plain, word, after(rest, word.size))) {
+        if (is_lost_in_sentence(&plain, word, slice_after(rest, word.size))) {
             cells->unread = word;
-        } else if (word.size > 0 && !is_filler(word, after(rest, word.size))) {
-            has_word = has_word || trim(word, "-=*[]{}", "").size > 0;
+        } else if (word.size > 0 && !is_filler(word, slice_after(rest, word.size))) {
+            has_word = has_word || slice_strip(word, "-=*[]{}", "").size > 0;
             add_readings(cells, word, kinds);
         }
-        rest = after(rest, word.size > 0 ? word.size : 1);
+        rest = slice_after(rest, word.size > 0 ? word.size : 1);
     }
     if (has_word && cells->found.size == found_size) {
-        cells->unread = trim(source, TEXT_BLANKS, TEXT_BLANKS);
+        cells->unread = slice_strip(source, TEXT_BLANKS, TEXT_BLANKS);
     }
 }
 
@@ -199,8 +206,9 @@ static void add_cell(struct indicator_cells *cells, struct slice cell, unsigned 
 {
     const struct slice plain = pivot_refang(cell, cells->arena);
     const bool is_typed = kinds != INDICATOR_KINDS_ANY;
-    const bool is_whole = has(plain, "://") || (is_typed && ends_among(plain, TEXT_LETTERS) &&
-                                                before(plain, ",;|<").size == plain.size);
+    const bool is_whole =
+        slice_has(plain, "://") || (is_typed && slice_ends_among(plain, TEXT_LETTERS) &&
+                                    slice_before_any(plain, ",;|<").size == plain.size);
     if (!is_whole || !add_value(cells, plain, kinds)) {
         add_words(cells, cell, kinds);
     }
@@ -223,7 +231,8 @@ void indicator_cell_add(struct indicator_cells *cells, struct typed_value stated
 {
     if (stix_pattern_begins(stated.value)) {
         stix_pattern_read(stated.value, cells->arena, cells, add_stated);
-    } else if (indicator_type_kinds(stated.type) != INDICATOR_KINDS_ANY || has(stated.type, "|")) {
+    } else if (indicator_type_kinds(stated.type) != INDICATOR_KINDS_ANY ||
+               slice_has(stated.type, "|")) {
         add_stated(cells, stated);
     } else {
         add_cell(cells, stated.value, INDICATOR_KINDS_ANY);
@@ -233,7 +242,7 @@ void indicator_cell_add(struct indicator_cells *cells, struct typed_value stated
 static unsigned kinds_of_line(struct slice line, struct arena *arena)
 {
     const struct slice start = plain_text_of(slice_cut(line, INDICATOR_NAME_SIZE), arena).text;
-    const struct slice label = trim(before(start, ":,;|\t"), " \"-*", " \"");
+    const struct slice label = slice_strip(slice_before_any(start, ":,;|\t"), " \"-*", " \"");
     return indicator_type_kinds_behind(label);
 }
 

@@ -64,7 +64,7 @@ static bool has_string(const json_t *object, const char *key, const char *start)
     const json_t *array = json_object_get(object, key);
     bool found = false;
     for (size_t i = 0; i < json_array_size(array) && !found; i++) {
-        found = begins(string_of(json_array_get(array, i)), start);
+        found = slice_begins_caseless(string_of(json_array_get(array, i)), start);
     }
     return found;
 }
@@ -84,7 +84,7 @@ static void write_unread(struct buffer *table, struct typed_value stated, const 
                  SLICE_ARG(slice_cut(stated.value, INDICATOR_UNREAD_SIZE_MAX)));
     /* A separator or a quote would let the text pose as the titles of another table. */
     for (size_t at = start; at < table->size; at++) {
-        if (is_among(table->data[at], TEXT_BLANKS "\",;|")) {
+        if (byte_is_among(table->data[at], TEXT_BLANKS "\",;|")) {
             table->data[at] = ' ';
         }
     }
@@ -94,8 +94,11 @@ static void write_unread(struct buffer *table, struct typed_value stated, const 
 /* The address in "Eve <eve@evil.example>", or else the value. */
 static struct slice without_display_name(struct slice value)
 {
-    const struct slice address = trim(after(value, before(value, "<").size), "<", ">");
-    return ends(value, ">") && has(address, "@") && !has(value, "://") ? address : value;
+    const struct slice address =
+        slice_strip(slice_after(value, slice_before_any(value, "<").size), "<", ">");
+    return slice_ends_caseless(value, ">") && slice_has(address, "@") && !slice_has(value, "://")
+               ? address
+               : value;
 }
 
 static void write_stated(void *context, struct typed_value stated)
@@ -109,8 +112,9 @@ static void write_stated(void *context, struct typed_value stated)
         char buffer[INDICATOR_NAME_SIZE];
         const struct slice type = indicator_name(halves[i].type, buffer);
         const struct slice value =
-            without_display_name(trim(halves[i].value, TEXT_BLANKS, TEXT_BLANKS));
-        if (value.size > RECORD_KEY_SIZE_MAX || before(value, TEXT_BLANKS "\"").size < value.size) {
+            without_display_name(slice_strip(halves[i].value, TEXT_BLANKS, TEXT_BLANKS));
+        if (value.size > RECORD_KEY_SIZE_MAX ||
+            slice_before_any(value, TEXT_BLANKS "\"").size < value.size) {
             write_unread(context, halves[i], NULL);
         } else {
             buffer_print(context, "%.*s\t%.*s\n", SLICE_ARG(type), SLICE_ARG(value));
@@ -156,7 +160,7 @@ static void exclude_all(struct document *document, const json_t *ids, const char
 /* Letter case matters only in a link. */
 static const char *key_of(struct slice value, char out[RECORD_KEY_SIZE_MAX + 1])
 {
-    const bool is_link = has(value, "/");
+    const bool is_link = slice_has(value, "/");
     const unsigned char *bytes = value.data;
     size_t size = 0;
     for (; size < value.size && size < RECORD_KEY_SIZE_MAX; size++) {
@@ -331,7 +335,8 @@ static enum format format_of(const struct item *item)
     const struct slice type = text_at(item->value, "type");
     const struct slice id = text_at(item->value, "id");
     if (type.size > 0 && (is_listed(type, " bundle ") ||
-                          (begins(id, type.data) && begins(after(id, type.size), "--")))) {
+                          (slice_begins_caseless(id, type.data) &&
+                           slice_begins_caseless(slice_after(id, type.size), "--")))) {
         return FORMAT_STIX;
     }
     const bool is_misp = json_object_get(item->value, "to_ids") != NULL ||
@@ -418,7 +423,7 @@ static struct status parse(struct slice text, json_t *roots)
         json_t *root =
             json_loadb(rest.data, rest.size,
                        JSON_DISABLE_EOF_CHECK | JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL, &error);
-        rest = after(rest, (size_t)error.position);
+        rest = slice_after(rest, (size_t)error.position);
         if (root == NULL) {
             const uint64_t line = line_at(text, text.size - rest.size);
             return fail_as(STATUS_INVALID, CODED_INDICATORS_DAMAGED_JSON(line));
@@ -426,7 +431,7 @@ static struct status parse(struct slice text, json_t *roots)
         if (json_array_append_new(roots, root) != 0) {
             return fail(STATUS_NO_MEMORY, "read a list");
         }
-        rest = trim(rest, TEXT_BLANKS "\uFEFF", "");
+        rest = slice_strip(rest, TEXT_BLANKS "\uFEFF", "");
     }
     return OK;
 }

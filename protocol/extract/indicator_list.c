@@ -104,20 +104,20 @@ static char separator_of(uint64_t layout)
 static struct slice take_cell(struct slice *row, char separator)
 {
     const char *bytes = row->data;
-    const bool is_quoted = begins(trim(*row, " ", ""), "\"");
+    const bool is_quoted = slice_begins_caseless(slice_strip(*row, " ", ""), "\"");
     bool is_open = false;
     size_t size = 0;
     for (; size < row->size && (is_open || bytes[size] != separator); size++) {
         is_open = is_open != (is_quoted && bytes[size] == '"');
     }
-    *row = after(*row, size < row->size ? size + 1 : size);
-    return trim((struct slice){bytes, size}, " \t\r\n\"", " \t\r\n\"");
+    *row = slice_after(*row, size < row->size ? size + 1 : size);
+    return slice_strip((struct slice){bytes, size}, " \t\r\n\"", " \t\r\n\"");
 }
 
 size_t indicator_list_cell_count(const struct indicator_list *list, struct slice line)
 {
     const char separator[] = {separator_of(list->layout), '\0'};
-    size_t count = ends_among(line, separator) ? 1 : 0;
+    size_t count = slice_ends_among(line, separator) ? 1 : 0;
     for (; separator[0] != '\0' && line.size > 0; count++) {
         (void)take_cell(&line, separator[0]);
     }
@@ -140,7 +140,7 @@ static bool is_name(struct slice cell, const char *names)
     char buffer[INDICATOR_NAME_SIZE];
     char ascii[INDICATOR_NAME_SIZE];
     size_t ascii_size = 0;
-    if (has(cell, ".") || has(cell, "/")) {
+    if (slice_has(cell, ".") || slice_has(cell, "/")) {
         return false;
     }
     const struct slice name = indicator_name(cell, buffer);
@@ -162,10 +162,11 @@ static bool speaks_of_indicators(struct slice title)
         "malicious", "defang",  "接続先",   "誘導先", "通信先",  "送信",    "ハッシュ", "ドメイン"};
     char buffer[INDICATOR_NAME_SIZE];
     const struct slice name = indicator_name(title, buffer);
-    bool found = is_name(title, column_names) || begins(name, "ip") || ends(name, "ip") ||
-                 is_listed(trim(name, "", TEXT_DIGITS), " url ");
+    bool found = is_name(title, column_names) || slice_begins_caseless(name, "ip") ||
+                 slice_ends_caseless(name, "ip") ||
+                 is_listed(slice_strip(name, "", TEXT_DIGITS), " url ");
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
-        found = found || has(name, parts[i]);
+        found = found || slice_has(name, parts[i]);
     }
     return found;
 }
@@ -231,12 +232,12 @@ static uint64_t layout_of(struct slice line, bool is_in_table)
 static struct slice describe_row(struct slice row, struct typed_value stated, bool is_unwanted,
                                  struct arena *arena)
 {
-    if (trim(row, TEXT_BLANKS ",;|\"", "").size == 0 ||
+    if (slice_strip(row, TEXT_BLANKS ",;|\"", "").size == 0 ||
         (is_unwanted && indicator_type_is_remark(stated.type))) {
         return (struct slice){0};
     }
     if (stated.type.size == 0 || stated.value.size == 0) {
-        return trim(row, TEXT_BLANKS, TEXT_BLANKS);
+        return slice_strip(row, TEXT_BLANKS, TEXT_BLANKS);
     }
     /* MISP's rows begin with ids, which tell a reader nothing. */
     struct buffer text = {0};
@@ -330,7 +331,7 @@ static bool is_row(struct slice line, uint64_t present, struct arena *arena)
         }
     }
     struct indicator_cells cells = {.arena = arena};
-    indicator_cell_add_line(&cells, trim(line, TEXT_BLANKS "#;", ""));
+    indicator_cell_add_line(&cells, slice_strip(line, TEXT_BLANKS "#;", ""));
     const bool has_value = cells.found.size > 0 || cells.has_other_hash;
     buffer_release(&cells.found);
     return has_value;
@@ -339,18 +340,20 @@ static bool is_row(struct slice line, uint64_t present, struct arena *arena)
 /* Titles may stand in a comment, and again where two files were joined. */
 static void read_entry(struct indicator_cells *cells, struct slice entry, uint64_t *layout)
 {
-    while (begins(entry, "\uFEFF")) {
-        entry = after(entry, strlen("\uFEFF"));
+    while (slice_begins_caseless(entry, "\uFEFF")) {
+        entry = slice_after(entry, strlen("\uFEFF"));
     }
     const char separator = separator_of(*layout);
-    const struct slice start = trim(entry, TEXT_BLANKS, "");
-    if (begins(start, "; ") && separator != ';' && !has(after(start, 1), ";")) {
+    const struct slice start = slice_strip(entry, TEXT_BLANKS, "");
+    if (slice_begins_caseless(start, "; ") && separator != ';' &&
+        !slice_has(slice_after(start, 1), ";")) {
         return;
     }
     const uint64_t titles = layout_of(entry, separator != '\0');
     if (titles != 0 && !is_row(entry, *layout, cells->arena)) {
         *layout = titles;
-    } else if (begins(start, "#") || begins(start, "//") || begins(start, "sep=")) {
+    } else if (slice_begins_caseless(start, "#") || slice_begins_caseless(start, "//") ||
+               slice_begins_caseless(start, "sep=")) {
         return;
     } else if (separator != '\0') {
         add_row(cells, entry, layout_unpack(*layout));
@@ -371,7 +374,7 @@ static size_t line_size(struct slice text, char separator)
         if (bytes[i] == '"' && separator != '\0') {
             is_quoted = is_quoted || i == 0 || bytes[i - 1] == separator;
             is_open = is_open != is_quoted;
-        } else if (!is_open && is_among(bytes[i], "\r\n")) {
+        } else if (!is_open && byte_is_among(bytes[i], "\r\n")) {
             return i + 1;
         } else if (!is_open) {
             is_quoted = false;
@@ -384,7 +387,7 @@ static size_t piece_size(struct slice text)
 {
     const char *bytes = text.data;
     size_t size = text.size;
-    while (size > 0 && !is_among(bytes[size - 1], " \t,;")) {
+    while (size > 0 && !byte_is_among(bytes[size - 1], " \t,;")) {
         size--;
     }
     return size > 0 ? size : text.size;
@@ -415,7 +418,7 @@ struct status indicator_list_next(struct indicator_list *list, struct arena *are
     if (entry.size == 0) {
         return fail(STATUS_NOT_FOUND, "the list ends here");
     }
-    list->text = after(list->text, entry.size);
+    list->text = slice_after(list->text, entry.size);
     read_entry(&cells, entry, &list->layout);
     const size_t count = cells.found.size / sizeof(struct record_observable);
     void *items = arena_alloc(arena, count, sizeof(struct record_observable));

@@ -43,8 +43,8 @@ static const struct {
 struct slice indicator_name(struct slice text, char out[INDICATOR_NAME_SIZE])
 {
     size_t size = 0;
-    while (begins(text, "\uFEFF")) {
-        text = after(text, strlen("\uFEFF"));
+    while (slice_begins_caseless(text, "\uFEFF")) {
+        text = slice_after(text, strlen("\uFEFF"));
     }
     for (size_t i = 0; i < text.size && size < INDICATOR_NAME_SIZE; i++) {
         const unsigned char byte = ((const unsigned char *)text.data)[i];
@@ -71,7 +71,7 @@ unsigned indicator_type_kinds_behind(struct slice label)
 {
     char buffer[INDICATOR_NAME_SIZE];
     const struct slice name = indicator_name(label, buffer);
-    if (has(label, ".") || is_listed(name, " text ") || indicator_type_kinds(name) != 0) {
+    if (slice_has(label, ".") || is_listed(name, " text ") || indicator_type_kinds(name) != 0) {
         return INDICATOR_KINDS_ANY;
     }
     return is_listed(name, files) ? KIND(SHA256) | KIND(URL) : KIND(SHA256);
@@ -85,14 +85,14 @@ bool indicator_type_is_remark(struct slice type)
 size_t indicator_type_split(struct typed_value whole, struct typed_value out[2])
 {
     char buffer[INDICATOR_NAME_SIZE];
-    struct typed_value halves[2] = {{before(whole.type, "|"), whole.value}};
+    struct typed_value halves[2] = {{slice_before_any(whole.type, "|"), whole.value}};
     size_t count = 0;
-    if (has(whole.type, "|") && has(whole.value, "|")) {
+    if (slice_has(whole.type, "|") && slice_has(whole.value, "|")) {
         /* A file's name may have a bar too, but the second half never has. */
         const char *bar = memrchr(whole.value.data, '|', whole.value.size);
         halves[0].value.size = (size_t)(bar - (const char *)whole.value.data);
-        halves[1] = (struct typed_value){after(whole.type, halves[0].type.size + 1),
-                                         after(whole.value, halves[0].value.size + 1)};
+        halves[1] = (struct typed_value){slice_after(whole.type, halves[0].type.size + 1),
+                                         slice_after(whole.value, halves[0].value.size + 1)};
     } else if (is_listed(indicator_name(halves[0].type, buffer), files) &&
                finding_of(whole.value).kind == FINDING_SHA256) {
         halves[0].type = slice_of("sha256");

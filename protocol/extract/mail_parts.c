@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "base/hex.h"
+#include "base/text.h"
 #include "base/typed_text.h"
 
 enum encoding { ENCODING_NONE, ENCODING_QUOTED, ENCODING_BASE64 };
@@ -128,16 +129,12 @@ static size_t decode_quoted(struct slice line, uint8_t *out)
 
 /* ---- Noise ---- */
 
-static bool begins(struct slice text, const char *word)
-{
-    return skip(&text, word);
-}
-
 /* In any case; the text's size if it is not there. */
 static size_t find(struct slice text, size_t from, const char *word)
 {
     const char *bytes = text.data;
-    while (from < text.size && !begins((struct slice){bytes + from, text.size - from}, word)) {
+    while (from < text.size &&
+           !slice_begins_caseless((struct slice){bytes + from, text.size - from}, word)) {
         from++;
     }
     return from < text.size ? from : text.size;
@@ -183,7 +180,7 @@ static bool is_relay_header(struct slice header)
     const size_t colon = find(header, 0, ":");
     bool found = false;
     for (size_t i = 0; i < sizeof names / sizeof names[0] && !found; i++) {
-        found = begins(header, names[i]);
+        found = slice_begins_caseless(header, names[i]);
     }
     return found && colon < header.size && memchr(header.data, ' ', colon) == NULL;
 }
@@ -195,13 +192,13 @@ static size_t find_arrival(struct slice text)
     bool is_below_gateway = false;
     for (size_t at = 0; at < text.size;) {
         const struct slice header = header_at(text, at);
-        if (begins(header, "Received:")) {
+        if (slice_begins_caseless(header, "Received:")) {
             arrival = at;
         }
         if (arrival == at && is_below_gateway) {
             break;
         }
-        is_below_gateway = is_below_gateway || begins(header, "X-IronPort-AV:");
+        is_below_gateway = is_below_gateway || slice_begins_caseless(header, "X-IronPort-AV:");
         at += header.size;
     }
     return arrival;
@@ -212,7 +209,7 @@ static size_t sender_mark_size(struct slice text)
 {
     static const char *const marks[] = {"smtp.mailfrom=", "client-ip=", "sender IP is "};
     for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
-        if (begins(text, marks[i])) {
+        if (slice_begins_caseless(text, marks[i])) {
             return strlen(marks[i]);
         }
     }

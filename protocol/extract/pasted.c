@@ -92,7 +92,7 @@ static bool take(struct finder *finder, struct slice part)
     }
     /* Nobody defangs a file or a user, or has an address there. */
     const struct slice stood = plain_text_source(&finder->plain, place);
-    if ((is_address || before(stood, "[({").size < stood.size) &&
+    if ((is_address || slice_before_any(stood, "[({").size < stood.size) &&
         plain_text_dense_end(found.value) == 0) {
         found.doubt = NULL;
     }
@@ -106,14 +106,14 @@ static bool take(struct finder *finder, struct slice part)
 /* "192.0.2.1", "192.0.2.1:443", a digest, "ann@sender.example", "from:sender.example". */
 static void take_part(struct finder *finder, struct slice part)
 {
-    if (take(finder, trim(part, ".-_+@", ".-_+@"))) {
+    if (take(finder, slice_strip(part, ".-_+@", ".-_+@"))) {
         return;
     }
-    part = trim(part, ".:-_+@", ".:-_+@");
-    const struct slice label = before(part, ":");
+    part = slice_strip(part, ".:-_+@", ".:-_+@");
+    const struct slice label = slice_before_any(part, ":");
     if (!take(finder, part) && label.size < part.size) {
         (void)take(finder, label);
-        (void)take(finder, after(part, label.size + 1));
+        (void)take(finder, slice_after(part, label.size + 1));
     }
 }
 
@@ -123,7 +123,7 @@ static void take_parts(struct finder *finder, size_t from, size_t to)
 
     for (size_t at = from; at <= to; at++) {
         unsigned char byte = at < to ? (unsigned char)word->plain[at] : ' ';
-        if (isalnum(byte) != 0 || byte >= 0x80 || is_among((char)byte, ".:-_+@")) {
+        if (isalnum(byte) != 0 || byte >= 0x80 || byte_is_among((char)byte, ".:-_+@")) {
             continue;
         }
         if (at > from) {
@@ -156,7 +156,7 @@ static size_t count_delimiters(struct slice line, char delimiter)
     bool is_quoted = false;
     size_t count = 0;
     for (size_t i = 0; i < line.size; i++) {
-        const bool is_followed = i + 1 < line.size && !is_among(bytes[i + 1], " \r");
+        const bool is_followed = i + 1 < line.size && !byte_is_among(bytes[i + 1], " \r");
         is_quoted = is_quoted != (bytes[i] == '"');
         count += !is_quoted && bytes[i] == delimiter && is_followed;
     }
@@ -240,7 +240,7 @@ static size_t find_cell_end(struct finder *finder, size_t from, bool *is_sure)
     const size_t end = from + finding_link_at((struct slice){word->plain, word->size}, from).size;
     for (size_t at = from; at < end; at++) {
         const char delimiter = word->plain[at];
-        if (!is_among(delimiter, ",;")) {
+        if (!byte_is_among(delimiter, ",;")) {
             continue;
         }
         if ((from > 0 && word->plain[from - 1] == delimiter) || is_url_at(word, at + 1)) {
@@ -261,7 +261,7 @@ static size_t find_cell_end(struct finder *finder, size_t from, bool *is_sure)
 static void take_url(struct finder *finder, size_t from, size_t mark, size_t to)
 {
     const struct slice whole = {finder->word.plain + from, to - from};
-    const struct slice link = finding_trim(trim(finding_trim(whole), "", "*_"));
+    const struct slice link = finding_trim(slice_strip(finding_trim(whole), "", "*_"));
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice target;
     /* The wrapper is somebody's security product, and no part of the threat. */
@@ -297,7 +297,7 @@ static void take_word(struct finder *finder)
     drop_blocked_marks(word);
     while ((found = memmem(word->plain + at, word->size - at, "://", 3)) != NULL) {
         const size_t mark = (size_t)(found - word->plain);
-        const size_t from = trim((struct slice){word->plain, mark}, "", TEXT_LETTERS).size;
+        const size_t from = slice_strip((struct slice){word->plain, mark}, "", TEXT_LETTERS).size;
         bool is_sure;
         take_parts(finder, at, from);
         at = find_cell_end(finder, from, &is_sure);
@@ -346,9 +346,9 @@ void pivot_find(struct slice text, struct arena *arena, struct rpc_pivot_found *
     *out = (struct rpc_pivot_found){
         .found.items = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof(struct rpc_found))};
     for (struct slice rest = finder.plain.text; rest.size > 0 && !out->more;) {
-        const struct slice word = before(slice_cut(rest, WORD_SIZE_MAX), WORD_ENDS);
+        const struct slice word = slice_before_any(slice_cut(rest, WORD_SIZE_MAX), WORD_ENDS);
         finder.word = (struct word){word.data, word.size};
         take_word(&finder);
-        rest = trim(after(rest, word.size), WORD_ENDS, "");
+        rest = slice_strip(slice_after(rest, word.size), WORD_ENDS, "");
     }
 }

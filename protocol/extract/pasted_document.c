@@ -18,7 +18,8 @@ static bool is_about_indicators(struct status refusal, struct slice text)
 {
     static const char *const formats[] = {"STIX 1", "OpenIOC", "YARA", "Snort", "Sigma"};
     if (failed_as(refusal, CODE_INDICATORS_DAMAGED_JSON)) {
-        return has(text, "\"indicator--") || has(text, "\"bundle--") || has(text, "\"to_ids\"");
+        return slice_has(text, "\"indicator--") || slice_has(text, "\"bundle--") ||
+               slice_has(text, "\"to_ids\"");
     }
     for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
         if (strstr(refusal.message, formats[i]) != NULL) {
@@ -101,8 +102,8 @@ static void mark_doubts(struct rpc_pivot_found *found, struct slice text, struct
         if (word != NULL && word->doubt.size > 0) {
             rows[i] = *word;
         } else if (word == NULL && is_listed(rows[i].type, " url domain ")) {
-            const struct slice host = has(value, "://") ? record_url_host(value) : value;
-            const bool has_words = has(host, "xn--") || !unicode_is_ascii(value);
+            const struct slice host = slice_has(value, "://") ? record_url_host(value) : value;
+            const bool has_words = slice_has(host, "xn--") || !unicode_is_ascii(value);
             rows[i].doubt = slice_of(has_words ? PIVOT_DOUBT_WORDS : finding_of(host).doubt);
         }
     }
@@ -111,9 +112,10 @@ static void mark_doubts(struct rpc_pivot_found *found, struct slice text, struct
 /* Whether a blank follows each comma and semicolon. */
 static bool is_spaced(struct slice line)
 {
-    bool found = !has(line, "\t") && !has(line, "|");
-    for (; found && line.size > 0; line = after(line, 1)) {
-        found = !begins_among(line, ",;") || begins_among(after(line, 1), TEXT_BLANKS);
+    bool found = !slice_has(line, "\t") && !slice_has(line, "|");
+    for (; found && line.size > 0; line = slice_after(line, 1)) {
+        found = !slice_begins_among(line, ",;") ||
+                slice_begins_among(slice_after(line, 1), TEXT_BLANKS);
     }
     return found;
 }
@@ -121,8 +123,8 @@ static bool is_spaced(struct slice line)
 /* A sentence may have as many commas as a row. It is spaced, and begins with no value or type. */
 static bool is_sentence(struct slice line, struct arena *arena)
 {
-    const struct slice first = trim(before(line, ",;"), " ", " ");
-    return is_spaced(line) && !begins_among(first, "\"" TEXT_DIGITS) &&
+    const struct slice first = slice_strip(slice_before_any(line, ",;"), " ", " ");
+    return is_spaced(line) && !slice_begins_among(first, "\"" TEXT_DIGITS) &&
            finding_of(pivot_refang(first, arena)).kind == FINDING_NONE &&
            indicator_type_kinds(first) == INDICATOR_KINDS_ANY;
 }
@@ -148,7 +150,7 @@ static void read_rows(struct slice text, struct arena *arena, struct pasted_docu
             follows_unspaced_row = !is_spaced(line);
             out->is_known = true;
             add_entry(out, &entry, arena);
-        } else if (!begins(line, "#")) {
+        } else if (!slice_begins_caseless(line, "#")) {
             buffer_append(prose, line.data, line.size);
         }
     }

@@ -34,7 +34,7 @@ static void replace(struct pass *pass, size_t size, const char *text)
         buffer_append(&pass->text, text, 1);
         buffer_append(&pass->offsets, pass->rest_offsets, sizeof(uint32_t));
     }
-    pass->rest = after(pass->rest, size);
+    pass->rest = slice_after(pass->rest, size);
     pass->rest_offsets += size;
 }
 
@@ -96,8 +96,9 @@ static char narrow(struct slice text)
 /* A full-width colon between half-width text and a word belongs to the sentence: "https://a.example/b：Yamada". */
 static bool is_at_wide_colon(const struct pass *pass, struct slice next)
 {
-    return begins(pass->rest, "：") && pass->text.size > 0 &&
-           ((const unsigned char *)pass->rest.data)[-1] < 0x80 && begins_among(next, TEXT_LETTERS);
+    return slice_begins_caseless(pass->rest, "：") && pass->text.size > 0 &&
+           ((const unsigned char *)pass->rest.data)[-1] < 0x80 &&
+           slice_begins_among(next, TEXT_LETTERS);
 }
 
 static void fold(struct pass *pass)
@@ -112,13 +113,13 @@ static void fold(struct pass *pass)
             /* These invisible characters only say where a line may break. */
             replace(pass, bytes.size, "");
         } else if (is_separator(letter) || is_at_wide_colon(pass, next) ||
-                   (letter < ' ' && !is_among(ascii[0], TEXT_BLANKS))) {
+                   (letter < ' ' && !byte_is_among(ascii[0], TEXT_BLANKS))) {
             replace(pass, bytes.size, " ");
         } else if (ascii[0] != '\0') {
             replace(pass, bytes.size, ascii);
         } else if (is_listed(bytes, " \u2010 \u2011 \u2212 ー ") &&
-                   ends_among(buffer_slice(&pass->text), ALPHANUMERIC) &&
-                   is_among(narrow(next), ALPHANUMERIC)) {
+                   slice_ends_among(buffer_slice(&pass->text), ALPHANUMERIC) &&
+                   byte_is_among(narrow(next), ALPHANUMERIC)) {
             /* Word processors and Japanese keyboards give these for a hyphen. */
             replace(pass, bytes.size, "-");
         } else {
@@ -138,8 +139,8 @@ static size_t fang_size(struct slice text, const char **plain)
         {"[@]", "@"},   {"[at]", "@"},    {"(at)", "@"},  {"(@)", "@"},   {"[.", "."},
         {"\\.", "."},   {"\\/", "/"},     {"&amp;", "&"},
     };
-    for (size_t i = 0; begins_among(text, "[({\\&") && i < COUNT(rows); i++) {
-        if (begins(text, rows[i][0])) {
+    for (size_t i = 0; slice_begins_among(text, "[({\\&") && i < COUNT(rows); i++) {
+        if (slice_begins_caseless(text, rows[i][0])) {
             *plain = rows[i][1];
             return strlen(rows[i][0]);
         }
@@ -149,19 +150,20 @@ static size_t fang_size(struct slice text, const char **plain)
 
 static bool begins_with_defanged_scheme(struct slice text)
 {
-    if (!begins_among(text, "hH")) {
+    if (!slice_begins_among(text, "hH")) {
         return false;
     }
-    const struct slice scheme = before(slice_cut(text, sizeof "https"), ":[");
+    const struct slice scheme = slice_before_any(slice_cut(text, sizeof "https"), ":[");
     return is_listed(scheme, " hxxp hxxps hxtp hxtps htxp htxps ") &&
-           (begins(after(text, scheme.size), ":") || begins(after(text, scheme.size), "[:"));
+           (slice_begins_caseless(slice_after(text, scheme.size), ":") ||
+            slice_begins_caseless(slice_after(text, scheme.size), "[:"));
 }
 
 static size_t blank_entity_size(struct slice text)
 {
     static const char *const entities[] = {"&nbsp;", "&lt;", "&gt;", "&quot;"};
-    for (size_t i = 0; begins_among(text, "&") && i < COUNT(entities); i++) {
-        if (begins(text, entities[i])) {
+    for (size_t i = 0; slice_begins_among(text, "&") && i < COUNT(entities); i++) {
+        if (slice_begins_caseless(text, entities[i])) {
             return strlen(entities[i]);
         }
     }
@@ -193,7 +195,7 @@ struct slice pivot_refang(struct slice text, struct arena *arena)
         const struct slice piece = size > 0 ? slice_of(plain) : (struct slice){plain, 1};
         memcpy(out + used, piece.data, piece.size);
         used += piece.size;
-        text = after(text, size > 0 ? size : 1);
+        text = slice_after(text, size > 0 ? size : 1);
     }
     if (begins_with_defanged_scheme((struct slice){out, used})) {
         out[1] = out[2] = 't';
@@ -290,42 +292,45 @@ static bool is_particle(struct slice text)
 
 static struct slice last_letter(struct slice letters)
 {
-    return after(letters, slice_cut(letters, letters.size - 1).size);
+    return slice_after(letters, slice_cut(letters, letters.size - 1).size);
 }
 
 static struct slice ascii_name(struct slice text)
 {
-    return (struct slice){text.data, text.size - trim(text, ALPHANUMERIC "-.", "").size};
+    return (struct slice){text.data, text.size - slice_strip(text, ALPHANUMERIC "-.", "").size};
 }
 
 /* Whether a dot and more of a name follow. In "열었습니다.evil.example", the dot ends a sentence. */
 static bool is_label(const struct run *run)
 {
-    const struct slice next = after(run->right, 1);
-    const struct slice name = trim(ascii_name(next), "", ".");
-    if (!begins(run->right, ".")) {
-        return begins(run->right, "@") || (begins(run->right, "-") && dense_size(next) > 0);
+    const struct slice next = slice_after(run->right, 1);
+    const struct slice name = slice_strip(ascii_name(next), "", ".");
+    if (!slice_begins_caseless(run->right, ".")) {
+        return slice_begins_caseless(run->right, "@") ||
+               (slice_begins_caseless(run->right, "-") && dense_size(next) > 0);
     }
     if (dense_size(next) > 0) {
-        const struct slice beyond = after(next, dense_size(next));
+        const struct slice beyond = slice_after(next, dense_size(next));
         return top_domain_size(next) > 0 ||
-               (begins(beyond, ".") && (begins_among(after(beyond, 1), TEXT_LETTERS) ||
-                                        top_domain_size(after(beyond, 1)) > 0));
+               (slice_begins_caseless(beyond, ".") &&
+                (slice_begins_among(slice_after(beyond, 1), TEXT_LETTERS) ||
+                 top_domain_size(slice_after(beyond, 1)) > 0));
     }
     const bool ends_sentence =
-        is_listed(last_letter(run->letters), " す た 다 요 ") && has(name, ".");
-    return begins_among(name, TEXT_LETTERS) && !ends_sentence &&
-           !begins(after(next, name.size), "://");
+        is_listed(last_letter(run->letters), " す た 다 요 ") && slice_has(name, ".");
+    return slice_begins_among(name, TEXT_LETTERS) && !ends_sentence &&
+           !slice_begins_caseless(slice_after(next, name.size), "://");
 }
 
 /* "東京abc.jp" on a line of its own may be one name. */
 static bool fills_line(const struct run *run)
 {
     const struct slice name = ascii_name(run->right);
-    const struct slice rest = after(run->right, name.size);
-    return (run->left.size == 0 || ends_among(run->left, "\r\n")) &&
-           (rest.size == 0 || begins_among(rest, "\r\n")) && begins_among(name, ALPHANUMERIC "-") &&
-           has(name, ".") && ends_among(name, TEXT_LETTERS) && !begins(name, "www.") &&
+    const struct slice rest = slice_after(run->right, name.size);
+    return (run->left.size == 0 || slice_ends_among(run->left, "\r\n")) &&
+           (rest.size == 0 || slice_begins_among(rest, "\r\n")) &&
+           slice_begins_among(name, ALPHANUMERIC "-") && slice_has(name, ".") &&
+           slice_ends_among(name, TEXT_LETTERS) && !slice_begins_caseless(name, "www.") &&
            !is_particle(last_letter(run->letters));
 }
 
@@ -333,32 +338,33 @@ static struct joins joins_in_name(const struct run *run, enum place place)
 {
     const bool goes_on =
         is_label(run) || fills_line(run) ||
-        (place == PLACE_FIRST_LABEL && begins_among(run->right, ALPHANUMERIC "-") &&
+        (place == PLACE_FIRST_LABEL && slice_begins_among(run->right, ALPHANUMERIC "-") &&
          !is_particle(last_letter(run->letters)));
     if (!goes_on) {
-        const size_t size = ends(run->left, ".") ? top_domain_size(run->letters) : 0;
-        return (struct joins){size, size == run->letters.size && begins_among(run->right, "/:?")};
+        const size_t size = slice_ends_caseless(run->left, ".") ? top_domain_size(run->letters) : 0;
+        return (struct joins){size,
+                              size == run->letters.size && slice_begins_among(run->right, "/:?")};
     }
-    const bool follows_value =
-        ends_among(run->left, ALPHANUMERIC) && (place == PLACE_NAME || is_particle(run->letters));
+    const bool follows_value = slice_ends_among(run->left, ALPHANUMERIC) &&
+                               (place == PLACE_NAME || is_particle(run->letters));
     return (struct joins){follows_value ? 0 : run->letters.size, true};
 }
 
 /* Letters that begin a part of a path, or stand before another part, belong to the link: "/2025年6月.pdf". */
 static struct joins joins_in_path(const struct run *run)
 {
-    struct slice next = trim(run->right, TEXT_DIGITS, "");
+    struct slice next = slice_strip(run->right, TEXT_DIGITS, "");
     for (size_t i = 0; i < NUMBERS_MAX && dense_size(next) > 0; i++) {
-        next = trim(after(next, dense_size(next)), TEXT_DIGITS, "");
+        next = slice_strip(slice_after(next, dense_size(next)), TEXT_DIGITS, "");
     }
-    const bool goes_on =
-        begins_among(next, "/=&_%") ||
-        (begins_among(next, "?#-") && begins_among(after(next, 1), ALPHANUMERIC)) ||
-        is_label(&(struct run){run->left, run->letters, next});
+    const bool goes_on = slice_begins_among(next, "/=&_%") ||
+                         (slice_begins_among(next, "?#-") &&
+                          slice_begins_among(slice_after(next, 1), ALPHANUMERIC)) ||
+                         is_label(&(struct run){run->left, run->letters, next});
     /* A number does not end the letters that are in the part already: "/給与1月". */
-    const struct slice stem = trim(run->left, "", TEXT_DIGITS);
+    const struct slice stem = slice_strip(run->left, "", TEXT_DIGITS);
     const bool begins_part =
-        (ends_among(run->left, "/=#_-+") || dense_size(last_letter(stem)) > 0) &&
+        (slice_ends_among(run->left, "/=#_-+") || dense_size(last_letter(stem)) > 0) &&
         !is_particle(run->letters);
     return (struct joins){goes_on || begins_part ? run->letters.size : 0,
                           goes_on || (begins_part && !is_particle(last_letter(run->letters)))};
@@ -367,19 +373,20 @@ static struct joins joins_in_path(const struct run *run)
 /* The place after the last byte of `text`. */
 static enum place advance(enum place place, struct slice text)
 {
-    if (ends_among(text, TEXT_BLANKS "\"<>")) {
+    if (slice_ends_among(text, TEXT_BLANKS "\"<>")) {
         return PLACE_WORD;
     }
-    if (place == PLACE_PATH || !ends_among(text, "/?#.@,;|()")) {
+    if (place == PLACE_PATH || !slice_ends_among(text, "/?#.@,;|()")) {
         return place;
     }
-    if (ends(text, "://") || ends(text, "www.") || ends(text, "@")) {
+    if (slice_ends_caseless(text, "://") || slice_ends_caseless(text, "www.") ||
+        slice_ends_caseless(text, "@")) {
         return PLACE_FIRST_LABEL;
     }
-    if (ends(text, ".")) {
+    if (slice_ends_caseless(text, ".")) {
         return PLACE_NAME;
     }
-    return place == PLACE_NAME && ends_among(text, "/?#") ? PLACE_PATH : PLACE_WORD;
+    return place == PLACE_NAME && slice_ends_among(text, "/?#") ? PLACE_PATH : PLACE_WORD;
 }
 
 /* Returns whether the word goes on through the run. */
@@ -387,7 +394,7 @@ static bool separate_run(struct pass *pass, size_t size, enum place place)
 {
     const struct run run = {buffer_slice(&pass->text),
                             {pass->rest.data, size},
-                            slice_cut(after(pass->rest, size), LOOKAHEAD_SIZE_MAX)};
+                            slice_cut(slice_after(pass->rest, size), LOOKAHEAD_SIZE_MAX)};
     const struct joins joins =
         place == PLACE_PATH ? joins_in_path(&run) : joins_in_name(&run, place);
     copy(pass, joins.left_size);
@@ -423,10 +430,10 @@ static void release(struct pass *pass)
 
 static bool is_plain(struct slice text)
 {
-    for (; text.size > 0; text = after(text, 1)) {
+    for (; text.size > 0; text = slice_after(text, 1)) {
         const unsigned char byte = *(const unsigned char *)text.data;
         const char *plain;
-        if (byte > '~' || (byte < ' ' && !begins_among(text, TEXT_BLANKS)) ||
+        if (byte > '~' || (byte < ' ' && !slice_begins_among(text, TEXT_BLANKS)) ||
             begins_with_defanged_scheme(text) ||
             (!isalnum(byte) && fang_size(text, &plain) + blank_entity_size(text) > 0)) {
             return false;
@@ -469,5 +476,5 @@ struct slice plain_text_source(const struct plain_text *plain, struct slice part
     }
     const uint32_t *first =
         plain->offsets + ((const char *)part.data - (const char *)plain->text.data);
-    return (struct slice){after(plain->source, *first).data, first[part.size] - *first};
+    return (struct slice){slice_after(plain->source, *first).data, first[part.size] - *first};
 }

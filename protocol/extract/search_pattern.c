@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "search_value.h"
 
 static size_t count_of(struct slice text, char byte)
@@ -18,16 +19,6 @@ static size_t count_of(struct slice text, char byte)
         count += ((const char *)text.data)[i] == byte;
     }
     return count;
-}
-
-static bool take_prefix(struct slice *text, const char *prefix)
-{
-    const size_t size = strlen(prefix);
-    if (text->size < size || memcmp(text->data, prefix, size) != 0) {
-        return false;
-    }
-    *text = (struct slice){(const char *)text->data + size, text->size - size};
-    return true;
 }
 
 static bool take_suffix(struct slice *text, const char *suffix)
@@ -43,7 +34,7 @@ static bool take_suffix(struct slice *text, const char *suffix)
 
 struct slice search_pattern_extension(struct slice value)
 {
-    const bool is_ending = take_prefix(&value, "*.") || take_prefix(&value, ".");
+    const bool is_ending = slice_skip(&value, "*.") || slice_skip(&value, ".");
     return is_ending && count_of(value, '*') == 0 && search_is_question(RECORD_KEY_EXTENSION, value)
                ? value
                : (struct slice){0};
@@ -71,7 +62,7 @@ bool search_pattern_is_meant(const char *key, struct slice value)
         return is_pattern_of_words(value);
     }
     if (strcmp(key, "url") == 0 || strcmp(key, "message_id") == 0) {
-        return count_of(record_url_host(value), '*') > 0 || take_prefix(&value, "*") ||
+        return count_of(record_url_host(value), '*') > 0 || slice_skip(&value, "*") ||
                take_suffix(&value, "*");
     }
     return true;
@@ -80,8 +71,8 @@ bool search_pattern_is_meant(const char *key, struct slice value)
 static struct slice rewrite_address(struct slice value, struct arena *arena)
 {
     char text[RECORD_KEY_SIZE_MAX + 2];
-    if (take_prefix(&value, "*@*.") || take_prefix(&value, "@*.") || take_prefix(&value, "*@") ||
-        take_prefix(&value, "*.")) {
+    if (slice_skip(&value, "*@*.") || slice_skip(&value, "@*.") || slice_skip(&value, "*@") ||
+        slice_skip(&value, "*.")) {
         (void)snprintf(text, sizeof text, "@%.*s", SLICE_ARG(value));
         return search_is_question(RECORD_KEY_DOMAIN, value) ? arena_copy(arena, slice_of(text))
                                                             : (struct slice){0};
@@ -115,7 +106,7 @@ struct slice search_pattern_rewrite(const char *key, struct slice value, struct 
     } else if (row->kind == RECORD_KEY_NETWORK) {
         plain = rewrite_network(value, arena);
     } else if (row->kind == RECORD_KEY_PARENT_DOMAIN &&
-               (take_prefix(&value, "*.") || take_prefix(&value, "*@"))) {
+               (slice_skip(&value, "*.") || slice_skip(&value, "*@"))) {
         plain = value;
     }
     return plain.size > 0 && count_of(plain, '*') == 0 && search_is_question(row->kind, plain)

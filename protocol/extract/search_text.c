@@ -18,8 +18,8 @@
  */
 #include <ctype.h>
 #include <string.h>
-#include <strings.h>
 
+#include "base/text.h"
 #include "catalogue/search_text.h"
 #include "search_pattern.h"
 #include "search_refusal.h"
@@ -75,11 +75,6 @@ static size_t mark_at(const char *at, const char *end, const char *const *marks)
     return 0;
 }
 
-static struct slice between(const char *first, const char *end)
-{
-    return (struct slice){.data = first, .size = (size_t)(end - first)};
-}
-
 static const char *after_blanks(const char *at, const char *end)
 {
     while (mark_at(at, end, blanks) > 0) {
@@ -94,11 +89,6 @@ static const char *end_of_word(const char *at, const char *end)
         at++;
     }
     return at;
-}
-
-static bool says(struct slice text, const char *word)
-{
-    return text.size == strlen(word) && strncasecmp(text.data, word, text.size) == 0;
 }
 
 static bool has_only(struct slice text, const char *bytes)
@@ -117,12 +107,13 @@ static bool looks_like_key(struct slice name, struct slice value)
 {
     const char *first = value.data;
     if (name.size < 2 || value.size == 0 || *first == '/' ||
-        !isalpha(*(const unsigned char *)name.data) || says(name, "re") || says(name, "fw") ||
-        says(name, "fwd")) {
+        !isalpha(*(const unsigned char *)name.data) || slice_is_caseless(name, "re") ||
+        slice_is_caseless(name, "fw") || slice_is_caseless(name, "fwd")) {
         return false;
     }
     if (has_only(name, "abcdef0123456789")) {
-        return (says(name, "cc") || says(name, "bcc")) && memchr(first, ':', value.size) == NULL;
+        return (slice_is_caseless(name, "cc") || slice_is_caseless(name, "bcc")) &&
+               memchr(first, ':', value.size) == NULL;
     }
     return has_only(name, "abcdefghijklmnopqrstuvwxyz0123456789_-") || *first == '>' ||
            search_key_is_near(name);
@@ -139,7 +130,7 @@ static const char *find_key(struct slice name, bool has_value)
                                  key_row_get(RECORD_KEY_EXTENSION)->text_name,
                                  key_row_get(RECORD_KEY_SIZE)->text_name};
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        if (says(name, words[i])) {
+        if (slice_is_caseless(name, words[i])) {
             return has_value && slice_equal(name, slice_of(words[i])) ? words[i] : NULL;
         }
     }
@@ -154,14 +145,15 @@ static const char *read_key(struct reader *reader)
     if (colon == NULL) {
         return NULL;
     }
-    const struct slice name = between(reader->at, colon);
+    const struct slice name = slice_between(reader->at, colon);
     const char *key = find_key(name, colon + 1 < word_end);
-    if ((says(name, "cc") || says(name, "bcc")) &&
+    if ((slice_is_caseless(name, "cc") || slice_is_caseless(name, "bcc")) &&
         memchr(colon, '@', (size_t)(reader->end - colon)) != NULL) {
         key = "to";
     }
     const char *value = after_blanks(colon + 1, reader->end);
-    if (key == NULL && !reader->is_stored && looks_like_key(name, between(colon + 1, word_end))) {
+    if (key == NULL && !reader->is_stored &&
+        looks_like_key(name, slice_between(colon + 1, word_end))) {
         reader->status = search_key_refuse(name, SEARCH_TEXT_KEYS " since until",
                                            "`muster records search --help` lists the fields. To "
                                            "search for the text itself, put it in quotes.");
@@ -224,7 +216,7 @@ static bool has_bracket(const char *at, const char *end)
     const char *sign = memchr(at, '<', (size_t)(end - at));
     const size_t size = strlen("size:");
     while (sign != NULL && (size_t)(sign - at) >= size &&
-           says(between(sign - size, sign), "size:")) {
+           slice_is_caseless(slice_between(sign - size, sign), "size:")) {
         sign = memchr(sign + 1, '<', (size_t)(end - sign - 1));
     }
     return sign != NULL;
@@ -235,16 +227,19 @@ static bool has_bracket(const char *at, const char *end)
 static const char *end_of_list_value(const struct reader *reader, const char *end)
 {
     const char *comma = find_comma(reader->at, end);
-    if (comma < end && (reader->takes_names ||
-                        strcmp(guess_key(between(reader->at, comma), reader->arena), "url") == 0)) {
+    if (comma < end &&
+        (reader->takes_names ||
+         strcmp(guess_key(slice_between(reader->at, comma), reader->arena), "url") == 0)) {
         comma = find_comma(end - 1, end);
     }
-    if (comma == end || !is_list_value(reader, between(reader->at, comma))) {
+    if (comma == end || !is_list_value(reader, slice_between(reader->at, comma))) {
         return end;
     }
     const char *next = after_blanks(comma + mark_at(comma, end, commas), reader->end);
-    const struct slice second = between(next, find_comma(next, end_of_word(next, reader->end)));
-    const bool is_link = strcmp(guess_key(between(reader->at, comma), reader->arena), "url") == 0;
+    const struct slice second =
+        slice_between(next, find_comma(next, end_of_word(next, reader->end)));
+    const bool is_link =
+        strcmp(guess_key(slice_between(reader->at, comma), reader->arena), "url") == 0;
     const bool has_person_next = memchr(reader->at, '@', (size_t)(comma - reader->at)) != NULL &&
                                  has_bracket(next, reader->end);
     return ((next == reader->end || has_person_next) && !is_link) || is_list_value(reader, second)
@@ -288,7 +283,7 @@ static struct slice clean_address(struct slice value, struct arena *arena)
     }
     size -= out[size - 1] == '.';
     const bool is_quoted = out[0] == '\'' && out[size - 1] == '\'';
-    return is_quoted ? between(out + 1, out + size - 1) : between(out, out + size);
+    return is_quoted ? slice_between(out + 1, out + size - 1) : slice_between(out, out + size);
 }
 
 /* The unit in "size:>5 MB" belongs to the value, and is no word of a subject. */
@@ -300,7 +295,7 @@ static const char *end_of_value(const struct reader *reader, const char *key)
     }
     const char *next = after_blanks(end, reader->end);
     const char *longer = end_of_word(next, reader->end);
-    return next < longer && search_is_question(RECORD_KEY_SIZE, between(reader->at, longer))
+    return next < longer && search_is_question(RECORD_KEY_SIZE, slice_between(reader->at, longer))
                ? longer
                : end;
 }
@@ -316,14 +311,14 @@ static void read_value(struct reader *reader, struct token *token)
         end -= reader->is_in_group && end > reader->at && end[-1] == ')';
         const bool is_subject = token->key != NULL && strcmp(token->key, "subject") == 0;
         const char *comma = is_subject ? end : end_of_list_value(reader, end);
-        token->value = between(reader->at, comma);
+        token->value = slice_between(reader->at, comma);
         if (token->key == NULL || is_person_key(token->key)) {
             token->value = clean_address(token->value, reader->arena);
         }
         token->has_comma = comma < end;
         reader->at = comma;
     }
-    token->span = between(first, reader->at);
+    token->span = slice_between(first, reader->at);
     const char *next = after_blanks(reader->at, reader->end);
     if (reader->is_in_group && next < reader->end && *next == ')') {
         reader->at = next + 1;
@@ -344,7 +339,7 @@ static struct token read_token(struct reader *reader)
         reader->takes_names = row != NULL && row->form == FORM_NAME;
     }
     read_value(reader, &token);
-    token.typed = between(first, reader->at);
+    token.typed = slice_between(first, reader->at);
     reader->at += token.has_comma ? mark_at(reader->at, reader->end, commas) : 0;
     reader->is_in_list = token.has_comma;
     return token;
@@ -354,7 +349,8 @@ static struct token read_token(struct reader *reader)
 
 static bool is_word(const struct token *token, const char *word)
 {
-    return token->key == NULL && !token->is_quoted && !token->excludes && says(token->value, word);
+    return token->key == NULL && !token->is_quoted && !token->excludes &&
+           slice_is_caseless(token->value, word);
 }
 
 /* Whether an "or" and another value follow the first token. */
@@ -395,7 +391,7 @@ static size_t count_words(const struct token *tokens, size_t count, struct arena
 
 static struct slice span_of(const struct token *first, const struct token *last)
 {
-    return between(first->typed.data, (const char *)last->typed.data + last->typed.size);
+    return slice_between(first->typed.data, (const char *)last->typed.data + last->typed.size);
 }
 
 /* Replace a pattern by the question that it stands for. Quotes make a star an ordinary character, except in
@@ -823,7 +819,7 @@ void search_value_quote(struct buffer *out, struct slice value)
 void search_value_print(struct buffer *out, struct slice key, struct slice value)
 {
     buffer_print(out, "%.*s:", SLICE_ARG(key));
-    if (says(key, "file") && search_may_be_extension(value)) {
+    if (slice_is_caseless(key, "file") && search_may_be_extension(value)) {
         print_quoted(out, value);
     } else {
         search_value_quote(out, value);
@@ -851,10 +847,10 @@ struct replacer {
 static void replace_in_term(struct replacer *replacer, const struct search_term *term)
 {
     for (size_t i = 0; i < term->value_count; i++) {
-        if (!says(term->values[i].key, replacer->key)) {
+        if (!slice_is_caseless(term->values[i].key, replacer->key)) {
             continue;
         }
-        const struct slice kept = between(replacer->copied, term->spans[i].data);
+        const struct slice kept = slice_between(replacer->copied, term->spans[i].data);
         buffer_append(&replacer->out, kept.data, kept.size);
         replacer->copied += kept.size;
         if (replacer->print(replacer->context, term->values[i].value, &replacer->out)) {
@@ -880,7 +876,7 @@ search_text_replace(struct slice text, const char *key, struct arena *arena, voi
         replace_in_term(&replacer, &terms.items[i]);
     }
     if (replacer.has_replaced) {
-        const struct slice rest = between(replacer.copied, first + terms.plain.size);
+        const struct slice rest = slice_between(replacer.copied, first + terms.plain.size);
         buffer_append(&replacer.out, rest.data, rest.size);
         text = arena_copy(arena, buffer_slice(&replacer.out));
     }

@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "protocol/pivot.h"
 #include "protocol/record_result.h"
 #include "protocol/record_tls.h"
@@ -90,11 +91,6 @@ bool search_is_slip(struct slice typed, struct slice name)
 
 /* ---- The looks of a value ---- */
 
-static bool has(struct slice text, char byte)
-{
-    return text.size > 0 && memchr(text.data, byte, text.size) != NULL;
-}
-
 static bool is_key_of(enum record_key_kind kind, struct slice text)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
@@ -115,26 +111,12 @@ bool search_is_question(enum record_key_kind kind, struct slice text)
 
 bool search_may_be_extension(struct slice name)
 {
-    return !has(name, '.') && search_is_question(RECORD_KEY_EXTENSION, name);
-}
-
-static struct slice before(struct slice text, char byte)
-{
-    const char *at = text.size == 0 ? NULL : memchr(text.data, byte, text.size);
-    return at == NULL ? text : (struct slice){text.data, (size_t)(at - (const char *)text.data)};
-}
-
-/* What follows the last dot; empty without one. */
-static struct slice ending_of(struct slice text)
-{
-    const char *dot = text.size == 0 ? NULL : memrchr(text.data, '.', text.size);
-    const char *end = dot == NULL ? NULL : (const char *)text.data + text.size;
-    return dot == NULL ? (struct slice){0} : (struct slice){dot + 1, (size_t)(end - dot - 1)};
+    return !slice_has(name, ".") && search_is_question(RECORD_KEY_EXTENSION, name);
 }
 
 static bool is_domain(struct slice text)
 {
-    return ending_of(text).size > 1 && is_key_of(RECORD_KEY_DOMAIN, text);
+    return slice_after_last(text, '.').size > 1 && is_key_of(RECORD_KEY_DOMAIN, text);
 }
 
 /* Endings that no domain has. "zip" is also a domain's, but far more often a file's. */
@@ -154,17 +136,19 @@ static bool is_file_ending(struct slice text)
 
 static bool is_file_name(struct slice text)
 {
-    return is_file_ending(ending_of(text)) && !has(text, '/') && !has(text, '@');
+    return is_file_ending(slice_after_last(text, '.')) && !slice_has(text, "/") &&
+           !slice_has(text, "@");
 }
 
 static bool is_link(struct slice text)
 {
-    return is_key_of(RECORD_KEY_URL, text) || (has(text, '/') && is_domain(before(text, '/')));
+    return is_key_of(RECORD_KEY_URL, text) ||
+           (slice_has(text, "/") && is_domain(slice_before_any(text, "/")));
 }
 
 static bool is_ip(struct slice text)
 {
-    return is_key_of(RECORD_KEY_IP, before(text, '/'));
+    return is_key_of(RECORD_KEY_IP, slice_before_any(text, "/"));
 }
 
 static bool is_in_brackets(struct slice text)
@@ -181,7 +165,7 @@ static const char *keys_for_pattern(struct slice value)
     if (is_file_ending(value)) {
         return "subject extension address user ";
     }
-    if (!has(value, '*') || has(value, '@') || is_file_name(value)) {
+    if (!slice_has(value, "*") || slice_has(value, "@") || is_file_name(value)) {
         return NULL;
     }
     if (search_pattern_rewrite("ip", value, &arena).size > 0) {
@@ -212,10 +196,10 @@ static const char *keys_for(struct slice value)
     if (is_file_name(value)) {
         return "file domain subject ";
     }
-    if (has(value, '\\') && !has(value, ' ')) {
+    if (slice_has(value, "\\") && !slice_has(value, " ")) {
         return "user subject ";
     }
-    if (has(value, '@') && !has(value, ' ') && value.size > 1) {
+    if (slice_has(value, "@") && !slice_has(value, " ") && value.size > 1) {
         return is_in_brackets(value) ? "message_id address "
                                      : "address reply_to message_id user subject ";
     }
@@ -223,7 +207,7 @@ static const char *keys_for(struct slice value)
         return "mid subject ";
     }
     /* A DNS tool prints a domain with a dot at its end, but a sentence ends so too. */
-    if (ending_of(value).size == 0 && has(value, '.') &&
+    if (slice_after_last(value, '.').size == 0 && slice_has(value, ".") &&
         is_domain(slice_cut(value, value.size - 1))) {
         return "subject domain ";
     }
@@ -236,7 +220,7 @@ size_t search_readings(struct slice value, const char *out[SEARCH_READINGS_MAX])
 {
     size_t count = 0;
     for (const char *rest = keys_for(value); *rest != '\0'; rest = strchr(rest, ' ') + 1) {
-        out[count++] = search_key_find(before(slice_of(rest), ' '));
+        out[count++] = search_key_find(slice_before_any(slice_of(rest), " "));
     }
     return count;
 }
@@ -244,11 +228,12 @@ size_t search_readings(struct slice value, const char *out[SEARCH_READINGS_MAX])
 /* A valid link may contain what only looks defanged. */
 struct slice search_value_refang(struct slice text, struct arena *arena)
 {
-    if (text.size == 0 || is_key_of(RECORD_KEY_URL, text) || has(text, ' ')) {
+    if (text.size == 0 || is_key_of(RECORD_KEY_URL, text) || slice_has(text, " ")) {
         return text;
     }
     const struct slice plain = pivot_refang(text, arena);
-    return is_ip(plain) || is_link(plain) || is_domain(plain) || has(plain, '@') ? plain : text;
+    return is_ip(plain) || is_link(plain) || is_domain(plain) || slice_has(plain, "@") ? plain
+                                                                                       : text;
 }
 
 /* ---- Times ---- */
@@ -354,13 +339,15 @@ static void offer_kind(struct search_term *term, enum record_key_kind kind, stru
     if (kind == RECORD_KEY_CATEGORY && web_category_code(value).size > 0) {
         offer(term, kind, "", web_category_code(value), arena);
     }
-    if (kind == RECORD_KEY_URL && !is_key_of(kind, value) && is_domain(before(value, '/'))) {
+    if (kind == RECORD_KEY_URL && !is_key_of(kind, value) &&
+        is_domain(slice_before_any(value, "/"))) {
         offer(term, kind, "https://", value, arena);
         offer(term, kind, "http://", value, arena);
         return;
     }
     if (kind == RECORD_KEY_PARENT_DOMAIN && is_link(value)) {
-        value = is_key_of(RECORD_KEY_URL, value) ? record_url_host(value) : before(value, '/');
+        value = is_key_of(RECORD_KEY_URL, value) ? record_url_host(value)
+                                                 : slice_before_any(value, "/");
     }
     if (kind == RECORD_KEY_PARENT_DOMAIN && value.size > 1 && *(const char *)value.data == '@') {
         value = (struct slice){(const char *)value.data + 1, value.size - 1};

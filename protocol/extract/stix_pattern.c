@@ -33,20 +33,21 @@ static size_t string_size(struct slice text)
 static struct slice after_string(struct slice text)
 {
     const size_t size = string_size(text);
-    return after(text, size > 0 ? size : text.size);
+    return slice_after(text, size > 0 ? size : text.size);
 }
 
 /* A keyword, a number, or a path such as email-message:to_refs[*].value and file:hashes.'SHA-256'. */
 static struct slice after_word(struct slice text)
 {
     for (;;) {
-        const struct slice index_end = trim(text, begins(text, "[") ? "[*-" TEXT_DIGITS : "", "");
-        if (begins(text, ".'") || begins(text, ":'")) {
-            text = after_string(after(text, 1));
-        } else if (begins(text, "[") && begins(index_end, "]")) {
-            text = after(index_end, 1);
-        } else if (begins_among(text, NAME_BYTES ":.")) {
-            text = after(text, 1);
+        const struct slice index_end =
+            slice_strip(text, slice_begins_caseless(text, "[") ? "[*-" TEXT_DIGITS : "", "");
+        if (slice_begins_caseless(text, ".'") || slice_begins_caseless(text, ":'")) {
+            text = after_string(slice_after(text, 1));
+        } else if (slice_begins_caseless(text, "[") && slice_begins_caseless(index_end, "]")) {
+            text = slice_after(index_end, 1);
+        } else if (slice_begins_among(text, NAME_BYTES ":.")) {
+            text = slice_after(text, 1);
         } else {
             return text;
         }
@@ -55,14 +56,14 @@ static struct slice after_word(struct slice text)
 
 static struct slice after_comments(struct slice text)
 {
-    text = trim(text, TEXT_BLANKS, "");
-    while (begins(text, "/*") || begins(text, "//")) {
-        const char *mark = begins(text, "/*") ? "*/" : "\n";
-        text = after(text, 2);
-        while (text.size > 0 && !begins(text, mark)) {
-            text = after(text, 1);
+    text = slice_strip(text, TEXT_BLANKS, "");
+    while (slice_begins_caseless(text, "/*") || slice_begins_caseless(text, "//")) {
+        const char *mark = slice_begins_caseless(text, "/*") ? "*/" : "\n";
+        text = slice_after(text, 2);
+        while (text.size > 0 && !slice_begins_caseless(text, mark)) {
+            text = slice_after(text, 1);
         }
-        text = trim(after(text, strlen(mark)), TEXT_BLANKS, "");
+        text = slice_strip(slice_after(text, strlen(mark)), TEXT_BLANKS, "");
     }
     return text;
 }
@@ -71,27 +72,28 @@ static struct slice after_comments(struct slice text)
 static struct slice take_token(struct slice *rest)
 {
     const struct slice text = after_comments(*rest);
-    if (begins(text, "'")) {
+    if (slice_begins_caseless(text, "'")) {
         *rest = after_string(text);
-    } else if (begins_among(text, NAME_BYTES)) {
+    } else if (slice_begins_among(text, NAME_BYTES)) {
         *rest = after_word(text);
-    } else if (begins_among(text, "=!<>")) {
-        *rest = trim(text, "=!<>", "");
+    } else if (slice_begins_among(text, "=!<>")) {
+        *rest = slice_strip(text, "=!<>", "");
     } else {
-        *rest = after(after(text, 1),
-                      before(after(text, 1), NAME_BYTES TEXT_BLANKS "'=!<>()[],/").size);
+        *rest = slice_after(
+            slice_after(text, 1),
+            slice_before_any(slice_after(text, 1), NAME_BYTES TEXT_BLANKS "'=!<>()[],/").size);
     }
     return (struct slice){text.data, text.size - rest->size};
 }
 
 static bool is_string(struct slice token)
 {
-    return begins(token, "'") && string_size(token) > 0;
+    return slice_begins_caseless(token, "'") && string_size(token) > 0;
 }
 
 static bool is_path(struct slice token)
 {
-    return begins_among(token, TEXT_LETTERS) && has(token, ":");
+    return slice_begins_among(token, TEXT_LETTERS) && slice_has(token, ":");
 }
 
 static struct slice unquote(struct slice token, struct arena *arena)
@@ -133,9 +135,9 @@ static struct slice type_of_path(struct slice path)
     };
     char buffer[INDICATOR_NAME_SIZE];
     const size_t excess = path.size > sizeof buffer ? path.size - sizeof buffer : 0;
-    const struct slice name = indicator_name(after(path, excess), buffer);
+    const struct slice name = indicator_name(slice_after(path, excess), buffer);
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        if (begins(path, rows[i].object) && ends(name, rows[i].end)) {
+        if (slice_begins_caseless(path, rows[i].object) && slice_ends_caseless(name, rows[i].end)) {
             return slice_of(rows[i].type);
         }
     }
@@ -146,7 +148,7 @@ static struct slice type_of_path(struct slice path)
 static bool take_operand(struct slice *rest)
 {
     struct slice token = take_token(rest);
-    if (!begins(token, "(")) {
+    if (!slice_begins_caseless(token, "(")) {
         return is_string(token);
     }
     do {
@@ -154,8 +156,8 @@ static bool take_operand(struct slice *rest)
             return false;
         }
         token = take_token(rest);
-    } while (begins(token, ","));
-    return begins(token, ")");
+    } while (slice_begins_caseless(token, ","));
+    return slice_begins_caseless(token, ")");
 }
 
 /* `first` is the path, or the NOT or EXISTS before it. Returns whether anything was visited. */
@@ -170,7 +172,7 @@ static bool read_comparison(struct reader *reader, struct slice first, struct sl
     const bool has_strings = !is_listed(sign, " exists ") && take_operand(&reader->rest);
     operand.size -= reader->rest.size;
     /* "dst_ref.type = 'ipv4-addr'" only says what the value beside it is. */
-    if (ends(path, "_ref.type")) {
+    if (slice_ends_caseless(path, "_ref.type")) {
         return false;
     }
     if (!has_strings || type.size == 0 || first.data != path.data ||
@@ -191,9 +193,9 @@ static bool read_comparison(struct reader *reader, struct slice first, struct sl
 
 bool stix_pattern_begins(struct slice text)
 {
-    text = trim(text, TEXT_BLANKS "(", "");
-    struct slice rest = trim(text, TEXT_BLANKS "[(", "");
-    return begins(text, "[") && is_path(take_token(&rest)) &&
+    text = slice_strip(text, TEXT_BLANKS "(", "");
+    struct slice rest = slice_strip(text, TEXT_BLANKS "[(", "");
+    return slice_begins_caseless(text, "[") && is_path(take_token(&rest)) &&
            is_listed(take_token(&rest),
                      " = == != <> < > <= >= not in like matches issubset issuperset ");
 }

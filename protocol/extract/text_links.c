@@ -23,18 +23,19 @@ struct finder {
 
 static bool begins_link(struct slice text)
 {
-    return begins_among(text, "hHwW") &&
-           (begins(text, "http://") || begins(text, "https://") || begins(text, "www."));
+    return slice_begins_among(text, "hHwW") &&
+           (slice_begins_caseless(text, "http://") || slice_begins_caseless(text, "https://") ||
+            slice_begins_caseless(text, "www."));
 }
 
 /* From the first link on, or empty. The "www." of an address or of a longer name begins none. */
 static struct slice skip_to_link(struct slice text)
 {
     for (size_t at = 0; at < text.size; at++) {
-        const struct slice rest = after(text, at);
+        const struct slice rest = slice_after(text, at);
         if (begins_link(rest) &&
-            (begins(rest, "http") ||
-             !ends_among((struct slice){text.data, at}, TEXT_LETTERS TEXT_DIGITS ".-_@/="))) {
+            (slice_begins_caseless(rest, "http") ||
+             !slice_ends_among((struct slice){text.data, at}, TEXT_LETTERS TEXT_DIGITS ".-_@/="))) {
             return rest;
         }
     }
@@ -44,7 +45,8 @@ static struct slice skip_to_link(struct slice text)
 static void take_link(const struct finder *finder, struct slice link)
 {
     struct buffer whole = {0};
-    buffer_print(&whole, "%s%.*s", begins(link, "http") ? "" : "http://", SLICE_ARG(link));
+    buffer_print(&whole, "%s%.*s", slice_begins_caseless(link, "http") ? "" : "http://",
+                 SLICE_ARG(link));
     finder->take(finder->context, slice_cut(buffer_slice(&whole), LINK_SIZE_MAX - 1));
     buffer_release(&whole);
 }
@@ -56,15 +58,15 @@ static void read_piece(struct finder *finder, struct slice piece, size_t size, b
     for (struct slice rest = skip_to_link(plain.text); rest.size > 0; rest = skip_to_link(rest)) {
         const struct slice word = finding_link_at(plain.text, plain.text.size - rest.size);
         const char *source = plain_text_source(&plain, word).data;
-        rest = trim(after(rest, word.size), " )]", "");
+        rest = slice_strip(slice_after(rest, word.size), " )]", "");
         if (source >= (const char *)piece.data + size || (is_label && rest.size == 0)) {
             break;
         }
-        const struct slice link = finding_trim(trim(finding_trim(word), "", "*"));
+        const struct slice link = finding_trim(slice_strip(finding_trim(word), "", "*"));
         const struct slice shorter = plain_text_before_sentence(link);
         take_link(finder, link);
-        const struct slice tail = after(shorter, strlen("https://"));
-        const bool has_path = before(tail, "/?#").size < tail.size;
+        const struct slice tail = slice_after(shorter, strlen("https://"));
+        const bool has_path = slice_before_any(tail, "/?#").size < tail.size;
         if (shorter.size < link.size && has_path) {
             take_link(finder, shorter);
         }
@@ -77,9 +79,9 @@ static void read_passage(struct finder *finder, struct slice passage, bool is_la
     while (passage.size > PIECE_SIZE_MAX) {
         size_t size = PIECE_SIZE_MAX - LINK_SIZE_MAX;
         /* The next piece begins with a whole character. */
-        size += slice_cut(after(passage, size), 4).size;
+        size += slice_cut(slice_after(passage, size), 4).size;
         read_piece(finder, (struct slice){passage.data, PIECE_SIZE_MAX}, size, false);
-        passage = after(passage, size);
+        passage = slice_after(passage, size);
     }
     read_piece(finder, passage, passage.size, is_label);
 }
@@ -101,7 +103,7 @@ static bool may_have_link(struct slice passage)
     static const char *const signs[] = {"//", "/]", "\\/", "／", "ww", "WW", "ｗｗ"};
     bool found = false;
     for (size_t i = 0; i < sizeof signs / sizeof signs[0] && !found; i++) {
-        found = passage.size > strlen("www.") && has(passage, signs[i]);
+        found = passage.size > strlen("www.") && slice_has(passage, signs[i]);
     }
     return found;
 }
@@ -109,13 +111,13 @@ static bool may_have_link(struct slice passage)
 void text_links_find(struct slice text, void *context, text_links_take take)
 {
     struct finder finder = {.context = context, .take = take};
-    for (bool is_enclosed = false; text.size > 0; text = after(text, 1)) {
-        const struct slice passage = before(text, PASSAGE_ENDS);
-        text = after(text, passage.size);
+    for (bool is_enclosed = false; text.size > 0; text = slice_after(text, 1)) {
+        const struct slice passage = slice_before_any(text, PASSAGE_ENDS);
+        text = slice_after(text, passage.size);
         if (may_have_link(passage) && !(is_enclosed && take_enclosed(&finder, passage))) {
             /* Outlook writes a link as its label, and then its destination in angle brackets. */
-            read_passage(&finder, passage, begins(text, "<http"));
+            read_passage(&finder, passage, slice_begins_caseless(text, "<http"));
         }
-        is_enclosed = begins(text, "<");
+        is_enclosed = slice_begins_caseless(text, "<");
     }
 }

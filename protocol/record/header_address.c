@@ -5,12 +5,8 @@
  */
 #include "protocol/header_address.h"
 
+#include "base/text.h"
 #include "protocol/record.h"
-
-static bool ends_in(struct slice text, char byte)
-{
-    return text.size > 0 && ((const char *)text.data)[text.size - 1] == byte;
-}
 
 static bool is_blank(char byte)
 {
@@ -48,7 +44,7 @@ struct slice header_in_brackets(struct slice header)
 struct slice header_address(struct slice header)
 {
     struct slice address = slice_trim(header_in_brackets(header), is_blank);
-    if (ends_in(address, ')')) {
+    if (slice_ends_among(address, ")")) {
         address.size -= from_first(from_first(address, "@"), "(").size;
     }
     return slice_trim(address, is_blank);
@@ -65,9 +61,9 @@ bool header_is_plain(struct slice header)
         return true;
     }
     const struct slice rest = {(const char *)at.data + 1, at.size - 1};
-    if (ends_in(header, '>')) {
+    if (slice_ends_among(header, ">")) {
         return from_first(rest, ",;>").size == 1;
     }
     return from_first(rest, "@").size == 0 &&
-           (ends_in(header, ')') || from_first(header, " <\"").size == 0);
+           (slice_ends_among(header, ")") || from_first(header, " <\"").size == 0);
 }

@@ -8,6 +8,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/text.h"
+
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* Encodings of one value, one upon the other. */
@@ -65,56 +67,19 @@ static void put_decoded(struct target *target, char byte)
 
 /* ---- Reading ---- */
 
-static struct slice after(struct slice text, size_t size)
-{
-    return (struct slice){.data = (const char *)text.data + size, .size = text.size - size};
-}
-
-/* The text before the first of these bytes, or all of it. */
-static struct slice before_any(struct slice text, const char *ends)
-{
-    const char *bytes = text.data;
-    size_t size = 0;
-    while (size < text.size && (bytes[size] == '\0' || strchr(ends, bytes[size]) == NULL)) {
-        size++;
-    }
-    return (struct slice){.data = bytes, .size = size};
-}
-
-/* Take a prefix off the text, in any letter case. */
-static bool skip(struct slice *text, const char *prefix)
-{
-    const size_t size = strlen(prefix);
-    if (text->size < size || strncasecmp(text->data, prefix, size) != 0) {
-        return false;
-    }
-    *text = after(*text, size);
-    return true;
-}
-
-static bool begins(struct slice text, const char *prefix)
-{
-    return skip(&text, prefix);
-}
-
-static bool has(struct slice text, const char *part)
-{
-    return memmem(text.data, text.size, part, strlen(part)) != NULL;
-}
-
 /* With its "?". */
 static struct slice query_of(struct slice path)
 {
-    const struct slice rest = before_any(path, "#");
-    return after(rest, before_any(rest, "?").size);
+    const struct slice rest = slice_before_any(path, "#");
+    return slice_after(rest, slice_before_any(rest, "?").size);
 }
 
 /* A gateway logs a link as the mail's HTML has it, so "&amp;" separates parameters too. */
 static struct slice take_parameter(struct slice *query)
 {
-    struct slice pair = before_any(after(*query, 1), "&");
-    *query = after(*query, 1 + pair.size);
-    (void)skip(&pair, "amp;");
+    struct slice pair = slice_before_any(slice_after(*query, 1), "&");
+    *query = slice_after(*query, 1 + pair.size);
+    (void)slice_skip_caseless(&pair, "amp;");
     return pair;
 }
 
@@ -124,7 +89,7 @@ static struct slice find_parameter(struct slice path, const char *name)
     struct slice rest = query_of(path);
     while (rest.size > 0) {
         struct slice pair = take_parameter(&rest);
-        if (skip(&pair, name)) {
+        if (slice_skip_caseless(&pair, name)) {
             return pair;
         }
     }
@@ -134,10 +99,10 @@ static struct slice find_parameter(struct slice path, const char *name)
 /* What follows the host; empty unless it is a link to the web. */
 static struct slice path_of(struct slice link)
 {
-    if (!skip(&link, "https://") && !skip(&link, "http://")) {
+    if (!slice_skip_caseless(&link, "https://") && !slice_skip_caseless(&link, "http://")) {
         return slice_of("");
     }
-    return after(link, before_any(link, "/?#\\").size);
+    return slice_after(link, slice_before_any(link, "/?#\\").size);
 }
 
 /* ---- Encodings ---- */
@@ -196,7 +161,7 @@ static bool restore(struct slice *removed, size_t count, bool counts_bytes, stru
             put_decoded(out, bytes[size++]);
         } while (!counts_bytes && size < removed->size && ((uint8_t)bytes[size] & 0xC0U) == 0x80U);
     }
-    *removed = after(*removed, size);
+    *removed = slice_after(*removed, size);
     return count == 0;
 }
 
@@ -229,7 +194,7 @@ static void restore_slash(struct target *target)
     if (target->size >= LINK_SIZE_MAX) {
         return;
     }
-    const size_t colon = before_any((struct slice){target->bytes, target->size}, ":/").size;
+    const size_t colon = slice_before_any((struct slice){target->bytes, target->size}, ":/").size;
     char *at = target->bytes + colon;
     if (colon + 2 < target->size && at[0] == ':' && at[1] == '/' && at[2] != '/') {
         memmove(at + 2, at + 1, target->size - colon - 1);
@@ -252,7 +217,7 @@ static void decode_starred(struct slice rest, struct target *out)
     }
     const struct slice text = {.data = rest.data, .size = end - 3};
     removed.size = 0;
-    decode_base64(after(rest, end), &removed);
+    decode_base64(slice_after(rest, end), &removed);
     const struct slice characters = {.data = removed.bytes, .size = removed.size};
     if (removed.size > LINK_SIZE_MAX ||
         !(restore_all(text, characters, true, out) || restore_all(text, characters, false, out))) {
@@ -266,7 +231,8 @@ static void decode_starred(struct slice rest, struct target *out)
 
 static bool is_link(struct slice text)
 {
-    return begins(text, "https://") || begins(text, "http://") || begins(text, "ftp://");
+    return slice_begins_caseless(text, "https://") || slice_begins_caseless(text, "http://") ||
+           slice_begins_caseless(text, "ftp://");
 }
 
 /* In either alphabet. */
@@ -290,9 +256,11 @@ static void decode_once(struct slice value, struct target *out)
     const char *base64 = memmem(front.data, front.size, BASE64_HTTP, strlen(BASE64_HTTP));
     out->size = 0;
     if (base64 != NULL) {
-        decode_base64_value(after(value, (size_t)(base64 - (const char *)value.data)), out);
-    } else if (begins(value, "http") || begins(value, "ftp") || begins(value, "%")) {
-        const bool has_dashes = begins(after(value, before_any(value, "-%:").size), "-3A__");
+        decode_base64_value(slice_after(value, (size_t)(base64 - (const char *)value.data)), out);
+    } else if (slice_begins_caseless(value, "http") || slice_begins_caseless(value, "ftp") ||
+               slice_begins_caseless(value, "%")) {
+        const bool has_dashes =
+            slice_begins_caseless(slice_after(value, slice_before_any(value, "-%:").size), "-3A__");
         decode_escapes(value, has_dashes ? '-' : '%', has_dashes ? '_' : '/', out);
     }
 }
@@ -317,11 +285,11 @@ static bool decode_value(struct slice value, struct target *out)
 static bool decode_rest(struct slice rest, struct target *out)
 {
     out->size = 0;
-    if (skip(&rest, "___")) {
+    if (slice_skip_caseless(&rest, "___")) {
         const char *end = memmem(rest.data, rest.size, "___.", strlen("___."));
         rest.size = end != NULL ? (size_t)(end - (const char *)rest.data) : 0;
         put_all(out, rest);
-    } else if (skip(&rest, "__")) {
+    } else if (slice_skip_caseless(&rest, "__")) {
         decode_starred(rest, out);
     } else {
         decode_escapes(rest, '%', '/', out);
@@ -332,11 +300,13 @@ static bool decode_rest(struct slice rest, struct target *out)
 
 static bool is_scheme(struct slice segment)
 {
-    if (skip(&segment, "__")) {
-        (void)skip(&segment, "_");
+    if (slice_skip_caseless(&segment, "__")) {
+        (void)slice_skip_caseless(&segment, "_");
     }
-    return (skip(&segment, "https") || skip(&segment, "http") || skip(&segment, "ftp")) &&
-           (skip(&segment, ":") || skip(&segment, "%3A")) && segment.size == 0;
+    return (slice_skip_caseless(&segment, "https") || slice_skip_caseless(&segment, "http") ||
+            slice_skip_caseless(&segment, "ftp")) &&
+           (slice_skip_caseless(&segment, ":") || slice_skip_caseless(&segment, "%3A")) &&
+           segment.size == 0;
 }
 
 static bool find_in_query(struct slice query, struct target *out)
@@ -346,8 +316,9 @@ static bool find_in_query(struct slice query, struct target *out)
     bool found = false;
     for (struct slice rest = query; rest.size > 0 && !found;) {
         const struct slice pair = take_parameter(&rest);
-        struct slice value = after(pair, before_any(pair, "=").size);
-        found = decode_value(pair, out) || (skip(&value, "=") && decode_value(value, out));
+        struct slice value = slice_after(pair, slice_before_any(pair, "=").size);
+        found = decode_value(pair, out) ||
+                (slice_skip_caseless(&value, "=") && decode_value(value, out));
     }
     for (size_t i = 0; found && i < COUNT(names); i++) {
         struct target named;
@@ -363,18 +334,19 @@ static bool find_in_query(struct slice query, struct target *out)
 static bool find_carried(struct slice path, struct target *out)
 {
     /* Every stored link comes here, and most have no sign of a scheme in any encoding. */
-    if (!has(path, ":") && !has(path, "%") && !has(path, "__") && !has(path, BASE64_HTTP)) {
+    if (!slice_has(path, ":") && !slice_has(path, "%") && !slice_has(path, "__") &&
+        !slice_has(path, BASE64_HTTP)) {
         return false;
     }
-    while (skip(&path, "/")) {
-        const struct slice segment = before_any(path, "/?#");
+    while (slice_skip_caseless(&path, "/")) {
+        const struct slice segment = slice_before_any(path, "/?#");
         if (is_scheme(segment)) {
             return decode_rest(path, out);
         }
         if (decode_value(segment, out)) {
             return true;
         }
-        path = after(path, segment.size);
+        path = slice_after(path, segment.size);
     }
     return find_in_query(query_of(path), out);
 }
@@ -383,9 +355,9 @@ static bool find_carried(struct slice path, struct target *out)
 
 static void unwrap_cisco(struct slice rest, struct target *out)
 {
-    const struct slice token = before_any(rest, "/?#");
-    rest = after(rest, token.size);
-    if (token.size > 0 && skip(&rest, "/")) {
+    const struct slice token = slice_before_any(rest, "/?#");
+    rest = slice_after(rest, token.size);
+    if (token.size > 0 && slice_skip_caseless(&rest, "/")) {
         decode_escapes(rest, '%', '/', out);
     }
 }
@@ -472,7 +444,8 @@ static const struct wrapper *find_wrapper(struct slice link)
     const struct slice path = path_of(link);
     const struct slice host = path.size > 0 ? record_url_host(link) : path;
     for (size_t i = 0; i < COUNT(wrappers) && host.size > 0; i++) {
-        if (is_in_domain(host, wrappers[i].domain) && begins(path, wrappers[i].path)) {
+        if (is_in_domain(host, wrappers[i].domain) &&
+            slice_begins_caseless(path, wrappers[i].path)) {
             return &wrappers[i];
         }
     }
@@ -491,7 +464,7 @@ static bool unwrap_once(struct slice link, uint64_t level, struct target *out)
     if (wrapper == NULL) {
         return false;
     }
-    const struct slice rest = after(path_of(link), strlen(wrapper->path));
+    const struct slice rest = slice_after(path_of(link), strlen(wrapper->path));
     out->size = 0;
     if (level < RECORD_ANSWERS_LEVEL) {
         if (wrapper->unwrap_released != NULL) {
@@ -534,7 +507,7 @@ bool link_find_carried(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], 
     *out = (struct slice){0};
     const struct slice path = path_of(link);
     if (!find_carried(path, &target)) {
-        if (!has(path, "domain=") || !link_is_wrapper(link)) {
+        if (!slice_has(path, "domain=") || !link_is_wrapper(link)) {
             return false;
         }
         target.size = 0;

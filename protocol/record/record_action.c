@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
 
@@ -16,16 +17,6 @@
 
 /* Between the request for an action and the gateway's line about it, with clocks that are a few minutes apart. */
 #define LOG_DISTANCE_MAX_MS UINT64_C(600000)
-
-static bool is(struct slice text, const char *word)
-{
-    return slice_equal(text, slice_of(word));
-}
-
-static bool begins(struct slice text, const char *prefix)
-{
-    return is(slice_cut(text, strlen(prefix)), prefix);
-}
 
 struct slice message_hold_name(struct slice text)
 {
@@ -65,7 +56,8 @@ uint64_t message_action_logged_ms(const struct message_record *record,
         const uint64_t at_ms = events[i].at_ms;
         const uint64_t distance_ms =
             at_ms > action->at_ms ? at_ms - action->at_ms : action->at_ms - at_ms;
-        const bool is_last = i + 1 == count && !is(action->quarantine, MESSAGE_SPAM_QUARANTINE);
+        const bool is_last =
+            i + 1 == count && !slice_is(action->quarantine, MESSAGE_SPAM_QUARANTINE);
         if (slice_equal(events[i].action, action->action) && distance_ms < nearest_ms &&
             (is_last || distance_ms <= LOG_DISTANCE_MAX_MS) &&
             may_name_quarantine(events[i].text, action)) {
@@ -92,9 +84,9 @@ const struct message_action *message_action_ending(const struct message_record *
     const struct message_action *actions = record->actions.items;
     for (size_t i = record->actions.count; i > 0; i--) {
         const struct message_action *action = &actions[i - 1];
-        if (concerns(action, hold->recipient) &&
-            (is(action->action, MESSAGE_DELETED) || (may_name_quarantine(hold->response, action) &&
-                                                     !is_held_again(record, action, hold)))) {
+        if (concerns(action, hold->recipient) && (slice_is(action->action, MESSAGE_DELETED) ||
+                                                  (may_name_quarantine(hold->response, action) &&
+                                                   !is_held_again(record, action, hold)))) {
             return action;
         }
     }
@@ -103,7 +95,7 @@ const struct message_action *message_action_ending(const struct message_record *
 
 void message_outcome_presume(const struct message_action *action, struct message_outcome *hold)
 {
-    const bool is_deleted = is(action->action, MESSAGE_DELETED);
+    const bool is_deleted = slice_is(action->action, MESSAGE_DELETED);
     hold->disposition =
         slice_of(message_disposition_name(is_deleted ? MESSAGE_DROPPED : MESSAGE_FINISHED));
     hold->response = slice_of(is_deleted ? RESPONSE_DELETED : RESPONSE_RELEASED);
@@ -111,16 +103,16 @@ void message_outcome_presume(const struct message_action *action, struct message
 
 bool message_outcome_is_presumed(const struct message_outcome *outcome)
 {
-    return (is(outcome->response, RESPONSE_DELETED) &&
+    return (slice_is(outcome->response, RESPONSE_DELETED) &&
             message_disposition_is(outcome->disposition, MESSAGE_DROPPED)) ||
-           (is(outcome->response, RESPONSE_RELEASED) &&
+           (slice_is(outcome->response, RESPONSE_RELEASED) &&
             message_disposition_is(outcome->disposition, MESSAGE_FINISHED));
 }
 
 static bool is_deletion(const struct message_outcome *outcome)
 {
     return message_disposition_is(outcome->disposition, MESSAGE_DROPPED) &&
-           begins(outcome->response, MESSAGE_DELETED " from ");
+           slice_begins(outcome->response, MESSAGE_DELETED " from ");
 }
 
 static bool follows_release(const struct message_record *record,
@@ -143,7 +135,7 @@ const struct message_action *message_action_behind(const struct message_record *
     const struct message_action *actions = record->actions.items;
     for (size_t i = record->actions.count; i > 0; i--) {
         const struct message_action *action = &actions[i - 1];
-        const bool is_deleted = is(action->action, MESSAGE_DELETED);
+        const bool is_deleted = slice_is(action->action, MESSAGE_DELETED);
         if (is_deleted == is_deletion(outcome) && concerns(action, outcome->recipient) &&
             (is_deleted || follows_release(record, action, outcome))) {
             return action;
@@ -157,15 +149,16 @@ bool message_outcome_repeats_action(const struct message_record *record,
 {
     const bool is_open = message_disposition_is(outcome->disposition, MESSAGE_PENDING) ||
                          message_disposition_is(outcome->disposition, MESSAGE_FINISHED);
-    return (is_deletion(outcome) || (is_open && begins(outcome->response, MESSAGE_RELEASE))) &&
+    return (is_deletion(outcome) ||
+            (is_open && slice_begins(outcome->response, MESSAGE_RELEASE))) &&
            message_action_behind(record, outcome) != NULL;
 }
 
 static bool has_left_by(const struct message_outcome *outcome, struct slice word)
 {
     return is_deletion(outcome)
-               ? is(word, MESSAGE_DELETED)
-               : is(word, MESSAGE_RELEASED) && message_outcome_is_presumed(outcome);
+               ? slice_is(word, MESSAGE_DELETED)
+               : slice_is(word, MESSAGE_RELEASED) && message_outcome_is_presumed(outcome);
 }
 
 static struct message_outcome outcome_of_whole(const struct message_record *record)

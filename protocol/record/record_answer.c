@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "base/text.h"
 #include "message_size.h"
 #include "network.h"
 #include "protocol/header_address.h"
@@ -13,11 +14,6 @@
 #include "protocol/sender_tag.h"
 #include "record_derived.h"
 #include "unicode_fold.h"
-
-static struct slice part(struct slice text, size_t from, size_t to)
-{
-    return (struct slice){.data = (const char *)text.data + from, .size = to - from};
-}
 
 static bool has_words(struct slice text, struct slice question)
 {
@@ -31,7 +27,7 @@ static bool has_words(struct slice text, struct slice question)
         if (size > 0 && (in.size == 0 || memmem(in.data, in.size, rest.data, size) == NULL)) {
             return false;
         }
-        rest = part(rest, blank == NULL ? size : size + 1, rest.size);
+        rest = slice_part(rest, blank == NULL ? size : size + 1, rest.size);
     }
     return true;
 }
@@ -43,7 +39,7 @@ static bool begins_mailbox(struct slice address, struct slice question)
     char of_question[RECORD_KEY_SIZE_MAX + 1];
     struct slice name = unicode_fold(address, of_address, sizeof(of_address));
     struct slice begins = unicode_fold(question, of_question, sizeof(of_question));
-    return name.size >= begins.size && slice_equal(part(name, 0, begins.size), begins);
+    return name.size >= begins.size && slice_equal(slice_part(name, 0, begins.size), begins);
 }
 
 /* "@example.com" finds all addresses in that domain and in those below it. */
@@ -53,8 +49,8 @@ static bool is_at_domain(struct slice address, struct slice domain)
     struct slice own = {0};
     size_t name_size = record_mailbox_of(address).size;
     return name_size < address.size &&
-           record_key_normalise(RECORD_KEY_DOMAIN, part(address, name_size + 1, address.size), room,
-                                &own) &&
+           record_key_normalise(RECORD_KEY_DOMAIN, slice_part(address, name_size + 1, address.size),
+                                room, &own) &&
            record_is_in_domain(own, domain);
 }
 
@@ -108,7 +104,7 @@ static bool answers_extension(const struct message_record *record, struct slice 
         const struct slice name = record_file_name_fold(attachments[i].name, of_name);
         if (name.size > ending.size &&
             ((const char *)name.data)[name.size - ending.size - 1] == '.' &&
-            slice_equal(part(name, name.size - ending.size, name.size), ending)) {
+            slice_equal(slice_part(name, name.size - ending.size, name.size), ending)) {
             return true;
         }
     }

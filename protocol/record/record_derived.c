@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "message_size.h"
 #include "network.h"
 #include "protocol/header_address.h"
@@ -102,11 +103,6 @@ static void collect(struct collector *to, enum record_key_kind kind, struct slic
     to->size += value.size + to->key_cost;
 }
 
-static struct slice part(struct slice text, size_t from, size_t to)
-{
-    return (struct slice){.data = (const char *)text.data + from, .size = to - from};
-}
-
 /* Members of the earlier releases fold other letters than ASCII in a way of their own. An overflow
  * makes them read the record and compare it themselves. */
 static void note_letters(struct collector *to, enum record_key_kind kind, struct slice text)
@@ -135,7 +131,7 @@ static void collect_parents(struct collector *to, enum record_key_kind kind, str
         }
         labels++;
         if (labels > 1) {
-            collect(to, kind, part(name, i, name.size));
+            collect(to, kind, slice_part(name, i, name.size));
         }
     }
     collect(to, kind, name);
@@ -171,7 +167,7 @@ static struct slice network_of_question(struct slice text, char room[NETWORK_TEX
 struct slice record_mailbox_of(struct slice address)
 {
     const char *at = address.size == 0 ? NULL : memrchr(address.data, '@', address.size);
-    return at == NULL ? address : part(address, 0, (size_t)(at - (const char *)address.data));
+    return at == NULL ? address : slice_part(address, 0, (size_t)(at - (const char *)address.data));
 }
 
 static void collect_domain_of(struct collector *to, enum record_key_kind kind, struct slice address)
@@ -190,13 +186,13 @@ static struct slice first_letters(struct slice text, size_t count)
     if (text.size < count) {
         return (struct slice){0};
     }
-    if (unicode_is_ascii(part(text, 0, count))) {
-        return part(text, 0, count);
+    if (unicode_is_ascii(slice_part(text, 0, count))) {
+        return slice_part(text, 0, count);
     }
     while (count > 0 && unicode_next(&rest, &letter)) {
         count--;
     }
-    return count > 0 ? (struct slice){0} : part(text, 0, text.size - rest.size);
+    return count > 0 ? (struct slice){0} : slice_part(text, 0, text.size - rest.size);
 }
 
 static void collect_mailbox(struct collector *to, struct slice address)
@@ -244,7 +240,7 @@ static void collect_beside(struct collector *to, enum record_key_kind kind, stru
     enum unicode_class previous_class = UNICODE_BREAK;
     uint32_t letter = 0;
     for (struct slice rest = text; unicode_next(&rest, &letter); text = rest) {
-        const struct slice current = part(text, 0, text.size - rest.size);
+        const struct slice current = slice_part(text, 0, text.size - rest.size);
         const enum unicode_class class = unicode_class_of(letter);
         if (class != previous_class && class != UNICODE_BREAK && previous_class != UNICODE_BREAK) {
             collect(to, kind, class == UNICODE_DENSE ? current : previous);
@@ -288,7 +284,7 @@ static struct slice without_quotes(struct slice name)
     while (first < end && strchr(" \"'", bytes[end - 1]) != NULL) {
         end--;
     }
-    return first == end ? (struct slice){0} : part(name, first, end);
+    return first == end ? (struct slice){0} : slice_part(name, first, end);
 }
 
 /* False if the text is no address. */
@@ -310,7 +306,7 @@ static void collect_from(struct collector *to, struct slice from)
     struct slice name = header_name(from);
     (void)collect_from_address(to, address);
     if (mailbox.size < address.size) {
-        collect_parents(to, RECORD_KEY_FROM, part(address, mailbox.size + 1, address.size));
+        collect_parents(to, RECORD_KEY_FROM, slice_part(address, mailbox.size + 1, address.size));
     }
     /* Forgers give the address that they pretend to have as the name. */
     (void)collect_from_address(to, without_quotes(name));
@@ -401,7 +397,7 @@ static void collect_extension(struct collector *to, struct slice name, bool need
     }
     const bool is_extension = first == 0 ? !needs_dot : bytes[first - 1] == '.';
     if (is_extension && name.size > 0 && name.size - first <= EXTENSION_SIZE_MAX) {
-        collect(to, RECORD_KEY_EXTENSION, part(name, first, name.size));
+        collect(to, RECORD_KEY_EXTENSION, slice_part(name, first, name.size));
     }
 }
 
@@ -415,9 +411,9 @@ static void collect_user_names(struct collector *to, struct slice user)
     const char *at = memchr(bytes, '@', user.size);
     size_t end = at == NULL ? user.size : (size_t)(at - bytes);
     const char *slash = memrchr(bytes, '\\', end);
-    collect_name(to, RECORD_KEY_USER_NAME, part(user, 0, end));
+    collect_name(to, RECORD_KEY_USER_NAME, slice_part(user, 0, end));
     if (slash != NULL) {
-        collect_name(to, RECORD_KEY_USER_NAME, part(user, (size_t)(slash + 1 - bytes), end));
+        collect_name(to, RECORD_KEY_USER_NAME, slice_part(user, (size_t)(slash + 1 - bytes), end));
     }
 }
 
@@ -443,7 +439,8 @@ static void collect_origins(struct collector *to, const struct message_record *r
     for (size_t i = 0; i < record->relations.count; i++) {
         struct slice name = relations[i].relation;
         char mid[24];
-        if (name.size > 5 && slice_equal(part(name, name.size - 5, name.size), slice_of("_from"))) {
+        if (name.size > 5 &&
+            slice_equal(slice_part(name, name.size - 5, name.size), slice_of("_from"))) {
             (void)snprintf(mid, sizeof(mid), "%llu", (unsigned long long)relations[i].mid);
             collect(to, RECORD_KEY_ORIGIN, slice_of(mid));
         }
@@ -456,7 +453,8 @@ static void collect_recipient_domains(struct collector *to, struct slice address
 {
     struct slice name = record_mailbox_of(address);
     if (name.size < address.size) {
-        collect_parents(to, RECORD_KEY_PARENT_DOMAIN, part(address, name.size + 1, address.size));
+        collect_parents(to, RECORD_KEY_PARENT_DOMAIN,
+                        slice_part(address, name.size + 1, address.size));
     }
 }
 
@@ -479,7 +477,7 @@ static void collect_sender(struct collector *to, const struct message_record *re
     if (name.size == record->sender.size) {
         return;
     }
-    struct slice domain = part(record->sender, name.size + 1, record->sender.size);
+    struct slice domain = slice_part(record->sender, name.size + 1, record->sender.size);
     for (size_t i = 0; i < record->observables.count; i++) {
         if (slice_equal(observables[i].value, domain)) {
             return;
@@ -826,7 +824,8 @@ struct slice record_domain_asked(struct slice text, char room[RECORD_KEY_SIZE_MA
 {
     struct slice domain = {0};
     if (text.size > 1 && *(const char *)text.data == '@') {
-        (void)record_key_normalise(RECORD_KEY_DOMAIN, part(text, 1, text.size), room, &domain);
+        (void)record_key_normalise(RECORD_KEY_DOMAIN, slice_part(text, 1, text.size), room,
+                                   &domain);
     }
     return domain;
 }
@@ -909,7 +908,7 @@ static void collect_class_asked(struct collector *to, struct slice text)
                                              RECORD_DIRECTION_FILE};
     const char *blank = text.size > 0 ? memchr(text.data, ' ', text.size) : NULL;
     size_t size = blank != NULL ? (size_t)(blank - (const char *)text.data) : text.size;
-    const char *class = class_asked(blank != NULL ? part(text, size + 1, text.size) : text);
+    const char *class = class_asked(blank != NULL ? slice_part(text, size + 1, text.size) : text);
     if (blank == NULL && (class != NULL || slice_equal(text, slice_of(RECORD_CLASS_MAIL)))) {
         collect(to, RECORD_KEY_CLASS, class != NULL ? slice_of(class) : text);
     }
@@ -917,7 +916,8 @@ static void collect_class_asked(struct collector *to, struct slice text)
         char both[3 * RECORD_WORD_SIZE_MAX];
         if (slice_equal(text, slice_of(directions[i]))) {
             collect(to, RECORD_KEY_CLASS, text);
-        } else if (class != NULL && slice_equal(part(text, 0, size), slice_of(directions[i]))) {
+        } else if (class != NULL &&
+                   slice_equal(slice_part(text, 0, size), slice_of(directions[i]))) {
             (void)snprintf(both, sizeof(both), "%s %s", directions[i], class);
             collect(to, RECORD_KEY_CLASS, slice_of(both));
         }

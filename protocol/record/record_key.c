@@ -13,6 +13,7 @@
 #include <idn2.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "protocol/record.h"
 #include "record_derived.h"
 #include "unicode_fold.h"
@@ -21,32 +22,19 @@
 #define DOMAIN_SIZE_MAX 253 /* RFC 1035, as text. */
 #define SHA256_DIGITS 64
 
-static char lower(char c)
-{
-    if (c >= 'A' && c <= 'Z') { /* ASCII, whatever the locale. */
-        return (char)((unsigned)c | 0x20U);
-    }
-    return c;
-}
-
 static void copy_lower(struct slice text, char *out)
 {
     const char *bytes = text.data;
     for (size_t i = 0; i < text.size; i++) {
-        out[i] = lower(bytes[i]);
+        out[i] = byte_lower(bytes[i]);
     }
-}
-
-static struct slice part(struct slice text, size_t from, size_t to)
-{
-    return (struct slice){.data = (const char *)text.data + from, .size = to - from};
 }
 
 static struct slice without_brackets(struct slice text, char open, char close)
 {
     const char *bytes = text.data;
     if (text.size >= 2 && bytes[0] == open && bytes[text.size - 1] == close) {
-        return part(text, 1, text.size - 1);
+        return slice_part(text, 1, text.size - 1);
     }
     return text;
 }
@@ -169,12 +157,13 @@ static struct slice host_of(struct slice authority)
     const char *bytes = authority.data;
     const char *at = memrchr(bytes, '@', authority.size);
     if (at != NULL) {
-        authority = part(authority, (size_t)(at + 1 - bytes), authority.size);
+        authority = slice_part(authority, (size_t)(at + 1 - bytes), authority.size);
         bytes = authority.data;
     }
     if (authority.size > 0 && bytes[0] == '[') {
         const char *end = memchr(bytes, ']', authority.size);
-        return end != NULL ? part(authority, 0, (size_t)(end + 1 - bytes)) : (struct slice){0};
+        return end != NULL ? slice_part(authority, 0, (size_t)(end + 1 - bytes))
+                           : (struct slice){0};
     }
     const char *colon = memchr(bytes, ':', authority.size);
     if (colon == NULL) {
@@ -182,7 +171,7 @@ static struct slice host_of(struct slice authority)
     }
     size_t host_size = (size_t)(colon - bytes);
     bool port_is_number = all_digits(colon + 1, authority.size - host_size - 1);
-    return port_is_number || host_size + 1 == authority.size ? part(authority, 0, host_size)
+    return port_is_number || host_size + 1 == authority.size ? slice_part(authority, 0, host_size)
                                                              : (struct slice){0};
 }
 
@@ -218,7 +207,7 @@ struct slice record_url_host(struct slice url)
            bytes[to] != '\\') {
         to++;
     }
-    return host_of(part(url, from, to));
+    return host_of(slice_part(url, from, to));
 }
 
 /* Of a URL in lower case, with its colon; NULL if the scheme is not known. */
@@ -261,7 +250,7 @@ static size_t normalise_url(struct slice text, char *room)
     bool sound = normalise_domain(host, name) > 0 || normalise_ip(host, name) > 0;
     memcpy(room, text.data, text.size);
     const char *mark = memmem(room, text.size, "://", 3);
-    copy_lower(part(text, 0, (size_t)(mark - room)), room);
+    copy_lower(slice_part(text, 0, (size_t)(mark - room)), room);
     copy_lower(host, room + host_start);
     return sound && default_port(room, text.size) != NULL
                ? remove_login(room, text.size, (size_t)(mark + 3 - room), host_start)
@@ -298,7 +287,7 @@ static size_t normalise_mid(struct slice text, char *room)
 {
     const char *bytes = text.data;
     while (text.size > 1 && bytes[0] == '0') {
-        text = part(text, 1, text.size);
+        text = slice_part(text, 1, text.size);
         bytes = text.data;
     }
     if (text.size > 16 || !all_digits(bytes, text.size)) { /* RECORD_NUMBER_MAX has 16 digits. */
@@ -403,8 +392,8 @@ static struct url_parts split_url(struct slice url)
     while (rest < url.size && (bytes[rest] == ':' || is_digit(bytes[rest]))) {
         rest++;
     }
-    return (struct url_parts){part(url, 0, start), host, part(url, port, rest),
-                              part(url, rest, url.size)};
+    return (struct url_parts){slice_part(url, 0, start), host, slice_part(url, port, rest),
+                              slice_part(url, rest, url.size)};
 }
 
 static bool begins_with_one_of(struct slice text, const char *bytes)
@@ -422,7 +411,7 @@ static struct slice unify_port(struct slice port, const char *usual)
             from++;
         }
     }
-    const struct slice digits = part(port, from, port.size);
+    const struct slice digits = slice_part(port, from, port.size);
     return slice_equal(digits, slice_of(usual + 1)) ? (struct slice){0} : digits;
 }
 
@@ -494,7 +483,7 @@ static size_t unify_address(char *address, size_t size)
     const struct slice old = {.data = address, .size = size};
     const struct slice mailbox = record_mailbox_of(old);
     const struct slice parts[] = {unicode_lower(mailbox, name, sizeof name), slice_of("@"),
-                                  unify_host(part(old, mailbox.size + 1, size), host)};
+                                  unify_host(slice_part(old, mailbox.size + 1, size), host)};
     (void)join(parts, sizeof parts / sizeof parts[0], MESSAGE_ADDRESS_SIZE_MAX, address, &size);
     return size;
 }
@@ -560,8 +549,8 @@ static bool may_be_international(struct slice text)
 static struct slice older_url(struct slice url, char *out)
 {
     const struct url_parts split = split_url(url);
-    bool is_root =
-        split.rest.size <= 1 || begins_with_one_of(part(split.rest, 1, split.rest.size), "?#");
+    bool is_root = split.rest.size <= 1 ||
+                   begins_with_one_of(slice_part(split.rest, 1, split.rest.size), "?#");
     bool may_be_escaped = memchr(url.data, '&', url.size) != NULL || /* As "&amp;" and "&#43;". */
                           memchr(url.data, '+', url.size) != NULL;
     if (is_root || may_be_escaped || may_be_international(split.host)) {

@@ -10,8 +10,8 @@
 
 #include <ctype.h>
 #include <string.h>
-#include <strings.h>
 
+#include "base/text.h"
 #include "protocol/record_outcome.h"
 
 struct names {
@@ -33,46 +33,24 @@ static void add(struct names *names, enum record_name_kind kind, struct slice na
     names->items[names->count++] = name;
 }
 
-/* Move past `prefix` if the text begins with it, in any letter case. */
-static bool skip_prefix(struct slice *text, const char *prefix)
-{
-    size_t size = strlen(prefix);
-    if (text->size < size || strncasecmp(text->data, prefix, size) != 0) {
-        return false;
-    }
-    *text = (struct slice){(const char *)text->data + size, text->size - size};
-    return true;
-}
-
-/* Take off and return the text before `mark`, and move past the mark. Without one, take all. */
-static struct slice take_until(struct slice *text, const char *mark)
-{
-    const char *first = text->data;
-    const char *found = text->size == 0 ? NULL : memmem(first, text->size, mark, strlen(mark));
-    struct slice before = {first, found == NULL ? text->size : (size_t)(found - first)};
-    size_t taken = found == NULL ? text->size : before.size + strlen(mark);
-    *text = (struct slice){taken == 0 ? first : first + taken, text->size - taken};
-    return before;
-}
-
 /* Take a name in either kind of quotes or, without quotes, up to `end`. */
 static struct slice take_name(struct slice *text, const char *end)
 {
-    if (skip_prefix(text, "'")) {
-        return take_until(text, "'");
+    if (slice_skip_caseless(text, "'")) {
+        return slice_take_until(text, "'");
     }
-    return take_until(text, skip_prefix(text, "\"") ? "\"" : end);
+    return slice_take_until(text, slice_skip_caseless(text, "\"") ? "\"" : end);
 }
 
 /* "'A', 'B'" or, from the anti-virus log, "Result 'VIRAL' ('A', 'B')" */
 static void read_viruses(struct names *names, struct slice list)
 {
-    if (skip_prefix(&list, "Result ")) {
-        (void)take_until(&list, "(");
+    if (slice_skip_caseless(&list, "Result ")) {
+        (void)slice_take_until(&list, "(");
     }
     while (list.size > 0 && *(const char *)list.data != ')') {
         add(names, RECORD_NAME_THREAT, take_name(&list, " ("));
-        if (!skip_prefix(&list, ", ")) {
+        if (!slice_skip_caseless(&list, ", ")) {
             break;
         }
     }
@@ -81,10 +59,10 @@ static void read_viruses(struct names *names, struct slice list)
 /* "antivirus positive 'A'", "MALICIOUS W32.A (file analysis)" */
 static void read_threats(struct names *names, struct slice verdict)
 {
-    if (skip_prefix(&verdict, "antivirus positive ") ||
-        skip_prefix(&verdict, "antivirus repaired ")) {
+    if (slice_skip_caseless(&verdict, "antivirus positive ") ||
+        slice_skip_caseless(&verdict, "antivirus repaired ")) {
         read_viruses(names, verdict);
-    } else if (skip_prefix(&verdict, "MALICIOUS ") && !skip_prefix(&verdict, "(")) {
+    } else if (slice_skip_caseless(&verdict, "MALICIOUS ") && !slice_skip_caseless(&verdict, "(")) {
         add(names, RECORD_NAME_THREAT, take_name(&verdict, " ("));
     }
 }
@@ -104,7 +82,7 @@ static bool is_words(struct slice text)
  * response: ... filter 'name'", whose words are a stranger's. */
 static void read_filter(struct names *names, struct slice text)
 {
-    if (skip_prefix(&text, "by") && is_words(take_until(&text, " filter "))) {
+    if (slice_skip_caseless(&text, "by") && is_words(slice_take_until(&text, " filter "))) {
         add(names, RECORD_NAME_FILTER, take_name(&text, " "));
     }
 }
@@ -112,9 +90,9 @@ static void read_filter(struct names *names, struct slice text)
 /* Behind a quarantine's name: "(content filter:name)". Other reasons may quote the mail. */
 static void read_holding_filter(struct names *names, struct slice text)
 {
-    (void)skip_prefix(&text, " (");
-    (void)(skip_prefix(&text, "content ") || skip_prefix(&text, "message "));
-    if (skip_prefix(&text, "filter: ") || skip_prefix(&text, "filter:")) {
+    (void)slice_skip_caseless(&text, " (");
+    (void)(slice_skip_caseless(&text, "content ") || slice_skip_caseless(&text, "message "));
+    if (slice_skip_caseless(&text, "filter: ") || slice_skip_caseless(&text, "filter:")) {
         add(names, RECORD_NAME_FILTER, take_name(&text, ")"));
     }
 }
@@ -131,13 +109,14 @@ static bool read_quarantine(struct names *names, struct slice text)
         "enqueued for transfer to centralized policy quarantine ",
     };
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
-        if (skip_prefix(&text, prefixes[i])) {
+        if (slice_skip_caseless(&text, prefixes[i])) {
             add(names, RECORD_NAME_QUARANTINE, take_name(&text, " ("));
             read_holding_filter(names, text);
             return true;
         }
     }
-    if (skip_prefix(&text, "spam quarantine") || skip_prefix(&text, MESSAGE_SPAM_RELEASE)) {
+    if (slice_skip_caseless(&text, "spam quarantine") ||
+        slice_skip_caseless(&text, MESSAGE_SPAM_RELEASE)) {
         add(names, RECORD_NAME_QUARANTINE, slice_of("Spam"));
         return true;
     }
@@ -149,7 +128,7 @@ static void read_outcome(struct names *names, struct slice disposition, struct s
     if (response.size == 0 || message_disposition_is(disposition, MESSAGE_DELIVERED)) {
         return;
     }
-    if (skip_prefix(&response, "dropped ") || skip_prefix(&response, "bounced ")) {
+    if (slice_skip_caseless(&response, "dropped ") || slice_skip_caseless(&response, "bounced ")) {
         read_filter(names, response);
         return;
     }
@@ -158,12 +137,12 @@ static void read_outcome(struct names *names, struct slice disposition, struct s
         return;
     }
     /* CEF says "To POLICY". An external spam quarantine answers "ok: Message 7 accepted". */
-    if (skip_prefix(&response, "To SPAM") || skip_prefix(&response, "ok")) {
+    if (slice_skip_caseless(&response, "To SPAM") || slice_skip_caseless(&response, "ok")) {
         add(names, RECORD_NAME_QUARANTINE, slice_of("Spam"));
-    } else if (skip_prefix(&response, "To ")) {
+    } else if (slice_skip_caseless(&response, "To ")) {
         add(names, RECORD_NAME_QUARANTINE, response);
-    } else if (skip_prefix(&response, "Message held temporarily in ")) {
-        add(names, RECORD_NAME_QUARANTINE, take_until(&response, " Quarantine"));
+    } else if (slice_skip_caseless(&response, "Message held temporarily in ")) {
+        add(names, RECORD_NAME_QUARANTINE, slice_take_until(&response, " Quarantine"));
     }
 }
 

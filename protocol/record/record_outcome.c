@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "protocol/record_action.h"
 
 /* By enum message_disposition. `weight` decides between two final outcomes of one recipient, or two
@@ -43,11 +44,6 @@ static enum message_disposition claim_of(const struct message_outcome *outcome)
     return message_outcome_is_presumed(outcome) ? MESSAGE_FINISHED : disposition_of(outcome);
 }
 
-static int compare_numbers(uint64_t left, uint64_t right)
-{
-    return left < right ? -1 : left > right;
-}
-
 static bool names_next_attempt(const struct message_outcome *outcome)
 {
     const struct slice words = slice_of("pending till");
@@ -66,13 +62,13 @@ static int compare_claims(const struct message_outcome *left, const struct messa
 {
     enum message_disposition l = claim_of(left);
     enum message_disposition r = claim_of(right);
-    int by_weight = compare_numbers(ranks[l].weight, ranks[r].weight);
-    int by_time = compare_numbers(left->at_ms, right->at_ms);
+    int by_weight = number_compare(ranks[l].weight, ranks[r].weight);
+    int by_time = number_compare(left->at_ms, right->at_ms);
     if (ranks[l].is_final != ranks[r].is_final) {
         return ranks[l].is_final ? 1 : -1;
     }
     /* A CEF line may end a second later, and say less. */
-    const int by_detail = compare_numbers(left->response.size > 0, right->response.size > 0);
+    const int by_detail = number_compare(left->response.size > 0, right->response.size > 0);
     const int of_final[] = {by_weight, by_detail, by_time};
     const int of_open[] = {by_time, by_weight, 0};
     const int *orders = ranks[l].is_final ? of_final : of_open;
@@ -107,9 +103,9 @@ static int compare_places(const void *left, const void *right)
 {
     const struct message_outcome *l = left;
     const struct message_outcome *r = right;
-    int by_kind = compare_numbers(disposition_of(l) == MESSAGE_REJECTED,
-                                  disposition_of(r) == MESSAGE_REJECTED);
-    int by_number = compare_numbers(l->rid, r->rid);
+    int by_kind = number_compare(disposition_of(l) == MESSAGE_REJECTED,
+                                 disposition_of(r) == MESSAGE_REJECTED);
+    int by_number = number_compare(l->rid, r->rid);
     if (by_kind != 0 || by_number != 0) {
         return by_kind != 0 ? by_kind : by_number;
     }

@@ -6,8 +6,8 @@
 #include "record_reason.h"
 
 #include <string.h>
-#include <strings.h>
 
+#include "base/text.h"
 #include "protocol/record_outcome.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -45,17 +45,6 @@ static const struct reason_row codes[] = {
     {"5.3", "limit"},     {"7.", "policy"},
 };
 
-static bool contains(struct slice text, const char *words)
-{
-    const size_t size = strlen(words);
-    for (size_t i = 0; i + size <= text.size; i++) {
-        if (strncasecmp((const char *)text.data + i, words, size) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* What stands in quotes or brackets is a name, an address, or the other side's answer. */
 static const char *reason_of_sentence(struct slice response)
 {
@@ -65,7 +54,7 @@ static const char *reason_of_sentence(struct slice response)
         own.size++;
     }
     for (size_t i = 0; i < COUNT(sentences); i++) {
-        if (contains(own, sentences[i].text)) {
+        if (slice_has_caseless(own, sentences[i].text)) {
             return sentences[i].reason;
         }
     }
@@ -124,7 +113,7 @@ static const char *reason_of_delay(struct slice response)
     if (slice_equal(slice_of(reason_of_first_code(response)), slice_of("full"))) {
         return "full";
     }
-    if (contains(response, "('4")) {
+    if (slice_has_caseless(response, "('4")) {
         return "deferred";
     }
     return slice_equal(slice_cut(response, strlen("4.4.")), slice_of("4.4.")) ? "unreachable"

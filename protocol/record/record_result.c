@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/text.h"
 #include "protocol/record_action.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
@@ -39,15 +40,10 @@ struct cause_row {
     const char *cause;
 };
 
-static bool begins(struct slice text, const char *prefix)
-{
-    return text.size >= strlen(prefix) && strncasecmp(text.data, prefix, strlen(prefix)) == 0;
-}
-
 static struct slice find_cause(struct slice text, const struct cause_row *rows, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        if (begins(text, rows[i].begins)) {
+        if (slice_begins_caseless(text, rows[i].begins)) {
             return slice_of(rows[i].cause);
         }
     }
@@ -58,11 +54,6 @@ static struct slice first_name(const struct message_record *record, enum record_
 {
     struct slice names[RECORD_NAMES_MAX];
     return record_names(record, kind, names) > 0 ? names[0] : (struct slice){0};
-}
-
-static bool is(struct slice word, const char *name)
-{
-    return slice_equal(word, slice_of(name));
 }
 
 /* ---- Web requests ---- */
@@ -88,12 +79,12 @@ static struct record_result result_of_request(const struct message_record *recor
                         ? web_category_name(request->category)
                         : request->category,
     };
-    if (is(record->disposition, "rejected") &&
+    if (slice_is(record->disposition, "rejected") &&
         (request->status == HTTP_PROXY_LOGIN || request->status == HTTP_LOGIN)) {
         result.cause = slice_of("login");
-    } else if (is(record->disposition, "aborted")) {
+    } else if (slice_is(record->disposition, "aborted")) {
         result.cause = slice_of("unreachable");
-    } else if (is(result.cause, "malware")) {
+    } else if (slice_is(result.cause, "malware")) {
         result.name = first_name(record, RECORD_NAME_THREAT);
     }
     return result;
@@ -130,14 +121,15 @@ static struct slice hold_reason(struct slice response)
 /* An external spam quarantine answers "ok: Message 7 accepted". */
 static bool is_central(struct slice response)
 {
-    return begins(response, "enqueued for transfer to central") || begins(response, "ok");
+    return slice_begins_caseless(response, "enqueued for transfer to central") ||
+           slice_begins_caseless(response, "ok");
 }
 
 static void explain_stop(const struct message_record *record, struct record_result *result)
 {
     const struct message_record alone = {.disposition = result->disposition,
                                          .response = result->response};
-    const bool is_held = is(result->disposition, "quarantined");
+    const bool is_held = slice_is(result->disposition, "quarantined");
     result->central = is_held && is_central(result->response);
     result->quarantine = first_name(&alone, RECORD_NAME_QUARANTINE);
     result->name = first_name(&alone, RECORD_NAME_FILTER);
@@ -145,18 +137,19 @@ static void explain_stop(const struct message_record *record, struct record_resu
     if (result->cause.size == 0 && result->name.size > 0) {
         result->cause = slice_of("filter");
     } else if (result->cause.size == 0 && is_held) {
-        result->cause = is(result->quarantine, "Spam")
+        result->cause = slice_is(result->quarantine, "Spam")
                             ? slice_of("spam")
                             : find_cause(hold_reason(result->response), holds, COUNT(holds));
     }
-    if (is(result->cause, "virus") || is(result->cause, "malware")) {
+    if (slice_is(result->cause, "virus") || slice_is(result->cause, "malware")) {
         result->name = first_name(record, RECORD_NAME_THREAT);
-    } else if (is(result->cause, "sender_group")) {
+    } else if (slice_is(result->cause, "sender_group")) {
         result->name = record->sender_group;
     }
     /* These two have a score or a reason in their text. CEF says only "To POLICY". */
-    bool says_more = is(result->cause, "sender_group") || is(result->cause, "deleted");
-    if ((result->cause.size > 0 && !says_more) || (is_held && begins(result->response, "To "))) {
+    bool says_more = slice_is(result->cause, "sender_group") || slice_is(result->cause, "deleted");
+    if ((result->cause.size > 0 && !says_more) ||
+        (is_held && slice_begins_caseless(result->response, "To "))) {
         result->response = (struct slice){0};
     }
 }
@@ -167,7 +160,7 @@ static void explain_deletion(const struct message_record *record, struct record_
     static const char expired[] = "(expired)";
     const struct quarantine_event *events = record->quarantine_events.items;
     const size_t count = record->quarantine_events.count;
-    if (count == 0 || !is(events[count - 1].action, "deleted")) {
+    if (count == 0 || !slice_is(events[count - 1].action, "deleted")) {
         return;
     }
     const struct slice text = events[count - 1].text;
@@ -191,7 +184,7 @@ static bool says_removed(struct slice verdict, struct slice recipient)
 {
     const struct slice done = slice_of("status: Remediated.");
     struct slice action = verdict;
-    if (!begins(verdict, "Mailbox remediation: '") ||
+    if (!slice_begins_caseless(verdict, "Mailbox remediation: '") ||
         !skip_past(&verdict, "' remedial action for recipient '")) {
         return false;
     }
@@ -220,7 +213,8 @@ static bool may_lack_removals(const struct message_record *record)
     const bool is_full = record->verdicts.count == MESSAGE_VERDICTS_MAX;
     bool found = false;
     for (size_t i = 0; record->cut && !found && i < record->verdicts.count; i++) {
-        found = begins(verdicts[i], is_full ? "Mailbox remediation:" : MESSAGE_REMEDIATIONS_CUT);
+        found = slice_begins_caseless(verdicts[i],
+                                      is_full ? "Mailbox remediation:" : MESSAGE_REMEDIATIONS_CUT);
     }
     return found;
 }
@@ -238,7 +232,7 @@ static void explain_delivery(const struct message_record *record, struct slice r
         result->cause = slice_of("removed");
     } else if (may_lack_removals(record)) {
         result->cause = slice_of("maybe_removed");
-    } else if (count > 0 && is(events[count - 1].action, "released") &&
+    } else if (count > 0 && slice_is(events[count - 1].action, "released") &&
                events[count - 1].at_ms <= result->at_ms) {
         const struct message_record alone = {.response = events[count - 1].text};
         result->cause = slice_of("released");
@@ -260,7 +254,7 @@ static struct slice remote_answer(struct slice response)
 {
     static const char preamble[] = "Bounced by destination server with response: ";
     static const char mark[] = " - Unknown address error (";
-    if (begins(response, preamble)) {
+    if (slice_begins_caseless(response, preamble)) {
         response = (struct slice){(const char *)response.data + sizeof preamble - 1,
                                   response.size - (sizeof preamble - 1)};
     }
@@ -274,7 +268,7 @@ static struct slice remote_answer(struct slice response)
     const char *first = memmem(at, (size_t)(end - at), "', ['", 5);
     const char *quote = first == NULL ? NULL : memchr(first + 5, '\'', (size_t)(end - first - 5));
     if (quote == NULL || quote == first + 5 ||
-        !begins((struct slice){quote, (size_t)(end - quote)}, "'])")) {
+        !slice_begins_caseless((struct slice){quote, (size_t)(end - quote)}, "'])")) {
         return (struct slice){at, (size_t)(end - at)};
     }
     return (struct slice){first + 5, (size_t)(quote - first - 5)};
@@ -288,7 +282,7 @@ static bool has_only_released_copies(const struct message_record *record)
     for (size_t i = 0; i < record->relations.count; i++) {
         if (message_relation_is_to_copy(&relations[i])) {
             copies++;
-            released += is(relations[i].reason, MESSAGE_SPAM_RELEASE);
+            released += slice_is(relations[i].reason, MESSAGE_SPAM_RELEASE);
         }
     }
     return copies > 0 && released == copies;
@@ -310,14 +304,15 @@ static struct record_result result_of(const struct message_record *record,
         result.cause = action->action;
         result.quarantine = action->quarantine;
         result.response = (struct slice){0};
-    } else if (is(result.disposition, "delivered")) {
+    } else if (slice_is(result.disposition, "delivered")) {
         explain_delivery(record, outcome->recipient, &result);
-    } else if (is(result.disposition, "split") && has_only_released_copies(record)) {
+    } else if (slice_is(result.disposition, "split") && has_only_released_copies(record)) {
         result.cause = slice_of("released");
         result.quarantine = slice_of("Spam");
-    } else if (begins(result.response, "deleted from all quarantines")) {
+    } else if (slice_begins_caseless(result.response, "deleted from all quarantines")) {
         explain_deletion(record, &result);
-    } else if (!is(result.disposition, "pending") && !is(result.disposition, "finished")) {
+    } else if (!slice_is(result.disposition, "pending") &&
+               !slice_is(result.disposition, "finished")) {
         explain_stop(record, &result);
     }
     if (result.cause.size == 0) {

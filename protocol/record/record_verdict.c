@@ -10,6 +10,8 @@
 
 #include <string.h>
 
+#include "base/text.h"
+
 /* The first row that fits counts. */
 static const struct {
     /* In any letter case. "*" is the rest of a word, and "#" a score from -6 to -10: the range
@@ -108,18 +110,13 @@ static bool is_malicious_score(const char *at, const char *end)
            ((at[1] >= '6' && at[1] <= '9') || (end - at >= 3 && at[1] == '1' && at[2] == '0'));
 }
 
-static int lower(char letter)
-{
-    return letter >= 'A' && letter <= 'Z' ? letter - 'A' + 'a' : letter;
-}
-
 static bool fits(const char *at, const char *end, const char *pattern)
 {
     for (; *pattern != '\0'; pattern++) {
         if (*pattern == '#') {
             return is_malicious_score(at, end);
         }
-        if (at == end || (*pattern != '*' && lower(*pattern) != lower(*at))) {
+        if (at == end || (*pattern != '*' && byte_lower(*pattern) != byte_lower(*at))) {
             return false;
         }
         at = *pattern == '*' ? skip_word(at, end) : at + 1;
@@ -132,8 +129,8 @@ static bool fits(const char *at, const char *end, const char *pattern)
 static ALWAYS_INLINE bool fits_row(const char *at, const char *end, const char *pattern)
 {
     const size_t size = strcspn(pattern, "*#");
-    return at < end && lower(*pattern) == lower(*at) && size <= (size_t)(end - at) &&
-           lower(pattern[size - 1]) == lower(at[size - 1]) && fits(at, end, pattern);
+    return at < end && byte_lower(*pattern) == byte_lower(*at) && size <= (size_t)(end - at) &&
+           byte_lower(pattern[size - 1]) == byte_lower(at[size - 1]) && fits(at, end, pattern);
 }
 
 const char *record_verdict_class(struct slice verdict)

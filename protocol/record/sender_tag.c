@@ -8,6 +8,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/text.h"
+
 static size_t end_of_run(struct slice address, size_t at, const char *marks)
 {
     const unsigned char *text = address.data;
@@ -36,11 +38,6 @@ static size_t tag_size(struct slice address, const char *form, const char *marks
     return at;
 }
 
-static struct slice skip(struct slice text, size_t size)
-{
-    return size == 0 ? text : (struct slice){(const char *)text.data + size, text.size - size};
-}
-
 bool sender_is_tagged(struct slice address)
 {
     return address.size > 0 && memchr(address.data, '=', address.size) != NULL;
@@ -67,12 +64,12 @@ static size_t batv_size(struct slice address)
 struct slice sender_strip_batv(struct slice address)
 {
     for (size_t size = batv_size(address); size > 0; size = batv_size(address)) {
-        address = skip(address, size);
+        address = slice_after(address, size);
     }
     return address;
 }
 
 struct slice sender_strip_tag(struct slice address)
 {
-    return sender_strip_batv(skip(address, tag_size(address, "srs0=*=*=", "-_+/")));
+    return sender_strip_batv(slice_after(address, tag_size(address, "srs0=*=*=", "-_+/")));
 }

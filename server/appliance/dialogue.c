@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "catalogue/appliance_calls.h"
 #include "https/reason.h"
 
@@ -25,11 +26,6 @@ static const struct slice nothing;
 static const char *after(const char *text, const char *start)
 {
     return strncmp(text, start, strlen(start)) == 0 ? text + strlen(start) : NULL;
-}
-
-static bool ends_with(const char *text, const char *end)
-{
-    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
 }
 
 static void record(struct dialogue *dialogue, const char *mark, const char *text)
@@ -261,7 +257,7 @@ static struct slice answer(struct dialogue *dialogue)
     if (awaits_menu && dialogue->is_in_menu && strcmp(line, menu_prompt) == 0) {
         return leave_menu(dialogue);
     }
-    if (ends_with(line, "]> ")) {
+    if (slice_ends(slice_of(line), "]> ")) {
         conclude(dialogue, SIGHT_UNKNOWN,
                  reason_of(CODED_DIALOGUE_QUESTION(slice_cut(slice_of(line), QUOTE_SIZE_MAX))));
         dialogue_break(dialogue, fail(STATUS_IO, "not answered"));

@@ -10,6 +10,7 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "base/x509.h"
 #include "catalogue/appliance_calls.h"
 #include "https/http_setup.h"
@@ -137,11 +138,6 @@ static struct status perform(struct visit *visit, struct http_call *call, struct
     return out->body.data == NULL ? fail_as(STATUS_UNKNOWN, CODED_REST_NO_MEMORY()) : OK;
 }
 
-static bool contains(struct slice text, struct slice part)
-{
-    return text.size > 0 && memmem(text.data, text.size, part.data, part.size) != NULL;
-}
-
 /* NULL if `value` is. Releases `value`. */
 static char *dump(json_t *value)
 {
@@ -156,9 +152,9 @@ static bool quotes(struct slice body, struct slice secret)
     char *json = dump(json_read(body));
     char *quoted = dump(json_stringn(secret.data, secret.size));
     const bool is_found =
-        contains(body, secret) ||
+        slice_contains(body, secret) ||
         (json != NULL && quoted != NULL &&
-         contains(slice_of(json), (struct slice){quoted + 1, strlen(quoted) - 2}));
+         slice_contains(slice_of(json), (struct slice){quoted + 1, strlen(quoted) - 2}));
     alloc_wiped_free(json);
     alloc_wiped_free(quoted);
     return is_found;

@@ -11,6 +11,7 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/opensearch.h"
 #include "catalogue/requests.h"
 #include "https/http_client.h"
@@ -257,17 +258,11 @@ bool archive_answer_is_bounded(struct slice body)
     return count <= ANSWER_VALUES_MAX;
 }
 
-static bool contains(struct slice text, struct slice part)
-{
-    return text.size > 0 && part.size > 0 &&
-           memmem(text.data, text.size, part.data, part.size) != NULL;
-}
-
 /* A short password can be part of any word, and muster goes by the names of exceptions. */
 static bool is_exception_name(struct slice text)
 {
     return text.size > 0 && strspn(text.data, "abcdefghijklmnopqrstuvwxyz_") == text.size &&
-           contains(text, slice_of("_exception"));
+           slice_has(text, "_exception");
 }
 
 /* The words of an error are logged, stored and shown to viewers, and a proxy may quote the request in them. */
@@ -279,9 +274,10 @@ static void withhold_login(const struct archive_link *link, json_t *error)
     const char *line = link->authorization.pages;
     for (size_t i = 0; line != NULL && i < sizeof keys / sizeof keys[0]; i++) {
         const struct slice text = json_text(quoted, keys[i]);
-        const char *token = line + strlen(AUTHORIZATION);
-        if (contains(text, (struct slice){token, strcspn(token, "=")}) ||
-            (contains(text, link->password) && !is_exception_name(text))) {
+        const struct slice token = slice_before_any(slice_of(line + strlen(AUTHORIZATION)), "=");
+        if ((token.size > 0 && slice_contains(text, token)) ||
+            (link->password.size > 0 && slice_contains(text, link->password) &&
+             !is_exception_name(text))) {
             (void)json_object_del(quoted, keys[i]);
         }
     }

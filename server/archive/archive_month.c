@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "protocol/record.h"
 #include "store/retention_view.h"
 
@@ -67,18 +68,14 @@ bool archive_month_parse(const char *prefix, struct slice index, struct archive_
            strncmp(text, name, strlen(name)) == 0;
 }
 
-static uint64_t lower(uint64_t one, uint64_t other)
-{
-    return one < other ? one : other;
-}
-
 static struct archive_expire expire_before(uint64_t cutoff_ms,
                                            const uint64_t held_from_ms[RETENTION_CLASS_COUNT])
 {
-    const uint64_t web_ms = lower(held_from_ms[RETENTION_WEB], held_from_ms[RETENTION_BLOCKED]);
+    const uint64_t web_ms =
+        number_min(held_from_ms[RETENTION_WEB], held_from_ms[RETENTION_BLOCKED]);
     return (struct archive_expire){
-        .mail_before_month = archive_month_of(lower(cutoff_ms, held_from_ms[RETENTION_MAIL])),
-        .web_before_month = archive_month_of(lower(cutoff_ms, web_ms))};
+        .mail_before_month = archive_month_of(number_min(cutoff_ms, held_from_ms[RETENTION_MAIL])),
+        .web_before_month = archive_month_of(number_min(cutoff_ms, web_ms))};
 }
 
 struct archive_expiry archive_expiry_plan(struct store *store, const struct archive_view *view,

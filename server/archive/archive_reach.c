@@ -9,6 +9,7 @@
 
 #include "archiver.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "catalogue/link.h"
 #include "catalogue/opensearch.h"
 #include "node/daemon.h"
@@ -25,20 +26,15 @@
 /* After a read has met a deletion, others expect one for so long. */
 #define DELETING_MS 60000U
 
-static uint64_t higher(uint64_t one, uint64_t other)
-{
-    return one > other ? one : other;
-}
-
 void archive_complete_from(struct store *store, uint64_t adopted_before_ms,
                            uint64_t out[ARCHIVE_SCOPE_COUNT])
 {
     uint64_t from_ms[RETENTION_CLASS_COUNT];
     store_complete_from(store, clock_now_ms(), from_ms);
-    out[ARCHIVE_MAIL] = higher(from_ms[RETENTION_MAIL], adopted_before_ms);
-    out[ARCHIVE_WEB] =
-        higher(higher(from_ms[RETENTION_WEB], from_ms[RETENTION_BLOCKED]), adopted_before_ms);
-    out[ARCHIVE_ALL] = higher(out[ARCHIVE_MAIL], out[ARCHIVE_WEB]);
+    out[ARCHIVE_MAIL] = number_max(from_ms[RETENTION_MAIL], adopted_before_ms);
+    out[ARCHIVE_WEB] = number_max(number_max(from_ms[RETENTION_WEB], from_ms[RETENTION_BLOCKED]),
+                                  adopted_before_ms);
+    out[ARCHIVE_ALL] = number_max(out[ARCHIVE_MAIL], out[ARCHIVE_WEB]);
 }
 
 void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uint64_t end_at_ms)
@@ -67,7 +63,7 @@ void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uin
     }
     store_complete_from(daemon->store, clock_now_ms(), reach->class_from_ms);
     for (size_t i = 0; i < RETENTION_CLASS_COUNT; i++) {
-        reach->class_from_ms[i] = higher(reach->class_from_ms[i], view.adopted_before_ms);
+        reach->class_from_ms[i] = number_max(reach->class_from_ms[i], view.adopted_before_ms);
         if (reach->class_from_ms[i] > 0 && reach->began_ms < reach->shared->deleting_until_ms) {
             reach->delegated[i] = (struct period){
                 reach->class_from_ms[i], reach->class_from_ms[i] + ARCHIVE_START_SPREAD_MS};
@@ -112,7 +108,7 @@ static void note_absent(struct archive_reach *reach)
     const uint64_t end_ms = archive_month_start_ms(sum.last_month + 1);
     reach->status = fail_as(STATUS_IO, CODED_OPENSEARCH_LOST(archive_sum_format(sum, text)));
     reach->missing = (struct rpc_missing){
-        .since_ms = higher(reach->since_ms, archive_month_start_ms(sum.first_month)),
+        .since_ms = number_max(reach->since_ms, archive_month_start_ms(sum.first_month)),
         .until_ms = until_ms < end_ms ? until_ms : end_ms - 1,
         .reason = slice_of(reach->status.message)};
 }
@@ -143,10 +139,10 @@ static void note_unfetched(struct archive_reach *reach)
     }
     const uint64_t until_ms = reach->until_ms < gap.newest_ms ? reach->until_ms : gap.newest_ms;
     if (reach->missing.reason.size > 0) {
-        reach->missing.until_ms = higher(reach->missing.until_ms, until_ms);
+        reach->missing.until_ms = number_max(reach->missing.until_ms, until_ms);
         return;
     }
-    reach->missing = archive_missing_of(higher(reach->since_ms, gap.oldest_ms), until_ms,
+    reach->missing = archive_missing_of(number_max(reach->since_ms, gap.oldest_ms), until_ms,
                                         CODE_OPENSEARCH_UNFETCHED);
 }
 
@@ -169,7 +165,7 @@ void archive_reach_delegate_old(struct archive_reach *reach, enum archive_scope 
     for (enum retention_class class = 0; class < RETENTION_CLASS_COUNT; class ++) {
         struct period *period = &reach->delegated[class];
         if (archive_scope_has(scope, class)) {
-            *period = (struct period){0, higher(period->until_ms, reach->class_from_ms[class])};
+            *period = (struct period){0, number_max(period->until_ms, reach->class_from_ms[class])};
         }
     }
 }
@@ -190,7 +186,7 @@ static void note_deletions(struct archive_reach *reach)
     uint64_t from_ms[RETENTION_CLASS_COUNT];
     store_complete_from(reach->store, clock_now_ms(), from_ms);
     for (enum retention_class class = 0; class < RETENTION_CLASS_COUNT; class ++) {
-        const uint64_t first_ms = higher(reach->class_from_ms[class], reach->since_ms);
+        const uint64_t first_ms = number_max(reach->class_from_ms[class], reach->since_ms);
         if (archive_scope_has(reach->scope, class) && first_ms < from_ms[class] &&
             first_ms <= reach->until_ms) {
             reach->shared->deleting_until_ms = clock_monotonic_ms() + DELETING_MS;
@@ -258,9 +254,9 @@ static bool meets_misdated(const struct archive_reach *reach, enum archive_scope
             from_ms = reach->class_from_ms[class];
         }
     }
-    from_ms = higher(from_ms, reach->deleted_before_ms[kind]);
+    from_ms = number_max(from_ms, reach->deleted_before_ms[kind]);
     return misdated_meets(kind == ARCHIVE_WEB ? &reach->misdated.web : &reach->misdated.mail,
-                          higher(since_ms, from_ms), until_ms < now_ms ? until_ms : now_ms);
+                          number_max(since_ms, from_ms), until_ms < now_ms ? until_ms : now_ms);
 }
 
 void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, uint64_t since_ms,
@@ -365,7 +361,7 @@ void archive_reach_note_outdated(struct archive_reach *reach, struct period peri
     struct rpc_missing *outdated = &reach->outdated;
     const bool is_first = outdated->until_ms == 0 || period.from_ms < outdated->since_ms;
     *outdated = archive_missing_of(is_first ? period.from_ms : outdated->since_ms,
-                                   higher(outdated->until_ms, period_last_ms(period)), code);
+                                   number_max(outdated->until_ms, period_last_ms(period)), code);
 }
 
 /* The last stored record that fits, if it is above the mark; otherwise a lower sequence, or 0. */
@@ -400,7 +396,7 @@ static struct status await_delegated(struct archive_reach *reach, enum retention
                                        .until_ms = period_last_ms(period)};
     uint64_t last = 0;
     const struct status status = find_unarchived(reach, query, &last);
-    if (!failed(status) && !await_mark(reach, higher(last, awaited))) {
+    if (!failed(status) && !await_mark(reach, number_max(last, awaited))) {
         return fail_as(STATUS_BUSY, CODED_OPENSEARCH_BEHIND());
     }
     return status;
@@ -410,7 +406,7 @@ static struct status await_delegated(struct archive_reach *reach, enum retention
 static void await_partial(struct archive_reach *reach, struct period period)
 {
     const uint64_t before_ms =
-        higher(reach->class_from_ms[RETENTION_MAIL], reach->delegated[RETENTION_MAIL].until_ms);
+        number_max(reach->class_from_ms[RETENTION_MAIL], reach->delegated[RETENTION_MAIL].until_ms);
     if (failed(reach->status) || period.from_ms >= before_ms) {
         return;
     }

@@ -8,6 +8,7 @@
  */
 #include "triage_collect.h"
 
+#include "base/text.h"
 #include "protocol/header_address.h"
 #include "protocol/link.h"
 #include "protocol/sender_tag.h"
@@ -71,7 +72,7 @@ static void set_aside(struct triage_feature *feature, enum feature_reason reason
 
 static struct slice domain_of(struct slice address)
 {
-    return triage_text_after(address, '@');
+    return slice_after_first(address, '@');
 }
 
 /* What the log says, or else the file. */
@@ -190,7 +191,7 @@ static bool is_used(const struct triage_features *features, enum record_key_kind
 /* Whether a used feature finds all links to this host already. */
 static bool is_covered(const struct triage_features *features, struct slice host)
 {
-    for (struct slice name = host; name.size > 0; name = triage_text_after(name, '.')) {
+    for (struct slice name = host; name.size > 0; name = slice_after_first(name, '.')) {
         if (is_used(features, RECORD_KEY_PARENT_DOMAIN, name)) {
             return true;
         }
@@ -200,8 +201,8 @@ static bool is_covered(const struct triage_features *features, struct slice host
 
 static bool is_front_page(struct slice url)
 {
-    const struct slice after_scheme = triage_text_after(triage_text_after(url, '/'), '/');
-    return triage_text_after(after_scheme, '/').size == 0;
+    const struct slice after_scheme = slice_after_first(slice_after_first(url, '/'), '/');
+    return slice_after_first(after_scheme, '/').size == 0;
 }
 
 static void add_host(struct triage_features *features, const struct triage_link *link)

@@ -5,6 +5,7 @@
  */
 #include "triage_features.h"
 
+#include "base/text.h"
 #include "catalogue/mail.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -48,15 +49,6 @@ struct slice triage_normalise(struct report *report, enum record_key_kind kind, 
     struct slice value;
     return record_key_normalise(kind, text, buffer, &value) ? arena_copy(&report->arena, value)
                                                             : slice_of("");
-}
-
-struct slice triage_text_after(struct slice text, char mark)
-{
-    const char *at = text.size == 0 ? NULL : memchr(text.data, mark, text.size);
-    if (at == NULL) {
-        return (struct slice){0};
-    }
-    return (struct slice){at + 1, text.size - (size_t)(at + 1 - (const char *)text.data)};
 }
 
 struct triage_feature triage_feature_make(struct report *report, enum feature_kind kind,
@@ -133,7 +125,7 @@ static const struct triage_feature *find_host_of_link(const struct triage_featur
                                                       struct slice link)
 {
     struct slice host = record_url_host(triage_normalise(features->report, RECORD_KEY_URL, link));
-    for (; triage_text_after(host, '.').size > 0; host = triage_text_after(host, '.')) {
+    for (; slice_after_first(host, '.').size > 0; host = slice_after_first(host, '.')) {
         const struct triage_feature *feature =
             triage_features_find(features, RECORD_KEY_PARENT_DOMAIN, host);
         if (feature != NULL && feature->reason != REASON_FAMILIAR) {

@@ -160,9 +160,6 @@ struct slice triage_criterion_text(struct report *report, struct search_choice c
 /* The value's one form as a key of this kind, in the report's arena. Empty if it has none. */
 struct slice triage_normalise(struct report *report, enum record_key_kind kind, struct slice text);
 
-/* What follows the first such mark, as the domain of an address or the parent of a host. Empty if there is none. */
-struct slice triage_text_after(struct slice text, char mark);
-
 /* ---- The list ---- */
 
 /* The feature that has just this criterion, or NULL. */

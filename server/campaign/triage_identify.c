@@ -5,9 +5,8 @@
  */
 #include "triage_identify.h"
 
-#include <strings.h>
-
 #include "base/clock.h"
+#include "base/number.h"
 #include "protocol/sender_tag.h"
 #include "reports/affected_links.h"
 #include "reports/search_gaps.h"
@@ -51,11 +50,6 @@ struct search {
 uint64_t triage_time_of(const struct rpc_reported_mail *mail)
 {
     return mail->received_at_ms != 0 ? mail->received_at_ms : mail->sent_at_ms;
-}
-
-static uint64_t distance(uint64_t one_ms, uint64_t other_ms)
-{
-    return one_ms > other_ms ? one_ms - other_ms : other_ms - one_ms;
 }
 
 static bool is_inline(const struct rpc_reported_mail *mail)
@@ -176,15 +170,15 @@ static unsigned compare(const struct rpc_reported_mail *mail, const struct messa
 static bool is_at_time(const struct rpc_reported_mail *mail, const struct message_record *record)
 {
     const uint64_t at_ms = triage_time_of(mail);
-    return distance(at_ms, record->start_ms) <= CLOCK_SLACK_MS ||
-           distance(at_ms, record->last_ms) <= CLOCK_SLACK_MS ||
-           distance(mail->sent_at_ms, record->start_ms) <= CLOCK_SLACK_MS;
+    return number_distance(at_ms, record->start_ms) <= CLOCK_SLACK_MS ||
+           number_distance(at_ms, record->last_ms) <= CLOCK_SLACK_MS ||
+           number_distance(mail->sent_at_ms, record->start_ms) <= CLOCK_SLACK_MS;
 }
 
 /* Without a sender to compare, it must have reached somebody, at the mail's minute in some zone. */
 static bool may_be_quoted(const struct rpc_reported_mail *mail, const struct message_record *record)
 {
-    const uint64_t off_ms = distance(mail->sent_at_ms, record->start_ms) % ZONE_STEP_MS;
+    const uint64_t off_ms = number_distance(mail->sent_at_ms, record->start_ms) % ZONE_STEP_MS;
     return record_answers(record, RECORD_KEY_DISPOSITION,
                           slice_of(message_disposition_name(MESSAGE_DELIVERED))) &&
            (mail->sent_at_ms == 0 || off_ms <= TRANSIT_MS || ZONE_STEP_MS - off_ms <= TRANSIT_MS);
@@ -240,7 +234,7 @@ static struct status visit(void *context, const struct message_story *story)
     const unsigned sum = compare(search->mail, record);
     const uint64_t at_ms = triage_time_of(search->mail);
     /* Without a time, the newest. */
-    const uint64_t distance_ms = distance(at_ms != 0 ? at_ms : UINT64_MAX, record->start_ms);
+    const uint64_t distance_ms = number_distance(at_ms != 0 ? at_ms : UINT64_MAX, record->start_ms);
     size_t size = 0;
     if (record->mid == 0 || sum < search->best_sum || !fits(search, record, sum)) {
         return OK;

@@ -5,6 +5,7 @@
  */
 #include "triage_judge.h"
 
+#include "base/text.h"
 #include "reports/public_suffix.h"
 #include "reports/search_count.h"
 #include "triage_others.h"
@@ -49,7 +50,7 @@ static bool plan_history(const struct triage_features *features,
                                      ? features->link_memory
                                      : affected_memory_before(features->since_ms);
     const struct slice domain =
-        feature->kind == FEATURE_SENDER ? triage_text_after(feature->value, '@') : feature->value;
+        feature->kind == FEATURE_SENDER ? slice_after_first(feature->value, '@') : feature->value;
     struct roles roles = {0};
     switch (history) {
     case HISTORY_OF_FEATURE:
@@ -153,7 +154,7 @@ bool triage_judge_is_shared(struct triage_features *features, const struct triag
 /* Empty above a name that somebody can register, such as "example.co.jp". */
 static struct slice parent_of(struct slice domain)
 {
-    return public_suffix_site(domain).size < domain.size ? triage_text_after(domain, '.')
+    return public_suffix_site(domain).size < domain.size ? slice_after_first(domain, '.')
                                                          : (struct slice){0};
 }
 

@@ -7,6 +7,8 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "base/number.h"
+#include "base/text.h"
 #include "catalogue/mail.h"
 #include "protocol/note_list.h"
 #include "protocol/observable_table.h"
@@ -45,11 +47,6 @@ struct triage {
     uint64_t content_only_count;
 };
 
-static uint64_t before(uint64_t at_ms, uint64_t span_ms)
-{
-    return at_ms > span_ms ? at_ms - span_ms : 0;
-}
-
 static void guess_if(struct triage *triage, bool applies, const char *code, uint64_t count)
 {
     if (applies && triage->out->guesses.count < TRIAGE_GUESSES_MAX) {
@@ -72,7 +69,7 @@ static uint64_t count_history_days(struct report *report, uint64_t since_ms)
     uint64_t days = HISTORY_DAYS_MIN;
     while (days > 0 &&
            lacks_class(report, RECORD_CLASS_MAIL,
-                       affected_memory_before(before(since_ms, days * REPORT_DAY_MS)))) {
+                       affected_memory_before(number_minus(since_ms, days * REPORT_DAY_MS)))) {
         days--;
     }
     return days;
@@ -110,14 +107,14 @@ static uint64_t find_features(struct triage *triage, uint64_t at_ms, uint64_t as
     features->count = features->outsider_count = 0;
     features->is_cut = features->is_limited = false;
     memset(features->outsiders, 0, sizeof features->outsiders);
-    features->since_ms = before(at_ms, AFFECTED_LEAD_MS);
+    features->since_ms = number_minus(at_ms, AFFECTED_LEAD_MS);
     if (asked_since_ms != 0) {
         features->since_ms = asked_since_ms < at_ms ? asked_since_ms : at_ms;
     }
     const uint64_t days = count_history_days(triage->report, features->since_ms);
     uint64_t until_ms = features->since_ms;
     if (days == 0 && asked_since_ms == 0) {
-        const uint64_t lead_ms = before(find_first_of_sender(features, at_ms), SHORT_LEAD_MS);
+        const uint64_t lead_ms = number_minus(find_first_of_sender(features, at_ms), SHORT_LEAD_MS);
         until_ms = lead_ms > until_ms ? lead_ms : until_ms;
     }
     features->link_memory = affected_memory_before(until_ms);
@@ -128,7 +125,7 @@ static uint64_t find_features(struct triage *triage, uint64_t at_ms, uint64_t as
 /* Where the logs begin, everything appears for the first time. */
 static bool is_onset(struct report *report, uint64_t at_ms)
 {
-    return at_ms != 0 && count_history_days(report, before(at_ms, AFFECTED_LEAD_MS)) > 0;
+    return at_ms != 0 && count_history_days(report, number_minus(at_ms, AFFECTED_LEAD_MS)) > 0;
 }
 
 /* The earlier copies of a wave must not make its features familiar. */
@@ -140,12 +137,12 @@ static void choose_period(struct triage *triage, uint64_t asked_since_ms)
     if (at_ms == 0) {
         at_ms = clock_now_ms();
     }
-    const uint64_t limit_ms = found ? before(at_ms, AFFECTED_ONSET_MS) : UINT64_MAX;
+    const uint64_t limit_ms = found ? number_minus(at_ms, AFFECTED_ONSET_MS) : UINT64_MAX;
     uint64_t days = find_features(triage, at_ms, asked_since_ms);
     struct triage_onset onset = triage_judge_onset(features, limit_ms);
     if (asked_since_ms == 0 && is_onset(triage->report, onset.copy_ms)) {
         days = find_features(triage, onset.copy_ms, 0);
-        onset = triage_judge_onset(features, before(onset.copy_ms, AFFECTED_ONSET_MS));
+        onset = triage_judge_onset(features, number_minus(onset.copy_ms, AFFECTED_ONSET_MS));
     }
     guess_if(triage, days < HISTORY_DAYS_MIN, "short_history", days);
     guess_if(triage, is_onset(triage->report, onset.any_ms), "began_earlier", 0);
@@ -272,7 +269,7 @@ static bool is_observable(const struct triage_features *features,
         feature->kind == FEATURE_SENDER_SUBJECT) {
         return false;
     }
-    return triage_feature_is_content(feature) || triage_text_after(feature->value, '@').size > 0 ||
+    return triage_feature_is_content(feature) || slice_after_first(feature->value, '@').size > 0 ||
            !has_other_requests(features, feature->value);
 }
 

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "node/view_text.h"
 #include "protocol/search_results.h"
 #include "reports/affected_links.h"
@@ -271,11 +272,6 @@ static size_t unite(struct arena *arena, struct codec_list *list, struct codec_l
     return lacking_count;
 }
 
-static uint64_t greater(uint64_t one, uint64_t other)
-{
-    return one > other ? one : other;
-}
-
 /* For texts, and for structs that begin with their name. */
 static int compare_names(const void *left, const void *right)
 {
@@ -310,7 +306,7 @@ static void omit_people(struct arena *arena, struct rpc_wave_list *list, struct 
     }
     list->rows = (struct codec_list){rows, count};
     list->people =
-        greater(list->people, named_count) - named_count + name_people(arena, list->rows).count;
+        number_max(list->people, named_count) - named_count + name_people(arena, list->rows).count;
 }
 
 /* The later rows come first, since they have the later counts. */
@@ -323,7 +319,8 @@ static void merge_people(struct arena *arena, struct rpc_wave_list *kept,
               (struct list_kind){sizeof(struct rpc_wave_person), WAVE_PEOPLE_MAX, compare_names});
     kept->rows = rows;
     kept->cut |= later->cut || rows.count < later->rows.count + lacking_count;
-    kept->people = greater(greater(kept->people, later->people), name_people(arena, rows).count);
+    kept->people =
+        number_max(number_max(kept->people, later->people), name_people(arena, rows).count);
 }
 
 /* The later lists, without "not delivered" for those whom the case has as held: it has deleted their copies. */
@@ -381,9 +378,9 @@ static void merge_messages(struct arena *arena, struct rpc_wave *kept, const str
     for (size_t i = 0; i < kept->messages.count; i++) {
         held_count += messages[i].quarantine_count > 0;
     }
-    kept->message_count =
-        greater(greater(kept->message_count, later->message_count), old_count + lacking_count);
-    kept->held_count = greater(greater(kept->held_count, later->held_count), held_count);
+    kept->message_count = number_max(number_max(kept->message_count, later->message_count),
+                                     old_count + lacking_count);
+    kept->held_count = number_max(number_max(kept->held_count, later->held_count), held_count);
 }
 
 void wave_case_merge(struct arena *arena, struct rpc_wave *kept, const struct rpc_wave *later)
@@ -398,7 +395,7 @@ void wave_case_merge(struct arena *arena, struct rpc_wave *kept, const struct rp
     if (later->first_ms < kept->first_ms) {
         kept->first_ms = later->first_ms;
     }
-    kept->last_ms = greater(kept->last_ms, later->last_ms);
+    kept->last_ms = number_max(kept->last_ms, later->last_ms);
     kept->until_ms = later->until_ms;
     kept->has_web |= later->has_web;
     kept->complete = kept->complete && later->complete;

@@ -9,10 +9,10 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/hex.h"
 #include "base/log.h"
 #include "node/daemon.h"
-#include "node/file.h"
 
 #define BATCH 100      /* Lines a step: some ms. */
 #define EVERY_MS 1000U /* Between two writings of the cursor. */

@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "case_view.h"
 #include "catalogue/case_report.h"
 #include "catalogue/message_actions.h"
@@ -141,24 +142,19 @@ static void put_quotation(struct writer *writer, struct slice text)
     }
 }
 
-static bool is(struct slice text, const char *name)
-{
-    return slice_equal(text, slice_of(name));
-}
-
 /* Escaped. */
 static struct slice actor_words(struct writer *writer, struct slice actor)
 {
     const size_t size = strlen("uid ");
-    if (is(actor, "uid 0")) {
+    if (slice_is(actor, "uid 0")) {
         return slice_of("root");
     }
-    if (is(slice_cut(actor, size), "uid ")) {
+    if (slice_is(slice_cut(actor, size), "uid ")) {
         const struct slice uid = {(const char *)actor.data + size, actor.size - size};
         return word(writer, CODED_CASE_MD_LOCAL_USER(escape(writer, uid)));
     }
-    return is(actor, STORE_CLOUD_ACTOR) ? word(writer, CODED_CASE_MD_CLOUD())
-                                        : escape(writer, actor);
+    return slice_is(actor, STORE_CLOUD_ACTOR) ? word(writer, CODED_CASE_MD_CLOUD())
+                                              : escape(writer, actor);
 }
 
 static void put_head(struct writer *writer, const struct rpc_case *casebook, uint64_t now_ms)
@@ -306,7 +302,7 @@ static const char *const urgent_lists[] = {"clicked", "blocked", "same_host", "r
 static size_t rank_of(const struct rpc_wave_list *list)
 {
     size_t rank = 0;
-    while (rank < URGENT_COUNT && !is(list->list, urgent_lists[rank])) {
+    while (rank < URGENT_COUNT && !slice_is(list->list, urgent_lists[rank])) {
         rank++;
     }
     return rank;
@@ -411,14 +407,14 @@ static void put_deed(struct writer *writer, const struct rpc_pivot_answer *actio
         put_cell(writer, ": ", action->title);
     } else if (action->quarantine.size == 0) {
         say(writer, " | ",
-            is(action->action, "list") ? CODED_CASE_MD_BLOCK() : CODED_CASE_MD_UNBLOCK(), "");
+            slice_is(action->action, "list") ? CODED_CASE_MD_BLOCK() : CODED_CASE_MD_UNBLOCK(), "");
     } else {
         const struct slice copy = copy_words(writer, action);
         const struct slice quarantine = escape(writer, action->quarantine);
         put_cell(writer, " | ", action->module);
         say(writer, ": ",
-            is(action->action, "release") ? CODED_CASE_MD_RELEASE(copy, quarantine)
-                                          : CODED_CASE_MD_DELETE(copy, quarantine),
+            slice_is(action->action, "release") ? CODED_CASE_MD_RELEASE(copy, quarantine)
+                                                : CODED_CASE_MD_DELETE(copy, quarantine),
             "");
     }
 }
@@ -439,7 +435,7 @@ static void put_action(struct writer *writer, const struct rpc_pivot_answer *act
     put_cell(writer, " | ", action->value);
     say(writer, " | ", CODED_CASE_MD_STATE(action->state), "");
     for (size_t i = 0, count = 0; i < action->outcomes.count && count < OUTCOMES_MAX; i++) {
-        if (is(outcomes[i].state, "done") && !is(action->state, "done")) {
+        if (slice_is(outcomes[i].state, "done") && !slice_is(action->state, "done")) {
             count++;
             put_cell(writer, "; ", outcomes[i].appliance);
             say(writer, ": ", CODED_CASE_MD_STATE(outcomes[i].state), "");

@@ -10,6 +10,7 @@
 
 #include "action_request.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "campaign/wave_blocks.h"
 #include "campaign/wave_case.h"
 #include "campaign/wave_groups.h"
@@ -464,17 +465,13 @@ static void add_held(struct holding *holding, struct held_message held, struct c
     }
 }
 
-static bool begins(struct slice text, const char *literal)
-{
-    return slice_equal(slice_cut(text, strlen(literal)), slice_of(literal));
-}
-
 /* Results call the spam quarantine "Spam", too. Only a policy quarantine has these responses. */
 static struct slice name_quarantine(struct holding *holding, const struct record_result *hold)
 {
     char marked[sizeof QUARANTINE_POLICY_MARK REMEDY_SPAM] = QUARANTINE_POLICY_MARK;
     if (!quarantine_is_called_spam(hold->quarantine) ||
-        (!begins(hold->response, "quarantine") && !begins(hold->response, "enqueued"))) {
+        (!slice_begins(hold->response, "quarantine") &&
+         !slice_begins(hold->response, "enqueued"))) {
         return arena_copy(holding->arena, hold->quarantine);
     }
     memcpy(marked + strlen(QUARANTINE_POLICY_MARK), hold->quarantine.data, hold->quarantine.size);
@@ -510,7 +507,8 @@ static void add_member(struct holding *holding, const struct wave_member *member
                                     .from = arena_copy(holding->arena, member->from),
                                     .quarantine = name_quarantine(holding, &holds[i])};
         /* An external spam quarantine answers "ok: Message 7 accepted". */
-        held.is_central = begins(holds[i].response, "enqueued") || begins(holds[i].response, "ok");
+        held.is_central =
+            slice_begins(holds[i].response, "enqueued") || slice_begins(holds[i].response, "ok");
         held.response = arena_copy(holding->arena, holds[i].response);
         respell(holding, &held);
         add_held(holding, held, holds[i].recipients);

@@ -10,6 +10,7 @@
 #include <ctype.h>
 
 #include "alerts/release_request.h"
+#include "base/text.h"
 #include "catalogue/helpdesk.h"
 #include "catalogue/imports.h"
 #include "catalogue/notes.h"
@@ -56,11 +57,6 @@ struct inquiry {
 
 /* ---- What is shown of a message ---- */
 
-static bool is(struct slice word, const char *name)
-{
-    return slice_equal(word, slice_of(name));
-}
-
 /* The size of `form` if the text has it at `at`, as a whole word. '9' stands for any digit. */
 static size_t match_code(struct slice text, size_t at, const char *form)
 {
@@ -94,7 +90,8 @@ static struct slice code_of(struct slice response)
 
 static struct rpc_delivery_result result_of(const struct record_result *result)
 {
-    const bool is_named = is(result->cause, "filter") || is(result->cause, "sender_group");
+    const bool is_named =
+        slice_is(result->cause, "filter") || slice_is(result->cause, "sender_group");
     return (struct rpc_delivery_result){
         .disposition = result->disposition,
         .recipients = result->recipients,
@@ -401,7 +398,7 @@ static struct question question_of_name(const struct rpc_delivery_search *in,
                                         const struct delivery_name *name)
 {
     return (struct question){.name = name->text,
-                             .recipients = in->to.size > 0 && is(slice_of(name->key), "to")};
+                             .recipients = in->to.size > 0 && slice_is(slice_of(name->key), "to")};
 }
 
 static struct status take_addresses(struct call *call, const void *result)

@@ -14,6 +14,7 @@
 #include "base/hex.h"
 #include "base/random.h"
 #include "base/secret.h"
+#include "base/text.h"
 #include "catalogue/access.h"
 #include "catalogue/refusals.h"
 #include "catalogue/safeguards.h"
@@ -44,11 +45,6 @@ struct status handle_proxy_status(struct call *call, const struct rpc_empty *in)
                                 .freshness = daemon_freshness(call->daemon, call->options.stale)});
 }
 
-static bool has_comma(struct slice text)
-{
-    return text.size > 0 && memchr(text.data, ',', text.size) != NULL;
-}
-
 /* The text lies in the call's arena, which is wiped. */
 static struct slice make_secret(struct call *call, uint8_t hash[STORE_HASH_SIZE])
 {
@@ -62,21 +58,17 @@ static struct slice make_secret(struct call *call, uint8_t hash[STORE_HASH_SIZE]
     return slice_of(text);
 }
 
-static bool begins(struct slice text, const char *start)
-{
-    return slice_equal(slice_cut(text, strlen(start)), slice_of(start));
-}
-
 struct status handle_proxy_enable(struct call *call, const struct rpc_proxy_groups *in)
 {
     struct proxy_enable row = {0};
     uint8_t hash[STORE_HASH_SIZE];
-    if (has_comma(in->operators) || has_comma(in->viewers) || has_comma(in->helpdesk)) {
+    if (slice_has(in->operators, ",") || slice_has(in->viewers, ",") ||
+        slice_has(in->helpdesk, ",")) {
         return fail_as(STATUS_INVALID, CODED_PROXY_GROUP_COMMA());
     }
     if (in->sign_out.size > 0) {
         uint64_t level = 0;
-        if (!begins(in->sign_out, "/") && !begins(in->sign_out, "https://")) {
+        if (!slice_begins(in->sign_out, "/") && !slice_begins(in->sign_out, "https://")) {
             return fail_as(STATUS_INVALID, CODED_PROXY_SIGN_OUT_INVALID());
         }
         if (failed(store_level(call->daemon->store, &level)) || level < STORE_WEB_REVIEW_LEVEL) {

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "catalogue/imports.h"
 #include "catalogue/records.h"
 #include "handlers.h"
@@ -35,11 +36,6 @@ static bool is_shown(const struct show *show, const struct message_story *story)
     return false;
 }
 
-static uint64_t distance(uint64_t one, uint64_t other)
-{
-    return one > other ? one - other : other - one;
-}
-
 /* Among the uses of one MID, the related one that is nearest in time, or NULL. */
 static const struct message_story *find_relative(const struct codec_list *uses,
                                                  const struct message_record *near)
@@ -49,8 +45,8 @@ static const struct message_story *find_relative(const struct codec_list *uses,
     for (size_t i = 0; i < uses->count; i++) {
         const struct message_record *use = &stories[i].whole;
         if ((message_is_made_from(use, near) || message_is_made_from(near, use)) &&
-            (found == NULL || distance(use->start_ms, near->start_ms) <
-                                  distance(found->whole.start_ms, near->start_ms))) {
+            (found == NULL || number_distance(use->start_ms, near->start_ms) <
+                                  number_distance(found->whole.start_ms, near->start_ms))) {
             found = &stories[i];
         }
     }

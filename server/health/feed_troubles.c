@@ -5,6 +5,7 @@
  */
 #include "feed_troubles.h"
 
+#include "base/text.h"
 #include "catalogue/imports.h"
 #include "problem_list.h"
 #include "store/appliance.h"
@@ -18,7 +19,7 @@ void feed_troubles_note(struct feed_troubles *troubles, const struct rpc_feed_he
     struct feed_trouble *place = NULL;
     for (size_t i = 0; i < FEED_TROUBLES_MAX; i++) {
         struct feed_trouble *one = &troubles->items[i];
-        if (is(health->source, one->source)) {
+        if (slice_is(health->source, one->source)) {
             place = one;
             break;
         }
@@ -74,7 +75,7 @@ static bool has_losses(const struct feed_troubles *troubles, struct slice feed,
 {
     for (size_t i = 0; i < FEED_TROUBLES_MAX; i++) {
         const struct feed_trouble *one = &troubles->items[i];
-        if (one->until_ms > monotonic_ms && is(feed, one->source)) {
+        if (one->until_ms > monotonic_ms && slice_is(feed, one->source)) {
             return one->health.connections_cut > 0 || one->health.messages_lost > 0;
         }
     }
@@ -107,7 +108,7 @@ static void list_cut(const struct feed_troubles *troubles, const struct feed_tro
         const struct source_view *sources = views[i].sources.items;
         bool is_exposed = false;
         for (size_t k = 0; k < views[i].sources.count; k++) {
-            const bool is_own = is(sources[k].feed, one->source);
+            const bool is_own = slice_is(sources[k].feed, one->source);
             is_known |= is_own;
             is_exposed |= is_own && !is_covered(troubles, &views[i], &sources[k], monotonic_ms);
         }

@@ -5,23 +5,20 @@
  */
 #include "forecast.h"
 
-#define HORIZON_DAYS 3653U
+#include "base/number.h"
 
-static uint64_t less(uint64_t size, uint64_t taken)
-{
-    return size > taken ? size - taken : 0;
-}
+#define HORIZON_DAYS 3653U
 
 struct forecast_limits forecast_limits_of(struct daemon *daemon, const struct retention_view *view)
 {
     const struct disk_watch *disk = &daemon->disk;
     struct store_size size;
     store_size(daemon->store, &size);
-    const uint64_t others = less(size.used, size.used_by_records);
-    const uint64_t file_max = less(size.on_disk + disk->space.free, disk->reserve);
+    const uint64_t others = number_minus(size.used, size.used_by_records);
+    const uint64_t file_max = number_minus(size.on_disk + disk->space.free, disk->reserve);
     return (struct forecast_limits){
-        .store_size = less(size.max / 100 * RETENTION_FULL_PERCENT, others),
-        .disk_size = disk->space.size == 0 ? UINT64_MAX : less(file_max, others),
+        .store_size = number_minus(size.max / 100 * RETENTION_FULL_PERCENT, others),
+        .disk_size = disk->space.size == 0 ? UINT64_MAX : number_minus(file_max, others),
         .records_max = retention_records_max(&daemon->config, view),
     };
 }
@@ -38,8 +35,8 @@ static struct retention_view counted_view(const struct retention_view *view,
         if (plan != NULL && plan->waits) {
             kept->days = RETENTION_FOREVER;
         } else if (plan != NULL && !is_disk && kept->count > 0) {
-            kept->size = less(kept->size, kept->size / kept->count * plan->count);
-            kept->count = less(kept->count, plan->count);
+            kept->size = number_minus(kept->size, kept->size / kept->count * plan->count);
+            kept->count = number_minus(kept->count, plan->count);
         }
     }
     return counted;

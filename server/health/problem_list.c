@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#include "base/text.h"
+
 /* "problem.disk_full" is sent as "disk_full". */
 static const char *without_family(const char *code)
 {
@@ -25,7 +27,7 @@ static struct coded coded_of(struct arena *arena, const char *code,
     size_t count = 0;
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
         const struct coded_value value = all[i].value;
-        if (values->cause.text.size > 0 && is(value.name, "reason")) {
+        if (values->cause.text.size > 0 && slice_is(value.name, "reason")) {
             all[count++] = coded_argument_coded("reason", &values->cause);
         } else if (value.text.size > 0 || value.count > 0 || value.at_ms > 0) {
             all[count++].value = value;

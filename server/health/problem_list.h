@@ -74,11 +74,6 @@ static inline void severe(struct problem_list *list)
     }
 }
 
-static inline bool is(struct slice text, const char *word)
-{
-    return slice_equal(text, slice_of(word));
-}
-
 /* Of a certificate that ends soon, or is over; nothing otherwise. `kind` is part of the topic. */
 void problem_certificate(struct problem_list *list, const char *code, const char *kind,
                          struct slice name, uint64_t not_after_ms);

@@ -10,6 +10,7 @@
 
 #include "appliance_list.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/cluster.h"
 #include "cluster/neighbours.h"
 #include "cluster/saved.h"
@@ -136,7 +137,7 @@ static void look_at_recovery(struct daemon *daemon, struct problem_list *list,
     const struct rpc_member *members = view->members.items;
     size_t count = 0;
     for (size_t i = 0; i < view->members.count; i++) {
-        count += is(members[i].standing, "member");
+        count += slice_is(members[i].standing, "member");
     }
     topic(list, "setback");
     if (daemon->setback[0] != '\0') {
@@ -161,10 +162,10 @@ static void look_at_neighbour(struct problem_list *list, const struct rpc_member
             VALUES(.node = member->name, .kind = slice_of(told->kind),
                    .reason = slice_of(told->reason), .said = slice_of(told->remedy)));
         severe(list);
-    } else if (told != NULL && is(slice_of(told->disk), disk_state_name(DISK_FULL))) {
+    } else if (told != NULL && slice_is(slice_of(told->disk), disk_state_name(DISK_FULL))) {
         add(list, CODE_PROBLEM_MEMBER_DISK_FULL, VALUES(.node = member->name, .mib = free_mib));
         severe(list);
-    } else if (told != NULL && is(slice_of(told->disk), disk_state_name(DISK_LOW))) {
+    } else if (told != NULL && slice_is(slice_of(told->disk), disk_state_name(DISK_LOW))) {
         add(list, CODE_PROBLEM_MEMBER_DISK_LOW, VALUES(.node = member->name, .mib = free_mib));
     }
 }
@@ -185,7 +186,7 @@ static void look_at_saved(struct daemon *daemon, struct problem_list *list,
 static void look_at_member(struct daemon *daemon, struct problem_list *list,
                            const struct rpc_member *member)
 {
-    if (!is(member->standing, "member") && !is(member->standing, "joining")) {
+    if (!slice_is(member->standing, "member") && !slice_is(member->standing, "joining")) {
         return;
     }
     const struct neighbour *told =
@@ -196,8 +197,8 @@ static void look_at_member(struct daemon *daemon, struct problem_list *list,
     if (member->damage.size > 0) {
         add(list, CODE_PROBLEM_MEMBER_DAMAGED,
             VALUES(.node = member->name, .reason = member->damage,
-                   .advice = is(member->quarantine, "told") ? CODE_PHRASE_REBUILD_THERE
-                                                            : CODE_PHRASE_BEING_REBUILT));
+                   .advice = slice_is(member->quarantine, "told") ? CODE_PHRASE_REBUILD_THERE
+                                                                  : CODE_PHRASE_BEING_REBUILT));
     } else if (told != NULL && told->suspended) {
         /* It answers, and has said why it is silent otherwise. */
     } else if (daemon_leads(daemon) && !member->self &&
@@ -264,7 +265,7 @@ static void look_at_clocks(struct daemon *daemon, struct problem_list *list,
 /* 0 if it is not known. */
 static uint64_t store_size_max_mib_of(const struct daemon *daemon, const struct rpc_member *member)
 {
-    if (!is(member->standing, "member")) {
+    if (!slice_is(member->standing, "member")) {
         return 0;
     }
     if (member->self) {
@@ -385,7 +386,7 @@ static struct codec_list appliances_to_judge(struct daemon *daemon, struct arena
 static void part_events(struct rpc_cluster_status *view)
 {
     struct rpc_problem *items = view->problems.items;
-    while (view->problems.count > 0 && is(items[view->problems.count - 1].about, "event")) {
+    while (view->problems.count > 0 && slice_is(items[view->problems.count - 1].about, "event")) {
         view->problems.count--;
         view->events = (struct codec_list){&items[view->problems.count], view->events.count + 1};
     }

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "base/text.h"
 #include "base/x509.h"
 #include "catalogue/safeguards.h"
 #include "cluster/doubt.h"
@@ -106,7 +107,7 @@ void problems_credentials(struct daemon *daemon, struct problem_list *list,
 {
     struct credential_view credential = {0};
     char missing[FEATURE_MISSING_SIZE];
-    bool enabled = !is(view->export.enabled, "no");
+    bool enabled = !slice_is(view->export.enabled, "no");
     if (daemon->store == NULL) {
         return;
     }

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/hosts.h"
 #include "problem_list.h"
 
@@ -22,14 +23,14 @@ static void look_at_key(struct problem_list *list, const struct cluster_view *cl
                         const struct backup_view *backup, struct slice state)
 {
     topic(list, "recovery-key");
-    if (is(state, "outdated")) {
+    if (slice_is(state, "outdated")) {
         add(list, CODE_PROBLEM_KEY_OUTDATED,
             VALUES(.number = cluster->recovery_key_epoch, .other_number = cluster->key_epoch));
     } else if (backup->saved_at_ms == 0) {
         /* A key is missed only once there is something to open. */
-    } else if (is(state, "none")) {
+    } else if (slice_is(state, "none")) {
         add(list, CODE_PROBLEM_NO_KEY, NULL);
-    } else if (is(state, "temporary")) {
+    } else if (slice_is(state, "temporary")) {
         add(list, CODE_PROBLEM_KEY_TEMPORARY, NULL);
     } else if (!backup->has_key && backup->saved_epoch != cluster->recovery_key_epoch) {
         add(list, CODE_PROBLEM_SNAPSHOT_CLOSED, NULL);
@@ -92,7 +93,7 @@ static void look_at_copy(const struct daemon *daemon, struct problem_list *list,
     topic(list, "backup-copy");
     if (backup->copied_at_ms == 0) {
         add(list, CODE_PROBLEM_BACKUP_NOT_COPIED, NULL);
-    } else if (is_overdue(daemon, backup->copied_at_ms) && is(backup->state, "recent")) {
+    } else if (is_overdue(daemon, backup->copied_at_ms) && slice_is(backup->state, "recent")) {
         add(list, CODE_PROBLEM_COPY_OVERDUE, VALUES(.at = backup->copied_at_ms));
     }
 }
@@ -106,7 +107,7 @@ static bool has_host(const struct rpc_cluster_status *view, const struct backup_
         if (!slice_equal(members[i].name, backup->saved_on)) {
             continue;
         }
-        if (!is(members[i].standing, "removed")) {
+        if (!slice_is(members[i].standing, "removed")) {
             is_named = true;
         } else if (members[i].since_ms > backup->saved_at_ms) {
             return false;

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/text.h"
 #include "catalogue/hosts.h"
 #include "problem_list.h"
 
@@ -37,9 +38,10 @@ static void look_at_services(struct problem_list *list, const struct rpc_member 
     struct unit_names stopped = {0};
     struct unit_names outdated = {0};
     for (size_t i = 0; i < member->host.services.count; i++) {
-        if (is(services[i].state, "missing")) {
+        if (slice_is(services[i].state, "missing")) {
             name_unit(list->arena, &missing, services[i].unit);
-        } else if (is(services[i].state, "stopped") || is(services[i].state, "failed")) {
+        } else if (slice_is(services[i].state, "stopped") ||
+                   slice_is(services[i].state, "failed")) {
             name_unit(list->arena, &stopped, services[i].unit);
         } else if (services[i].outdated) {
             name_unit(list->arena, &outdated, services[i].unit);
@@ -103,7 +105,7 @@ void problems_hosts(struct problem_list *list, const struct rpc_cluster_status *
         if (list->count >= end && !member->self) {
             continue;
         }
-        if (is(member->host.state, "silent")) {
+        if (slice_is(member->host.state, "silent")) {
             topic_of(list, "host", member->name);
             add(list, CODE_PROBLEM_HOST_SILENT, VALUES(.node = member->name));
         }

@@ -11,6 +11,7 @@
 #include "appliance_list.h"
 #include "arrivals.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/imports.h"
 #include "store/appliance.h"
 #include "store/imports.h"
@@ -200,7 +201,7 @@ static bool has_failure(const struct rpc_cluster_status *view, const char *word,
     char wanted[RPC_ID_SIZE_MAX + 1];
     (void)snprintf(wanted, sizeof wanted, "%s%.*s", word, SLICE_ARG(name));
     for (size_t i = 0; i < view->problems.count; i++) {
-        if (problems[i].severe && is(problems[i].topic, wanted)) {
+        if (problems[i].severe && slice_is(problems[i].topic, wanted)) {
             return true;
         }
     }
@@ -220,8 +221,8 @@ static bool disks_refuse(const struct rpc_cluster_status *view)
     size_t voter_count = 0;
     size_t refusing_count = 0;
     for (size_t i = 0; i < view->members.count; i++) {
-        bool votes = is(members[i].role, "voter");
-        member_count += !is(members[i].standing, "removed");
+        bool votes = slice_is(members[i].role, "voter");
+        member_count += !slice_is(members[i].standing, "removed");
         voter_count += votes;
         refusing_count += votes && cannot_write(view, members[i].name);
     }

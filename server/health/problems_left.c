@@ -5,6 +5,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/text.h"
 #include "catalogue/setup.h"
 #include "problem_list.h"
 #include "protocol/appliances.h"
@@ -15,8 +16,8 @@ void problems_left(const struct daemon *daemon, struct problem_list *list,
                    const struct rpc_cluster_status *view, struct codec_list appliances)
 {
     /* A node that has registered is meant to work on its own. */
-    if (daemon->identity.left[0] == '\0' || !is(view->standing, "standalone") ||
-        is(view->registration.state, "registered")) {
+    if (daemon->identity.left[0] == '\0' || !slice_is(view->standing, "standalone") ||
+        slice_is(view->registration.state, "registered")) {
         return;
     }
     const struct rpc_appliance *items = appliances.items;

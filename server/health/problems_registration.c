@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/text.h"
 #include "catalogue/registration.h"
 #include "cloud/exchange_error.h"
 #include "cluster/registration_advice.h"
@@ -20,40 +21,41 @@ static void look_at_way(const struct daemon *daemon, struct problem_list *list,
 
 static const char *relay_remedy(const struct rpc_registration *view)
 {
-    if (is(view->state, "failed")) {
+    if (slice_is(view->state, "failed")) {
         return CODE_PHRASE_REGISTER_AGAIN;
     }
-    if (is(view->error_code, "module_disabled")) {
+    if (slice_is(view->error_code, "module_disabled")) {
         return CODE_PHRASE_ENABLE_MODULE;
     }
-    return is(view->error_code, "module_deleted") ? CODE_PHRASE_REGISTER_ANEW
-                                                  : CODE_PHRASE_CHECK_RELAY;
+    return slice_is(view->error_code, "module_deleted") ? CODE_PHRASE_REGISTER_ANEW
+                                                        : CODE_PHRASE_CHECK_RELAY;
 }
 
 static const char *retry_remedy(const struct rpc_registration *view)
 {
-    if (is(view->through, "connector")) {
+    if (slice_is(view->through, "connector")) {
         return CODE_PHRASE_CHECK_CONNECTOR;
     }
-    return is(view->state, "registered") ? CODE_PHRASE_RETRIES : CODE_PHRASE_RETRIES_OR_FORGET;
+    return slice_is(view->state, "registered") ? CODE_PHRASE_RETRIES
+                                               : CODE_PHRASE_RETRIES_OR_FORGET;
 }
 
 static void look_at_registration(struct problem_list *list, const struct rpc_registration *view)
 {
-    if (is(view->through, "relay") && view->error_code.size > 0) {
+    if (slice_is(view->through, "relay") && view->error_code.size > 0) {
         add(list, CODE_PROBLEM_RELAY_FAILS,
             VALUES(.advice = relay_remedy(view),
                    .cause = coded_field_join(view->error, view->error_coded),
                    .error_code = view->error_code));
         severe(list);
-    } else if (is(view->state, "failed")) {
+    } else if (slice_is(view->state, "failed")) {
         add(list, CODE_PROBLEM_REGISTRATION_FAILED,
             VALUES(.cause = coded_field_join(view->error, view->error_coded),
                    .advice = exchange_error_ends_token(view->error_code) ? CODE_PHRASE_NEW_TOKEN
                                                                          : CODE_PHRASE_SAME_TOKEN,
                    .error_code = view->error_code));
         severe(list);
-    } else if (is(view->state, "registered") && view->error_code.size > 0) {
+    } else if (slice_is(view->state, "registered") && view->error_code.size > 0) {
         add(list, CODE_PROBLEM_DEVICE_REFUSED,
             VALUES(.cause = coded_field_join(view->error, view->error_coded),
                    .advice = slice_equal(view->error_code, slice_of("device_suspended"))
@@ -62,8 +64,8 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
                    .error_code = view->error_code));
         severe(list);
     } else if (view->error.size > 0) {
-        const char *code = is(view->state, "registered") ? CODE_PROBLEM_REGISTRATION_UNCHECKED
-                                                         : CODE_PROBLEM_REGISTRATION_STALLS;
+        const char *code = slice_is(view->state, "registered") ? CODE_PROBLEM_REGISTRATION_UNCHECKED
+                                                               : CODE_PROBLEM_REGISTRATION_STALLS;
         add(list, code,
             VALUES(.state = view->state, .cause = coded_field_join(view->error, view->error_coded),
                    .error_code = view->error_code, .advice = retry_remedy(view)));
@@ -72,13 +74,14 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
 
 static bool is_movable(const struct rpc_registration *view)
 {
-    return view->through.size == 0 || is(view->through, "relay");
+    return view->through.size == 0 || slice_is(view->through, "relay");
 }
 
 static void look_at_machine(struct daemon *daemon, struct problem_list *list,
                             const struct rpc_registration *view)
 {
-    if (!view->lost || daemon->removed || (is_movable(view) && !is(view->state, "registered"))) {
+    if (!view->lost || daemon->removed ||
+        (is_movable(view) && !slice_is(view->state, "registered"))) {
         return;
     }
     topic(list, "machine");
@@ -94,11 +97,11 @@ static bool look_at_client(struct daemon *daemon, struct problem_list *list,
                            const struct rpc_registration *view)
 {
     struct credential_view client;
-    if (is(view->state, "disabled") ||
+    if (slice_is(view->state, "disabled") ||
         failed(store_credential(daemon->store, list->arena, (struct slice){0}, &client))) {
         return false;
     }
-    const bool is_elsewhere = is(view->through, "relay") && view->tenant.size > 0 &&
+    const bool is_elsewhere = slice_is(view->through, "relay") && view->tenant.size > 0 &&
                               organisation_is_known(client.organisation) &&
                               !slice_equal(client.organisation, view->tenant);
     if (is_elsewhere) {
@@ -119,7 +122,7 @@ static bool look_at_client(struct daemon *daemon, struct problem_list *list,
 static void look_at_appliance(struct daemon *daemon, struct problem_list *list,
                               const struct rpc_registration *view)
 {
-    if (is(view->verified, "gone")) {
+    if (slice_is(view->verified, "gone")) {
         topic_of(list, "registration_gone", view->appliance);
         add(list, CODE_PROBLEM_REGISTRATION_GONE, VALUES(.name = view->appliance));
         severe(list);
@@ -134,7 +137,7 @@ static void look_at_appliance(struct daemon *daemon, struct problem_list *list,
 
 static void look_at_leftover(struct problem_list *list, const struct rpc_leftover *leftover)
 {
-    if (is(leftover->through, "relay")) {
+    if (slice_is(leftover->through, "relay")) {
         topic_of(list, "leftover", leftover->device_id);
         add(list, CODE_PROBLEM_MODULE_LEFT,
             VALUES(.region = leftover->region, .organisation = leftover->tenant.size > 0
@@ -155,7 +158,7 @@ static void look_at_doubts(struct problem_list *list, const struct rpc_registrat
     for (size_t i = 0; i < view->leftovers.count; i++) {
         look_at_leftover(list, &leftovers[i]);
     }
-    if (view->outdated && view->through.size > 0 && !is(view->state, "disabled")) {
+    if (view->outdated && view->through.size > 0 && !slice_is(view->state, "disabled")) {
         topic(list, "registration-outdated");
         add(list, CODE_PROBLEM_REGISTRATION_OUTDATED, NULL);
     }
@@ -173,7 +176,7 @@ void problems_registration(struct daemon *daemon, struct problem_list *list,
     look_at_appliance(daemon, list, view);
     const bool is_elsewhere = look_at_client(daemon, list, view);
     /* In both cases the calls fail for the reason that was just given. */
-    if (!is_elsewhere && !(view->lost && is(view->through, "connector"))) {
+    if (!is_elsewhere && !(view->lost && slice_is(view->through, "connector"))) {
         topic(list, "registration");
         look_at_registration(list, view);
     }

@@ -5,10 +5,12 @@
  */
 #include "problem_list.h"
 
+#include "base/text.h"
+
 /* What its program knows. A member that holds the level announces less. */
 static uint64_t known_level(const struct rpc_member *member)
 {
-    return is(member->version, MUSTER_VERSION) ? STORE_LEVEL : member->level;
+    return slice_is(member->version, MUSTER_VERSION) ? STORE_LEVEL : member->level;
 }
 
 /* Until all members know it, what a newer version brings is refused. */
@@ -19,7 +21,7 @@ static void look_at_versions(struct problem_list *list, const struct rpc_cluster
     const struct rpc_member *oldest = NULL;
     for (size_t i = 0; i < view->members.count; i++) {
         const struct rpc_member *member = &members[i];
-        if (is(member->standing, "removed")) {
+        if (slice_is(member->standing, "removed")) {
             continue;
         }
         newest = newest == NULL || known_level(member) > known_level(newest) ? member : newest;
@@ -40,7 +42,8 @@ static void look_at_hold(struct problem_list *list, const struct rpc_cluster_sta
     const struct rpc_member *first = NULL;
     size_t count = 0;
     for (size_t i = 0; i < view->members.count; i++) {
-        if (!is(members[i].standing, "removed") && members[i].level < known_level(&members[i])) {
+        if (!slice_is(members[i].standing, "removed") &&
+            members[i].level < known_level(&members[i])) {
             first = first == NULL ? &members[i] : first;
             count++;
         }

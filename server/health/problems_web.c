@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "base/text.h"
 #include "problem_list.h"
 #include "problems.h"
 #include "store/web_access.h"
@@ -18,7 +19,7 @@ void problems_web(struct daemon *daemon, struct problem_list *list)
     }
     const struct web_certificate *all = certificates.items;
     for (size_t i = 0; i < certificates.count; i++) {
-        const bool is_page = is(slice_of(all[i].kind), "page");
+        const bool is_page = slice_is(slice_of(all[i].kind), "page");
         problem_certificate(
             list, is_page ? CODE_PROBLEM_PAGE_CERTIFICATE : CODE_PROBLEM_RELAY_CERTIFICATE,
             is_page ? "the web page on" : "the relay on", all[i].node, all[i].not_after_ms);

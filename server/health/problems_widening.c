@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/safeguards.h"
 #include "problem_list.h"
 #include "protocol/withheld.h"
@@ -35,7 +36,7 @@ void problems_widenings(struct daemon *daemon, struct problem_list *list)
         }
         list->topic = view_text(list->arena, "widened:%llu", (unsigned long long)one->number);
         add(list, codes[one->kind],
-            VALUES(.other = is(one->actor, "uid 0") ? slice_of("root") : one->actor,
+            VALUES(.other = slice_is(one->actor, "uid 0") ? slice_of("root") : one->actor,
                    .name = one->omissions != 0
                                ? slice_of(sighting_omitted_words(one->omissions, words))
                                : one->name));

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_tls.h"
 #include "protocol/roster.h"
@@ -164,16 +165,6 @@ static struct slice longer(struct slice one, struct slice other)
     return slice_compare(one, other) >= 0 ? one : other;
 }
 
-static uint64_t larger(uint64_t one, uint64_t other)
-{
-    return one > other ? one : other;
-}
-
-static uint64_t smaller(uint64_t one, uint64_t other)
-{
-    return one < other ? one : other;
-}
-
 /* A decoded text and what it was decoded from belong together. */
 static void merge_subject(const struct message_record *one, const struct message_record *other,
                           struct message_record *out)
@@ -221,9 +212,9 @@ static void merge_times(const struct message_record *one, const struct message_r
     } else if (message_dates_scan(other, one)) {
         one = other;
     }
-    out->revision = larger(one->revision, other->revision);
-    out->start_ms = smaller(one->start_ms, other->start_ms);
-    out->last_ms = larger(one->last_ms, other->last_ms);
+    out->revision = number_max(one->revision, other->revision);
+    out->start_ms = number_min(one->start_ms, other->start_ms);
+    out->last_ms = number_max(one->last_ms, other->last_ms);
 }
 
 static void merge_scalars(const struct message_record *one, const struct message_record *other,
@@ -242,9 +233,9 @@ static void merge_scalars(const struct message_record *one, const struct message
         out->request.user = longer(one->request.user, other->request.user);
     }
     out->cut = one->cut || other->cut;
-    out->icid = larger(one->icid, other->icid);
-    out->size = larger(one->size, other->size);
-    out->recipient_count = larger(one->recipient_count, other->recipient_count);
+    out->icid = number_max(one->icid, other->icid);
+    out->size = number_max(one->size, other->size);
+    out->recipient_count = number_max(one->recipient_count, other->recipient_count);
     out->direction = longer(one->direction, other->direction);
     out->sender = longer(one->sender, other->sender);
     out->message_id = longer(one->message_id, other->message_id);
@@ -681,7 +672,7 @@ void message_merge(const struct message_record *one, const struct message_record
     for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
         unite(lists[i].rules, lists[i].one, lists[i].other, arena, out, lists[i].out);
     }
-    out->recipient_count = larger(out->recipient_count, out->recipients.count);
+    out->recipient_count = number_max(out->recipient_count, out->recipients.count);
     keep_held(out);
     if (is_bare_scan(one) || is_bare_scan(other)) {
         out->roster = is_bare_scan(one) ? other->roster : one->roster;

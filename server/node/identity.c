@@ -19,10 +19,10 @@
 #include <unistd.h>
 
 #include "base/codec.h"
+#include "base/file.h"
 #include "base/hex.h"
 #include "base/random.h"
 #include "consensus/consensus.h"
-#include "file.h"
 #include "root_secret.h"
 #include "sealed_file.h"
 #include "store/leftover.h"

@@ -13,8 +13,8 @@
 #include <uv.h>
 
 #include "base/alloc.h"
+#include "base/file.h"
 #include "base/log.h"
-#include "file.h"
 
 /* Leaves the path of the folder, which is no lineage any more. */
 static struct status remove_identity(const char *data_directory, const char *lineage,

@@ -12,8 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/random.h"
-#include "file.h"
 
 /* Whoever else can read it has this node's keys; whoever can write it can take them away. */
 static struct status check_mode(const char *path, const struct stat *file)

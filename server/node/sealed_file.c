@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "base/crc32c.h"
+#include "base/file.h"
 #include "base/secret.h"
-#include "file.h"
 
 uint32_t sealed_file_checksum(struct slice content)
 {

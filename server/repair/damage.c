@@ -14,9 +14,10 @@
 #include <unistd.h>
 
 #include "base/fault.h"
+#include "base/file.h"
 #include "base/log.h"
 #include "base/random.h"
-#include "node/file.h"
+#include "base/text.h"
 #include "node/identity.h"
 #include "node/sealed_file.h"
 #include "store/command.h"
@@ -260,13 +261,6 @@ struct status damage_move_aside(const char *path, const struct damage *damage)
     return failed(status) ? status : file_sync_folder(path);
 }
 
-static bool ends_with(const char *name, const char *ending)
-{
-    size_t size = strlen(name);
-    size_t ending_size = strlen(ending);
-    return size > ending_size && strcmp(name + size - ending_size, ending) == 0;
-}
-
 /* What cannot be looked at counts as being there: what follows from its absence throws data away. */
 static bool log_has(const char *path, const char *ending)
 {
@@ -279,7 +273,7 @@ static bool log_has(const char *path, const char *ending)
     }
     errno = 0;
     for (struct dirent *entry = readdir(folder); entry != NULL && !found; entry = readdir(folder)) {
-        found = ends_with(entry->d_name, ending);
+        found = slice_ends(slice_of(entry->d_name), ending);
     }
     found = found || errno != 0;
     (void)closedir(folder);

@@ -11,9 +11,9 @@
 
 #include "base/clock.h"
 #include "base/fault.h"
+#include "base/file.h"
 #include "base/x509.h"
 #include "heir.h"
-#include "node/file.h"
 #include "node/issue.h"
 #include "sealed_snapshot.h"
 

@@ -9,7 +9,7 @@
 #include <unistd.h>
 #include <zstd.h>
 
-#include "node/file.h"
+#include "base/file.h"
 
 #define PIECE_SIZE 65536U
 #define LEVEL 1 /* Most of a large state is compressed already. */

@@ -16,12 +16,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/hex.h"
 #include "base/random.h"
 #include "catalogue/maintenance.h"
 #include "image_compression.h"
 #include "lasting_key.h"
-#include "node/file.h"
 #include "store/seal.h"
 
 #define RECOVERY_LABEL "muster recovery key 1"

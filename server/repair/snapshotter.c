@@ -18,6 +18,7 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "catalogue/cluster.h"
@@ -26,7 +27,6 @@
 #include "image_compression.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "node/file.h"
 #include "node/suspension.h"
 #include "node/view_text.h"
 #include "protocol/recovery.h"

@@ -21,10 +21,10 @@
 
 #include "base/clock.h"
 #include "base/fault.h"
+#include "base/file.h"
 #include "base/log.h"
 #include "cluster/announce.h"
 #include "heir.h"
-#include "node/file.h"
 #include "node/identity.h"
 #include "node/machine.h"
 

@@ -10,6 +10,7 @@
 
 #include "affected_tally.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "catalogue/notes.h"
 #include "link_history.h"
 #include "merge/message_inherit.h"
@@ -64,15 +65,10 @@ struct gathering {
     bool is_complete;
 };
 
-static uint64_t before(uint64_t at_ms, uint64_t span_ms)
-{
-    return at_ms > span_ms ? at_ms - span_ms : 0;
-}
-
 static uint64_t start_of_wave(const struct gathering *gathering)
 {
     const uint64_t from_ms = gathering->plan->period.from_ms;
-    return from_ms != 0 ? from_ms : before(gathering->first_ms, AFFECTED_LEAD_MS);
+    return from_ms != 0 ? from_ms : number_minus(gathering->first_ms, AFFECTED_LEAD_MS);
 }
 
 static bool is_web(const struct message_record *record)
@@ -601,14 +597,14 @@ static void walk_link(struct gathering *gathering, struct affected_link *link,
     struct search_choice choices[] = {
         {kind, link->value},
         {RECORD_KEY_CLASS, slice_of(is_reply ? RECORD_CLASS_MAIL : RECORD_DIRECTION_WEB)}};
-    struct search_plan plan = {.terms = {.items = {{.choices = &choices[0], .count = 1},
-                                                   {.choices = &choices[1], .count = 1}},
-                                         .count = 2},
-                               .period.from_ms = is_reply ? link->first_ms
-                                                          : before(link->first_ms, CLOCK_SLACK_MS)};
+    struct search_plan plan = {
+        .terms = {.items = {{.choices = &choices[0], .count = 1},
+                            {.choices = &choices[1], .count = 1}},
+                  .count = 2},
+        .period.from_ms = is_reply ? link->first_ms : number_minus(link->first_ms, CLOCK_SLACK_MS)};
     struct arena arena = {0};
     if (gathering->wave != NULL && !is_reply) {
-        plan.period.from_ms = before(start_of_wave(gathering), CLOCK_SLACK_MS);
+        plan.period.from_ms = number_minus(start_of_wave(gathering), CLOCK_SLACK_MS);
     }
     if (!failed(report->status)) {
         search_plan_branch(&plan, &arena);
@@ -746,7 +742,7 @@ static void note_unseen_clicks(const struct gathering *gathering, struct codec_l
     for (size_t i = 0; i < gathering->hosts.count; i++) {
         first_ms = MIN(first_ms, gathering->hosts.items[i].first_ms);
     }
-    const struct period since = {.from_ms = before(first_ms, CLOCK_SLACK_MS)};
+    const struct period since = {.from_ms = number_minus(first_ms, CLOCK_SLACK_MS)};
     if (gathering->hosts.count == 0) {
         note_list_add(notes, &report->arena, CODED_LINKS_NOT_LOGGED());
     } else if (affected_probe_choices(report, &web, 1, since) == FAMILIARITY_NEW) {

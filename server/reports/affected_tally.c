@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/number.h"
+
 /* Stands between a person and a host in `next`. No name has it, and it sorts before all they have. */
 #define PLACE_SEPARATOR "\t"
 #define PLACE_SIZE (MESSAGE_ADDRESS_SIZE_MAX + MESSAGE_TEXT_SIZE_MAX + 2)
@@ -58,11 +60,6 @@ void affected_tally_add(struct affected_tally *tally, struct meeting meeting)
     }
 }
 
-static int compare_numbers(uint64_t left, uint64_t right)
-{
-    return (left > right) - (left < right);
-}
-
 bool affected_tally_has_subject(const struct affected_tally *tally, struct slice person,
                                 struct slice subject)
 {
@@ -85,7 +82,7 @@ static int compare_visits(const void *left, const void *right)
     const struct meeting *r = right;
     int order = slice_compare(l->person, r->person);
     order = order != 0 ? order : slice_compare(l->host, r->host);
-    return order != 0 ? order : compare_numbers(l->at_ms, r->at_ms);
+    return order != 0 ? order : number_compare(l->at_ms, r->at_ms);
 }
 
 /* Take a wrapped request off its list if `*direct`, the nearest other one, shows where it led. */
@@ -139,7 +136,7 @@ static int compare_names(const void *left, const void *right)
 {
     const struct slice *l = left;
     const struct slice *r = right;
-    const int order = compare_numbers(l->size, r->size);
+    const int order = number_compare(l->size, r->size);
     return order != 0 ? order : strncasecmp(l->data, r->data, l->size);
 }
 
@@ -164,9 +161,9 @@ static int compare_sequences(const void *left, const void *right)
 {
     const struct meeting *l = left;
     const struct meeting *r = right;
-    int order = compare_numbers(l->sequence, r->sequence);
-    order = order != 0 ? order : compare_numbers(r->unnamed, l->unnamed);
-    return order != 0 ? order : compare_numbers(l->list, r->list);
+    int order = number_compare(l->sequence, r->sequence);
+    order = order != 0 ? order : number_compare(r->unnamed, l->unnamed);
+    return order != 0 ? order : number_compare(l->list, r->list);
 }
 
 static void count_totals(struct meeting *meetings, size_t count, struct rpc_affected *out)
@@ -186,7 +183,7 @@ static void count_totals(struct meeting *meetings, size_t count, struct rpc_affe
 
 static int compare_rows(const struct meeting *l, const struct meeting *r)
 {
-    int order = compare_numbers(l->list, r->list);
+    int order = number_compare(l->list, r->list);
     order = order != 0 ? order : slice_compare(l->person, r->person);
     return order != 0 ? order : slice_compare(l->host, r->host);
 }
@@ -196,8 +193,8 @@ static int compare_meetings(const void *left, const void *right)
     const struct meeting *l = left;
     const struct meeting *r = right;
     int order = compare_rows(l, r);
-    order = order != 0 ? order : compare_numbers(l->at_ms, r->at_ms);
-    return order != 0 ? order : compare_numbers(l->sequence, r->sequence);
+    order = order != 0 ? order : number_compare(l->at_ms, r->at_ms);
+    return order != 0 ? order : number_compare(l->sequence, r->sequence);
 }
 
 static struct slice place_of(const struct meeting *meeting, char out[PLACE_SIZE])

@@ -7,9 +7,9 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "protocol/record_result.h"
 #include "search/message_finder.h"
 
@@ -30,13 +30,6 @@ static struct slice keep(struct holding *holding, struct slice text)
     return arena_copy(&holding->report->arena, text);
 }
 
-/* CEF writes the name of a quarantine in capitals. */
-static bool is_same_name(struct slice one, struct slice other)
-{
-    return one.size == other.size &&
-           (one.size == 0 || strncasecmp(one.data, other.data, one.size) == 0);
-}
-
 /* NULL if there are too many. */
 static struct rpc_held_place *find_place(struct holding *holding, struct slice name)
 {
@@ -45,7 +38,7 @@ static struct rpc_held_place *find_place(struct holding *holding, struct slice n
     name = slice_cut(name, MESSAGE_TEXT_SIZE_MAX);
     for (size_t i = 0; i < list->count; i++) {
         if (slice_equal(places[i].disposition, holding->disposition) &&
-            is_same_name(places[i].place, name)) {
+            slice_equal_caseless(places[i].place, name)) {
             /* Lower case sorts last: the name is shown as the mail log has it. */
             places[i].place =
                 slice_compare(name, places[i].place) > 0 ? keep(holding, name) : places[i].place;

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "https/json_read.h"
 #include "report_overlap.h"
 #include "search/message_copies.h"
@@ -118,11 +119,6 @@ static json_t *parts_among(void)
 static uint64_t count_in(const json_t *parent, const char *name)
 {
     return json_number(json_object_get(parent, name), "doc_count", 0);
-}
-
-static uint64_t at_most(uint64_t count, uint64_t bound)
-{
-    return count < bound ? count : bound;
 }
 
 static const json_t *buckets_in(const json_t *parent, const char *name)
@@ -287,7 +283,7 @@ static bool add_to_count(void *context, const struct archive_hit *hit,
 static uint64_t count_sure(const json_t *answer, const char *part)
 {
     const uint64_t all = count_in(results_of(answer), part);
-    return all - at_most(count_in(json_object_get(results_of(answer), "doubtful"), part), all);
+    return all - number_min(count_in(json_object_get(results_of(answer), "doubtful"), part), all);
 }
 
 uint64_t report_archive_count(struct report *report, const struct search_plan *whole,
@@ -308,8 +304,8 @@ uint64_t report_archive_count(struct report *report, const struct search_plan *w
     const uint64_t total =
         json_number(json_object_get(json_object_get(answer, "hits"), "total"), "value", 0);
     out->count = total > doubtful ? total - doubtful : 0;
-    out->requests = at_most(count_sure(answer, "requests"), out->count);
-    out->uncounted = at_most(count_sure(answer, "uncounted"), out->count - out->requests);
+    out->requests = number_min(count_sure(answer, "requests"), out->count);
+    out->uncounted = number_min(count_sure(answer, "uncounted"), out->count - out->requests);
     json_decref(answer);
     const uint64_t end_at_ms =
         doubtful > READ_COUNT_MAX ? 0 : clock_monotonic_ms() + READ_SLOWNESS * reading_ms;
@@ -462,7 +458,7 @@ struct ranked_values report_archive_rank(struct archive_ranking *ranking, size_t
     const json_t *buckets = json_object_get(values, "buckets");
     const uint64_t error =
         json_number(values, "doc_count_error_upper_bound", values == NULL ? 0 : UINT32_MAX);
-    const size_t count = at_most(json_array_size(buckets), count_max);
+    const size_t count = number_min(json_array_size(buckets), count_max);
     struct ranked_values out = {
         .items = arena_alloc(arena, count, sizeof *out.items), .error = error, .bound = error};
     for (; out.count < count; out.count++) {
@@ -568,8 +564,8 @@ static void read_total(const json_t *bucket, uint64_t from_ms, struct rpc_case_o
     struct rpc_case_day *counts = total->days.items;
     const json_t *days = buckets_in(json_object_get(bucket, "recent"), "days");
     total->messages = json_number(bucket, "doc_count", 0);
-    total->requests = at_most(count_in(bucket, "requests"), total->messages);
-    total->uncounted = at_most(count_in(bucket, "uncounted"), total->messages - total->requests);
+    total->requests = number_min(count_in(bucket, "requests"), total->messages);
+    total->uncounted = number_min(count_in(bucket, "uncounted"), total->messages - total->requests);
     total->last_seen_ms = time_in(bucket, "last");
     total->days.count = RPC_CASE_DAYS;
     for (size_t i = 0; i < json_array_size(days); i++) {
@@ -577,9 +573,9 @@ static void read_total(const json_t *bucket, uint64_t from_ms, struct rpc_case_o
         const uint64_t index = (json_number(day, "key", UINT64_MAX) - from_ms) / REPORT_DAY_MS;
         if (index < RPC_CASE_DAYS) {
             counts[index].messages = json_number(day, "doc_count", 0);
-            counts[index].requests = at_most(count_in(day, "requests"), counts[index].messages);
-            counts[index].uncounted = at_most(count_in(day, "uncounted"),
-                                              counts[index].messages - counts[index].requests);
+            counts[index].requests = number_min(count_in(day, "requests"), counts[index].messages);
+            counts[index].uncounted = number_min(count_in(day, "uncounted"),
+                                                 counts[index].messages - counts[index].requests);
         }
     }
 }

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "protocol/header_address.h"
 #include "protocol/sender_tag.h"
 #include "search/message_finder.h"
@@ -33,11 +34,6 @@ struct comparing {
     /* Gets a From domain that was logged without its address. May be NULL. */
     void (*compare_domain)(struct comparing *comparing, struct slice domain);
 };
-
-static struct slice part(struct slice text, size_t from, size_t to)
-{
-    return (struct slice){.data = (const char *)text.data + from, .size = to - from};
-}
 
 /* Of the last such byte; the text's size if it has none. */
 static size_t find_last(struct slice text, char byte)
@@ -177,18 +173,18 @@ static bool is_joined(struct slice mailbox, struct slice first, struct slice las
     const size_t size = first.size + last.size;
     return (mailbox.size == size ||
             (mailbox.size == size + 1 && !is_letter(((const char *)mailbox.data)[first.size]))) &&
-           slice_equal(part(mailbox, 0, first.size), first) &&
-           slice_equal(part(mailbox, mailbox.size - last.size, mailbox.size), last);
+           slice_equal(slice_part(mailbox, 0, first.size), first) &&
+           slice_equal(slice_part(mailbox, mailbox.size - last.size, mailbox.size), last);
 }
 
 static void compare_name(struct comparing *comparing, struct slice address, struct slice name)
 {
-    const struct slice mailbox = part(address, 0, find_last(address, '@'));
+    const struct slice mailbox = slice_part(address, 0, find_last(address, '@'));
     const struct slice first = comparing->words[0];
     const struct slice last = comparing->words[comparing->word_count - 1];
     if (has_all_words(comparing, mailbox) || has_all_words(comparing, name) ||
         (comparing->word_count > 1 &&
-         (is_joined(mailbox, first, last) || is_joined(mailbox, part(first, 0, 1), last)))) {
+         (is_joined(mailbox, first, last) || is_joined(mailbox, slice_part(first, 0, 1), last)))) {
         add_value(comparing, address);
     }
 }
@@ -205,7 +201,7 @@ static bool split_name(struct slice name, struct comparing *comparing)
             return false;
         }
         if (end > from) {
-            comparing->words[comparing->word_count++] = part(name, from, end);
+            comparing->words[comparing->word_count++] = slice_part(name, from, end);
         }
     }
     return comparing->word_count > 0;
@@ -271,7 +267,8 @@ static bool contains(struct slice text, struct slice value)
 static void compare_domain(struct comparing *comparing, struct slice domain)
 {
     const struct slice value = comparing->words[0];
-    if (contains(domain, part(value, 0, find_last(value, '.'))) || search_is_slip(value, domain)) {
+    if (contains(domain, slice_part(value, 0, find_last(value, '.'))) ||
+        search_is_slip(value, domain)) {
         add_value(comparing, domain);
     }
 }
@@ -280,7 +277,7 @@ static void compare_value(struct comparing *comparing, struct slice address, str
 {
     const struct slice value = comparing->words[0];
     const size_t at = find_last(address, '@');
-    const struct slice domain = part(address, at + 1, address.size);
+    const struct slice domain = slice_part(address, at + 1, address.size);
     (void)name;
     if (find_last(value, '@') < value.size) {
         if (slice_equal(slice_cut(address, value.size), value) || search_is_slip(value, address)) {
@@ -289,7 +286,8 @@ static void compare_value(struct comparing *comparing, struct slice address, str
         return;
     }
     compare_domain(comparing, domain);
-    if (contains(part(address, 0, at), value) || search_is_slip(value, part(address, 0, at))) {
+    if (contains(slice_part(address, 0, at), value) ||
+        search_is_slip(value, slice_part(address, 0, at))) {
         add_value(comparing, address);
     }
 }
@@ -298,7 +296,7 @@ void search_similar_to_value(struct report *report, const struct rpc_search *wid
                              struct slice value, struct similar_values *out)
 {
     if (value.size > 0 && *(const char *)value.data == '@') {
-        value = part(value, 1, value.size);
+        value = slice_part(value, 1, value.size);
     }
     struct comparing comparing = {.report = report,
                                   .found = out,

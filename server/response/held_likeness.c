@@ -7,8 +7,8 @@
 
 #include <ctype.h>
 #include <stdlib.h>
-#include <strings.h>
 
+#include "base/text.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/quarantines.h"
 #include "store/entry.h"
@@ -18,16 +18,10 @@
 /* In UTF-8. A text is cut between characters. */
 #define CHARACTER_SIZE_MAX 4
 
-static bool is_same(struct slice one, struct slice other)
-{
-    return one.size == other.size &&
-           (one.size == 0 || strncasecmp(one.data, other.data, one.size) == 0);
-}
-
 static bool has_recipient(const struct quarantine_row *row, struct slice recipient)
 {
     for (size_t i = 0; i < row->recipient_count; i++) {
-        if (is_same(row->recipients[i], recipient)) {
+        if (slice_equal_caseless(row->recipients[i], recipient)) {
             return true;
         }
     }
@@ -163,8 +157,8 @@ static struct likeness compare_spam(const struct holder *holder, const struct qu
         return (struct likeness){.state = agrees ? COPY_FOUND : COPY_GUESSED};
     }
     /* A filter may rewrite the subject or the From header, which not every log has. */
-    const bool has_sender =
-        is_same(row->sender, held->from) || is_same(row->sender, held->message->sender);
+    const bool has_sender = slice_equal_caseless(row->sender, held->from) ||
+                            slice_equal_caseless(row->sender, held->message->sender);
     if (!has_sender && subjects != AGREEMENT_YES &&
         (subjects == AGREEMENT_NO || held->from.size > 0)) {
         return (struct likeness){.state = COPY_GONE};
@@ -185,7 +179,7 @@ static struct likeness compare_by_mid(const struct holder *holder, const struct 
                                       const struct held_message *held)
 {
     const struct rpc_wave_message *message = held->message;
-    const bool has_sender = is_same(row->sender, message->sender);
+    const bool has_sender = slice_equal_caseless(row->sender, message->sender);
     if (row->esa_mid != message->mid || (!has_sender && message->sender.size > 0)) {
         return (struct likeness){.state = COPY_GONE};
     }

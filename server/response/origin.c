@@ -8,6 +8,7 @@
 #include <strings.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "store/appliance.h"
 
 struct origin {
@@ -49,13 +50,6 @@ static bool is_same(struct slice one, struct slice other)
            strncasecmp(one.data, other.data, one.size) == 0;
 }
 
-static struct slice first_label(struct slice name)
-{
-    const char *period = name.size == 0 ? NULL : memchr(name.data, '.', name.size);
-    return period == NULL ? name
-                          : (struct slice){name.data, (size_t)(period - (const char *)name.data)};
-}
-
 /* An IP address is no host name: its last label is a number. */
 static bool has_domain(struct slice name)
 {
@@ -64,13 +58,13 @@ static bool has_domain(struct slice name)
     while (end > 0 && bytes[end - 1] >= '0' && bytes[end - 1] <= '9') {
         end--;
     }
-    return first_label(name).size < name.size && bytes[end - 1] != '.';
+    return slice_before_any(name, ".").size < name.size && bytes[end - 1] != '.';
 }
 
 /* Not the reverse: a host with a domain may be of any domain, and so of a gateway that muster does not know. */
 static bool is_short_for(struct slice name, struct slice host)
 {
-    return has_domain(name) && is_same(first_label(name), host);
+    return has_domain(name) && is_same(slice_before_any(name, "."), host);
 }
 
 /* False if no name fits. `*out` is empty if those of several gateways do. */

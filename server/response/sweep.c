@@ -5,7 +5,7 @@
  */
 #include "sweep.h"
 
-#include <strings.h>
+#include "base/text.h"
 
 #define MINUTE_MS UINT64_C(60000)
 /* A page repeats this part of the one before: 5 rows of 100. */
@@ -23,21 +23,12 @@ static bool is_open(const struct sweep_want *want)
     return want->found == NULL && !want->is_covered;
 }
 
-static bool contains(struct slice text, struct slice part)
-{
-    for (size_t at = 0; part.size > 0 && at + part.size <= text.size; at++) {
-        if (strncasecmp((const char *)text.data + at, part.data, part.size) == 0) {
-            return true;
-        }
-    }
-    return part.size == 0;
-}
-
 /* Whether `wide` shows all that `narrow` does. */
 static bool covers(const struct quarantine_query *wide, const struct quarantine_query *narrow)
 {
     return wide->from_ms <= narrow->from_ms && wide->to_ms >= narrow->to_ms &&
-           contains(narrow->sender, wide->sender) && contains(narrow->recipient, wide->recipient);
+           slice_contains_caseless(narrow->sender, wide->sender) &&
+           slice_contains_caseless(narrow->recipient, wide->recipient);
 }
 
 bool sweep_has_number(const struct sweep_want *want, const struct sweep_row *row)
@@ -52,9 +43,9 @@ bool sweep_has_number(const struct sweep_want *want, const struct sweep_row *row
     bool has_recipient =
         query->recipient.size == 0 || row->row.recipient_count < row->row.recipient_total;
     for (size_t i = 0; i < row->row.recipient_count && !has_recipient; i++) {
-        has_recipient = contains(row->row.recipients[i], query->recipient);
+        has_recipient = slice_contains_caseless(row->row.recipients[i], query->recipient);
     }
-    return has_recipient && contains(row->row.sender, query->sender) &&
+    return has_recipient && slice_contains_caseless(row->row.sender, query->sender) &&
            row->to_ms + MINUTE_MS >= query->from_ms && row->from_ms <= query->to_ms + MINUTE_MS;
 }
 
@@ -170,10 +161,10 @@ static void widen(struct quarantine_query *query, const struct quarantine_query 
 {
     query->from_ms = other->from_ms < query->from_ms ? other->from_ms : query->from_ms;
     query->to_ms = other->to_ms > query->to_ms ? other->to_ms : query->to_ms;
-    if (!contains(other->sender, query->sender)) {
+    if (!slice_contains_caseless(other->sender, query->sender)) {
         query->sender = slice_of("");
     }
-    if (!contains(other->recipient, query->recipient)) {
+    if (!slice_contains_caseless(other->recipient, query->recipient)) {
         query->recipient = slice_of("");
     }
 }
@@ -185,7 +176,8 @@ static void search_together(struct sweep *sweep, struct wants wants, struct slic
     struct quarantine_query query = {0};
     size_t count = 0;
     for (const struct sweep_want *want = wants.all; want < wants.all + wants.count; want++) {
-        if (!is_open(want) || (sender.size > 0 && !contains(sender, want->query.sender))) {
+        if (!is_open(want) ||
+            (sender.size > 0 && !slice_contains_caseless(sender, want->query.sender))) {
             continue;
         }
         if (count++ == 0) {

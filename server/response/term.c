@@ -9,6 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/text.h"
 #include "catalogue/appliance_calls.h"
 #include "protocol/pivot.h"
 
@@ -73,22 +74,11 @@ static const struct reference {
     {'@', NULL, NULL},
 };
 
-static bool is_type(struct slice type, const char *name)
-{
-    return slice_equal(type, slice_of(name));
-}
-
-static struct slice domain_of(struct slice address)
-{
-    const char *at = memchr(address.data, '@', address.size);
-    return (struct slice){at + 1, address.size - (size_t)(at + 1 - (const char *)address.data)};
-}
-
 struct record_observable term_site(const struct term *term)
 {
-    return is_type(term->observable.type, "email") || is_type(term->observable.type, "from")
+    return slice_is(term->observable.type, "email") || slice_is(term->observable.type, "from")
                ? (struct record_observable){.type = slice_of("domain"),
-                                            .value = domain_of(term->observable.value)}
+                                            .value = slice_after_first(term->observable.value, '@')}
                : term->observable;
 }
 
@@ -121,17 +111,12 @@ static struct status normalise_sender(struct slice value, struct arena *arena,
         return refuse_character('\x80');
     }
     if (!record_key_normalise(RECORD_KEY_SENDER, value, address, &value) ||
-        !record_key_normalise(RECORD_KEY_DOMAIN, domain_of(value), buffer, &domain) ||
-        !slice_equal(domain, domain_of(value))) {
+        !record_key_normalise(RECORD_KEY_DOMAIN, slice_after_first(value, '@'), buffer, &domain) ||
+        !slice_equal(domain, slice_after_first(value, '@'))) {
         return fail_as(STATUS_INVALID, CODED_TERM_NOT_ADDRESS());
     }
     *out = (struct record_observable){.value = arena_copy(arena, value)};
     return OK;
-}
-
-static bool is_one_of(char c, const char *set)
-{
-    return c != '\0' && strchr(set, c) != NULL;
 }
 
 static bool is_letter_or_digit(char c)
@@ -152,11 +137,6 @@ struct url {
     struct slice rest;
 };
 
-static struct slice span(const char *from, const char *to)
-{
-    return (struct slice){from, (size_t)(to - from)};
-}
-
 /* Of a valid URL. */
 static struct url split_url(struct slice text)
 {
@@ -165,18 +145,18 @@ static struct url split_url(struct slice text)
     const char *port = (const char *)host.data + host.size;
     const char *end = (const char *)text.data + text.size;
     const char *rest = port;
-    while (rest < end && is_one_of(*rest, ":0123456789")) {
+    while (rest < end && byte_is_among(*rest, ":0123456789")) {
         rest++;
     }
-    return (struct url){span(text.data, login), span(login, host.data), host, span(port, rest),
-                        span(rest, end)};
+    return (struct url){slice_between(text.data, login), slice_between(login, host.data), host,
+                        slice_between(port, rest), slice_between(rest, end)};
 }
 
 /* Does it begin with the slash that the one form adds to "http://a.test" or "http://a.test?b"? */
 static bool has_root_slash(struct slice rest)
 {
     const char *bytes = rest.data;
-    return rest.size > 0 && bytes[0] == '/' && (rest.size == 1 || is_one_of(bytes[1], "?#"));
+    return rest.size > 0 && bytes[0] == '/' && (rest.size == 1 || byte_is_among(bytes[1], "?#"));
 }
 
 /* Does it choose what a shared page shows, as in "/#/doc/7", "/#7" or "/view#id=7"? */
@@ -185,7 +165,7 @@ static bool is_route(struct slice before, struct slice fragment)
     const char *bytes = fragment.data;
     for (size_t i = 0; i < fragment.size; i++) {
         const bool is_padding = i + 1 == fragment.size || bytes[i + 1] == '=';
-        if (is_one_of(bytes[i], "/!?&:") || (bytes[i] == '=' && !is_padding)) {
+        if (byte_is_among(bytes[i], "/!?&:") || (bytes[i] == '=' && !is_padding)) {
             return true;
         }
     }
@@ -199,7 +179,7 @@ static struct slice without_fragment(struct slice rest)
     for (size_t i = 1; i < rest.size; i++) {
         if (bytes[i] == '#' && bytes[i - 1] != '&') {
             const struct slice before = {bytes, i};
-            return is_route(before, span(bytes + i, bytes + rest.size)) ? rest : before;
+            return is_route(before, slice_between(bytes + i, bytes + rest.size)) ? rest : before;
         }
     }
     return rest;
@@ -249,9 +229,9 @@ static void put(struct writer *writer, const char *piece)
 
 static void put_character(struct writer *writer, char c)
 {
-    if (is_letter_or_digit(c) || is_one_of(c, writer->form->plain)) {
+    if (is_letter_or_digit(c) || byte_is_among(c, writer->form->plain)) {
         put(writer, (char[]){c, '\0'});
-    } else if (is_one_of(c, writer->form->special)) {
+    } else if (byte_is_among(c, writer->form->special)) {
         put(writer, (char[]){'[', c, ']', '\0'});
     } else if (!failed(writer->status)) {
         writer->status = refuse_character(c);
@@ -309,7 +289,7 @@ static void put_url(struct writer *writer, struct slice value)
 {
     struct url url = split_url(value);
     if (writer->form == &forms[TERM_OLDER_URL]) {
-        put_text(writer, span(value.data, url.rest.data));
+        put_text(writer, slice_between(value.data, url.rest.data));
     } else {
         put_either_case(writer, url.scheme);
         put(writer, URL_LOGIN);
@@ -362,7 +342,7 @@ struct status term_make(struct slice type, struct slice value, struct arena *are
                         struct term *out)
 {
     const struct term_form *form = forms;
-    while (form < forms + TERM_COUNT && !is_type(type, form->type)) {
+    while (form < forms + TERM_COUNT && !slice_is(type, form->type)) {
         form++;
     }
     if (form == forms + TERM_COUNT) {
@@ -391,10 +371,10 @@ struct status term_make(struct slice type, struct slice value, struct arena *are
 
 void term_twin(const struct term *term, struct term *out)
 {
-    const bool is_email = is_type(term->observable.type, "email");
+    const bool is_email = slice_is(term->observable.type, "email");
     const struct term_form *form = &forms[is_email ? TERM_FROM : TERM_EMAIL];
     *out = (struct term){0};
-    if ((is_email || is_type(term->observable.type, "from")) &&
+    if ((is_email || slice_is(term->observable.type, "from")) &&
         !failed(write_text(form, term->observable.value, out->text))) {
         memcpy(out->previous, out->text, sizeof out->previous);
         memcpy(out->older, out->text, sizeof out->older);
@@ -459,7 +439,7 @@ static bool is_whole_login(struct slice login)
 {
     const char *bytes = login.data;
     for (size_t i = 0; i < login.size; i++) {
-        if (is_one_of(bytes[i], " \"<>")) {
+        if (byte_is_among(bytes[i], " \"<>")) {
             return false;
         }
     }

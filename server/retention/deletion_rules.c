@@ -5,6 +5,7 @@
  */
 #include "deletion_rules.h"
 
+#include "base/number.h"
 #include "protocol/record.h"
 #include "store/archive.h"
 
@@ -17,11 +18,6 @@
 _Static_assert(RETENTION_KIND_WEB == RECORD_WEB && RETENTION_KEY_CLASS == RECORD_KEY_CLASS &&
                    RETENTION_KEY_DISPOSITION == RECORD_KEY_DISPOSITION,
                "the store tells the classes by these");
-
-static uint64_t lower(uint64_t one, uint64_t other)
-{
-    return one < other ? one : other;
-}
 
 bool retention_is_set(const struct retention_view *view)
 {
@@ -58,7 +54,7 @@ static struct class_rules read_class(const struct retention_class_view *view,
     rules.may_have_expired = rules.cutoff_ms > 0 && view->count > 0 &&
                              (view->oldest_ms < rules.cutoff_ms || view->has_misdated);
     if (confirmed->days == view->days) {
-        rules.confirmed_before_ms = lower(confirmed->before_ms, rules.cutoff_ms);
+        rules.confirmed_before_ms = number_min(confirmed->before_ms, rules.cutoff_ms);
         rules.confirmed_sequence = confirmed->sequence;
     }
     return rules;
@@ -70,7 +66,7 @@ static struct future_rules read_future(const struct retention_class_view *view,
 {
     const struct deletion_confirm *confirmed = &state->by_future[retention_class].figures;
     const uint64_t cutoff_ms = all->classes[retention_class].cutoff_ms;
-    const uint64_t deleted_ms = lower(view->complete_from_ms, all->now_ms);
+    const uint64_t deleted_ms = number_min(view->complete_from_ms, all->now_ms);
     const uint64_t kept_from_ms = cutoff_ms > deleted_ms ? cutoff_ms : deleted_ms;
     struct future_rules rules = {0};
     if (view->count > 0 && (view->oldest_ms < kept_from_ms || view->has_misdated)) {
@@ -91,8 +87,8 @@ static struct future_rules read_future(const struct retention_class_view *view,
 static void read_released(const struct export_view *export, uint64_t outbox_max,
                           uint64_t archived_last, struct deletion_rules *out)
 {
-    const struct release_rules all = {lower(export->last_sequence, archived_last), UINT64_MAX};
-    const struct release_rules settled = {lower(export->mark, archived_last), 0};
+    const struct release_rules all = {number_min(export->last_sequence, archived_last), UINT64_MAX};
+    const struct release_rules settled = {number_min(export->mark, archived_last), 0};
     for (unsigned i = 0; i < DELETION_REASON_COUNT; i++) {
         out->released[i] = export->enabled ? settled : all;
     }
@@ -131,7 +127,7 @@ static void find_limits(const struct deletion_view *state, const struct store_si
     const uint64_t record_size = size->used_by_records / (size->record_count + 1);
     out->records.in_force =
         find_in_force(&out->records, is_new ? UINT64_MAX : stored->records_max, allowance);
-    out->space.in_force = lower(
+    out->space.in_force = number_min(
         find_in_force(&out->space, is_new ? UINT64_MAX : stored->size_max, allowance * record_size),
         size->map / 100 * HELD_PERCENT_MAX);
     out->records.is_confirmed = state->by_records_max.figures.record_count > 0 &&

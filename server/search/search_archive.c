@@ -5,15 +5,11 @@
  */
 #include "search_archive.h"
 
+#include "base/text.h"
 #include "catalogue/opensearch.h"
 #include "https/json_read.h"
 #include "protocol/record_outcome.h"
 #include "protocol/sender_tag.h"
-
-static bool begins(struct slice text, const char *word)
-{
-    return text.size >= strlen(word) && memcmp(text.data, word, strlen(word)) == 0;
-}
 
 static enum archive_scope scope_of(const struct search_choice *choice)
 {
@@ -22,7 +18,7 @@ static enum archive_scope scope_of(const struct search_choice *choice)
     /* A web request has its class only together with its direction. */
     if (choice->kind == RECORD_KEY_CLASS &&
         record_key_normalise(choice->kind, choice->text, room, &class)) {
-        return begins(class, RECORD_DIRECTION_WEB) ? ARCHIVE_WEB : ARCHIVE_MAIL;
+        return slice_begins(class, RECORD_DIRECTION_WEB) ? ARCHIVE_WEB : ARCHIVE_MAIL;
     }
     /* No web request is ever held. */
     if (choice->kind == RECORD_KEY_DISPOSITION &&

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "merge/message_merge.h"
 #include "merge/message_story.h"
 #include "merge/record_revision.h"
@@ -44,11 +45,6 @@ static bool is_spam(const struct action_view *action)
     return action->quarantine.size == 0;
 }
 
-static bool has_words(struct slice text, struct slice words)
-{
-    return text.size >= words.size && memmem(text.data, text.size, words.data, words.size) != NULL;
-}
-
 static struct codec_list recipients_with(struct codec_list list, struct slice words,
                                          struct arena *arena)
 {
@@ -56,7 +52,7 @@ static struct codec_list recipients_with(struct codec_list list, struct slice wo
     struct slice *found = arena_alloc(arena, list.count, sizeof *found);
     size_t count = 0;
     for (size_t i = 0; i < list.count && count < MESSAGE_RECIPIENTS_MAX; i++) {
-        if (outcomes[i].recipient.size > 0 && has_words(outcomes[i].response, words)) {
+        if (outcomes[i].recipient.size > 0 && slice_contains(outcomes[i].response, words)) {
             found[count++] = outcomes[i].recipient;
         }
     }

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "base/number.h"
 #include "rows/archive_row.h"
 #include "rows/rows.h"
 
@@ -11,11 +12,6 @@ static bool has_ledger(struct txn *txn)
 {
     struct cluster_view cluster;
     return cluster_row_get(txn, &cluster) && cluster.level >= ARCHIVE_LEDGER_LEVEL;
-}
-
-static uint64_t higher(uint64_t one, uint64_t other)
-{
-    return one > other ? one : other;
 }
 
 static void reset_mark(struct archive_view *row)
@@ -74,8 +70,8 @@ enum refusal apply_archive_enable(struct apply *apply, const struct archive_enab
     row.error = (struct slice){0};
     row.error_coded = (struct coded){0};
     row.failing_since_ms = 0;
-    row.version_base = higher(row.version_base, enable->version_base);
-    row.adopted_before_ms = higher(row.adopted_before_ms, enable->adopted_before_ms);
+    row.version_base = number_max(row.version_base, enable->version_base);
+    row.adopted_before_ms = number_max(row.adopted_before_ms, enable->adopted_before_ms);
     archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
@@ -222,7 +218,7 @@ enum refusal apply_archive_expire(struct apply *apply, const struct archive_expi
         if (archive_month_is_due(&lines[i], expire)) {
             lines[i].is_expired = true;
             lines[i].absent_count = 0;
-            *from_month = higher(*from_month, lines[i].month + 1);
+            *from_month = number_max(*from_month, lines[i].month + 1);
         }
     }
     row.ledger_version++;

@@ -6,6 +6,7 @@
 #include "expiry.h"
 
 #include "apply.h"
+#include "base/number.h"
 #include "removal.h"
 #include "rows/archive_row.h"
 #include "rows/record_store.h"
@@ -40,11 +41,6 @@ struct expiry {
     uint64_t reads;
     uint64_t count;
 };
-
-static uint64_t lower(uint64_t one, uint64_t other)
-{
-    return one < other ? one : other;
-}
 
 /* ---- One message ---- */
 
@@ -173,7 +169,7 @@ static void examine_lot(struct expiry *expiry, enum retention_class retention_cl
         uint64_t bits = lot_word(&lot, retention_class, word);
         while (bits != 0 && !failed(expiry->txn->status)) {
             const uint64_t sequence = number * LOT_SIZE + word * 64 + bit_take(&bits) + 1;
-            due_ms = lower(due_ms, examine_record(expiry, retention_class, sequence));
+            due_ms = number_min(due_ms, examine_record(expiry, retention_class, sequence));
         }
     }
     inventory_load(inventory, number);
@@ -202,7 +198,7 @@ static uint64_t highest_to_delete(struct txn *txn, const struct records_expire *
     export_row_get(txn, &row);
     const bool takes_pending = (expire->count == 0 || expire->with_pending) &&
                                outbox_may_lose(txn, &row, expire->for_space);
-    return lower(takes_pending ? export->last_sequence : export->mark, archive_row_limit(txn));
+    return number_min(takes_pending ? export->last_sequence : export->mark, archive_row_limit(txn));
 }
 
 static void begin(struct expiry *expiry, const struct records_expire *expire)

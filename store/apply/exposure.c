@@ -5,6 +5,7 @@
  */
 #include "exposure.h"
 
+#include "base/text.h"
 #include "rows/archive_row.h"
 #include "rows/rows.h"
 #include "store/widening.h"
@@ -86,15 +87,6 @@ bool exposure_get(struct txn *txn, struct exposure *out)
     return !failed(txn->status);
 }
 
-static struct slice take_domain(struct slice *list)
-{
-    const char *first = list->data;
-    const char *comma = memchr(first, ',', list->size);
-    const size_t size = comma != NULL ? (size_t)(comma - first) : list->size;
-    *list = comma != NULL ? (struct slice){comma + 1, list->size - size - 1} : (struct slice){0};
-    return (struct slice){first, size};
-}
-
 /* An own domain covers its subdomains. */
 static bool is_in_domain(struct slice name, struct slice domain)
 {
@@ -108,10 +100,10 @@ static bool is_in_domain(struct slice name, struct slice domain)
 static struct slice find_removed_domain(struct slice before, struct slice now)
 {
     while (before.size > 0) {
-        const struct slice domain = take_domain(&before);
+        const struct slice domain = slice_take_until(&before, ",");
         bool is_kept = false;
         for (struct slice rest = now; rest.size > 0 && !is_kept;) {
-            is_kept = is_in_domain(domain, take_domain(&rest));
+            is_kept = is_in_domain(domain, slice_take_until(&rest, ","));
         }
         if (!is_kept) {
             return domain;

@@ -6,6 +6,7 @@
 #include "removal.h"
 
 #include "apply.h"
+#include "base/number.h"
 #include "rows/archive_row.h"
 #include "rows/record_store.h"
 #include "search/search_index.h"
@@ -13,11 +14,6 @@
 
 /* Expired sequences that one command trims. */
 #define PASSED_MAX 16384U
-
-static uint64_t lower(uint64_t one, uint64_t other)
-{
-    return one < other ? one : other;
-}
 
 void removal_begin(struct removal *removal, struct txn *txn, uint64_t now_ms)
 {
@@ -59,8 +55,9 @@ uint64_t removal_gap_end(struct txn *txn)
     }
     const uint64_t next = record_next(txn, export->trimmed + 1);
     const uint64_t last =
-        lower(next == 0 ? export->last_sequence : next - 1, archive_row_limit(txn));
-    return last < export->trimmed ? export->trimmed : lower(last, export->trimmed + PASSED_MAX);
+        number_min(next == 0 ? export->last_sequence : next - 1, archive_row_limit(txn));
+    return last < export->trimmed ? export->trimmed
+                                  : number_min(last, export->trimmed + PASSED_MAX);
 }
 
 void removal_end(struct removal *removal)

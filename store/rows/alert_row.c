@@ -7,6 +7,7 @@
 
 #include <endian.h>
 
+#include "base/text.h"
 #include "command_fields.h"
 
 /* ---- Findings ---- */
@@ -41,25 +42,10 @@ bool alert_grows(const struct alert_view *alert, uint64_t now_ms)
     return alert->done_ms == 0 && now_ms < alert->raised_ms + ALERT_GROWS_MS;
 }
 
-/* Only ASCII, so that no locale makes replicas differ. */
-static unsigned lower(uint8_t byte)
-{
-    return byte >= 'A' && byte <= 'Z' ? byte | 0x20U : byte;
-}
-
-static bool is_same_person(struct slice one, struct slice other)
-{
-    bool is_same = one.size == other.size;
-    for (size_t i = 0; is_same && i < one.size; i++) {
-        is_same = lower(((const uint8_t *)one.data)[i]) == lower(((const uint8_t *)other.data)[i]);
-    }
-    return is_same;
-}
-
 static bool has_person(const struct codec_list *people, struct slice person)
 {
     for (size_t i = 0; i < people->count; i++) {
-        if (is_same_person(((const struct slice *)people->items)[i], person)) {
+        if (slice_equal_caseless(((const struct slice *)people->items)[i], person)) {
             return true;
         }
     }
@@ -136,7 +122,7 @@ const struct alert_view *alert_release_find(struct codec_list alerts, const stru
         if (stands && all[i].finding.kind == ALERT_RELEASE && release->outcome == RELEASE_HELD &&
             release->mid == ask->mid && all[i].finding.first_ms == ask->start_ms &&
             slice_equal(release->serial, ask->serial) &&
-            is_same_person(release->recipient, ask->recipient)) {
+            slice_equal_caseless(release->recipient, ask->recipient)) {
             return &all[i];
         }
     }

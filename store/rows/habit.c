@@ -9,6 +9,8 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "base/number.h"
+
 #define MINUTE_MS UINT64_C(60000)
 #define PERIOD_MINUTES 10
 #define SLOT_MINUTES 30
@@ -40,11 +42,6 @@ static void gap_set(uint8_t gap[2], uint64_t minutes)
     gap[1] = (uint8_t)minutes;
 }
 
-static uint64_t larger(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
-
 /* The longest gap in a half hour; 0 if that is not known. */
 static uint64_t gap_in(const struct habit *habit, uint64_t slot)
 {
@@ -61,7 +58,7 @@ static uint64_t gap_around(const struct habit *habit, uint64_t slot)
         return 0;
     }
     for (uint64_t i = 0; i <= SLACK_SLOTS; i++) {
-        longest = larger(longest, larger(gap_in(habit, slot - i), gap_in(habit, slot + i)));
+        longest = number_max(longest, number_max(gap_in(habit, slot - i), gap_in(habit, slot + i)));
     }
     return longest;
 }
@@ -69,7 +66,7 @@ static uint64_t gap_around(const struct habit *habit, uint64_t slot)
 static uint64_t usual_gap(const struct habit *habit, uint64_t slot)
 {
     uint64_t gap =
-        larger(gap_around(habit, slot - WEEK_SLOTS), gap_around(habit, slot - 2 * WEEK_SLOTS));
+        number_max(gap_around(habit, slot - WEEK_SLOTS), gap_around(habit, slot - 2 * WEEK_SLOTS));
     for (uint64_t back = DAY_SLOTS; gap == 0 && back < HABIT_SLOTS; back += DAY_SLOTS) {
         gap = gap_around(habit, slot - back);
     }
@@ -86,7 +83,7 @@ static uint64_t median_of_latest(const struct habit *habit)
         for (size_t j = 0; j < HABIT_LATEST; j++) {
             not_shorter += gap_get(habit->latest[j]) >= gap;
         }
-        median = not_shorter > HABIT_LATEST / 2 ? larger(median, gap) : median;
+        median = not_shorter > HABIT_LATEST / 2 ? number_max(median, gap) : median;
     }
     return median;
 }
@@ -101,14 +98,14 @@ uint64_t habit_silent_at_ms(const struct habit *habit, uint64_t since_ms)
     uint64_t paused = 0;
     while (left > 0 && paused < PAUSE_MAX_MINUTES) {
         uint64_t minute = since_ms / MINUTE_MS + paused;
-        uint64_t gap = larger(least, usual_gap(habit, minute / SLOT_MINUTES));
+        uint64_t gap = number_max(least, usual_gap(habit, minute / SLOT_MINUTES));
         uint64_t rest_of_slot = SLOT_MINUTES - minute % SLOT_MINUTES;
         uint64_t missed = (rest_of_slot * ONE_ARRIVAL + gap - 1) / gap;
         paused += missed < left ? rest_of_slot : (left * gap + ONE_ARRIVAL - 1) / ONE_ARRIVAL;
         left -= missed < left ? missed : left;
     }
     paused = paused < PAUSE_MAX_MINUTES ? paused : PAUSE_MAX_MINUTES;
-    return since_ms + larger(paused * MINUTE_MS, HABIT_SILENCE_MIN_MS);
+    return since_ms + number_max(paused * MINUTE_MS, HABIT_SILENCE_MIN_MS);
 }
 
 /* Whether most half hours from `first` to `last` were in another silence a day or a week earlier. */
@@ -135,7 +132,7 @@ static void note_pause(struct habit *habit, uint64_t minute)
         uint64_t before = gap_get(habit->longest[(slot - WEEK_SLOTS) % HABIT_SLOTS]);
         uint64_t gap = is_outage && before != 0 ? before : minute - habit->minute;
         bool marks = (is_silence && before != 0) || (slot == first && is_marked(habit, slot));
-        gap = slot == first ? larger(gap_get(longest), gap) : gap;
+        gap = slot == first ? number_max(gap_get(longest), gap) : gap;
         gap_set(longest, marks ? gap | SILENCE_MARK : gap);
     }
 }

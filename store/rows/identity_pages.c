@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/number.h"
 #include "big_endian.h"
 #include "block_table.h"
 #include "store/retention_class.h"
@@ -41,15 +42,10 @@ struct group {
 
 static const struct entry last_bound = {{UINT64_MAX, UINT64_MAX}};
 
-static int compare_numbers(uint64_t left, uint64_t right)
-{
-    return (left > right) - (left < right);
-}
-
 static int compare_entries(struct entry left, struct entry right)
 {
-    const int order = compare_numbers(left.numbers[MAJOR], right.numbers[MAJOR]);
-    return order != 0 ? order : compare_numbers(left.numbers[MINOR], right.numbers[MINOR]);
+    const int order = number_compare(left.numbers[MAJOR], right.numbers[MAJOR]);
+    return order != 0 ? order : number_compare(left.numbers[MINOR], right.numbers[MINOR]);
 }
 
 /* ---- Ids ---- */
@@ -414,7 +410,7 @@ struct change {
 
 static int compare_groups(const struct group *left, const struct group *right)
 {
-    int order = compare_numbers(left->kind * 2 + left->by_time, right->kind * 2 + right->by_time);
+    int order = number_compare(left->kind * 2 + left->by_time, right->kind * 2 + right->by_time);
     order = order != 0 ? order : slice_compare(left->serial, right->serial);
     return order != 0 ? order : slice_compare(left->prefix, right->prefix);
 }

@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "access_files.h"
-#include "file.h"
+#include "base/file.h"
 #include "fuzz_input.h"
 
 #define LINE                                                                                       \

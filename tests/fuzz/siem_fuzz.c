@@ -28,7 +28,7 @@ struct outcome {
 static struct status on_line(void *context, const struct siem_line *line)
 {
     struct outcome *outcome = context;
-    if (scan_contains(line->text, "\n")) {
+    if (slice_has(line->text, "\n")) {
         abort();
     }
     outcome->crc = crc32c(outcome->crc, line->text);
@@ -99,7 +99,7 @@ static void compare_with_jansson(struct slice text, struct outcome outcome)
             : json_loadb(text.data, text.size, JSON_REJECT_DUPLICATES, NULL);
     const struct slice raw = slice_of(json_string_value(json_object_get(document, "_raw")));
     const bool is_comparable =
-        json_object_size(document) == 1 && raw.size > 1 && !scan_contains(raw, "\xEF\xBB\xBF");
+        json_object_size(document) == 1 && raw.size > 1 && !slice_has(raw, "\xEF\xBB\xBF");
     if ((document != NULL && outcome.damaged > 0) ||
         (is_comparable && outcome.last_row_crc != crc32c(0, raw))) {
         abort();

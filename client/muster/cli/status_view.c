@@ -7,19 +7,15 @@
 
 #include <stdio.h>
 
+#include "base/text.h"
 #include "cli_manual.h"
 #include "cli_output.h"
 #include "cli_wrap.h"
 #include "protocol/alert_messages.h"
 
-static bool is_word(struct slice text, const char *word)
-{
-    return slice_equal(text, slice_of(word));
-}
-
 bool status_view_is_removed(const struct rpc_member *member)
 {
-    return is_word(member->standing, "removed");
+    return slice_is(member->standing, "removed");
 }
 
 size_t status_view_count_members(const struct codec_list *members)
@@ -39,7 +35,7 @@ bool status_view_has_state(const struct rpc_cluster_status *status)
 
 bool status_view_is_suspended(const struct rpc_cluster_status *status)
 {
-    return !status_view_has_state(status) || is_word(status->export.state, "suspended");
+    return !status_view_has_state(status) || slice_is(status->export.state, "suspended");
 }
 
 bool status_view_is_from_leader(const struct rpc_cluster_status *status)

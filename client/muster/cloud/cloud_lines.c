@@ -7,25 +7,21 @@
 
 #include <stdio.h>
 
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
 #include "cli/status_view.h"
 #include "way.h"
 
-static bool is_word(struct slice text, const char *word)
-{
-    return slice_equal(text, slice_of(word));
-}
-
 static enum colour registration_colour(struct slice state)
 {
-    if (is_word(state, "registered")) {
+    if (slice_is(state, "registered")) {
         return COLOUR_GOOD;
     }
-    if (is_word(state, "failed")) {
+    if (slice_is(state, "failed")) {
         return COLOUR_BAD;
     }
-    bool moving = is_word(state, "registering") || is_word(state, "deregistering");
+    bool moving = slice_is(state, "registering") || slice_is(state, "deregistering");
     return moving ? COLOUR_WARN : COLOUR_NONE;
 }
 
@@ -36,7 +32,7 @@ void cloud_lines_registration(struct cli *cli, const struct rpc_registration *re
     if (registration->region.size > 0) {
         (void)printf(", region %s", output_safe(&cli->arena, registration->region));
     }
-    if (is_word(registration->verified, "gone") && registration->appliance.size > 0) {
+    if (slice_is(registration->verified, "gone") && registration->appliance.size > 0) {
         (void)printf(", not registered: %s was deregistered\n",
                      output_safe(&cli->arena, registration->appliance));
         return;
@@ -91,7 +87,7 @@ void cloud_lines_export(struct cli *cli, const struct rpc_export *export, bool p
     char room[OUTPUT_TEXT_SIZE];
     enum colour colour = export->paused || export->last_error.size > 0 ? COLOUR_WARN : COLOUR_NONE;
     output_print_coloured(cli, colour, terms_on_screen("state", export->state));
-    bool runs = is_word(export->state, "idle") || is_word(export->state, "sending");
+    bool runs = slice_is(export->state, "idle") || slice_is(export->state, "sending");
     if (runs && export->exporter.size > 0) {
         (void)printf(" on %s", output_safe(&cli->arena, export->exporter));
     }

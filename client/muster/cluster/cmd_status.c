@@ -21,6 +21,7 @@
  */
 #include <stdio.h>
 
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cli_wrap.h"
 #include "cli/cmd.h"
@@ -35,18 +36,13 @@ static void print_title(struct cli *cli, const char *title)
                  output_plain(cli));
 }
 
-static bool is_word(struct slice text, const char *word)
-{
-    return slice_equal(text, slice_of(word));
-}
-
 /* ---- Who ---- */
 
 static void print_cluster(struct cli *cli, const struct rpc_cluster_status *status)
 {
     char room[OUTPUT_TEXT_SIZE];
     print_title(cli, "cluster");
-    if (is_word(status->standing, "standalone")) {
+    if (slice_is(status->standing, "standalone")) {
         (void)printf("none: this node is standalone");
     } else if (status->name.size == 0) {
         (void)printf("none yet");
@@ -56,7 +52,7 @@ static void print_cluster(struct cli *cli, const struct rpc_cluster_status *stat
         (void)printf(", %zu member%s", count, count == 1 ? "" : "s");
     }
     (void)printf("; answered by %s", output_safe(&cli->arena, status->node_name));
-    if (!is_word(status->standing, "standalone") && !is_word(status->standing, "member")) {
+    if (!slice_is(status->standing, "standalone") && !slice_is(status->standing, "member")) {
         (void)printf(", which is ");
         output_print_coloured(cli, COLOUR_WARN, status->standing);
     }
@@ -98,13 +94,13 @@ static void print_quorum(struct cli *cli, const struct rpc_cluster_status *statu
     size_t voters = 0;
     const struct rpc_member *members = status->members.items;
     for (size_t i = 0; i < status->members.count; i++) {
-        voters += is_word(members[i].role, "voter");
+        voters += slice_is(members[i].role, "voter");
     }
     print_title(cli, "quorum");
     if (!status->quorum) {
         (void)printf("%sno%s: reads are stale, changes are refused", output_colour(cli, COLOUR_BAD),
                      output_plain(cli));
-    } else if (is_word(status->not_storing, "disk")) {
+    } else if (slice_is(status->not_storing, "disk")) {
         (void)printf("%syes, but nothing can be written%s (%zu voter%s)",
                      output_colour(cli, COLOUR_BAD), output_plain(cli), voters,
                      voters == 1 ? "" : "s");
@@ -150,7 +146,7 @@ static const struct codec member_row_codec =
 
 static struct slice member_state(const struct rpc_member *member, bool by_leader)
 {
-    if (!is_word(member->standing, "member") && !is_word(member->standing, "standalone")) {
+    if (!slice_is(member->standing, "member") && !slice_is(member->standing, "standalone")) {
         return member->standing;
     }
     if (member->leader) {
@@ -327,7 +323,7 @@ static void print_alerts_line(struct cli *cli, const struct rpc_cluster_status *
 /* Where nothing was ever exported, nothing is pending or discarded in any sense that concerns the reader. */
 static void print_export(struct cli *cli, const struct rpc_export *export, bool is_page)
 {
-    if (is_word(export->enabled, "no") && export->delivered + export->dead_lettered == 0) {
+    if (slice_is(export->enabled, "no") && export->delivered + export->dead_lettered == 0) {
         (void)printf("not enabled\n");
     } else {
         cloud_lines_export(cli, export, is_page);

@@ -5,6 +5,7 @@
  */
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
 #include "cli/status_view.h"
@@ -21,11 +22,6 @@
     "At zero the export pauses and resumes later; check which of the organisation's products is "  \
     "using the quota."
 
-static bool is(struct slice text, const char *word)
-{
-    return slice_equal(text, slice_of(word));
-}
-
 /* The problems about this; true if there was one. */
 static bool add_problems(struct doctor *doctor, const struct rpc_cluster_status *status,
                          const char *about)
@@ -33,7 +29,7 @@ static bool add_problems(struct doctor *doctor, const struct rpc_cluster_status 
     const struct rpc_problem *problems = status->problems.items;
     bool found = false;
     for (size_t i = 0; i < status->problems.count; i++) {
-        if (is(problems[i].about, about)) {
+        if (slice_is(problems[i].about, about)) {
             found = true;
             doctor_add_problem(doctor, about, "problem", &problems[i]);
         }
@@ -63,7 +59,7 @@ static void look_at_clocks(struct doctor *doctor, const struct rpc_cluster_statu
     const struct rpc_member *members = status->members.items;
     size_t count = 0;
     for (size_t i = 0; i < status->members.count; i++) {
-        count += is(members[i].clock, "agrees");
+        count += slice_is(members[i].clock, "agrees");
     }
     if (count > 0 && clock_skew_ms(status) == 0) {
         add_ok(doctor, "clocks",
@@ -80,7 +76,7 @@ static void look_at_members(struct doctor *doctor, const struct rpc_cluster_stat
     }
     bool hears_members = status->quorum && status_view_is_from_leader(status);
     if (!add_problems(doctor, status, "cluster") && hears_members &&
-        !is(status->not_storing, "disk")) {
+        !slice_is(status->not_storing, "disk")) {
         add_ok(doctor, "quorum",
                status->can_lose == 0
                    ? doctor_text(doctor, "leader %.*s, no redundancy", SLICE_ARG(status->leader))
@@ -94,7 +90,7 @@ static void look_at_members(struct doctor *doctor, const struct rpc_cluster_stat
                            status_view_count_members(&status->members)));
     }
     look_at_clocks(doctor, status);
-    if (!is(status->version, MUSTER_VERSION)) {
+    if (!slice_is(status->version, MUSTER_VERSION)) {
         doctor_add(doctor, "tool", DOCTOR_WARNING, "version",
                    doctor_text(doctor, "this tool is %s, the node that answers is %.*s",
                                MUSTER_VERSION, SLICE_ARG(status->version)),
@@ -166,7 +162,7 @@ static void look_at_service(struct doctor *doctor, const struct rpc_cluster_stat
         struct slice state = doctor->cli->json ? status->export.state
                                                : terms_on_screen("state", status->export.state);
         add_ok(doctor, "export",
-               is(status->export.enabled, "no")
+               slice_is(status->export.enabled, "no")
                    ? slice_of("not enabled")
                    : doctor_text(doctor, "%.*s, %llu records pending", SLICE_ARG(state),
                                  (unsigned long long)status->export.pending));
@@ -195,7 +191,7 @@ static void look_at_appliances(struct doctor *doctor, const struct rpc_cluster_s
     }
     const struct rpc_appliance *items = list.appliances.items;
     for (size_t i = 0; i < list.appliances.count; i++) {
-        if (is(items[i].state, "learning") &&
+        if (slice_is(items[i].state, "learning") &&
             items[i].last_arrival_ms + FEED_SILENCE_WARNING_MS + clock_skew_ms(status) <
                 clock_now_ms()) {
             found = true;

@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #include "base/random.h"
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cli_search.h"
 #include "cli/cmd.h"
@@ -42,11 +43,6 @@ static const struct codec_field containment_fields[] = {
 };
 static const struct codec containment_codec =
     CODEC(struct containment, "containment", containment_fields);
-
-static bool is(struct slice text, const char *word)
-{
-    return slice_equal(text, slice_of(word));
-}
 
 static const char *safe(struct cli *cli, struct slice text)
 {
@@ -182,10 +178,10 @@ static void take_outcome(struct cli *cli, const struct contain_choice *choice,
     const struct slice detail = remedy_progress_detail(cli, answer);
     item->action = answer->id;
     item->state = answer->state;
-    if (is(answer->state, "asked")) {
+    if (slice_is(answer->state, "asked")) {
         item->state = slice_of("unknown");
         item->detail = slice_of("it still waits; see `muster case progress`");
-    } else if (is(answer->state, "done") && contain_choice_stays_held(choice, item)) {
+    } else if (slice_is(answer->state, "done") && contain_choice_stays_held(choice, item)) {
         item->detail = record_text(cli, "%.*s%s%s", SLICE_ARG(item->detail),
                                    detail.size > 0 ? "; " : "", safe(cli, detail));
     } else {
@@ -272,7 +268,7 @@ static int submit_choice(struct cli *cli, struct contain_choice *choice,
 
 static bool names_case(const struct cli *cli)
 {
-    return cli_has(cli, "--case") && !is(cli_value(cli, "--case"), "new");
+    return cli_has(cli, "--case") && !slice_is(cli_value(cli, "--case"), "new");
 }
 
 /* Empty for a new case. Another title than the earlier case's asks for one, too. */

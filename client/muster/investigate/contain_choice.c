@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/groups.h"
 #include "cli/cli_output.h"
 #include "cmd_records_search.h"
@@ -29,16 +30,11 @@ static const struct block_kind {
     {"link", "url", "link"},
 };
 
-static bool is(struct slice text, const char *word)
-{
-    return slice_equal(text, slice_of(word));
-}
-
 static size_t find_kind(struct slice option, struct slice type)
 {
     size_t i = 0;
-    while (i < COUNT(block_kinds) && !is(option, block_kinds[i].option) &&
-           !is(type, block_kinds[i].type)) {
+    while (i < COUNT(block_kinds) && !slice_is(option, block_kinds[i].option) &&
+           !slice_is(type, block_kinds[i].type)) {
         i++;
     }
     return i;
@@ -79,7 +75,7 @@ int contain_choice_read_options(struct cli *cli, struct contain_choice *choice)
 {
     size_t held = 0;
     uint64_t span_s = 0;
-    while (cli_has(cli, "--held") && !is(cli_value(cli, "--held"), held_words[held])) {
+    while (cli_has(cli, "--held") && !slice_is(cli_value(cli, "--held"), held_words[held])) {
         if (++held == COUNT(held_words)) {
             return cli_usage(cli, "--held takes delete, release or keep");
         }
@@ -102,7 +98,7 @@ int contain_choice_read_options(struct cli *cli, struct contain_choice *choice)
 
 bool contain_choice_is_located(const struct rpc_held_copy *copy)
 {
-    return is(copy->state, "found") || is(copy->state, "guessed");
+    return slice_is(copy->state, "found") || slice_is(copy->state, "guessed");
 }
 
 void contain_choice_tick_group(const struct cli *cli, struct contain_choice *choice, size_t index,
@@ -161,7 +157,7 @@ static bool are_suggestions_valid(const struct contain_choice *choice)
         }
     }
     for (size_t i = choice->plan.blocks.count; i < choice->items.count; i++) {
-        if (!items[i].is_nearby && !items[i].is_ticked && is(items[i].copy->state, "found")) {
+        if (!items[i].is_nearby && !items[i].is_ticked && slice_is(items[i].copy->state, "found")) {
             return false;
         }
     }
@@ -221,15 +217,15 @@ static struct slice explain_copy(struct cli *cli, const struct contain_choice *c
         return record_text(cli, "it stays held: the quarantine %.*s has it too",
                            SLICE_ARG(copy->also_in));
     }
-    if (is(copy->state, "guessed") && !copy->sure) {
+    if (slice_is(copy->state, "guessed") && !copy->sure) {
         return slice_of(item->is_ticked
                             ? "a possible match: it only looks the same"
                             : "one there only looks the same, so it needs a tick of its own");
     }
-    if (is(copy->state, "gone")) {
+    if (slice_is(copy->state, "gone")) {
         return slice_of("the quarantine no longer shows it");
     }
-    if (is(copy->state, "no_access")) {
+    if (slice_is(copy->state, "no_access")) {
         return slice_of(copy->quarantine.size > 0 ? "muster has no REST access there"
                                                   : "the log does not name the quarantine");
     }
@@ -297,7 +293,7 @@ static bool lacks_copies(const struct contain_choice *choice)
     for (size_t i = choice->plan.blocks.count; i < choice->items.count; i++) {
         const bool is_left = !items[i].is_planned && !contain_choice_is_aside(choice, &items[i]) &&
                              !is_redundant(choice, items[i].copy) &&
-                             !is(items[i].copy->state, "gone");
+                             !slice_is(items[i].copy->state, "gone");
         if (is_left || contain_choice_stays_held(choice, &items[i])) {
             return true;
         }
@@ -318,7 +314,7 @@ static bool is_named(const struct rpc_held_copy *copy, struct slice name)
     char text[RPC_TEXT_SIZE_MAX];
     (void)snprintf(text, sizeof text, "%.*s:%llu", SLICE_ARG(copy->appliance),
                    (unsigned long long)copy->mid);
-    return is(name, text);
+    return slice_is(name, text);
 }
 
 /* `name` is a group's id or APPLIANCE:MID. */
@@ -391,8 +387,8 @@ static void tick_defaults(const struct cli *cli, struct contain_choice *choice)
     }
     for (size_t i = choice->plan.blocks.count; i < choice->items.count; i++) {
         const struct slice state = items[i].copy->state;
-        items[i].is_ticked =
-            !items[i].is_nearby && (is(state, "found") || (takes_all && is(state, "guessed")));
+        items[i].is_ticked = !items[i].is_nearby && (slice_is(state, "found") ||
+                                                     (takes_all && slice_is(state, "guessed")));
     }
     for (size_t i = 0; i < choice->plan.groups.count; i++) {
         if (choice->held == CONTAIN_RELEASE && is_spared(&groups[i])) {

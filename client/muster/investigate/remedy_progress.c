@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/calls.h"
 #include "catalogue/remedies.h"
 #include "cli/cli_output.h"
@@ -18,11 +19,6 @@
 #define PAUSE_MS 250U
 /* Many times what a silent gateway costs the leader. A script must not wait for ever. */
 #define STANDSTILL_MAX_MS 300000U
-
-static bool is(struct slice text, const char *word)
-{
-    return slice_equal(text, slice_of(word));
-}
 
 int remedy_progress_read(struct cli *cli, const struct rpc_remedy_query *query,
                          struct rpc_remedy_progress *out)
@@ -143,7 +139,8 @@ struct slice remedy_progress_detail(struct cli *cli, const struct rpc_pivot_answ
     struct slice text = slice_of("");
     for (size_t i = 0; i < answer->outcomes.count; i++) {
         struct slice said = outcomes[i].error;
-        if (said.size == 0 && is(outcomes[i].state, "done") && !is(answer->state, "done")) {
+        if (said.size == 0 && slice_is(outcomes[i].state, "done") &&
+            !slice_is(answer->state, "done")) {
             said = slice_of("completed");
         }
         if (said.size > 0) {

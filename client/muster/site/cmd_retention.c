@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/retention_messages.h"
@@ -36,11 +37,6 @@ static const struct codec_field row_fields[] = {
 };
 static const struct codec row_codec = CODEC(struct row, "row", row_fields);
 
-static bool is(struct slice text, const char *word)
-{
-    return slice_equal(text, slice_of(word));
-}
-
 static const char *days_text(uint64_t days, char out[OUTPUT_TEXT_SIZE])
 {
     char count[OUTPUT_TEXT_SIZE];
@@ -56,10 +52,10 @@ static const char *kept_text(const struct rpc_retention_kind *kind, char out[OUT
 
 static const char *limit_text(const struct rpc_retention *retention)
 {
-    if (is(retention->limit, "records_max")) {
+    if (slice_is(retention->limit, "records_max")) {
         return "under its limit on records, the store";
     }
-    return is(retention->limit, "disk") ? "the disk" : "the store";
+    return slice_is(retention->limit, "disk") ? "the disk" : "the store";
 }
 
 /* A forecast is no more exact than this. */
@@ -81,17 +77,17 @@ static void print_room(const char *limit, uint64_t days)
 /* The rest of a line. */
 static void print_outlook(const struct rpc_retention *retention)
 {
-    if (is(retention->outlook, "converting")) {
+    if (slice_is(retention->outlook, "converting")) {
         (void)printf("the records of an earlier release are not counted yet\n");
         return;
     }
-    if (is(retention->outlook, "unknown")) {
+    if (slice_is(retention->outlook, "unknown")) {
         (void)printf("how many days fit is known after a day of logs\n");
         return;
     }
-    if (is(retention->outlook, "fills")) {
+    if (slice_is(retention->outlook, "fills")) {
         print_room(limit_text(retention), retention->full_in_days);
-    } else if (is(retention->outlook, "full")) {
+    } else if (slice_is(retention->outlook, "full")) {
         (void)printf("%s has no more room\n", limit_text(retention));
     } else {
         (void)printf("there is enough room for these settings\n");
@@ -126,18 +122,18 @@ static bool add_reason_text(const struct rpc_retention *retention,
     const struct rpc_retention_kind *kinds = retention->kinds.items;
     char days[OUTPUT_TEXT_SIZE];
     for (size_t i = 0; i < retention->kinds.count; i++) {
-        if (is(plan->reason, "age") && slice_equal(kinds[i].kind, plan->kind)) {
+        if (slice_is(plan->reason, "age") && slice_equal(kinds[i].kind, plan->kind)) {
             return buffer_try_print(out, "older than %s", days_text(kinds[i].days, days));
         }
     }
-    if (is(plan->reason, "future")) {
+    if (slice_is(plan->reason, "future")) {
         const bool is_archived = retention->has_archive && plan->records > 0;
         return buffer_try_print(out, "in the future by the leader's clock%s",
                                 is_archived ? " (searches will not find these in the archive)"
                                             : "");
     }
     return buffer_try_print(out, "beyond %s",
-                            is(plan->reason, "space") ? "store_size_max_mib" : "records_max");
+                            slice_is(plan->reason, "space") ? "store_size_max_mib" : "records_max");
 }
 
 /* "1,200 mail records from ... to ..., older than 90 days" */
@@ -149,7 +145,7 @@ static bool add_plan_text(struct cli *cli, const struct rpc_retention *retention
     char from[OUTPUT_TEXT_SIZE];
     char text[OUTPUT_TEXT_SIZE];
     const char *newest = output_time(plan->before_ms - 1, text);
-    if (is(plan->reason, "future") && plan->records == 0) {
+    if (slice_is(plan->reason, "future") && plan->records == 0) {
         return buffer_try_print(out,
                                 "no %s records, only the note that some up to %s are missing, ",
                                 kind, newest) &&
@@ -172,7 +168,7 @@ void cmd_print_plans(struct cli *cli, const struct rpc_retention *retention, FIL
         (void)add_plan_text(cli, retention, &plans[i], &text);
         (void)fprintf(out, "%s %.*s\n", plans[i].waits ? "waiting " : "due     ",
                       SLICE_ARG(buffer_slice(&text)));
-        const bool is_future = is(plans[i].reason, "future");
+        const bool is_future = slice_is(plans[i].reason, "future");
         any_waits = any_waits || (plans[i].waits && !is_future);
         future_waits = future_waits || (plans[i].waits && is_future);
         buffer_release(&text);
@@ -244,7 +240,7 @@ static int run_status(struct cli *cli)
 static bool read_days(struct slice text, struct rpc_retention_set *out)
 {
     const char *digits = text.data;
-    out->forever = is(text, "forever");
+    out->forever = slice_is(text, "forever");
     for (size_t i = 0; !out->forever && i < text.size; i++) {
         if (digits[i] < '0' || digits[i] > '9' || out->days > RPC_RETENTION_DAYS_MAX) {
             return false;
@@ -280,7 +276,7 @@ static const struct rpc_deletion_plan *find_age_plan(const struct rpc_retention 
 {
     const struct rpc_deletion_plan *plans = retention->plans.items;
     for (size_t i = 0; i < retention->plans.count; i++) {
-        if (is(plans[i].reason, "age") && slice_equal(plans[i].kind, kind)) {
+        if (slice_is(plans[i].reason, "age") && slice_equal(plans[i].kind, kind)) {
             return &plans[i];
         }
     }
@@ -301,7 +297,7 @@ static bool confirm_setting(struct cli *cli, const struct rpc_retention *present
         const char *joint = losses.size > 0 ? "; and " : "";
         const bool is_shorter = new[i].days != 0 && (old[i].days == 0 || new[i].days < old[i].days);
         const bool has_older =
-            is(wanted->outlook, "converting") ||
+            slice_is(wanted->outlook, "converting") ||
             (new[i].records > 0 && new[i].oldest_ms + (new[i].days *DAY_MS) < now_ms);
         if (plan != NULL && new[i].days != old[i].days && (is_shorter || !plan->waits)) {
             (void)buffer_try_print(&losses, "%s", joint);
@@ -319,7 +315,7 @@ static bool confirm_setting(struct cli *cli, const struct rpc_retention *present
 
 static bool is_kind(struct slice text)
 {
-    return is(text, "mail") || is(text, "web") || is(text, "blocked");
+    return slice_is(text, "mail") || slice_is(text, "web") || slice_is(text, "blocked");
 }
 
 static void note_overridden(const struct rpc_retention *retention,
@@ -355,7 +351,7 @@ static int run_set(struct cli *cli)
         return exit_code;
     }
     const struct rpc_deletion_plan *plans = wanted.plans.items;
-    if (wanted.plans.count > 0 && is(plans[0].reason, "age")) {
+    if (wanted.plans.count > 0 && slice_is(plans[0].reason, "age")) {
         set.shown = plans[0].id;
     }
     set.trial = false;
@@ -374,15 +370,16 @@ static bool is_selected(const struct rpc_deletion_plan *plan, struct slice word)
 {
     /* Under a clock that is behind, these are the newest records. Nobody must agree to that in passing. */
     if (word.size == 0) {
-        return !is(plan->reason, "future");
+        return !slice_is(plan->reason, "future");
     }
     return slice_equal(plan->reason, word) ||
-           (is(plan->reason, "age") && slice_equal(plan->kind, word));
+           (slice_is(plan->reason, "age") && slice_equal(plan->kind, word));
 }
 
 static bool is_reason(struct slice text)
 {
-    return is(text, "age") || is(text, "records_max") || is(text, "space") || is(text, "future");
+    return slice_is(text, "age") || slice_is(text, "records_max") || slice_is(text, "space") ||
+           slice_is(text, "future");
 }
 
 static int confirm_plans(struct cli *cli, const struct rpc_retention *retention, struct slice kind)
@@ -433,7 +430,7 @@ static int run_confirm(struct cli *cli)
         exit_code = confirm_plans(cli, &retention, kind);
     }
     if (exit_code == 0 && !output_json(cli, &rpc_retention_codec, &retention, &exit_code)) {
-        const char *nothing = is(retention.outlook, "converting")
+        const char *nothing = slice_is(retention.outlook, "converting")
                                   ? "what is due is not known until the upgrade has ended"
                                   : "nothing is due to be deleted";
         if (retention.plans.count > 0) {

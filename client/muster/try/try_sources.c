@@ -113,7 +113,7 @@ static struct status add_group(struct survey *survey, const char *path, struct s
 static bool is_group_of(const struct survey *survey, size_t index, struct slice subfolder)
 {
     const struct group *group = &survey->groups[index];
-    return scan_is(subfolder, group->subfolder) &&
+    return slice_is(subfolder, group->subfolder) &&
            (index == 0 || strcmp(group->path, survey->file) == 0);
 }
 

@@ -407,7 +407,7 @@ static void check_json(const struct row *row, const struct message_record *recor
     CHECK_OK(json_view(record_form_of(record)->view, record, false, &json));
     for (size_t i = 0; i < 4 && row->texts[i] != NULL; i++) {
         bool is_absent = row->texts[i][0] == '!';
-        if (scan_contains(buffer_slice(&json), row->texts[i] + is_absent) == is_absent) {
+        if (slice_has(buffer_slice(&json), row->texts[i] + is_absent) == is_absent) {
             CHECK_SLICE(buffer_slice(&json), slice_of(row->texts[i]));
         }
     }

@@ -132,8 +132,8 @@ static void check_sighting(const struct row *row, const struct message_record *r
     struct buffer json = {0};
     CHECK_OK(sighting_write_message(&key, &(struct sighting_options){.omitted = row->omitted},
                                     record, &json));
-    CHECK(row->sent == NULL || scan_contains(buffer_slice(&json), row->sent));
-    CHECK(row->not_sent == NULL || !scan_contains(buffer_slice(&json), row->not_sent));
+    CHECK(row->sent == NULL || slice_has(buffer_slice(&json), row->sent));
+    CHECK(row->not_sent == NULL || !slice_has(buffer_slice(&json), row->not_sent));
     buffer_release(&json);
 }
 

@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "file.h"
+#include "base/file.h"
 #include "scratch.h"
 
 #define NOW_MS UINT64_C(1800000000000)

@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 
 #include "base/fault.h"
-#include "file.h"
+#include "base/file.h"
 #include "scratch.h"
 
 #define NOW_MS UINT64_C(1767225600000)

@@ -11,9 +11,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "comparer.h"
 #include "damage.h"
-#include "file.h"
 #include "identity.h"
 #include "scratch.h"
 #include "sealed_file.h"

@@ -14,8 +14,8 @@
 #include <unistd.h>
 #include <uv.h>
 
+#include "base/file.h"
 #include "daemon_harness.h"
-#include "file.h"
 #include "scratch.h"
 #include "sealed_file.h"
 

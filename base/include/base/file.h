@@ -3,8 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#ifndef SERVER_FILE_H
-#define SERVER_FILE_H
+#ifndef BASE_FILE_H
+#define BASE_FILE_H
 
 #include "base/slice.h"
 #include "base/status.h"
