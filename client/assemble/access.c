@@ -95,7 +95,7 @@ static void add_verdict(struct access *access, const char *label, struct slice t
         text = slice_cut(text, MESSAGE_TEXT_SIZE_MAX - VERDICT_LABEL_SIZE_MAX);
         char *end = mempcpy(stpcpy(room, label), text.data, text.size);
         access->verdicts[index] = (struct slice){.data = room, .size = (size_t)(end - room)};
-        access->record.verdicts = (struct codec_list){access->verdicts, index + 1};
+        access->record.verdicts = (union codec_texts){{access->verdicts, index + 1}};
     }
 }
 
@@ -105,7 +105,7 @@ static void add_file(struct access *access, const struct access_line *line)
     if (record_key_normalise(RECORD_KEY_SHA256, line->sha256, access->digest, &digest)) {
         access->file = (struct message_attachment){
             .name = slice_cut(line->file, MESSAGE_TEXT_SIZE_MAX), .sha256 = digest};
-        access->record.attachments = (struct codec_list){&access->file, 1};
+        access->record.attachments = (union message_attachment_list){{&access->file, 1}};
     }
 }
 
@@ -142,7 +142,7 @@ static void add_observables(struct access *access, const struct access_line *lin
         observables_add(&list, RECORD_KEY_DOMAIN, line->server);
     }
     observables_add(&list, RECORD_KEY_SHA256, line->sha256);
-    access->record.observables = (struct codec_list){access->observables, list.count};
+    access->record.observables = (union record_observable_list){{access->observables, list.count}};
     access->record.cut = access->record.cut || list.cut;
 }
 

@@ -30,7 +30,7 @@ static struct slice *find_place(struct slice verdicts[MESSAGE_VERDICTS_MAX], con
 
 void mail_content_add_verdict(struct mail_draft *draft, struct slice text)
 {
-    struct codec_list *list = &draft->record.verdicts;
+    union codec_texts *list = &draft->record.verdicts;
     if (text.size == 0) {
         return;
     }
@@ -91,7 +91,7 @@ static uint8_t rank_of(const struct mail_fact *fact, struct slice sha256)
 void mail_content_add_file(struct mail_draft *draft, const struct mail_fact *fact,
                            struct slice sha256)
 {
-    struct codec_list *list = &draft->record.attachments;
+    union message_attachment_list *list = &draft->record.attachments;
     uint8_t *ranks = draft->attachment_ranks;
     uint8_t rank = rank_of(fact, sha256);
     size_t place = 0;

@@ -22,7 +22,7 @@
 
 static void add_recipient(struct mail_draft *draft, struct slice address)
 {
-    struct codec_list *list = &draft->record.recipients;
+    union codec_texts *list = &draft->record.recipients;
     if (list->count == MESSAGE_RECIPIENTS_MAX) {
         draft->record.cut = true;
         return;
@@ -33,7 +33,7 @@ static void add_recipient(struct mail_draft *draft, struct slice address)
 static void add_delivery(struct mail_draft *draft, const struct mail_fact *fact,
                          struct slice response)
 {
-    struct codec_list *list = &draft->record.deliveries;
+    union message_delivery_list *list = &draft->record.deliveries;
     if (list->count == MESSAGE_DELIVERIES_MAX) {
         draft->record.cut = true;
         return;
@@ -75,7 +75,7 @@ static bool take_response(struct mail_draft *draft, const struct mail_fact *fact
 
 static void add_protocol(struct mail_draft *draft, struct slice protocol)
 {
-    struct codec_list *list = &draft->record.tls_out;
+    union codec_texts *list = &draft->record.tls_out;
     bool is_new = protocol.size > 0 && protocol.size <= RECORD_WORD_SIZE_MAX;
     for (size_t i = 0; is_new && i < list->count; i++) {
         is_new = !slice_equal(draft->tls_out[i], protocol);
@@ -247,7 +247,7 @@ static void pass_findings_on(struct mail_draft *draft)
 
 static bool take_relation(struct mail_draft *draft, const struct mail_fact *fact)
 {
-    struct codec_list *list = &draft->record.relations;
+    union message_relation_list *list = &draft->record.relations;
     size_t row = 0;
     while (relation_rows[row].kind != fact->kind) {
         row++;
@@ -676,7 +676,7 @@ static bool decode(struct mail_draft *draft, struct slice *text, struct slice *r
 
 static void keep_raw(struct mail_draft *draft, struct slice raw)
 {
-    struct codec_list *list = &draft->record.names_raw;
+    union codec_texts *list = &draft->record.names_raw;
     if (raw.size > 0 && raw.size <= MESSAGE_TEXT_SIZE_MAX &&
         list->count < MESSAGE_ATTACHMENTS_MAX) {
         draft->names_raw[list->count] = raw;

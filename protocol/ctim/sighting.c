@@ -157,7 +157,7 @@ static struct observable sent_recipient(const struct mail *mail, size_t index)
     if ((mail->withheld.omitted & SIGHTING_OMIT_RECIPIENTS) != 0) { /* Also one without an "@". */
         return (struct observable){"email", {0}};
     }
-    return sent(mail, "email", text_item(&mail->record->recipients, index));
+    return sent(mail, "email", text_item(&mail->record->recipients.any, index));
 }
 
 /* The value of one of the record's observables as it is sent: a URL has no "user:password@". Empty

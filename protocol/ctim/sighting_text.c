@@ -61,7 +61,7 @@ static void describe(struct description *description, const char *label, struct 
 /* Those with a finding go first, so that harmless ones cannot crowd them out. */
 static void describe_verdicts(struct description *description, bool with_finding)
 {
-    const struct codec_list *list = &description->withheld->record->verdicts;
+    const union codec_texts *list = &description->withheld->record->verdicts;
     const struct slice *verdicts = list->items;
     for (size_t i = 0; i < list->count; i++) {
         if ((record_verdict_class(verdicts[i]) != NULL) == with_finding &&

@@ -278,7 +278,8 @@ static bool passes(const struct comparison *comparison, uint64_t result)
 
 static struct message_record without_recipients(struct message_record message)
 {
-    message.recipients = message.outcomes = (struct codec_list){0};
+    message.recipients = (union codec_texts){0};
+    message.outcomes = (union message_outcome_list){0};
     message.roster = (struct slice){0};
     return message;
 }
@@ -298,7 +299,7 @@ static bool needs_recipient(const struct search_term *term, const struct message
 
 static bool names_any(const struct search_term *term, struct codec_list addresses)
 {
-    const struct message_record alone = {.recipients = addresses};
+    const struct message_record alone = {.recipients.any = addresses};
     bool found = false;
     for (size_t i = 0; addresses.count > 0 && !found && i < term->count; i++) {
         const struct search_choice *choice = &term->choices[i];
@@ -439,7 +440,7 @@ static void add_recipient_rows(struct row_list *list, const struct comparison *c
     for (size_t i = 0; i < comparison->count; i++) {
         struct recipient *recipient = &comparison->recipients[i];
         if (passes(comparison, recipient->result)) {
-            add_rows_of(list, &(struct message_record){.recipients = {&recipient->address, 1}},
+            add_rows_of(list, &(struct message_record){.recipients = {{&recipient->address, 1}}},
                         (recipient->result & DISPOSITION_BIT(MESSAGE_DELIVERED)) != 0);
         }
     }

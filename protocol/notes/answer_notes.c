@@ -158,7 +158,7 @@ static void note_affected(struct answer *answer)
 
 static bool has_extension(struct message_attachment file, const char *extensions)
 {
-    const struct message_record alone = {.attachments = {&file, 1}};
+    const struct message_record alone = {.attachments = {{&file, 1}}};
     struct slice extension;
     bool found = false;
     while (!found && key_terms_next(&extensions, &extension)) {

@@ -72,7 +72,7 @@ static const struct codec_field action_fields[] = {
      .name = "case",
      .kind = CODEC_TEXT,
      .optional = true,
-     .offset = offsetof(struct message_action, casebook),
+     .offset = CODEC_OFFSET(struct message_action, casebook, CODEC_TEXT),
      .limit = RECORD_WORD_SIZE_MAX},
     CODEC_OPTIONAL(struct message_action, 6, recipients, CODEC_TEXTS, MESSAGE_RECIPIENTS_MAX),
     CODEC_OPTIONAL(struct message_action, 7, logged_ms, CODEC_U64, RECORD_TIME_MAX_MS),
@@ -162,7 +162,9 @@ const struct codec message_record_codec =
 
 static const struct codec_field view_fields[] = {
     MESSAGE_FIELDS,
-    {.name = "user", .offset = offsetof(struct message_record, request.user), .kind = CODEC_TEXT},
+    {.name = "user",
+     .offset = CODEC_OFFSET(struct message_record, request.user, CODEC_TEXT),
+     .kind = CODEC_TEXT},
 };
 const struct codec message_view_codec = CODEC(struct message_record, "message", view_fields);
 
@@ -207,29 +209,29 @@ void message_record_reduce(struct message_record *record, uint64_t level)
 {
     if (level < RECORD_ANSWERS_LEVEL) {
         record->tls_absence = (struct slice){0};
-        record->actions = (struct codec_list){0};
+        record->actions = (union message_action_list){0};
     }
     if (level < MESSAGE_ROUTE_LEVEL) {
         record->reply_to = (struct slice){0};
         record->from_domain = (struct slice){0};
-        record->tls_out = (struct codec_list){0};
+        record->tls_out = (union codec_texts){0};
         record->roster = (struct slice){0};
         record->any_zone = false;
     }
     if (level >= MESSAGE_RECORD_LEVEL) {
         return;
     }
-    record->outcomes = (struct codec_list){0};
+    record->outcomes = (union message_outcome_list){0};
     record->overall = (struct message_outcome){0};
     record->started = false;
     record->finished = false;
     record->subject_raw = (struct slice){0};
     record->from = (struct slice){0};
     record->relay_ip = (struct slice){0};
-    record->names_raw = (struct codec_list){0};
+    record->names_raw = (union codec_texts){0};
     record->supplement = false;
-    record->quarantine_events = (struct codec_list){0};
-    record->passed_on = (struct codec_list){0};
+    record->quarantine_events = (union quarantine_event_list){0};
+    record->passed_on = (union codec_texts){0};
     record->request = (struct proxy_request){0};
 }
 
@@ -296,18 +298,19 @@ static struct status check_texts(const struct codec_list *list, const char *name
 
 static struct status check_lists(const struct message_record *record)
 {
-    struct status status = check_texts(&record->recipients, "recipients", MESSAGE_ADDRESS_SIZE_MAX);
+    struct status status =
+        check_texts(&record->recipients.any, "recipients", MESSAGE_ADDRESS_SIZE_MAX);
     if (!failed(status)) {
-        status = check_texts(&record->verdicts, "verdicts", MESSAGE_TEXT_SIZE_MAX);
+        status = check_texts(&record->verdicts.any, "verdicts", MESSAGE_TEXT_SIZE_MAX);
     }
     if (!failed(status)) {
-        status = check_texts(&record->names_raw, "names_raw", MESSAGE_TEXT_SIZE_MAX);
+        status = check_texts(&record->names_raw.any, "names_raw", MESSAGE_TEXT_SIZE_MAX);
     }
     if (!failed(status)) {
-        status = check_texts(&record->passed_on, "passed_on", RECORD_WORD_SIZE_MAX);
+        status = check_texts(&record->passed_on.any, "passed_on", RECORD_WORD_SIZE_MAX);
     }
     if (!failed(status)) {
-        status = check_texts(&record->tls_out, "tls_out", RECORD_WORD_SIZE_MAX);
+        status = check_texts(&record->tls_out.any, "tls_out", RECORD_WORD_SIZE_MAX);
     }
     if (failed(status)) {
         return status;

@@ -10,8 +10,8 @@
 /* Views are shown and never encoded, so their fields need neither tags nor limits. */
 #define SHOWN(name_, member, kind_, of_)                                                           \
     {                                                                                              \
-        .name = (name_), .offset = offsetof(struct message_record, member), .kind = (kind_),       \
-        .of = (of_)                                                                                \
+        .name = (name_), .offset = CODEC_OFFSET(struct message_record, member, kind_),             \
+        .kind = (kind_), .of = (of_)                                                               \
     }
 
 static const struct codec_field web_fields[] = {

@@ -161,8 +161,7 @@ static void read_actions(struct names *names, const struct message_record *recor
         }
     }
     for (size_t i = 0; i < record->actions.count; i++) {
-        add(names, RECORD_NAME_QUARANTINE,
-            ((const struct message_action *)record->actions.items)[i].quarantine);
+        add(names, RECORD_NAME_QUARANTINE, record->actions.items[i].quarantine);
     }
     read_outcome(names, record->disposition, record->response);
     read_outcome(names, record->overall.disposition, record->overall.response);

@@ -355,7 +355,7 @@ static void remove_outcome(struct message_record *record, size_t at)
 static void remove_surplus(struct message_record *record, size_t kept, unsigned dispositions,
                            size_t counts[MESSAGE_DISPOSITION_COUNT])
 {
-    const struct codec_list *list = &record->outcomes;
+    const union message_outcome_list *list = &record->outcomes;
     const struct message_outcome *outcomes = list->items;
     uint64_t highest = highest_rid(record);
     bool has_highest = false;
@@ -437,7 +437,8 @@ static void join(struct message_outcome *known, const struct message_outcome *ot
 }
 
 /* Join each outcome from `second` on to at most one before `second`. */
-static void pair_up(const struct codec_list *list, size_t second, enum match match, bool *paired)
+static void pair_up(const union message_outcome_list *list, size_t second, enum match match,
+                    bool *paired)
 {
     struct message_outcome *outcomes = list->items;
     for (size_t i = second; i < list->count; i++) {
@@ -519,7 +520,8 @@ void message_outcomes_merge(const struct message_record *one, const struct messa
     }
     out->overall = overall[message_outcome_yields(&overall[0], &overall[1])];
     /* Without outcomes there is no list, as in a decoded record: readers then take the recipients. */
-    out->outcomes = (struct codec_list){.items = count > 0 ? outcomes : NULL, .count = count};
+    out->outcomes =
+        (union message_outcome_list){.items = count > 0 ? outcomes : NULL, .count = count};
     for (enum match match = MATCH_BOTH; match < MATCH_COUNT; match++) {
         pair_up(&out->outcomes, second, match, paired);
     }

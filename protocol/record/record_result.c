@@ -368,7 +368,7 @@ void record_results(const struct message_record *record, struct arena *arena,
             result_of(record, &(struct message_outcome){.disposition = record->disposition,
                                                         .response = record->response,
                                                         .at_ms = record->last_ms});
-        results[0].recipients = record->recipients;
+        results[0].recipients = record->recipients.any;
     }
 }
 

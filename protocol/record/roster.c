@@ -366,7 +366,7 @@ void roster_expand(struct message_record *record, struct arena *arena)
             outcomes[count++] = outcome_of(record, &all.items[i]);
         }
     }
-    record->outcomes = (struct codec_list){.items = outcomes, .count = count};
+    record->outcomes = (union message_outcome_list){.items = outcomes, .count = count};
     message_record_settle(record);
 }
 
@@ -382,7 +382,7 @@ void roster_fold(struct message_record *record, struct slice other, const struct
                              sizeof *all.items)};
     read_lines(record->roster, counts[0], arena, &all);
     read_lines(other, counts[1], arena, &all);
-    add_outcomes(&record->outcomes, &all);
+    add_outcomes(&record->outcomes.any, &all);
     add_outcomes(more, &all);
     join_numbers(&all);
     const size_t named = join_addresses(&all);

@@ -198,7 +198,7 @@ static const struct codec_field change_fields[] = {
     {
         .tag = 1,
         .kind = CODEC_MESSAGE,
-        .offset = offsetof(struct rpc_case_change, casebook),
+        .offset = CODEC_OFFSET(struct rpc_case_change, casebook, CODEC_MESSAGE),
         .of = &rpc_case_codec,
         .name = "case",
     },

@@ -535,7 +535,7 @@ static void imply_before(const struct alert_look *look, struct change *change,
         return;
     }
     *out = *after;
-    out->verdicts = (struct codec_list){.items = verdicts};
+    out->verdicts = (union codec_texts){.items = verdicts};
     for (size_t i = 0; i < after->verdicts.count && i < MESSAGE_VERDICTS_MAX; i++) {
         if (!record_verdicts_have(&all[i], 1, "malware")) {
             verdicts[out->verdicts.count++] = all[i];

@@ -126,7 +126,7 @@ struct status convicted_files_find(struct store *store, const struct message_rec
     for (size_t i = 0; i < count && i < MESSAGE_ATTACHMENTS_MAX && !failed(status); i++) {
         const uint64_t newest_ms = out->newest_ms;
         status = files[i].sha256.size > 0
-                     ? examine_file(store, message, files[i], arena, &standing.verdicts, out)
+                     ? examine_file(store, message, files[i], arena, &standing.verdicts.any, out)
                      : OK;
         likeliest = out->newest_ms > newest_ms ? files[i] : likeliest;
     }

@@ -154,8 +154,9 @@ static void add_header(struct triage_features *features, enum feature_kind kind,
         return;
     }
     /* The sender writes the header To, often with the address of From. */
-    const struct codec_list *recipients =
-        features->record->mid != 0 ? &features->record->recipients : &features->mail->recipients;
+    const struct codec_list *recipients = features->record->mid != 0
+                                              ? &features->record->recipients.any
+                                              : &features->mail->recipients;
     if (header.is_used &&
         (triage_is_own(address, recipients) || is_own_domain(features, domain_of(address)) ||
          is_of_outgoing_domain(features, address))) {
@@ -278,7 +279,7 @@ static void set_aside_own_links(struct triage_features *features)
         const struct slice host = is_link ? record_url_host(feature->value) : feature->value;
         if (feature->is_used && (is_link || feature->kind == FEATURE_HOST) &&
             (is_own_domain(features, host) ||
-             (!is_outgoing && affected_is_own_domain(host, &features->record->recipients)))) {
+             (!is_outgoing && affected_is_own_domain(host, &features->record->recipients.any)))) {
             set_aside(feature, REASON_FOOTER);
         }
     }
@@ -385,7 +386,7 @@ void triage_collect(struct triage_features *features)
     const struct codec_list links = triage_links_list(features);
     add_links(features, links, add_host);
     add_files(features, &mail->files);
-    add_files(features, &record->attachments);
+    add_files(features, &record->attachments.any);
     add_links(features, links, add_whole_link);
     set_aside_shared(features);
     set_aside_own_links(features);

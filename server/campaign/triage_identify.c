@@ -351,7 +351,7 @@ static bool is_from_outside(const struct triage_identity *mail)
 {
     return mail->key != TRIAGE_NOT_FOUND &&
            !slice_equal(mail->record.direction, slice_of("outgoing")) &&
-           !triage_is_own(mail->record.sender, &mail->record.recipients);
+           !triage_is_own(mail->record.sender, &mail->record.recipients.any);
 }
 
 /* Whether a mail comes from another domain and quotes its own recipient's thread, as no report does. */
@@ -366,7 +366,7 @@ static bool continues_thread(const struct rpc_reported_mail *mail,
     const struct message_record *record = &quoted_found->record;
     if (is_from_outside(quoted_found)) {
         return has_any(record, RECORD_KEY_RECIPIENT, &mail->recipients) &&
-               !triage_is_own(mail->from, &record->recipients);
+               !triage_is_own(mail->from, &record->recipients.any);
     }
     bool is_answer = has_any(record, RECORD_KEY_SENDER, &mail->recipients);
     for (size_t i = 0; i < mail->recipients.count && !is_answer; i++) {
@@ -397,7 +397,7 @@ static bool continues_own_thread(const struct rpc_reported_mail *mail,
         return true;
     }
     if (slice_equal(quoted_record->direction, slice_of("incoming"))) {
-        return has_any(quoted_record, RECORD_KEY_RECIPIENT, &record->recipients) &&
+        return has_any(quoted_record, RECORD_KEY_RECIPIENT, &record->recipients.any) &&
                !has(quoted_record, RECORD_KEY_RECIPIENT, sender_strip_batv(record->sender));
     }
     return has(record, RECORD_KEY_SENDER, quoted->from) ||

@@ -300,7 +300,7 @@ static void add_member(struct walk *walk, const struct message_story *story)
                     .sender = keep(walk, record->sender, WAVE_TEXT_SIZE_MAX),
                     .from = keep(walk, record->from, WAVE_TEXT_SIZE_MAX),
                     .subject = slice_cut(subject, WAVE_TEXT_SIZE_MAX),
-                    .recipients = keep_addresses(walk, record->recipients, WAVE_RECIPIENTS_MAX),
+                    .recipients = keep_addresses(walk, record->recipients.any, WAVE_RECIPIENTS_MAX),
                     .recipient_count = record->recipient_count,
                     .disposition = keep(walk, message_shown_result(record), RECORD_WORD_SIZE_MAX),
                     .quarantine_count = count_quarantines(holds)},

@@ -317,7 +317,7 @@ struct status handle_records_submit(struct call *call, const struct rpc_submit *
     }
     /* No log tells who has acted in muster. Records from an archive do, and only an admin can fetch those. */
     for (size_t i = 0; call->caller.role != RPC_ROLE_ADMIN && i < in->records.count; i++) {
-        ((struct message_record *)in->records.items)[i].actions = (struct codec_list){0};
+        ((struct message_record *)in->records.items)[i].actions = (union message_action_list){0};
     }
     struct status status =
         in->inexact_times ? second_copy_align(call->daemon->store, call->daemon->ingests->in_flight,

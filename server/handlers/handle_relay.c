@@ -128,7 +128,7 @@ static void list_asked_recipient(const struct observation *observation,
         if (!message_disposition_is(outcomes[i].disposition, MESSAGE_REJECTED) &&
             is_asked_address(observation, outcomes[i].recipient)) {
             room[count] = outcomes[i].recipient;
-            record->recipients = (struct codec_list){room, count + 1};
+            record->recipients = (union codec_texts){{room, count + 1}};
             return;
         }
     }

@@ -126,7 +126,7 @@ void file_sweep_describe(const struct file_sweep *sweep, struct buffer *out)
     struct slice verdicts[FILE_VERDICTS_MAX];
     struct slice names[RECORD_NAMES_MAX];
     memcpy(verdicts, sweep->verdicts, sizeof verdicts);
-    const struct message_record named = {.verdicts = {verdicts, sweep->verdict_count}};
+    const struct message_record named = {.verdicts = {{verdicts, sweep->verdict_count}}};
     bool has_name = record_names(&named, RECORD_NAME_THREAT, names) > 0;
     struct slice threat = has_name ? slice_cut(names[0], THREAT_SIZE_MAX) : slice_of("");
     bool has_recipients = sweep->recipients[0] != '\0';
@@ -158,7 +158,7 @@ static struct codec_list due_verdicts(const struct file_sweep *sweep, struct are
     const bool is_withdrawn = file_withdrawal_holds(sweep->withdrawal);
     size_t count = 0;
     for (size_t i = 0; i < sweep->verdict_count; i++) {
-        if (!is_withdrawn || has_text(&message->verdicts, sweep->verdicts[i])) {
+        if (!is_withdrawn || has_text(&message->verdicts.any, sweep->verdicts[i])) {
             due[count++] = sweep->verdicts[i];
         }
     }
@@ -177,7 +177,7 @@ static bool lacks_verdict(struct codec_list due, const struct message_record *re
         return !record_verdicts_have(record->verdicts.items, record->verdicts.count, FILE_FINDING);
     }
     for (size_t i = 0; i < due.count; i++) {
-        if (!has_text(&record->verdicts, ((const struct slice *)due.items)[i])) {
+        if (!has_text(&record->verdicts.any, ((const struct slice *)due.items)[i])) {
             return true;
         }
     }
@@ -210,7 +210,7 @@ static void add_part(struct file_sweep *sweep, struct file_step *step,
         .last_ms = message->last_ms,
         .disposition = slice_of(message_disposition_name(MESSAGE_PENDING)),
         .supplement = message->supplement,
-        .verdicts = verdicts,
+        .verdicts.any = verdicts,
         .attachments = {.items = &lists->attachment, .count = 1},
         .observables = {.items = &lists->observable, .count = 1},
         /* The copies get the verdict, too, so reports go on counting them instead. */

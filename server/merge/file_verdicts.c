@@ -231,7 +231,7 @@ static struct status load_record(struct file_verdicts *worker, const struct reco
         record.verdicts.count != 1) {
         return status;
     }
-    struct slice sha256 = ((const struct message_attachment *)record.attachments.items)->sha256;
+    struct slice sha256 = record.attachments.items->sha256;
     if (sha256.size != FILE_DIGEST_SIZE ||
         !record_verdicts_have(record.verdicts.items, 1, FILE_FINDING)) {
         return OK;

@@ -112,10 +112,10 @@ static void inherit_recipients(struct message_record expanded, struct arena *are
                                                          .at_ms = out->start_ms};
         }
     }
-    out->recipients = (struct codec_list){
+    out->recipients = (union codec_texts){
         .items = recipients,
         .count = count < MESSAGE_RECIPIENTS_MAX ? count : MESSAGE_RECIPIENTS_MAX};
-    out->outcomes = (struct codec_list){.items = outcomes, .count = count};
+    out->outcomes = (union message_outcome_list){.items = outcomes, .count = count};
     /* Those that the original does not list were not seen to leave it. */
     out->recipient_count = count + original->recipient_count - message_listed_count(original);
     if (original->roster.size != 0) {

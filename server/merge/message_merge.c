@@ -412,7 +412,7 @@ static bool verdict_matters(const struct message_record *record, size_t at)
 
 static bool attachment_matters(const struct message_record *record, size_t at)
 {
-    return ((const struct message_attachment *)record->attachments.items)[at].sha256.size > 0;
+    return record->attachments.items[at].sha256.size > 0;
 }
 
 /* The sender's address, digests, and what a finding quotes. */
@@ -570,7 +570,7 @@ static void events_of(const struct message_record *part, const struct message_re
                       struct arena *arena, struct codec_list *out)
 {
     const struct message_outcome *held = &part->overall;
-    *out = part->quarantine_events;
+    *out = part->quarantine_events.any;
     if (out->count > 0 || other->quarantine_events.count + other->actions.count == 0 ||
         held->response.size == 0 || disposition_of_name(held->disposition) != MESSAGE_QUARANTINED) {
         return;
@@ -654,17 +654,17 @@ void message_merge(const struct message_record *one, const struct message_record
         const struct codec_list *other;
         struct codec_list *out;
     } lists[] = {
-        {&recipient_rules, &one->recipients, &other->recipients, &out->recipients},
-        {&verdict_rules, &one->verdicts, &other->verdicts, &out->verdicts},
-        {&name_rules, &one->names_raw, &other->names_raw, &out->names_raw},
-        {&name_rules, &one->passed_on, &other->passed_on, &out->passed_on},
-        {&protocol_rules, &one->tls_out, &other->tls_out, &out->tls_out},
-        {&event_rules, &events[0], &events[1], &out->quarantine_events},
-        {&action_rules, &one->actions, &other->actions, &out->actions},
-        {&attachment_rules, &one->attachments, &other->attachments, &out->attachments},
-        {&delivery_rules, &one->deliveries, &other->deliveries, &out->deliveries},
-        {&relation_rules, &one->relations, &other->relations, &out->relations},
-        {&observable_rules, &one->observables, &other->observables, &out->observables},
+        {&recipient_rules, &one->recipients.any, &other->recipients.any, &out->recipients.any},
+        {&verdict_rules, &one->verdicts.any, &other->verdicts.any, &out->verdicts.any},
+        {&name_rules, &one->names_raw.any, &other->names_raw.any, &out->names_raw.any},
+        {&name_rules, &one->passed_on.any, &other->passed_on.any, &out->passed_on.any},
+        {&protocol_rules, &one->tls_out.any, &other->tls_out.any, &out->tls_out.any},
+        {&event_rules, &events[0], &events[1], &out->quarantine_events.any},
+        {&action_rules, &one->actions.any, &other->actions.any, &out->actions.any},
+        {&attachment_rules, &one->attachments.any, &other->attachments.any, &out->attachments.any},
+        {&delivery_rules, &one->deliveries.any, &other->deliveries.any, &out->deliveries.any},
+        {&relation_rules, &one->relations.any, &other->relations.any, &out->relations.any},
+        {&observable_rules, &one->observables.any, &other->observables.any, &out->observables.any},
     };
     *out = (struct message_record){0};
     merge_scalars(one, other, out);

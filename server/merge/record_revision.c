@@ -104,8 +104,8 @@ static struct status compare(struct revision_reader *reader, const struct messag
     /* It follows from the revisions, and older records lack it. */
     after.tls_absence = before.tls_absence;
     *adds = differ_in_substance(&before, &after);
-    ignore_order(&before.observables, &after.observables);
-    ignore_order(&before.verdicts, &after.verdicts);
+    ignore_order(&before.observables.any, &after.observables.any);
+    ignore_order(&before.verdicts.any, &after.verdicts.any);
     return *adds || !in_detail ? OK : compare_details(reader, &before, &after, adds);
 }
 

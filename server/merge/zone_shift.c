@@ -118,12 +118,12 @@ static bool match_observables(const void *one, const void *other)
 static bool includes(const struct message_record *whole, const struct message_record *part)
 {
     return !differ(whole->overall.response, part->overall.response) &&
-           has_all(whole->verdicts, part->verdicts, sizeof(struct slice), match_texts) &&
-           has_all(whole->outcomes, part->outcomes, sizeof(struct message_outcome),
+           has_all(whole->verdicts.any, part->verdicts.any, sizeof(struct slice), match_texts) &&
+           has_all(whole->outcomes.any, part->outcomes.any, sizeof(struct message_outcome),
                    match_outcomes) &&
-           has_all(whole->quarantine_events, part->quarantine_events,
+           has_all(whole->quarantine_events.any, part->quarantine_events.any,
                    sizeof(struct quarantine_event), match_events) &&
-           has_all(whole->observables, part->observables, sizeof(struct record_observable),
+           has_all(whole->observables.any, part->observables.any, sizeof(struct record_observable),
                    match_observables);
 }
 
@@ -136,11 +136,11 @@ static bool names_dcid(const struct message_record *record)
 static bool contradict(const struct message_record *one, const struct message_record *other)
 {
     if ((one->icid != 0 && other->icid != 0 && one->icid != other->icid) ||
-        diverge(one->recipients, other->recipients, sizeof(struct slice), match_texts)) {
+        diverge(one->recipients.any, other->recipients.any, sizeof(struct slice), match_texts)) {
         return true;
     }
     if (names_dcid(one) && names_dcid(other) &&
-        diverge(one->deliveries, other->deliveries, sizeof(struct message_delivery),
+        diverge(one->deliveries.any, other->deliveries.any, sizeof(struct message_delivery),
                 match_deliveries)) {
         return true;
     }
@@ -163,7 +163,7 @@ static bool would_be_lost(const struct message_record *known, const struct messa
 /* Retries and releases come whole hours after an earlier end, but with another result or delivery. */
 static bool end_alike(const struct message_record *known, const struct message_record *record)
 {
-    return has_all(known->deliveries, record->deliveries, sizeof(struct message_delivery),
+    return has_all(known->deliveries.any, record->deliveries.any, sizeof(struct message_delivery),
                    match_deliveries) &&
            known->finished && record->finished && record->quarantine_events.count == 0 &&
            (record->deliveries.count > 0 || record->icid != 0) &&

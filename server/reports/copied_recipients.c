@@ -29,7 +29,7 @@ struct reading {
 /* Whether only the copy would count, had the message no other recipient. */
 static bool is_replaced_for(struct message_record message, struct message_outcome outcome)
 {
-    message.outcomes = (struct codec_list){&outcome, 1};
+    message.outcomes = (union message_outcome_list){{&outcome, 1}};
     message.recipient_count = 1;
     return message_disposition_is(outcome.disposition, MESSAGE_SPLIT) &&
            record_is_replaced(&message);

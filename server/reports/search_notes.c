@@ -259,7 +259,7 @@ static bool is_digest(struct search_choice choice)
 
 static bool has_observable(const struct message_record *message, struct slice type)
 {
-    const struct observable *observables = message->observables.items;
+    const struct record_observable *observables = message->observables.items;
     bool found = false;
     for (size_t i = 0; !found && i < message->observables.count; i++) {
         found = slice_equal(observables[i].type, type);

@@ -106,7 +106,8 @@ static struct status visit(void *context, const struct message_story *story)
     const struct slice no_name = {0};
     compare_address(context, sender_strip_batv(record->sender), no_name);
     compare_from(context, record);
-    for (size_t i = 0; i < (has_outcomes ? record->outcomes : record->recipients).count; i++) {
+    for (size_t i = 0; i < (has_outcomes ? record->outcomes.count : record->recipients.count);
+         i++) {
         compare_address(context, has_outcomes ? outcomes[i].recipient : recipients[i], no_name);
     }
     return OK;

@@ -87,7 +87,7 @@ static bool is_malware(struct store *store, const struct record_view *record)
     if (record->kind == RECORD_MESSAGE && !failed(message_stories(store, &arena, &query, &list))) {
         const struct message_story *stories = list.items;
         for (size_t i = 0; i < list.count && !is_found; i++) {
-            const struct codec_list verdicts = stories[i].whole.verdicts;
+            const union codec_texts verdicts = stories[i].whole.verdicts;
             is_found = record_verdicts_have(verdicts.items, verdicts.count, FILE_FINDING);
         }
     }

@@ -43,8 +43,8 @@ static bool is_asked_for(const struct search_terms *terms, const struct message_
 }
 
 /* Copy the outcomes, those that the search asks for first. Returns how many those are. */
-static size_t put_asked_first(const struct search_terms *terms, const struct codec_list *list,
-                              struct message_outcome *out)
+static size_t put_asked_first(const struct search_terms *terms,
+                              const union message_outcome_list *list, struct message_outcome *out)
 {
     const struct message_outcome *outcomes = list->items;
     size_t asked = 0;
@@ -87,7 +87,7 @@ static void shorten(const struct search_terms *terms, struct rpc_record *row, st
     record_results(record, arena, &row->results);
     cut_results(&row->results);
     (void)message_outcomes_cut_after(record, asked);
-    record->recipients = (struct codec_list){.items = recipients};
+    record->recipients = (union codec_texts){.items = recipients};
     for (size_t i = 0; i < record->outcomes.count; i++) {
         if (outcomes[i].recipient.size > 0 && record->recipients.count < record->recipient_count &&
             (!message_disposition_is(outcomes[i].disposition, MESSAGE_REJECTED) ||

@@ -63,7 +63,7 @@ static struct codec_list recipients_with(struct codec_list list, struct slice wo
 static struct codec_list answered_with(struct search *search, const struct message_story *story,
                                        struct slice words)
 {
-    const struct codec_list now = recipients_with(story->whole.outcomes, words, &search->arena);
+    const struct codec_list now = recipients_with(story->whole.outcomes.any, words, &search->arena);
     return now.count > 0 ? now : recipients_with(story->history, words, &search->arena);
 }
 
@@ -256,7 +256,7 @@ static struct status make_part(struct search *search, bool is_archived, struct a
                                         .last_ms = message->last_ms,
                                         .disposition =
                                             slice_of(message_disposition_name(MESSAGE_PENDING)),
-                                        .actions = {&action, 1}};
+                                        .actions = {{&action, 1}}};
     struct message_record whole;
     size_t size = 0;
     message_merge(message, &part, &search->arena, &whole);

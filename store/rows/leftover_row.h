@@ -18,8 +18,8 @@ extern const struct codec leftover_codec;
 #define LEFTOVERS_FIELD(type, tag_)                                                                \
     {                                                                                              \
         .tag = (tag_), .level = REGISTRATION_APPLIANCE_LEVEL, .kind = CODEC_LIST,                  \
-        .optional = true, .offset = offsetof(type, leftovers), .limit = STORE_LEFTOVERS_MAX,       \
-        .of = &leftover_codec, .name = "leftovers"                                                 \
+        .optional = true, .offset = CODEC_OFFSET(type, leftovers, CODEC_LIST),                     \
+        .limit = STORE_LEFTOVERS_MAX, .of = &leftover_codec, .name = "leftovers"                   \
     }
 
 struct registration_leftover

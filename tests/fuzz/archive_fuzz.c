@@ -88,8 +88,8 @@ static void fuzz_document(struct fuzz_input *input, struct arena *arena)
     struct message_record record = {.serial = slice_of("S"),
                                     .mid = 1,
                                     .disposition = slice_of("delivered"),
-                                    .attachments = {&file, 1},
-                                    .recipients = {&recipient, 1},
+                                    .attachments = {{&file, 1}},
+                                    .recipients = {{&recipient, 1}},
                                     .recipient_count = 1};
     record.start_ms = record.last_ms = fuzz_u64(input);
     record.sender = fuzz_bytes(input, 40);

@@ -18,7 +18,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     struct slice recipient = slice_of("bob@corp.test");
     const struct message_record record = {.subject = slice_of("Salary 2027"),
-                                          .recipients = {&recipient, 1}};
+                                          .recipients = {{&recipient, 1}}};
     const struct withheld filters[] = {{ALL_OMISSIONS, &record}, {ALL_OMISSIONS, NULL}};
     struct buffer line = {0};
     struct buffer masked = {0};

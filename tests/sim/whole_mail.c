@@ -133,8 +133,8 @@ static void add_file(uint64_t file, struct arena *arena, struct message_record *
     char text[65];
     (void)snprintf(text, sizeof text, "%064llx", (unsigned long long)file);
     struct slice digest = arena_copy(arena, slice_of(text));
-    record->attachments = new_list(arena, 1, sizeof(struct message_attachment));
-    record->observables = new_list(arena, 1, sizeof(struct record_observable));
+    record->attachments.any = new_list(arena, 1, sizeof(struct message_attachment));
+    record->observables.any = new_list(arena, 1, sizeof(struct record_observable));
     ((struct message_attachment *)record->attachments.items)->sha256 = digest;
     *(struct record_observable *)record->observables.items =
         (struct record_observable){.type = slice_of("sha256"), .value = digest};
@@ -150,7 +150,7 @@ static struct message_record verdict_record(uint64_t file, struct arena *arena)
                                     .last_ms = START_MS,
                                     .complete = true,
                                     .disposition = slice_of("finished"),
-                                    .verdicts = new_list(arena, 1, sizeof(struct slice))};
+                                    .verdicts.any = new_list(arena, 1, sizeof(struct slice))};
     *(struct slice *)record.verdicts.items = slice_of(FILE_VERDICT);
     add_file(file, arena, &record);
     return record;
@@ -168,8 +168,9 @@ static void add_arrival(const struct whole_message *message, struct arena *arena
     record->sender_ip = slice_of(SENDER_IP);
     record->subject = slice_of(SUBJECT);
     record->recipient_count = message->recipient_count;
-    record->recipients = new_list(arena, message->recipient_count, sizeof(struct slice));
-    record->outcomes = new_list(arena, message->recipient_count, sizeof(struct message_outcome));
+    record->recipients.any = new_list(arena, message->recipient_count, sizeof(struct slice));
+    record->outcomes.any =
+        new_list(arena, message->recipient_count, sizeof(struct message_outcome));
     for (unsigned i = 0; i < message->recipient_count; i++) {
         ((struct slice *)record->recipients.items)[i] = slice_of(recipients[i]);
         ((struct message_outcome *)record->outcomes.items)[i] = (struct message_outcome){
@@ -201,11 +202,11 @@ static struct message_record part_record(const struct whole *whole, struct whole
         add_arrival(message, arena, &record);
     }
     if (message->is_spam && (is_whole || part.kind == PART_VERDICT)) {
-        record.verdicts = new_list(arena, 1, sizeof(struct slice));
+        record.verdicts.any = new_list(arena, 1, sizeof(struct slice));
         *(struct slice *)record.verdicts.items = slice_of(SPAM_VERDICT);
     }
     if (part.kind >= PART_RESULT && part.kind < PART_END) {
-        record.outcomes = new_list(arena, 1, sizeof(struct message_outcome));
+        record.outcomes.any = new_list(arena, 1, sizeof(struct message_outcome));
         set_result(message, part.kind - PART_RESULT, record.outcomes.items);
         record.disposition = slice_of(result_of(message, part.kind - PART_RESULT));
     }

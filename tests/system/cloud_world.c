@@ -502,13 +502,13 @@ static void encode_record(uint64_t number, struct buffer *out)
         .disposition = slice_of("delivered"),
         .direction = slice_of("incoming"),
         .sender = slice_of("news@sender.example"),
-        .recipients = {recipients, 2},
+        .recipients = {{recipients, 2}},
         .recipient_count = 2,
         .subject = slice_of(subject),
         .message_id = slice_of("<20260102030405.1@sender.example>"),
         .sender_ip = slice_of("192.0.2.7"),
         .response = slice_of("250 queued by hub.corp.internal"),
-        .observables = {observables, 5},
+        .observables = {{observables, 5}},
     };
     CHECK_OK(codec_encode(&message_record_codec, CODEC_TAGS, &record, out));
 }

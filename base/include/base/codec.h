@@ -56,6 +56,18 @@ struct codec_list {
     size_t count;
 };
 
+/* A list whose item type the compiler knows. `any` is the same list, for code that takes lists of any type. */
+#define CODEC_LIST_OF(name, type)                                                                  \
+    union name {                                                                                   \
+        struct {                                                                                   \
+            __typeof__(type) *items;                                                               \
+            size_t count;                                                                          \
+        };                                                                                         \
+        struct codec_list any;                                                                     \
+    }
+
+CODEC_LIST_OF(codec_texts, struct slice);
+
 struct codec;
 
 struct codec_field {
@@ -78,36 +90,61 @@ struct codec {
     size_t field_count; /* At most CODEC_FIELDS_MAX. */
 };
 
+/* clang-format off */
+/* Whether both are structs, or both unions. */
+#define CODEC_IS_LIKE(value, type) (__builtin_classify_type(value) == __builtin_classify_type(*(type *)0))
+
+/* The kinds of field that a member can hold, as bits. */
+#define CODEC_KINDS_OF(value) _Generic((value),                                                    \
+    uint64_t:          1U << CODEC_U64,                                                            \
+    bool:              1U << CODEC_BOOL,                                                           \
+    struct slice:      1U << CODEC_TEXT | 1U << CODEC_BYTES,                                       \
+    struct codec_list: 1U << CODEC_LIST | 1U << CODEC_TEXTS,                                       \
+    union codec_texts: 1U << CODEC_TEXTS,                                                          \
+    default:           (unsigned)CODEC_IS_LIKE(value, struct slice) << CODEC_MESSAGE |             \
+                       (unsigned)(CODEC_IS_LIKE(value, union codec_texts) &&                       \
+                                  sizeof(value) == sizeof(struct codec_list)) << CODEC_LIST)
+
+/* As offsetof(), but does not compile unless the member's type fits the kind. */
+#define CODEC_OFFSET(type, member, kind)                                                           \
+    (offsetof(type, member) + 0 * sizeof(struct {                                                  \
+        _Static_assert((CODEC_KINDS_OF(((type *)0)->member) & 1U << (kind)) != 0,                  \
+                       "the type of " #member " does not fit " #kind);                             \
+        char unused;                                                                               \
+    }))
+/* clang-format on */
+
 #define CODEC_FIELD(type, tag_, member, kind_, limit_)                                             \
     {                                                                                              \
-        .tag = (tag_), .kind = (kind_), .offset = offsetof(type, member), .limit = (limit_),       \
-        .name = #member                                                                            \
+        .tag = (tag_), .kind = (kind_), .offset = CODEC_OFFSET(type, member, kind_),               \
+        .limit = (limit_), .name = #member                                                         \
     }
 
 #define CODEC_OPTIONAL(type, tag_, member, kind_, limit_)                                          \
     {                                                                                              \
-        .tag = (tag_), .kind = (kind_), .optional = true, .offset = offsetof(type, member),        \
-        .limit = (limit_), .name = #member                                                         \
+        .tag = (tag_), .kind = (kind_), .optional = true,                                          \
+        .offset = CODEC_OFFSET(type, member, kind_), .limit = (limit_), .name = #member            \
     }
 
 /* A message or a list of messages. A list may be empty only if it is optional. */
 #define CODEC_NESTED(type, tag_, member, kind_, limit_, of_)                                       \
     {                                                                                              \
-        .tag = (tag_), .kind = (kind_), .offset = offsetof(type, member), .limit = (limit_),       \
-        .of = (of_), .name = #member                                                               \
+        .tag = (tag_), .kind = (kind_), .offset = CODEC_OFFSET(type, member, kind_),               \
+        .limit = (limit_), .of = (of_), .name = #member                                            \
     }
 
 #define CODEC_NESTED_OPTIONAL(type, tag_, member, kind_, limit_, of_)                              \
     {                                                                                              \
-        .tag = (tag_), .kind = (kind_), .optional = true, .offset = offsetof(type, member),        \
-        .limit = (limit_), .of = (of_), .name = #member                                            \
+        .tag = (tag_), .kind = (kind_), .optional = true,                                          \
+        .offset = CODEC_OFFSET(type, member, kind_), .limit = (limit_), .of = (of_),               \
+        .name = #member                                                                            \
     }
 
 /* An optional field that a feature level has added to a command of a lower level. */
 #define CODEC_SINCE(type, tag_, member, kind_, limit_, level_)                                     \
     {                                                                                              \
         .tag = (tag_), .level = (level_), .kind = (kind_), .optional = true,                       \
-        .offset = offsetof(type, member), .limit = (limit_), .name = #member                       \
+        .offset = CODEC_OFFSET(type, member, kind_), .limit = (limit_), .name = #member            \
     }
 
 #define CODEC(type, name_, fields_)                                                                \

@@ -166,7 +166,7 @@ static void add_outcomes(struct steps *steps, const struct message_record *recor
         if (!has_step(steps, at_ms, delay)) {
             add_step(steps, record, at_ms, delay);
         }
-        if (list == &record->outcomes) {
+        if (list == &record->outcomes.any) {
             step.why = slice_of("the log names no outcome");
             add_step(steps, record, record->last_ms, step);
         }
@@ -253,7 +253,7 @@ static void add_quarantine_events(struct steps *steps, const struct rpc_record *
     const struct quarantine_event *events = record->quarantine_events.items;
     for (size_t i = 0; i < record->quarantine_events.count; i++) {
         if (!confirms_action(record, &events[i]) && !tells_event(&row->history, &events[i]) &&
-            !tells_event(&record->outcomes, &events[i])) {
+            !tells_event(&record->outcomes.any, &events[i])) {
             add_step(steps, record, events[i].at_ms,
                      (struct step){.what = events[i].action, .why = events[i].text});
         }
@@ -293,7 +293,7 @@ static void add_steps(struct steps *steps, const struct rpc_record *row)
     }
     add_recipients(steps, record);
     add_outcomes(steps, record, &row->history);
-    add_outcomes(steps, record, &record->outcomes);
+    add_outcomes(steps, record, &record->outcomes.any);
     if (record->outcomes.count == 0) { /* A record of 0.1.0, or nobody was to have it. */
         add_step(steps, record, record->last_ms,
                  (struct step){.what = terms_result(steps->cli, record), .why = record->response});

@@ -30,8 +30,9 @@
 /* The field `casebook` in a codec's table: "case" is a word of C. */
 #define CASE_OPTIONAL(type, tag_)                                                                  \
     {                                                                                              \
-        .tag = (tag_), .kind = CODEC_TEXT, .optional = true, .offset = offsetof(type, casebook),   \
-        .limit = RPC_CASE_ID_SIZE_MAX, .name = "case"                                              \
+        .tag = (tag_), .kind = CODEC_TEXT, .optional = true,                                       \
+        .offset = CODEC_OFFSET(type, casebook, CODEC_TEXT), .limit = RPC_CASE_ID_SIZE_MAX,         \
+        .name = "case"                                                                             \
     }
 
 /* ---- Questions ---- */

@@ -272,6 +272,14 @@ struct proxy_request {
     struct slice threat;     /* As AMP names it. */
 };
 
+CODEC_LIST_OF(message_attachment_list, struct message_attachment);
+CODEC_LIST_OF(message_delivery_list, struct message_delivery);
+CODEC_LIST_OF(message_relation_list, struct message_relation);
+CODEC_LIST_OF(record_observable_list, struct record_observable);
+CODEC_LIST_OF(message_outcome_list, struct message_outcome);
+CODEC_LIST_OF(quarantine_event_list, struct quarantine_event);
+CODEC_LIST_OF(message_action_list, struct message_action);
+
 /*
  * One tracked message. Texts are UTF-8 without NUL (bytes that are not are replaced by U+FFFD when
  * the log is read), cut at a character, and `cut` is set if anything did not fit. Empty text, zero
@@ -289,7 +297,7 @@ struct message_record {
     struct slice direction;       /* "incoming", "outgoing", or empty. */
     uint64_t icid;                /* 0: made on the appliance itself, or not seen. */
     struct slice sender;          /* As logged, without brackets; empty for bounces too. */
-    struct codec_list recipients; /* Texts; the first ones of */
+    union codec_texts recipients; /* Texts; the first ones of */
     uint64_t recipient_count;     /* so many. */
     struct slice subject;
     struct slice message_id;  /* With its angle brackets, as logged. */
@@ -297,33 +305,33 @@ struct message_record {
     struct slice sender_ip;   /* Canonical. */
     struct slice sender_host; /* Reverse DNS name; lower case. */
     bool sender_host_verified;
-    struct slice sbrs;             /* "-9.5", "None", ... */
-    struct slice sender_group;     /* "UNKNOWNLIST". */
-    struct slice sender_action;    /* "ACCEPT", "RELAY", "REJECT", "TCPREFUSE". */
-    struct slice policy;           /* "DEFAULT". */
-    struct slice tls;              /* Of the incoming connection: "TLSv1.2 AES128-SHA". */
-    struct codec_list verdicts;    /* Texts: "CASE spam positive". */
-    struct codec_list attachments; /* struct message_attachment. */
-    struct codec_list deliveries;  /* struct message_delivery. */
-    struct codec_list relations;   /* struct message_relation. */
-    struct codec_list observables; /* struct record_observable; URLs seen are here. */
-    bool cut;                      /* Something did not fit the limits above. */
+    struct slice sbrs;          /* "-9.5", "None", ... */
+    struct slice sender_group;  /* "UNKNOWNLIST". */
+    struct slice sender_action; /* "ACCEPT", "RELAY", "REJECT", "TCPREFUSE". */
+    struct slice policy;        /* "DEFAULT". */
+    struct slice tls;           /* Of the incoming connection: "TLSv1.2 AES128-SHA". */
+    union codec_texts verdicts; /* Texts: "CASE spam positive". */
+    union message_attachment_list attachments;
+    union message_delivery_list deliveries;
+    union message_relation_list relations;
+    union record_observable_list observables; /* URLs seen are here. */
+    bool cut;                                 /* Something did not fit the limits above. */
 
     /* Since level 2, see message_record_reduce(). */
-    struct codec_list outcomes;     /* struct message_outcome, one a recipient, by number. */
-    struct message_outcome overall; /* What last happened to the message as a whole. */
-    bool started;                   /* Its first line was seen: start_ms is its beginning. */
-    bool finished;                  /* Its end was seen. It may go on all the same: a release. */
-    struct slice subject_raw;       /* As logged, if the subject was decoded from it. */
-    struct slice from;              /* The header's sender as people see it: "Ann <ann@x.test>". */
-    struct slice relay_ip;          /* The machine between sender_ip and us, if there was one. */
-    struct codec_list names_raw; /* Texts: names of files and the sender as logged, if decoded. */
+    union message_outcome_list outcomes; /* One a recipient, by number. */
+    struct message_outcome overall;      /* What last happened to the message as a whole. */
+    bool started;                        /* Its first line was seen: start_ms is its beginning. */
+    bool finished;               /* Its end was seen. It may go on all the same: a release. */
+    struct slice subject_raw;    /* As logged, if the subject was decoded from it. */
+    struct slice from;           /* The header's sender as people see it: "Ann <ann@x.test>". */
+    struct slice relay_ip;       /* The machine between sender_ip and us, if there was one. */
+    union codec_texts names_raw; /* Texts: names of files and the sender as logged, if decoded. */
     bool supplement; /* Only a scanner's log told of it, which does not know what became of it. */
-    /* struct quarantine_event, oldest first. Empty until it leaves one or enters a second: the
+    /* Oldest first. Empty until it leaves one or enters a second: the
      * outcomes say where it is. */
-    struct codec_list quarantine_events;
+    union quarantine_event_list quarantine_events;
     /* Texts: record_verdict_class() of the verdicts that a split or rewritten copy has inherited. */
-    struct codec_list passed_on;
+    union codec_texts passed_on;
 
     /* Since level 4. The Reply-To header as logged; mail logs name only its domain. */
     struct slice reply_to;
@@ -331,11 +339,11 @@ struct message_record {
     struct slice from_domain;
     /* Since level 4. Texts: the protocols of its deliveries, each once: "TLSv1.2", or
      * MESSAGE_WITHOUT_TLS. A delivery whose connection was not seen to begin adds none. */
-    struct codec_list tls_out;
+    union codec_texts tls_out;
     /* Since level 5. Rarely set, and only by record_tls_set_plain(). */
     struct slice tls_absence;
-    /* Since level 5. Of struct message_action, oldest first. */
-    struct codec_list actions;
+    /* Since level 5. Oldest first. */
+    union message_action_list actions;
     /* Since level 4. All recipients, if `outcomes` cannot list them: see roster.h. */
     struct slice roster;
     /* Since level 4, the leader sets it in each supplement: see message_scan_reach_ms(). Older ones were not merged

@@ -110,7 +110,7 @@ static struct status on_record(void *context, const struct message_record *store
         SLICE_ARG(record->response), (unsigned long long)record->size, SLICE_ARG(record->sbrs),
         SLICE_ARG(record->policy), SLICE_ARG(record->sender_group)));
     for (size_t i = 0; i < record->verdicts.count; i++) {
-        CHECK(buffer_try_print(out, "%.*s;", SLICE_ARG(text_at(&record->verdicts, i))));
+        CHECK(buffer_try_print(out, "%.*s;", SLICE_ARG(text_at(&record->verdicts.any, i))));
     }
     struct slice name = file == NULL ? (struct slice){0} : file->name;
     struct slice digest = file == NULL ? (struct slice){0} : file->sha256;

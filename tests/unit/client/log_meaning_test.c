@@ -158,7 +158,7 @@ static void test_stored_password(void **state)
     struct harness *harness = harness_create();
     read_log(harness, &(struct row){.format = INPUT_MAIL_LOGS}, slice_of(MID "Subject 'a'"));
     struct message_record record = *harness_get(harness, 5);
-    record.observables = (struct codec_list){&url, 1};
+    record.observables = (union record_observable_list){{&url, 1}};
     CHECK_OK(message_record_check(&record)); /* As 0.1.0 submits it. */
     check_sighting(&(struct row){.sent = "http://a.example/", .not_sent = "hunter2"}, &record);
     harness_destroy(harness);
@@ -182,7 +182,7 @@ static void test_links_crowd_out_no_threat(void **state)
     CHECK_SLICE(slice_of(record_class(&later)), slice_of("threat"));
     CHECK_SLICE(slice_of(record_class(harness_get(harness, 6))), slice_of("threat"));
     struct slice verdict = slice_of("CLEAN");
-    later.verdicts = (struct codec_list){&verdict, 1};
+    later.verdicts = (union codec_texts){{&verdict, 1}};
     later.revision++;
     message_merge(harness_get(harness, 5), &later, &arena, &whole);
     CHECK_SLICE(slice_of(record_class(&whole)), slice_of("threat"));

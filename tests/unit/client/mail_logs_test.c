@@ -117,8 +117,8 @@ static void test_delivered(void **state)
     CHECK_U64(record->last_ms, AT_MS);
     CHECK_U64(record->revision, AT_MS);
     CHECK_U64(record->recipient_count, 2);
-    check_texts(&record->recipients, recipients, 2);
-    check_texts(&record->verdicts, verdicts, 6);
+    check_texts(&record->recipients.any, recipients, 2);
+    check_texts(&record->verdicts.any, verdicts, 6);
     check_observables(record, observables, 6);
     CHECK_U64(record->attachments.count, 1);
     CHECK_SLICE(((struct message_attachment *)record->attachments.items)->name,

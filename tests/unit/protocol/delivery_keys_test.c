@@ -66,7 +66,7 @@ static void test_reasons(void **state)
         struct message_outcome outcome = {.disposition = slice_of(rows[i][0]),
                                           .response = slice_of(rows[i][1])};
         struct message_record record = {
-            .mid = 1, .disposition = slice_of("partial"), .outcomes = {&outcome, 1}};
+            .mid = 1, .disposition = slice_of("partial"), .outcomes = {{&outcome, 1}}};
         check_row(rows[i][1]);
         check_keys(&record, RECORD_KEY_REASON, rows[i][2]);
         record = (struct message_record){.disposition = outcome.disposition,
@@ -95,7 +95,7 @@ static void test_tls(void **state)
     check_keys(&record, RECORD_KEY_TLS_IN, "");
     record.tls = slice_of("TLSv1.2 AES128-SHA");
     check_keys(&record, RECORD_KEY_TLS_IN, "1.2|");
-    record.tls_out = (struct codec_list){protocols, COUNT(protocols)};
+    record.tls_out = (union codec_texts){{protocols, COUNT(protocols)}};
     check_keys(&record, RECORD_KEY_TLS_OUT, "1.0|none|other|");
 }
 
@@ -105,8 +105,8 @@ static void test_addresses(void **state)
                                  slice_of("bob@mail.corp.example")};
     struct message_outcome rejected = {.recipient = slice_of("eve@bücher.example")};
     struct message_record record = {.mid = 1,
-                                    .recipients = {recipients, COUNT(recipients)},
-                                    .outcomes = {&rejected, 1},
+                                    .recipients = {{recipients, COUNT(recipients)}},
+                                    .outcomes = {{&rejected, 1}},
                                     .reply_to = slice_of("Ann <Ann@mx.free.test>")};
     (void)state;
     check_keys(&record, RECORD_KEY_RECIPIENT_DOMAIN, "mail.corp.example|xn--bcher-kva.example|");

@@ -141,7 +141,7 @@ static void test_keys(void **state)
 {
     static const char wrapped[] = CISCO "https%3A%2F%2Flogin.pay.example%2Fa";
     struct record_observable link = {.type = slice_of("url"), .value = slice_of(wrapped)};
-    const struct message_record record = {.mid = 1, .observables = {&link, 1}};
+    const struct message_record record = {.mid = 1, .observables = {{&link, 1}}};
     (void)state;
     CHECK(record_answers(&record, RECORD_KEY_URL, slice_of(wrapped)));
     CHECK(record_answers(&record, RECORD_KEY_URL, slice_of("https://login.pay.example/a")));
@@ -200,9 +200,9 @@ static void test_keys_by_level(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof links / sizeof links[0]; i++) {
         struct record_observable link = {.type = slice_of("url"), .value = slice_of(links[i].link)};
-        const struct message_record mail = {.mid = 1, .observables = {&link, 1}};
+        const struct message_record mail = {.mid = 1, .observables = {{&link, 1}}};
         const struct message_record request = {
-            .icid = 1, .direction = slice_of(RECORD_DIRECTION_WEB), .observables = {&link, 1}};
+            .icid = 1, .direction = slice_of(RECORD_DIRECTION_WEB), .observables = {{&link, 1}}};
         check_row(links[i].link);
         CHECK(record_answers(&mail, RECORD_KEY_URL, link.value));
         CHECK_U64(count_keys(&mail, RECORD_ANSWERS_LEVEL), 4);

@@ -67,9 +67,9 @@ static void test_names(void **state)
                                           .response = slice_of(row->response)};
         struct message_relation relation = {.reason = slice_of(row->reason)};
         const struct message_record record = {.policy = slice_of("Staff"),
-                                              .verdicts = {&verdict, 1},
-                                              .outcomes = {&outcome, 1},
-                                              .relations = {&relation, 1}};
+                                              .verdicts = {{&verdict, 1}},
+                                              .outcomes = {{&outcome, 1}},
+                                              .relations = {{&relation, 1}}};
         check_row(row->name);
         check_names(&record, RECORD_NAME_THREAT, row->threats);
         check_names(&record, RECORD_NAME_POLICY, "Staff|");

@@ -68,8 +68,9 @@ static void test_mail(void **state)
                                           .disposition = slice_of(rows[i][0]),
                                           .response = slice_of(rows[i][1])};
         check_row(rows[i][1]);
-        check_results(&(struct message_record){.outcomes = {&outcome, 1}, .verdicts = {&virus, 1}},
-                      rows[i][2]);
+        check_results(
+            &(struct message_record){.outcomes = {{&outcome, 1}}, .verdicts = {{&virus, 1}}},
+            rows[i][2]);
     }
 }
 
@@ -110,8 +111,8 @@ static void test_recipients_share_a_result(void **state)
         {3, slice_of("d@x.test"), slice_of("delivered"), slice_of("Ok 3"), 4, {0}},
     };
     (void)state;
-    check_results(&(struct message_record){.outcomes = {outcomes, COUNT(outcomes)},
-                                           .quarantine_events = {&release, 1}},
+    check_results(&(struct message_record){.outcomes = {{outcomes, COUNT(outcomes)}},
+                                           .quarantine_events = {{&release, 1}}},
                   "delivered|2|Policy|released||;bounced|1||||5.1.1;delivered|1||||;");
 }
 

@@ -23,9 +23,9 @@ static struct message_record mail(void)
                                    .mid = 1,
                                    .disposition = slice_of("delivered"),
                                    .subject = slice_of("Salary 2027"),
-                                   .recipients = {&recipient, 1},
+                                   .recipients = {{&recipient, 1}},
                                    .recipient_count = 1,
-                                   .outcomes = {&rejected, 1}};
+                                   .outcomes = {{&rejected, 1}}};
 }
 
 static void test_values(void **state)
@@ -155,8 +155,8 @@ static void test_unlisted_recipients(void **state)
     (void)state;
     records[0].recipient_count = 300;
     records[1].recipients.count = records[1].recipient_count = 0;
-    records[2].relations = (struct codec_list){.items = &origins[0], .count = 1};
-    records[3].relations = (struct codec_list){.items = &origins[1], .count = 1};
+    records[2].relations = (union message_relation_list){.items = &origins[0], .count = 1};
+    records[3].relations = (union message_relation_list){.items = &origins[1], .count = 1};
     for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
         const struct withheld withheld = {RECIPIENTS, &records[i]};
         CHECK_U64(withheld_by(&withheld, slice_of("url"), link), RECIPIENTS);
@@ -248,14 +248,14 @@ static void test_description(void **state)
 
     memset(url + strlen(url), 'a', RECORD_KEY_SIZE_MAX - strlen(url));
     struct record_observable link = {.type = slice_of("url"), .value = slice_of(url)};
-    record.observables = (struct codec_list){&link, 1};
+    record.observables = (union record_observable_list){{&link, 1}};
     CHECK(says(&record, "first 2048 bytes of a URL"));
 
     for (size_t i = 0; i < MESSAGE_VERDICTS_MAX; i++) {
         verdicts[i] = (struct slice){url, 200};
     }
     verdicts[MESSAGE_VERDICTS_MAX - 1] = slice_of("antivirus positive 'EICAR'");
-    record.verdicts = (struct codec_list){verdicts, MESSAGE_VERDICTS_MAX};
+    record.verdicts = (union codec_texts){{verdicts, MESSAGE_VERDICTS_MAX}};
     CHECK(says(&record, "more details do not fit") && says(&record, "EICAR"));
 }
 

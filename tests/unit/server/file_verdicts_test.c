@@ -158,8 +158,8 @@ static struct message_record with_file(struct message_record record, unsigned fi
 {
     const struct message_attachment attachment = {slice_of("terms.doc"), digest(file)};
     const struct record_observable observable = {slice_of("sha256"), digest(file), false};
-    record.attachments = list_of(&attachment, sizeof attachment);
-    record.observables = list_of(&observable, sizeof observable);
+    record.attachments.any = list_of(&attachment, sizeof attachment);
+    record.observables.any = list_of(&observable, sizeof observable);
     return record;
 }
 
@@ -182,9 +182,10 @@ static struct message_record mail(const char *serial, uint64_t mid, const char *
                                    .sender = slice_of("mia@example.org"),
                                    .sender_ip = slice_of("203.0.113.7"),
                                    .disposition = outcome.disposition,
-                                   .recipients = list_of(&outcome.recipient, sizeof(struct slice)),
+                                   .recipients.any =
+                                       list_of(&outcome.recipient, sizeof(struct slice)),
                                    .recipient_count = 1,
-                                   .outcomes = list_of(&outcome, sizeof outcome)};
+                                   .outcomes.any = list_of(&outcome, sizeof outcome)};
 }
 
 static struct message_record delivered(const char *serial, uint64_t mid, const char *recipient)
@@ -203,7 +204,7 @@ static struct message_record verdict(unsigned file)
                                              .last_ms = AT_MS + 60000,
                                              .complete = true,
                                              .disposition = slice_of("finished"),
-                                             .verdicts = list_of(&text, sizeof text)},
+                                             .verdicts.any = list_of(&text, sizeof text)},
                      file);
 }
 
@@ -328,7 +329,7 @@ static struct message_record related(struct message_record record, const char *r
                                      uint64_t mid)
 {
     const struct message_relation item = {.relation = slice_of(relation), .mid = mid};
-    record.relations = list_of(&item, sizeof item);
+    record.relations.any = list_of(&item, sizeof item);
     return record;
 }
 
@@ -445,7 +446,7 @@ static void test_full_list_of_verdicts(void **state)
         verdicts[i] = arena_copy(&node.arena, slice_of(text));
     }
     struct message_record record = delivered("A", 1, "ann@corp.test");
-    record.verdicts = (struct codec_list){verdicts, MESSAGE_VERDICTS_MAX};
+    record.verdicts = (union codec_texts){{verdicts, MESSAGE_VERDICTS_MAX}};
     submit(record);
     submit(verdict(1));
     (void)settle();
@@ -483,7 +484,7 @@ static struct message_record verdict_at(uint64_t minute, const char *words)
     struct message_record record = verdict(1);
     record.icid += text.size;
     record.revision = record.start_ms = record.last_ms = AT_MS + minute * 60000;
-    record.verdicts = list_of(&text, sizeof text);
+    record.verdicts.any = list_of(&text, sizeof text);
     return record;
 }
 

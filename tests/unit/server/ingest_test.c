@@ -472,7 +472,7 @@ static struct message_record *large_arrivals(size_t count)
     for (size_t i = 0; i < count; i++) {
         records[i] = arrival(1000);
         records[i].mid = i + 1;
-        records[i].recipients = (struct codec_list){.items = recipients, .count = 100};
+        records[i].recipients = (union codec_texts){.items = recipients, .count = 100};
         records[i].recipient_count = 100;
     }
     return records;
@@ -557,7 +557,7 @@ static void test_scan_reaches_copy(void **state)
     struct message_record family[] = {delivery(2000), delivery(2000)};
     for (size_t i = 0; i < 2; i++) {
         family[i].mid = 5 + i;
-        family[i].relations = (struct codec_list){&relations[i], 1};
+        family[i].relations = (union message_relation_list){{&relations[i], 1}};
     }
     struct message_record scan = {.serial = family[0].serial,
                                   .mid = 5,
@@ -591,7 +591,7 @@ static void test_too_large_to_merge(void **state)
                                               .value = arena_copy(&arena, slice_of(link))};
     }
     parts[0].mid = 5;
-    parts[1].observables = (struct codec_list){.items = links, .count = 24};
+    parts[1].observables = (union record_observable_list){.items = links, .count = 24};
     for (size_t i = 0; i < 3; i++) {
         submit(&parts[i], 1, "PD", 1);
         CHECK_U64(count_current("ann@example.com"), 1);

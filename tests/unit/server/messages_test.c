@@ -245,12 +245,12 @@ static void test_late_release(void **state)
     struct message_record later = message(A, 4001, START_MS + 20 * DAY_MS);
     (void)state;
     first.sender = slice_of("late@example.com");
-    first.recipients = (struct codec_list){.items = recipients, .count = 2};
+    first.recipients = (union codec_texts){.items = recipients, .count = 2};
     first.recipient_count = 2;
     first.disposition = slice_of("quarantined");
-    first.outcomes = (struct codec_list){.items = held, .count = 2};
+    first.outcomes = (union message_outcome_list){.items = held, .count = 2};
     later.started = false;
-    later.outcomes = (struct codec_list){.items = &sent, .count = 1};
+    later.outcomes = (union message_outcome_list){.items = &sent, .count = 1};
     submit_records(&first, 1);
     submit_records(&later, 1);
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -288,10 +288,10 @@ static void submit_family(void)
     struct message_record records[] = {message(A, 5001, START_MS), message(A, 5002, START_MS + 1),
                                        message(A, 5003, START_MS + 2), message(B, 5001, START_MS),
                                        message(A, 5004, START_MS + 3)};
-    records[0].relations = (struct codec_list){.items = into, .count = 2};
-    records[1].relations = (struct codec_list){.items = &from, .count = 1};
-    records[2].relations = (struct codec_list){.items = &from, .count = 1};
-    records[4].relations = (struct codec_list){.items = &bounce, .count = 1};
+    records[0].relations = (union message_relation_list){.items = into, .count = 2};
+    records[1].relations = (union message_relation_list){.items = &from, .count = 1};
+    records[2].relations = (union message_relation_list){.items = &from, .count = 1};
+    records[4].relations = (union message_relation_list){.items = &bounce, .count = 1};
     submit_records(records, 5);
 }
 
