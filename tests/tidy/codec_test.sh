@@ -1,0 +1,39 @@
+#!/bin/sh
+# A codec's row compiles only if its kind fits the member, and a record's list only as its own type: codec_test.sh CC ROOT.
+#
+# SPDX-License-Identifier: Apache-2.0
+set -eu
+cc=$1 root=$2
+
+compile() {
+    "$cc" -Werror -fsyntax-only -I"$root/base/include" -I"$root/protocol/include" -x c - 2>&1 <<END
+#include "protocol/record.h"
+struct sample {
+    uint64_t number;
+    uint32_t narrow;
+    bool flag;
+    struct slice text;
+    const char *string;
+    struct codec_list list;
+    union codec_texts texts;
+    union message_outcome_list outcomes;
+    struct message_outcome outcome;
+};
+$1
+END
+}
+
+fitting=" number:U64 flag:BOOL text:TEXT text:BYTES list:LIST list:TEXTS texts:TEXTS outcomes:LIST outcome:MESSAGE "
+for member in number narrow flag text string list texts outcomes outcome; do
+    for kind in U64 BOOL TEXT BYTES MESSAGE LIST TEXTS; do
+        row="struct codec_field row = CODEC_FIELD(struct sample, 1, $member, CODEC_$kind, 1);"
+        case $fitting in
+        *" $member:$kind "*) compile "$row" ;;
+        *) compile "$row" | grep -q "the type of $member does not fit CODEC_$kind" || { echo "compiles: $row"; exit 1; } ;;
+        esac
+    done
+done
+
+reader='*first(struct message_record *record) { return record->observables.items; }'
+compile "struct record_observable $reader"
+compile "struct observable $reader" | grep -q incompatible || { echo "observables compile as another struct"; exit 1; }
