@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { findings } from './axe';
 import { stage, type Visit } from './harness';
+import { variants } from './variants';
 
 const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })[] = [
   { at: 'overview', state: 'no quorum', waits: '.note.bad' },
@@ -34,7 +35,7 @@ const looks = (['light', 'dark'] as const).flatMap(theme =>
   (['en', 'ja'] as const).map(language => ({ theme, language })),
 );
 
-for (const look of looks) {
+for (const look of variants(looks)) {
   test(`no finding in the ${look.theme} theme, language ${look.language}`, async () => {
     for (const { waits, act, ...where } of pages) {
       await stage.visit({ ...where, ...look }, async page => {

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import type { Locator, Page } from 'playwright-core';
 import { until } from './browser';
+import { variants } from './variants';
 
 const TABS_MAX = 150;
 
@@ -39,7 +40,7 @@ async function reach(target: Locator): Promise<void> {
   assert.fail(`no key leads to ${target}`);
 }
 
-export const hands: Hand[] = [
+export const hands = variants<Hand>([
   { name: 'clicks', press: target => target.click(), write: (target, text) => target.fill(text) },
   {
     name: 'keys',
@@ -52,4 +53,4 @@ export const hands: Hand[] = [
       await target.page().keyboard.insertText(text);
     },
   },
-];
+]);

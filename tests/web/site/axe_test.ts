@@ -7,16 +7,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { findings } from '../axe';
+import { variants } from '../variants';
 import { contain, DOMAIN } from './campaign';
 import { holdLookAlikes } from './look_alikes';
 import { site } from './site';
 
 async function check(at: string, waits: string, act?: (page: Page) => Promise<unknown>): Promise<void> {
-  for (const language of ['en', 'ja'] as const) {
+  for (const language of variants(['en', 'ja'] as const)) {
     await site.visit({ at, language }, async page => {
       await page.locator(waits).first().waitFor();
       await act?.(page);
-      for (const colorScheme of ['light', 'dark'] as const) {
+      for (const colorScheme of variants(['light', 'dark'] as const)) {
         await page.emulateMedia({ colorScheme });
         assert.deepEqual(await findings(page), [], `${at} ${language} ${colorScheme}`);
       }

@@ -9,6 +9,7 @@ import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { findings } from '../axe';
 import { atRest } from '../hands';
+import { variants } from '../variants';
 import { contain, openPlan } from './campaign';
 import { askForReleases, searchAtDesk } from './desk';
 import { layoutFaults } from './layout';
@@ -72,10 +73,13 @@ const screens = [
   { width: 1280, height: 800, dark: 'ja' },
   { width: 390, height: 844, dark: 'en' },
 ];
+const screensOfAxe = ['en 1280', 'ja 390', 'en 390', 'ja 1280'];
 
 async function faultsOnScreens(page: Page, name: string, language: string, menu?: string): Promise<string[]> {
   const faults: string[] = [];
+  const withAxe = variants(screensOfAxe, Object.keys(views).indexOf(name));
   for (const { dark, ...size } of screens) {
+    const screen = `${language} ${size.width}`;
     await page.setViewportSize(size);
     await page.emulateMedia({ colorScheme: dark === language ? 'dark' : 'light' });
     await page.evaluate(() => new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn))));
@@ -86,8 +90,8 @@ async function faultsOnScreens(page: Page, name: string, language: string, menu?
       await page.locator('.menu').waitFor();
     }
     await atRest(page);
-    const found = [...(await page.evaluate(layoutFaults)), ...(dark ? await findings(page) : [])];
-    faults.push(...found.map(fault => `${language} ${size.width}: ${fault}`));
+    const found = [...(await page.evaluate(layoutFaults)), ...(withAxe.includes(screen) ? await findings(page) : [])];
+    faults.push(...found.map(fault => `${screen}: ${fault}`));
     if (process.env.MUSTER_PICTURES) {
       await page.screenshot({
         path: `${process.env.MUSTER_PICTURES}/${name}-${language}-${size.width}.png`,
