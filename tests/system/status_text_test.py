@@ -60,7 +60,8 @@ def test_help_and_former_names(c: Checker) -> None:
     def first_words(text: str) -> list[str]:
         return re.findall(r"^  muster ([a-z-]+)", text, re.M)
 
-    grouped = c.run("by task", ["help"], out=["\nInvestigate\n", "\nRepair\n"], not_out=["\nOther\n"]).stdout
+    grouped = c.run("by task", ["help"], out=["their logs.\n\nForm a cluster", "\nInvestigate\n", "\nRepair\n"],
+                    not_out=["\nOther\n"]).stdout
     listed = c.run("all commands", ["--help"], not_out=["muster operator", "muster appliance add"]).stdout
     check_equal("each group once", sorted(first_words(grouped)), sorted(set(first_words(listed))))
     for former, present in (("operator add", "user add"), ("operator password", "user password"),

@@ -15,12 +15,15 @@
 #define GROUP_INDENT 22
 #define FAR 3U /* So many letters off is another word. */
 
-enum task { INVESTIGATE, SET_UP, GIVE_ACCESS, CONNECT, KEEP_RUNNING, REPAIR, TASK_COUNT };
+enum task { CONNECT, INVESTIGATE, CONFIGURE, GIVE_ACCESS, KEEP_RUNNING, REPAIR, TASK_COUNT };
 
 static const char *const headings[TASK_COUNT] = {
-    [INVESTIGATE] = "Investigate",   [SET_UP] = "Set up",
-    [GIVE_ACCESS] = "Give access",   [CONNECT] = "Connect to Cisco XDR",
-    [KEEP_RUNNING] = "Keep running", [REPAIR] = "Repair",
+    [CONNECT] = "Form a cluster, and connect it to Cisco XDR",
+    [INVESTIGATE] = "Investigate",
+    [CONFIGURE] = "Configure",
+    [GIVE_ACCESS] = "Give access",
+    [KEEP_RUNNING] = "Keep running",
+    [REPAIR] = "Repair",
 };
 
 /* The first words of the commands. One without a row is listed under "Other", which system.status_text refuses. */
@@ -30,6 +33,15 @@ static const struct group {
     /* NULL: that of its first command. */
     const char *summary;
 } groups[] = {
+    {CONNECT, "setup", NULL},
+    {CONNECT, "cluster", "Form, join, leave and recover a cluster; members and keys"},
+    {CONNECT, "registration", "The cluster's one registration with Cisco XDR"},
+    {CONNECT, "credentials", "API clients for Cisco XDR, shared by all nodes"},
+    {CONNECT, "export", "The leader's export of records, and dead letters"},
+    {CONNECT, "status", "Leader, members, registration, export and problems"},
+    {CONNECT, "describe", NULL},
+    {CONNECT, "cloud", "Try each call to Cisco XDR with test data"},
+    {CONNECT, "cloudserviceconfig", "The registration, in the words of the appliances"},
     {INVESTIGATE, "try", NULL},
     {INVESTIGATE, "triage", NULL},
     {INVESTIGATE, "records", "Search messages and web requests"},
@@ -41,32 +53,23 @@ static const struct group {
     {INVESTIGATE, "watch", NULL},
     {INVESTIGATE, "quarantine", "Search, release and delete mail that the gateways hold"},
     {INVESTIGATE, "dictionary", "Block and unblock senders and URLs on the gateways"},
-    {SET_UP, "setup", NULL},
-    {SET_UP, "cluster", "Form, join, leave and recover a cluster; members and keys"},
-    {SET_UP, "appliance", "The appliances whose logs arrive, and muster's logins to them"},
-    {SET_UP, "domain", "Your own domains, which nobody should block by mistake"},
-    {SET_UP, "retention", "How long records are kept"},
-    {SET_UP, "archive", "Keep records for longer, in OpenSearch"},
-    {SET_UP, "completion", NULL},
+    {CONFIGURE, "appliance", "The appliances whose logs arrive, and muster's logins to them"},
+    {CONFIGURE, "domain", "Your own domains, which nobody should block by mistake"},
+    {CONFIGURE, "retention", "How long records are kept"},
+    {CONFIGURE, "archive", "Keep records for longer, in OpenSearch"},
+    {CONFIGURE, "completion", NULL},
     {GIVE_ACCESS, "user", "Users and their roles"},
     {GIVE_ACCESS, "directory", "Signing in with LDAP or Active Directory"},
     {GIVE_ACCESS, "proxy", "Single sign-on through a reverse proxy"},
     {GIVE_ACCESS, "api", "Tokens for the HTTP API and for monitoring"},
     {GIVE_ACCESS, "audit", "The audit log: who changed what"},
     {GIVE_ACCESS, "access", "The access log: who looked at what"},
-    {CONNECT, "registration", "Register the cluster with Cisco XDR"},
-    {CONNECT, "credentials", "API clients for Cisco XDR"},
-    {CONNECT, "export", "Export of records to Cisco XDR, and dead letters"},
-    {CONNECT, "cloud", "Try each call to Cisco XDR with test data"},
-    {CONNECT, "cloudserviceconfig", "The registration, in the words of the appliances"},
-    {KEEP_RUNNING, "status", "Leader, members, registration, export and problems"},
     {KEEP_RUNNING, "doctor", "Check this node, its cluster and its path to Cisco XDR"},
     {KEEP_RUNNING, "notify", "Report problems by mail, syslog or a command"},
     {KEEP_RUNNING, "version", NULL},
     {REPAIR, "snapshot", "Back up the cluster; verify, copy and restore backups"},
     {REPAIR, "node", "This node: its disk, and records from before it joined"},
     {REPAIR, "digest", NULL},
-    {REPAIR, "describe", NULL},
 };
 
 #define GROUP_COUNT (sizeof(groups) / sizeof(groups[0]))

@@ -141,7 +141,7 @@ static _Noreturn void print_help(const char *words, bool groups)
 {
     (void)printf(
         "Usage: muster [OPTION...] COMMAND [ARGUMENT...]\n\n"
-        "Search the logs of your security appliances, and run the cluster that has them.\n\n");
+        "Connect a cluster of security appliances to Cisco XDR, and search their logs.\n\n");
     if (groups) {
         cli_help_groups(stdout);
     } else {
