@@ -11,8 +11,9 @@ from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed, run
 from testenv.log_lines import DELIVERED, HELD, SENDER, START_S, lines
 from testenv.marked_mail import MARK, mail
-from testenv.rpc import RpcError
+from testenv.rpc import RpcClient, RpcError
 from testenv.stored import alerts
+from testenv.tls import tls_to
 from testenv.wait import Failure, contains, wait_for
 
 RELEASED = ('MID {mid} released from quarantine "Policy" (manual) t=9\nMID {mid} released from all quarantines\n'
@@ -76,6 +77,27 @@ def test_an_operator_decides(world: World, node: Node, feed: Feed) -> None:
     feed.mail("MX", RELEASED.format(mid=2), time.time())
     wait_for_states(node, "released", "released", "deleted")
     assert node.call("alert.list")["open"] == 0
+
+
+@pytest.mark.parametrize("role", ["viewer", "helpdesk"])
+def test_lower_roles_cannot_decide(world: World, node: Node, role: str) -> None:
+    """The calls are made directly, because the tool would be refused at the search before them."""
+    wait_for_level(node)
+    gateway = Appliance(world, "mx", "MX")
+    gateway.add_rest(node)
+    gateway.state(quarantined=[row(1, 1, "ann")])
+    search = {"quarantine": "Policy", "appliance": "mx"}
+    (found,) = node.call("quarantine.search", search, 60)["messages"]
+    act = {"search": search, "id": 1, "generation": found["generation"], "reason": "Expected"}
+    node.muster("user", "add", "vera", role, "--directory", node.directory)
+    identity = (f"{node.directory}/vera.crt", f"{node.directory}/vera.key")
+    with RpcClient(stream=tls_to(node.settings["rpc_listen"], identity)) as vera:
+        for method in ("quarantine.release", "quarantine.delete"):
+            with pytest.raises(RpcError, match="needs the role operator"):
+                vera.call(method, act, 60)
+    assert gateway.state()["released"] == []
+    node.call("quarantine.release", act, 60)
+    assert gateway.state()["released"] == [1]
 
 
 def test_only_that_recipients_copy_is_released(world: World, node: Node, feed: Feed) -> None:
