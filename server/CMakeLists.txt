@@ -80,6 +80,9 @@ add_room(server
         appliance/shell.c
         appliance/survey.c
         appliance/visit.c
+        registration/registration_advice.c
+        registration/registrants.c
+        registration/registration_doubts.c
         response/gateway.c
         response/gateway_reply.c
         response/term.c
@@ -95,7 +98,6 @@ add_room(server
         response/remedy_form.c
         response/copy_group.c
         cluster/admission.c
-        cluster/registration_advice.c
         cluster/announce.c
         cluster/audit_journal.c
         cluster/doubt.c
@@ -262,8 +264,6 @@ add_room(server
         health/problems_hosts.c
         health/problems_entries.c
         health/problems_registration.c
-        health/registrants.c
-        health/registration_doubts.c
         health/problems_intake.c
         health/problems_left.c
         health/problems_mail.c

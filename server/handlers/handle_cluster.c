@@ -13,7 +13,6 @@
 #include "cluster/leave.h"
 #include "cluster/membership_worker.h"
 #include "cluster/neighbours.h"
-#include "cluster/registration_advice.h"
 #include "handlers.h"
 #include "health/made_through.h"
 #include "health/problems.h"
@@ -22,6 +21,7 @@
 #include "node/daemon.h"
 #include "node/names.h"
 #include "node/view_text.h"
+#include "registration/registration_advice.h"
 #include "repair/resetter.h"
 
 struct status handle_cluster_status(struct call *call, const struct rpc_empty *in)

@@ -15,9 +15,7 @@
 #include "catalogue/registration.h"
 #include "catalogue/requests.h"
 #include "cloud/device_secrets.h"
-#include "cluster/registration_advice.h"
 #include "handlers.h"
-#include "health/registrants.h"
 #include "health/views.h"
 #include "https/reason.h"
 #include "https/region.h"
@@ -26,6 +24,8 @@
 #include "node/daemon.h"
 #include "node/names.h"
 #include "node/view_text.h"
+#include "registration/registrants.h"
+#include "registration/registration_advice.h"
 
 #define REGISTRATION_TOKEN_SIZE_MAX 32 /* The appliances' manual; it says no more about its form. */
 

@@ -5,7 +5,7 @@
  */
 #include "catalogue/registration.h"
 #include "problem_list.h"
-#include "registrants.h"
+#include "registration/registrants.h"
 #include "store/block_expiry.h"
 
 /* Of the problems that are not urgent. The list must keep room for those of other subjects. */

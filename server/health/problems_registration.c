@@ -6,9 +6,9 @@
 #include "base/text.h"
 #include "catalogue/registration.h"
 #include "cloud/exchange_error.h"
-#include "cluster/registration_advice.h"
 #include "problem_list.h"
-#include "registrants.h"
+#include "registration/registrants.h"
+#include "registration/registration_advice.h"
 
 /* As version 0.1.0 leaves it. */
 static void look_at_way(const struct daemon *daemon, struct problem_list *list,

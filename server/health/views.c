@@ -17,7 +17,7 @@
 #include "problems.h"
 #include "protocol/record.h"
 #include "protocol/sighting.h"
-#include "registration_doubts.h"
+#include "registration/registration_doubts.h"
 
 struct slice view_recovery(const struct cluster_view *cluster, struct arena *arena)
 {

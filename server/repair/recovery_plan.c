@@ -8,11 +8,11 @@
 #include <sys/statvfs.h>
 
 #include "base/clock.h"
-#include "cluster/registration_advice.h"
 #include "node/daemon.h"
 #include "node/names.h"
 #include "node/view_text.h"
 #include "position.h"
+#include "registration/registration_advice.h"
 
 #define LOG_ROOM ((uint64_t)64 << 20U) /* Bytes: the first files of a new log. */
 

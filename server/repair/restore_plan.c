@@ -7,11 +7,11 @@
 
 #include "base/clock.h"
 #include "catalogue/maintenance.h"
-#include "cluster/registration_advice.h"
 #include "node/daemon.h"
 #include "node/names.h"
 #include "node/suspension.h"
 #include "node/view_text.h"
+#include "registration/registration_advice.h"
 #include "sealed_snapshot.h"
 
 #define LOG_ROOM ((uint64_t)64 << 20U) /* Bytes: the first files of a new log. */

@@ -8,7 +8,7 @@
 #include "health/appliance_list.h"
 #include "health/arrivals.h"
 #include "health/problems_intake.h"
-#include "health/registration_doubts.h"
+#include "registration/registration_doubts.h"
 #include "store/appliance.h"
 #include "store_fixture.h"
 
