@@ -83,6 +83,7 @@ add_room(server
         registration/registration_advice.c
         registration/registrants.c
         registration/registration_doubts.c
+        registration/registration_ops.c
         response/gateway.c
         response/gateway_reply.c
         response/term.c

@@ -35,6 +35,7 @@ add_room(store
         rows/record_store.c
         rows/leftover_row.c
         rows/registered_machine.c
+        rows/registration_method.c
         rows/retention_row.c
         rows/rows.c
         rows/sealed_rows.c

@@ -41,7 +41,8 @@ static struct codec_list list_known(struct txn *txn, uint64_t now_ms)
     struct codec_list known = registration.leftovers;
     add_seen(txn, &known, now_ms);
     /* A device of the test protocol is found by asking the cloud. */
-    if (registration_exists(&registration) && registration.through.size > 0 &&
+    if (registration_exists(&registration) &&
+        registration_method(registration.through)->leaves_leftover &&
         !registration_is_gone(txn, &registration)) {
         const struct registration_leftover own = leftover_of(txn, &registration, now_ms);
         leftover_remove(&known, &own);
@@ -53,7 +54,7 @@ static struct codec_list list_known(struct txn *txn, uint64_t now_ms)
 static bool is_on_machine(const struct registration_leftover *leftover, struct slice serial)
 {
     return entry_serials_equal(leftover->serial, serial) &&
-           !slice_equal(leftover->through, slice_of(REGISTRATION_THROUGH_RELAY));
+           !registration_method(leftover->through)->is_module;
 }
 
 struct status store_leftovers_pack(struct store *store, struct slice serial, uint64_t now_ms,

@@ -120,7 +120,7 @@ static bool read_intent(struct cloud *cloud, struct arena *arena, uint64_t epoch
 {
     return !failed(store_registration(cloud->context.store, arena, out)) && out->epoch == epoch &&
            out->state == state && out->node_id == cloud->context.node_id &&
-           registration_is_through(out, REGISTRATION_THROUGH_CONNECTOR);
+           registration_method(out->through)->uses_connector;
 }
 
 static void begin_step(struct cloud *cloud)

@@ -140,7 +140,7 @@ static bool looks_for_devices(const struct cloud *cloud)
     struct registration_view registration;
 
     bool relay = !failed(store_registration(cloud->context.store, &arena, &registration)) &&
-                 registration_is_through(&registration, REGISTRATION_THROUGH_RELAY);
+                 registration_method(registration.through)->is_module;
     arena_release(&arena);
     return !relay && cloud_speaks_exchange(cloud);
 }

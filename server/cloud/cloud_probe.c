@@ -136,7 +136,7 @@ static struct status read_facts(struct cloud *cloud, struct probe_run *run, stru
     run->account = cloud_account(&client);
     out->cluster_id = cluster.cluster_id;
     out->scopes = client.scopes;
-    if (registration_is_through(&registration, REGISTRATION_THROUGH_RELAY) &&
+    if (registration_method(registration.through)->is_module &&
         registration.state == REGISTRATION_REGISTERED) {
         out->relay_id = registration.device_id;
     }

@@ -16,8 +16,8 @@
 /* During the pause after a restore the registrar only watches, by the methods that can do so without writing. */
 static bool awaits_resume(struct store *store, const struct registration_view *registration)
 {
-    const bool can_watch =
-        registration->state == REGISTRATION_REGISTERED && registration->through.size > 0;
+    const bool can_watch = registration->state == REGISTRATION_REGISTERED &&
+                           !registration_method(registration->through)->has_device_key;
     return !can_watch && store_is_paused(store);
 }
 
@@ -25,9 +25,10 @@ static struct status view(void *context, struct arena *arena, struct registratio
 {
     const struct cloud *cloud = context;
     struct status status = store_registration(cloud->context.store, arena, out);
-    if (!failed(status) && (registration_is_through(out, REGISTRATION_THROUGH_APPLIANCE) ||
-                            (out->through.size == 0 && !cloud_speaks_exchange(cloud)) ||
-                            awaits_resume(cloud->context.store, out))) {
+    if (!failed(status) &&
+        (registration_method(out->through)->is_recorded ||
+         (registration_method(out->through)->has_device_key && !cloud_speaks_exchange(cloud)) ||
+         awaits_resume(cloud->context.store, out))) {
         out->state = REGISTRATION_DISABLED; /* Not for the registrar. */
     }
     return status;
@@ -188,34 +189,39 @@ static void on_listed(void *argument, enum cloud_check check, struct status reas
     }
 }
 
+static struct status call_exchange(struct cloud *cloud, enum exchange_kind kind,
+                                   const struct registration_view *intent)
+{
+    struct arena arena = {0};
+    if (kind == EXCHANGE_LIST) {
+        cloud_lookup(cloud, intent->serial, on_listed, cloud);
+        return OK;
+    }
+    const struct status status = start_call(cloud, &arena, kind, intent);
+    arena_release(&arena);
+    if (failed(status)) {
+        secret_release(&cloud->device_key);
+    }
+    return status;
+}
+
 static struct status call(void *context, enum exchange_kind kind,
                           const struct registration_view *intent)
 {
     struct cloud *cloud = context;
-    struct arena arena = {0};
-
     struct status status = fault_fires(FAULT_REGISTRAR_CALL)
                                ? fail(STATUS_NO_MEMORY, "ask the cloud")
                                : cloud->context.ops->flush(cloud->context.context);
     if (failed(status)) {
         return status;
     }
-    if (registration_is_through(intent, REGISTRATION_THROUGH_RELAY)) {
-        return cloud_call_relay(cloud, intent);
+    switch (registration_method(intent->through)->id) {
+    case THROUGH_CONNECTOR: return cloud_call_connector(cloud, intent);
+    case THROUGH_RELAY: return cloud_call_relay(cloud, intent);
+    case THROUGH_TEST_PROTOCOL: return call_exchange(cloud, kind, intent);
+    case THROUGH_APPLIANCE: break;
     }
-    if (registration_is_through(intent, REGISTRATION_THROUGH_CONNECTOR)) {
-        return cloud_call_connector(cloud, intent);
-    }
-    if (kind == EXCHANGE_LIST) {
-        cloud_lookup(cloud, intent->serial, on_listed, cloud);
-        return OK;
-    }
-    status = start_call(cloud, &arena, kind, intent);
-    arena_release(&arena);
-    if (failed(status)) {
-        secret_release(&cloud->device_key);
-    }
-    return status;
+    return fail(STATUS_INVALID, "not a call of the registrar");
 }
 
 static void cancel(void *context)

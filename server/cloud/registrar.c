@@ -316,7 +316,8 @@ static void on_list(struct registrar *registrar, const struct registration_view 
 static void on_answer(struct registrar *registrar, const struct registration_view *view,
                       const struct exchange_answer *answer)
 {
-    if (view->through.size > 0 && answer->result == EXCHANGE_IN_PROGRESS) {
+    if (!registration_method(view->through)->has_device_key &&
+        answer->result == EXCHANGE_IN_PROGRESS) {
         /* The connector program is at it: no news, and no end of a trouble that is shown. */
         wait_for(registrar, REGISTRAR_POLL_MS);
         become(registrar, REGISTRAR_IDLE);
@@ -363,7 +364,7 @@ static void follow_intent(struct registrar *registrar, const struct registration
     /* The last leader may just have made a relay's module. Before it is listed, this one would make a second. */
     const bool may_be_unlisted = registrar->intent == 0 &&
                                  view->state == REGISTRATION_REGISTERING &&
-                                 registration_is_through(view, REGISTRATION_THROUGH_RELAY);
+                                 registration_method(view->through)->is_module;
     registrar->epoch = view->epoch;
     registrar->intent = view->state;
     registrar->edition = view->edition;

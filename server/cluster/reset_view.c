@@ -52,7 +52,8 @@ static struct status list_shared(struct daemon *daemon, struct discarded *list)
                         "its copy of %zu API clients, %zu users and the audit log; its "
                         "certificate and the cluster's key",
                         credentials.count, operators.count));
-    if (registration.device_id.size > 0 && registration.through.size == 0) {
+    if (registration.device_id.size > 0 &&
+        registration_method(registration.through)->has_device_key) {
         add(list, view_text(list->arena,
                             "what it knows of the cluster's registration, which stays in the "
                             "cloud: device %.*s of %.*s. If `muster registration status` there "

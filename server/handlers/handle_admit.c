@@ -451,7 +451,7 @@ static void on_probed(struct call *call)
     struct admit_state *state = call->state;
     const struct registration_leftover *leftovers = state->leftovers.items;
     for (size_t i = 0; i < state->leftovers.count; i++) {
-        if (slice_equal(leftovers[i].through, slice_of(REGISTRATION_THROUGH_APPLIANCE))) {
+        if (registration_method(leftovers[i].through)->is_recorded) {
             state->surveys_all = true;
         }
     }

@@ -246,10 +246,10 @@ static struct status check_not_machine(struct call *call, const struct member *m
     const struct member *heir = find_heir(call, machine->node_id);
     if (heir == NULL || failed(store_registration(call->daemon->store, &call->arena, &view)) ||
         view.node_id != machine->node_id ||
-        (view.state != REGISTRATION_REGISTERED && registration_is_movable(&view))) {
+        (view.state != REGISTRATION_REGISTERED && registration_method(view.through)->is_movable)) {
         return OK;
     }
-    if (!registration_is_movable(&view)) {
+    if (!registration_method(view.through)->is_movable) {
         (void)snprintf(way, sizeof way, "%s Then repeat this command.",
                        registration_advice_end(&view));
     } else if (call->caller.node_id == machine->node_id) {

@@ -61,7 +61,7 @@ static struct status on_disabled(struct call *call)
     struct registration_view registration;
     bool relay = !failed(store_registration(call->daemon->store, &call->arena, &registration)) &&
                  registration.state == REGISTRATION_REGISTERED &&
-                 registration_is_through(&registration, REGISTRATION_THROUGH_RELAY);
+                 registration_method(registration.through)->is_module;
     struct export_view export;
     struct retention_view retention;
     bool deletes = !failed(store_export(call->daemon->store, &call->arena, &export)) &&

@@ -274,8 +274,7 @@ static struct status check_caller(struct call *call, struct slice authorization)
     struct registration_view view;
     struct secret secret = {0};
     struct status status = store_registration(daemon->store, &call->arena, &view);
-    if (!failed(status) && !daemon->removed &&
-        registration_is_through(&view, REGISTRATION_THROUGH_RELAY) &&
+    if (!failed(status) && !daemon->removed && registration_method(view.through)->is_module &&
         (view.state == REGISTRATION_REGISTERING || view.state == REGISTRATION_REGISTERED)) {
         status = instance_secret(&daemon->identity.keys, &view, &secret);
     }

@@ -160,7 +160,7 @@ void checks_inbound(struct findings *findings, const struct registration_view *r
 {
     const bool is_tried = registration->state == REGISTRATION_REGISTERED && !is_paused;
     findings->group = "cloud";
-    if (!registration_is_through(registration, REGISTRATION_THROUGH_RELAY)) {
+    if (!registration_method(registration->through)->is_module) {
         add_coded(findings, "inbound", VERDICT_OK, "inbound-untried",
                   CODED_FINDING_INBOUND_UNTRIED());
     } else if (is_tried && registration->error.size == 0) {

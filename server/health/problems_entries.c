@@ -25,8 +25,7 @@ static void look_at_sight(struct problem_list *list, const struct appliance_entr
 {
     const uint64_t sight = entry->look.sight;
     const bool has_one = registration->state == REGISTRATION_REGISTERED;
-    const bool is_ours = has_one &&
-                         registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE) &&
+    const bool is_ours = has_one && registration_method(registration->through)->is_recorded &&
                          entry_serials_equal(registration->serial, entry->access.serial);
     if (entry_is_accepted(entry) && !(is_ours && sight == SIGHT_REGISTERED)) {
         add_about(list, entry, "appliance_accepted", CODE_PROBLEM_ACCEPTED,

@@ -8,13 +8,14 @@
 #include "cloud/exchange_error.h"
 #include "problem_list.h"
 #include "registration/registrants.h"
-#include "registration/registration_advice.h"
+#include "registration/registration_ops.h"
 
 /* As version 0.1.0 leaves it. */
 static void look_at_way(const struct daemon *daemon, struct problem_list *list,
                         const struct rpc_registration *view)
 {
-    if (view->through.size == 0 && view->serial.size > 0 && daemon->config.sse_url[0] == '\0') {
+    if (registration_method(view->through)->has_device_key && view->serial.size > 0 &&
+        daemon->config.sse_url[0] == '\0') {
         add(list, CODE_PROBLEM_SIMULATED_REGISTRATION, NULL);
     }
 }
@@ -33,7 +34,7 @@ static const char *relay_remedy(const struct rpc_registration *view)
 
 static const char *retry_remedy(const struct rpc_registration *view)
 {
-    if (slice_is(view->through, "connector")) {
+    if (registration_method(view->through)->uses_connector) {
         return CODE_PHRASE_CHECK_CONNECTOR;
     }
     return slice_is(view->state, "registered") ? CODE_PHRASE_RETRIES
@@ -42,7 +43,7 @@ static const char *retry_remedy(const struct rpc_registration *view)
 
 static void look_at_registration(struct problem_list *list, const struct rpc_registration *view)
 {
-    if (slice_is(view->through, "relay") && view->error_code.size > 0) {
+    if (registration_method(view->through)->is_module && view->error_code.size > 0) {
         add(list, CODE_PROBLEM_RELAY_FAILS,
             VALUES(.advice = relay_remedy(view),
                    .cause = coded_field_join(view->error, view->error_coded),
@@ -72,24 +73,19 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
     }
 }
 
-static bool is_movable(const struct rpc_registration *view)
-{
-    return view->through.size == 0 || slice_is(view->through, "relay");
-}
-
 static void look_at_machine(struct daemon *daemon, struct problem_list *list,
                             const struct rpc_registration *view)
 {
-    if (!view->lost || daemon->removed ||
-        (is_movable(view) && !slice_is(view->state, "registered"))) {
+    const bool is_movable = registration_method(view->through)->is_movable;
+    if (!view->lost || daemon->removed || (is_movable && !slice_is(view->state, "registered"))) {
         return;
     }
     topic(list, "machine");
     add(list, CODE_PROBLEM_MACHINE_LOST,
         VALUES(.node = view->machine,
-               .advice = is_movable(view) ? CODE_PHRASE_HAND_OVER : CODE_PHRASE_REJOIN,
+               .advice = is_movable ? CODE_PHRASE_HAND_OVER : CODE_PHRASE_REJOIN,
                .other = slice_of(daemon->config.name),
-               .said = slice_of(registration_advice_stuck(view->through))));
+               .said = slice_of(registration_ops(view->through)->if_stuck)));
 }
 
 /* True if the selected API client cannot reach the module of a relay. */
@@ -101,15 +97,15 @@ static bool look_at_client(struct daemon *daemon, struct problem_list *list,
         failed(store_credential(daemon->store, list->arena, (struct slice){0}, &client))) {
         return false;
     }
-    const bool is_elsewhere = slice_is(view->through, "relay") && view->tenant.size > 0 &&
-                              organisation_is_known(client.organisation) &&
+    const bool is_elsewhere = registration_method(view->through)->is_module &&
+                              view->tenant.size > 0 && organisation_is_known(client.organisation) &&
                               !slice_equal(client.organisation, view->tenant);
     if (is_elsewhere) {
         topic(list, "organisation");
         add(list, CODE_PROBLEM_MODULE_ELSEWHERE,
             VALUES(.organisation = view->tenant, .name = client.name,
                    .other_organisation = client.organisation,
-                   .said = slice_of(registration_advice_stuck(view->through))));
+                   .said = slice_of(registration_ops(view->through)->if_stuck)));
         severe(list);
     } else if (!slice_equal(client.region, view->region)) {
         topic(list, "region");
@@ -137,7 +133,7 @@ static void look_at_appliance(struct daemon *daemon, struct problem_list *list,
 
 static void look_at_leftover(struct problem_list *list, const struct rpc_leftover *leftover)
 {
-    if (slice_is(leftover->through, "relay")) {
+    if (registration_method(leftover->through)->is_module) {
         topic_of(list, "leftover", leftover->device_id);
         add(list, CODE_PROBLEM_MODULE_LEFT,
             VALUES(.region = leftover->region, .organisation = leftover->tenant.size > 0
@@ -158,7 +154,8 @@ static void look_at_doubts(struct problem_list *list, const struct rpc_registrat
     for (size_t i = 0; i < view->leftovers.count; i++) {
         look_at_leftover(list, &leftovers[i]);
     }
-    if (view->outdated && view->through.size > 0 && !slice_is(view->state, "disabled")) {
+    if (view->outdated && registration_method(view->through)->leaves_leftover &&
+        !slice_is(view->state, "disabled")) {
         topic(list, "registration-outdated");
         add(list, CODE_PROBLEM_REGISTRATION_OUTDATED, NULL);
     }
@@ -176,7 +173,7 @@ void problems_registration(struct daemon *daemon, struct problem_list *list,
     look_at_appliance(daemon, list, view);
     const bool is_elsewhere = look_at_client(daemon, list, view);
     /* In both cases the calls fail for the reason that was just given. */
-    if (!is_elsewhere && !(view->lost && slice_is(view->through, "connector"))) {
+    if (!is_elsewhere && !(view->lost && registration_method(view->through)->uses_connector)) {
         topic(list, "registration");
         look_at_registration(list, view);
     }

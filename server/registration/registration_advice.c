@@ -8,10 +8,8 @@
 #include "node/daemon.h"
 #include "node/names.h"
 #include "node/view_text.h"
+#include "registration_ops.h"
 
-#define IF_LOST                                                                                    \
-    "If the machine is lost, delete the device in the Cisco portal, and run `muster "              \
-    "registration deregister --forget`."
 #define MAY_HAVE_MISSED                                                                            \
     "compare `muster registration status` with the portal afterwards, then run `muster "           \
     "registration confirm`"
@@ -20,22 +18,12 @@ const char *registration_advice_end(const struct registration_view *registration
 {
     if (registration->state != REGISTRATION_REGISTERED) {
         return "Wait until `muster registration status` shows that the machine has "
-               "finished. " IF_LOST;
+               "finished. " REGISTRATION_IF_LOST;
     }
-    return registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE)
+    return registration_method(registration->through)->is_recorded
                ? "Deregister it in its own interface, and run `muster registration "
-                 "deregister`. " IF_LOST
-               : "Run `muster registration deregister`. " IF_LOST;
-}
-
-const char *registration_advice_stuck(struct slice through)
-{
-    if (slice_equal(through, slice_of(REGISTRATION_THROUGH_RELAY))) {
-        return "Select an API client of the module's organisation, with the scope Integration: "
-               "`muster credentials select NAME`. Or delete the module in the Cisco XDR portal, "
-               "and run `muster registration deregister --forget`.";
-    }
-    return "Let it join again: `muster cluster join`. " IF_LOST;
+                 "deregister`. " REGISTRATION_IF_LOST
+               : "Run `muster registration deregister`. " REGISTRATION_IF_LOST;
 }
 
 /* As take_registration() in store/apply/apply_recovery.c decides it. */
@@ -45,9 +33,9 @@ static bool is_taken_over(struct daemon *daemon, struct arena *arena,
     struct cluster_view cluster;
     if (registration->state != REGISTRATION_REGISTERING) {
         return registration->state == REGISTRATION_REGISTERED &&
-               registration_is_movable(registration);
+               registration_method(registration->through)->is_movable;
     }
-    return registration_is_through(registration, REGISTRATION_THROUGH_RELAY) &&
+    return registration_method(registration->through)->is_module &&
            !failed(store_cluster(daemon->store, arena, &cluster)) &&
            cluster.level >= REGISTRATION_OWNER_LEVEL;
 }
@@ -62,7 +50,7 @@ struct slice registration_advice_recovery(struct daemon *daemon, struct arena *a
     }
     const struct slice name = daemon_name_of(daemon, arena, registration.node_id);
     struct slice fate = slice_of("stays with this node");
-    if (registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
+    if (registration_method(registration.through)->is_recorded) {
         fate = view_text(arena, "stays with the appliance %.*s", SLICE_ARG(registration.serial));
     } else if (registration.node_id == daemon->identity.node_id) {
         /* Nothing changes. */
@@ -75,8 +63,9 @@ struct slice registration_advice_recovery(struct daemon *daemon, struct arena *a
                       "registration must be ended with `muster registration deregister --forget`",
                       SLICE_ARG(name), SLICE_ARG(registration.serial));
     }
-    return view_text(arena, "the registration %.*s%s", SLICE_ARG(fate),
-                     registration.through.size == 0 ? "" : "; " MAY_HAVE_MISSED);
+    return view_text(
+        arena, "the registration %.*s%s", SLICE_ARG(fate),
+        registration_method(registration.through)->leaves_leftover ? "; " MAY_HAVE_MISSED : "");
 }
 
 const char registration_advice_restore[] =

@@ -14,9 +14,6 @@ struct daemon;
 /* Sentences: how to end a registration that cannot be handed over. */
 const char *registration_advice_end(const struct registration_view *registration);
 
-/* Sentences: what helps when muster cannot reach the machine or the module of a registration by this method. */
-const char *registration_advice_stuck(struct slice through);
-
 /* A line of a dry run: what becomes of the registration if this node goes on alone, or restores a snapshot. */
 struct slice registration_advice_recovery(struct daemon *daemon, struct arena *arena);
 extern const char registration_advice_restore[];

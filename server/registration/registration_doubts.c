@@ -24,8 +24,8 @@ static bool is_seen_gone(const struct entries_view *entries,
                          const struct registration_leftover *leftover)
 {
     const struct appliance_entry *entry = entry_find_serial(entries, leftover->serial);
-    return slice_equal(leftover->through, slice_of(REGISTRATION_THROUGH_APPLIANCE)) &&
-           entry != NULL && sight_is_unregistered(entry->look.sight);
+    return registration_method(leftover->through)->is_recorded && entry != NULL &&
+           sight_is_unregistered(entry->look.sight);
 }
 
 struct machines {
@@ -98,7 +98,7 @@ struct status registration_doubts_view(struct store *store, struct arena *arena,
 {
     const bool has_machine = registration->serial.size > 0;
     const bool has_appliance =
-        has_machine && registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE);
+        has_machine && registration_method(registration->through)->is_recorded;
     struct cluster_view cluster;
     struct machines machines = {0};
     struct status status = store_cluster(store, arena, &cluster);

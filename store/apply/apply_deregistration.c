@@ -27,7 +27,7 @@ enum refusal apply_deregistration_begin(struct apply *apply,
     if (registration.state != REGISTRATION_REGISTERED) {
         return REFUSAL_REGISTRATION_IN_DOUBT;
     }
-    if (registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
+    if (registration_method(registration.through)->is_recorded) {
         /* Done there: the cloud is not asked. */
         const enum refusal refusal = entries_confirm_deregistration(apply, registration.serial);
         if (refusal != REFUSAL_NONE && !registration.is_gone) {

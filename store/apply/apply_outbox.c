@@ -14,7 +14,8 @@
 bool export_is_enabled(uint64_t consent, const struct registration_view *registration)
 {
     return consent == CONSENT_GIVEN ||
-           (consent == CONSENT_UNSAID && registration->through.size == 0 &&
+           (consent == CONSENT_UNSAID &&
+            registration_method(registration->through)->enables_export &&
             registration->state == REGISTRATION_REGISTERED);
 }
 

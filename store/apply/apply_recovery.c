@@ -53,10 +53,11 @@ static void take_registration(struct apply *apply, const struct member *member)
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
     const bool is_new_relay = registration.state == REGISTRATION_REGISTERING &&
-                              registration_is_through(&registration, REGISTRATION_THROUGH_RELAY) &&
+                              registration_method(registration.through)->is_module &&
                               registration_knows_owner(apply->txn);
     if ((registration.state == REGISTRATION_REGISTERED || is_new_relay) &&
-        registration.node_id != member->node_id && registration_is_movable(&registration)) {
+        registration.node_id != member->node_id &&
+        registration_method(registration.through)->is_movable) {
         registration_move(&registration, member->node_id, member->serial);
         registration_row_put(apply->txn, &registration);
     }

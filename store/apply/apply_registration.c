@@ -91,7 +91,8 @@ void registration_see(struct apply *apply, const struct appliance_entry *entry)
         registration.is_gone = is_unregistered;
     } else if (is_unregistered && registration.leftovers.count > 0) {
         const struct registration_leftover place = {
-            .through = slice_of(REGISTRATION_THROUGH_APPLIANCE), .serial = entry->access.serial};
+            .through = slice_of(registration_methods[THROUGH_APPLIANCE].name),
+            .serial = entry->access.serial};
         leftover_remove(&registration.leftovers, &place);
     } else {
         return;
@@ -159,12 +160,11 @@ COMMAND_CODEC(registration_choose);
 enum refusal apply_registration_choose(struct apply *apply,
                                        const struct registration_choose *chosen)
 {
-    bool relay = slice_equal(chosen->through, slice_of(REGISTRATION_THROUGH_RELAY));
-    if (!relay && !slice_equal(chosen->through, slice_of(REGISTRATION_THROUGH_APPLIANCE)) &&
-        !slice_equal(chosen->through, slice_of(REGISTRATION_THROUGH_CONNECTOR))) {
+    const struct registration_method *method = registration_method_find(chosen->through);
+    if (method == NULL || method->id == THROUGH_TEST_PROTOCOL) {
         return REFUSAL_FIELD;
     }
-    return relay == (chosen->url.size > 0) ? enable(apply, chosen) : REFUSAL_FIELD;
+    return method->is_module == (chosen->url.size > 0) ? enable(apply, chosen) : REFUSAL_FIELD;
 }
 
 static const struct codec_field registration_disable_fields[] = {
@@ -235,23 +235,22 @@ static enum refusal check_begin(struct apply *apply, const struct registration_v
     if (registration_exists(registration)) {
         return REFUSAL_REGISTRATION_EXISTS;
     }
-    if (registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE)) {
+    const struct registration_method *method = registration_method(registration->through);
+    if (method->is_recorded) {
         return REFUSAL_FIELD; /* Somebody else carries it out. */
     }
     if (begin->epoch != registration->epoch + 1) {
         return REFUSAL_EPOCH;
     }
-    bool keyless = registration->through.size > 0;
-    bool tokenless = registration_is_through(registration, REGISTRATION_THROUGH_RELAY);
-    if (tokenless != (begin->sealed_token.size == 0) ||
-        (!keyless && (begin->sealed_key.size == 0 || begin->csr.size == 0))) {
+    if (method->needs_token != (begin->sealed_token.size > 0) ||
+        (method->has_device_key && (begin->sealed_key.size == 0 || begin->csr.size == 0))) {
         return REFUSAL_FIELD;
     }
     if (!key_is_present(apply, begin->key_epoch)) {
         return REFUSAL_KEY_CHANGED;
     }
     const enum refusal refusal = check_machine(apply, begin->node_id, begin->serial);
-    if (refusal != REFUSAL_NONE || registration->through.size == 0 ||
+    if (refusal != REFUSAL_NONE || method->has_device_key ||
         !registration_knows_owner(apply->txn)) {
         return refusal;
     }
@@ -288,7 +287,7 @@ enum refusal apply_registration_begin(struct apply *apply, const struct registra
     registration.sealed_key = begin->sealed_key;
     registration.csr = begin->csr;
     registration.key_epoch = begin->key_epoch;
-    if (registration_is_through(&registration, REGISTRATION_THROUGH_RELAY)) {
+    if (registration_method(registration.through)->is_module) {
         registration.tenant = organisation_in_use(apply->txn);
     }
     registration_row_put(apply->txn, &registration);
@@ -327,7 +326,7 @@ enum refusal apply_registration_record(struct apply *apply,
     if (registration_exists(&registration) && !record->corrects) {
         return REFUSAL_REGISTRATION_EXISTS;
     }
-    if (!registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
+    if (!registration_method(registration.through)->is_recorded) {
         return REFUSAL_FIELD;
     }
     if (record->epoch != registration.epoch + 1) {
@@ -533,7 +532,7 @@ enum refusal apply_registration_hand_over(struct apply *apply,
     if (registration.state != REGISTRATION_REGISTERED) {
         return REFUSAL_NOT_REGISTERED;
     }
-    if (!registration_is_movable(&registration)) {
+    if (!registration_method(registration.through)->is_movable) {
         return REFUSAL_OWN_REGISTRATION;
     }
     enum refusal refusal = check_machine(apply, hand_over->node_id, hand_over->serial);

@@ -31,7 +31,7 @@ void leftovers_drop(struct apply *apply, struct registration_view *registration)
 void leftovers_add(struct apply *apply, struct registration_view *registration)
 {
     /* The test protocol replaces a forgotten device by itself. */
-    if (registration->through.size == 0 || registration->is_gone ||
+    if (!registration_method(registration->through)->leaves_leftover || registration->is_gone ||
         !registration_knows_owner(apply->txn)) {
         return;
     }
@@ -70,7 +70,8 @@ static void keep_mark(struct txn *txn, struct registration_view *registration,
 
 void leftovers_note_end(struct apply *apply, struct registration_view *registration)
 {
-    if (registration->through.size > 0 && registration_exists(registration)) {
+    if (registration_method(registration->through)->leaves_leftover &&
+        registration_exists(registration)) {
         const struct registration_leftover own = leftover_of(apply->txn, registration, 0);
         keep_mark(apply->txn, registration, &own);
     }

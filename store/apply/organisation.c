@@ -77,7 +77,7 @@ void organisation_follow(struct apply *apply)
     const struct slice before = registration.organisation;
     /* A relay that was begun before its organisation was known, unless this one lacks its module. */
     const bool takes_relay = registration_exists(&registration) &&
-                             registration_is_through(&registration, REGISTRATION_THROUGH_RELAY) &&
+                             registration_method(registration.through)->is_module &&
                              registration.tenant.size == 0 &&
                              !slice_equal(registration.error_code, slice_of("module_deleted"));
     if (now.size == 0 || (slice_equal(before, now) && !takes_relay)) {

@@ -32,8 +32,9 @@ leftover_of(struct txn *txn, const struct registration_view *registration, uint6
     /* After a restore, epochs are used again. The serial number of a relay changes with a hand-over. */
     uint64_t mark = mix_hash(registration->epoch, cluster.cluster_id);
     mark = mix_hash(mix_hash(mark, registration->through), registration->region);
-    mark = mix_hash(mark, registration_is_movable(registration) ? registration->tenant
-                                                                : registration->serial);
+    mark = mix_hash(mark, registration_method(registration->through)->is_movable
+                              ? registration->tenant
+                              : registration->serial);
     return (struct registration_leftover){
         .through = registration->through,
         .region = registration->region,
@@ -49,7 +50,7 @@ struct registration_leftover leftover_of_entry(struct txn *txn, const struct app
                                                uint64_t now_ms)
 {
     const struct registration_view seen = {
-        .through = slice_of(REGISTRATION_THROUGH_APPLIANCE),
+        .through = slice_of(registration_methods[THROUGH_APPLIANCE].name),
         .region = slice_of("unknown"),
         .serial = entry->access.serial,
         .epoch = entry->since_ms,
@@ -69,7 +70,7 @@ bool leftover_is_same_place(const struct registration_leftover *left,
     if (!slice_equal(left->through, right->through)) {
         return false;
     }
-    if (slice_equal(left->through, slice_of(REGISTRATION_THROUGH_RELAY))) {
+    if (registration_method(left->through)->is_module) {
         return slice_equal(left->region, right->region) &&
                slice_equal(left->tenant, right->tenant) &&
                slice_equal(left->cluster_id, right->cluster_id);
@@ -125,8 +126,8 @@ static bool is_seen(const struct entries_view *entries,
                     const struct registration_leftover *leftover)
 {
     const struct appliance_entry *entry = entry_find_serial(entries, leftover->serial);
-    return slice_equal(leftover->through, slice_of(REGISTRATION_THROUGH_APPLIANCE)) &&
-           entry != NULL && sight_is_clear(entry->look.sight);
+    return registration_method(leftover->through)->is_recorded && entry != NULL &&
+           sight_is_clear(entry->look.sight);
 }
 
 struct codec_list leftover_select_unknown(struct txn *txn, struct codec_list brought)

@@ -30,10 +30,11 @@ uint64_t registered_machine_id(struct txn *txn, const struct registration_view *
 {
     struct member stored;
     /* A device of the test protocol keeps its first serial number when it is handed over. */
-    if (registration->through.size == 0 || registration->serial.size == 0) {
+    if (registration_method(registration->through)->has_device_key ||
+        registration->serial.size == 0) {
         return registration->node_id;
     }
-    if (registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE) &&
+    if (registration_method(registration->through)->is_recorded &&
         registration_knows_appliances(txn)) {
         return 0;
     }
@@ -49,7 +50,7 @@ uint64_t registered_machine_id(struct txn *txn, const struct registration_view *
 bool registration_is_of_appliance(const struct registration_view *registration, struct slice serial)
 {
     return registration->state == REGISTRATION_REGISTERED &&
-           registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE) &&
+           registration_method(registration->through)->is_recorded &&
            entry_serials_equal(registration->serial, serial);
 }
 

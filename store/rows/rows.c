@@ -209,22 +209,11 @@ void registration_row_put(struct txn *txn, const struct registration_view *row)
     row_put(txn, TABLE_META, slice_of("registration"), &registration_codec, row);
 }
 
-bool registration_is_through(const struct registration_view *registration, const char *way)
-{
-    return slice_equal(registration->through, slice_of(way));
-}
-
-bool registration_is_movable(const struct registration_view *registration)
-{
-    return registration->through.size == 0 ||
-           registration_is_through(registration, REGISTRATION_THROUGH_RELAY);
-}
-
 void registration_move(struct registration_view *registration, uint64_t node_id,
                        struct slice serial)
 {
     registration->node_id = node_id;
-    if (registration_is_through(registration, REGISTRATION_THROUGH_RELAY)) {
+    if (registration_method(registration->through)->is_module) {
         registration->serial = serial;
         registration->edition++;
     }

@@ -158,7 +158,7 @@ void sealed_rows_replace(struct txn *txn, const struct codec_list *values, uint6
     }
     /* A relay's secret is not stored but derived from the key, and so changes with it. */
     bool relay = registration_exists(&rows.registration) &&
-                 registration_is_through(&rows.registration, REGISTRATION_THROUGH_RELAY);
+                 registration_method(rows.registration.through)->is_module;
     if (relay || rows.registration.sealed_key.size > 0 || rows.registration.sealed_token.size > 0) {
         rows.registration.edition += relay;
         rows.registration.key_epoch = key_epoch;

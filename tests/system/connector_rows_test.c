@@ -59,7 +59,7 @@ static int set_up(void **state)
     struct command choose = {
         .type = COMMAND_REGISTRATION_CHOOSE,
         .body.registration_choose = {.region = slice_of("EUROPE"),
-                                     .through = slice_of(REGISTRATION_THROUGH_CONNECTOR)},
+                                     .through = slice_of("connector")},
     };
 
     world_open(&world);

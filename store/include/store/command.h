@@ -355,19 +355,9 @@ struct registration_enable {
 /* The same, with the way in which the cluster registers. */
 struct registration_choose {
     struct slice region;
-    struct slice through; /* One of the three below. */
+    struct slice through; /* A name of store/registration_method.h, not the empty one. */
     struct slice url;     /* Of a relay, and of no other way. */
 };
-
-/* The appliance registers itself, as its manual says; the cluster only agrees on which one it is. */
-#define REGISTRATION_THROUGH_APPLIANCE "appliance"
-
-/* The vendor's connector program on the machine does it, driven by muster with a token. */
-#define REGISTRATION_THROUGH_CONNECTOR "connector"
-
-/* The cluster is a module instance of the organisation, and the cloud asks it during investigations. It has
- * neither token nor key. */
-#define REGISTRATION_THROUGH_RELAY "relay"
 
 /* From this level on a registration through an appliance needs no node, and leftovers travel with nodes. */
 #define REGISTRATION_APPLIANCE_LEVEL 5

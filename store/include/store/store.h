@@ -26,6 +26,7 @@
 
 #include "store/command.h"
 #include "store/leftover.h"
+#include "store/registration_method.h"
 #include "store/seal.h"
 
 struct store;
@@ -325,17 +326,12 @@ struct registration_view {
         is_of_node; /* Only from a query: it was recorded for a node, not for a chosen appliance. */
 };
 
-bool registration_is_through(const struct registration_view *registration, const char *way);
-
 /* Is this the appliance that has registered itself for the cluster? */
 bool registration_is_of_appliance(const struct registration_view *registration,
                                   struct slice serial);
 
 /* The member with this serial number; if there is none, the one that was removed last. NULL: neither. */
 const struct member *member_find_serial(const struct codec_list *members, struct slice serial);
-
-/* Can another member become the registered machine? */
-bool registration_is_movable(const struct registration_view *registration);
 
 MUST_USE struct status store_registration(struct store *store, struct arena *arena,
                                           struct registration_view *out);

@@ -210,7 +210,7 @@ static void step(struct world *world, char letter)
     case 'C': registrar_on_change(&world->registrar); return;
     case 'S': world->now_ms += REGISTRAR_STUCK_MS + 1; return;
     case 'A': world->now_ms += LIFE_MS / 3 * 2 + 1; return;
-    case 'm': world->view.through = slice_of(REGISTRATION_THROUGH_RELAY); return;
+    case 'm': world->view.through = slice_of("relay"); return;
     case 'y': apply(world); return;
     case 'N': registrar_on_proposed(&world->registrar, false); return;
     case 'b':
