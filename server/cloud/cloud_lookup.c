@@ -20,7 +20,8 @@
 
 #define PAGE_TIMEOUT_MS 5000 /* A join waits for it. */
 
-static void answer(struct cloud_lookup *lookup, enum cloud_check check, struct status reason)
+static void answer(struct cloud_lookup *lookup, enum cloud_check check, struct slice device_id,
+                   struct status reason)
 {
     cloud_lookup_done done = lookup->done;
     void *argument = lookup->argument;
@@ -29,7 +30,7 @@ static void answer(struct cloud_lookup *lookup, enum cloud_check check, struct s
         oauth_give_back(lookup->token);
     }
     *lookup = (struct cloud_lookup){0};
-    done(argument, check, reason);
+    done(argument, check, device_id, reason);
 }
 
 static void on_list(struct exchange_call *call, const struct exchange_answer *list)
@@ -37,11 +38,11 @@ static void on_list(struct exchange_call *call, const struct exchange_answer *li
     struct cloud_lookup *lookup = call->context;
 
     if (list->result != EXCHANGE_DONE) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, list->reason);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), list->reason);
     } else if (!list->listed) {
-        answer(lookup, CLOUD_CHECK_UNREGISTERED, OK);
+        answer(lookup, CLOUD_CHECK_UNREGISTERED, slice_of(""), OK);
     } else {
-        answer(lookup, CLOUD_CHECK_REGISTERED, reason_of(CODED_FOREIGN_WORDS(list->device_id)));
+        answer(lookup, CLOUD_CHECK_REGISTERED, list->device_id, OK);
     }
 }
 
@@ -74,12 +75,12 @@ static void on_token(struct oauth_waiter *waiter, const struct oauth_answer *tok
 
     lookup->waiting = false;
     if (token->result != OAUTH_GRANTED) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, token->reason);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), token->reason);
         return;
     }
     struct status status = list_devices(lookup);
     if (failed(status)) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, status);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), status);
     }
 }
 
@@ -123,14 +124,14 @@ static void on_page(struct visibility_call *call, const struct visibility_answer
     }
     bool found = lookup->search.found[0] != '\0';
     if (found || lookup->search.ended) {
-        answer(lookup, found ? CLOUD_CHECK_REGISTERED : CLOUD_CHECK_UNREGISTERED, OK);
+        answer(lookup, found ? CLOUD_CHECK_REGISTERED : CLOUD_CHECK_UNREGISTERED, slice_of(""), OK);
         return;
     }
     if (!failed(status)) {
         status = list_instances(lookup);
     }
     if (failed(status)) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, status);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), status);
     }
 }
 
@@ -174,7 +175,7 @@ static void begin(struct cloud_lookup *lookup)
         status = looks_for_devices(lookup->cloud) ? list_devices(lookup) : list_instances(lookup);
     }
     if (failed(status)) {
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, status);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), status);
     }
 }
 
@@ -199,7 +200,7 @@ void cloud_end_lookups(struct cloud *cloud, struct status reason)
         }
         exchange_cancel(&lookup->call);
         visibility_cancel(&lookup->page);
-        answer(lookup, CLOUD_CHECK_UNREACHABLE, reason);
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, slice_of(""), reason);
     }
 }
 
@@ -210,7 +211,8 @@ static void answer_deferred(const struct cloud_deferred *deferred)
     if (deferred->verified != NULL) {
         deferred->verified(deferred->argument, deferred->status);
     } else {
-        deferred->looked_up(deferred->argument, CLOUD_CHECK_UNREACHABLE, deferred->status);
+        deferred->looked_up(deferred->argument, CLOUD_CHECK_UNREACHABLE, slice_of(""),
+                            deferred->status);
     }
 }
 

@@ -174,8 +174,10 @@ static struct status start_call(struct cloud *cloud, struct arena *arena, enum e
 
 /* The list is asked for with the selected credentials: the device's certificate is what does not
  * work any more. */
-static void on_listed(void *argument, enum cloud_check check, struct status reason)
+static void on_listed(void *argument, enum cloud_check check, struct slice device_id,
+                      struct status reason)
 {
+    (void)device_id;
     struct cloud *cloud = argument;
     struct exchange_answer answer = {.result = EXCHANGE_FAILED};
 

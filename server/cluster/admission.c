@@ -211,7 +211,7 @@ struct status admission_of_appliance(struct store *store, const struct rpc_admit
 }
 
 enum cloud_check admission_of_cloud(struct store *store, enum cloud_check answer,
-                                    const char *device_id)
+                                    struct slice device_id)
 {
     struct arena arena = {0};
     struct registration_view registration;
@@ -220,8 +220,7 @@ enum cloud_check admission_of_cloud(struct store *store, enum cloud_check answer
     }
     struct status status = store_registration(store, &arena, &registration);
     bool ours = !failed(status) && registration.state == REGISTRATION_REGISTERED &&
-                registration.device_id.size > 0 &&
-                slice_equal(registration.device_id, slice_of(device_id));
+                registration.device_id.size > 0 && slice_equal(registration.device_id, device_id);
     arena_release(&arena);
     return ours ? CLOUD_CHECK_UNREGISTERED : answer;
 }

@@ -14,7 +14,7 @@
  * On every member, in store/apply/apply_member.c:
  *   apply_member_admit()    the leader's reasons again, because the state may have changed. This answer is final.
  *
- * The sentence and the remedy for each name are in store/apply/refusal.c. The joining node and the leader each report all
+ * The sentence and the remedy for each name are in catalogue/refusals.txt. The joining node and the leader each report all
  * their reasons at once, except that a caller without a valid token learns nothing else.
  *
  * Errors without a name in brackets are worded where they are found:
@@ -77,7 +77,7 @@ MUST_USE struct status admission_of_appliance(struct store *store, const struct 
  * cluster's own does not count, for the joiner was its machine once, and the registration went over
  * to another member. */
 enum cloud_check admission_of_cloud(struct store *store, enum cloud_check answer,
-                                    const char *device_id);
+                                    struct slice device_id);
 
 /* As a list of struct rpc_problem, in the arena. */
 void admission_problems(const struct admission *admission, struct arena *arena,

@@ -393,11 +393,12 @@ static void refuse_join(struct call *call, const struct admit_state *state)
     }
 }
 
-static void on_looked_up(void *argument, enum cloud_check answer, struct status reason)
+static void on_looked_up(void *argument, enum cloud_check answer, struct slice device_id,
+                         struct status reason)
 {
     struct call *call = argument;
     struct admit_state *state = call->state;
-    state->cloud = admission_of_cloud(call->daemon->store, answer, reason.message);
+    state->cloud = admission_of_cloud(call->daemon->store, answer, device_id);
     fault_step(FAULT_ADMIT_LOOKED_UP);
     if (call->answered) {
         call_release(call);

@@ -492,9 +492,11 @@ struct looked_up {
 
 static struct looked_up looked_up;
 
-static void on_looked_up(void *argument, enum cloud_check answer, struct status reason)
+static void on_looked_up(void *argument, enum cloud_check answer, struct slice device_id,
+                         struct status reason)
 {
     struct looked_up *out = argument;
+    (void)device_id;
     (void)reason;
     *out = (struct looked_up){true, answer};
 }
