@@ -12,6 +12,7 @@
 #include "catalogue/refusals.h"
 #include "cloud/device_secrets.h"
 #include "node/daemon.h"
+#include "node/names.h"
 #include "node/view_text.h"
 #include "registrants.h"
 #include "registration_doubts.h"
@@ -152,7 +153,8 @@ static struct status propose_end(struct call *call, struct registration_request 
 
 static struct status end_connector(struct call *call, struct registration_request *request)
 {
-    struct rpc_registration view = {0};
+    struct rpc_registration view = {
+        .machine = daemon_name_of(call->daemon, &call->arena, request->before.node_id)};
     const bool is_lost = !failed(registration_doubts_view(call->daemon->store, &call->arena,
                                                           &request->before, &view)) &&
                          view.lost;
