@@ -25,7 +25,7 @@ static void add_seen(struct txn *txn, struct codec_list *known, uint64_t now_ms)
     for (size_t i = 0; i < view.entries.count; i++) {
         const struct registration_leftover leftover = leftover_of_entry(txn, &entries[i], now_ms);
         const bool is_registered = entries[i].clear_look.sight == SIGHT_REGISTERED;
-        if (is_registered || sight_is_unregistered(entries[i].look.sight)) {
+        if (is_registered || sight_is_unregistered(entry_sight(&entries[i]))) {
             leftover_remove(known, &leftover);
         }
         if (is_registered) {

@@ -190,7 +190,7 @@ struct status admission_of_appliance(struct store *store, const struct rpc_admit
                                SLICE_ARG(entry->access.name));
         return OK;
     }
-    const uint64_t sight = entry->look.sight;
+    const uint64_t sight = entry_sight(entry);
     const char *proof = entry_is_proven(&view, entry) ? "proven" : "seen, unproven";
     out->is_waived = !sight_is_clear(sight) && audit_reason_is_given(admit->unchecked);
     const struct slice note = sight_is_clear(sight) ? slice_of(proof) : entry->look.detail;

@@ -398,15 +398,20 @@ struct status handle_entry_accept(struct call *call, const struct rpc_entry_acce
     if (!audit_reason_is_given(in->reason)) {
         return call_fail_unchanged(call, fail_as(STATUS_INVALID, CODED_REASON_NEEDED()));
     }
-    if (entry->look.sight == SIGHT_NONE || sight_is_unregistered(entry->look.sight)) {
+    const bool is_unregistered = sight_is_unregistered(entry->look.sight);
+    if (entry->look.sight == SIGHT_NONE || (is_unregistered && entry_is_proven(&view, entry))) {
         return call_fail_unchanged(
             call, fail_as(STATUS_REFUSED, CODED_NOTHING_TO_ACCEPT(sight_name(entry->look.sight))));
+    }
+    if (is_unregistered && !visits_have_level(call->daemon, ENTRY_OVERRULE_LEVEL)) {
+        return call_refuse(call, REFUSAL_LEVEL);
     }
     struct command command = {.type = COMMAND_ENTRY_ACCEPT,
                               .body.entry_accept = {in->name, in->reason}};
     call->options.comment = in->reason;
     return call_change(call, &command,
-                       "Accepted. It stays a warning until muster sees something else.");
+                       "Accepted. Until muster sees something else there, it goes by what you "
+                       "record: see `muster registration status`.");
 }
 
 static struct status on_removed(struct call *call)

@@ -25,14 +25,11 @@ static void look_at_sight(struct problem_list *list, const struct appliance_entr
 {
     const uint64_t sight = entry->look.sight;
     const bool has_one = registration->state == REGISTRATION_REGISTERED;
-    const bool is_ours = has_one && registration_method(registration->through)->is_recorded &&
-                         entry_serials_equal(registration->serial, entry->access.serial);
-    if (entry_is_accepted(entry) && !(is_ours && sight == SIGHT_REGISTERED)) {
-        add_about(list, entry, "appliance_accepted", CODE_PROBLEM_ACCEPTED,
-                  VALUES(.part = sight == SIGHT_REGISTERED ? CODE_PHRASE_IS_REGISTERED
-                                                           : CODE_PHRASE_MAY_BE_REGISTERED,
-                         .note = entry->accepted));
-    } else if (sight == SIGHT_REGISTERED && !is_ours && has_one) {
+    const bool is_ours = registration_is_of_appliance(registration, entry->access.serial);
+    if (entry_is_accepted(entry)) {
+        return;
+    }
+    if (sight == SIGHT_REGISTERED && !is_ours && has_one) {
         add_about(list, entry, "second_registration", CODE_PROBLEM_SECOND_REGISTRATION, NULL);
         severe(list);
     } else if (sight == SIGHT_REGISTERED && !is_ours) {
@@ -51,15 +48,10 @@ static void look_at_sight(struct problem_list *list, const struct appliance_entr
     }
 }
 
-static bool is_sight_urgent(const struct appliance_entry *entry)
-{
-    return sight_is_clear(entry->look.sight) && !entry_is_accepted(entry);
-}
-
 static void look_at_urgent(struct problem_list *list, const struct appliance_entry *entry,
                            const struct registration_view *registration, bool can_name)
 {
-    if (is_sight_urgent(entry)) {
+    if (sight_is_clear(entry->look.sight)) {
         look_at_sight(list, entry, registration, can_name);
     }
     if (entry->joined_while_registered) {
@@ -71,7 +63,7 @@ static void look_at_urgent(struct problem_list *list, const struct appliance_ent
 static void look_at_warnings(struct problem_list *list, const struct appliance_entry *entry,
                              const struct registration_view *registration, bool can_name)
 {
-    if (entry_has_ssh(entry) && !is_sight_urgent(entry)) {
+    if (entry_has_ssh(entry) && !sight_is_clear(entry->look.sight)) {
         look_at_sight(list, entry, registration, can_name);
     }
     if (entry->reply.error.size > 0) {

@@ -70,7 +70,7 @@ struct status registrants_load(struct store *store, struct arena *arena, struct 
         if (entry_has_ssh(&entries[i])) {
             one->watched = &entries[i];
             out->registered_count += entries[i].clear_look.sight == SIGHT_REGISTERED;
-            out->unregistered_count += sight_is_unregistered(entries[i].look.sight);
+            out->unregistered_count += sight_is_unregistered(entry_sight(&entries[i]));
         }
     }
     for (size_t i = 0; i < logging.count; i++) {

@@ -21,7 +21,8 @@ const char *registration_advice_end(const struct registration_view *registration
                "finished. " REGISTRATION_IF_LOST;
     }
     return registration_method(registration->through)->is_recorded
-               ? "Deregister it in its own interface, and run `muster registration "
+               ? "Cisco XDR will stop seeing the appliance's reports and tracking. Deregister it "
+                 "in its own interface, and run `muster registration "
                  "deregister`. " REGISTRATION_IF_LOST
                : "Run `muster registration deregister`. " REGISTRATION_IF_LOST;
 }

@@ -25,7 +25,7 @@ static bool is_seen_gone(const struct entries_view *entries,
 {
     const struct appliance_entry *entry = entry_find_serial(entries, leftover->serial);
     return registration_method(leftover->through)->is_recorded && entry != NULL &&
-           sight_is_unregistered(entry->look.sight);
+           sight_is_unregistered(entry_sight(entry));
 }
 
 struct machines {

@@ -10,6 +10,7 @@
 #include "leftovers.h"
 #include "rows/entry_row.h"
 #include "rows/registered_machine.h"
+#include "rows/rows.h"
 
 /* An empty entry at the place of its name. NULL when memory runs out. */
 static struct appliance_entry *insert(struct txn *txn, struct entries_view *view, struct slice name)
@@ -89,6 +90,7 @@ enum refusal apply_entry_put(struct apply *apply, const struct entry_put *put)
             .joined_while_registered = same.joined_while_registered,
             .accepted = same.accepted,
             .accepted_sight = same.accepted_sight,
+            .is_overruled = same.is_overruled,
         };
         entry_row_put(apply->txn, &view);
     }
@@ -234,6 +236,11 @@ enum refusal apply_entry_accept(struct apply *apply, const struct entry_accept *
     entry->accepted = accept->reason;
     entry->accepted_sight = entry->look.sight;
     entry->joined_while_registered = false;
+    struct cluster_view cluster;
+    if (cluster_row_get(apply->txn, &cluster) && cluster.level >= ENTRY_OVERRULE_LEVEL) {
+        entry->is_overruled = !entry_is_proven(&view, entry);
+        registration_see(apply, entry);
+    }
     entry_row_put(apply->txn, &view);
     return REFUSAL_NONE;
 }
@@ -253,7 +260,7 @@ static void prove(struct txn *txn, struct entries_view *view, const struct appli
     struct slice releases[STORE_PROVEN_MAX];
     const struct slice *before = view->proven.items;
     size_t count = 0;
-    if (entry == NULL || !entry->has_changed || !sight_is_clear(entry->look.sight) ||
+    if (entry == NULL || !entry->has_changed || !sight_is_clear(entry_sight(entry)) ||
         entry_is_proven(view, entry)) {
         return;
     }
@@ -268,7 +275,7 @@ static void prove(struct txn *txn, struct entries_view *view, const struct appli
 
 static bool is_unseen(const struct appliance_entry *entry)
 {
-    return entry_has_ssh(entry) && !sight_is_clear(entry->look.sight) && !entry_is_accepted(entry);
+    return entry_has_ssh(entry) && !sight_is_clear(entry_sight(entry)) && !entry_is_accepted(entry);
 }
 
 enum refusal entries_confirm_registration(struct apply *apply, struct slice serial)
@@ -277,7 +284,7 @@ enum refusal entries_confirm_registration(struct apply *apply, struct slice seri
     (void)entry_row_get(apply->txn, &view);
     const struct appliance_entry *all = view.entries.items;
     const struct appliance_entry *own = entry_find_serial(&view, serial);
-    if (own != NULL && sight_is_unregistered(own->look.sight)) {
+    if (own != NULL && sight_is_unregistered(entry_sight(own))) {
         return REFUSAL_SEEN_UNREGISTERED;
     }
     for (size_t i = 0; i < view.entries.count; i++) {
@@ -299,7 +306,7 @@ enum refusal entries_confirm_deregistration(struct apply *apply, struct slice se
     (void)entry_row_get(apply->txn, &view);
     const struct appliance_entry *own = entry_find_serial(&view, serial);
     if (own != NULL && own->look.sight == SIGHT_REGISTERED) {
-        return REFUSAL_SEEN_REGISTERED;
+        return entry_is_accepted(own) && own->is_overruled ? REFUSAL_NONE : REFUSAL_SEEN_REGISTERED;
     }
     if (own != NULL && is_unseen(own)) {
         return REFUSAL_APPLIANCE_UNSEEN;

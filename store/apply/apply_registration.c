@@ -22,7 +22,8 @@
  * stays known as a leftover (store/leftover.h).
  *
  * An appliance needs no node. While it is seen without its registration, that is gone: it counts as ENABLED, and is
- * kept only to be reported, until the appliance shows it again or the next command ends it.
+ * kept only to be reported, until the appliance shows it again, an administrator overrules the sight, or the next
+ * command ends it.
  *
  * The epoch rises by one with each begin and record; an answer that names another epoch is refused.
  * From begin to complete or fail the sealed token, key and request stay, so that whoever leads asks
@@ -86,7 +87,7 @@ void registration_see(struct apply *apply, const struct appliance_entry *entry)
         return;
     }
     registration_row_get(apply->txn, &registration);
-    const bool is_unregistered = sight_is_unregistered(entry->look.sight);
+    const bool is_unregistered = sight_is_unregistered(entry_sight(entry));
     if (registration_is_of_appliance(&registration, entry->access.serial)) {
         registration.is_gone = is_unregistered;
     } else if (is_unregistered && registration.leftovers.count > 0) {

@@ -68,6 +68,7 @@ static const struct codec_field entry_fields[] = {
     CODEC_OPTIONAL(struct appliance_entry, 12, is_serial_seen, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct appliance_entry, 13, filter_fault, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODED_FIELD(struct appliance_entry, 14, filter_fault_coded),
+    CODEC_OPTIONAL(struct appliance_entry, 15, is_overruled, CODEC_BOOL, 1),
 };
 static const struct codec entry_codec = CODEC(struct appliance_entry, "entry", entry_fields);
 
@@ -158,7 +159,7 @@ bool entry_is_proven(const struct entries_view *view, const struct appliance_ent
 unsigned entry_refuses_join(const struct entries_view *view, struct slice serial, bool unchecked)
 {
     const struct appliance_entry *entry = entry_find_serial(view, serial);
-    if (entry == NULL || !entry_has_ssh(entry) || sight_is_unregistered(entry->look.sight)) {
+    if (entry == NULL || !entry_has_ssh(entry) || sight_is_unregistered(entry_sight(entry))) {
         return REFUSAL_NONE;
     }
     if (entry->look.sight == SIGHT_REGISTERED) {

@@ -127,7 +127,7 @@ static bool is_seen(const struct entries_view *entries,
 {
     const struct appliance_entry *entry = entry_find_serial(entries, leftover->serial);
     return registration_method(leftover->through)->is_recorded && entry != NULL &&
-           sight_is_clear(entry->look.sight);
+           sight_is_clear(entry_sight(entry));
 }
 
 struct codec_list leftover_select_unknown(struct txn *txn, struct codec_list brought)

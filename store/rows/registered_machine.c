@@ -75,5 +75,5 @@ bool registration_is_gone(struct txn *txn, const struct registration_view *regis
     }
     (void)entry_row_get(txn, &view);
     const struct appliance_entry *entry = entry_find_serial(&view, registration->serial);
-    return registration->is_gone || (entry != NULL && sight_is_unregistered(entry->look.sight));
+    return registration->is_gone || (entry != NULL && sight_is_unregistered(entry_sight(entry)));
 }

@@ -151,7 +151,7 @@ class Site:
         a.muster("appliance", "accept", second.name, "--reason", "smart licensing")
         a.muster("registration", "register", "--yes")
         check_equal("the registration", self.cluster.registration()["verified"], "proven")
-        check(not self.problems()["appliance_accepted:esa-d"].get("severe"), "what was accepted is a warning")
+        check_equal("problems with what was accepted", [one for one in self.problems() if "esa-d" in str(one)], [])
         second.state(registration="off")
         check(not second.check(a, "off")["entry"].get("proven"), "another release is not proven")
 
@@ -162,7 +162,7 @@ class Site:
         self.a.start()
         for appliance, changes, topic, words in (
                 (self.second, {"registration": "registered"}, "second_registration:esa-d",
-                 ["a second registration", "appliance login accept esa-d --reason"]),
+                 ["a second registration", "stops seeing", "appliance login accept esa-d --reason"]),
                 (self.second, {"mode": "Cluster"}, "joined_registered:esa-d", ["while it was registered"]),
                 (self.first, {"registration": "off"}, "registration_gone:esa-a",
                  ["no longer shows the cluster's registration", "register --appliance esa-d"])):

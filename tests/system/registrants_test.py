@@ -87,6 +87,44 @@ def test_the_registration_follows_the_gateway(world: World) -> None:
     contains(server.muster("audit", "list"), f"recorded the deregistration of {first.serial}")
 
 
+def test_the_administrator_overrules_an_unproven_menu(world: World) -> None:
+    def check_join_refused(reason: str) -> None:
+        token = server.call("cluster.token.create")["token"]
+        said = joiner.muster("cluster", "join", "--yes", "--token-file", "-", secret=token, expect=EXIT_REFUSED)
+        contains(said, reason)
+
+    cluster = Cluster(world, 2, sse_url="", serial="auto")
+    server, joiner = cluster.nodes
+    joiner.settings["serial"] = "564D-MX1"
+    cluster.start()
+    server.muster("cluster", "init", "office")
+    server.muster("registration", "enable", "AMERICAS")
+    gateway = add_gateway(server, "mx1")
+    gateway.state(registration="registered")
+    register(server)
+    gateway.state(verbs=["ENABLE", "FETCHCERTIFICATE"])
+    contains(register(server, "mx1", EXIT_REFUSED), "[seen_unregistered]", "login accept")
+    check_said(server, "enabled", "mx1", "registration_gone:mx1")
+    server.muster("appliance", "accept", "mx1", "--reason", "its page says registered")
+    server.muster("appliance", "check", "mx1")
+    check_said(server, "registered", "mx1")
+    contains(server.muster("appliance", "login", "list"), "off (seen, unproven)", "its page says registered")
+    server.muster("registration", "deregister", "--yes")
+    check_join_refused("[appliance_unseen]")
+    contains(register(server, "mx1"), "recorded, not verified")
+
+    gateway.state(verbs=[])
+    contains(server.muster("registration", "deregister", "--yes", expect=EXIT_REFUSED), "stops seeing")
+    server.muster("appliance", "accept", "mx1", "--reason", "its page says deregistered")
+    server.muster("registration", "deregister", "--yes")
+    check_said(server, "enabled", "")
+    check_join_refused("[seen_registered]")
+
+    register(server, "mx1")  # This confirms a change that muster saw, which proves the menu.
+    change(server, gateway, "off")
+    contains(server.muster("appliance", "accept", "mx1", "--reason", "no", expect=EXIT_REFUSED), "nothing to accept")
+
+
 def test_a_gateway_that_only_sends_logs(world: World) -> None:
     server = start_server(world)
     server.call("records.submit", {"feed": "test", "records": [record("GW-1", 1), record("GW-2", 1)]})
@@ -170,7 +208,7 @@ def test_what_the_previous_release_recorded_for_a_server(world: World, serial: s
     server.binary = world.program("musterd")
     server.start()
     wait_for("the level has risen", lambda: server.status(stale=False)["level"] >= 5, ignore=PASSING)
-    check_said(server, "registered", server.name, "registration_misplaced", "appliance_accepted:mx1")
+    check_said(server, "registered", server.name, "registration_misplaced")
     register(server, "mx1")
     if serial != "auto":
         check_said(server, "registered", "mx1", f"leftover:appliance {server.name}")

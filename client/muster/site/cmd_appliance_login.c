@@ -40,10 +40,11 @@ static struct rpc_entry in_words(struct cli *cli, struct rpc_entry entry)
 static int show_entries(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
-        {"NAME", "name", COLUMN_TEXT},      {"SERIAL", "serial", COLUMN_TEXT},
-        {"SSH", "ssh", COLUMN_TEXT},        {"REGISTRATION", "registration", COLUMN_TEXT},
-        {"SINCE", "since_ms", COLUMN_TIME}, {"STOPPED", "stopped", COLUMN_YES_NO},
-        {"REST", "rest", COLUMN_TEXT},      {"CLUSTER", "cluster", COLUMN_TEXT},
+        {"NAME", "name", COLUMN_TEXT},         {"SERIAL", "serial", COLUMN_TEXT},
+        {"SSH", "ssh", COLUMN_TEXT},           {"REGISTRATION", "registration", COLUMN_TEXT},
+        {"SINCE", "since_ms", COLUMN_TIME},    {"STOPPED", "stopped", COLUMN_YES_NO},
+        {"REST", "rest", COLUMN_TEXT},         {"CLUSTER", "cluster", COLUMN_TEXT},
+        {"ACCEPTED", "accepted", COLUMN_TEXT},
     };
     const struct rpc_entries *entries = result;
     const struct rpc_entry *all = entries->entries.items;
@@ -397,7 +398,7 @@ const struct cli_command entry_commands[] = {
     {
         .words = "appliance login accept",
         .arguments = {"NAME", 1, 1},
-        .summary = "Accept a registration that cannot be ended, or a menu that cannot be read",
+        .summary = "Accept a second registration, or a menu that muster misreads or cannot read",
         .example = "muster appliance login accept esa2 --reason 'smart licensing'",
         .options = CLI_OPTIONS(CLI_OPTION("--reason", "TEXT", "Why it is accepted")),
         .run = run_accept,

@@ -25,6 +25,8 @@ struct store;
 #define ENTRY_BASE_OF_MANAGER "/sma/api/v2.0"
 /* Below this level, a leader may take a management appliance for a gateway. */
 #define ENTRY_MANAGER_LEVEL 4
+/* From this level on, accepting an unproven sight overrules it. */
+#define ENTRY_OVERRULE_LEVEL 6
 
 /* What the appliance's cloud menu showed. Stored: never renumbered. */
 enum sight {
@@ -121,6 +123,8 @@ struct appliance_entry {
     /* Why the administrator accepts `accepted_sight`; empty if none does. */
     struct slice accepted;
     uint64_t accepted_sight;
+    /* That sight was unproven, so what the administrator records counts in its place. */
+    bool is_overruled;
     struct entry_reply reply;
     /* A former member that knew the password. */
     struct slice exposed_to;
@@ -219,6 +223,13 @@ bool entry_is_manager(const struct entry_access *access);
 static inline bool entry_is_accepted(const struct appliance_entry *entry)
 {
     return entry->accepted.size > 0 && entry->accepted_sight == entry->look.sight;
+}
+
+/* The sight that decisions go by. An overruled SIGHT_REGISTERED stays, because it must still bar a join. */
+static inline uint64_t entry_sight(const struct appliance_entry *entry)
+{
+    const bool is_void = entry_is_accepted(entry) && entry->is_overruled;
+    return is_void && sight_is_unregistered(entry->look.sight) ? SIGHT_UNKNOWN : entry->look.sight;
 }
 
 /* An enum refusal: why a node with this serial number may not join. */

@@ -84,7 +84,10 @@ export function Gone({ registration }: { registration: Registration }) {
   const record = () => call('registration.deregister', { mode: 'machine' }, timeToLook(registration));
   return (
     <div class="middle under">
-      <Problem text={t('appliance_deregistered', { name: registration.appliance || registration.machine })} />
+      <Problem
+        text={t('appliance_deregistered', { name: registration.appliance || registration.machine })}
+        helps={t('appliance_misread')}
+      />
       <Button does="registration.deregister" onPress={() => attempt(record)}>
         {t('record_deregistration')}
       </Button>
