@@ -238,7 +238,8 @@ struct status handle_registration_register(struct call *call, const struct rpc_r
     if (failed(status)) {
         return status;
     }
-    if (in->appliance.size > 0 && request->before.state == REGISTRATION_DISABLED) {
+    if ((in->appliance.size > 0 || in->token.size == 0) &&
+        request->before.state == REGISTRATION_DISABLED) {
         return call_refuse(call, REFUSAL_DISABLED);
     }
     const struct registration_method *method = registration_method(request->before.through);

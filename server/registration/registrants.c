@@ -6,6 +6,7 @@
 #include "registrants.h"
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/registration.h"
 #include "protocol/setup_messages.h"
 #include "store/appliance.h"
@@ -63,7 +64,8 @@ struct status registrants_load(struct store *store, struct arena *arena, struct 
     const struct appliance_entry *entries = logins.entries.items;
     const struct appliance_view *logs = logging.items;
     const struct member *members = member_list.items;
-    out->items = arena_alloc(arena, logins.entries.count + logging.count + member_list.count,
+    /* One more is for a serial number that registrants_choose() adds. */
+    out->items = arena_alloc(arena, logins.entries.count + logging.count + member_list.count + 1,
                              sizeof *out->items);
     for (size_t i = 0; i < logins.entries.count; i++) {
         struct registrant *one = add(out, entries[i].access.serial, entries[i].access.name, false);
@@ -143,7 +145,13 @@ static unsigned match(const struct registrant *one, struct slice typed)
             (one->host.size == typed.size || host[typed.size] == '.'));
 }
 
-struct status registrants_choose(const struct registrants *all, struct slice typed,
+/* The capitals keep a mistyped name from being recorded as a serial number. */
+static bool has_serial_form(struct slice typed)
+{
+    return slice_strip(typed, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ-", "").size == 0;
+}
+
+struct status registrants_choose(struct registrants *all, struct slice typed,
                                  struct slice node_serial, const struct registrant **out)
 {
     unsigned best = 0;
@@ -152,9 +160,6 @@ struct status registrants_choose(const struct registrants *all, struct slice typ
         const bool is_refuted = all->count > 0 && all->unregistered_count == all->count;
         *out = suggest(all, node_serial);
         return *out == NULL && is_refuted ? fail_as(STATUS_REFUSED, CODED_REGISTRANT_NEEDED()) : OK;
-    }
-    if (all->count == 0) {
-        return fail_as(STATUS_REFUSED, CODED_REGISTRANTS_MISSING());
     }
     for (size_t i = 0; i < all->count; i++) {
         const unsigned fit = match(&all->items[i], typed);
@@ -165,8 +170,13 @@ struct status registrants_choose(const struct registrants *all, struct slice typ
         }
         best_count += fit == best;
     }
+    if (best == 0 && has_serial_form(typed)) {
+        *out = add(all, typed, typed, false);
+        return OK;
+    }
     if (best == 0) {
-        return fail_as(STATUS_INVALID, CODED_REGISTRANT_UNKNOWN(typed));
+        return all->count == 0 ? fail_as(STATUS_REFUSED, CODED_REGISTRANTS_MISSING())
+                               : fail_as(STATUS_INVALID, CODED_REGISTRANT_UNKNOWN(typed));
     }
     return best_count == 1 ? OK : fail_as(STATUS_INVALID, CODED_REGISTRANT_AMBIGUOUS(typed));
 }

@@ -46,8 +46,9 @@ bool registrants_is_misplaced(const struct registrants *all,
  * The appliance that an administrator means on the node with `node_serial`. `typed` is a serial number, a name or the first
  * label of a host name. If it is empty, the first of these is meant: the node's own appliance, one that is seen registered,
  * the only one; else `*out` is NULL. STATUS_INVALID if `typed` names none or several, STATUS_REFUSED if none can be meant.
+ * An unknown serial number is added to `all`, which has room for one.
  */
-MUST_USE struct status registrants_choose(const struct registrants *all, struct slice typed,
+MUST_USE struct status registrants_choose(struct registrants *all, struct slice typed,
                                           struct slice node_serial, const struct registrant **out);
 
 /* A list of struct rpc_registrant. */

@@ -199,7 +199,7 @@ static struct status end_test(struct call *call, struct registration_request *re
 static const struct registration_ops rows[] = {
     [THROUGH_APPLIANCE] = {begin_appliance, end_appliance,
                            "register the appliance in its own interface (Network > Cloud Service "
-                           "Settings), then run `muster registration register`",
+                           "Settings), then run `muster registration register --appliance SERIAL`",
                            REJOIN},
     [THROUGH_CONNECTOR] =
         {propose_begin, end_connector,

@@ -141,11 +141,27 @@ def test_a_gateway_that_only_sends_logs(world: World) -> None:
     check_said(server, "enabled", "", "leftover:appliance mx.west.example")
 
 
+def test_a_new_cluster_takes_a_serial_number(world: World) -> None:
+    cluster = Cluster(world, 1, sse_url="", serial="auto")
+    cluster.form()
+    server = cluster.nodes[0]
+    contains(register(server, expect=EXIT_REFUSED), "registration enable")
+    contains(server.muster("registration", "enable", "EUROPE"), "register --appliance SERIAL")
+    contains(server.muster("registration", "status"), "give its serial number")
+    register(server, "564D-MX1")
+    check_said(server, "registered", "564D-MX1")
+    contains(register(server, "564D-MX2", EXIT_REFUSED), "[registration_exists]")
+    change(server, add_gateway(server, "mx1"), "registered")
+    check_said(server, "registered", "mx1")
+
+
 def test_a_script_that_knows_no_gateway(world: World) -> None:
     server = start_server(world)
     contains(register_unnamed(server), "muster appliance login add")
     check_said(server, "registered", server.name, "registration_misplaced")
     contains(register(server, expect=EXIT_REFUSED), "[registration_exists]")
+    register(server, "564D-MX1")
+    check_said(server, "registered", "564D-MX1")
 
 
 @pytest.mark.older_releases

@@ -75,7 +75,7 @@ test('a registration that is recorded for a server is corrected with one button'
   });
 });
 
-test('the steps are whole sentences before an appliance is chosen', async () => {
+test('the steps are whole sentences before an appliance is chosen by its serial number', async () => {
   await stage.visit({ state: 'not registered' }, async page => {
     await openCloud(page, { state: 'enabled', region: 'EUROPE', through: 'appliance', appliances: [] });
     await page.getByLabel('The appliance shows that it is registered').check();
@@ -85,6 +85,13 @@ test('the steps are whole sentences before an appliance is chosen', async () => 
     );
     await page.getByText('must let the appliance reach').waitFor();
     await page.getByText('Register the appliance in its web interface').waitFor();
+
+    await page.getByLabel('Serial number', { exact: true }).fill(' 564D-NEW ');
+    await page.getByRole('button', { name: 'Register', exact: true }).click();
+    await until('it is sent', async () => stage.calls('registration.register').length > 0);
+    assert.deepEqual(stage.calls('registration.register'), [
+      { appliance: '564D-NEW', mode: 'machine', deadline_ms: 30_000 },
+    ]);
   });
 });
 

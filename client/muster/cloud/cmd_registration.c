@@ -100,7 +100,7 @@ static void print_appliances(struct cli *cli, const struct rpc_registration *reg
         (void)fputs("\nThe registration is recorded for a node that no login or log shows to be an "
                     "appliance. Name the registered appliance.\n",
                     out);
-    } else if (registration->appliances.count == 0) {
+    } else if (!way_get(registration->through)->is_recorded) {
         return;
     }
     const bool is_early =
@@ -110,8 +110,9 @@ static void print_appliances(struct cli *cli, const struct rpc_registration *reg
                   is_early ? "to be named once all members are upgraded and the level is not held"
                            : "for `muster registration register --appliance NAME`");
     if (registration->appliances.count == 0) {
-        (void)fputs("  none yet: add one with `muster appliance login add`, or send its logs\n",
-                    out);
+        (void)fputs(
+            "  none yet: give its serial number, or add it with `muster appliance login add`\n",
+            out);
     }
     for (size_t i = 0; i < registration->appliances.count; i++) {
         const struct slice seen = all[i].registration;
@@ -128,8 +129,8 @@ static int show_with_ways(struct cli *cli, const void *result, bool compact)
 {
     const struct rpc_registration *registration = result;
     int exit_code = show_registration(cli, result, compact);
-    const struct way *chosen = way_find(registration->through);
-    if (compact || exit_code != 0 || chosen == NULL) {
+    const struct way *chosen = way_get(registration->through);
+    if (compact || exit_code != 0 || chosen->name == NULL) {
         return exit_code;
     }
     if (!slice_equal(registration->state, slice_of("disabled"))) {
@@ -272,8 +273,7 @@ static int conclude(struct cli *cli, const struct rpc_registration *registration
     if (slice_equal(registration->verified, slice_of("recorded")) && !cli_has(cli, "--appliance")) {
         explain_choice(cli, registration);
     }
-    if (is_state(registration, "registered") && registration->through.size > 0 &&
-        !slice_equal(registration->through, slice_of("relay"))) {
+    if (is_state(registration, "registered") && way_get(registration->through)->needs_module) {
         (void)fprintf(stderr,
                       "Last step: in the portal, add the appliance as an integration module "
                       "(Add New Module), and choose this device there.\n");
@@ -300,16 +300,6 @@ static int run(struct cli *cli, enum rpc_method method, const void *params)
         }
     }
     return conclude(cli, &registration);
-}
-
-/* The way that was chosen. False and an exit code if the node does not answer. */
-static bool read_way(struct cli *cli, struct slice *way, int *exit_code)
-{
-    struct rpc_empty empty = {0};
-    struct rpc_registration registration = {0};
-    *exit_code = cli_call(cli, RPC_REGISTRATION_STATUS, &empty, &registration);
-    *way = registration.through;
-    return *exit_code == 0;
 }
 
 /* Where no token is needed, a person's yes is. */
@@ -351,7 +341,7 @@ static const struct rpc_leftover *find_device_leftover(const struct rpc_registra
 {
     const struct rpc_leftover *all = registration->leftovers.items;
     for (size_t i = 0; i < registration->leftovers.count; i++) {
-        if (!slice_equal(all[i].through, slice_of("relay"))) {
+        if (way_get(all[i].through)->needs_module) {
             return &all[i];
         }
     }
@@ -388,25 +378,25 @@ static int run_registration_register(struct cli *cli)
 {
     struct secret token = {0};
     int exit_code = 0;
-    struct slice way = {0};
     if (!may_register(cli, &exit_code)) {
         return exit_code;
     }
     /* With a token the way is known, and no leader is needed to ask for it. */
     if (!cli_has(cli, "--token-file")) {
-        if (!read_way(cli, &way, &exit_code)) {
+        struct rpc_registration registration = {0};
+        exit_code = cli_call(cli, RPC_REGISTRATION_STATUS, &(struct rpc_empty){0}, &registration);
+        if (exit_code != 0) {
             return exit_code;
         }
-        if (slice_equal(way, slice_of("appliance")) || cli_has(cli, "--appliance")) {
+        const struct way *way = way_get(registration.through);
+        if (way->is_recorded || cli_has(cli, "--appliance")) {
             return register_appliance(cli);
         }
-        if (slice_equal(way, slice_of("relay"))) {
-            return register_confirmed(
-                cli,
-                "Investigations in Cisco XDR will see senders, recipients, subjects, links and "
-                "attachment names of matching mail, and the full URL of every matching web "
-                "request, even while the export is off. "
-                "`muster export omit` leaves some of them out.");
+        if (way->consent != NULL) {
+            return register_confirmed(cli, way->consent);
+        }
+        if (is_state(&registration, "disabled")) {
+            return cli_explain_status(cli, fail_as(STATUS_REFUSED, CODED_REFUSAL_DISABLED()));
         }
     }
     if (!cli_secret(cli, "--token-file", "Registration token", &token, &exit_code)) {
@@ -428,13 +418,13 @@ static int run_registration_deregister(struct cli *cli)
     struct rpc_deregister params = {.mode = cli_value(cli, "--mode"),
                                     .machine = cli_value(cli, "--machine"),
                                     .forget = cli_has(cli, "--forget")};
-    int exit_code = 0;
-    struct slice way = {0};
-    if (!read_way(cli, &way, &exit_code)) {
+    struct rpc_registration registration = {0};
+    int exit_code = cli_call(cli, RPC_REGISTRATION_STATUS, &(struct rpc_empty){0}, &registration);
+    if (exit_code != 0) {
         return exit_code;
     }
     const char *what =
-        slice_equal(way, slice_of("appliance")) && !params.forget
+        way_get(registration.through)->is_recorded && !params.forget
             ? "The appliance was deregistered in its own interface, and the cluster forgets its "
               "registration."
         : params.forget

@@ -16,13 +16,16 @@ struct way {
     const char *undone;
     const char *tried;
     const char *watched; /* What muster can see of a registration. */
+    const char *consent; /* What a person confirms in place of giving a token, or NULL. */
+    bool is_recorded;    /* An appliance registers itself. */
+    bool needs_module;   /* The portal lists a device, for which a person adds the module. */
 };
 
 #define WAY_COUNT 4
 extern const struct way ways[WAY_COUNT];
 
-/* NULL: a newer node knows another. */
-const struct way *way_find(struct slice name);
+/* A way that only a newer node knows has an empty row, whose name is NULL. */
+const struct way *way_get(struct slice name);
 
 /* rpc_registration.verified in words; empty if that is. */
 const char *way_verification(struct slice verified);

@@ -140,8 +140,8 @@ static void look_at_quota(struct doctor *doctor, const struct rpc_export *export
 static void describe_registration(struct doctor *doctor,
                                   const struct rpc_registration *registration)
 {
-    const struct way *way = way_find(registration->through);
-    bool enabled = way != NULL && registration->region.size > 0;
+    const struct way *way = way_get(registration->through);
+    bool enabled = way->name != NULL && registration->region.size > 0;
     add_ok(doctor, "registration",
            doctor_text(doctor, "%.*s%s%.*s%s%s%s%s", SLICE_ARG(registration->state),
                        registration->region.size > 0 ? ", " : "", SLICE_ARG(registration->region),

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useState } from 'preact/hooks';
-import { Button, Problem, Select } from '../show/controls';
+import { Button, Field, Problem, Select } from '../show/controls';
 import { attempt, failure, type Notice } from '../show/notice';
 import { CallError, call } from '../wire/call';
 import type { Registration } from '../wire/types';
@@ -15,26 +15,34 @@ export const timeToLook = ({ through }: Registration) => (through ? { deadline_m
 
 export type Registrant = ReturnType<typeof useRegistrant>;
 
+/* The choice of typing a serial number. */
+const OTHER = ' ';
+
 /* The node's suggestion holds until a person chooses. Other methods have no appliance. */
 export function useRegistrant({ through, appliances = [] }: Registration) {
   const [picked, pick] = useState('');
+  const [typed, setTyped] = useState('');
   if (through !== 'appliance') {
     return undefined;
   }
-  const chosen = appliances.find(one => one.serial === picked) ?? appliances.find(one => one.suggested);
+  const isOther = picked === OTHER || appliances.length === 0;
+  const chosen = isOther
+    ? { serial: typed.trim(), name: typed.trim() }
+    : (appliances.find(one => one.serial === picked) ?? appliances.find(one => one.suggested));
   const choices = appliances.map(({ name, serial }): [string, string] => [
     serial,
     name === serial ? name : `${name} (${serial})`,
   ]);
+  choices.push([OTHER, t('appliance_by_serial')]);
   const field = (
-    <div class="narrow gap">
+    <div class="narrow gap grid tighter">
       <Select
         name={t('appliance_to_register')}
-        value={chosen?.serial ?? ''}
+        value={isOther ? OTHER : (chosen?.serial ?? '')}
         onValue={pick}
         choices={chosen ? choices : [['', t('choose_appliance')], ...choices]}
-        help={t('appliance_not_listed')}
       />
+      {isOther && <Field name={t('serial_number')} value={typed} onValue={setTyped} class="mono" maxLength={64} />}
     </div>
   );
   return { field, serial: chosen?.serial ?? '', name: chosen?.name ?? '' };
