@@ -261,7 +261,8 @@ static void test_names(void **state)
     check_row("out of range");
     CHECK_SLICE(slice_of(refusal_name(REFUSAL_COUNT)), slice_of("unknown"));
     CHECK_SLICE(slice_of(refusal_remedy(REFUSAL_REGISTERED)),
-                slice_of("Deregister it first: muster registration deregister."));
+                slice_of("Cisco XDR stops seeing the reports and tracking of an appliance that you "
+                         "deregister. Deregister it first: muster registration deregister."));
 }
 
 int main(void)

@@ -784,10 +784,7 @@ export const sentences = {
   appliance_to_register: ['Appliance to register', '登録するアプライアンス'],
   choose_appliance: ['Choose …', '選択してください'],
   choose_appliance_first: ['Choose the appliance first.', '先にアプライアンスを選んでください。'],
-  appliance_not_listed: [
-    'If yours is missing, send its logs or add it under “Appliance logins”.',
-    '一覧にない場合は、ログを送信するか、「アプライアンスへのログイン」で追加してください。',
-  ],
+  appliance_by_serial: ['Enter a serial number …', 'シリアル番号を入力…'],
   appliance_way_any: [
     'The firewall must let the appliance reach {host} over HTTPS. muster can check the connection only from its own node.',
     'アプライアンスから {host} の 443 ポートに接続できる必要があります。muster が確認できるのは、自身のノードからの接続だけです。',
@@ -804,6 +801,10 @@ export const sentences = {
     '{name} はアプライアンス側で登録解除されました。',
   ],
   record_deregistration: ['Record the deregistration', '登録解除を記録'],
+  appliance_misread: [
+    'If it is still registered, choose “Accept” under “Appliance logins”.',
+    '実際には登録されたままの場合は、「アプライアンスへのログイン」で「容認」を選んでください。',
+  ],
   others_registered: ['Already registered: {names}.', '{names} がすでに登録されています。'],
   recorded_for_server: [
     'This registration is recorded for the node {name}. Choose the appliance that is registered.',
@@ -983,8 +984,8 @@ export const sentences = {
     'クラスタ全体の登録を解除します。ケースブック、ピボットメニュー、有効にしたエクスポートは継続します。',
   ],
   deregister_appliance: [
-    'Deregister the appliance in its web interface first. This step only records that you have done so.',
-    '先にアプライアンスの管理画面で登録を解除してください。ここではその記録のみ行います。',
+    'Cisco XDR will stop seeing its reports and tracking. Deregister the appliance in its web interface first. This step only records that you have done so.',
+    '登録解除したアプライアンスのレポートとトラッキングは、Cisco XDR に表示されなくなります。先にアプライアンスの管理画面で登録を解除してください。ここではその記録のみ行います。',
   ],
   deregister_forget: [
     'The device has been deleted in the portal; do not contact Cisco XDR',
@@ -2225,8 +2226,8 @@ export const sentences = {
   transcript: ['Transcript', '対話の記録'],
   accept_sight: ['Accept', '容認'],
   accept_sight_about: [
-    'What muster saw becomes a standing warning, and no longer prevents registering the cluster. The reason is audited.',
-    '確認結果は継続的な警告となり、クラスタの登録を妨げなくなります。理由は監査ログに残ります。',
+    'What muster saw is still shown, but is no longer a problem: muster goes by the registration that you record. The reason is audited.',
+    '確認結果は引き続き表示されますが、問題としては扱われず、管理者が記録した登録が優先されます。理由は監査ログに残ります。',
   ],
   accept_reason: ['Reason', '理由'],
   remove_entry_about: [
