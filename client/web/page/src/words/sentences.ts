@@ -416,8 +416,8 @@ export const sentences = {
     '未セットアップのホストでは、代わりに次を実行してトークンを貼り付けてください:',
   ],
   add_machine_first: [
-    'If that node has its own cloud registration, deregister it first:',
-    'そのノードが単独で Cisco XDR に登録されている場合は、先に登録を解除してください:',
+    'If that node has its own cloud registration, deregister it first. Cisco XDR then stops seeing its reports and tracking:',
+    'そのノードが単独で Cisco XDR に登録されている場合は、先に登録を解除してください。そのレポートとトラッキングは Cisco XDR に表示されなくなります:',
   ],
   machine_awaited: ['Waiting for {name} …', '{name} を待っています…'],
   machine_joined: ['{name} has joined the cluster.', '{name} がメンバーになりました。'],
