@@ -275,7 +275,8 @@ function Actions({ entry, ask }: { entry: Entry; ask: (asked: Asked) => void }) 
       ask({ what: 'checked', ...(await call('appliance.check', { name: entry.name })) });
       notice.value = null;
     });
-  const acceptable = entry.registration && !(isUnregistered(entry) && entry.proven) && entry.registration !== 'unchecked';
+  const acceptable =
+    entry.registration && !(isUnregistered(entry) && entry.proven) && entry.registration !== 'unchecked';
   return (
     <Menu
       kind="quiet"
