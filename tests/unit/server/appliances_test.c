@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "base/text.h"
 #include "health/appliance_list.h"
 #include "health/arrivals.h"
 #include "health/problems_intake.h"
@@ -320,7 +321,7 @@ static void test_why_mail_is_not_stored(void **state)
             .problems = {.items = problems, .count = 2},
         };
         const char *reason = problems_not_storing(&view, (struct codec_list){0}, START_MS);
-        if (!is(slice_of(reason), rows[i].reason)) {
+        if (!slice_is(slice_of(reason), rows[i].reason)) {
             print_error("row %zu: \"%s\", not \"%s\"\n", i, reason, rows[i].reason);
             _fail(__FILE__, __LINE__);
         }
