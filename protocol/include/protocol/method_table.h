@@ -544,7 +544,7 @@
         "Look at an appliance's cloud menu and try its REST API now, even after a refused login.") \
     ROW(RPC_ENTRY_ACCEPT, entry_accept, "appliance.accept",                                        \
         rpc_entry_accept, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                 \
-        "Make what was last seen at an appliance a standing warning.")                             \
+        "Accept what was last seen at an appliance, with the reason.")                             \
     ROW(RPC_ENTRY_REMOVE, entry_remove, "appliance.remove",                                        \
         rpc_name, rpc_done, ADMIN, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,                   \
         "Stop logging in to an appliance.")                                                        \
