@@ -393,11 +393,12 @@ static void refuse_join(struct call *call, const struct admit_state *state)
     }
 }
 
-static void on_looked_up(void *argument, enum cloud_check answer, struct status reason)
+static void on_looked_up(void *argument, enum cloud_check answer, struct slice device_id,
+                         struct status reason)
 {
     struct call *call = argument;
     struct admit_state *state = call->state;
-    state->cloud = admission_of_cloud(call->daemon->store, answer, reason.message);
+    state->cloud = admission_of_cloud(call->daemon->store, answer, device_id);
     fault_step(FAULT_ADMIT_LOOKED_UP);
     if (call->answered) {
         call_release(call);
@@ -451,7 +452,7 @@ static void on_probed(struct call *call)
     struct admit_state *state = call->state;
     const struct registration_leftover *leftovers = state->leftovers.items;
     for (size_t i = 0; i < state->leftovers.count; i++) {
-        if (slice_equal(leftovers[i].through, slice_of(REGISTRATION_THROUGH_APPLIANCE))) {
+        if (registration_method(leftovers[i].through)->is_recorded) {
             state->surveys_all = true;
         }
     }

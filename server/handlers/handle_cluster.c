@@ -13,7 +13,6 @@
 #include "cluster/leave.h"
 #include "cluster/membership_worker.h"
 #include "cluster/neighbours.h"
-#include "cluster/registration_advice.h"
 #include "handlers.h"
 #include "health/made_through.h"
 #include "health/problems.h"
@@ -22,6 +21,7 @@
 #include "node/daemon.h"
 #include "node/names.h"
 #include "node/view_text.h"
+#include "registration/registration_advice.h"
 #include "repair/resetter.h"
 
 struct status handle_cluster_status(struct call *call, const struct rpc_empty *in)
@@ -246,10 +246,10 @@ static struct status check_not_machine(struct call *call, const struct member *m
     const struct member *heir = find_heir(call, machine->node_id);
     if (heir == NULL || failed(store_registration(call->daemon->store, &call->arena, &view)) ||
         view.node_id != machine->node_id ||
-        (view.state != REGISTRATION_REGISTERED && registration_is_movable(&view))) {
+        (view.state != REGISTRATION_REGISTERED && registration_method(view.through)->is_movable)) {
         return OK;
     }
-    if (!registration_is_movable(&view)) {
+    if (!registration_method(view.through)->is_movable) {
         (void)snprintf(way, sizeof way, "%s Then repeat this command.",
                        registration_advice_end(&view));
     } else if (call->caller.node_id == machine->node_id) {
