@@ -28,6 +28,7 @@ int main(int argc, char **argv)
 {
     struct cli cli = {0};
     (void)signal(SIGPIPE, SIG_IGN);
+    (void)signal(SIGCHLD, SIG_DFL); /* See base/program.h. */
     (void)setlocale(LC_CTYPE,
                     "C.UTF-8"); /* Records are in UTF-8, whatever the terminal was told. */
     cli.connect.socket_path = getenv("MUSTER_SOCKET");

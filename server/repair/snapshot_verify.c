@@ -34,7 +34,7 @@ static struct status open_keys(struct verification *verification)
 {
     char text[RECOVERY_KEY_TEXT_SIZE_MAX + 1];
     struct secret key = {0};
-    /* The tool has written the key to the pipe before it started this program. */
+    /* The tool sends the key in one piece. */
     const ssize_t size = read(STDIN_FILENO, text, sizeof text);
     struct status status = size < 0 ? fail_errno(errno, "read the recovery key")
                                     : recovery_key_parse((struct slice){text, (size_t)size}, &key);

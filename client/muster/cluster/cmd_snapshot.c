@@ -9,15 +9,14 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/program.h"
 #include "catalogue/refusals.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -27,7 +26,6 @@
 #include "protocol/resume_messages.h"
 #include "protocol/snapshot.h"
 #include "snapshot_folder.h"
-#include "try/try_programs.h"
 
 #define START_PATIENCE_MS 15000U
 #define MAKE_LOOK_MS 200U
@@ -327,86 +325,44 @@ static int run_snapshot_status(struct cli *cli)
 
 /* ---- verify ---- */
 
-/* Start musterd with these ends of two pipes as its standard input and output. */
-static struct status start_verifier(const char *path, int input, int output, pid_t *pid)
+/* The exit code of musterd is the code of its status, and its output the message or the settings. */
+static struct status read_verdict(int exit_code, struct slice said, struct arena *arena,
+                                  struct rpc_resumed *out)
 {
-    char program[PATH_MAX];
-    char option[] = SNAPSHOT_VERIFY_OPTION;
-    char *const argv[] = {program, option, (char *)(uintptr_t)path, NULL};
-    posix_spawn_file_actions_t actions;
-    struct status status = try_find_program("musterd", program);
-    if (failed(status)) {
-        return status;
-    }
-    if (posix_spawn_file_actions_init(&actions) != 0) {
-        return fail(STATUS_NO_MEMORY, "start musterd");
-    }
-    int error = ENOMEM;
-    if (posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO) == 0 &&
-        posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO) == 0) {
-        error = posix_spawn(pid, program, &actions, NULL, argv, environ);
-    }
-    (void)posix_spawn_file_actions_destroy(&actions);
-    return error == 0 ? OK : fail_errno(error, "start %.200s", program);
-}
-
-/* To its end. What exceeds `size` is dropped. */
-static struct slice read_output(int output, char *room, size_t size)
-{
-    size_t used = 0;
-    ssize_t count = 0;
-    while ((count = read(output, room + used, size - used)) > 0) {
-        used += (size_t)count;
-    }
-    return (struct slice){room, used};
-}
-
-/* Its exit code is the code of its status, and its output the message or the settings. */
-static struct status await_verifier(pid_t pid, int output, struct arena *arena,
-                                    struct rpc_resumed *out)
-{
-    static char room[2 * RPC_RESUMED_SETTINGS_MAX * RPC_RESUMED_VALUE_SIZE_MAX];
-    const struct slice said = read_output(output, room, sizeof room);
-    int ending = 0;
-    if (waitpid(pid, &ending, 0) != pid) {
-        return fail_errno(errno, "wait for musterd");
-    }
-    if (!WIFEXITED(ending) || said.size == 0) {
+    if (exit_code < 0 || said.size == 0) {
         return fail(STATUS_IO, "musterd ended without a result; the backup is not verified");
     }
-    if (WEXITSTATUS(ending) == 0) {
-        return codec_decode(&rpc_resumed_codec, CODEC_NAMES, said, arena, out);
+    if (exit_code == 0) {
+        return codec_decode(&rpc_resumed_codec, CODEC_NAMES, arena_copy(arena, said), arena, out);
     }
-    if (WEXITSTATUS(ending) == STATUS_REFUSED) {
+    if (exit_code == STATUS_REFUSED) {
         return fail(STATUS_REFUSED, "%.*s\n`muster snapshot status` shows which keys open it.",
                     SLICE_ARG(said));
     }
-    return fail((enum status_code)WEXITSTATUS(ending), "%.*s", SLICE_ARG(said));
+    return fail((enum status_code)exit_code, "%.*s", SLICE_ARG(said));
 }
 
-/* Only musterd can read a state. It gets the key through a pipe. */
+/* Only musterd can read a state. */
 struct status cmd_snapshot_verify(struct cli *cli, const char *path, struct slice key,
                                   struct rpc_resumed *out)
 {
-    int input[2] = {-1, -1};
-    int output[2] = {-1, -1};
-    pid_t pid = 0;
+    const size_t size_max = (size_t)2 * RPC_RESUMED_SETTINGS_MAX * RPC_RESUMED_VALUE_SIZE_MAX;
+    char musterd[PATH_MAX];
+    const char *const argv[] = {musterd, SNAPSHOT_VERIFY_OPTION, path, NULL};
+    struct buffer said = {0};
+    int exit_code = 0;
     if (key.size > RECOVERY_KEY_TEXT_SIZE_MAX) {
         return fail(STATUS_REFUSED, "not a recovery key: it is too long");
     }
-    struct status status = pipe2(input, O_CLOEXEC) == 0 && pipe2(output, O_CLOEXEC) == 0
-                               ? cmd_write_all(input[1], key)
-                               : fail_errno(errno, "make a pipe");
+    struct status status = program_find("musterd", musterd);
     if (!failed(status)) {
-        status = start_verifier(path, input[0], output[1], &pid);
+        status =
+            program_ask(&(struct program){.argv = argv, .input = key}, size_max, &said, &exit_code);
     }
-    (void)close(input[0]);
-    (void)close(input[1]);
-    (void)close(output[1]);
     if (!failed(status)) {
-        status = await_verifier(pid, output[0], &cli->arena, out);
+        status = read_verdict(exit_code, buffer_slice(&said), &cli->arena, out);
     }
-    (void)close(output[0]);
+    buffer_release(&said);
     return status;
 }
 

@@ -13,13 +13,11 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <regex.h>
-#include <spawn.h>
 #include <stdio.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/program.h"
 #include "catalogue/setup.h"
 #include "cli/cmd.h"
 #include "protocol/recovery.h"
@@ -48,27 +46,16 @@ bool snapshot_copy_is_destination(const char *text)
 }
 
 /* The program explains its failure itself, on stderr. */
-static struct status run_program(const char *const argv[], int input, const char *destination)
+static struct status run_program(const char *const argv[], struct slice input,
+                                 const char *destination)
 {
-    posix_spawn_file_actions_t actions;
-    pid_t pid = 0;
-    int ending = 0;
-    (void)posix_spawn_file_actions_init(&actions);
-    int error = posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
-    if (error == 0) {
-        error = posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO);
+    const struct program program = {.argv = argv, .input = input, .output = STDERR_FILENO};
+    int exit_code = 0;
+    const struct status status = program_run(&program, &exit_code);
+    if (failed(status)) {
+        return wrap(status, "use the package openssh-client");
     }
-    if (error == 0) {
-        error =
-            posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)(uintptr_t)argv, environ);
-    }
-    (void)posix_spawn_file_actions_destroy(&actions);
-    if (error != 0) {
-        return fail_errno(error, "start %s, of the package openssh-client", argv[0]);
-    }
-    return waitpid(pid, &ending, 0) == pid && ending == 0
-               ? OK
-               : fail_as(STATUS_IO, CODED_BACKUP_COPY_FAILED(destination));
+    return exit_code == 0 ? OK : fail_as(STATUS_IO, CODED_BACKUP_COPY_FAILED(destination));
 }
 
 /* What root creates must serve the nightly copy, which runs as the folder's owner. That user could plant links. */
@@ -93,7 +80,7 @@ static struct status provide_key(const char *destination)
                                 "",           "-f", key_path, NULL};
     const char *const files[] = {key_path, SNAPSHOT_COPY_KEYS "/key.pub", KNOWN_HOSTS};
     struct status status =
-        access(key_path, F_OK) == 0 ? OK : run_program(argv, STDIN_FILENO, destination);
+        access(key_path, F_OK) == 0 ? OK : run_program(argv, slice_of(""), destination);
     for (size_t i = 0; geteuid() == 0 && !failed(status) && i < sizeof files / sizeof files[0];
          i++) {
         status = hand_over(files[i]);
@@ -133,15 +120,10 @@ static struct status run_sftp(const char *destination, const char *commands)
                                 "-oServerAliveInterval=60",
                                 login,
                                 NULL};
-    const int batch = memfd_create("batch", MFD_CLOEXEC);
-    if (batch < 0) {
-        return fail_errno(errno, "prepare the copy");
-    }
-    const bool is_ready =
-        dprintf(batch, "@cd %s\n%s\n", colon + 1, commands) > 0 && lseek(batch, 0, SEEK_SET) == 0;
-    const struct status status =
-        is_ready ? run_program(argv, batch, destination) : fail_errno(errno, "prepare the copy");
-    (void)close(batch);
+    struct buffer batch = {0};
+    buffer_print(&batch, "@cd %s\n%s\n", colon + 1, commands);
+    const struct status status = run_program(argv, buffer_slice(&batch), destination);
+    buffer_release(&batch);
     return status;
 }
 

@@ -8,6 +8,7 @@
 #include <glob.h>
 #include <sys/stat.h>
 
+#include "base/program.h"
 #include "base/typed_text.h"
 #include "cli/cmd.h"
 #include "cluster/snapshot_folder.h"
@@ -130,7 +131,7 @@ static struct status look_at_services(struct setup *setup, struct rpc_host *host
                                        NULL};
     struct setup_duty duties[SETUP_DUTIES_MAX] = {0};
     char *text = setup_text(setup, "%*s", (int)UNITS_TEXT_SIZE, "");
-    if (setup_unit_capture(argv, text, UNITS_TEXT_SIZE) != 0) {
+    if (program_capture(argv, text, UNITS_TEXT_SIZE) != 0) {
         return fail(STATUS_IO, "systemctl does not show the services: %.*s",
                     (int)strcspn(text, "\n"), text);
     }

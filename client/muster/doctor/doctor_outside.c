@@ -5,16 +5,14 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <errno.h>
-#include <fcntl.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/program.h"
 #include "catalogue/stream.h"
 #include "doctor.h"
 
@@ -82,46 +80,15 @@ static void look_at_socket(struct doctor *doctor)
 
 /* ---- The configuration ---- */
 
-/* Run `musterd --check-config`; what it prints, and its exit code. -1: it could not be run. */
-static int check_config(const char *file, char *out, size_t out_size)
-{
-    int ends[2];
-    pid_t pid = 0;
-    int code = -1;
-    size_t used = 0;
-    char *argv[] = {(char *)(uintptr_t) "musterd", (char *)(uintptr_t) "--check-config",
-                    (char *)(uintptr_t)(file != NULL ? "--config" : NULL), (char *)(uintptr_t)file,
-                    NULL};
-    posix_spawn_file_actions_t actions;
-    out[0] = '\0';
-    if (pipe2(ends, O_CLOEXEC) != 0) {
-        return -1;
-    }
-    (void)posix_spawn_file_actions_init(&actions);
-    (void)posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-    (void)posix_spawn_file_actions_adddup2(&actions, ends[1], STDERR_FILENO);
-    int error = posix_spawnp(&pid, argv[0], &actions, NULL, argv, environ);
-    (void)posix_spawn_file_actions_destroy(&actions);
-    (void)close(ends[1]);
-    for (ssize_t size = 1; error == 0 && size > 0 && used + 1 < out_size; used += (size_t)size) {
-        size = read(ends[0], out + used, out_size - used - 1);
-        size = size < 0 ? 0 : size;
-    }
-    (void)close(ends[0]);
-    out[used] = '\0';
-    out[strcspn(out, "\n")] = '\0';
-    if (error == 0 && waitpid(pid, &code, 0) == pid) {
-        code = WIFEXITED(code) ? WEXITSTATUS(code) : 1;
-    }
-    return error == 0 && code != NO_PROGRAM ? code : -1;
-}
-
 static void look_at_config(struct doctor *doctor)
 {
     char said[OUTPUT_SIZE_MAX];
     const char *file = cli_text(doctor->cli, "--config");
-    int code = check_config(file, said, sizeof(said));
-    if (code < 0) {
+    const char *const argv[] = {"musterd", "--check-config", file != NULL ? "--config" : NULL, file,
+                                NULL};
+    const int code = program_capture(argv, said, sizeof(said));
+    said[strcspn(said, "\n")] = '\0';
+    if (code == -1 || code == NO_PROGRAM) {
         doctor_add(doctor, "program", DOCTOR_FAILURE, "no-program",
                    slice_of("musterd cannot be run: it is not in $PATH"),
                    slice_of("Install the package muster, or add the folder of musterd to $PATH."));

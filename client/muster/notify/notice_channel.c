@@ -7,16 +7,16 @@
 
 #include <errno.h>
 #include <limits.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/number.h"
+#include "base/program.h"
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "notice_smtp.h"
@@ -25,7 +25,6 @@
 #include "protocol/json_write.h"
 
 #define PROGRAM_PATIENCE_MS 60000U
-#define PROGRAM_LOOK_MS 10U
 #define SUBJECT_SIZE 400
 #define SUBJECT_LETTERS_MAX 120U
 #define SUBJECT_WHAT_SIZE_MAX 240U
@@ -97,50 +96,49 @@ static void make_subject(struct cli *cli, struct slice node, const struct codec_
 }
 
 /* As it is if a header can hold it so, and no reader would decode it; else in encoded words (RFC 2047). */
-static void write_subject(const char *subject, FILE *out)
+static void write_subject(const char *subject, struct buffer *out)
 {
     bool is_plain = strstr(subject, "=?") == NULL;
     for (const char *at = subject; *at != '\0'; at++) {
         is_plain = is_plain && (unsigned char)*at <= '~';
     }
-    (void)fprintf(out, "Subject:%s%s", is_plain ? " " : "", is_plain ? subject : "");
+    buffer_print(out, "Subject:%s%s", is_plain ? " " : "", is_plain ? subject : "");
     for (const char *at = subject; !is_plain && *at != '\0';) {
         const size_t size = slice_cut(slice_of(at), ENCODED_WORD_SIZE_MAX).size;
         const char *end = at + (size > 0 ? size : 1);
-        (void)fprintf(out, "%s =?UTF-8?Q?", at == subject ? "" : "\n");
+        buffer_print(out, "%s =?UTF-8?Q?", at == subject ? "" : "\n");
         for (; at < end; at++) {
-            (void)fprintf(out, "=%02X", (unsigned char)*at);
+            buffer_print(out, "=%02X", (unsigned char)*at);
         }
-        (void)fprintf(out, "?=");
+        buffer_print(out, "?=");
     }
-    (void)fprintf(out, "\n");
+    buffer_print(out, "\n");
 }
 
-static void write_headers(const struct cli *cli, const char *subject, FILE *out)
+static void write_headers(const struct cli *cli, const char *subject, struct buffer *out)
 {
-    (void)fprintf(out, "To: %s\n", cli_text(cli, "--mail"));
+    buffer_print(out, "To: %s\n", cli_text(cli, "--mail"));
     write_subject(subject, out);
-    (void)fprintf(out, "Auto-Submitted: auto-generated\nMIME-Version: 1.0\n"
-                       "Content-Type: text/plain; charset=UTF-8\n");
+    buffer_print(out, "Auto-Submitted: auto-generated\nMIME-Version: 1.0\n"
+                      "Content-Type: text/plain; charset=UTF-8\n");
 }
 
-static struct status write_body(struct cli *cli, const struct codec_list *notices, FILE *out)
+static void write_body(struct cli *cli, const struct codec_list *notices, struct buffer *out)
 {
     const struct notice *items = notices->items;
     for (size_t i = 0; i < notices->count; i++) {
         const struct notice *notice = &items[i];
         char room[OUTPUT_TEXT_SIZE];
-        (void)fprintf(out, "%s: %s\n  %s %s", level_of(notice),
-                      output_safe(&cli->arena, notice->problem.what),
-                      notice->gone_ms != 0 ? "from" : "since", output_time(notice->since_ms, room));
+        buffer_print(out, "%s: %s\n  %s %s", level_of(notice),
+                     output_safe(&cli->arena, notice->problem.what),
+                     notice->gone_ms != 0 ? "from" : "since", output_time(notice->since_ms, room));
         if (notice->gone_ms != 0) {
-            (void)fprintf(out, " to %s", output_time(notice->gone_ms, room));
+            buffer_print(out, " to %s", output_time(notice->gone_ms, room));
         } else if (notice->problem.remedy.size > 0) {
-            (void)fprintf(out, "\n  %s", output_safe(&cli->arena, notice->problem.remedy));
+            buffer_print(out, "\n  %s", output_safe(&cli->arena, notice->problem.remedy));
         }
-        (void)fprintf(out, "\n\n");
+        buffer_print(out, "\n\n");
     }
-    return fflush(out) == 0 ? OK : fail_errno(errno, "write the notice");
 }
 
 static void write_syslog(struct cli *cli, const struct codec_list *notices)
@@ -164,45 +162,21 @@ static uint64_t patience_ms_of(const struct cli *cli)
 
 /* ---- Programs ---- */
 
-static void kill_group(pid_t pid)
+static struct status run(const char *command, struct slice input, uint64_t patience_ms)
 {
-    if (kill(-pid, SIGKILL) == 0) { /* A set-user-id sendmail may be out of our reach. */
-        (void)waitpid(pid, NULL, 0);
+    const char *const argv[] = {"/bin/sh", "-c", command, "sh", NULL};
+    const struct program program = {.argv = argv, .input = input, .timeout_ms = patience_ms};
+    int exit_code = 0;
+    const struct status status = program_run(&program, &exit_code);
+    if (failed(status)) {
+        return fail(STATUS_IO, "%s", status.message);
     }
+    if (exit_code < 0) {
+        return fail(STATUS_IO, "it was ended by signal %d", -exit_code);
+    }
+    return exit_code == 0 ? OK : fail(STATUS_IO, "it ended with exit code %d", exit_code);
 }
 
-/* In a process group of its own, so that a pipeline that hangs can be killed as a whole. */
-static struct status run(const char *command, int input, uint64_t patience_ms)
-{
-    pid_t pid = fork();
-    if (pid < 0) {
-        return fail_errno(errno, "start it");
-    }
-    (void)setpgid(pid, pid); /* By both, for either may run first. */
-    if (pid == 0) {
-        (void)signal(SIGPIPE, SIG_DFL);
-        (void)dup2(input, STDIN_FILENO);
-        (void)execl("/bin/sh", "sh", "-c", command, (char *)NULL);
-        _exit(127);
-    }
-    int how = 0;
-    uint64_t deadline_ms = clock_monotonic_ms() + patience_ms;
-    while (waitpid(pid, &how, WNOHANG) == 0) {
-        if (clock_monotonic_ms() > deadline_ms) {
-            kill_group(pid);
-            return fail(STATUS_IO, "it did not finish within %llu s",
-                        (unsigned long long)patience_ms / 1000);
-        }
-        cmd_pause(PROGRAM_LOOK_MS);
-    }
-    if (!WIFEXITED(how)) {
-        return fail(STATUS_IO, "it was ended by signal %d", WTERMSIG(how));
-    }
-    return WEXITSTATUS(how) == 0 ? OK
-                                 : fail(STATUS_IO, "it ended with exit code %d", WEXITSTATUS(how));
-}
-
-/* The input is a file in memory: it needs no free disk, and a program that does not read it blocks nobody. */
 static struct status send_by_program(struct cli *cli, bool mail, struct slice node,
                                      const struct codec_list *notices)
 {
@@ -212,28 +186,18 @@ static struct status send_by_program(struct cli *cli, bool mail, struct slice no
         setenv("MUSTER_LEVEL", level_of(worst_of(notices)), 1) != 0) {
         return fail_errno(errno, "prepare the notice");
     }
-    int fd = memfd_create("notice", MFD_CLOEXEC);
-    FILE *input = fd < 0 ? NULL : fdopen(fd, "w");
-    if (input == NULL) {
-        struct status status = fail_errno(errno, "prepare the notice");
-        if (fd >= 0) {
-            (void)close(fd);
-        }
-        return status;
-    }
+    struct buffer input = {0};
     if (mail) {
         if (cli_value(cli, "--mail-from").size > 0) {
-            (void)fprintf(input, "From: %s\n", cli_text(cli, "--mail-from"));
+            buffer_print(&input, "From: %s\n", cli_text(cli, "--mail-from"));
         }
-        write_headers(cli, subject, input);
-        (void)fprintf(input, "Content-Transfer-Encoding: 8bit\n\n");
+        write_headers(cli, subject, &input);
+        buffer_print(&input, "Content-Transfer-Encoding: 8bit\n\n");
     }
-    struct status status = write_body(cli, notices, input);
-    if (!failed(status)) {
-        (void)lseek(fd, 0, SEEK_SET);
-        status = run(mail ? SENDMAIL : cli_text(cli, "--run"), fd, patience_ms_of(cli));
-    }
-    (void)fclose(input);
+    write_body(cli, notices, &input);
+    const struct status status =
+        run(mail ? SENDMAIL : cli_text(cli, "--run"), buffer_slice(&input), patience_ms_of(cli));
+    buffer_release(&input);
     return failed(status)
                ? wrap(status, "send a notice through %s", mail ? "sendmail" : "the command")
                : OK;
@@ -261,70 +225,43 @@ static struct status send_by_relay(struct cli *cli, struct slice node,
                                    struct notice_recipients *recipients)
 {
     char subject[SUBJECT_SIZE];
-    char *text = NULL;
-    size_t size = 0;
-    FILE *stream = open_memstream(&text, &size);
-    if (stream == NULL) {
-        return fail_errno(errno, "prepare the notice");
-    }
+    struct buffer headers = {0};
+    struct buffer body = {0};
     make_subject(cli, node, notices, subject);
-    write_headers(cli, subject, stream);
-    (void)fflush(stream);
-    const size_t headers_size = size;
-    struct status status = write_body(cli, notices, stream);
-    if (!failed(status)) {
-        status = notice_smtp_send(&(struct notice_smtp){
-            .relay = cli_value(cli, "--smtp"),
-            .login_path = cli_text(cli, "--smtp-login-file"),
-            .from = cli_value(cli, "--mail-from"),
-            .to = cli_value(cli, "--mail"),
-            .recipients = recipients,
-            .headers = {text, headers_size},
-            .body = {text + headers_size, size - headers_size},
-            .patience_ms = patience_ms_of(cli),
-        });
-    }
-    (void)fclose(stream);
-    free(text);
+    write_headers(cli, subject, &headers);
+    write_body(cli, notices, &body);
+    const struct status status = notice_smtp_send(&(struct notice_smtp){
+        .relay = cli_value(cli, "--smtp"),
+        .login_path = cli_text(cli, "--smtp-login-file"),
+        .from = cli_value(cli, "--mail-from"),
+        .to = cli_value(cli, "--mail"),
+        .recipients = recipients,
+        .headers = buffer_slice(&headers),
+        .body = buffer_slice(&body),
+        .patience_ms = patience_ms_of(cli),
+    });
+    buffer_release(&headers);
+    buffer_release(&body);
     return failed(status) ? wrap(status, "send a notice through %.80s", cli_text(cli, "--smtp"))
                           : OK;
 }
 
 /* ---- Webhooks ---- */
 
-/* In the arena. Its `data` is NULL after a failure. */
-static struct slice make_chat_text(struct cli *cli, const struct codec_list *notices)
-{
-    char *body = NULL;
-    size_t size = 0;
-    struct slice text = {0};
-    FILE *stream = open_memstream(&body, &size);
-    if (stream != NULL && !failed(write_body(cli, notices, stream))) {
-        /* Without the blank line at its end. */
-        text = arena_try_copy(&cli->arena, (struct slice){body, size > 2 ? size - 2 : 0});
-    }
-    if (stream != NULL) {
-        (void)fclose(stream);
-    }
-    free(body);
-    return text;
-}
-
 /* Chat services read markup in it, so a sender's subject could otherwise mention everybody or hide a link. */
 static void put_chat_text(struct slice plain, struct json_writer *json)
 {
     const char *body = plain.data;
     struct buffer text = {0};
-    bool done = true;
-    for (size_t at = 0; done && at < plain.size; at++) {
-        const char *entity = strchr("&<>", body[at]);
+    for (size_t at = 0; at < plain.size; at++) {
         static const char *const entities[] = {['&'] = "&amp;", ['<'] = "&lt;", ['>'] = "&gt;"};
-        done = entity != NULL && *entity != '\0'
-                   ? buffer_try_print(&text, "%s", entities[(unsigned char)*entity])
-                   : buffer_try_append(&text, &body[at], 1);
+        if (byte_is_among(body[at], "&<>")) {
+            buffer_print(&text, "%s", entities[(unsigned char)body[at]]);
+        } else {
+            buffer_append(&text, &body[at], 1);
+        }
     }
     json_member(json, "text", buffer_slice(&text));
-    json->failed |= !done;
     buffer_release(&text);
 }
 
@@ -404,10 +341,10 @@ static bool write_json(struct cli *cli, struct slice node, const struct codec_li
 {
     char subject[SUBJECT_SIZE];
     struct json_writer json = {.out = out};
-    const struct slice text = make_chat_text(cli, notices);
-    if (text.data == NULL) {
-        return false;
-    }
+    struct buffer body = {0};
+    write_body(cli, notices, &body);
+    /* The text ends before the last blank line. */
+    const struct slice text = {body.data, number_minus(body.size, 2)};
     make_subject(cli, node, notices, subject);
     json_open(&json, '{');
     put_chat_text(text, &json);
@@ -424,6 +361,7 @@ static bool write_json(struct cli *cli, struct slice node, const struct codec_li
         put_card(text, &json);
     }
     json_close(&json, '}');
+    buffer_release(&body);
     return !json.failed;
 }
 
@@ -552,5 +490,9 @@ struct status notice_channel_send(struct cli *cli, enum notice_channel channel, 
     case NOTICE_WEBHOOK: return send_by_webhook(cli, node, notices);
     case NOTICE_STDOUT: break;
     }
-    return write_body(cli, notices, stdout);
+    struct buffer body = {0};
+    write_body(cli, notices, &body);
+    (void)printf("%.*s", SLICE_ARG(body));
+    buffer_release(&body);
+    return fflush(stdout) == 0 ? OK : fail_errno(errno, "write the notice");
 }

@@ -5,13 +5,13 @@
  */
 #include "base/address_scope.h"
 #include "base/clock.h"
+#include "base/program.h"
 #include "cli/cmd.h"
 #include "setup.h"
 #include "setup_address.h"
 #include "setup_certificate.h"
 #include "setup_file.h"
 #include "setup_unit.h"
-#include "try/try_programs.h"
 
 #define SYSLOG_PATH SETUP_FOLDER "/syslog-mail.conf"
 #define PAGE_PATH SETUP_FOLDER "/web.conf"
@@ -52,7 +52,7 @@ static struct status check_with_feed(struct setup *setup, const char *options)
          word = strtok_r(NULL, " ", &rest)) {
         argv[count++] = word;
     }
-    const struct status status = try_find_program("muster-feed", program);
+    const struct status status = program_find("muster-feed", program);
     if (failed(status)) {
         return status;
     }

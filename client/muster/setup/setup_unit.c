@@ -6,41 +6,15 @@
 #include "setup_unit.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <spawn.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/program.h"
 #include "setup_address.h"
 #include "setup_file.h"
 
-int setup_unit_capture(const char *const argv[], char *said, size_t size)
-{
-    posix_spawn_file_actions_t actions;
-    pid_t pid = 0;
-    int how = 0;
-    memset(said, 0, size);
-    const int output = memfd_create("output", MFD_CLOEXEC);
-    if (output < 0) {
-        return -1;
-    }
-    (void)posix_spawn_file_actions_init(&actions);
-    (void)posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    (void)posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
-    (void)posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
-    const bool has_ended =
-        posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)(uintptr_t)argv, environ) == 0 &&
-        waitpid(pid, &how, 0) == pid && WIFEXITED(how);
-    (void)posix_spawn_file_actions_destroy(&actions);
-    (void)!pread(output, said, size - 1, 0);
-    (void)close(output);
-    return has_ended ? WEXITSTATUS(how) : -1;
-}
-
 int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE])
 {
-    const int code = setup_unit_capture(argv, said, SETUP_OUTPUT_SIZE);
+    const int code = program_capture(argv, said, SETUP_OUTPUT_SIZE);
     said[strcspn(said, "\n")] = '\0';
     return code;
 }

@@ -46,10 +46,7 @@ MUST_USE struct status setup_unit_control(struct setup *setup, const char *verb,
 
 #define SETUP_OUTPUT_SIZE 160
 
-/* Run a program of $PATH to its end. Its exit code, or -1; `said` gets the first line of its output. */
+/* Run a program of $PATH to its end. Its exit code, or less than 0; `said` gets the first line of its output. */
 int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE]);
-
-/* The same, with as much of its output as fits into `size` bytes. */
-int setup_unit_capture(const char *const argv[], char *said, size_t size);
 
 #endif

@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <limits.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -20,6 +19,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/program.h"
 
 #define STOP_PATIENCE_MS 20000U
 #define EXIT_SIGNALLED 128
@@ -59,24 +59,6 @@ bool try_pause(int timeout_ms, int fd)
     return ppoll(&input, 1, &timeout, &usual_mask) > 0;
 }
 
-/* In a build folder, musterd is not beside the others. */
-struct status try_find_program(const char *name, char out[PATH_MAX])
-{
-    static const char *const places[] = {"", "../server/"};
-    char self[PATH_MAX] = "";
-    if (readlink("/proc/self/exe", self, sizeof self - 1) < 0) {
-        return fail_errno(errno, "find %s", name);
-    }
-    const char *folder = dirname(self);
-    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
-        (void)snprintf(out, PATH_MAX, "%.4000s/%s%s", folder, places[i], name);
-        if (access(out, X_OK) == 0) {
-            return OK;
-        }
-    }
-    return fail(STATUS_NOT_FOUND, "%s is not in %s", name, folder);
-}
-
 static void drop_own_variables(void)
 {
     char **kept = environ;
@@ -88,7 +70,8 @@ static void drop_own_variables(void)
     *kept = NULL;
 }
 
-/* In a session of its own, so that Ctrl-C reaches only us, and we stop one after the other. */
+/* In a session of its own, so that Ctrl-C reaches only us, and we stop one after the other.
+ * base/program.h cannot do this: posix_spawn() cannot make a child die with its parent. */
 static _Noreturn void become(const char *path, const char *const argv[], const char *log,
                              FILE *results, pid_t parent)
 {
@@ -109,7 +92,7 @@ static _Noreturn void become(const char *path, const char *const argv[], const c
 struct status try_start(struct try_program *program, const char *const argv[], const char *log)
 {
     char path[PATH_MAX];
-    struct status status = try_find_program(argv[0], path);
+    struct status status = program_find(argv[0], path);
     if (failed(status)) {
         return status;
     }

@@ -27,9 +27,6 @@ bool try_is_interrupted(void);
 /* Wait for a signal, for the end of a program, or for so long. True if `fd` (-1: none) can be read. */
 bool try_pause(int timeout_ms, int fd);
 
-/* The path of the program `name` beside this one. STATUS_NOT_FOUND. */
-MUST_USE struct status try_find_program(const char *name, char out[PATH_MAX]);
-
 /* `argv[0]` is a name, looked for beside this program. It writes to the file `log`, or else to our
  * standard error, and sees none of the MUSTER_ variables. */
 MUST_USE struct status try_start(struct try_program *program, const char *const argv[],
