@@ -9,14 +9,15 @@
 #include <fcntl.h>
 #include <ftw.h>
 #include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/alloc.h"
 #include "base/fault.h"
-
-#define FILE_PATH_SIZE 640
 
 struct status file_read(const char *path, size_t size_max, struct buffer *out)
 {
@@ -51,7 +52,7 @@ struct status file_read(const char *path, size_t size_max, struct buffer *out)
     return status;
 }
 
-struct status file_write_all(int fd, struct slice bytes)
+static struct status write_all(int fd, struct slice bytes, const char *name)
 {
     size_t done = 0;
     while (done < bytes.size) {
@@ -60,30 +61,27 @@ struct status file_write_all(int fd, struct slice bytes)
             continue;
         }
         if (count < 0) {
-            return fail_errno(errno, "write it");
+            return fail_errno(errno, "write %s", name);
         }
         done += (size_t)count;
     }
     return OK;
 }
 
-static struct status write_and_sync(int fd, struct slice bytes, const char *path)
+struct status file_write_all(int fd, struct slice bytes)
 {
-    const char *at = bytes.data;
-    size_t left = bytes.size;
+    return write_all(fd, bytes, "it");
+}
+
+struct status file_write_synced(int fd, struct slice bytes, const char *path)
+{
     if (fault_fires(FAULT_FILE_WRITE)) {
-        (void)!write(fd, at, left / 2); /* As a disk that becomes full. */
+        (void)!write(fd, bytes.data, bytes.size / 2); /* As a disk that becomes full. */
         return fail_errno(ENOSPC, "write %s", path);
     }
-    while (left > 0) {
-        ssize_t put = write(fd, at, left);
-        if (put < 0 && errno != EINTR) {
-            return fail_errno(errno, "write %s", path);
-        }
-        if (put > 0) {
-            at += put;
-            left -= (size_t)put;
-        }
+    const struct status status = write_all(fd, bytes, path);
+    if (failed(status)) {
+        return status;
     }
     int error = fault_fires(FAULT_FILE_SYNC) ? (errno = EIO, -1) : fsync(fd);
     return error == 0 ? OK : fail_errno(errno, "sync %s", path);
@@ -101,18 +99,32 @@ struct status file_sync_folder(const char *path)
     return status;
 }
 
-struct status file_write(const char *path, struct slice bytes)
+struct status file_sync_folder_of(const char *path)
 {
-    char beside[FILE_PATH_SIZE];
-    char folder[FILE_PATH_SIZE];
-    (void)snprintf(beside, sizeof beside, "%s.new", path);
-    (void)snprintf(folder, sizeof folder, "%s", path);
+    char *copy = alloc_text(path);
+    const struct status status = file_sync_folder(dirname(copy));
+    free(copy);
+    return status;
+}
 
-    int fd = open(beside, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+struct status file_replace(const char *path, struct slice bytes, const struct file_options *options)
+{
+    char beside[PATH_MAX];
+    if (snprintf(beside, sizeof beside, "%s.new", options->draft != NULL ? options->draft : path) >=
+        PATH_MAX) {
+        return fail_errno(ENAMETOOLONG, "write %.60s", path);
+    }
+    /* A leftover may have another mode or owner, or be a link that somebody has planted. */
+    (void)unlink(beside);
+    int fd =
+        open(beside, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, options->is_ordinary ? 0666 : 0600);
     if (fd < 0) {
         return fail_errno(errno, "make %s", beside);
     }
-    struct status status = write_and_sync(fd, bytes, beside);
+    const bool has_mode = options->readers == NULL ||
+                          (fchown(fd, (uid_t)-1, *options->readers) == 0 && fchmod(fd, 0640) == 0);
+    struct status status = has_mode ? file_write_synced(fd, bytes, beside)
+                                    : fail_errno(errno, "set the group of %s", path);
     (void)close(fd);
     if (!failed(status)) {
         int error = fault_fires(FAULT_FILE_RENAME) ? (errno = EIO, -1) : rename(beside, path);
@@ -122,14 +134,19 @@ struct status file_write(const char *path, struct slice bytes)
         (void)unlink(beside);
         return status;
     }
-    return file_sync_folder(dirname(folder));
+    status = file_sync_folder_of(path);
+    return options->is_ordinary ? OK : status;
+}
+
+struct status file_write(const char *path, struct slice bytes)
+{
+    return file_replace(path, bytes, &(struct file_options){0});
 }
 
 bool file_is_there(const char *folder, const char *name)
 {
-    char path[FILE_PATH_SIZE];
-    (void)snprintf(path, sizeof path, "%.500s/%s", folder, name);
-    return access(path, F_OK) == 0;
+    char path[PATH_MAX];
+    return snprintf(path, sizeof path, "%s/%s", folder, name) < PATH_MAX && access(path, F_OK) == 0;
 }
 
 struct status file_make_folder(const char *path)

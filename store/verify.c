@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #include "base/fault.h"
+#include "base/file.h"
 
 /* How long a child may take: beyond what a slow disk needs to read the file, so that only one that
  * runs in circles in damaged pages is ended. Behind the start it stands back for all others, and
@@ -34,19 +35,6 @@ struct verdict {
     struct status status;
     struct store_report report;
 };
-
-static void write_all(int fd, const void *bytes, size_t size)
-{
-    const char *at = bytes;
-    while (size > 0) {
-        ssize_t count = write(fd, at, size);
-        if (count < 0 && errno != EINTR) {
-            return;
-        }
-        at += count < 0 ? 0 : count;
-        size -= count < 0 ? 0 : (size_t)count;
-    }
-}
 
 static const int crashes[] = {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL};
 
@@ -65,7 +53,7 @@ static void tell_glanced(void *context)
 {
     const int *fd = context;
     const struct verdict verdict = {.status = OK};
-    write_all(*fd, &verdict, sizeof verdict);
+    (void)failed(file_write_all(*fd, (struct slice){&verdict, sizeof verdict}));
     (void)setpriority(PRIO_PROCESS, 0, VERIFY_NICE);
 }
 
@@ -83,7 +71,7 @@ _Noreturn static void be_child(const struct store_options *options, bool glance,
     fault_leave();
     struct verdict verdict = {0};
     verdict.status = verify_here(options, glance ? tell_glanced : NULL, &fd, &verdict.report);
-    write_all(fd, &verdict, sizeof verdict);
+    (void)failed(file_write_all(fd, (struct slice){&verdict, sizeof verdict}));
     _exit(0);
 }
 

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 
 #define PREFIX "syslog.@"
 #define SPARE_NAME ".spare"
@@ -177,16 +178,6 @@ void syslog_spool_close(struct syslog_spool *spool)
     buffer_release(&spool->lines);
 }
 
-/* A new file's name must survive a power cut, too. Not every file system can sync a folder. */
-static void sync_folder(const char *path)
-{
-    int folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (folder >= 0) {
-        (void)fsync(folder);
-        close(folder);
-    }
-}
-
 /* Names rise, even if the clock is set back. */
 static struct status begin_file(struct syslog_spool *spool)
 {
@@ -205,7 +196,7 @@ static struct status begin_file(struct syslog_spool *spool)
         return fail_errno(errno, "create a file in %s", spool->folder);
     }
     close_file(spool);
-    sync_folder(spool->folder);
+    (void)failed(file_sync_folder(spool->folder)); /* Not every file system can. */
     spool->file = file;
     spool->file_size = 0;
     return OK;

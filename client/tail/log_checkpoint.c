@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/crc32c.h"
+#include "base/file.h"
 
 #define MAGIC "muster-feed checkpoint 1\n"
 #define MAGIC_SIZE (sizeof(MAGIC) - 1)
@@ -54,30 +55,6 @@ static const struct codec_field checkpoint_fields[] = {
 static const struct codec checkpoint_codec =
     CODEC(struct log_checkpoint, "log_checkpoint", checkpoint_fields);
 
-static struct status read_whole(const char *path, struct buffer *out)
-{
-    int file = open(path, O_RDONLY | O_CLOEXEC);
-    if (file < 0) {
-        return fail_errno(errno, "open checkpoint %s", path);
-    }
-    struct status status = OK;
-    ssize_t got = 1;
-    while (!failed(status) && got > 0 && out->size <= FILE_SIZE_MAX) {
-        if (!buffer_try_reserve(out, 4096)) {
-            status = fail(STATUS_NO_MEMORY, "read checkpoint %s", path);
-            break;
-        }
-        got = read(file, out->data + out->size, 4096);
-        if (got < 0) {
-            status = fail_errno(errno, "read checkpoint %s", path);
-        } else {
-            out->size += (size_t)got;
-        }
-    }
-    close(file);
-    return status;
-}
-
 static struct status unseal(const char *path, struct slice whole, struct slice *out)
 {
     char seal[CRC_SIZE + 1];
@@ -100,7 +77,7 @@ struct status log_checkpoint_load(const char *path, struct arena *arena, struct 
 {
     struct buffer whole = {0};
     struct slice body = {0};
-    struct status status = read_whole(path, &whole);
+    struct status status = file_read(path, FILE_SIZE_MAX, &whole);
     if (!failed(status)) {
         status = unseal(path, buffer_slice(&whole), &body);
     }
@@ -119,34 +96,13 @@ struct status log_checkpoint_load(const char *path, struct arena *arena, struct 
 
 static struct status write_whole(int file, struct slice bytes, const char *path)
 {
-    off_t size = (off_t)bytes.size;
-    while (bytes.size > 0) {
-        ssize_t put = write(file, bytes.data, bytes.size);
-        if (put < 0) {
-            return fail_errno(errno, "write checkpoint %s", path);
-        }
-        bytes.data = (const char *)bytes.data + put;
-        bytes.size -= (size_t)put;
+    const struct status status = file_write_all(file, bytes);
+    if (failed(status)) {
+        return wrap(status, "checkpoint %s", path);
     }
-    return ftruncate(file, size) == 0 && fsync(file) == 0
+    return ftruncate(file, (off_t)bytes.size) == 0 && fsync(file) == 0
                ? OK
                : fail_errno(errno, "sync checkpoint %s", path);
-}
-
-/* The rename itself must survive a power cut too. */
-static struct status sync_folder(const char *path)
-{
-    char folder[PATH_MAX];
-    const char *slash = strrchr(path, '/');
-    int size = slash == NULL ? 1 : slash == path ? 1 : (int)(slash - path);
-    (void)snprintf(folder, sizeof(folder), "%.*s", size, slash == NULL ? "." : path);
-    int file = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (file < 0) {
-        return fail_errno(errno, "open folder %s", folder);
-    }
-    struct status status = fsync(file) == 0 ? OK : fail_errno(errno, "sync folder %s", folder);
-    close(file);
-    return status;
 }
 
 /* A failure shows when the space is needed. */
@@ -159,6 +115,7 @@ static void preallocate(const char *path, size_t size)
     }
 }
 
+/* Unlike file_write(), this reuses the space of the former checkpoint, so that it works on a full disk. */
 static struct status replace(const char *path, struct slice bytes)
 {
     char temporary[PATH_MAX];
@@ -180,7 +137,7 @@ static struct status replace(const char *path, struct slice bytes)
         return fail_errno(errno, "rename %s", temporary);
     }
     preallocate(temporary, bytes.size + GROWTH_SIZE);
-    return sync_folder(path);
+    return file_sync_folder_of(path);
 }
 
 struct status log_checkpoint_save(const char *path, const struct log_checkpoint *checkpoint)

@@ -5,10 +5,10 @@
  */
 #include "web_certificate.h"
 
-#include <errno.h>
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "base/x509.h"
@@ -18,24 +18,11 @@
 
 static struct status read_file(const char *path, struct buffer *out)
 {
-    char block[4096];
-    FILE *file = fopen(path, "re");
-    if (file == NULL) {
-        return fail_errno(errno, "read %s", path);
-    }
-    bool done = true;
-    size_t size = fread(block, 1, sizeof block, file);
-    while (size > 0 && done && out->size <= X509_PEM_SIZE_MAX) {
-        done = buffer_try_append(out, block, size);
-        size = fread(block, 1, sizeof block, file);
-    }
-    bool broken = ferror(file) != 0;
-    (void)fclose(file);
-    secret_wipe(block, sizeof block);
-    if (out->size == 0 || out->size > X509_PEM_SIZE_MAX) {
+    const struct status status = file_read(path, X509_PEM_SIZE_MAX, out);
+    if (status.code == STATUS_INVALID || (!failed(status) && out->size == 0)) {
         return fail(STATUS_INVALID, "%s is not a PEM file", path);
     }
-    return done && !broken ? OK : fail(STATUS_IO, "read %s", path);
+    return status;
 }
 
 struct status web_certificate_read(const char *certificate_path, const char *key_path,

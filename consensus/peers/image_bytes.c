@@ -6,8 +6,6 @@
 #include "image_bytes.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,6 +15,7 @@
 
 #include "base/alloc.h"
 #include "base/fault.h"
+#include "base/file.h"
 
 #define READ_SIZE (256U << 10U)
 #define FREE_SHARE 16U /* Of a small file system. */
@@ -116,25 +115,12 @@ struct status image_bytes_write(int fd, const char *path, struct slice bytes, ui
     return check_free(fd, path);
 }
 
-struct status image_bytes_sync_folder(const char *path)
-{
-    char copy[IMAGE_PATH_SIZE];
-    (void)snprintf(copy, sizeof copy, "%s", path);
-    int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0) {
-        return fail_errno(errno, "open the folder of %s", path);
-    }
-    struct status status = fsync(fd) == 0 ? OK : fail_errno(errno, "sync the folder of %s", path);
-    (void)close(fd);
-    return status;
-}
-
 struct status image_bytes_sync(int fd, const char *path)
 {
     if (fault_fires(FAULT_IMAGE_SYNC) ? (errno = EIO, true) : fsync(fd) != 0) {
         return fail_errno(errno, "sync %s", path);
     }
-    return image_bytes_sync_folder(path);
+    return file_sync_folder_of(path);
 }
 
 /* ---- Removing ---- */

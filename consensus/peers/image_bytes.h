@@ -42,7 +42,6 @@ MUST_USE struct status image_bytes_write(int fd, const char *path, struct slice 
 
 /* Sync the file and its name. */
 MUST_USE struct status image_bytes_sync(int fd, const char *path);
-MUST_USE struct status image_bytes_sync_folder(const char *path);
 
 /* Remove the file, if it is there: at once by its name, which gets this suffix, then on a thread of the
  * loop's pool, because freeing gigabytes takes its time. */

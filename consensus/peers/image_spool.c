@@ -22,6 +22,7 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/text.h"
 #include "image_bytes.h"
 
@@ -184,7 +185,7 @@ static struct status keep_as(struct writing *writing, const char *path)
     if (!failed(status) && rename(writing->path, path) != 0) {
         status = fail_errno(errno, "rename %s", writing->path);
     }
-    return failed(status) ? status : image_bytes_sync_folder(path);
+    return failed(status) ? status : file_sync_folder_of(path);
 }
 
 static struct status make(struct image_spool *spool, const char *path, const atomic_bool *cancelled)

@@ -11,6 +11,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
+
 static void move_to(struct image_source *source, enum source_phase phase)
 {
     atomic_store(&source->phase, (int)phase);
@@ -53,15 +55,8 @@ static struct status place(struct image_source *source, int fd)
 
 static struct status write_pipe(const struct image_source *source, const char *at, size_t left)
 {
-    while (left > 0) {
-        ssize_t written = write(source->write_fd, at, left);
-        if (written < 0 && errno != EINTR) {
-            return fail_errno(errno, "send an image"); /* EPIPE: the loop has closed it. */
-        }
-        at += written < 0 ? 0 : written;
-        left -= written < 0 ? 0 : (size_t)written;
-    }
-    return OK;
+    const struct status status = file_write_all(source->write_fd, (struct slice){at, left});
+    return failed(status) ? wrap(status, "send an image") : OK; /* EPIPE: the loop has closed it. */
 }
 
 static struct status copy(struct image_source *source, int fd)

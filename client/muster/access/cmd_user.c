@@ -9,27 +9,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/secret.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/web_messages.h"
 
 #define PATH_SIZE 4096
-
-static struct status write_all(int fd, struct slice bytes)
-{
-    const char *at = bytes.data;
-    size_t left = bytes.size;
-    while (left > 0) {
-        ssize_t count = write(fd, at, left);
-        if (count < 0 && errno != EINTR) {
-            return fail_errno(errno, "write");
-        }
-        at += count > 0 ? count : 0;
-        left -= count > 0 ? (size_t)count : 0;
-    }
-    return fsync(fd) == 0 ? OK : fail_errno(errno, "sync");
-}
 
 /* A file that was not there before, readable by its owner only. */
 static struct status write_new_file(const char *path, struct slice bytes)
@@ -38,13 +24,12 @@ static struct status write_new_file(const char *path, struct slice bytes)
     if (fd < 0) {
         return fail_errno(errno, "create %s", path);
     }
-    struct status status = write_all(fd, bytes);
+    struct status status = file_write_synced(fd, bytes, path);
     (void)close(fd);
     if (failed(status)) {
         (void)unlink(path);
-        return wrap(status, "%s", path);
     }
-    return OK;
+    return status;
 }
 
 static bool make_path(const struct cli *cli, const char *end, char out[PATH_SIZE])

@@ -14,10 +14,7 @@
 
 struct status cli_pasted_read(const char *path, struct arena *arena, struct slice *out)
 {
-    char *text = arena_try_alloc(arena, PIVOT_TEXT_SIZE_MAX + 1, 1);
-    if (text == NULL) {
-        return fail(STATUS_NO_MEMORY, "read a text");
-    }
+    char *text = arena_alloc(arena, PIVOT_TEXT_SIZE_MAX + 1, 1);
     bool is_stdin = strcmp(path, "-") == 0;
     FILE *file = is_stdin ? stdin : fopen(path, "r");
     if (file == NULL) {

@@ -6,16 +6,13 @@
 #include "cmd.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <limits.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "base/alloc.h"
+#include "base/file.h"
 #include "cli_output.h"
 
 void cmd_pause(uint64_t pause_ms)
@@ -103,49 +100,32 @@ void cmd_progress_end(const char last[CMD_PROGRESS_SIZE])
 
 struct status cmd_write_all(int fd, struct slice bytes)
 {
-    for (size_t done = 0; done < bytes.size;) {
-        ssize_t count = write(fd, (const char *)bytes.data + done, bytes.size - done);
-        if (count < 0 && errno == EINTR) {
-            continue;
-        }
-        if (count < 0 && (errno == ENOSPC || errno == EDQUOT)) {
-            return fail(STATUS_FULL,
-                        "the file's disk is full\nfree space there, or choose another folder");
-        }
-        if (count < 0) {
-            return fail_errno(errno, "write it");
-        }
-        done += (size_t)count;
+    const struct status status = file_write_all(fd, bytes);
+    if (status.code == STATUS_FULL) {
+        return fail(STATUS_FULL,
+                    "the file's disk is full\nfree space there, or choose another folder");
     }
-    return OK;
-}
-
-struct status cmd_sync_folder_of(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-    char *folder = slash == NULL ? alloc_try_text(".")
-                                 : alloc_try_print("%.*s", (int)(slash - path) + 1, path);
-    int fd = folder == NULL ? -1 : open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    struct status status =
-        fd < 0 || fsync(fd) != 0 ? fail_errno(errno, "sync the folder of %s", path) : OK;
-    if (fd >= 0) {
-        (void)close(fd);
-    }
-    free(folder);
     return status;
 }
 
-struct status cmd_replace_file(const char *path, struct slice bytes)
+struct status cmd_read_input(const char *path, size_t size_max, struct buffer *out)
 {
-    char temporary[PATH_MAX];
-    if (snprintf(temporary, sizeof temporary, "%s.new", path) >= PATH_MAX) {
-        return fail_errno(ENAMETOOLONG, "write %.60s", path);
+    const bool is_stdin = strcmp(path, "-") == 0;
+    FILE *file = is_stdin ? stdin : fopen(path, "re");
+    if (file == NULL) {
+        return fail(STATUS_NOT_FOUND, "%s cannot be read: %s", path, strerror(errno));
     }
-    FILE *file = fopen(temporary, "we");
-    bool written = file != NULL && fwrite(bytes.data, 1, bytes.size, file) == bytes.size &&
-                   fflush(file) == 0 && fsync(fileno(file)) == 0;
-    written = (file == NULL || fclose(file) == 0) && written;
-    return written && rename(temporary, path) == 0 ? OK : fail_errno(errno, "write %s", path);
+    size_t size = 1;
+    while (size > 0 && out->size <= size_max && buffer_try_reserve(out, BUFSIZ)) {
+        size = fread(out->data + out->size, 1, BUFSIZ, file);
+        out->size += size;
+    }
+    const bool is_read = ferror(file) == 0 && (size == 0 || out->size > size_max);
+    const int error = errno;
+    if (!is_stdin) {
+        (void)fclose(file);
+    }
+    return is_read ? OK : fail(STATUS_IO, "%s cannot be read: %s", path, strerror(error));
 }
 
 struct status cmd_read_ca(const char *path, char *room, size_t room_size, struct slice *out)

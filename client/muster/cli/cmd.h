@@ -85,16 +85,13 @@ void cmd_progress_end(const char last[CMD_PROGRESS_SIZE]);
 
 void cmd_pause(uint64_t pause_ms);
 
+/* Append a file, or stdin for "-". It stops above `size_max`, which the caller then refuses in its own words. */
+MUST_USE struct status cmd_read_input(const char *path, size_t size_max, struct buffer *out);
+
 /* Read a file of CA certificates into `room`, which also takes a zero byte after them. */
 MUST_USE struct status cmd_read_ca(const char *path, char *room, size_t room_size,
                                    struct slice *out);
 
 MUST_USE struct status cmd_write_all(int fd, struct slice bytes);
-
-/* A new file's name is on disk only when its folder is. */
-MUST_USE struct status cmd_sync_folder_of(const char *path);
-
-/* After a crash the file has its old bytes or the new ones. */
-MUST_USE struct status cmd_replace_file(const char *path, struct slice bytes);
 
 #endif

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/recovery.h"
@@ -21,7 +22,7 @@ static struct status write_key(int fd, const char *path, struct slice key)
     if (!failed(status) && fsync(fd) != 0) {
         status = fail_errno(errno, "sync %s", path);
     }
-    return failed(status) ? status : cmd_sync_folder_of(path);
+    return failed(status) ? status : file_sync_folder_of(path);
 }
 
 static void explain_key(struct cli *cli, const struct rpc_recovery_key *key)

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/program.h"
 #include "catalogue/refusals.h"
 #include "cli/cli_output.h"
@@ -160,7 +161,7 @@ static int finish_save(struct cli *cli, int fd, const char *temporary, const cha
         status = fail_errno(errno, "rename %s", temporary);
     }
     if (!failed(status)) {
-        status = cmd_sync_folder_of(path);
+        status = file_sync_folder_of(path);
     }
     if (failed(status)) {
         return cli_explain_status(cli, status);

@@ -17,6 +17,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/program.h"
 #include "catalogue/setup.h"
 #include "cli/cmd.h"
@@ -195,7 +196,8 @@ static int run_snapshot_copy(struct cli *cli)
     }
     if (!failed(status)) {
         (void)snprintf(path, sizeof path, "%s/" SNAPSHOT_COPIED_NAME, folder);
-        status = cmd_replace_file(path, slice_of(destination));
+        status =
+            file_replace(path, slice_of(destination), &(struct file_options){.is_ordinary = true});
     }
     return failed(status) ? cli_explain_status(cli, status)
                           : record_copy(cli, &header, destination);

@@ -17,6 +17,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "client/json_view.h"
@@ -98,19 +99,15 @@ static int skip_gap(struct follow *follow, uint64_t low, uint64_t high)
 
 static int save_position(const struct follow *follow)
 {
-    char temporary[4096];
+    char text[32];
     if (follow->position_path == NULL) {
         return 0;
     }
-    int size = snprintf(temporary, sizeof(temporary), "%s.new", follow->position_path);
-    FILE *file = size >= (int)sizeof(temporary) ? NULL : fopen(temporary, "we");
-    bool written = file != NULL &&
-                   fprintf(file, "%llu\n", (unsigned long long)follow->position) > 0 &&
-                   fflush(file) == 0 && fsync(fileno(file)) == 0;
-    written = (file == NULL || fclose(file) == 0) && written;
-    if (!written || rename(temporary, follow->position_path) != 0) {
-        return cli_explain_status(
-            follow->cli, fail_errno(errno, "keep the position in %s", follow->position_path));
+    (void)snprintf(text, sizeof(text), "%llu\n", (unsigned long long)follow->position);
+    const struct status status = file_replace(follow->position_path, slice_of(text),
+                                              &(struct file_options){.is_ordinary = true});
+    if (failed(status)) {
+        return cli_explain_status(follow->cli, wrap(status, "keep the position"));
     }
     return 0;
 }

@@ -5,7 +5,6 @@
  */
 #include "cmd_report_indicators.h"
 
-#include <errno.h>
 #include <iconv.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -37,29 +36,6 @@ static const struct codec_field lookup_fields[] = {
 static const struct codec lookup_codec = CODEC(struct lookup, "lookup", lookup_fields);
 
 /* ---- The file ---- */
-
-static struct status read_bytes(const char *path, struct buffer *out)
-{
-    const bool is_stdin = strcmp(path, "-") == 0;
-    FILE *file = is_stdin ? stdin : fopen(path, "r");
-    char block[16384];
-    size_t size = sizeof block;
-    if (file == NULL) {
-        return fail(STATUS_NOT_FOUND, "%s cannot be read: %s", path, strerror(errno));
-    }
-    bool is_read = true;
-    while (is_read && size == sizeof block && out->size <= FILE_SIZE_MAX) {
-        size = fread(block, 1, sizeof block, file);
-        is_read = ferror(file) == 0 && buffer_try_append(out, block, size);
-    }
-    if (!is_stdin) {
-        (void)fclose(file);
-    }
-    if (out->size > FILE_SIZE_MAX) {
-        return fail(STATUS_INVALID, "the list is larger than %zu MiB", FILE_SIZE_MAX >> 20U);
-    }
-    return is_read ? OK : fail(STATUS_IO, "%s cannot be read", path);
-}
 
 /* Excel and PowerShell save "Unicode text" so. NULL for any other encoding. */
 static const char *utf16_name(const struct buffer *bytes)
@@ -95,7 +71,10 @@ static struct status convert(const char *encoding, struct buffer *text)
 
 static struct status read_text(const char *path, struct buffer *out)
 {
-    struct status status = read_bytes(path, out);
+    struct status status = cmd_read_input(path, FILE_SIZE_MAX, out);
+    if (out->size > FILE_SIZE_MAX) {
+        return fail(STATUS_INVALID, "the list is larger than %zu MiB", FILE_SIZE_MAX >> 20U);
+    }
     if (!failed(status)) {
         status = indicator_format_check(buffer_slice(out));
     }

@@ -3,7 +3,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <errno.h>
 #include <stdio.h>
 
 #include "appliance_label.h"
@@ -19,7 +18,6 @@
 #include "cmd_report_affected.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-#define BLOCK_SIZE 65536
 
 /* Of the wave's messages; its search lists all. */
 #define MEMBERS_SHOWN_MAX 20
@@ -47,27 +45,6 @@ static void print_title(struct cli *cli, struct slice title)
 }
 
 /* ---- The question ---- */
-
-/* It stops above the limit, which the reader then refuses. */
-static struct status read_file(const char *path, struct buffer *out)
-{
-    const bool is_stdin = strcmp(path, "-") == 0;
-    FILE *file = is_stdin ? stdin : fopen(path, "re");
-    if (file == NULL) {
-        return fail(STATUS_NOT_FOUND, "%s cannot be read: %s", path, strerror(errno));
-    }
-    size_t size = 1;
-    while (size > 0 && out->size <= TRIAGE_FILE_SIZE_MAX && buffer_try_reserve(out, BLOCK_SIZE)) {
-        size = fread(out->data + out->size, 1, BLOCK_SIZE, file);
-        out->size += size;
-    }
-    const bool is_read = ferror(file) == 0 && (size == 0 || out->size > TRIAGE_FILE_SIZE_MAX);
-    const int error = errno;
-    if (!is_stdin) {
-        (void)fclose(file);
-    }
-    return is_read ? OK : fail(STATUS_IO, "%s cannot be read: %s", path, strerror(error));
-}
 
 /* The words of an option. False if there are too many. */
 static bool split(const char *text, struct slice words[TRIAGE_FEATURES_MAX], struct codec_list *out)
@@ -374,7 +351,7 @@ static int run_triage(struct cli *cli)
     if (check_options(cli) != 0 || !cli_time_ms(cli, "--since", &query.since_ms)) {
         return CLI_EXIT_USAGE;
     }
-    struct status status = read_file(cli->arguments[0], &file);
+    struct status status = cmd_read_input(cli->arguments[0], TRIAGE_FILE_SIZE_MAX, &file);
     if (!failed(status)) {
         status = mail_reader_read(buffer_slice(&file), &cli->arena, &read);
     }

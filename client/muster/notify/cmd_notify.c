@@ -16,6 +16,7 @@
 
 #include "base/clock.h"
 #include "base/crc32c.h"
+#include "base/file.h"
 #include "base/typed_text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -137,7 +138,8 @@ static struct status keep_state(struct notifier *notifier, const struct state *s
     status = json_view(notifier->level >= STATE_LEVEL ? &state_codec : &earlier_codec, state, true,
                        &file);
     if (!failed(status)) {
-        status = cmd_replace_file(notifier->path, buffer_slice(&file));
+        status = file_replace(notifier->path, buffer_slice(&file),
+                              &(struct file_options){.is_ordinary = true});
     }
     buffer_release(&file);
     return status;

@@ -13,9 +13,9 @@
 #include <unistd.h>
 
 #include "base/crc32c.h"
+#include "base/file.h"
 
 #define FILE_SIZE_MAX 1048576
-#define TEMPORARY SETUP_FOLDER "/.setup.new"
 #define BLANKS " \t\r"
 #define WORD_ENDS " \t\r\n\"',="
 
@@ -64,16 +64,6 @@ struct status setup_file_read(struct setup *setup, const char *path, struct setu
     return status;
 }
 
-static bool sync_folder(void)
-{
-    const int fd = open(SETUP_FOLDER, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    const bool is_synced = fd >= 0 && fsync(fd) == 0;
-    if (fd >= 0) {
-        (void)close(fd);
-    }
-    return is_synced;
-}
-
 struct status setup_file_write(struct setup *setup, const char *path, const char *group,
                                const char *text)
 {
@@ -82,19 +72,10 @@ struct status setup_file_write(struct setup *setup, const char *path, const char
         return fail(STATUS_NOT_FOUND, "there is no group %s\nRun systemd-sysusers.", group);
     }
     const struct slice whole = slice_of(setup_text(setup, "%s%s", mark_of(setup, text), text));
-    (void)unlink(TEMPORARY);
-    const int fd = open(TEMPORARY, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    if (fd < 0) {
-        return fail_errno(errno, "write %s", path);
-    }
-    errno = ENOSPC; /* What a short write means. */
-    const bool is_written = write(fd, whole.data, whole.size) == (ssize_t)whole.size &&
-                            fchown(fd, 0, readers->gr_gid) == 0 && fchmod(fd, 0640) == 0 &&
-                            fsync(fd) == 0 && rename(TEMPORARY, path) == 0 && sync_folder();
-    const struct status status = is_written ? OK : fail_errno(errno, "write %s", path);
-    (void)close(fd);
-    (void)unlink(TEMPORARY);
-    return status;
+    /* A file such as musterd.conf.new may be the administrator's. */
+    const struct file_options options = {.readers = &readers->gr_gid,
+                                         .draft = SETUP_FOLDER "/.setup"};
+    return file_replace(path, whole, &options);
 }
 
 static const char *next_line(const char *line)
