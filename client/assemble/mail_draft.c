@@ -661,13 +661,11 @@ static bool decode(struct mail_draft *draft, struct slice *text, struct slice *r
                    bool is_printable)
 {
     const struct slice logged = *text;
-    struct slice plain;
-    if (is_printable && (!text_decode_printable(&draft->decoder, *text, &plain) ||
-                         !keep_decoded(draft, text, plain, size_max))) {
+    if (is_printable &&
+        !keep_decoded(draft, text, text_decode_printable(&draft->decoder, *text), size_max)) {
         return false;
     }
-    if (!text_decode_words(&draft->decoder, *text, &plain) ||
-        !keep_decoded(draft, text, plain, size_max)) {
+    if (!keep_decoded(draft, text, text_decode_words(&draft->decoder, *text), size_max)) {
         return false;
     }
     *raw = text->data != logged.data ? logged : *raw;

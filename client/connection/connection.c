@@ -64,10 +64,9 @@ struct connection {
 
 /* ---- Opening and closing ---- */
 
-static bool copy_text(const char *text, const char **out)
+static const char *copy_text(const char *text)
 {
-    *out = text == NULL ? NULL : alloc_try_text(text);
-    return text == NULL || *out != NULL;
+    return text == NULL ? NULL : alloc_text(text);
 }
 
 static void release_text(const char *text)
@@ -97,21 +96,15 @@ void connection_close(struct connection *connection)
 
 static struct connection *make_connection(const struct connection_options *options)
 {
-    struct connection *connection = alloc_try_zeroed(1, sizeof(*connection));
-    if (connection == NULL) {
-        return NULL;
-    }
+    struct connection *connection = alloc_zeroed(1, sizeof(*connection));
     struct connection_options *copy = &connection->options;
     copy->timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : RPC_DEADLINE_DEFAULT_MS;
     copy->trusted = options->trusted;
-    if (!copy_text(options->socket_path, &copy->socket_path) ||
-        !copy_text(options->address, &copy->address) ||
-        !copy_text(options->ca_path, &copy->ca_path) ||
-        !copy_text(options->certificate_path, &copy->certificate_path) ||
-        !copy_text(options->key_path, &copy->key_path)) {
-        connection_close(connection);
-        return NULL;
-    }
+    copy->socket_path = copy_text(options->socket_path);
+    copy->address = copy_text(options->address);
+    copy->ca_path = copy_text(options->ca_path);
+    copy->certificate_path = copy_text(options->certificate_path);
+    copy->key_path = copy_text(options->key_path);
     connection->next_id = 1;
     return connection;
 }
@@ -119,9 +112,6 @@ static struct connection *make_connection(const struct connection_options *optio
 struct status connection_open(const struct connection_options *options, struct connection **out)
 {
     struct connection *connection = make_connection(options);
-    if (connection == NULL) {
-        return fail(STATUS_NO_MEMORY, "connect to the node");
-    }
     uint64_t deadline_ms = clock_monotonic_ms() + connection->options.timeout_ms;
     struct status status =
         transport_open(&connection->options, deadline_ms, &connection->transport);
@@ -133,18 +123,12 @@ struct status connection_open(const struct connection_options *options, struct c
     return OK;
 }
 
-struct status connection_adopt(int fd, struct connection **out)
+struct connection *connection_adopt(int fd)
 {
     struct connection *connection = make_connection(&(struct connection_options){0});
-    struct transport *transport = connection == NULL ? NULL : transport_adopt(fd);
-    if (transport == NULL) {
-        connection_close(connection);
-        return fail(STATUS_NO_MEMORY, "adopt a connection");
-    }
     connection->adopted = true;
-    connection->transport = transport;
-    *out = connection;
-    return OK;
+    connection->transport = transport_adopt(fd);
+    return connection;
 }
 
 static void forget_all(struct connection *connection)

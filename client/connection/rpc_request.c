@@ -15,7 +15,7 @@
 
 /* Put the options' fields into the params map, which ends the buffer. Both are fixmaps, or the
  * first becomes a map 16: one byte becomes three. */
-static bool append_options(struct buffer *out, size_t map_at, const struct buffer *options)
+static void append_options(struct buffer *out, size_t map_at, const struct buffer *options)
 {
     unsigned added = (uint8_t)options->data[0] & 0x0FU;
     unsigned first = (uint8_t)out->data[map_at];
@@ -28,15 +28,13 @@ static bool append_options(struct buffer *out, size_t map_at, const struct buffe
     } else if ((first & 0x0FU) + added <= MAP_COUNT_MAX) {
         out->data[map_at] = (char)(first + added);
     } else {
-        if (!buffer_try_append(out, "\0", 2)) {
-            return false;
-        }
+        buffer_append(out, "\0", 2);
         memmove(out->data + map_at + 3, out->data + map_at + 1, out->size - map_at - 3);
         out->data[map_at] = (char)0xDE;
         out->data[map_at + 1] = 0;
         out->data[map_at + 2] = (char)((first & 0x0FU) + added);
     }
-    return buffer_try_append(out, options->data + 1, options->size - 1);
+    buffer_append(out, options->data + 1, options->size - 1);
 }
 
 struct status rpc_request_encode(const struct connection_request *request, uint32_t id,
@@ -44,8 +42,10 @@ struct status rpc_request_encode(const struct connection_request *request, uint3
 {
     const struct rpc_method_row *row = &rpc_methods[request->method];
     /* Growing would leave a copy of a secret behind. */
-    if ((row->secret_params && !buffer_try_reserve(out, SECRET_ROOM)) ||
-        !rpc_frame_begin_request(out, id, row->name)) {
+    if (row->secret_params) {
+        buffer_reserve(out, SECRET_ROOM);
+    }
+    if (!rpc_frame_begin_request(out, id, row->name)) {
         return fail(STATUS_NO_MEMORY, "%s: prepare the request", row->name);
     }
     size_t map_at = out->size;
@@ -57,8 +57,8 @@ struct status rpc_request_encode(const struct connection_request *request, uint3
     struct rpc_options named = request->options;
     named.named_errors = true;
     status = codec_encode(&rpc_options_codec, CODEC_NAMES, &named, &options);
-    if (!failed(status) && !append_options(out, map_at, &options)) {
-        status = fail(STATUS_NO_MEMORY, "prepare the request");
+    if (!failed(status)) {
+        append_options(out, map_at, &options);
     }
     secret_wipe_buffer(&options);
     if (!failed(status) && out->size > RPC_FRAME_SIZE_MAX) {

@@ -56,12 +56,10 @@ static const char *tls_words(char out[120])
 
 struct transport *transport_adopt(int fd)
 {
-    struct transport *transport = alloc_try_zeroed(1, sizeof(*transport));
-    if (transport != NULL) {
-        int flags = fcntl(fd, F_GETFL);
-        (void)fcntl(fd, F_SETFL, flags | O_NONBLOCK);
-        *transport = (struct transport){.fd = fd, .send_needs = POLLOUT, .receive_needs = POLLIN};
-    }
+    struct transport *transport = alloc_zeroed(1, sizeof(*transport));
+    int flags = fcntl(fd, F_GETFL);
+    (void)fcntl(fd, F_SETFL, flags | O_NONBLOCK);
+    *transport = (struct transport){.fd = fd, .send_needs = POLLOUT, .receive_needs = POLLIN};
     return transport;
 }
 
@@ -272,11 +270,11 @@ static struct status open_unix(const char *path, uint64_t deadline_ms, struct tr
     if (!failed(status)) {
         status = check_listener(fd, path);
     }
-    *out = failed(status) ? NULL : transport_adopt(fd);
-    if (*out == NULL) {
+    if (failed(status)) {
         (void)close(fd);
-        return failed(status) ? status : fail(STATUS_NO_MEMORY, "connect to %s", path);
+        return status;
     }
+    *out = transport_adopt(fd);
     return OK;
 }
 
@@ -467,11 +465,6 @@ static struct status open_tls(const struct connection_options *options, uint64_t
         return status;
     }
     struct transport *transport = transport_adopt(fd);
-    if (transport == NULL) {
-        SSL_CTX_free(context);
-        (void)close(fd);
-        return fail(STATUS_NO_MEMORY, "connect to %s", options->address);
-    }
     transport->context = context;
     transport->tls = SSL_new(context);
     if (transport->tls == NULL || SSL_set_fd(transport->tls, fd) != 1) {

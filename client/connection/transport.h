@@ -29,8 +29,7 @@ struct transport;
 MUST_USE struct status transport_open(const struct connection_options *options,
                                       uint64_t deadline_ms, struct transport **out);
 
-/* Take over a connected stream socket, which is closed with the transport. NULL without memory; the
- * socket is the caller's then. */
+/* Take over a connected stream socket, which is closed with the transport. */
 struct transport *transport_adopt(int fd);
 
 void transport_close(struct transport *transport); /* NULL is ignored. */

@@ -42,10 +42,7 @@ struct status feed_batch_add(struct feed_batch *batch, const struct message_reco
         return fail(STATUS_FULL, "batch of %zu records is full", batch->count);
     }
     if (batch->records == NULL) {
-        batch->records = arena_try_alloc(&batch->arena, batch->count_max, sizeof *batch->records);
-    }
-    if (batch->records == NULL) {
-        return fail(STATUS_NO_MEMORY, "collect records");
+        batch->records = arena_alloc(&batch->arena, batch->count_max, sizeof *batch->records);
     }
     batch->records[batch->count] = *record;
     struct status status =

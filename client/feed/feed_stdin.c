@@ -13,9 +13,7 @@
 
 static struct status append_more(struct feed_stdin *input)
 {
-    if (!buffer_try_reserve(&input->bytes, LOG_FOLLOW_CHUNK_SIZE)) {
-        return fail(STATUS_NO_MEMORY, "read standard input");
-    }
+    buffer_reserve(&input->bytes, LOG_FOLLOW_CHUNK_SIZE);
     while (*input->stop == 0 && !input->is_over) {
         ssize_t got =
             read(STDIN_FILENO, input->bytes.data + input->bytes.size, LOG_FOLLOW_CHUNK_SIZE);

@@ -5,6 +5,7 @@
  */
 #include "mime_header.h"
 
+#include "base/text.h"
 #include "parse/encoded_words.h"
 
 /* Of one parameter. A name of 255 characters needs fewer. */
@@ -24,9 +25,8 @@ static char *raw_header_of(GMimeObject *object, const char *name)
 static char *decode_words(struct slice raw)
 {
     struct text_decoder decoder = {0};
-    struct slice text;
-    const bool is_decoded = slice_is_text(raw) && text_decode_words(&decoder, raw, &text) &&
-                            text.size > 0 && memmem(text.data, text.size, "=?", 2) == NULL;
+    const struct slice text = slice_is_text(raw) ? text_decode_words(&decoder, raw) : slice_of("");
+    const bool is_decoded = text.size > 0 && !slice_has(text, "=?");
     char *copy = is_decoded ? g_strndup(text.data, text.size) : NULL;
     text_decoder_release(&decoder);
     return copy;

@@ -148,10 +148,7 @@ static struct slice unfold(struct mime_reading *reading, struct slice value, siz
         at += blank > 0 ? blank : 1;
     }
     struct text_decoder decoder = {0};
-    struct slice decoded;
-    if (!text_decode_words(&decoder, (struct slice){text, size}, &decoded)) {
-        reading->status = fail(STATUS_NO_MEMORY, "read the mail");
-    }
+    const struct slice decoded = text_decode_words(&decoder, (struct slice){text, size});
     const struct slice kept = mime_text_keep(reading, decoded, size_max);
     text_decoder_release(&decoder);
     return kept;

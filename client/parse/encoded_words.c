@@ -170,11 +170,11 @@ static bool parse_word(struct slice text, struct word *out)
     return true;
 }
 
-static bool append_quoted(struct buffer *out, struct slice text)
+static void append_quoted(struct buffer *out, struct slice text)
 {
     const char *bytes = text.data;
-    bool done = buffer_try_reserve(out, text.size + 1);
-    for (size_t i = 0; done && i < text.size; i++) {
+    buffer_reserve(out, text.size + 1);
+    for (size_t i = 0; i < text.size; i++) {
         uint8_t byte = (uint8_t)bytes[i];
         if (byte == '=' && i + 2 < text.size &&
             hex_decode((struct slice){bytes + i + 1, 2}, &byte, 1)) {
@@ -182,19 +182,15 @@ static bool append_quoted(struct buffer *out, struct slice text)
         } else if (byte == '_') {
             byte = ' ';
         }
-        done = buffer_try_append(out, &byte, 1);
+        buffer_append(out, &byte, 1);
     }
-    return done;
 }
 
-static bool append_base64(struct buffer *out, struct slice text)
+static void append_base64(struct buffer *out, struct slice text)
 {
     struct base64_decoder decoder = {0};
-    if (!buffer_try_reserve(out, text.size + 1)) {
-        return false;
-    }
+    buffer_reserve(out, text.size + 1);
     out->size += base64_decode_mime(&decoder, text, (uint8_t *)out->data + out->size);
-    return true;
 }
 
 static bool open_conversion(struct text_decoder *decoder, const char *charset)
@@ -211,14 +207,14 @@ static bool open_conversion(struct text_decoder *decoder, const char *charset)
     return decoder->conversion != NULL;
 }
 
-/* The joined bytes as clean UTF-8, after what `text` holds. `*done` is false if they are not of
+/* The joined bytes as clean UTF-8, after what `text` holds. False if they are not of
  * their character set. */
-static bool convert(struct text_decoder *decoder, const char *charset, bool *done)
+static bool convert(struct text_decoder *decoder, const char *charset)
 {
     struct slice bytes = buffer_slice(&decoder->bytes);
-    *done = true;
     if (strcmp(charset, "UTF-8") == 0) {
-        return text_append_clean(&decoder->text, bytes);
+        text_append_clean(&decoder->text, bytes);
+        return true;
     }
     char room[TEXT_SIZE_MAX * 4];
     char *in = decoder->bytes.data;
@@ -232,15 +228,17 @@ static bool convert(struct text_decoder *decoder, const char *charset, bool *don
         in = (char *)shifted;
         in_left = shifted_size;
     }
-    *done = open_conversion(decoder, charset);
-    if (!*done || in_left == 0) {
-        return true;
+    const bool is_known = open_conversion(decoder, charset);
+    if (!is_known || in_left == 0) {
+        return is_known;
     }
     (void)iconv(decoder->conversion, NULL, NULL, NULL, NULL); /* Back to its first state. */
     size_t result = iconv(decoder->conversion, &in, &in_left, &out, &out_left);
-    *done = result != (size_t)-1 || (errno == EINVAL && out > room); /* EINVAL: it was cut. */
-    return !*done ||
-           text_append_clean(&decoder->text, (struct slice){room, sizeof(room) - out_left});
+    if (result == (size_t)-1 && (errno != EINVAL || out == room)) { /* EINVAL: it was cut. */
+        return false;
+    }
+    text_append_clean(&decoder->text, (struct slice){room, sizeof(room) - out_left});
+    return true;
 }
 
 static size_t count_blanks(struct slice text)
@@ -253,18 +251,18 @@ static size_t count_blanks(struct slice text)
 }
 
 /* Take the words off the front of `*rest` that are of one character set. */
-static bool decode_run(struct text_decoder *decoder, const struct word *first, struct slice *rest)
+static void decode_run(struct text_decoder *decoder, const struct word *first, struct slice *rest)
 {
     struct word word = *first;
     struct slice whole = *rest;
     struct slice after = *rest;
     bool more = true;
-    bool done = true;
     buffer_clear(&decoder->bytes);
     while (more) {
-        if (!(word.encoding == 'B' ? append_base64(&decoder->bytes, word.text)
-                                   : append_quoted(&decoder->bytes, word.text))) {
-            return false;
+        if (word.encoding == 'B') {
+            append_base64(&decoder->bytes, word.text);
+        } else {
+            append_quoted(&decoder->bytes, word.text);
         }
         after = slice_after(after, word.whole.size);
         struct slice next = slice_after(after, count_blanks(after));
@@ -274,43 +272,38 @@ static bool decode_run(struct text_decoder *decoder, const struct word *first, s
             more = word.charset == first->charset;
         }
     }
-    if (!convert(decoder, first->charset, &done)) {
-        return false;
+    if (!convert(decoder, first->charset)) {
+        buffer_append(&decoder->text, whole.data, whole.size - after.size);
     }
-    size_t taken = whole.size - after.size;
     *rest = after;
-    return done || buffer_try_append(&decoder->text, whole.data, taken);
 }
 
 /* Take what stands before the next encoded word, or the words themselves. */
-static bool decode_next(struct text_decoder *decoder, struct slice *rest)
+static void decode_next(struct text_decoder *decoder, struct slice *rest)
 {
     struct word word;
     if (parse_word(*rest, &word)) {
-        return decode_run(decoder, &word, rest);
+        decode_run(decoder, &word, rest);
+        return;
     }
     const char *next = memmem((const char *)rest->data + 1, rest->size - 1, "=?", 2);
     size_t size = next == NULL ? rest->size : (size_t)(next - (const char *)rest->data);
-    bool done = buffer_try_append(&decoder->text, rest->data, size);
+    buffer_append(&decoder->text, rest->data, size);
     *rest = slice_after(*rest, size);
-    return done;
 }
 
-bool text_decode_words(struct text_decoder *decoder, struct slice text, struct slice *out)
+struct slice text_decode_words(struct text_decoder *decoder, struct slice text)
 {
-    *out = text;
     if (text.size == 0 || text.size > TEXT_SIZE_MAX ||
         memmem(text.data, text.size, "=?", 2) == NULL) {
-        return true;
+        return text;
     }
     struct slice rest = text;
-    bool done = true;
     buffer_clear(&decoder->text);
-    while (done && rest.size > 0) {
-        done = decode_next(decoder, &rest);
+    while (rest.size > 0) {
+        decode_next(decoder, &rest);
     }
-    *out = buffer_slice(&decoder->text);
-    return done;
+    return buffer_slice(&decoder->text);
 }
 
 /* Take one byte off quoted-printable text. An encoder escapes only blanks, control characters, equals
@@ -339,14 +332,13 @@ static bool skip_soft_break(struct slice *rest)
     return blanks > 0;
 }
 
-bool text_decode_printable(struct text_decoder *decoder, struct slice text, struct slice *out)
+struct slice text_decode_printable(struct text_decoder *decoder, struct slice text)
 {
     uint8_t bytes[TEXT_SIZE_MAX];
     size_t size = 0;
     bool has_escape = false;
-    *out = text;
     if (text.size == 0 || text.size > TEXT_SIZE_MAX || memchr(text.data, '=', text.size) == NULL) {
-        return true;
+        return text;
     }
     for (struct slice rest = text; rest.size > 0;) {
         if (skip_soft_break(&rest)) {
@@ -354,14 +346,13 @@ bool text_decode_printable(struct text_decoder *decoder, struct slice text, stru
         }
         has_escape = has_escape || *(const char *)rest.data == '=';
         if (!take_printable(&rest, &bytes[size++])) {
-            return true;
+            return text;
         }
     }
     if (!has_escape || !slice_is_text((struct slice){bytes, size})) {
-        return true;
+        return text;
     }
     buffer_clear(&decoder->text);
-    bool done = text_append_clean(&decoder->text, (struct slice){bytes, size});
-    *out = buffer_slice(&decoder->text);
-    return done;
+    text_append_clean(&decoder->text, (struct slice){bytes, size});
+    return buffer_slice(&decoder->text);
 }

@@ -31,12 +31,12 @@ size_t text_jis_to_cp932(const char *charset, struct slice text, unsigned char *
 
 void text_decoder_release(struct text_decoder *decoder);
 
-/* The text with its encoded words decoded, in `*out`, valid until the next call; or `text` itself if
- * it has none that we can read. False when memory runs out. */
-bool text_decode_words(struct text_decoder *decoder, struct slice text, struct slice *out);
+/* The text with its encoded words decoded, valid until the next call; or `text` itself if
+ * it has none that we can read. */
+struct slice text_decode_words(struct text_decoder *decoder, struct slice text);
 
 /* The same for a text that the appliance has written in quoted-printable, "Price=20list.pdf". A text
  * stays as it is unless an encoder could have written all of it. */
-bool text_decode_printable(struct text_decoder *decoder, struct slice text, struct slice *out);
+struct slice text_decode_printable(struct text_decoder *decoder, struct slice text);
 
 #endif

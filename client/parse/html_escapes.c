@@ -62,7 +62,7 @@ static uint32_t scan_reference(struct slice *rest)
 }
 
 /* `kept` are characters whose references stay. */
-static bool decode(struct slice rest, const char *kept, struct buffer *out)
+static void decode(struct slice rest, const char *kept, struct buffer *out)
 {
     struct slice before;
     buffer_clear(out);
@@ -75,12 +75,10 @@ static bool decode(struct slice rest, const char *kept, struct buffer *out)
             size = utf16_write_character(character, text);
             rest = behind;
         }
-        if (!buffer_try_append(out, before.data, before.size) ||
-            !buffer_try_append(out, text, size)) {
-            return false;
-        }
+        buffer_append(out, before.data, before.size);
+        buffer_append(out, text, size);
     }
-    return buffer_try_append(out, rest.data, rest.size);
+    buffer_append(out, rest.data, rest.size);
 }
 
 /* Whether a line's ampersands look escaped. That is no proof: a sender may put "&lt;" into a subject. */
@@ -154,7 +152,7 @@ static bool is_escaped(struct html_escapes *escapes, struct slice line,
     return escapes->is_escaped;
 }
 
-bool html_escapes_undo(struct html_escapes *escapes, struct slice *line)
+void html_escapes_undo(struct html_escapes *escapes, struct slice *line)
 {
     /* A relay may have put a priority, such as "<166>", in front. */
     const bool has_bracket =
@@ -168,19 +166,16 @@ bool html_escapes_undo(struct html_escapes *escapes, struct slice *line)
     /* Some programs escape only the brackets. */
     if (has_bracket || !slice_has(*line, "&") ||
         (look != LOOK_ESCAPED && !escapes->is_escaped && !slice_has(*line, "&lt;"))) {
-        return true;
+        return;
     }
     const struct line_kind what = line_kind_of(*line);
     if (!is_escaped(escapes, *line, &what)) {
         escapes->doubtful_count += look == LOOK_ESCAPED && !escapes->is_plain;
-        return true;
+        return;
     }
     /* In CEF, an escape must not make fields. */
-    if (!decode(*line, what.kind == LOG_KIND_CEF ? "=|\\" : "", &escapes->text)) {
-        return false;
-    }
+    decode(*line, what.kind == LOG_KIND_CEF ? "=|\\" : "", &escapes->text);
     *line = buffer_slice(&escapes->text);
-    return true;
 }
 
 void html_escapes_release(struct html_escapes *escapes)

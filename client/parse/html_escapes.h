@@ -30,8 +30,8 @@ static inline bool html_escapes_may_apply(const struct html_escapes *escapes, st
     return !escapes->is_plain || memchr(line.data, '&', line.size) != NULL;
 }
 
-/* Replace `*line` by its text without escapes, valid until the next call, if it has any. False when memory runs out. */
-bool html_escapes_undo(struct html_escapes *escapes, struct slice *line);
+/* Replace `*line` by its text without escapes, valid until the next call, if it has any. */
+void html_escapes_undo(struct html_escapes *escapes, struct slice *line);
 
 void html_escapes_release(struct html_escapes *escapes);
 

@@ -67,7 +67,7 @@ static size_t character_size(struct slice text)
     return 0;
 }
 
-bool text_append_clean(struct buffer *out, struct slice text)
+void text_append_clean(struct buffer *out, struct slice text)
 {
     const char *bytes = text.data;
     size_t i = 0;
@@ -75,20 +75,15 @@ bool text_append_clean(struct buffer *out, struct slice text)
         struct slice rest = {.data = bytes + i, .size = text.size - i};
         size_t size = character_size(rest);
         bool sound = size > 0 && !is_control((unsigned char)bytes[i]);
-        bool appended = true;
         if (bytes[i] == '\t' || (size == 2 && memcmp(rest.data, NO_BREAK, 2) == 0)) {
-            appended = buffer_try_append(out, " ", 1);
+            buffer_append(out, " ", 1);
         } else if (sound) {
-            appended = buffer_try_append(out, rest.data, size);
+            buffer_append(out, rest.data, size);
         } else {
-            appended = buffer_try_append(out, REPLACEMENT, sizeof(REPLACEMENT) - 1);
-        }
-        if (!appended) {
-            return false;
+            buffer_append(out, REPLACEMENT, sizeof(REPLACEMENT) - 1);
         }
         i += size > 0 ? size : 1;
     }
-    return true;
 }
 
 /* Whether a line of some length is printable ASCII, as nearly every one is. Compilers make a few vector instructions of a
@@ -127,27 +122,25 @@ static bool has_utf8(struct slice text)
     return false;
 }
 
-/* Replace a line in the code page by the same in UTF-8; any other line stays. False when memory runs out. */
-static bool recode(struct line_reader *reader, struct slice *text)
+/* Replace a line in the code page by the same in UTF-8; any other line stays. */
+static void recode(struct line_reader *reader, struct slice *text)
 {
     if (reader->charset == NULL || slice_is_text(*text) ||
         memchr(text->data, 0, text->size) != NULL ||
         (reader->charset_is_guess && has_utf8(*text))) {
-        return true;
+        return;
     }
     if (reader->conversion == NULL) {
         iconv_t conversion = iconv_open("UTF-8", reader->charset);
         if (conversion == (iconv_t)-1) {
             reader->charset = NULL; /* This system lacks it: such lines count as repaired. */
-            return true;
+            return;
         }
         reader->conversion = conversion;
     }
     size_t in_left = text->size;
     size_t out_left = 4 * text->size;
-    if (!buffer_try_reserve(&reader->recoded, out_left)) {
-        return false;
-    }
+    buffer_reserve(&reader->recoded, out_left);
     char *in = (char *)(uintptr_t)text->data; /* iconv() does not write there. */
     char *out = reader->recoded.data;
     bool is_whole = iconv(reader->conversion, &in, &in_left, &out, &out_left) != (size_t)-1;
@@ -157,15 +150,13 @@ static bool recode(struct line_reader *reader, struct slice *text)
                           LINE_SIZE_MAX);
         reader->lines_recoded++;
     }
-    return true;
 }
 
 static struct status hand_out_plain(struct line_reader *reader, struct slice text, uint64_t start,
                                     uint64_t end)
 {
-    if (html_escapes_may_apply(&reader->escapes, text) &&
-        !html_escapes_undo(&reader->escapes, &text)) {
-        return fail(STATUS_NO_MEMORY, "convert a line of the log");
+    if (html_escapes_may_apply(&reader->escapes, text)) {
+        html_escapes_undo(&reader->escapes, &text);
     }
     return reader->on_line(reader->context, text, start, end);
 }
@@ -173,9 +164,8 @@ static struct status hand_out_plain(struct line_reader *reader, struct slice tex
 static struct status hand_out_repaired(struct line_reader *reader, struct slice text,
                                        uint64_t start, uint64_t end)
 {
-    if (!recode(reader, &text) || !html_escapes_undo(&reader->escapes, &text)) {
-        return fail(STATUS_NO_MEMORY, "convert a line of the log");
-    }
+    recode(reader, &text);
+    html_escapes_undo(&reader->escapes, &text);
     bool is_clean = text_is_clean(text);
     bool is_pasted = text.size > 0 && memmem(text.data, text.size, NO_BREAK, 2) != NULL;
     if (is_clean && !is_pasted) {
@@ -183,9 +173,7 @@ static struct status hand_out_repaired(struct line_reader *reader, struct slice 
     }
     reader->lines_repaired += !is_clean;
     buffer_clear(&reader->clean);
-    if (!text_append_clean(&reader->clean, text)) {
-        return fail(STATUS_NO_MEMORY, "repair a line of the log");
-    }
+    text_append_clean(&reader->clean, text);
     return reader->on_line(reader->context, slice_cut(buffer_slice(&reader->clean), LINE_SIZE_MAX),
                            start, end);
 }

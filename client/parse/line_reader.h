@@ -75,8 +75,7 @@ struct slice text_without_written_end(struct slice text, bool is_expected);
 /* Whether text has bytes that must not be passed on: control bytes, DEL, or no UTF-8. */
 bool text_is_clean(struct slice text);
 
-/* Append `text` with every such byte as U+FFFD, tabs and no-break spaces as blanks; false when memory
- * runs out. */
-bool text_append_clean(struct buffer *out, struct slice text);
+/* Append `text` with every such byte as U+FFFD, tabs and no-break spaces as blanks. */
+void text_append_clean(struct buffer *out, struct slice text);
 
 #endif

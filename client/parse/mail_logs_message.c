@@ -552,7 +552,7 @@ bool mail_unescape(struct slice text, struct buffer *out)
         i += byte == '\\' ? unescape_one(bytes + i, text.size - i, &byte) : 1;
         done = buffer_try_append(&raw, &byte, 1);
     }
-    done = done && text_append_clean(out, buffer_slice(&raw));
+    text_append_clean(out, buffer_slice(&raw));
     buffer_release(&raw);
     return done;
 }

@@ -119,7 +119,7 @@ static void add_column(struct siem_csv *csv, struct buffer *columns,
                        const struct siem_column *column)
 {
     if (columns->size < SIEM_CSV_COLUMNS_MAX * sizeof(*column)) {
-        siem_rows_append(csv->rows, columns, column, sizeof(*column));
+        siem_rows_append(columns, column, sizeof(*column));
     }
 }
 
@@ -216,7 +216,7 @@ static size_t keep_until(struct siem_csv *csv, struct slice text, char one, char
     while (size < text.size && bytes[size] != one && bytes[size] != other) {
         size++;
     }
-    siem_rows_append(csv->rows, &csv->text, bytes, size);
+    siem_rows_append(&csv->text, bytes, size);
     return size;
 }
 
@@ -228,7 +228,7 @@ static void read_mark(struct siem_csv *csv, char byte)
     } else if (byte == csv->delimiter) {
         end_cell(csv, false);
     } else if (byte == '"') {
-        siem_rows_append(csv->rows, &csv->text, &byte, 1);
+        siem_rows_append(&csv->text, &byte, 1);
         csv->state = SIEM_CSV_QUOTED;
     } else if (byte != '\r' && byte != ' ') {
         csv->is_damaged = true;

@@ -209,7 +209,7 @@ static void end_string(struct siem_json *json)
         } else if (is_at(json, title_lists, COUNT(title_lists)) ||
                    is_at(json, title_keys, COUNT(title_keys))) {
             const struct siem_column column = siem_column_of(buffer_slice(&json->text));
-            siem_rows_append(json->rows, &json->titles, &column, sizeof column);
+            siem_rows_append(&json->titles, &column, sizeof column);
         }
         json->state = SIEM_JSON_AFTER_VALUE;
         return;
@@ -237,13 +237,13 @@ static void end_word(struct siem_json *json)
     } else if (innermost(json)->is_array && !innermost(json)->is_row &&
                scan_number(&word, UINT8_MAX, &number)) {
         const unsigned char byte = (unsigned char)number;
-        siem_rows_append(json->rows, &json->bytes, &byte, 1);
+        siem_rows_append(&json->bytes, &byte, 1);
     }
 }
 
 static void keep(struct siem_json *json, const void *bytes, size_t size)
 {
-    siem_rows_append(json->rows, &json->text, bytes, size);
+    siem_rows_append(&json->text, bytes, size);
 }
 
 static bool is_of_word(char byte)
@@ -261,12 +261,12 @@ static void read_outside(struct siem_json *json, char byte)
         byte = '\n';
     }
     if (byte != '{' && byte != '[' && byte != '\n' && json->text.size < FRONT_SIZE_MAX) {
-        siem_rows_append(json->rows, &json->text, &byte, 1);
+        siem_rows_append(&json->text, &byte, 1);
         return;
     }
     struct slice front = skip_any(buffer_slice(&json->text), " \t\r,]\x1e");
     if (byte == '[' && front.size > 0 && json->text.size < FRONT_SIZE_MAX) {
-        siem_rows_append(json->rows, &json->text, &byte, 1);
+        siem_rows_append(&json->text, &byte, 1);
         return;
     }
     if (byte == '{' && scan_front(front, &time)) {
@@ -282,7 +282,7 @@ static void read_outside(struct siem_json *json, char byte)
     if (byte == '{' || byte == '[') {
         open_level(json, byte);
     } else if (byte != '\n') {
-        siem_rows_append(json->rows, &json->text, &byte, 1);
+        siem_rows_append(&json->text, &byte, 1);
     }
 }
 

@@ -79,27 +79,25 @@ static struct mail_time complete_time(struct mail_time own, struct mail_time col
 }
 
 /* A time that mail_time_scan() reads as the same, and a blank. */
-static bool append_time(struct buffer *out, struct mail_time time)
+static void append_time(struct buffer *out, struct mail_time time)
 {
     char text[TIME_TEXT_SIZE];
     const uint64_t shown_ms = mail_time_shown(time).ms;
     const int minutes = time.offset_s == MAIL_TIME_NO_OFFSET ? 0 : abs(time.offset_s) / 60;
     if (time.kind == MAIL_TIME_NONE) {
-        return true;
+        return;
     }
     if (time.kind == MAIL_TIME_NO_YEAR) {
         const struct tm parts = calendar_of(shown_ms);
-        return buffer_try_append(out, text,
-                                 strftime(text, sizeof(text), "%b %d %H:%M:%S ", &parts));
+        buffer_append(out, text, strftime(text, sizeof(text), "%b %d %H:%M:%S ", &parts));
+        return;
     }
-    if (!buffer_try_append(out, text, strlen(clock_format(shown_ms, text)) - strlen("Z"))) {
-        return false;
-    }
+    buffer_append(out, text, strlen(clock_format(shown_ms, text)) - strlen("Z"));
     if (time.kind == MAIL_TIME_LOCAL) {
-        return buffer_try_append(out, " ", 1);
+        buffer_append(out, " ", 1);
+        return;
     }
-    return buffer_try_print(out, "%c%02d:%02d ", time.offset_s < 0 ? '-' : '+', minutes / 60,
-                            minutes % 60);
+    buffer_print(out, "%c%02d:%02d ", time.offset_s < 0 ? '-' : '+', minutes / 60, minutes % 60);
 }
 
 /* ----------------------------------------------------------------------------------------- lines */
@@ -112,16 +110,16 @@ struct parts {
     struct slice text;
 };
 
-static bool append_parts(struct buffer *out, const struct parts *parts)
+static void append_parts(struct buffer *out, const struct parts *parts)
 {
     bool has_front = parts->time.kind != MAIL_TIME_NONE || parts->host.size > 0;
-    return append_time(out, parts->time) &&
-           buffer_try_append(out, parts->host.data, parts->host.size) &&
-           buffer_try_append(out, " ", parts->host.size > 0) &&
-           buffer_try_append(out, "-: ", has_front ? 3 : 0) &&
-           buffer_try_append(out, parts->level.data, parts->level.size) &&
-           buffer_try_append(out, ": ", parts->level.size > 0 ? 2 : 0) &&
-           buffer_try_append(out, parts->text.data, parts->text.size);
+    append_time(out, parts->time);
+    buffer_append(out, parts->host.data, parts->host.size);
+    buffer_append(out, " ", parts->host.size > 0);
+    buffer_append(out, "-: ", has_front ? 3 : 0);
+    buffer_append(out, parts->level.data, parts->level.size);
+    buffer_append(out, ": ", parts->level.size > 0 ? 2 : 0);
+    buffer_append(out, parts->text.data, parts->text.size);
 }
 
 /* Logstash may add the event as a second value of the column, and Kibana joins values with ", ". */
@@ -214,8 +212,8 @@ static struct mail_time read_column(const struct siem_row *row, bool needs_time,
     return column.time;
 }
 
-static struct status complete(const struct siem_row *row, struct slice text, struct buffer *room,
-                              struct siem_line *out)
+static void complete(const struct siem_row *row, struct slice text, struct buffer *room,
+                     struct siem_line *out)
 {
     struct parts parts = parts_of(text, row->host, &out->what);
     out->header = header_of(&out->what, parts.text);
@@ -242,11 +240,8 @@ static struct status complete(const struct siem_row *row, struct slice text, str
             .kind = parts.host.size > 0 ? MAIL_TIME_UTC : MAIL_TIME_NONE, .ms = parts.time.ms};
     }
     buffer_clear(room);
-    if (!append_parts(room, &parts)) {
-        return fail(STATUS_NO_MEMORY, "read a row of an export");
-    }
+    append_parts(room, &parts);
     out->text = buffer_slice(room);
-    return OK;
 }
 
 struct status siem_line_split(const struct siem_row *row, struct buffer *room, void *context,
@@ -260,11 +255,8 @@ struct status siem_line_split(const struct siem_row *row, struct buffer *room, v
         if (text.size == 0) {
             continue;
         }
-        struct status status = complete(row, text, room, &line);
-        if (failed(status)) {
-            return status;
-        }
-        status = on_line(context, &line);
+        complete(row, text, room, &line);
+        const struct status status = on_line(context, &line);
         if (failed(status)) {
             return status;
         }

@@ -37,7 +37,7 @@ struct siem_line {
 /* `line` is valid during the call only. */
 typedef struct status (*siem_line_fn)(void *context, const struct siem_line *line);
 
-/* Hand out each line of a row. `room` is reused between calls. Fails with STATUS_NO_MEMORY, or as the callback
+/* Hand out each line of a row. `room` is reused between calls. Fails as the callback
  * did. */
 MUST_USE struct status siem_line_split(const struct siem_row *row, struct buffer *room,
                                        void *context, siem_line_fn on_line);

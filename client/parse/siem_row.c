@@ -22,12 +22,10 @@
 /* What programs write for a field that a row lacks. Kibana may put a quote before what looks like a formula. */
 static const char *const placeholders[] = {"-", "'-", "(empty)", "(blank)", "(null)", "null"};
 
-void siem_rows_append(struct siem_rows *rows, struct buffer *value, const void *bytes, size_t size)
+void siem_rows_append(struct buffer *value, const void *bytes, size_t size)
 {
     size_t room = SIEM_VALUE_SIZE_MAX + 1 - value->size;
-    if (!buffer_try_append(value, bytes, size < room ? size : room)) {
-        rows->status = fail(STATUS_NO_MEMORY, "read a row of an export");
-    }
+    buffer_append(value, bytes, size < room ? size : room);
 }
 
 static bool is_placeholder(struct slice value)
@@ -136,7 +134,7 @@ static void choose(struct siem_rows *rows, struct siem_choice *choice,
     choice->column = *column;
     choice->rank = rank;
     buffer_clear(&choice->value);
-    siem_rows_append(rows, &choice->value, value.data, value.size);
+    siem_rows_append(&choice->value, value.data, value.size);
 }
 
 /* Whether `part` could be a field of the line in `whole`. The limit keeps a row of many values from taking quadratic time. */
@@ -243,7 +241,7 @@ static void add_word(struct siem_rows *rows, const struct siem_column *column, s
         memcpy(word.column, column->name, sizeof(word.column));
         (void)slice_to_text(slice_cut(value, sizeof(word.value) - 1), word.value,
                             sizeof(word.value));
-        siem_rows_append(rows, words, &word, sizeof(word));
+        siem_rows_append(words, &word, sizeof(word));
     }
 }
 
@@ -291,7 +289,7 @@ void siem_rows_offer(struct siem_rows *rows, const struct siem_column *column, s
 {
     struct buffer plain = {0};
     if (slice_has(value, NO_BREAK)) {
-        siem_rows_append(rows, &plain, value.data, value.size);
+        siem_rows_append(&plain, value.data, value.size);
         unbreak_blanks(&plain);
         value = buffer_slice(&plain);
     }

@@ -104,7 +104,7 @@ struct siem_rows {
 void siem_rows_learn(struct siem_rows *rows, const struct siem_rows *sample);
 
 /* Append to a value that is being decoded, up to one byte beyond SIEM_VALUE_SIZE_MAX. */
-void siem_rows_append(struct siem_rows *rows, struct buffer *value, const void *bytes, size_t size);
+void siem_rows_append(struct buffer *value, const void *bytes, size_t size);
 
 /* Begin a row within the open one. False if rows do not lie so deep. Flat exports need not call this. */
 bool siem_rows_begin(struct siem_rows *rows);

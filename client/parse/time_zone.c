@@ -119,11 +119,9 @@ static void copy_rules(struct time_zone *out)
 struct status time_zone_load(const char *name, struct time_zone **out)
 {
     const char *current = getenv("TZ");
-    char *own = current == NULL ? NULL : alloc_try_text(current);
-    struct time_zone *zone = alloc_try_zeroed(1, sizeof *zone);
-    struct status status = zone == NULL || (current != NULL && own == NULL)
-                               ? fail(STATUS_NO_MEMORY, "load a time zone")
-                               : time_zone_set(name);
+    char *own = current == NULL ? NULL : alloc_text(current);
+    struct time_zone *zone = alloc_zeroed(1, sizeof *zone);
+    struct status status = time_zone_set(name);
     if (!failed(status)) {
         copy_rules(zone);
         if ((own == NULL ? unsetenv("TZ") : setenv("TZ", own, 1)) != 0) {

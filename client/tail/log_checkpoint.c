@@ -82,9 +82,7 @@ struct status log_checkpoint_load(const char *path, struct arena *arena, struct 
         status = unseal(path, buffer_slice(&whole), &body);
     }
     if (!failed(status)) {
-        body = arena_try_copy(arena, body);
-        status = body.data == NULL ? fail(STATUS_NO_MEMORY, "read checkpoint %s", path)
-                                   : codec_decode(&checkpoint_codec, CODEC_TAGS, body, arena, out);
+        status = codec_decode(&checkpoint_codec, CODEC_TAGS, arena_copy(arena, body), arena, out);
     }
     if (status.code == STATUS_INVALID) { /* What was saved was valid. */
         status.code = STATUS_CORRUPT;
@@ -146,10 +144,9 @@ struct status log_checkpoint_save(const char *path, const struct log_checkpoint 
     struct buffer whole = {0};
     struct status status = codec_encode(&checkpoint_codec, CODEC_TAGS, checkpoint, &body);
     if (!failed(status)) {
-        bool built = buffer_try_print(&whole, MAGIC "%08x", crc32c(0, buffer_slice(&body))) &&
-                     buffer_try_append(&whole, body.data, body.size);
-        status = built ? replace(path, buffer_slice(&whole))
-                       : fail(STATUS_NO_MEMORY, "write checkpoint %s", path);
+        buffer_print(&whole, MAGIC "%08x", crc32c(0, buffer_slice(&body)));
+        buffer_append(&whole, body.data, body.size);
+        status = replace(path, buffer_slice(&whole));
     }
     buffer_release(&body);
     buffer_release(&whole);

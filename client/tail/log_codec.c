@@ -140,10 +140,7 @@ void log_codec_destroy(struct log_codec *codec)
 
 struct log_codec *log_codec_create(enum log_kind kind)
 {
-    struct log_codec *codec = alloc_try_zeroed(1, sizeof(*codec));
-    if (codec == NULL) {
-        return NULL;
-    }
+    struct log_codec *codec = alloc_zeroed(1, sizeof(*codec));
     codec->kind = kind;
     if (!begin(codec)) {
         log_codec_destroy(codec);

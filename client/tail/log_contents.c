@@ -239,10 +239,10 @@ static void decode_lines(struct walk *walk, enum log_kind kind)
          chunk.size > 0 && !failed(walk->rows.status) && !is_stopped(walk);
          chunk = log_layers_read(walk->layers)) {
         while (scan_until(&chunk, "\n", &part)) {
-            siem_rows_append(&walk->rows, &line, part.data, part.size);
+            siem_rows_append(&line, part.data, part.size);
             end_line(walk, kind, &line);
         }
-        siem_rows_append(&walk->rows, &line, chunk.data, chunk.size);
+        siem_rows_append(&line, chunk.data, chunk.size);
     }
     if (!failed(log_layers_problem(walk->layers, &is_truncated))) {
         end_line(walk, kind, &line);
@@ -446,10 +446,7 @@ static struct status visit_member(struct walk *walk)
 
 struct status log_contents_walk(int file, const struct log_contents_visitor *visitor)
 {
-    struct walk *walk = alloc_try_zeroed(1, sizeof(*walk));
-    if (walk == NULL) {
-        return fail(STATUS_NO_MEMORY, "unpack a log");
-    }
+    struct walk *walk = alloc_zeroed(1, sizeof(*walk));
     walk->file = file;
     walk->visitor = visitor;
     struct status status = log_layers_open(file, true, visitor->charset, &walk->layers);

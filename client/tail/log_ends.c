@@ -5,12 +5,10 @@
  */
 #include "log_ends.h"
 
-#include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
-#include "base/alloc.h"
 #include "log_unpack.h"
 #include "parse/access_line.h"
 #include "parse/text_scan.h"
@@ -24,23 +22,22 @@ static struct status append_text(int file, struct log_unpack *unpack, uint64_t o
 {
     struct status status = OK;
     size_t size = 0;
-    char *text = alloc_try_bytes(LOG_ENDS_SIZE);
-    if (text != NULL && unpack != NULL) {
+    buffer_reserve(out, LOG_ENDS_SIZE);
+    char *text = out->data + out->size;
+    if (unpack != NULL) {
         status = log_unpack_read(unpack, offset, text, LOG_ENDS_SIZE, &size);
-    } else if (text != NULL) {
+    } else {
         ssize_t got = pread(file, text, LOG_ENDS_SIZE, (off_t)offset);
         size = got > 0 ? (size_t)got : 0;
     }
-    bool done = text != NULL && (size == 0 || buffer_try_append(out, text, size));
-    free(text);
-    return done ? status : fail(STATUS_NO_MEMORY, "read the lines of a file");
+    out->size += size;
+    return status;
 }
 
 struct status log_ends_head(int file, struct buffer *out)
 {
-    struct log_unpack *unpack = NULL;
-    struct status status = log_unpack_open(file, &unpack);
-    status = failed(status) ? status : append_text(file, unpack, 0, out);
+    struct log_unpack *unpack = log_unpack_open(file);
+    struct status status = append_text(file, unpack, 0, out);
     log_unpack_close(unpack);
     return status;
 }
@@ -49,8 +46,8 @@ struct status log_ends_head(int file, struct buffer *out)
 static struct status read_tail(int file, struct buffer *out)
 {
     struct stat info = {0};
-    struct log_unpack *unpack = NULL;
-    struct status status = log_unpack_open(file, &unpack);
+    struct log_unpack *unpack = log_unpack_open(file);
+    struct status status = OK;
     bool skips = unpack == NULL && fstat(file, &info) == 0 && (size_t)info.st_size > LOG_ENDS_SIZE;
     uint64_t offset = skips ? (uint64_t)info.st_size - LOG_ENDS_SIZE : 0;
     for (size_t got = 1; got > 0 && !failed(status); offset += got) {

@@ -15,8 +15,7 @@
 /* An appliance counts its MIDs up, but not each of them has a "Start MID" line. */
 #define LOG_ENDS_MID_STEP_MAX 100
 
-/* Append the first LOG_ENDS_SIZE bytes of the text. Fails with STATUS_NO_MEMORY, or as
- * log_unpack_read() does. */
+/* Append the first LOG_ENDS_SIZE bytes of the text. Fails as log_unpack_read() does. */
 MUST_USE struct status log_ends_head(int file, struct buffer *out);
 
 /* LOG_KIND_UNKNOWN also if the file cannot be read. */

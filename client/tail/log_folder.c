@@ -535,8 +535,9 @@ void log_folder_list_ignored(const struct log_files *files, bool names_subfolder
     for (const struct dirent *entry = readdir(listing); entry != NULL; entry = readdir(listing)) {
         const char *why = why_ignored(files, dirfd(listing), entry->d_name, names_subfolders);
         buffer_clear(&name);
-        if (why != NULL && text_append_clean(&name, slice_of(entry->d_name)) &&
-            buffer_try_append(&name, "", 1)) {
+        if (why != NULL) {
+            text_append_clean(&name, slice_of(entry->d_name));
+            buffer_append(&name, "", 1);
             on_skip(context, name.data, LOG_SKIP_ASIDE, why);
         }
     }

@@ -139,7 +139,7 @@ static void name_file(const struct log_follow *follow, struct buffer *out)
     (void)snprintf(link, sizeof(link), "/proc/self/fd/%d", follow->file);
     (void)!readlink(link, path, sizeof(path) - 1);
     const char *slash = strrchr(path, '/');
-    (void)text_append_clean(out, slice_of(slash == NULL ? "?" : slash + 1));
+    text_append_clean(out, slice_of(slash == NULL ? "?" : slash + 1));
 }
 
 static void on_skip(void *context, const char *member, enum log_skip skip, const char *why)
@@ -151,10 +151,10 @@ static void on_skip(void *context, const char *member, enum log_skip skip, const
     if (follow->folder != NULL) {
         name_file(follow, &path);
     }
-    const bool is_named = buffer_try_append(&path, "/", path.size > 0 && member[0] != '\0') &&
-                          buffer_try_append(&path, member, strlen(member) + 1);
+    buffer_append(&path, "/", path.size > 0 && member[0] != '\0');
+    buffer_append(&path, member, strlen(member) + 1);
     if (follow->options.on_skip != NULL) {
-        follow->options.on_skip(follow->options.context, is_named ? path.data : member, skip, why);
+        follow->options.on_skip(follow->options.context, path.data, skip, why);
     }
     buffer_release(&path);
 }
@@ -236,7 +236,6 @@ static bool is_stage_stale(const struct log_follow *follow)
 /* Begin to read `file`, which becomes ours, at the stream's position, from `offset` of its text on. */
 static struct status begin_segment(struct log_follow *follow, int file, uint64_t offset)
 {
-    struct log_unpack *unpack = NULL;
     if (follow->segment_count == LOG_CHECKPOINT_FILES_MAX) {
         return fail(STATUS_FULL, "the oldest record that is not stored yet is %d log files back",
                     LOG_CHECKPOINT_FILES_MAX);
@@ -245,9 +244,6 @@ static struct status begin_segment(struct log_follow *follow, int file, uint64_t
     struct status status = log_identity_read(file, LOG_HEAD_SIZE_MAX, &next.identity);
     if (!failed(status) && follow->folder != NULL) {
         status = log_folder_read_head(follow->folder, file, &next.head);
-    }
-    if (!failed(status)) {
-        status = log_unpack_open(file, &unpack);
     }
     if (failed(status)) {
         return status;
@@ -258,7 +254,7 @@ static struct status begin_segment(struct log_follow *follow, int file, uint64_t
     if (follow->file != file) {
         close(follow->file);
     }
-    follow->unpack = unpack;
+    follow->unpack = log_unpack_open(file);
     follow->file = file;
     follow->offset = offset;
     follow->segments[follow->segment_count] = next;
@@ -727,9 +723,8 @@ static struct status open_at(struct log_follow *follow, const char *checkpoint_p
         status = open_live(follow);
     } else if (!failed(status)) {
         status = resume(follow, &checkpoint);
-        if (!failed(status) && checkpoint.context.size > 0 &&
-            !buffer_try_append(context, checkpoint.context.data, checkpoint.context.size)) {
-            status = fail(STATUS_NO_MEMORY, "open %s", follow->files.path);
+        if (!failed(status)) {
+            buffer_append(context, checkpoint.context.data, checkpoint.context.size);
         }
     }
     arena_release(&arena);
@@ -745,7 +740,8 @@ static struct status begin_stream(struct log_follow *follow)
     if (!failed(status) && follow->folder != NULL) {
         status = log_folder_read_head(follow->folder, follow->file, &first->head);
     }
-    return failed(status) ? status : log_unpack_open(follow->file, &follow->unpack);
+    follow->unpack = log_unpack_open(follow->file);
+    return status;
 }
 
 static struct status open_all(struct log_follow *follow, const char *path,
@@ -754,8 +750,7 @@ static struct status open_all(struct log_follow *follow, const char *path,
     struct status status = log_files_init(&follow->files, path, checkpoint_path);
     if (!failed(status) && follow->files.is_folder) {
         follow->in_series = true;
-        follow->folder = alloc_try_zeroed(1, sizeof(*follow->folder));
-        status = follow->folder == NULL ? fail(STATUS_NO_MEMORY, "open %s", path) : OK;
+        follow->folder = alloc_zeroed(1, sizeof(*follow->folder));
     }
     if (!failed(status)) {
         status = open_at(follow, checkpoint_path, context);
@@ -766,10 +761,7 @@ static struct status open_all(struct log_follow *follow, const char *path,
 struct status log_follow_open(const char *path, const char *checkpoint_path, struct buffer *context,
                               struct log_follow **out)
 {
-    struct log_follow *follow = alloc_try_zeroed(1, sizeof(*follow));
-    if (follow == NULL) {
-        return fail(STATUS_NO_MEMORY, "open %s", path);
-    }
+    struct log_follow *follow = alloc_zeroed(1, sizeof(*follow));
     follow->lock = -1;
     follow->file = -1;
     struct status status = open_all(follow, path, checkpoint_path, context);

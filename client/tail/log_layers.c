@@ -228,9 +228,7 @@ static la_ssize_t on_read(struct archive *archive, void *context, const void **o
         if (layer->tail.size > ZIP_END_TAIL_SIZE) {
             buffer_consume(&layer->tail, layer->tail.size - ZIP_END_TAIL_SIZE);
         }
-        if (!buffer_try_append(&layer->tail, chunk.data, chunk.size)) {
-            return ARCHIVE_FATAL;
-        }
+        buffer_append(&layer->tail, chunk.data, chunk.size);
     }
     return (la_ssize_t)chunk.size;
 }
@@ -283,9 +281,7 @@ static struct status read_zip_tail(struct layer *layer)
 {
     const uint64_t file_size = layer->all->file_size;
     const size_t size = file_size < ZIP_END_TAIL_SIZE ? (size_t)file_size : ZIP_END_TAIL_SIZE;
-    if (!buffer_try_reserve(&layer->tail, size)) {
-        return fail(STATUS_NO_MEMORY, "unpack a log");
-    }
+    buffer_reserve(&layer->tail, size);
     const ssize_t got = pread(layer->all->file, layer->tail.data, size, (off_t)(file_size - size));
     if (got < 0) {
         return fail_errno(errno, "read a log");
@@ -445,8 +441,8 @@ static void name_member(struct log_layers *layers, struct archive_entry *entry)
     size_t size = top(layers)->path_size;
     while (slice_skip(&rest, "./") || slice_skip(&rest, "/")) {
     }
-    (void)buffer_try_append(&clean, "/", size > 0); /* A part of the name serves, too. */
-    (void)member_name_append(&clean, slice_cut(rest, LOG_LAYERS_PATH_SIZE), layers->charset);
+    buffer_append(&clean, "/", size > 0);
+    member_name_append(&clean, slice_cut(rest, LOG_LAYERS_PATH_SIZE), layers->charset);
     (void)slice_to_text(slice_cut(buffer_slice(&clean), sizeof(layers->path) - size - 1),
                         layers->path + size, sizeof(layers->path) - size);
     buffer_release(&clean);
@@ -594,10 +590,7 @@ struct status log_layers_open(int file, bool enters_archives, const char *charse
     if (fstat(file, &info) != 0) {
         return fail_errno(errno, "stat the log");
     }
-    struct log_layers *layers = alloc_try_bytes(sizeof(*layers));
-    if (layers == NULL) {
-        return fail(STATUS_NO_MEMORY, "unpack a log");
-    }
+    struct log_layers *layers = alloc_bytes(sizeof(*layers));
     memset(layers, 0, offsetof(struct log_layers, chunks));
     layers->file = file;
     layers->charset = charset;

@@ -48,7 +48,7 @@ struct log_member {
 struct log_layers;
 
 /* The file stays the caller's, and its offset is not used. Unless `enters_archives`, the text of an archive is its
- * bytes. For `charset`, see member_name.h. Fails with STATUS_NO_MEMORY, or as fail_errno() says. */
+ * bytes. For `charset`, see member_name.h. Fails as fail_errno() says. */
 MUST_USE struct status log_layers_open(int file, bool enters_archives, const char *charset,
                                        struct log_layers **out);
 void log_layers_close(struct log_layers *layers); /* Takes NULL. */

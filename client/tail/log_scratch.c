@@ -83,9 +83,7 @@ struct status log_scratch_flush(struct log_scratch *scratch)
 
 void log_scratch_append(struct log_scratch *scratch, struct slice bytes)
 {
-    if (!buffer_try_append(&scratch->pending, bytes.data, bytes.size)) {
-        scratch->status = fail(STATUS_NO_MEMORY, "write a temporary file");
-    }
+    buffer_append(&scratch->pending, bytes.data, bytes.size);
     scratch->size += bytes.size;
     if (scratch->pending.size >= PENDING_SIZE_MAX) {
         scratch->status = log_scratch_flush(scratch);

@@ -46,13 +46,11 @@ static struct status add_piece(struct log_stage *stage, struct piece piece, cons
 {
     struct piece *pieces =
         alloc_try_resize(stage->pieces, (stage->piece_count + 1) * sizeof(*pieces));
-    if (pieces != NULL) {
-        stage->pieces = pieces;
-        piece.path = path == NULL ? NULL : alloc_try_text(path);
-    }
-    if (pieces == NULL || (path != NULL && piece.path == NULL)) {
+    if (pieces == NULL) {
         return fail(STATUS_NO_MEMORY, "unpack a log");
     }
+    stage->pieces = pieces;
+    piece.path = path == NULL ? NULL : alloc_text(path);
     pieces[stage->piece_count++] = piece;
     return log_scratch_flush(&stage->scratch);
 }
@@ -117,16 +115,14 @@ static struct status on_line(void *context, const struct siem_line *line)
         stage->other_counts[line->what.kind]++;
         return OK;
     }
-    if (line->what.has_frame && stage->head.size < LOG_ENDS_SIZE &&
-        !(buffer_try_append(&stage->head, line->text.data, line->text.size) &&
-          buffer_try_append(&stage->head, "\n", 1))) {
-        return fail(STATUS_NO_MEMORY, "sort an export");
+    if (line->what.has_frame && stage->head.size < LOG_ENDS_SIZE) {
+        buffer_append(&stage->head, line->text.data, line->text.size);
+        buffer_append(&stage->head, "\n", 1);
     }
     if (stage->sort == NULL) {
         stage->sort = siem_sort_create(SIEM_SORT_RUN_SIZE);
     }
-    return stage->sort == NULL ? fail(STATUS_NO_MEMORY, "sort an export")
-                               : siem_sort_add(stage->sort, line);
+    return siem_sort_add(stage->sort, line);
 }
 
 static struct status on_export_end(void *context, const struct log_member *member)
@@ -235,9 +231,9 @@ static bool continues(const struct log_stage *stage, const struct piece *before,
 {
     const size_t tail_size = before->size < LOG_ENDS_SIZE ? (size_t)before->size : LOG_ENDS_SIZE;
     const size_t head_size = next->size < LOG_ENDS_SIZE ? (size_t)next->size : LOG_ENDS_SIZE;
-    char *text = alloc_try_bytes(2 * LOG_ENDS_SIZE);
+    char *text = alloc_bytes(2 * LOG_ENDS_SIZE);
     const bool does =
-        text != NULL && compare_subfolders(before, next) == 0 &&
+        compare_subfolders(before, next) == 0 &&
         !failed(log_scratch_read(&stage->scratch, before->offset + before->size - tail_size, text,
                                  tail_size)) &&
         !failed(log_scratch_read(&stage->scratch, next->offset, text + tail_size, head_size)) &&
@@ -305,10 +301,7 @@ static void arrange(struct log_stage *stage)
 struct status log_stage_create(int file, const struct log_stage_options *options,
                                struct log_stage **out)
 {
-    struct log_stage *stage = alloc_try_zeroed(1, sizeof(*stage));
-    if (stage == NULL) {
-        return fail(STATUS_NO_MEMORY, "unpack a log");
-    }
+    struct log_stage *stage = alloc_zeroed(1, sizeof(*stage));
     stage->options = *options;
     const struct log_contents_visitor visitor = {.subfolder = options->subfolder,
                                                  .stop = options->stop,

@@ -43,19 +43,16 @@ static struct status survey_line(void *context, const struct siem_line *line)
     if (sample->size > (is_header ? LOG_ENDS_SIZE : 0)) {
         return OK;
     }
-    return buffer_try_append(sample, line->text.data, line->text.size) &&
-                   buffer_try_append(sample, "\n", 1)
-               ? OK
-               : fail(STATUS_NO_MEMORY, "look through an export");
+    buffer_append(sample, line->text.data, line->text.size);
+    buffer_append(sample, "\n", 1);
+    return OK;
 }
 
 static struct status report_lines(struct survey *survey, struct log_part *part)
 {
     const struct buffer *line = &survey->first_lines[part->kind];
     const size_t headers_size = survey->headers.size;
-    if (!buffer_try_append(&survey->headers, line->data, line->size)) {
-        return fail(STATUS_NO_MEMORY, "look through an export");
-    }
+    buffer_append(&survey->headers, line->data, line->size);
     part->sample = buffer_slice(&survey->headers);
     survey->headers.size = headers_size;
     return survey->on_part(survey->context, part);

@@ -33,18 +33,14 @@ bool log_unpack_is_packed(int file)
                           LOG_CLASS_ENCODED;
 }
 
-struct status log_unpack_open(int file, struct log_unpack **out)
+struct log_unpack *log_unpack_open(int file)
 {
-    *out = NULL;
     if (!log_unpack_is_packed(file)) {
-        return OK;
+        return NULL;
     }
-    *out = alloc_try_zeroed(1, sizeof(**out));
-    if (*out == NULL) {
-        return fail(STATUS_NO_MEMORY, "open a compressed log");
-    }
-    (*out)->file = file;
-    return OK;
+    struct log_unpack *unpack = alloc_zeroed(1, sizeof(*unpack));
+    unpack->file = file;
+    return unpack;
 }
 
 void log_unpack_close(struct log_unpack *unpack)
@@ -87,9 +83,7 @@ static struct status read_chunk(struct log_unpack *unpack)
     }
     unpack->chunk_offset += unpack->chunk.size;
     unpack->chunk.size = 0;
-    if (!buffer_try_append(&unpack->text, more.data, more.size)) {
-        return fail(STATUS_NO_MEMORY, "unpack a log");
-    }
+    buffer_append(&unpack->text, more.data, more.size);
     unpack->chunk = buffer_slice(&unpack->text);
     if (more.size > 0) {
         const char *end = memrchr(unpack->text.data, '\n', unpack->text.size);

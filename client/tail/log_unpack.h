@@ -13,8 +13,8 @@ struct log_unpack;
 /* Whether an open file is one of those. */
 bool log_unpack_is_packed(int file);
 
-/* `*out` is NULL if the open file is none of those. The file stays the caller's. */
-MUST_USE struct status log_unpack_open(int file, struct log_unpack **out);
+/* NULL if the open file is none of those. The file stays the caller's. */
+MUST_USE struct log_unpack *log_unpack_open(int file);
 void log_unpack_close(struct log_unpack *unpack); /* Takes NULL. */
 
 /* The text from `offset` on, 0 bytes at the end. What is damaged or grows too large ends there. `offset` must not lie

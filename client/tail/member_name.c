@@ -43,7 +43,7 @@ static bool may_be_japanese(struct slice part)
     return false;
 }
 
-bool member_name_append(struct buffer *out, struct slice path, const char *charset)
+void member_name_append(struct buffer *out, struct slice path, const char *charset)
 {
     char room[PART_SIZE_MAX];
     for (bool has_more = true; has_more;) {
@@ -53,9 +53,7 @@ bool member_name_append(struct buffer *out, struct slice path, const char *chars
             !(may_be_japanese(part) && convert("CP932", &part, room))) {
             (void)convert("CP850", &part, room);
         }
-        if (!text_append_clean(out, part) || !buffer_try_append(out, "/", has_more)) {
-            return false;
-        }
+        text_append_clean(out, part);
+        buffer_append(out, "/", has_more);
     }
-    return true;
 }

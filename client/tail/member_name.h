@@ -9,7 +9,7 @@
 #include "base/slice.h"
 
 /* Append a path as printable UTF-8. Without a `charset`, a part that is not UTF-8 is taken for Japanese if it can be, and
- * else for Western. False when memory runs out. */
-bool member_name_append(struct buffer *out, struct slice path, const char *charset);
+ * else for Western. */
+void member_name_append(struct buffer *out, struct slice path, const char *charset);
 
 #endif

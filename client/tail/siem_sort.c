@@ -454,9 +454,7 @@ static struct status keep_header(struct siem_sort *sort, struct header *earliest
                                : OK;
     earliest->key = key;
     buffer_clear(&earliest->text);
-    if (!buffer_try_append(&earliest->text, text.data, text.size)) {
-        return fail(STATUS_NO_MEMORY, "sort an export");
-    }
+    buffer_append(&earliest->text, text.data, text.size);
     return status;
 }
 
@@ -539,9 +537,7 @@ static struct status load(struct siem_sort *sort, struct run *run, size_t size)
     if (wanted > run->end - run->offset) {
         wanted = (size_t)(run->end - run->offset);
     }
-    if (!buffer_try_reserve(&run->bytes, wanted)) {
-        return fail(STATUS_NO_MEMORY, "sort an export");
-    }
+    buffer_reserve(&run->bytes, wanted);
     struct status status =
         log_scratch_read(&sort->scratch, run->offset, run->bytes.data + run->bytes.size, wanted);
     run->bytes.size += wanted;
@@ -629,10 +625,8 @@ struct siem_sort_findings siem_sort_findings(const struct siem_sort *sort)
 
 struct siem_sort *siem_sort_create(size_t run_size)
 {
-    struct siem_sort *sort = alloc_try_zeroed(1, sizeof(*sort));
-    if (sort != NULL) {
-        sort->run_size = run_size;
-    }
+    struct siem_sort *sort = alloc_zeroed(1, sizeof(*sort));
+    sort->run_size = run_size;
     return sort;
 }
 

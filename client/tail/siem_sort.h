@@ -30,7 +30,7 @@
 
 struct siem_sort;
 
-/* `run_size` is SIEM_SORT_RUN_SIZE but in tests. NULL when memory runs out. */
+/* `run_size` is SIEM_SORT_RUN_SIZE but in tests. */
 struct siem_sort *siem_sort_create(size_t run_size);
 void siem_sort_destroy(struct siem_sort *sort); /* Takes NULL. */
 

@@ -138,9 +138,7 @@ static void say_result(struct web_answer *answer, const struct codec *codec, con
     answer->type = JSON_TYPE;
     if (!failed(status) && answer->ignored[0] != '\0') {
         answer->body.size--; /* The closing brace. Nothing in the text needs an escape. */
-        status = buffer_try_print(&answer->body, ",\"ignored\":\"%s\"}", answer->ignored)
-                     ? OK
-                     : fail(STATUS_NO_MEMORY, "answer");
+        buffer_print(&answer->body, ",\"ignored\":\"%s\"}", answer->ignored);
     }
     if (failed(status)) {
         buffer_clear(&answer->body);
@@ -167,11 +165,9 @@ static void call(const struct web_api *api, const struct web_request *request,
     struct arena arena = {0};
     struct connection_request ask = {.method = method};
     struct connection_error error = {0};
-    void *params = arena_try_alloc(&arena, 1, row->params->size);
-    void *result = arena_try_alloc(&arena, 1, row->result->size);
-    struct status status = params == NULL || result == NULL
-                               ? fail(STATUS_NO_MEMORY, "call %s", row->name)
-                               : web_params_check(request, row->params, answer);
+    void *params = arena_alloc(&arena, 1, row->params->size);
+    void *result = arena_alloc(&arena, 1, row->result->size);
+    struct status status = web_params_check(request, row->params, answer);
     if (!failed(status)) {
         status = json_params(row->params, request->body, &arena, params);
     }
@@ -482,7 +478,7 @@ static void handle_file(const struct web_request *request, struct web_answer *an
     }
     if (page_file_count == 0 && strcmp(request->path, "/") == 0) {
         answer->status = HTTP_OK;
-        (void)buffer_try_append(&answer->body, no_page, sizeof no_page - 1);
+        buffer_append(&answer->body, no_page, sizeof no_page - 1);
     } else {
         say_error(answer, HTTP_NOT_FOUND, RPC_NOT_FOUND, CODED_WEB_PAGE_UNKNOWN());
     }
@@ -504,7 +500,7 @@ static bool leads_to_manual(const char *path)
 static void say_word(struct web_answer *answer, bool good, const char *word)
 {
     answer->status = good ? HTTP_OK : HTTP_UNAVAILABLE;
-    (void)buffer_try_print(&answer->body, "%s\n", word);
+    buffer_print(&answer->body, "%s\n", word);
 }
 
 /* False: answered. A node that is down cannot check a token, so its metrics are then refused. */
@@ -534,9 +530,10 @@ static bool may_read_metrics(const struct web_api *api, const struct web_request
 static void handle_metrics(const struct web_api *api, const struct web_request *request,
                            struct web_answer *answer)
 {
-    if (may_read_metrics(api, request, answer) && web_metrics_print(api->node, &answer->body) &&
-        web_metrics_print_certificates(&api->certificates, &answer->body) &&
-        web_relay_print_metrics(&api->relay, &answer->body)) {
+    if (may_read_metrics(api, request, answer)) {
+        web_metrics_print(api->node, &answer->body);
+        web_metrics_print_certificates(&api->certificates, &answer->body);
+        web_relay_print_metrics(&api->relay, &answer->body);
         answer->status = HTTP_OK;
         answer->type = "text/plain; version=0.0.4; charset=utf-8";
     }

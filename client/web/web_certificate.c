@@ -29,9 +29,8 @@ struct status web_certificate_read(const char *certificate_path, const char *key
                                    struct buffer *certificate, struct secret *key)
 {
     struct buffer bytes = {0};
-    struct status status = buffer_try_reserve(&bytes, X509_PEM_SIZE_MAX + 8192)
-                               ? read_file(certificate_path, certificate)
-                               : fail(STATUS_NO_MEMORY, "read the key");
+    buffer_reserve(&bytes, X509_PEM_SIZE_MAX + 8192);
+    struct status status = read_file(certificate_path, certificate);
     if (!failed(status)) {
         status = read_file(key_path, &bytes);
     }
@@ -67,8 +66,8 @@ static struct status issue(struct slice ca_key, struct slice key, struct buffer 
         serial[1] ^= 1U; /* Another serial number than its issuer's. */
         status = x509_issue(buffer_slice(&ca), ca_key, buffer_slice(&request), &subject, out);
     }
-    if (!failed(status) && !buffer_try_append(out, ca.data, ca.size)) {
-        status = fail(STATUS_NO_MEMORY, "make a certificate");
+    if (!failed(status)) {
+        buffer_append(out, ca.data, ca.size);
     }
     buffer_release(&ca);
     buffer_release(&request);

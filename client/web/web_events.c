@@ -251,8 +251,8 @@ static void close_stream(struct web_stream *base)
 
 struct web_stream *web_events_open(struct web_events *events, struct slice session)
 {
-    struct stream *stream = alloc_try_zeroed(1, sizeof *stream);
-    if (stream == NULL || session.size != sizeof stream->session) {
+    struct stream *stream = alloc_zeroed(1, sizeof *stream);
+    if (session.size != sizeof stream->session) {
         free(stream);
         return NULL;
     }
@@ -275,10 +275,7 @@ struct web_stream *web_events_open(struct web_events *events, struct slice sessi
 
 struct status web_events_create(struct web_node *node, struct web_events **out)
 {
-    struct web_events *events = alloc_try_zeroed(1, sizeof *events);
-    if (events == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the events");
-    }
+    struct web_events *events = alloc_zeroed(1, sizeof *events);
     events->node = node;
     (void)pthread_mutex_init(&events->lock, NULL);
     (void)pthread_cond_init(&events->moved, NULL);

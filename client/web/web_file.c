@@ -189,10 +189,7 @@ static struct status begin_download(struct download *download, const struct web_
 static struct status open_download(struct web_node *node, const struct web_request *request,
                                    struct web_stream **out, struct connection_error *error)
 {
-    struct download *download = alloc_try_zeroed(1, sizeof *download);
-    if (download == NULL) {
-        return fail(STATUS_NO_MEMORY, "write a file");
-    }
+    struct download *download = alloc_zeroed(1, sizeof *download);
     download->stream = (struct web_stream){.read = read_download, .close = close_download};
     download->node = node;
     struct status status = begin_download(download, request, error);
@@ -322,8 +319,8 @@ static struct status write_affected(struct web_node *node, const struct web_requ
     if (!failed(status) && file.query.list.size == 0) {
         status = fail_as(STATUS_INVALID, CODED_WEB_LIST_MISSING());
     }
-    if (!failed(status) && !buffer_try_append(out, titles, sizeof titles - 1)) {
-        status = fail(STATUS_NO_MEMORY, "write a file");
+    if (!failed(status)) {
+        buffer_append(out, titles, sizeof titles - 1);
     }
     for (bool more = !failed(status); more; more = !failed(status) && file.query.after.size > 0) {
         status = add_affected(node, &ask, &file, out, error);
@@ -387,11 +384,11 @@ static struct status write_triage(struct web_node *node, const struct web_reques
     if (!failed(status)) {
         status = ask_triage(&file, &first, error);
     }
-    bool done = buffer_try_append(out, titles, sizeof titles - 1);
+    buffer_append(out, titles, sizeof titles - 1);
     for (size_t i = 0; i < first.lists.count && !failed(status); i++) {
         status = add_triage_list(&file, first, i, out, error);
     }
-    done = done && note_list_csv(file.notes, out);
+    const bool done = note_list_csv(file.notes, out);
     arena_release(&file.arena);
     return done ? status : fail(STATUS_NO_MEMORY, "write a file");
 }

@@ -210,11 +210,8 @@ static bool await_renewal(const struct web_options *web, const struct web_api *a
 static struct status serve(struct web_options *web, const sigset_t *signals, bool *again)
 {
     struct web_api api = {.ready.lock = PTHREAD_MUTEX_INITIALIZER};
-    struct status status = web_node_create(web->socket_path, &api.node);
-    struct status relay_status = web_relay_init(&api.relay, api.node);
-    if (!failed(status)) {
-        status = relay_status;
-    }
+    api.node = web_node_create(web->socket_path);
+    struct status status = web_relay_init(&api.relay, api.node);
     if (!failed(status)) {
         status = web_events_create(api.node, &api.events);
     }

@@ -71,52 +71,49 @@ bool web_metrics_ready(struct web_node *node, struct web_ready *ready, const cha
     return *word == ready_word;
 }
 
-static bool print_number(struct buffer *out, const char *name, const char *kind, const char *help,
+static void print_number(struct buffer *out, const char *name, const char *kind, const char *help,
                          uint64_t number)
 {
-    return number == UINT64_MAX /* Not known. */
-           || buffer_try_print(out, "# HELP muster_%s %s\n# TYPE muster_%s %s\nmuster_%s %llu\n",
-                               name, help, name, kind, name, (unsigned long long)number);
+    if (number != UINT64_MAX) { /* Else it is not known. */
+        buffer_print(out, "# HELP muster_%s %s\n# TYPE muster_%s %s\nmuster_%s %llu\n", name, help,
+                     name, kind, name, (unsigned long long)number);
+    }
 }
 
 /* Only the leader knows how the others are; a follower describes itself.
  * Names of nodes are letters, digits, '.', '_' and '-': nothing in them needs an escape. */
-static bool print_members(struct buffer *out, const struct rpc_cluster_status *cluster, bool leads)
+static void print_members(struct buffer *out, const struct rpc_cluster_status *cluster, bool leads)
 {
     const struct rpc_member *members = cluster->members.items;
-    bool done =
-        buffer_try_print(out, "# HELP muster_member_connected The leader can reach the member.\n"
-                              "# TYPE muster_member_connected gauge\n");
-    for (size_t i = 0; i < cluster->members.count && done; i++) {
+    buffer_print(out, "# HELP muster_member_connected The leader can reach the member.\n"
+                      "# TYPE muster_member_connected gauge\n");
+    for (size_t i = 0; i < cluster->members.count; i++) {
         const bool is_reached = members[i].self ? cluster->leader.size > 0 : members[i].connected;
         if (leads || members[i].self) {
-            done = buffer_try_print(out, "muster_member_connected{node=\"%.*s\"} %d\n",
-                                    SLICE_ARG(members[i].name), is_reached);
+            buffer_print(out, "muster_member_connected{node=\"%.*s\"} %d\n",
+                         SLICE_ARG(members[i].name), is_reached);
         }
     }
-    done = done &&
-           buffer_try_print(out, "# HELP muster_member_lag_entries Entries behind the leader's "
-                                 "log.\n# TYPE muster_member_lag_entries gauge\n");
-    for (size_t i = 0; i < cluster->members.count && done; i++) {
+    buffer_print(out, "# HELP muster_member_lag_entries Entries behind the leader's "
+                      "log.\n# TYPE muster_member_lag_entries gauge\n");
+    for (size_t i = 0; i < cluster->members.count; i++) {
         if ((leads || members[i].self) && members[i].lag != UINT64_MAX) {
-            done = buffer_try_print(out, "muster_member_lag_entries{node=\"%.*s\"} %llu\n",
-                                    SLICE_ARG(members[i].name), (unsigned long long)members[i].lag);
+            buffer_print(out, "muster_member_lag_entries{node=\"%.*s\"} %llu\n",
+                         SLICE_ARG(members[i].name), (unsigned long long)members[i].lag);
         }
     }
-    return done;
 }
 
 /* A serial number or a host name can be any text. */
-static bool print_label(struct buffer *out, const char *start, struct slice value)
+static void print_label(struct buffer *out, const char *start, struct slice value)
 {
     const char *bytes = value.data;
-    bool done = buffer_try_print(out, "%s=\"", start);
-    for (size_t i = 0; i < value.size && done; i++) {
+    buffer_print(out, "%s=\"", start);
+    for (size_t i = 0; i < value.size; i++) {
         bool needs_escape = bytes[i] == '"' || bytes[i] == '\\' || bytes[i] == '\n';
-        done = buffer_try_print(out, "%s%c", needs_escape ? "\\" : "",
-                                bytes[i] == '\n' ? 'n' : bytes[i]);
+        buffer_print(out, "%s%c", needs_escape ? "\\" : "", bytes[i] == '\n' ? 'n' : bytes[i]);
     }
-    return done && buffer_try_print(out, "\"");
+    buffer_print(out, "\"");
 }
 
 static uint64_t is_silent(const struct rpc_appliance *appliance)
@@ -134,7 +131,7 @@ static uint64_t records_last_hour(const struct rpc_appliance *appliance)
     return appliance->records_last_hour;
 }
 
-static bool print_appliances(struct buffer *out, const struct codec_list *list)
+static void print_appliances(struct buffer *out, const struct codec_list *list)
 {
     static const struct {
         const char *name;
@@ -146,39 +143,35 @@ static bool print_appliances(struct buffer *out, const struct codec_list *list)
         {"appliance_records_last_hour", "New records in the last hour.", records_last_hour},
     };
     const struct rpc_appliance *appliances = list->items;
-    bool done = true;
-    for (size_t row = 0; row < sizeof rows / sizeof rows[0] && done; row++) {
+    for (size_t row = 0; row < sizeof rows / sizeof rows[0]; row++) {
         const char *name = rows[row].name;
-        done = buffer_try_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", name,
-                                rows[row].help, name);
-        for (size_t i = 0; i < list->count && done; i++) {
-            done = buffer_try_print(out, "muster_%s", name) &&
-                   print_label(out, "{serial", appliances[i].serial) &&
-                   print_label(out, ",name", appliances[i].name) &&
-                   buffer_try_print(out, "} %llu\n",
-                                    (unsigned long long)rows[row].number(&appliances[i]));
+        buffer_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", name, rows[row].help,
+                     name);
+        for (size_t i = 0; i < list->count; i++) {
+            buffer_print(out, "muster_%s", name);
+            print_label(out, "{serial", appliances[i].serial);
+            print_label(out, ",name", appliances[i].name);
+            buffer_print(out, "} %llu\n", (unsigned long long)rows[row].number(&appliances[i]));
         }
     }
-    return done;
 }
 
-static bool print_alarms(struct buffer *out, const struct rpc_cluster_status *cluster)
+static void print_alarms(struct buffer *out, const struct rpc_cluster_status *cluster)
 {
     const struct rpc_problem *problems = cluster->problems.items;
     uint64_t severe = 0;
     for (size_t i = 0; i < cluster->problems.count; i++) {
         severe += problems[i].severe;
     }
-    return print_number(out, "alarms", "gauge", "Problems that muster status shows.",
-                        cluster->problems.count) &&
-           print_number(out, "alarms_severe", "gauge", "Severe problems among them.", severe) &&
-           print_number(out, "open_alerts", "gauge", "Alerts that are not done.",
-                        cluster->open_alerts) &&
-           print_number(out, "not_storing", "gauge", "New mail is not being stored.",
-                        cluster->not_storing.size > 0);
+    print_number(out, "alarms", "gauge", "Problems that muster status shows.",
+                 cluster->problems.count);
+    print_number(out, "alarms_severe", "gauge", "Severe problems among them.", severe);
+    print_number(out, "open_alerts", "gauge", "Alerts that are not done.", cluster->open_alerts);
+    print_number(out, "not_storing", "gauge", "New mail is not being stored.",
+                 cluster->not_storing.size > 0);
 }
 
-static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *cluster)
+static void print_cluster(struct buffer *out, const struct rpc_cluster_status *cluster)
 {
     const struct rpc_export *export = &cluster->export;
     const bool leads = cluster->leader.size > 0 && slice_equal(cluster->leader, cluster->node_name);
@@ -218,21 +211,19 @@ static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *c
          slice_equal(cluster->backup.key, slice_of("lasting")) ||
              slice_equal(cluster->backup.key, slice_of("temporary"))},
     };
-    bool done = true;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0] && done; i++) {
-        done = print_number(out, rows[i].name, rows[i].kind, rows[i].help, rows[i].number);
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        print_number(out, rows[i].name, rows[i].kind, rows[i].help, rows[i].number);
     }
-    return done && print_members(out, cluster, leads);
+    print_members(out, cluster, leads);
 }
 
-static bool print_archive(struct buffer *out, const struct rpc_archive *archive)
+static void print_archive(struct buffer *out, const struct rpc_archive *archive)
 {
-    return print_number(out, "archive_enabled", "gauge", "An archive is enabled.",
-                        archive->enabled) &&
-           print_number(out, "archive_waiting", "gauge", "Records that the archive still lacks.",
-                        archive->waiting) &&
-           print_number(out, "archive_failing", "gauge",
-                        "The last attempt to archive records failed.", archive->error.size > 0);
+    print_number(out, "archive_enabled", "gauge", "An archive is enabled.", archive->enabled);
+    print_number(out, "archive_waiting", "gauge", "Records that the archive still lacks.",
+                 archive->waiting);
+    print_number(out, "archive_failing", "gauge", "The last attempt to archive records failed.",
+                 archive->error.size > 0);
 }
 
 #define DAY_S UINT64_C(86400)
@@ -250,7 +241,7 @@ static uint64_t count_waiting(const struct rpc_retention *retention, struct slic
     return count;
 }
 
-static bool print_kinds(struct buffer *out, const struct rpc_retention *retention)
+static void print_kinds(struct buffer *out, const struct rpc_retention *retention)
 {
     static const char *const rows[][2] = {
         {"retention_limit_seconds", "How long records are kept; 0: no limit."},
@@ -261,36 +252,34 @@ static bool print_kinds(struct buffer *out, const struct rpc_retention *retentio
     };
     const struct codec_list *list = &retention->kinds;
     const struct rpc_retention_kind *kinds = list->items;
-    bool done = true;
-    for (size_t row = 0; row < sizeof rows / sizeof rows[0] && done; row++) {
-        done = buffer_try_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", rows[row][0],
-                                rows[row][1], rows[row][0]);
-        for (size_t i = 0; i < list->count && done; i++) {
+    for (size_t row = 0; row < sizeof rows / sizeof rows[0]; row++) {
+        buffer_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", rows[row][0],
+                     rows[row][1], rows[row][0]);
+        for (size_t i = 0; i < list->count; i++) {
             const uint64_t numbers[] = {kinds[i].days * DAY_S, kinds[i].records, kinds[i].size,
                                         kinds[i].oldest_ms / 1000,
                                         count_waiting(retention, kinds[i].kind)};
-            done = buffer_try_print(out, "muster_%s", rows[row][0]) &&
-                   print_label(out, "{kind", kinds[i].kind) &&
-                   buffer_try_print(out, "} %llu\n", (unsigned long long)numbers[row]);
+            buffer_print(out, "muster_%s", rows[row][0]);
+            print_label(out, "{kind", kinds[i].kind);
+            buffer_print(out, "} %llu\n", (unsigned long long)numbers[row]);
         }
     }
-    return done;
 }
 
-static bool print_retention(struct buffer *out, const struct rpc_retention *retention)
+static void print_retention(struct buffer *out, const struct rpc_retention *retention)
 {
     const bool fills = slice_equal(retention->outlook, slice_of("fills")) ||
                        slice_equal(retention->outlook, slice_of("full"));
     if (slice_equal(retention->outlook, slice_of("converting"))) {
-        return true;
+        return;
     }
-    return print_kinds(out, retention) &&
-           print_number(out, "retention_capacity_seconds", "gauge",
-                        "The period of all kinds that fits at the present rates.",
-                        retention->days_held == 0 ? UINT64_MAX : retention->days_held * DAY_S) &&
-           print_number(out, "retention_full_in_seconds", "gauge",
-                        "Time until a limit is reached; absent if none will be.",
-                        fills ? retention->full_in_days * DAY_S : UINT64_MAX);
+    print_kinds(out, retention);
+    print_number(out, "retention_capacity_seconds", "gauge",
+                 "The period of all kinds that fits at the present rates.",
+                 retention->days_held == 0 ? UINT64_MAX : retention->days_held * DAY_S);
+    print_number(out, "retention_full_in_seconds", "gauge",
+                 "Time until a limit is reached; absent if none will be.",
+                 fills ? retention->full_in_days * DAY_S : UINT64_MAX);
 }
 
 static uint64_t expiry_s(uint64_t not_after_ms)
@@ -298,49 +287,45 @@ static uint64_t expiry_s(uint64_t not_after_ms)
     return not_after_ms == 0 ? UINT64_MAX : not_after_ms / 1000;
 }
 
-bool web_metrics_print_certificates(const struct rpc_web_report *report, struct buffer *out)
+void web_metrics_print_certificates(const struct rpc_web_report *report, struct buffer *out)
 {
-    return print_number(out, "page_certificate_expiry_timestamp_seconds", "gauge",
-                        "When the page's certificate expires.",
-                        expiry_s(report->page_not_after_ms)) &&
-           print_number(out, "relay_certificate_expiry_timestamp_seconds", "gauge",
-                        "When the relay's certificate expires.",
-                        expiry_s(report->relay_not_after_ms));
+    print_number(out, "page_certificate_expiry_timestamp_seconds", "gauge",
+                 "When the page's certificate expires.", expiry_s(report->page_not_after_ms));
+    print_number(out, "relay_certificate_expiry_timestamp_seconds", "gauge",
+                 "When the relay's certificate expires.", expiry_s(report->relay_not_after_ms));
 }
 
-bool web_metrics_print(struct web_node *node, struct buffer *out)
+void web_metrics_print(struct web_node *node, struct buffer *out)
 {
     struct view view;
     look(node, &view);
-    bool done = print_number(out, "up", "gauge", "The node answers.", view.node_known);
-    if (done && view.node_known) {
-        done = print_number(out, "suspended", "gauge", "The node is suspended.",
-                            view.node.suspended) &&
-               print_number(out, "disk_free_bytes", "gauge", "Space on the data folder's disk.",
-                            view.node.disk_free) &&
-               print_number(out, "disk_size_bytes", "gauge", "Space on the data folder's disk.",
-                            view.node.disk_size);
+    print_number(out, "up", "gauge", "The node answers.", view.node_known);
+    if (view.node_known) {
+        print_number(out, "suspended", "gauge", "The node is suspended.", view.node.suspended);
+        print_number(out, "disk_free_bytes", "gauge", "Space on the data folder's disk.",
+                     view.node.disk_free);
+        print_number(out, "disk_size_bytes", "gauge", "Space on the data folder's disk.",
+                     view.node.disk_size);
     }
-    if (done && view.cluster_known) {
-        /* A suspended node's zeros would look like a lost quorum and like counters that were reset. */
-        done = print_alarms(out, &view.cluster) &&
-               (view.node.suspended || print_cluster(out, &view.cluster));
+    if (view.cluster_known) {
+        print_alarms(out, &view.cluster);
+    }
+    /* A suspended node's zeros would look like a lost quorum and like counters that were reset. */
+    const bool takes_part = view.cluster_known && !view.node.suspended;
+    if (takes_part) {
+        print_cluster(out, &view.cluster);
     }
     struct rpc_appliances appliances = {0};
-    if (done && view.cluster_known && !view.node.suspended &&
-        ask(node, RPC_APPLIANCE_LIST, &view.arena, &appliances)) {
-        done = print_appliances(out, &appliances.appliances);
+    if (takes_part && ask(node, RPC_APPLIANCE_LIST, &view.arena, &appliances)) {
+        print_appliances(out, &appliances.appliances);
     }
     struct rpc_retention retention = {0};
-    if (done && view.cluster_known && !view.node.suspended &&
-        ask(node, RPC_RETENTION_STATUS, &view.arena, &retention)) {
-        done = print_retention(out, &retention);
+    if (takes_part && ask(node, RPC_RETENTION_STATUS, &view.arena, &retention)) {
+        print_retention(out, &retention);
     }
     struct rpc_archive archive = {0};
-    if (done && view.cluster_known && !view.node.suspended &&
-        ask(node, RPC_ARCHIVE_STATUS, &view.arena, &archive)) {
-        done = print_archive(out, &archive);
+    if (takes_part && ask(node, RPC_ARCHIVE_STATUS, &view.arena, &archive)) {
+        print_archive(out, &archive);
     }
     arena_release(&view.arena);
-    return done;
 }

@@ -25,8 +25,8 @@ struct web_ready {
  * "suspended", "no-quorum", "cannot-write". */
 bool web_metrics_ready(struct web_node *node, struct web_ready *ready, const char **word);
 
-/* Prometheus' text format (0.0.4). False: memory ran out. */
-bool web_metrics_print(struct web_node *node, struct buffer *out);
-bool web_metrics_print_certificates(const struct rpc_web_report *report, struct buffer *out);
+/* Prometheus' text format (0.0.4). */
+void web_metrics_print(struct web_node *node, struct buffer *out);
+void web_metrics_print_certificates(const struct rpc_web_report *report, struct buffer *out);
 
 #endif

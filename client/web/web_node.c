@@ -23,17 +23,13 @@ struct web_node {
     size_t taken;
 };
 
-struct status web_node_create(const char *socket_path, struct web_node **out)
+struct web_node *web_node_create(const char *socket_path)
 {
-    struct web_node *node = alloc_try_zeroed(1, sizeof *node);
-    if (node == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the gateway");
-    }
+    struct web_node *node = alloc_zeroed(1, sizeof *node);
     node->socket_path = socket_path;
     (void)pthread_mutex_init(&node->lock, NULL);
     (void)pthread_cond_init(&node->given_back, NULL);
-    *out = node;
-    return OK;
+    return node;
 }
 
 static void close_idle(struct web_node *node)

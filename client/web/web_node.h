@@ -16,7 +16,7 @@
 struct web_node;
 
 /* Connections are opened when they are needed. `socket_path` is borrowed. */
-MUST_USE struct status web_node_create(const char *socket_path, struct web_node **out);
+MUST_USE struct web_node *web_node_create(const char *socket_path);
 void web_node_destroy(struct web_node *node); /* No call is under way. */
 
 /* As connection_call(). Any thread. */

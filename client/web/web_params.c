@@ -26,12 +26,10 @@ static struct status check_fields(const struct web_request *request, const struc
         return fail_as(STATUS_INVALID,
                        is_posted ? CODED_WEB_ARGUMENT_NOT_BODY() : CODED_WEB_ARGUMENT_NOT_PARAMS());
     }
-    void *params = arena_try_alloc(&arena, 1, codec->size);
+    void *params = arena_alloc(&arena, 1, codec->size);
     const struct status status =
-        params == NULL
-            ? fail(STATUS_NO_MEMORY, "read JSON")
-            : json_request(codec, is_posted ? &web_options_codec : NULL,
-                           is_posted ? request->body : request->params, &arena, params, &options);
+        json_request(codec, is_posted ? &web_options_codec : NULL,
+                     is_posted ? request->body : request->params, &arena, params, &options);
     arena_wipe(&arena);
     arena_release(&arena);
     return status;

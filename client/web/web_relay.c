@@ -63,18 +63,17 @@ void web_relay_release(struct web_relay *relay)
     gate_destroy(relay->tries);
 }
 
-bool web_relay_print_metrics(const struct web_relay *relay, struct buffer *out)
+void web_relay_print_metrics(const struct web_relay *relay, struct buffer *out)
 {
-    return buffer_try_print(
-        out,
-        "# HELP muster_relay_requests_total Requests to the relay of this gateway.\n"
-        "# TYPE muster_relay_requests_total counter\n"
-        "muster_relay_requests_total{result=\"answered\"} %llu\n"
-        "muster_relay_requests_total{result=\"denied\"} %llu\n"
-        "muster_relay_requests_total{result=\"failed\"} %llu\n",
-        atomic_load(&relay->requests[WEB_RELAY_ANSWERED]),
-        atomic_load(&relay->requests[WEB_RELAY_DENIED]),
-        atomic_load(&relay->requests[WEB_RELAY_FAILED]));
+    buffer_print(out,
+                 "# HELP muster_relay_requests_total Requests to the relay of this gateway.\n"
+                 "# TYPE muster_relay_requests_total counter\n"
+                 "muster_relay_requests_total{result=\"answered\"} %llu\n"
+                 "muster_relay_requests_total{result=\"denied\"} %llu\n"
+                 "muster_relay_requests_total{result=\"failed\"} %llu\n",
+                 atomic_load(&relay->requests[WEB_RELAY_ANSWERED]),
+                 atomic_load(&relay->requests[WEB_RELAY_DENIED]),
+                 atomic_load(&relay->requests[WEB_RELAY_FAILED]));
 }
 
 /* ---- Sightings and links ---- */

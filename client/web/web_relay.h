@@ -48,7 +48,7 @@ void web_relay_release(struct web_relay *relay);
 void web_relay_handle(struct web_relay *relay, const struct web_request *request,
                       struct web_answer *answer);
 
-/* Append its counters, in Prometheus' text format. False: memory ran out. */
-bool web_relay_print_metrics(const struct web_relay *relay, struct buffer *out);
+/* Append its counters, in Prometheus' text format. */
+void web_relay_print_metrics(const struct web_relay *relay, struct buffer *out);
 
 #endif

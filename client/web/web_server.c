@@ -247,10 +247,9 @@ static enum MHD_Result send_answer(struct MHD_Connection *connection, struct web
 static struct web_answer refusal_of(unsigned status, struct status refusal)
 {
     struct web_answer answer = {.status = status, .type = "application/json"};
-    (void)buffer_try_print(
-        &answer.body,
-        "{\"code\":%d,\"message\":\"%s\",\"helps\":\"\",\"name\":\"%s\",\"values\":[]}",
-        (int)rpc_error_of_status(refusal.code), refusal.message, refusal.name);
+    buffer_print(&answer.body,
+                 "{\"code\":%d,\"message\":\"%s\",\"helps\":\"\",\"name\":\"%s\",\"values\":[]}",
+                 (int)rpc_error_of_status(refusal.code), refusal.message, refusal.name);
     return answer;
 }
 
@@ -512,8 +511,8 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
             struct web_answer answer = refusal_of(status, refusal);
             return send_answer(connection, &answer);
         }
-        *slot = alloc_try_zeroed(1, sizeof *exchange);
-        return *slot == NULL ? MHD_NO : MHD_YES;
+        *slot = alloc_zeroed(1, sizeof *exchange);
+        return MHD_YES;
     }
     struct web_request request = {.verb = verb, .path = path, .body = {data, *size}};
     if (*size > 0) {
@@ -565,12 +564,9 @@ static struct status keep_identity(struct web_server *server)
     if (!failed(status)) {
         memcpy(server->key_text.pages, options->key.data, options->key.size);
     }
-    server->certificate_text = alloc_try_zeroed(1, options->certificate.size + 1);
-    if (failed(status) || server->certificate_text == NULL) {
-        return failed(status) ? status : fail(STATUS_NO_MEMORY, "read the certificate");
-    }
+    server->certificate_text = alloc_zeroed(1, options->certificate.size + 1);
     memcpy(server->certificate_text, options->certificate.data, options->certificate.size);
-    return OK;
+    return status;
 }
 
 static struct status start_daemon(struct web_server *server)
@@ -602,10 +598,7 @@ static struct status start_daemon(struct web_server *server)
 
 struct status web_server_start(const struct web_server_options *options, struct web_server **out)
 {
-    struct web_server *server = alloc_try_zeroed(1, sizeof *server);
-    if (server == NULL) {
-        return fail(STATUS_NO_MEMORY, "start the server");
-    }
+    struct web_server *server = alloc_zeroed(1, sizeof *server);
     server->options = options;
     server->hosts.names = options->names;
     server->hosts.name_count = options->name_count;

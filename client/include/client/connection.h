@@ -79,8 +79,8 @@ MUST_USE struct status connection_open(const struct connection_options *options,
                                        struct connection **out);
 
 /* Speak over a connected stream socket, which belongs to the connection from now on. It cannot be
- * reopened. STATUS_NO_MEMORY leaves the socket to the caller. */
-MUST_USE struct status connection_adopt(int fd, struct connection **out);
+ * reopened. */
+MUST_USE struct connection *connection_adopt(int fd);
 
 void connection_close(struct connection *connection); /* NULL is ignored. */
 

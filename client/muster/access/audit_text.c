@@ -215,11 +215,11 @@ static struct slice fill(struct arena *arena, const char *sentence, struct slice
     char text[SENTENCE_SIZE];
     const char *star = strchr(sentence, '*');
     if (star == NULL) {
-        return arena_try_copy(arena, slice_of(sentence));
+        return arena_copy(arena, slice_of(sentence));
     }
     (void)snprintf(text, sizeof text, "%.*s%.*s%s", (int)(star - sentence), sentence,
                    SLICE_ARG(part), star + 1);
-    return arena_try_copy(arena, slice_of(text));
+    return arena_copy(arena, slice_of(text));
 }
 
 /* "tried to delete case *" for "deleted case *". */

@@ -16,11 +16,8 @@
 /* The node looks at so many lines at a time; a page of few that fit may take several. */
 static int read_audit(struct cli *cli, struct rpc_audit_query *query, struct rpc_audit *out)
 {
-    struct rpc_audit_line *rows = arena_try_alloc(&cli->arena, query->limit, sizeof(*rows));
+    struct rpc_audit_line *rows = arena_alloc(&cli->arena, query->limit, sizeof(*rows));
     size_t count = 0;
-    if (rows == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "read the audit log"));
-    }
     do {
         struct rpc_audit page = {0};
         int exit_code = cli_call(cli, RPC_AUDIT_LIST, query, &page);

@@ -111,10 +111,10 @@ static void offer_names(const struct line *line, enum rpc_method method)
     struct cli *cli = line->cli;
     struct rpc_empty empty = {0};
     struct connection_error error;
-    struct codec_list *list = arena_try_alloc(&cli->arena, 1, rpc_methods[method].result->size);
+    struct codec_list *list = arena_alloc(&cli->arena, 1, rpc_methods[method].result->size);
     cli->stale = true;
     cli->timeout_ms = cli->timeout_ms != 0 ? cli->timeout_ms : ASK_MS;
-    if (list == NULL || line->remote || failed(cli_try(cli, method, &empty, list, &error))) {
+    if (line->remote || failed(cli_try(cli, method, &empty, list, &error))) {
         return;
     }
     for (size_t i = 0; i < list->count; i++) {

@@ -104,19 +104,12 @@ const char *output_size(uint64_t size, char out[OUTPUT_TEXT_SIZE])
 
 const char *output_safe(struct arena *arena, struct slice text)
 {
-    struct slice copy = arena_try_copy(arena, text);
-    if (copy.data == NULL) {
-        return "";
-    }
-    char *bytes = arena_try_alloc(arena, copy.size + 1, 1);
-    if (bytes == NULL) {
-        return "";
-    }
+    char *bytes = arena_alloc(arena, text.size + 1, 1);
     size_t used = 0;
-    for (size_t at = 0; at < copy.size;) {
+    for (size_t at = 0; at < text.size;) {
         unsigned code;
-        size_t control_size = slice_control_at(copy, at, &code);
-        bytes[used] = ((const char *)copy.data)[at];
+        size_t control_size = slice_control_at(text, at, &code);
+        bytes[used] = ((const char *)text.data)[at];
         if (control_size > 0) {
             bytes[used] = '?';
         }

@@ -105,7 +105,7 @@ static bool has_pairs(const struct cli *cli)
 }
 
 /* The shell has taken the quotes off `file:"a b.pdf"`, if that is one argument of several. */
-static bool append_argument(const struct cli *cli, const char *argument, struct buffer *text)
+static void append_argument(const struct cli *cli, const char *argument, struct buffer *text)
 {
     const size_t key_size = strspn(argument, "-abcdefghijklmnopqrstuvwxyz_");
     const char *value = argument + key_size + (argument[key_size] == ':');
@@ -113,9 +113,9 @@ static bool append_argument(const struct cli *cli, const char *argument, struct 
         strchr(value, ' ') != NULL && strpbrk(value, ":\"") == NULL && *value != '(' &&
         strstr(value, " or ") == NULL) {
         search_value_print(text, (struct slice){argument, key_size}, slice_of(value));
-        return true;
+    } else {
+        buffer_print(text, "%s", argument);
     }
-    return buffer_try_print(text, "%s", argument);
 }
 
 /* A value of since: or until: becomes that of its option, which knows the local time. */
@@ -131,8 +131,8 @@ static bool set_time(struct cli *cli, const char *option, struct slice typed)
                         option + strlen("--"));
         return false;
     }
-    char *text = arena_try_alloc(&cli->arena, OUTPUT_TEXT_SIZE, 1);
-    if (text == NULL || !slice_to_text(typed, text, OUTPUT_TEXT_SIZE)) {
+    char *text = arena_alloc(&cli->arena, OUTPUT_TEXT_SIZE, 1);
+    if (!slice_to_text(typed, text, OUTPUT_TEXT_SIZE)) {
         (void)cli_explain_status(cli, fail(STATUS_NO_MEMORY, "read a search"));
         return false;
     }
@@ -144,17 +144,14 @@ static bool read_text(struct cli *cli, struct rpc_search *search)
 {
     struct buffer text = {0};
     struct search_terms terms = {0};
-    bool done = true;
-    for (size_t i = 0; i < cli->argument_count && done; i++) {
-        done = (i == 0 || buffer_try_append(&text, " ", 1)) &&
-               append_argument(cli, cli->arguments[i], &text);
+    for (size_t i = 0; i < cli->argument_count; i++) {
+        buffer_append(&text, " ", i > 0);
+        append_argument(cli, cli->arguments[i], &text);
     }
     search->key = slice_of(SEARCH_KEY_QUERY);
-    search->value = arena_try_copy(&cli->arena, buffer_slice(&text));
+    search->value = arena_copy(&cli->arena, buffer_slice(&text));
     buffer_release(&text);
-    struct status status = done && search->value.data != NULL
-                               ? search_terms_parse(search->value, &cli->arena, &terms)
-                               : fail(STATUS_NO_MEMORY, "read a search");
+    struct status status = search_terms_parse(search->value, &cli->arena, &terms);
     if (failed(status)) {
         char *line_end = strchr(status.message, '\n');
         (void)cli_usage(

@@ -46,11 +46,8 @@ bool status_view_is_from_leader(const struct rpc_cluster_status *status)
 struct codec_list status_view_problems(struct cli *cli, const struct rpc_cluster_status *status)
 {
     const struct rpc_problem *all = status->problems.items;
-    struct rpc_problem *shown = arena_try_alloc(&cli->arena, status->problems.count, sizeof *shown);
+    struct rpc_problem *shown = arena_alloc(&cli->arena, status->problems.count, sizeof *shown);
     size_t count = 0;
-    if (shown == NULL) {
-        return status->problems;
-    }
     for (size_t i = 0; i < status->problems.count; i++) {
         if (!rpc_problem_is_alert(status, &all[i])) {
             shown[count++] = all[i];

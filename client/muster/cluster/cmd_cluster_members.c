@@ -22,11 +22,8 @@ static int show_members(struct cli *cli, const void *result, bool compact)
     const struct rpc_members *members = result;
     const struct rpc_member *items = members->members.items;
     struct codec_list shown = {
-        .items = arena_try_alloc(&cli->arena, members->members.count + 1, sizeof(*items))};
+        .items = arena_alloc(&cli->arena, members->members.count + 1, sizeof(*items))};
     (void)compact;
-    if (shown.items == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the members"));
-    }
     for (size_t i = 0; i < members->members.count; i++) {
         if (!status_view_is_removed(&items[i]) || items[i].self || cli_has(cli, "--all")) {
             ((struct rpc_member *)shown.items)[shown.count++] = items[i];

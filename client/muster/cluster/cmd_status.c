@@ -175,7 +175,7 @@ static void fill_member_row(struct cli *cli, const struct rpc_member *member, bo
         .lag = !member->self && by_leader && member->heard_ms_ago == UINT64_MAX ? UINT64_MAX
                                                                                 : member->lag,
         .version = member->version,
-        .heard = arena_try_copy(&cli->arena, slice_of(heard)),
+        .heard = arena_copy(&cli->arena, slice_of(heard)),
         .address = member->rpc_address,
     };
 }
@@ -188,10 +188,7 @@ static int print_members(struct cli *cli, const struct codec_list *list, bool by
         {"VERSION", "version", COLUMN_TEXT}, {"LAST CONTACT", "heard", COLUMN_TEXT},
         {"ADDRESS", "address", COLUMN_TEXT},
     };
-    struct member_row *rows = arena_try_alloc(&cli->arena, list->count, sizeof(*rows));
-    if (rows == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the members"));
-    }
+    struct member_row *rows = arena_alloc(&cli->arena, list->count, sizeof(*rows));
     struct codec_list shown = {.items = rows};
     const struct rpc_member *members = list->items;
     for (size_t i = 0; i < list->count; i++) {

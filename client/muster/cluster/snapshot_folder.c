@@ -45,8 +45,8 @@ bool snapshot_folder_is_remote(const char *path)
 bool snapshot_folder_peek(const char *path, struct arena *arena, struct snapshot_header *out)
 {
     size_t size = SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX;
-    void *lead = arena_try_alloc(arena, size, 1);
-    int fd = lead == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    void *lead = arena_alloc(arena, size, 1);
+    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0) {
         return false;
     }

@@ -26,17 +26,14 @@ static int read_alerts(struct cli *cli, struct rpc_alerts *out)
     do {
         *out = (struct rpc_alerts){0};
         exit_code = cli_call(cli, RPC_ALERT_LIST, &query, out);
-        if (exit_code == 0 && !buffer_try_append(&rows, out->alerts.items,
-                                                 out->alerts.count * sizeof(struct rpc_alert))) {
-            exit_code = cli_explain_status(cli, fail(STATUS_NO_MEMORY, "list the alerts"));
+        if (exit_code == 0) {
+            buffer_append(&rows, out->alerts.items, out->alerts.count * sizeof(struct rpc_alert));
         }
         query.before = out->next;
     } while (exit_code == 0 && query.before != 0);
-    out->alerts = (struct codec_list){arena_try_alloc(&cli->arena, rows.size, 1),
+    out->alerts = (struct codec_list){arena_alloc(&cli->arena, rows.size, 1),
                                       rows.size / sizeof(struct rpc_alert)};
-    if (out->alerts.items == NULL) {
-        exit_code = cli_explain_status(cli, fail(STATUS_NO_MEMORY, "list the alerts"));
-    } else if (rows.size > 0) {
+    if (rows.size > 0) {
         memcpy(out->alerts.items, rows.data, rows.size);
     }
     buffer_release(&rows);

@@ -133,10 +133,7 @@ static struct status take_values(struct cli *cli, size_t first, struct values *o
 {
     struct status status = OK;
     *out = (struct values){
-        .items = arena_try_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *out->items)};
-    if (out->items == NULL) {
-        return fail(STATUS_NO_MEMORY, "read the observables");
-    }
+        .items = arena_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *out->items)};
     for (size_t i = first; i < cli->argument_count && !failed(status); i++) {
         struct slice text = slice_of(cli->arguments[i]);
         bool is_stdin = strcmp(cli->arguments[i], "-") == 0;
@@ -176,7 +173,7 @@ static void show_list(struct cli *cli, const char *title, const char *field_name
 }
 
 /* On the wire, `messages` includes the web requests. Scripts count originals, as in a search. */
-static int show_observables(struct cli *cli, const struct rpc_case *casebook)
+static void show_observables(struct cli *cli, const struct rpc_case *casebook)
 {
     static const struct column columns[] = {
         {"TYPE", "type", COLUMN_TEXT},
@@ -190,10 +187,7 @@ static int show_observables(struct cli *cli, const struct rpc_case *casebook)
     const struct rpc_case_observable *items = casebook->observables.items;
     struct rpc_case shown = *casebook;
     struct rpc_case_observable *rows =
-        arena_try_alloc(&cli->arena, shown.observables.count, sizeof *rows);
-    if (rows == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the case"));
-    }
+        arena_alloc(&cli->arena, shown.observables.count, sizeof *rows);
     for (size_t i = 0; i < shown.observables.count; i++) {
         rows[i] = items[i];
         rows[i].messages =
@@ -203,7 +197,6 @@ static int show_observables(struct cli *cli, const struct rpc_case *casebook)
     }
     shown.observables.items = rows;
     show_list(cli, "Observables", "observables", &shown, columns, sizeof columns / sizeof *columns);
-    return 0;
 }
 
 static void tell_address_counts(const struct rpc_case *casebook)
@@ -298,7 +291,9 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
     };
     int exit_code =
         output_facts(cli, &rpc_case_codec, casebook, facts, sizeof facts / sizeof *facts);
-    exit_code = exit_code != 0 ? exit_code : show_observables(cli, casebook);
+    if (exit_code == 0) {
+        show_observables(cli, casebook);
+    }
     show_list(cli, "Notes", "notes", casebook, notes, sizeof notes / sizeof *notes);
     show_actions(cli, casebook->id);
     show_list(cli, "Related cases", "related", casebook, related, sizeof related / sizeof *related);
@@ -450,12 +445,9 @@ static struct status take_present(struct cli *cli, const struct rpc_case *casebo
                                   struct values *out)
 {
     struct values typed = {
-        .items = arena_try_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *typed.items)};
+        .items = arena_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *typed.items)};
     *out = (struct values){
-        .items = arena_try_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *out->items)};
-    if (out->items == NULL || typed.items == NULL) {
-        return fail(STATUS_NO_MEMORY, "read the observables");
-    }
+        .items = arena_alloc(&cli->arena, RPC_CASE_OBSERVABLES_MAX, sizeof *out->items)};
     for (size_t i = first; i < cli->argument_count; i++) {
         struct slice wanted = slice_of(cli->arguments[i]);
         typed.count = 0;

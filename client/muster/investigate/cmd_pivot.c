@@ -180,7 +180,7 @@ static struct shown shown_of(struct cli *cli, const struct rpc_verdict *verdict)
     return (struct shown){
         .value = verdict->value,
         .disposition = verdict->disposition,
-        .say = arena_try_copy(&cli->arena, slice_of(say)),
+        .say = arena_copy(&cli->arena, slice_of(say)),
         .at_ms = verdict->at_ms,
         .why = verdict->why,
         .until_ms = verdict->until_ms,
@@ -199,10 +199,7 @@ static int show_verdicts(struct cli *cli, const struct codec_list *verdicts)
         {"UNTIL", "until_ms", COLUMN_TIME},
         {"NOTE", "what", COLUMN_TEXT},
     };
-    struct shown *rows = arena_try_alloc(&cli->arena, verdicts->count, sizeof *rows);
-    if (rows == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the verdicts"));
-    }
+    struct shown *rows = arena_alloc(&cli->arena, verdicts->count, sizeof *rows);
     for (size_t i = 0; i < verdicts->count; i++) {
         rows[i] = shown_of(cli, (const struct rpc_verdict *)verdicts->items + i);
     }

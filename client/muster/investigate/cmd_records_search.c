@@ -30,13 +30,13 @@ struct slice record_text(struct cli *cli, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    return arena_try_copy(&cli->arena, slice_of(text));
+    return arena_copy(&cli->arena, slice_of(text));
 }
 
 struct slice record_name(struct cli *cli, const struct message_record *record)
 {
     char id[RECORD_ID_SIZE];
-    return arena_try_copy(&cli->arena, slice_of(message_record_id(record, id)));
+    return arena_copy(&cli->arena, slice_of(message_record_id(record, id)));
 }
 
 /* A row of the table: the message's own fields beside those of the cluster. */
@@ -164,8 +164,7 @@ static bool list_cell(struct cli *cli, const struct message_record *record, stru
 {
     struct buffer all = {0};
     bool done = list(&all, record);
-    *out = arena_try_copy(&cli->arena, buffer_slice(&all));
-    done = done && out->size == all.size;
+    *out = arena_copy(&cli->arena, buffer_slice(&all));
     buffer_release(&all);
     return done;
 }
@@ -414,7 +413,7 @@ static void print_terms(struct cli *cli, const struct codec_list *list)
         const struct rpc_term *term = (const struct rpc_term *)list->items + i;
         const struct rpc_search_key *values = term->values.items;
         for (size_t k = 0; k < term->values.count; k++) {
-            (void)buffer_try_print(&text, "%s", k > 0 ? " or " : term->excludes ? " -" : " ");
+            buffer_print(&text, "%s", k > 0 ? " or " : term->excludes ? " -" : " ");
             search_value_print(&text, values[k].key, values[k].value);
         }
     }

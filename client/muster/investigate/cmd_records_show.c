@@ -325,10 +325,7 @@ static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t cou
                 2 * record->outcomes.count + record->quarantine_events.count +
                 record->actions.count + rows[i].history.count;
     }
-    steps.items = arena_try_alloc(&cli->arena, most, sizeof(*steps.items));
-    if (steps.items == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show a message"));
-    }
+    steps.items = arena_alloc(&cli->arena, most, sizeof(*steps.items));
     for (size_t i = 0; i < count; i++) {
         add_steps(&steps, &rows[i]);
     }

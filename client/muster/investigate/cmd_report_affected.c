@@ -50,11 +50,8 @@ static int print_rows(struct cli *cli, const struct rpc_affected_list *list, boo
         {is_web ? "URL" : "SUBJECT", "detail", COLUMN_TEXT},
     };
     const struct rpc_affected_row *rows = list->rows.items;
-    struct rpc_affected_row *shown = arena_try_alloc(&cli->arena, list->rows.count, sizeof *shown);
+    struct rpc_affected_row *shown = arena_alloc(&cli->arena, list->rows.count, sizeof *shown);
     size_t count = 0;
-    if (shown == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "write the list"));
-    }
     for (size_t i = 0; i < list->rows.count; i++) {
         shown[count] = rows[i];
         if (rows[i].wrapped) {
@@ -273,10 +270,7 @@ static int run_report_held(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_held_codec, &held, &exit_code)) {
         return exit_code;
     }
-    struct place_row *rows = arena_try_alloc(&cli->arena, held.places.count, sizeof *rows);
-    if (rows == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show held mail"));
-    }
+    struct place_row *rows = arena_alloc(&cli->arena, held.places.count, sizeof *rows);
     for (size_t i = 0; i < held.places.count; i++) {
         rows[i].place = ((const struct rpc_held_place *)held.places.items)[i];
         rows[i].why = why_of(cli, &rows[i].place);

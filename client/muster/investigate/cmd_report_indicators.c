@@ -250,17 +250,15 @@ static int run_report_indicators(struct cli *cli)
     struct rpc_indicator_query query = {0};
     struct buffer text = {0};
     struct lookup lookup = {
-        .indicators.items = arena_try_alloc(&cli->arena, INDICATORS_MAX + INDICATOR_ROWS_MAX,
-                                            sizeof(struct rpc_indicator_row)),
-        .unread.items = arena_try_alloc(&cli->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
+        .indicators.items = arena_alloc(&cli->arena, INDICATORS_MAX + INDICATOR_ROWS_MAX,
+                                        sizeof(struct rpc_indicator_row)),
+        .unread.items = arena_alloc(&cli->arena, INDICATOR_UNREAD_MAX, sizeof(struct slice)),
     };
     if (!cli_time_ms(cli, "--since", &query.since_ms) ||
         !cli_time_ms(cli, "--until", &query.until_ms)) {
         return CLI_EXIT_USAGE;
     }
-    const struct status status = lookup.indicators.items != NULL && lookup.unread.items != NULL
-                                     ? cmd_indicators_read(cli->arguments[0], &text)
-                                     : fail(STATUS_NO_MEMORY, "read a list");
+    const struct status status = cmd_indicators_read(cli->arguments[0], &text);
     cli->timeout_ms = cli->timeout_ms == 0 ? PATIENCE_MS : cli->timeout_ms;
     int exit_code = failed(status) ? cli_explain_status(cli, status)
                                    : ask(cli, &query, buffer_slice(&text), &lookup);

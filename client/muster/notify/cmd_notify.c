@@ -90,11 +90,8 @@ struct notifier {
 static struct status decode_state(struct notifier *notifier, struct state *out)
 {
     struct arena *arena = &notifier->cli->arena;
-    struct notices *channels = arena_try_alloc(arena, NOTICE_CHANNEL_COUNT, sizeof *channels);
+    struct notices *channels = arena_alloc(arena, NOTICE_CHANNEL_COUNT, sizeof *channels);
     struct state kept = {0};
-    if (channels == NULL) {
-        return fail(STATUS_NO_MEMORY, "list the problems");
-    }
     out->channels = (struct codec_list){channels, NOTICE_CHANNEL_COUNT};
     if (notifier->text.size == 0) {
         return OK;
@@ -172,7 +169,7 @@ static void explain_trouble(struct notifier *notifier, const struct connection_e
                    (int)strcspn(error->message, "\n"), error->message);
     struct slice what = slice_cut(slice_of(text), RPC_TEXT_SIZE_MAX);
     notifier->trouble = (struct rpc_problem){
-        .what = slice_is_text(what) ? arena_try_copy(&notifier->cli->arena, what)
+        .what = slice_is_text(what) ? arena_copy(&notifier->cli->arena, what)
                                     : slice_of("musterd reports no status"),
         .remedy =
             slice_of(answers ? "`muster status` on that node says what to do."
@@ -282,12 +279,9 @@ static struct codec_list problems_and_alerts(struct notifier *notifier,
 {
     struct cli *cli = notifier->cli;
     const struct codec_list shown = status_view_problems(cli, status);
-    struct rpc_problem *all = arena_try_alloc(
+    struct rpc_problem *all = arena_alloc(
         &cli->arena, shown.count + status->events.count + RPC_ALERTS_MAX + 1, sizeof *all);
     size_t count = shown.count;
-    if (all == NULL) {
-        return status->problems;
-    }
     if (count > 0) {
         memcpy(all, shown.items, count * sizeof *all);
     }
@@ -323,10 +317,10 @@ static void add_matches(struct cli *cli, struct codec_list *problems)
 {
     const uint64_t now_ms = clock_now_ms();
     const size_t end = problems->count + MATCHES_MAX;
-    struct rpc_problem *all = arena_try_alloc(&cli->arena, end + 1, sizeof *all);
+    struct rpc_problem *all = arena_alloc(&cli->arena, end + 1, sizeof *all);
     struct rpc_search search;
     struct rpc_records page = {0};
-    if (all == NULL || !record_search_read(cli, &search)) {
+    if (!record_search_read(cli, &search)) {
         return;
     }
     search.each_revision = true;
@@ -500,7 +494,8 @@ static struct status report(struct notifier *notifier, enum notice_channel chann
         notices->failed_ms = notices->failed_ms != 0 ? 1 : 0;
     }
     choose_sender(notifier, channel, notices, &look);
-    struct status status = notices_update(notices, &look, &cli->arena, &due);
+    struct status status = OK;
+    notices_update(notices, &look, &cli->arena, &due);
     /* Only a message that arrives shows that a channel works again. */
     struct notice test = {
         .problem = {.what = slice_of("this host could not send notices; this test has arrived"),
@@ -514,7 +509,7 @@ static struct status report(struct notifier *notifier, enum notice_channel chann
     if ((notices_update_deferred(notices, &look) || due.count > 0) && notices->deferred.count > 0) {
         send_deferred(notifier, notices, look.now_ms);
     }
-    if (!failed(status) && due.count > 0) {
+    if (due.count > 0) {
         status = send_due(notifier, channel, notices, &look, due);
     }
     tell_node(notifier, channel, notices, look.now_ms);

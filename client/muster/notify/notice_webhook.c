@@ -38,9 +38,7 @@ static bool is_local(const char *url)
 /* As a C string. The path stands in no error either: somebody may have given the URL in its place. */
 static struct status read_url(const char *path, struct buffer *url)
 {
-    if (!buffer_try_reserve(url, 2 * (size_t)URL_SIZE_MAX)) {
-        return fail(STATUS_NO_MEMORY, "read the URL");
-    }
+    buffer_reserve(url, 2 * (size_t)URL_SIZE_MAX);
     if (failed(typed_text_read(path, URL_SIZE_MAX, url))) {
         return fail(STATUS_IO,
                     "--webhook-file must name a small text file that this user can read");
@@ -48,9 +46,7 @@ static struct status read_url(const char *path, struct buffer *url)
     while (url->size > 0 && strchr(" \t\n", url->data[url->size - 1]) != NULL) {
         url->size--;
     }
-    if (!buffer_try_append(url, "", 1)) {
-        return fail(STATUS_NO_MEMORY, "read the URL");
-    }
+    buffer_append(url, "", 1);
     return strcspn(url->data, " \t\n") == url->size - 1 &&
                    (strncmp(url->data, "https://", 8) == 0 || is_local(url->data))
                ? OK

@@ -181,15 +181,12 @@ static bool may_send(struct notices *notices, const struct notices_look *look)
            has_passed(look, notices->failed_ms, look->delay_ms);
 }
 
-struct status notices_update(struct notices *notices, const struct notices_look *look,
-                             struct arena *arena, struct codec_list *due)
+void notices_update(struct notices *notices, const struct notices_look *look, struct arena *arena,
+                    struct codec_list *due)
 {
     bool seen[NOTICES_MAX] = {0};
-    struct notice *items = arena_try_alloc(arena, NOTICES_MAX, sizeof *items);
-    struct notice *due_items = arena_try_alloc(arena, NOTICES_MAX, sizeof *items);
-    if (items == NULL || due_items == NULL) {
-        return fail(STATUS_NO_MEMORY, "list the problems");
-    }
+    struct notice *items = arena_alloc(arena, NOTICES_MAX, sizeof *items);
+    struct notice *due_items = arena_alloc(arena, NOTICES_MAX, sizeof *items);
     size_t count = notices->list.count < NOTICES_MAX ? notices->list.count : NOTICES_MAX;
     if (count > 0) {
         memcpy(items, notices->list.items, count * sizeof *items);
@@ -219,7 +216,6 @@ struct status notices_update(struct notices *notices, const struct notices_look 
         items[kept++] = items[i];
     }
     notices->list.count = kept;
-    return OK;
 }
 
 bool notices_is_retry_due(const struct notices *notices, const struct notices_look *look)

@@ -63,9 +63,9 @@ struct notices_look {
 };
 
 /* Enter what was seen; the books borrow from the look and the arena. `due` gets what is to be sent now, as
- * struct notice. STATUS_NO_MEMORY. */
-MUST_USE struct status notices_update(struct notices *notices, const struct notices_look *look,
-                                      struct arena *arena, struct codec_list *due);
+ * struct notice. */
+void notices_update(struct notices *notices, const struct notices_look *look, struct arena *arena,
+                    struct codec_list *due);
 
 /* Whether the last attempt failed, it is time for another, and this node has no notice to make it with. */
 bool notices_is_retry_due(const struct notices *notices, const struct notices_look *look);

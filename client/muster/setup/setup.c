@@ -8,7 +8,6 @@
 #include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 bool setup_will(struct setup *setup, const char *format, ...)
 {
@@ -32,10 +31,8 @@ char *setup_text(struct setup *setup, const char *format, ...)
     va_start(arguments, format);
     const int size = vsnprintf(NULL, 0, format, arguments);
     va_end(arguments);
-    char *text = size < 0 ? NULL : arena_try_alloc(&setup->cli->arena, (size_t)size + 1, 1);
-    if (text == NULL) {
-        exit(setup_result(setup, fail(STATUS_NO_MEMORY, "set this host up")));
-    }
+    assert(size >= 0);
+    char *text = arena_alloc(&setup->cli->arena, (size_t)size + 1, 1);
     va_start(arguments, format);
     (void)vsnprintf(text, (size_t)size + 1, format, arguments);
     va_end(arguments);

@@ -116,28 +116,29 @@ void cmd_print_retention_line(struct cli *cli, const struct rpc_retention *reten
 #define FUTURE_ADVICE                                                                              \
     "For dates in the future, check the leader's clock, then: muster retention confirm future"
 
-static bool add_reason_text(const struct rpc_retention *retention,
+static void add_reason_text(const struct rpc_retention *retention,
                             const struct rpc_deletion_plan *plan, struct buffer *out)
 {
     const struct rpc_retention_kind *kinds = retention->kinds.items;
     char days[OUTPUT_TEXT_SIZE];
     for (size_t i = 0; i < retention->kinds.count; i++) {
         if (slice_is(plan->reason, "age") && slice_equal(kinds[i].kind, plan->kind)) {
-            return buffer_try_print(out, "older than %s", days_text(kinds[i].days, days));
+            buffer_print(out, "older than %s", days_text(kinds[i].days, days));
+            return;
         }
     }
     if (slice_is(plan->reason, "future")) {
         const bool is_archived = retention->has_archive && plan->records > 0;
-        return buffer_try_print(out, "in the future by the leader's clock%s",
-                                is_archived ? " (searches will not find these in the archive)"
-                                            : "");
+        buffer_print(out, "in the future by the leader's clock%s",
+                     is_archived ? " (searches will not find these in the archive)" : "");
+        return;
     }
-    return buffer_try_print(out, "beyond %s",
-                            slice_is(plan->reason, "space") ? "store_size_max_mib" : "records_max");
+    buffer_print(out, "beyond %s",
+                 slice_is(plan->reason, "space") ? "store_size_max_mib" : "records_max");
 }
 
 /* "1,200 mail records from ... to ..., older than 90 days" */
-static bool add_plan_text(struct cli *cli, const struct rpc_retention *retention,
+static void add_plan_text(struct cli *cli, const struct rpc_retention *retention,
                           const struct rpc_deletion_plan *plan, struct buffer *out)
 {
     const char *kind = output_safe(&cli->arena, plan->kind);
@@ -146,16 +147,14 @@ static bool add_plan_text(struct cli *cli, const struct rpc_retention *retention
     char text[OUTPUT_TEXT_SIZE];
     const char *newest = output_time(plan->before_ms - 1, text);
     if (slice_is(plan->reason, "future") && plan->records == 0) {
-        return buffer_try_print(out,
-                                "no %s records, only the note that some up to %s are missing, ",
-                                kind, newest) &&
-               add_reason_text(retention, plan, out);
+        buffer_print(out, "no %s records, only the note that some up to %s are missing, ", kind,
+                     newest);
+    } else {
+        buffer_print(out, "%s%s %s record%s from %s to %s, ", plan->is_estimate ? "about " : "",
+                     output_count(plan->records, count), kind, plan->records == 1 ? "" : "s",
+                     output_time(plan->from_ms, from), newest);
     }
-    return buffer_try_print(out, "%s%s %s record%s from %s to %s, ",
-                            plan->is_estimate ? "about " : "", output_count(plan->records, count),
-                            kind, plan->records == 1 ? "" : "s", output_time(plan->from_ms, from),
-                            newest) &&
-           add_reason_text(retention, plan, out);
+    add_reason_text(retention, plan, out);
 }
 
 void cmd_print_plans(struct cli *cli, const struct rpc_retention *retention, FILE *out)
@@ -165,7 +164,7 @@ void cmd_print_plans(struct cli *cli, const struct rpc_retention *retention, FIL
     bool future_waits = false;
     for (size_t i = 0; i < retention->plans.count; i++) {
         struct buffer text = {0};
-        (void)add_plan_text(cli, retention, &plans[i], &text);
+        add_plan_text(cli, retention, &plans[i], &text);
         (void)fprintf(out, "%s %.*s\n", plans[i].waits ? "waiting " : "due     ",
                       SLICE_ARG(buffer_slice(&text)));
         const bool is_future = slice_is(plans[i].reason, "future");
@@ -300,12 +299,11 @@ static bool confirm_setting(struct cli *cli, const struct rpc_retention *present
             slice_is(wanted->outlook, "converting") ||
             (new[i].records > 0 && new[i].oldest_ms + (new[i].days *DAY_MS) < now_ms);
         if (plan != NULL && new[i].days != old[i].days && (is_shorter || !plan->waits)) {
-            (void)buffer_try_print(&losses, "%s", joint);
-            (void)add_plan_text(cli, wanted, plan, &losses);
+            buffer_print(&losses, "%s", joint);
+            add_plan_text(cli, wanted, plan, &losses);
         } else if (plan == NULL && is_shorter && has_older) {
-            (void)buffer_try_print(&losses, "%s%s older than %s", joint,
-                                   output_safe(&cli->arena, new[i].kind),
-                                   days_text(new[i].days, days));
+            buffer_print(&losses, "%s%s older than %s", joint,
+                         output_safe(&cli->arena, new[i].kind), days_text(new[i].days, days));
         }
     }
     const bool proceeds = losses.size == 0 || ask_to_delete(cli, wanted, &losses, exit_code);
@@ -403,8 +401,8 @@ static void describe_selected(struct cli *cli, const struct rpc_retention *reten
     const struct rpc_deletion_plan *plans = retention->plans.items;
     for (size_t i = 0; i < retention->plans.count; i++) {
         if (is_selected(&plans[i], kind)) {
-            (void)buffer_try_print(out, "%s", out->size > 0 ? "; and " : "");
-            (void)add_plan_text(cli, retention, &plans[i], out);
+            buffer_print(out, "%s", out->size > 0 ? "; and " : "");
+            add_plan_text(cli, retention, &plans[i], out);
         }
     }
 }

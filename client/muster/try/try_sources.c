@@ -88,25 +88,14 @@ static struct status fail_too_many(void)
                 TRY_SOURCES_MAX);
 }
 
-/* NULL when memory runs out. */
-static const char *copy_text(struct arena *arena, struct slice text)
-{
-    char whole[PATH_MAX];
-    (void)slice_to_text(slice_cut(text, sizeof(whole) - 1), whole, sizeof(whole));
-    return arena_try_copy(arena, (struct slice){whole, strlen(whole) + 1}).data;
-}
-
 static struct status add_group(struct survey *survey, const char *path, struct slice subfolder)
 {
     if (survey->group_count == TRY_SOURCES_MAX) {
         return fail_too_many();
     }
-    const struct group group = {.path = copy_text(survey->arena, slice_of(path)),
-                                .subfolder = copy_text(survey->arena, subfolder)};
-    if (group.path == NULL || group.subfolder == NULL) {
-        return fail(STATUS_NO_MEMORY, "list the logs");
-    }
-    survey->groups[survey->group_count++] = group;
+    survey->groups[survey->group_count++] =
+        (struct group){.path = arena_copy(survey->arena, slice_of(path)).data,
+                       .subfolder = arena_copy(survey->arena, subfolder).data};
     return OK;
 }
 
@@ -142,8 +131,8 @@ static void count_foreign(struct try_sources *sources, const char *path)
 {
     const char *slash = strrchr(path, '/');
     struct buffer name = {0};
-    if (sources->foreign_count < TRY_NAMES_MAX &&
-        text_append_clean(&name, slice_of(slash == NULL ? path : slash + 1))) {
+    if (sources->foreign_count < TRY_NAMES_MAX) {
+        text_append_clean(&name, slice_of(slash == NULL ? path : slash + 1));
         (void)slice_to_text(slice_cut(buffer_slice(&name), TRY_NAME_SIZE - 1),
                             sources->foreign_names[sources->foreign_count], TRY_NAME_SIZE);
     }
@@ -304,10 +293,9 @@ static struct status add_folder(struct try_sources *sources, FTS *walk, const FT
 static void skip_folder(FTS *walk, FTSENT *folder, const char *why)
 {
     struct buffer path = {0};
-    if (text_append_clean(&path, slice_of(folder->fts_path))) {
-        (void)fprintf(stderr, "%.*s is not read: %s. Name it to have it read.\n",
-                      SLICE_ARG(buffer_slice(&path)), why);
-    }
+    text_append_clean(&path, slice_of(folder->fts_path));
+    (void)fprintf(stderr, "%.*s is not read: %s. Name it to have it read.\n",
+                  SLICE_ARG(buffer_slice(&path)), why);
     buffer_release(&path);
     (void)fts_set(walk, folder, FTS_SKIP);
 }

@@ -185,7 +185,7 @@ static void world_open(struct world *world, const char *script)
     world->peer.go = go[0];
     world->peer.script = script;
     world->go = go[1];
-    CHECK_OK(connection_adopt(ends[0], &world->connection));
+    world->connection = connection_adopt(ends[0]);
     CHECK(pthread_create(&world->thread, NULL, run_peer, &world->peer) == 0);
 }
 

@@ -507,7 +507,7 @@ static void test_encoded_words(void **state)
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         struct slice seen;
         check_row(rows[i].text);
-        CHECK(text_decode_words(&decoder, slice_of(rows[i].text), &seen));
+        seen = text_decode_words(&decoder, slice_of(rows[i].text));
         CHECK_SLICE(seen, slice_of(rows[i].seen));
     }
     text_decoder_release(&decoder);
