@@ -5,14 +5,13 @@
  */
 #include "client/json_params.h"
 
-#include <errno.h>
 #include <jansson.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/clock.h"
 #include "base/hex.h"
+#include "base/number.h"
 #include "base/secret.h"
 #include "catalogue/fields.h"
 #include "client/json_view.h"
@@ -28,15 +27,6 @@ static struct status wrong(const struct codec_field *field, const char *wanted)
 static struct slice text_of(const json_t *value)
 {
     return (struct slice){.data = json_string_value(value), .size = json_string_length(value)};
-}
-
-/* Digits only: ids of nodes, and what is too large for a JSON number. */
-static bool read_digits(const char *text, uint64_t *out)
-{
-    char *end = NULL;
-    errno = 0;
-    *out = strtoull(text, &end, 10);
-    return text[0] >= '0' && text[0] <= '9' && *end == '\0' && errno == 0;
 }
 
 /* RFC 3339; and, as the page's addresses have them, whole minutes without seconds: "2026-01-31T08:00Z". */
@@ -58,7 +48,7 @@ static struct status read_number(const struct codec_field *field, const json_t *
         *out = (uint64_t)json_integer_value(value);
         return OK;
     }
-    return json_is_string(value) && read_digits(json_string_value(value), out)
+    return json_is_string(value) && number_parse(text_of(value), UINT64_MAX, out)
                ? OK
                : fail_as(STATUS_INVALID, CODED_JSON_NOT_NUMBER(field->name));
 }

@@ -6,8 +6,8 @@
 #include "access_line.h"
 
 #include <arpa/inet.h>
-#include <ctype.h>
 
+#include "base/hex.h"
 #include "mail_logs_line.h"
 #include "text_scan.h"
 
@@ -143,12 +143,8 @@ bool access_take_tag(struct slice word, struct access_line *out)
 
 static bool is_digest(struct slice text)
 {
-    const unsigned char *bytes = text.data;
-    bool fits = text.size == SHA256_DIGITS;
-    for (size_t i = 0; fits && i < text.size; i++) {
-        fits = isxdigit(bytes[i]) != 0;
-    }
-    return fits;
+    uint8_t digest[SHA256_DIGITS / 2];
+    return hex_decode(text, digest, sizeof digest);
 }
 
 static bool is_number(struct slice text)

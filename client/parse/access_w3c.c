@@ -7,8 +7,8 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
+#include "base/text.h"
 #include "text_scan.h"
 
 /* Checkpoints hold these letters: never changed. */
@@ -82,8 +82,7 @@ struct row {
 static enum column column_of(struct slice name)
 {
     for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
-        if (strlen(fields[i].name) == name.size &&
-            strncasecmp(fields[i].name, name.data, name.size) == 0) {
+        if (slice_is_caseless(name, fields[i].name)) {
             return fields[i].column;
         }
     }

@@ -115,8 +115,7 @@ size_t siem_csv_count(struct slice line, char delimiter)
     return count;
 }
 
-static void add_column(struct siem_csv *csv, struct buffer *columns,
-                       const struct siem_column *column)
+static void add_column(struct buffer *columns, const struct siem_column *column)
 {
     if (columns->size < SIEM_CSV_COLUMNS_MAX * sizeof(*column)) {
         siem_rows_append(columns, column, sizeof(*column));
@@ -131,7 +130,7 @@ static void end_title_line(struct siem_csv *csv)
     csv->title_line_count -= csv->title_line_count > 0;
     while (is_header && scan_title(&rest, csv->delimiter, &title)) {
         const struct siem_column column = siem_column_of(title);
-        add_column(csv, &csv->columns, &column);
+        add_column(&csv->columns, &column);
         csv->column_count++;
         csv->state = SIEM_CSV_CELL;
     }
@@ -155,7 +154,7 @@ static void note_title(struct siem_csv *csv, struct slice cell, bool is_usual)
     const bool names_line = column.hash == csv->rows->usual_hash || is_line_title(title);
     csv->is_data = !names_line && ((is_usual && slice_has(title, " ")) || is_data(title));
     csv->names_line = csv->names_line || (names_line && title.size > 0);
-    add_column(csv, &csv->titles, &column);
+    add_column(&csv->titles, &column);
 }
 
 static void end_cell(struct siem_csv *csv, bool is_last)

@@ -128,8 +128,8 @@ static struct slice event_of(struct slice value)
     return mail_frame_parse(line, &frame) ? frame.text : line;
 }
 
-static void choose(struct siem_rows *rows, struct siem_choice *choice,
-                   const struct siem_column *column, unsigned rank, struct slice value)
+static void choose(struct siem_choice *choice, const struct siem_column *column, unsigned rank,
+                   struct slice value)
 {
     choice->column = *column;
     choice->rank = rank;
@@ -181,7 +181,7 @@ static bool offer_line(struct siem_rows *rows, const struct siem_column *column,
                                           : !has_part(row, held, event_of(value));
     }
     if (is_better) {
-        choose(rows, &row->line, column, grade, value);
+        choose(&row->line, column, grade, value);
     }
     return grade != SIEM_GRADE_USUAL;
 }
@@ -205,7 +205,7 @@ static void offer_time(struct siem_rows *rows, const struct siem_column *column,
     }
     if (rank > choice->rank ||
         (rank > 0 && choice->rank == rank && column->time_rank > choice->column.time_rank)) {
-        choose(rows, choice, column, rank, value);
+        choose(choice, column, rank, value);
     }
 }
 
@@ -266,7 +266,7 @@ static void offer_host(struct siem_rows *rows, const struct siem_column *column,
         rank = SIEM_HOST_DISPLAYED;
     }
     if (rank > row->host.rank && syslog_is_host(value)) {
-        choose(rows, &row->host, column, rank, value);
+        choose(&row->host, column, rank, value);
     }
 }
 

@@ -11,30 +11,10 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 
 /* Functions that take a literal are inline: the compiler then knows its size, and compares in place. */
-
-/* Decimal digits up to `max`; more than that is no number. */
-static inline bool scan_number(struct slice *rest, uint64_t max, uint64_t *out)
-{
-    const char *bytes = rest->data;
-    uint64_t number = 0;
-    size_t i = 0;
-    for (; i < rest->size && bytes[i] >= '0' && bytes[i] <= '9'; i++) {
-        uint64_t digit = (uint64_t)(bytes[i] - '0');
-        if (number > max / 10 || digit > max - number * 10) {
-            return false;
-        }
-        number = number * 10 + digit;
-    }
-    if (i == 0) {
-        return false;
-    }
-    *out = number;
-    *rest = (struct slice){.data = bytes + i, .size = rest->size - i};
-    return true;
-}
 
 /* Bytes up to the next blank or the end, at least one, and the blanks after them. */
 bool scan_word(struct slice *rest, struct slice *out);

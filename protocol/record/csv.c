@@ -6,7 +6,8 @@
 #include "protocol/csv.h"
 
 #include <string.h>
-#include <strings.h>
+
+#include "base/text.h"
 
 /* Signs of full width count as the others in Japanese spreadsheets. */
 static bool is_formula(struct slice text)
@@ -24,8 +25,7 @@ static bool is_formula(struct slice text)
         "\xEF\xBC\xA0",
     };
     for (size_t i = 0; i < sizeof begins / sizeof begins[0]; i++) {
-        size_t size = strlen(begins[i]);
-        if (text.size >= size && memcmp(text.data, begins[i], size) == 0) {
+        if (slice_begins(text, begins[i])) {
             return true;
         }
     }
@@ -55,7 +55,7 @@ bool csv_text(struct buffer *out, struct slice text, const char *end)
 static bool is_among(const struct slice *names, size_t count, struct slice name)
 {
     for (size_t i = 0; i < count; i++) {
-        if (names[i].size == name.size && strncasecmp(names[i].data, name.data, name.size) == 0) {
+        if (slice_equal_caseless(names[i], name)) {
             return true;
         }
     }

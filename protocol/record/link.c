@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/hex.h"
 #include "base/text.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -114,20 +115,15 @@ static int value_of(char byte, const char *digits)
     return found == NULL ? -1 : (int)(found - digits);
 }
 
-static int hex_value(char byte)
-{
-    const int lower = value_of(byte, "0123456789abcdef");
-    return lower >= 0 ? lower : value_of(byte, "0123456789ABCDEF");
-}
-
 /* Two hexadecimal digits after `escape` are a byte, and `slash` stands for "/". */
 static void decode_escapes(struct slice text, char escape, char slash, struct target *out)
 {
     const char *bytes = text.data;
     for (size_t i = 0; i < text.size; i++) {
-        if (bytes[i] == escape && i + 2 < text.size && hex_value(bytes[i + 1]) >= 0 &&
-            hex_value(bytes[i + 2]) >= 0) {
-            put_decoded(out, (char)(hex_value(bytes[i + 1]) * 16 + hex_value(bytes[i + 2])));
+        uint8_t byte;
+        if (bytes[i] == escape && i + 2 < text.size &&
+            hex_decode((struct slice){bytes + i + 1, 2}, &byte, 1)) {
+            put_decoded(out, (char)byte);
             i += 2;
         } else {
             put(out, (char)(bytes[i] == slash ? '/' : bytes[i]));

@@ -9,11 +9,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/number.h"
+
 /* "192.0.2.7" or "192.0.2.0/24". */
 bool network_parse(struct slice text, struct network *out)
 {
     char copy[NETWORK_TEXT_SIZE];
-    unsigned bits = 0;
+    uint64_t bits = 0;
     *out = (struct network){.family = AF_INET};
     if (!slice_to_text(text, copy, sizeof(copy))) {
         return false;
@@ -23,17 +25,10 @@ bool network_parse(struct slice text, struct network *out)
     char *slash = strchr(copy, '/');
     if (slash != NULL) {
         *slash = '\0';
-        size_t digits = strspn(slash + 1, "0123456789");
-        if (digits == 0 || digits > 3 || slash[1 + digits] != '\0') {
+        if (strlen(slash + 1) > 3 || !number_parse(slice_of(slash + 1), out->bits, &bits)) {
             return false;
         }
-        for (size_t i = 1; i <= digits; i++) {
-            bits = bits * 10 + (unsigned)(slash[i] - '0');
-        }
-        if (bits > out->bits) {
-            return false;
-        }
-        out->bits = bits;
+        out->bits = (unsigned)bits;
     }
     return inet_pton(out->family, copy, out->address) == 1;
 }

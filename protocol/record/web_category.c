@@ -6,8 +6,8 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <string.h>
-#include <strings.h>
 
+#include "base/text.h"
 #include "protocol/record_result.h"
 
 enum { CODE, NAME };
@@ -45,8 +45,7 @@ static const char *const rows[][2] = {
 static struct slice translate(struct slice text, size_t from, size_t to)
 {
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        if (text.size == strlen(rows[i][from]) &&
-            strncasecmp(text.data, rows[i][from], text.size) == 0) {
+        if (slice_is_caseless(text, rows[i][from])) {
             return slice_of(rows[i][to]);
         }
     }

@@ -9,6 +9,7 @@
 
 #include "base/crc32c.h"
 #include "base/hex.h"
+#include "base/number.h"
 #include "base/secret.h"
 #include "catalogue/maintenance.h"
 #include "protocol/protocol.h"
@@ -37,14 +38,9 @@ static bool address_is_valid(const char *address, size_t size)
     if (colon == 0 || digits < 2 || digits > PORT_DIGITS_MAX + 1) {
         return false;
     }
-    unsigned port = 0;
-    for (size_t i = colon + 1; i < size; i++) {
-        if (address[i] < '0' || address[i] > '9') {
-            return false;
-        }
-        port = port * 10 + (unsigned)(address[i] - '0');
-    }
-    return port > 0 && port <= PORT_MAX;
+    uint64_t port = 0;
+    return number_parse((struct slice){address + colon + 1, digits - 1}, PORT_MAX, &port) &&
+           port > 0;
 }
 
 static void append_addresses(const struct join_token *token, struct buffer *out)

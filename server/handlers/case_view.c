@@ -5,9 +5,9 @@
  */
 #include "case_view.h"
 
-#include <stdlib.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "catalogue/cases.h"
 #include "https/investigate.h"
 #include "https/reason.h"
@@ -31,13 +31,10 @@ struct slice case_view_name(struct slice actor)
 
 struct status case_parse_id(struct slice text, uint64_t *out)
 {
-    char digits[RPC_CASE_ID_SIZE_MAX + 1];
-    char *end = digits;
     *out = 0;
-    if (slice_to_text(text, digits, sizeof digits) && digits[0] >= '0' && digits[0] <= '9') {
-        *out = strtoull(digits, &end, 10);
-    }
-    return *end == '\0' && *out != 0 ? OK : fail_as(STATUS_NOT_FOUND, CODED_CASE_NOT_FOUND());
+    return number_parse(text, UINT64_MAX, out) && *out != 0
+               ? OK
+               : fail_as(STATUS_NOT_FOUND, CODED_CASE_NOT_FOUND());
 }
 
 struct status case_find(struct call *call, struct slice name, uint64_t *out)

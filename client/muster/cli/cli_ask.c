@@ -19,6 +19,8 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/number.h"
+#include "base/text.h"
 #include "base/typed_text.h"
 #include "cli.h"
 
@@ -66,26 +68,11 @@ struct slice cli_argument(const struct cli *cli, size_t index)
     return index < cli->argument_count ? slice_of(cli->arguments[index]) : (struct slice){0};
 }
 
-/* Digits at the front; what follows them is `*rest`. */
-static bool read_digits(const char *text, uint64_t *out, const char **rest)
-{
-    if (!isdigit((unsigned char)text[0])) {
-        return false;
-    }
-    char *end = NULL;
-    errno = 0;
-    unsigned long long number = strtoull(text, &end, 10);
-    *out = number;
-    *rest = end;
-    return errno == 0;
-}
-
 bool cli_number(const struct cli *cli, const char *option, uint64_t otherwise, uint64_t *out)
 {
     const char *text = cli_text(cli, option);
-    const char *rest = "";
     *out = otherwise;
-    if (text == NULL || (read_digits(text, out, &rest) && rest[0] == '\0')) {
+    if (text == NULL || number_parse(slice_of(text), UINT64_MAX, out)) {
         return true;
     }
     (void)cli_usage(cli, "%s needs a number", option);
@@ -109,13 +96,13 @@ static bool read_span_s(const char *text, uint64_t *out)
         const char *unit;
         uint64_t seconds;
     } units[] = {{"", 1}, {"s", 1}, {"m", 60}, {"min", 60}, {"h", 3600}, {"d", 86400}};
-    const char *rest = "";
+    struct slice rest = slice_of(text);
     uint64_t number = 0;
-    if (!read_digits(text, &number, &rest)) {
+    if (!scan_number(&rest, UINT64_MAX, &number)) {
         return false;
     }
     for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-        if (strcmp(rest, units[i].unit) == 0) {
+        if (slice_is(rest, units[i].unit)) {
             *out = number * units[i].seconds;
             return number <= SPAN_MAX_S / units[i].seconds;
         }

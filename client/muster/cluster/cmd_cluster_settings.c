@@ -4,9 +4,9 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 
@@ -29,15 +29,13 @@ static int run_cluster_settings(struct cli *cli)
 static int run_cluster_set(struct cli *cli)
 {
     const char *text = cli->arguments[1];
-    char *end = NULL;
     if (strcmp(cli->arguments[0], "voters") != 0) {
         return cli_explain_status(cli, fail(STATUS_INVALID,
                                             "there is no setting %.64s; the only one is voters",
                                             cli->arguments[0]));
     }
-    struct rpc_settings_set set = {.voters = strtoull(text, &end, 10)};
-    if (text[0] < '0' || text[0] > '9' || *end != '\0' || set.voters == 0 ||
-        set.voters > RPC_MEMBERS_MAX) {
+    struct rpc_settings_set set = {0};
+    if (!number_parse(slice_of(text), RPC_MEMBERS_MAX, &set.voters) || set.voters == 0) {
         return cli_explain_status(
             cli, fail(STATUS_INVALID, "voters must be 1, 3, 5 or 7, not %.64s", text));
     }

@@ -5,11 +5,11 @@
  */
 #include "cmd_quarantine.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/remedy.h"
@@ -109,13 +109,6 @@ static int run_quarantine_search(struct cli *cli)
     return remedy_call_explain_faults(cli, &found.faults, exit_code);
 }
 
-static bool read_id(const char *text, uint64_t *out)
-{
-    errno = 0;
-    *out = strtoull(text, NULL, 10);
-    return errno == 0 && text[0] != '\0' && text[strspn(text, "0123456789")] == '\0';
-}
-
 static bool confirm_message(struct cli *cli, enum rpc_method method,
                             const struct rpc_quarantine_message *message, int *exit_code)
 {
@@ -148,7 +141,7 @@ static int find_message(struct cli *cli, struct rpc_quarantine_search *search,
 {
     struct rpc_quarantine_messages found = {0};
     uint64_t id = 0;
-    if (!read_id(cli->arguments[2], &id)) {
+    if (!number_parse(cli_argument(cli, 2), UINT64_MAX, &id)) {
         return cli_usage(cli, "NUMBER must be one that `muster quarantine search` shows");
     }
     *search = (struct rpc_quarantine_search){.quarantine = cli_argument(cli, 0),

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
 #include "cli/cmd.h"
@@ -372,9 +373,7 @@ static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_r
 
 static bool names_web_class(struct slice key, struct slice value)
 {
-    const size_t size = strlen(RECORD_DIRECTION_WEB);
-    return slice_equal(key, slice_of("class")) && value.size >= size &&
-           memcmp(value.data, RECORD_DIRECTION_WEB, size) == 0;
+    return slice_is(key, "class") && slice_begins(value, RECORD_DIRECTION_WEB);
 }
 
 /* Every row, in the memory of one page. The columns must be chosen before the rows are known. */

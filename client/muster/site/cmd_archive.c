@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/number.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cli/outside_server.h"
@@ -240,8 +241,7 @@ static bool read_days(const char *text, uint64_t *out)
         *out = 0;
         return true;
     }
-    *out = strtoull(text, NULL, 10);
-    return text[strspn(text, "0123456789")] == '\0' && *out >= 1 && *out <= RPC_RETENTION_DAYS_MAX;
+    return number_parse(slice_of(text), RPC_RETENTION_DAYS_MAX, out) && *out >= 1;
 }
 
 static int run_retention(struct cli *cli)

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -238,15 +239,9 @@ static int run_status(struct cli *cli)
 
 static bool read_days(struct slice text, struct rpc_retention_set *out)
 {
-    const char *digits = text.data;
     out->forever = slice_is(text, "forever");
-    for (size_t i = 0; !out->forever && i < text.size; i++) {
-        if (digits[i] < '0' || digits[i] > '9' || out->days > RPC_RETENTION_DAYS_MAX) {
-            return false;
-        }
-        out->days = out->days * 10 + (uint64_t)(digits[i] - '0');
-    }
-    return out->forever || (out->days >= 1 && out->days <= RPC_RETENTION_DAYS_MAX);
+    return out->forever ||
+           (number_parse(text, RPC_RETENTION_DAYS_MAX, &out->days) && out->days >= 1);
 }
 
 static bool ask_to_delete(struct cli *cli, const struct rpc_retention *retention,
