@@ -113,6 +113,7 @@ int setup_look_at_host(struct setup *setup); /* Fills `node` and `host`. */
 bool setup_is_joining(const struct setup *setup);
 bool setup_has_cluster(const struct setup *setup);
 bool setup_has_data(void);
+bool setup_wrote_config(struct setup *setup);
 MUST_USE struct status setup_await_node(struct setup *setup);
 setup_check setup_check_serial;
 setup_step setup_node;

@@ -39,6 +39,12 @@ bool setup_has_data(void)
     return access(DATA_PATH, F_OK) == 0;
 }
 
+bool setup_wrote_config(struct setup *setup)
+{
+    struct setup_file file;
+    return !failed(setup_file_read(setup, CONFIG_PATH, &file)) && file.origin == SETUP_OURS;
+}
+
 bool setup_is_joining(const struct setup *setup)
 {
     return setup->token.size > 0 &&
