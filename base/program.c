@@ -83,6 +83,14 @@ static struct status start(const struct program *program, int input, int output,
     return error == 0 ? OK : fail_errno(error, "start %.200s", program->argv[0]);
 }
 
+/* A set-user-id program, such as sendmail, may be out of our reach. */
+static void kill_group(pid_t pid)
+{
+    if (kill(-pid, SIGKILL) == 0) {
+        (void)waitpid(pid, NULL, 0);
+    }
+}
+
 static struct status await_exit(pid_t pid, uint64_t timeout_ms, int *exit_code)
 {
     const uint64_t end_at_ms = clock_monotonic_ms() + timeout_ms;
@@ -92,10 +100,7 @@ static struct status await_exit(pid_t pid, uint64_t timeout_ms, int *exit_code)
             return fail_errno(errno, "wait for a program");
         }
         if (ended == 0 && clock_monotonic_ms() > end_at_ms) {
-            /* A set-user-id program, such as sendmail, may be out of our reach. */
-            if (kill(-pid, SIGKILL) == 0) {
-                (void)waitpid(pid, NULL, 0);
-            }
+            kill_group(pid);
             return fail(STATUS_TIMEOUT, "it did not finish within %llu s",
                         (unsigned long long)timeout_ms / 1000);
         }

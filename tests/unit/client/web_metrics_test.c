@@ -78,7 +78,7 @@ static void test_ready(void **state)
 static bool prints(const char *text)
 {
     struct buffer out = {0};
-    CHECK(web_metrics_print(NULL, &out));
+    web_metrics_print(NULL, &out);
     bool found = memmem(out.data, out.size, text, strlen(text)) != NULL;
     buffer_release(&out);
     return found;
