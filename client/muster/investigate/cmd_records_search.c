@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
 #include "cli/cmd.h"
@@ -30,13 +31,13 @@ struct slice record_text(struct cli *cli, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    return arena_try_copy(&cli->arena, slice_of(text));
+    return arena_copy(&cli->arena, slice_of(text));
 }
 
 struct slice record_name(struct cli *cli, const struct message_record *record)
 {
     char id[RECORD_ID_SIZE];
-    return arena_try_copy(&cli->arena, slice_of(message_record_id(record, id)));
+    return arena_copy(&cli->arena, slice_of(message_record_id(record, id)));
 }
 
 /* A row of the table: the message's own fields beside those of the cluster. */
@@ -164,8 +165,7 @@ static bool list_cell(struct cli *cli, const struct message_record *record, stru
 {
     struct buffer all = {0};
     bool done = list(&all, record);
-    *out = arena_try_copy(&cli->arena, buffer_slice(&all));
-    done = done && out->size == all.size;
+    *out = arena_copy(&cli->arena, buffer_slice(&all));
     buffer_release(&all);
     return done;
 }
@@ -373,9 +373,7 @@ static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_r
 
 static bool names_web_class(struct slice key, struct slice value)
 {
-    const size_t size = strlen(RECORD_DIRECTION_WEB);
-    return slice_equal(key, slice_of("class")) && value.size >= size &&
-           memcmp(value.data, RECORD_DIRECTION_WEB, size) == 0;
+    return slice_is(key, "class") && slice_begins(value, RECORD_DIRECTION_WEB);
 }
 
 /* Every row, in the memory of one page. The columns must be chosen before the rows are known. */
@@ -414,7 +412,7 @@ static void print_terms(struct cli *cli, const struct codec_list *list)
         const struct rpc_term *term = (const struct rpc_term *)list->items + i;
         const struct rpc_search_key *values = term->values.items;
         for (size_t k = 0; k < term->values.count; k++) {
-            (void)buffer_try_print(&text, "%s", k > 0 ? " or " : term->excludes ? " -" : " ");
+            buffer_print(&text, "%s", k > 0 ? " or " : term->excludes ? " -" : " ");
             search_value_print(&text, values[k].key, values[k].value);
         }
     }
