@@ -460,7 +460,7 @@ static void on_missing(struct casebook *casebook, const struct ctia_answer *answ
 
 static void on_forbidden(struct casebook *casebook, const struct ctia_answer *answer)
 {
-    if (!casebook_lacks_scope(answer->body) && is_about_it(casebook, answer->body)) {
+    if (!answer->lacks_scope && answer->body.size > 0 && is_about_it(casebook, answer->body)) {
         settle(casebook, CASE_FAULT_FOREIGN, reason_of(CODED_CASEBOOK_FOREIGN()));
         return;
     }

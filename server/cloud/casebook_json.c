@@ -162,12 +162,6 @@ const json_t *casebook_first(const json_t *found)
     return first;
 }
 
-bool casebook_lacks_scope(struct slice body)
-{
-    return body.size == 0 ||
-           memmem(body.data, body.size, "\"missing_", strlen("\"missing_")) != NULL;
-}
-
 /* ---- Writing ---- */
 
 void casebook_external_id(struct slice cluster_id, struct slice key,

@@ -20,9 +20,6 @@ MUST_USE struct status casebook_read(const json_t *object, struct arena *arena,
  * us: all nodes take the same. */
 const json_t *casebook_first(const json_t *found);
 
-/* Is a 403 about the API client ("missing_scope", "missing_capability")? Else it is about this casebook. */
-bool casebook_lacks_scope(struct slice body);
-
 /* The name under which the case is found in the cloud, whoever made it there. */
 #define CASEBOOK_EXTERNAL_ID_SIZE 112
 void casebook_external_id(struct slice cluster_id, struct slice key,

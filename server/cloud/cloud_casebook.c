@@ -227,8 +227,10 @@ static void on_question_answered(struct ctia_call *call, const struct ctia_answe
     struct status status = OK;
     if (answer->result == CTIA_MISROUTED) {
         status = fail_as(STATUS_NOT_FOUND, CODED_CASEBOOK_NOT_FOUND());
-    } else if (answer->result == CTIA_FORBIDDEN) {
+    } else if (answer->lacks_scope) {
         status = fail_as(STATUS_REFUSED, CODED_CASEBOOK_FORBIDDEN());
+    } else if (answer->result == CTIA_FORBIDDEN) {
+        status = reason_as(STATUS_REFUSED, answer->reason);
     } else if (answer->result != CTIA_TAKEN) {
         status = fail_as(STATUS_UNREACHABLE, CODED_CASEBOOK_NO_ANSWER(&answer->reason));
     }

@@ -160,7 +160,7 @@ struct status cloud_status_of(const struct visibility_answer *answer)
     case VISIBILITY_FAILED:
     case VISIBILITY_UNKNOWN: break;
     }
-    return reason_as(STATUS_IO, answer->reason);
+    return reason_as(answer->code == 403 ? STATUS_REFUSED : STATUS_IO, answer->reason);
 }
 
 #define SCARCE "less than a quarter of the organisation's API calls is left"

@@ -41,7 +41,12 @@ static void read_code(const struct http_response *response, const char *url,
     case 413:
     case 422: explain(out, CTIA_REFUSED, CODED_CLOUD_REFUSED(response->code, SAID(detail))); break;
     case 401: explain(out, CTIA_UNAUTHORIZED, CODED_CLOUD_TOKEN_REFUSED(SAID(detail))); break;
-    case 403: explain(out, CTIA_FORBIDDEN, CODED_CLOUD_INTEL_FORBIDDEN(SAID(detail))); break;
+    case 403:
+        out->lacks_scope = json_blames_scope(response->body);
+        explain(out, CTIA_FORBIDDEN,
+                out->lacks_scope ? CODED_CLOUD_INTEL_FORBIDDEN(SAID(detail))
+                                 : CODED_CLOUD_INTEL_STATUS(response->code, SAID(detail)));
+        break;
     case 404: explain(out, CTIA_MISROUTED, CODED_CLOUD_MISROUTED(SAID(url))); break;
     case 429: explain(out, CTIA_LIMITED, CODED_CLOUD_QUOTA()); break;
     default:

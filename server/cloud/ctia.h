@@ -19,7 +19,7 @@ enum ctia_result {
     CTIA_REFUSED,      /* 400, 413, 422: this request, as a whole; the same one never succeeds. */
     CTIA_UNAUTHORIZED, /* 401, with a fresh token too. */
     CTIA_CREDENTIALS,  /* The token endpoint refuses the credentials for good. */
-    CTIA_FORBIDDEN,    /* 403: a scope is missing; or a casebook is somebody else's. */
+    CTIA_FORBIDDEN,    /* 403: a scope is missing, a casebook is foreign, or a proxy objects. */
     CTIA_MISROUTED,    /* 404: no such service at this URL; or no such casebook. */
     CTIA_LIMITED,      /* 429: the organisation's quota is used up. */
     CTIA_FAILED,       /* May pass: 5xx, not reached, no whole answer. */
@@ -28,6 +28,7 @@ enum ctia_result {
 struct ctia_answer {
     enum ctia_result result;
     struct slice body;        /* As it came; valid during the callback. */
+    bool lacks_scope;         /* The answer itself says so. */
     unsigned retry_after_s;   /* 0: not said. */
     uint64_t quota_remaining; /* UINT64_MAX: not said. */
     uint64_t quota_limit;     /* 0: not said. */

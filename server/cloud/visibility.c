@@ -61,7 +61,7 @@ static void explain_code(const struct http_response *response, bool once,
     out->is_absent = says_absent(response);
     if (response->code == 401) {
         explain(out, VISIBILITY_CREDENTIALS, CODED_CLOUD_TOKEN_REFUSED(SAID(detail)));
-    } else if (response->code == 403) {
+    } else if (response->code == 403 && json_blames_scope(response->body)) {
         explain_scope(response->body, out);
     } else if (response->code == 429) {
         explain(out, VISIBILITY_LIMITED, CODED_CLOUD_QUOTA());

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
+
 json_t *json_read(struct slice body)
 {
     return body.size > 0 ? json_loadb(body.data, body.size, 0, NULL) : NULL;
@@ -77,6 +79,12 @@ static void quote_object(const json_t *object, char out[JSON_ERROR_SIZE])
     if (json_object_get(object, "errors") != NULL) {
         quote_json(json_object_get(object, "errors"), out);
     }
+}
+
+/* KNOWN: the errors of the visibility host and of private intelligence. */
+bool json_blames_scope(struct slice body)
+{
+    return slice_has(body, "\"missing_scope\"") || slice_has(body, "\"missing_capability\"");
 }
 
 void json_error_text(struct slice body, char out[JSON_ERROR_SIZE])

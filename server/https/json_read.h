@@ -34,4 +34,7 @@ void json_quote(struct slice text, char out[JSON_ERROR_SIZE]);
  */
 void json_error_text(struct slice body, char out[JSON_ERROR_SIZE]);
 
+/* Whether a 403 says that the API client lacks a scope. A proxy on the way may answer 403, too. */
+bool json_blames_scope(struct slice body);
+
 #endif

@@ -19,6 +19,8 @@ static void make_status(const struct sim_fault *fault, enum sim_family family,
         sim_reply_html(reply, (int)fault->status);
     } else if (strcmp(fault->body, "empty") == 0) {
         (void)sim_reply_begin(reply, (int)fault->status);
+    } else if (strcmp(fault->body, "scope") == 0) {
+        sim_reply_denied(reply, family, (int)fault->status, "missing_scope", "A scope is missing");
     } else {
         sim_reply_internal(reply, family, (int)fault->status);
     }

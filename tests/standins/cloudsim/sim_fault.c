@@ -92,10 +92,10 @@ static bool one_of(const char *text, const char *const *words)
 
 static struct status check_words(const struct sim_fault *fault)
 {
-    static const char *const bodies[] = {"json", "html", "empty", NULL};
+    static const char *const bodies[] = {"json", "html", "empty", "scope", NULL};
     static const char *const variants[] = {"seconds", "seconds_s", "date", "none", "message", NULL};
     if (!one_of(fault->body, bodies)) {
-        return fail(STATUS_INVALID, "body is json, html or empty");
+        return fail(STATUS_INVALID, "body is json, html, empty or scope");
     }
     if (!one_of(fault->variant, variants)) {
         return fail(STATUS_INVALID, "variant is seconds, seconds_s, date, none or message");
