@@ -347,9 +347,9 @@ static void on_failed(struct round *round, const struct visibility_answer *answe
     } else if (may_be_for_tiles(round->relay, answer)) {
         round->relay->omits_tiles = true;
         go_on(round, step);
-    } else if (makes(step) && answer->code == 403) {
+    } else if (makes(step) && answer->result == VISIBILITY_FORBIDDEN) {
         end(round, EXCHANGE_REFUSED, "module_forbidden", reason_of(CODED_RELAY_MODULE_SCOPE()));
-    } else if (makes(step) && answer->code == 400) {
+    } else if (makes(step) && (answer->code == 400 || answer->code == 403)) {
         end(round, EXCHANGE_REFUSED, "module_refused", answer->reason);
     } else {
         end(round, EXCHANGE_FAILED, "", answer->reason);

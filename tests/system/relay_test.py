@@ -124,7 +124,11 @@ class Relay:
         check_equal("calls so far", self.cloud.requests(INSTANCES), [])
 
     def refused_by_the_cloud(self) -> None:
-        self.cloud.fault(method="POST", path=INSTANCES, action="status", status=403, count=0)
+        self.cloud.fault(method="POST", path=INSTANCES, action="status", status=403, body="html", count=0)
+        self.a.muster(*REGISTER, "--no-wait")
+        self.expect_remedy("HTTP status 403")
+        self.cloud.clear_faults()
+        self.cloud.fault(method="POST", path=INSTANCES, action="status", status=403, body="scope", count=0)
         self.a.muster(*REGISTER, "--no-wait")
         self.expect_remedy("Integration, read and write")
         self.cloud.clear_faults()
