@@ -217,6 +217,11 @@ void cloud_export_state(struct cloud *cloud, struct cloud_export_state *out)
     };
 }
 
+void cloud_export_end_wait(struct cloud *cloud)
+{
+    cloud->exporter.not_before_ms = 0;
+}
+
 void cloud_on_drained(struct cloud *cloud)
 {
     void (*drained)(void *) = cloud->drained;

@@ -170,4 +170,7 @@ struct cloud_export_state {
 
 void cloud_export_state(struct cloud *cloud, struct cloud_export_state *out);
 
+/* After a failure, the export tries again at the next change of the store instead of waiting. */
+void cloud_export_end_wait(struct cloud *cloud);
+
 #endif

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "catalogue/cloud.h"
+#include "cloud/cloud.h"
 #include "handlers.h"
 #include "health/views.h"
 #include "node/call.h"
@@ -110,6 +111,9 @@ struct status handle_export_resume(struct call *call, const struct rpc_empty *in
 {
     (void)in;
     struct command command = {.type = COMMAND_EXPORT_PAUSE};
+    if (call->daemon->cloud != NULL) {
+        cloud_export_end_wait(call->daemon->cloud);
+    }
     return call_change(call, &command, "resumed");
 }
 
