@@ -6,6 +6,7 @@ add_room(server
         https/authorised_call.c
         https/http_client.c
         https/http_headers.c
+        https/http_login.c
         https/http_setup.c
         https/http_trace.c
         https/investigate.c

@@ -5,7 +5,6 @@
  */
 #include "archive_link.h"
 
-#include <openssl/evp.h>
 #include <stdlib.h>
 #include <uv.h>
 
@@ -15,6 +14,7 @@
 #include "catalogue/opensearch.h"
 #include "catalogue/requests.h"
 #include "https/http_client.h"
+#include "https/http_login.h"
 #include "https/json_read.h"
 #include "https/reason.h"
 
@@ -39,9 +39,7 @@ struct archive_link {
     struct slice ca_pem;
     /* The header line and a zero byte; empty without a user. */
     struct secret authorization;
-    /* "USER:PASSWORD". */
-    struct secret login;
-    struct slice password;
+    struct secret password;
     uint64_t end_at_ms;
 
     /* Loop and timer are open from the first call on. */
@@ -119,31 +117,6 @@ struct status archive_place_check(const struct archive_place *place)
 
 /* ---- Links ---- */
 
-/* RFC 7617. */
-static struct status make_authorization(struct archive_link *link, struct slice user,
-                                        struct slice password)
-{
-    struct secret *out = &link->authorization;
-    const size_t size = user.size + 1 + password.size;
-    struct status status = secret_reserve(&link->login, size);
-    if (!failed(status)) {
-        status = secret_reserve(out, sizeof AUTHORIZATION + (size + 2) / 3 * 4);
-    }
-    if (!failed(status)) {
-        unsigned char *bytes = link->login.pages;
-        link->password = (struct slice){bytes + user.size + 1, password.size};
-        memcpy(bytes, user.data, user.size);
-        bytes[user.size] = ':';
-        if (password.size > 0) {
-            memcpy(bytes + user.size + 1, password.data, password.size);
-        }
-        memcpy(out->pages, AUTHORIZATION, sizeof AUTHORIZATION);
-        (void)EVP_EncodeBlock((unsigned char *)out->pages + strlen(AUTHORIZATION), bytes,
-                              (int)size);
-    }
-    return status;
-}
-
 struct status archive_link_create(struct archive_shared *shared, const struct archive_place *place,
                                   struct slice password, struct archive_link **out)
 {
@@ -156,7 +129,10 @@ struct status archive_link_create(struct archive_shared *shared, const struct ar
     link->ca_pem = arena_copy(&link->arena, place->ca_pem);
     struct status status = archive_place_check(place);
     if (!failed(status) && place->user.size > 0) {
-        status = make_authorization(link, place->user, password);
+        status = http_login_line(AUTHORIZATION, place->user, password, &link->authorization);
+    }
+    if (!failed(status) && password.size > 0) {
+        status = secret_copy(&link->password, password);
     }
     if (failed(status)) {
         archive_link_destroy(link);
@@ -201,7 +177,7 @@ void archive_link_destroy(struct archive_link *link)
         (void)uv_loop_close(&link->loop);
     }
     secret_release(&link->authorization);
-    secret_release(&link->login);
+    secret_release(&link->password);
     arena_release(&link->arena);
     free(link);
 }
@@ -276,7 +252,7 @@ static void withhold_login(const struct archive_link *link, json_t *error)
         const struct slice text = json_text(quoted, keys[i]);
         const struct slice token = slice_before_any(slice_of(line + strlen(AUTHORIZATION)), "=");
         if ((token.size > 0 && slice_contains(text, token)) ||
-            (link->password.size > 0 && slice_contains(text, link->password) &&
+            (link->password.size > 0 && slice_contains(text, secret_slice(&link->password)) &&
              !is_exception_name(text))) {
             (void)json_object_del(quoted, keys[i]);
         }

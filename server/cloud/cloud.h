@@ -72,8 +72,7 @@ struct cloud_context {
     const char *connector_url;                /* "http://127.0.0.1:8080"; the same. */
     const char *page_url;                     /* For links in sightings; the same. NULL: none. */
     uint64_t connector_reset_ms;              /* 0: as cloud_connector.c does by itself. */
-    const char *proxy_url;                    /* "http://host:port" for all calls; NULL: none. The
-                                         environment's proxies are not used. Copied. */
+    const struct http_proxy *proxy;           /* Must outlive the cloud. NULL: none. */
     struct endpoints endpoints[REGION_COUNT]; /* By enum region; copied. */
     uint64_t device_heartbeat_ms;             /* 0: as the registrar does by itself. */
     uint64_t export_interval_ms;              /* 0: EXPORTER_LINGER_MS. */

@@ -68,7 +68,7 @@ struct status cloud_open_loop(struct cloud *cloud, const struct cloud_context *c
     (void)snprintf(user_agent, sizeof user_agent, "muster/" MUSTER_VERSION " (%.64s)",
                    context->node_name);
     struct status status =
-        http_client_open(context->loop, user_agent, context->proxy_url, &cloud->http);
+        http_client_open(context->loop, user_agent, context->proxy, &cloud->http);
     if (failed(status)) {
         return status;
     }

@@ -241,14 +241,13 @@ static const char *replacement(const struct config *config, enum host_family fam
 static struct status look_at_region(struct checkup *checkup, enum region region)
 {
     const struct config *config = &checkup->daemon->config;
-    const char *proxy = config->cloud_proxy[0] == '\0' ? NULL : config->cloud_proxy;
     struct status status = OK;
     if (config->cloud_ca_file[0] != '\0') {
         status = typed_text_read(config->cloud_ca_file, CA_FILE_SIZE_MAX, &checkup->ca_pem);
     }
     if (!failed(status)) {
         status = http_client_open(checkup->daemon->loop, "muster/" MUSTER_VERSION " (doctor)",
-                                  proxy, &checkup->http);
+                                  config->proxy, &checkup->http);
     }
     checkup->open += checkup->http != NULL;
     for (int family = 0; !failed(status) && family < FAMILY_COUNT; family++) {

@@ -35,7 +35,7 @@ struct http_client {
     uv_timer_t timer;
     CURLM *multi;
     char *user_agent;
-    char *proxy_url;
+    const struct http_proxy *proxy;
     struct write_gate *gate; /* May be NULL. */
     struct http_call *calls; /* Under way. */
     size_t handle_count;     /* uv handles that are not closed yet. */
@@ -50,13 +50,16 @@ struct http_socket {
     struct http_client *client;
 };
 
-static struct status curl_failure(CURLcode code, const char *detail, enum http_break at, bool sent)
+static struct status curl_failure(CURLcode code, const char *detail, const struct http_trace *trace,
+                                  bool sent)
 {
     const char *text = detail[0] != '\0' ? detail : curl_easy_strerror(code);
-    const struct status cause = at == HTTP_BREAK_PROXY_REFUSAL
-                                    ? reason_of(CODED_LINK_PROXY_REFUSAL(text))
-                                    : reason_of_curl(code, text);
+    struct status cause = reason_of_curl(code, text);
 
+    if (trace->at == HTTP_BREAK_PROXY_REFUSAL) {
+        cause = reason_of(trace->proxy_code == 407 ? CODED_LINK_PROXY_LOGIN()
+                                                   : CODED_LINK_PROXY_REFUSAL(text));
+    }
     if (code == CURLE_OUT_OF_MEMORY) {
         return fail(STATUS_NO_MEMORY, "out of memory");
     }
@@ -130,14 +133,14 @@ static void finish_call(struct http_call *call, CURLcode code)
     };
 
     if (!call->lost) {
-        http_trace_read(call->easy, code, call->error, call->client->proxy_url != NULL,
+        http_trace_read(call->easy, code, call->error, call->client->proxy != NULL,
                         &response.trace);
     }
     if (call->overflowed) {
         response.status = fail_as(STATUS_CORRUPT, CODED_HTTPS_TOO_LARGE(call->response_size_max));
     } else if (code != CURLE_OK) {
         response.status =
-            curl_failure(code, call->error, response.trace.at, call->lost || was_sent(call));
+            curl_failure(code, call->error, &response.trace, call->lost || was_sent(call));
     } else {
         http_headers_read(call->easy, &response);
     }
@@ -179,7 +182,6 @@ static void on_handle_closed(struct http_client *client)
     void (*closed)(void *) = client->closed;
     void *context = client->closed_context;
     free(client->user_agent);
-    free(client->proxy_url);
     free(client);
     curl_global_cleanup();
     closed(context);
@@ -372,7 +374,7 @@ struct status http_start(struct http_client *client, struct http_call *call, htt
     if (call->response_size_max == 0) {
         call->response_size_max = HTTP_RESPONSE_SIZE_DEFAULT;
     }
-    CURLcode code = http_setup(easy, call, client->user_agent, client->proxy_url, on_bytes);
+    CURLcode code = http_setup(easy, call, client->user_agent, client->proxy, on_bytes);
     if (code != CURLE_OK) {
         curl_easy_cleanup(easy);
         return fail(STATUS_INVALID, "start an HTTPS call: %s", curl_easy_strerror(code));
@@ -439,13 +441,12 @@ static void free_client(struct http_client *client)
 {
     close_multi(client);
     free(client->user_agent);
-    free(client->proxy_url);
     free(client);
     curl_global_cleanup();
 }
 
 struct status http_client_open(struct uv_loop_s *loop, const char *user_agent,
-                               const char *proxy_url, struct http_client **out)
+                               const struct http_proxy *proxy, struct http_client **out)
 {
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
         return fail(STATUS_IO, "start libcurl");
@@ -453,7 +454,7 @@ struct status http_client_open(struct uv_loop_s *loop, const char *user_agent,
     struct http_client *client = alloc_zeroed(1, sizeof *client);
     client->loop = loop;
     client->user_agent = alloc_text(user_agent);
-    client->proxy_url = proxy_url != NULL ? alloc_text(proxy_url) : NULL;
+    client->proxy = proxy;
     if (!open_multi(client)) {
         free_client(client);
         return fail(STATUS_NO_MEMORY, "open the HTTPS client");

@@ -30,6 +30,7 @@
 
 struct uv_loop_s;
 struct http_client;
+struct http_proxy;
 struct http_call;
 
 #define HTTP_HEADERS_MAX 6           /* Lines per call. */
@@ -96,9 +97,9 @@ struct http_call {
     char error[CURL_ERROR_SIZE];
 };
 
-/* `user_agent` and `proxy_url` (NULL: none) are copied. STATUS_NO_MEMORY, STATUS_IO. */
+/* `user_agent` is copied; `proxy` (NULL: none) must outlive the client. STATUS_NO_MEMORY, STATUS_IO. */
 MUST_USE struct status http_client_open(struct uv_loop_s *loop, const char *user_agent,
-                                        const char *proxy_url, struct http_client **out);
+                                        const struct http_proxy *proxy, struct http_client **out);
 
 /* From now on each call that may change something on another machine waits for this gate. */
 void http_client_set_gate(struct http_client *client, struct write_gate *gate);

@@ -8,6 +8,8 @@
 #include <openssl/ssl.h>
 #include <string.h>
 
+#include "http_login.h"
+
 #define CONNECTION_AGE_S_MAX 600L /* Then a new one: names and certificates change. */
 
 /* Remembers the first option that libcurl refuses, so that there is one check at the end. */
@@ -53,7 +55,7 @@ static CURLcode wipe_answers(CURL *easy, void *context, void *argument)
     return CURLE_OK;
 }
 
-static void set_rules(struct setup *setup, const char *user_agent, const char *proxy_url)
+static void set_rules(struct setup *setup, const char *user_agent, const struct http_proxy *proxy)
 {
     set_long(setup, CURLOPT_NOSIGNAL, 1);
     /* A name that is still being looked up when the call ends: do not wait for its thread. */
@@ -71,7 +73,10 @@ static void set_rules(struct setup *setup, const char *user_agent, const char *p
     set_long(setup, CURLOPT_SSL_SESSIONID_CACHE, 0);
     set_long(setup, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
     set_long(setup, CURLOPT_NETRC, CURL_NETRC_IGNORED);
-    set_pointer(setup, CURLOPT_PROXY, proxy_url != NULL ? proxy_url : "");
+    set_pointer(setup, CURLOPT_PROXY, proxy != NULL ? proxy->url : "");
+    if (proxy != NULL && proxy->login.size > 0) {
+        set_pointer(setup, CURLOPT_PROXYHEADER, &proxy->header); /* Only CONNECT carries it. */
+    }
     set_pointer(setup, CURLOPT_NOPROXY, ""); /* Else the environment's no_proxy counts. */
     set_pointer(setup, CURLOPT_USERAGENT, user_agent);
     set_pointer(setup, CURLOPT_ACCEPT_ENCODING, "gzip");
@@ -145,11 +150,11 @@ static void set_call(struct setup *setup, struct http_call *call)
 }
 
 CURLcode http_setup(CURL *easy, struct http_call *call, const char *user_agent,
-                    const char *proxy_url, curl_write_callback on_bytes)
+                    const struct http_proxy *proxy, curl_write_callback on_bytes)
 {
     struct setup setup = {.easy = easy, .code = CURLE_OK};
 
-    set_rules(&setup, user_agent, proxy_url);
+    set_rules(&setup, user_agent, proxy);
     set_call(&setup, call);
     set_method(&setup, call);
     set_headers(&setup, call);

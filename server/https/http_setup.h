@@ -11,6 +11,6 @@
 /* Everything the call says, and the rules of http_client.h. Answers' bytes go to `on_bytes` with
  * the call as its context. The first option that libcurl refuses, or CURLE_OK. */
 CURLcode http_setup(CURL *easy, struct http_call *call, const char *user_agent,
-                    const char *proxy_url, curl_write_callback on_bytes);
+                    const struct http_proxy *proxy, curl_write_callback on_bytes);
 
 #endif

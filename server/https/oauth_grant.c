@@ -5,12 +5,12 @@
  */
 #include "oauth_grant.h"
 
-#include <openssl/evp.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/hex.h"
 #include "catalogue/cloud_calls.h"
+#include "http_login.h"
 #include "json_read.h"
 #include "reason.h"
 
@@ -19,39 +19,6 @@
 #define TOKEN_TIMEOUT_MS 15000
 #define LIFETIME_DEFAULT_S 600   /* What the service gives; assumed when the answer does not say. */
 #define CREDENTIAL_SIZE_MAX 4096 /* Bytes of id and password each. */
-
-/* "Authorization: Basic base64(id:password)", written in memory that is locked and wiped. */
-static struct status make_basic(const struct oauth_account *account, struct secret *out)
-{
-    static const char prefix[] = "Authorization: Basic ";
-    size_t plain_size = account->client_id.size + 1 + account->password.size;
-    struct secret plain = {0};
-
-    if (account->client_id.size > CREDENTIAL_SIZE_MAX ||
-        account->password.size > CREDENTIAL_SIZE_MAX) {
-        return fail_as(STATUS_INVALID, CODED_OAUTH_CLIENT_TOO_LONG(CREDENTIAL_SIZE_MAX));
-    }
-    struct status status = secret_reserve(&plain, plain_size);
-    if (failed(status)) {
-        return status;
-    }
-    status = secret_reserve(out, sizeof prefix + (plain_size + 2) / 3 * 4);
-    if (failed(status)) {
-        secret_release(&plain);
-        return status;
-    }
-    uint8_t *bytes = plain.pages;
-    memcpy(bytes, account->client_id.data, account->client_id.size);
-    bytes[account->client_id.size] = ':';
-    if (account->password.size > 0) {
-        memcpy(bytes + account->client_id.size + 1, account->password.data, account->password.size);
-    }
-    uint8_t *line = out->pages;
-    memcpy(line, prefix, sizeof prefix - 1);
-    (void)EVP_EncodeBlock(line + sizeof prefix - 1, bytes, (int)plain_size);
-    secret_release(&plain);
-    return OK;
-}
 
 static void refuse(struct slice body, enum region region, struct oauth_answer *out)
 {
@@ -175,7 +142,12 @@ static void on_answer(struct http_call *call, const struct http_response *respon
 struct status oauth_grant_start(struct oauth_grant *grant, struct http_client *http,
                                 const struct oauth_account *account, oauth_grant_done done)
 {
-    struct status status = make_basic(account, &grant->basic);
+    if (account->client_id.size > CREDENTIAL_SIZE_MAX ||
+        account->password.size > CREDENTIAL_SIZE_MAX) {
+        return fail_as(STATUS_INVALID, CODED_OAUTH_CLIENT_TOO_LONG(CREDENTIAL_SIZE_MAX));
+    }
+    struct status status = http_login_line("Authorization: Basic ", account->client_id,
+                                           account->password, &grant->basic);
     if (failed(status)) {
         return status;
     }

@@ -101,7 +101,7 @@ static struct status open_cloud(struct daemon *daemon)
         .node_name = config->name,
         .connector_url = config->connector_url,
         .page_url = config->page_url,
-        .proxy_url = set_or_null(config->cloud_proxy),
+        .proxy = config->proxy,
         .device_heartbeat_ms = config->device_heartbeat_s * 1000,
         .export_interval_ms = config->export_interval_ms,
         .ops = &life_cloud_ops,

@@ -22,6 +22,7 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "catalogue/stream.h"
+#include "https/http_login.h"
 #include "life.h"
 #include "node/config.h"
 #include "process.h"
@@ -203,6 +204,28 @@ static void configure_heaps(void)
     (void)mallopt(M_TRIM_THRESHOLD, KEPT_MEMORY_SIZE);
 }
 
+/* The proxy's login is read once, so that `muster doctor` tests the one that the export uses. */
+static int run(struct config config)
+{
+    struct http_proxy proxy = {.url = config.cloud_proxy};
+    config.proxy = proxy.url[0] != '\0' ? &proxy : NULL;
+    if (config.proxy != NULL && config.cloud_proxy_login_file[0] != '\0') {
+        const struct status status = http_login_read(config.cloud_proxy_login_file, &proxy);
+        if (failed(status)) {
+            (void)fprintf(stderr, "musterd: cloud_proxy_login_file: %s\n", status.message);
+            return EXIT_CONFIG;
+        }
+    }
+    int exit_code;
+    struct life_next next = {0};
+    do {
+        exit_code = life_run(&config, &next);
+        fault_step(FAULT_DAEMON_RESTART);
+    } while (next.restart);
+    secret_release(&proxy.login);
+    return exit_code;
+}
+
 int main(int argc, char **argv)
 {
     if (argc == 3 && strcmp(argv[1], SNAPSHOT_VERIFY_OPTION) == 0) {
@@ -251,12 +274,7 @@ int main(int argc, char **argv)
     raise_files();
     (void)setenv("UV_THREADPOOL_SIZE", WORKER_THREADS, 0);
     configure_heaps();
-    int exit_code;
-    struct life_next next = {0};
-    do {
-        exit_code = life_run(&config, &next);
-        fault_step(FAULT_DAEMON_RESTART);
-    } while (next.restart);
+    const int exit_code = run(config);
     /* Otherwise libuv's threads end after OpenSSL has, which then cannot free what it keeps for each. */
     uv_library_shutdown();
     curl_global_cleanup();

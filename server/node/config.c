@@ -86,8 +86,11 @@ const struct config_row config_rows[] = {
     TEXT(cloud_ca_file, CONFIG_PATH, "",
          "File with CA certificates (PEM) to verify Cisco XDR with. Default: those of the system."),
     TEXT(cloud_proxy, CONFIG_PROXY, "",
-         "HTTP proxy for all calls to Cisco XDR: http://host:port. It must support CONNECT and "
-         "must not ask for a password. The proxy variables of the environment are ignored."),
+         "HTTP proxy for all calls to Cisco XDR: http://host:port. It must support CONNECT. The "
+         "proxy variables of the environment are ignored."),
+    TEXT(cloud_proxy_login_file, CONFIG_PATH, "",
+         "File with the user for that proxy in its first line, and the password in its second. "
+         "Only musterd should be able to read it."),
     TEXT(verdicts, CONFIG_TEXT, "screen",
          "Observables for which the leader asks Cisco XDR for verdicts: screen (all that a user "
          "has on screen), click (only on request) or off."),
@@ -307,9 +310,7 @@ struct status config_set(struct config *config, const char *name, const char *va
         return fail(STATUS_INVALID,
                     "%s %s, without a user and password%s (not shown: what was given has an '@')",
                     row->name, wrong,
-                    row->kind == CONFIG_PROXY ? "; a proxy that asks for one is not supported: let "
-                                                "it pass this node by its address"
-                                              : "");
+                    row->kind == CONFIG_PROXY ? "; put them into cloud_proxy_login_file" : "");
     }
     if (wrong != NULL) {
         return fail(STATUS_INVALID, "%s %s, not \"%.100s\"", row->name, wrong, value);

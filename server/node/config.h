@@ -43,6 +43,9 @@ struct config {
     char sse_url[CONFIG_TEXT_SIZE];
     char cloud_ca_file[CONFIG_TEXT_SIZE];
     char cloud_proxy[CONFIG_TEXT_SIZE];
+    char cloud_proxy_login_file[CONFIG_TEXT_SIZE];
+    /* No setting: the two above, as musterd read them at its start. NULL: no proxy. */
+    const struct http_proxy *proxy;
     char verdicts[CONFIG_TEXT_SIZE];
     char respond_role[CONFIG_TEXT_SIZE];
     char connector_url[CONFIG_TEXT_SIZE];

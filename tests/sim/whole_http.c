@@ -13,11 +13,11 @@
 #include "whole.h"
 
 struct status http_client_open(struct uv_loop_s *loop, const char *user_agent,
-                               const char *proxy_url, struct http_client **out)
+                               const struct http_proxy *proxy, struct http_client **out)
 {
     (void)loop;
     (void)user_agent;
-    (void)proxy_url;
+    (void)proxy;
     *out = calloc(1, sizeof **out);
     return *out != NULL ? OK : fail(STATUS_NO_MEMORY, "open");
 }

@@ -205,7 +205,7 @@ def test_from_outside(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     node.settings["cloud_proxy"] = "http://bob:hunter2@192.0.2.1:3128"
     node.write_config()
     found = doctor(node, (NO_ANSWER,), "--config", node.config)
-    finding = expect_code(found, "musterd", "configuration", "configuration", "asks for one is not supported")
+    finding = expect_code(found, "musterd", "configuration", "configuration", "cloud_proxy_login_file")
     check("hunter2" not in json.dumps(finding), f"the password is shown: {finding}")
     node.settings["cloud_proxy"] = ""
     node.write_config()
