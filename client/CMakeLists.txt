@@ -184,6 +184,7 @@ add_library(tool STATIC
     muster/setup/setup_cluster.c
     muster/setup/setup_file.c
     muster/setup/setup_node.c
+    muster/setup/setup_proxy.c
     muster/setup/setup_restore.c
     muster/setup/setup_services.c
     muster/setup/setup_unit.c

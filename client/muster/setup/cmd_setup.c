@@ -93,7 +93,8 @@ static int prepare(struct setup *setup)
         const struct status status = lock_folder();
         exit_code = setup_result(setup, failed(status) ? status : setup_certificate_check(setup));
     }
-    setup_step *const steps[] = {look, setup_open_backup, setup_ask, setup_read_password};
+    setup_step *const steps[] = {look, setup_open_backup, setup_ask, setup_read_password,
+                                 setup_read_proxy_password};
     for (size_t i = 0; exit_code == 0 && i < sizeof steps / sizeof steps[0]; i++) {
         exit_code = steps[i](setup);
     }
@@ -114,9 +115,12 @@ static int look_again(struct setup *setup)
 /* The answers are stored before the services start, so that a failure loses none; the key is saved before a
  * snapshot is. */
 static setup_step *const steps[] = {
-    setup_node,      setup_membership,   look_again,   setup_store_answers,
-    setup_retention, setup_recovery_key, setup_admin,  setup_syslog,
-    setup_page,      setup_notices,      setup_backup,
+    setup_node,          setup_remove_proxy_login,
+    setup_membership,    look_again,
+    setup_store_answers, setup_retention,
+    setup_recovery_key,  setup_admin,
+    setup_syslog,        setup_page,
+    setup_notices,       setup_backup,
 };
 
 static int walk(struct setup *setup, bool is_plan)
@@ -235,8 +239,9 @@ static int run_setup(struct cli *cli)
     }
     secret_release(&setup.token);
     secret_release(&setup.password);
+    secret_release(&setup.proxy_password);
     secret_release(&setup.recovery_key);
-    arena_wipe(&cli->arena); /* It has the page's key. */
+    arena_wipe(&cli->arena); /* It has the page's key and the proxy's login. */
     return exit_code;
 }
 
@@ -259,6 +264,12 @@ const struct cli_command setup_commands[] = {
                        "Only if this host is an appliance: its serial number"),
             CLI_OPTION("--store-size", "MIB",
                        "Let this host's store grow to this size (default 16384)"),
+            CLI_OPTION("--cloud-proxy", "URL|off",
+                       "Let this host reach Cisco XDR through http://HOST:PORT"),
+            CLI_OPTION("--cloud-proxy-user", "NAME",
+                       "Log in to that proxy; the password is asked for"),
+            CLI_OPTION("--cloud-proxy-password-file", "FILE",
+                       "Read that password from FILE, or from stdin if it is -"),
             CLI_LIST("--syslog", "tcp:PORT,udp:PORT|off",
                      "Receive mail logs here (default tcp:514, once there is a gateway)"),
             CLI_LIST("--gateway", "HOST=SERIAL",

@@ -41,6 +41,7 @@ struct setup {
     bool has_ignored;
     struct secret token; /* Empty without --join. */
     struct secret password;
+    struct secret proxy_password;
     /* Empty without --restore. */
     struct secret recovery_key;
     struct snapshot_header backup;
@@ -118,6 +119,15 @@ MUST_USE struct status setup_await_node(struct setup *setup);
 setup_check setup_check_serial;
 setup_step setup_node;
 setup_step setup_membership;
+
+/* ---- setup_proxy.c ---- */
+
+setup_step setup_read_proxy_password;
+/* The proxy's lines for musterd.conf: those of the options, or else those that `config` has. */
+const char *setup_compose_proxy(struct setup *setup, const char *config);
+/* A change stops musterd. */
+MUST_USE struct status setup_write_proxy_login(struct setup *setup, bool *is_changed);
+setup_step setup_remove_proxy_login;
 
 /* ---- setup_restore.c ---- */
 

@@ -25,6 +25,7 @@
     "([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])"
 #define LIST(item) item "(," item ")*"
 #define HOST "[A-Za-z0-9][A-Za-z0-9._:-]*"
+#define SERVER "([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+])"
 #define ZONE "[A-Za-z0-9+-][A-Za-z0-9/_:+-]*"
 #define DAYS "forever|[1-9][0-9]{0,4}"
 #define EMPTY_SECRETS_MAX 3 /* A terminal that was closed gives nothing else. */
@@ -103,6 +104,10 @@ static const struct answer {
     {"--serial", NAME, NULL, "a serial number, such as 564D0A1B2C3D-FFFF",
      "Only if this host is an appliance itself: its serial number", setup_check_serial},
     {"--store-size", "[1-9][0-9]{0,6}", is_store_size, "16384 to 1048576 MiB", NULL, NULL},
+    {"--cloud-proxy", SETUP_OFF "|http://" SERVER ":" PORT, NULL,
+     "http://HOST:PORT, or off; give a login with --cloud-proxy-user", NULL, NULL},
+    {"--cloud-proxy-user", "[^:[:cntrl:]]+", NULL, "a user's name, without ':' and password", NULL,
+     NULL},
     {"--cluster", NAME, NULL, "a name of letters, digits, '.', '_' and '-'",
      "Name of the new cluster", NULL},
     {"--gateway", LIST(HOST "=(" NAME ")?"), NULL,
@@ -123,8 +128,8 @@ static const struct answer {
     {"--notify", SETUP_OFF "|" LIST("[A-Za-z0-9_][A-Za-z0-9._+=-]*(@[A-Za-z0-9.-]+)?"), NULL,
      "mail addresses with commas between them, or off", "Mail address for notices of problems",
      NULL},
-    {"--smtp", "((starttls|smtps)://)?([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+])(:" PORT ")?",
-     NULL, "HOST or HOST:PORT, perhaps after starttls:// or smtps://, or off",
+    {"--smtp", "((starttls|smtps)://)?" SERVER "(:" PORT ")?", NULL,
+     "HOST or HOST:PORT, perhaps after starttls:// or smtps://, or off",
      "SMTP relay for them, if this host's sendmail is not to be used", NULL},
     {"--copy-to", ".+", is_destination,
      "USER@HOST:FOLDER, such as backup@vault:/srv/muster, or off",
@@ -197,8 +202,9 @@ int setup_check_options(struct setup *setup)
     if (cli_has(cli, "--recovery-key") && !names_file(setup, cli_text(cli, "--recovery-key"))) {
         return cli_usage(cli, "--recovery-key takes the name of a file, in a folder that exists");
     }
-    if ((is_stdin(cli, "--join") || is_stdin(cli, "--recovery-key-file")) &&
-        is_stdin(cli, "--password-file")) {
+    if ((is_stdin(cli, "--join") || is_stdin(cli, "--recovery-key-file")) +
+            is_stdin(cli, "--password-file") + is_stdin(cli, "--cloud-proxy-password-file") >
+        1) {
         return cli_usage(cli, "only one of token, key and password can come from stdin");
     }
     /* Without --socket, the path is the environment's own string, which setup ignores. */
@@ -234,6 +240,8 @@ static const char *suggest(const struct setup *setup, const char *option)
         {"--host", is_new_host, setup->host != NULL ? setup->host : ""},
         {"--serial", is_new_host, ""},
         {"--store-size", false, ""},
+        {"--cloud-proxy", false, ""},
+        {"--cloud-proxy-user", false, ""},
         {"--cluster", !setup->is_blind && !setup_has_cluster(setup), "muster"},
         {"--gateway", is_new && stored->gateways.size == 0, ""},
         {"--syslog", is_new && has_gateways && stored->syslog.size == 0, "tcp:514"},

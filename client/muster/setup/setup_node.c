@@ -165,6 +165,8 @@ static const char *compose(struct setup *setup, const struct setup_file *file)
     if (serial != NULL) {
         text = setup_text(setup, "%sserial = \"%s\"\n", text, serial);
     }
+    text = setup_text(setup, "%s%s", text,
+                      setup_compose_proxy(setup, file->origin == SETUP_OURS ? file->text : ""));
     const char *host = configured_host(setup, file);
     if (file->origin == SETUP_FOREIGN && host != NULL && strcmp(host, setup->host) == 0) {
         return text;
@@ -239,14 +241,20 @@ int setup_node(struct setup *setup)
         return cli_usage(setup->cli, "--store-size only raises the size, since a smaller store may "
                                      "delete records. To lower it, edit " CONFIG_PATH);
     }
-    const struct setup_unit unit = {
+    const bool has_proxy = cli_has(setup->cli, "--cloud-proxy");
+    struct setup_unit unit = {
         .name = "musterd",
         .path = CONFIG_PATH,
         .text = compose(setup, &file),
+        .former = slice_of(has_proxy ? "cloud_proxy,cloud_proxy_login_file" : ""),
         .is_asked = cli_has(setup->cli, "--host") || cli_has(setup->cli, "--serial") ||
-                    cli_has(setup->cli, "--store-size"),
+                    cli_has(setup->cli, "--store-size") || has_proxy,
         .ports = "tcp:" SETUP_RPC_PORT ",tcp:" SETUP_PEER_PORT,
     };
+    status = setup_write_proxy_login(setup, &unit.is_stopped);
+    if (failed(status)) {
+        return setup_result(setup, status);
+    }
     const int exit_code = setup_unit_provide(setup, &unit);
     if (exit_code != 0 || setup->is_plan) {
         return exit_code;
