@@ -1,6 +1,8 @@
 /*
- * Masking lines for display: the shape stays, names go. Two lines are of one shape if they differ in
- * numbers, and in how long the masked words are.
+ * Masking other programs' text for display: the shape stays, and so do the technical words below. Nothing
+ * tells a name, a subject or a password from an ordinary word, so every other word goes.
+ *
+ * Two lines are of one shape if they differ in numbers, and in how long the masked words are.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,138 +12,154 @@
 #include <string.h>
 
 #include "base/crc32c.h"
-#include "parse/line_reader.h"
+#include "base/text.h"
 
-#define WORD_SIZE_MAX 20 /* Bytes: a longer word may be a secret or a name. */
+#define WORD_SIZE_MAX 20
 
-/* Addresses, hosts, paths, session ids and what is in brackets; plain words and "word:" are the
- * shape. */
-static bool is_telling(const char *word, size_t size)
+/* The words of logs, menus and APIs, by their first letter, each between two blanks. Add none that is
+ * a common name, such as "mark", "max" or "jan". */
+/* NOLINTBEGIN(bugprone-suspicious-missing-comma) */
+static const char *const vocabulary['z' - 'a' + 1] = {
+    " a abort accept access account action active add address after alert alias all allow"
+    " already amp an analysis and another answer antispam antivirus any api appliance are"
+    " argument as ask at attachment attr attribute auth authentication available ",
+    " bad be been before begin block body boolean bounce bundle but by byte ",
+    " cache can cannot case casebook category cef certificate change check choose cipher cisco"
+    " clean client close cloud cloudserviceconfig cluster clustermode code command complete"
+    " confidence config configuration configure connect connection contain content continue"
+    " copy could count country create critical current ",
+    " dane data date day dcid debug default defer delay delete deliver delivery denied"
+    " deregister description destination detail detect detection device dictionaries dictionary"
+    " disable disallowed disposition dkim dlp dmarc dns do does domain done drop dropped due ",
+    " edit email empty enable encoding encrypt end engine enter entity entry envelope error esa"
+    " every exceed exception exist exit expect expire external ",
+    " fail failure false feature field file filter finish first for forbidden format found fri"
+    " from ",
+    " gateway generate get graymail group ",
+    " has have header health host hostname http ",
+    " icid id ignorecase illegal in inbound incoming index infect info instance interface"
+    " interim internal invalid ip is it item its ",
+    " json ",
+    " key ",
+    " last ldap length level license like limit line list listener local log login lost ",
+    " machine mail malicious malware mapper mapping match matches maximum menu message meta"
+    " method mid missing mode model module mon more msg must muster ",
+    " n name negative network neutral new no none not notice now null number ",
+    " object observable observe of off offset ok on only open operation or order origin out"
+    " outbound outbreak outgoing ",
+    " page parameter parse parsing pass password pending per perform period permission policy"
+    " port positive press product prompt protocol proxy ",
+    " quarantine query question queue quota ",
+    " rcpt read ready reason receive receiving recipient record refuse register registration"
+    " reject relation relay release remote reply reputation request require response result"
+    " retention retrospective retry reverse rewrite rewritten rid role row rpc rule ",
+    " sat sbrs scan scanned schedule schema scope score sdr secure security send sender sensor"
+    " sent serial server service session setting severity sha sighting size skipped sma smtp"
+    " source spam spf split ssh ssl start state status string subject success successful"
+    " support suspect switch system ",
+    " target term text than that the this threat threatresponseconfig thu time timeout"
+    " timestamp title tlp tls to token too total track true tue type ",
+    " unable unauthorized unavailable understood unexpected unit unknown unscannable update"
+    " upload uri url use user using ",
+    " valid validation value verdict verification verified version via viral virus ",
+    " want warning was web wed were what which wholewords with without word would ",
+    "",
+    " y yes yet you your ",
+    "",
+};
+/* NOLINTEND(bugprone-suspicious-missing-comma) */
+
+/* `word` has only letters. */
+static bool is_in_vocabulary(struct slice word)
 {
-    bool has_digit = false;
-    bool has_letter = false;
-    if (size > WORD_SIZE_MAX) {
-        return true;
-    }
-    for (size_t i = 0; i < size; i++) {
-        unsigned char byte = (unsigned char)word[i];
-        bool ends = i + 1 == size;
-        has_digit = has_digit || isdigit(byte) != 0;
-        has_letter = has_letter || isalpha(byte) != 0;
-        if (byte >= 0x80 || (strchr("@./\\=<>&%", byte) != NULL) || (byte == ':' && !ends)) {
+    static const char *const endings[] = {"", "s", "d", "ed", "ing"};
+    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
+        const size_t size = word.size - strlen(endings[i]);
+        char key[WORD_SIZE_MAX + 3] = " ";
+        if (!slice_ends_caseless(word, endings[i]) || size > WORD_SIZE_MAX || (i > 0 && size < 2)) {
+            continue;
+        }
+        for (size_t at = 0; at < size; at++) {
+            key[at + 1] = byte_lower(((const char *)word.data)[at]);
+        }
+        key[size + 1] = ' ';
+        if (strstr(vocabulary[key[1] - 'a'], key) != NULL) {
             return true;
         }
     }
-    return has_digit && has_letter;
+    return false;
 }
 
-/* The logs' own words, each between two blanks. They end a name. */
-static const char log_words[] =
-    " a action address alert amp an and are at attachment been by case cef connection critical "
-    "dane "
-    "dcid debug delivery detection dkim dlp dmarc dns domain email engine error failed file filter "
-    "filters for from has have header host http icid id in info interface ip is ldap level "
-    "listener "
-    "log mail message mid new no not of on or outbreak policy port quarantine queue reason "
-    "recipient "
-    "reputation response rid rpc sbrs scan score sdr sender server session smtp spf ssl status "
-    "subject "
-    "system "
-    "the threat tls to url user using verdict version virus warning was were with mon tue wed thu "
-    "fri "
-    "sat sun jan feb mar apr jun jul aug sep oct nov dec ";
-
-/* Words that a name may follow. */
-static const char name_cues[] =
-    " account administrator as by entry for from login name of operator owner recipient sender "
-    "subject to user username ";
-
-/* Whether a word, without the punctuation behind it, is in one of the lists above. */
-static bool is_among(const char *word, size_t size, const char *list)
+/* Each part of "totalCount" must muster be known. */
+static bool is_technical(const unsigned char *word, size_t size)
 {
-    char key[WORD_SIZE_MAX + 3] = " ";
-    while (size > 0 && !isalnum((unsigned char)word[size - 1])) {
-        size--;
+    size_t start = 0;
+    for (size_t i = 0; i < size; i++) {
+        if (word[i] >= 0x80 || !isalpha(word[i])) {
+            return false;
+        }
+        if (i + 1 < size && !(islower(word[i]) && isupper(word[i + 1]))) {
+            continue;
+        }
+        if (!is_in_vocabulary((struct slice){word + start, i + 1 - start})) {
+            return false;
+        }
+        start = i + 1;
     }
-    if (size == 0 || size > WORD_SIZE_MAX) {
-        return false;
+    return true;
+}
+
+static bool is_in_word(struct slice text, size_t at)
+{
+    const unsigned char *bytes = text.data;
+    return at < text.size && (bytes[at] >= 0x80 || isalnum(bytes[at]));
+}
+
+/* An address, a host or a path is one word, and no technical one. */
+static size_t word_end(struct slice text, size_t at)
+{
+    while (is_in_word(text, at) ||
+           (is_in_word(text, at + 1) && slice_begins_among(slice_after(text, at), "@./\\"))) {
+        at++;
     }
-    memcpy(key + 1, word, size);
-    key[size + 1] = ' ';
-    return strcasestr(list, key) != NULL;
+    return at;
 }
 
-static bool has_capital(const char *word, size_t size)
+/* The quote that is open after the byte at `at`, or zero. An apostrophe within a word is no quote. */
+static char quote_after(struct slice text, size_t at, char open)
 {
-    size_t i = 0;
-    while (i < size && !isupper((unsigned char)word[i])) {
-        i++;
+    const char byte = ((const char *)text.data)[at];
+    if (!byte_is_among(byte, "'\"") ||
+        (at > 0 && is_in_word(text, at - 1) && is_in_word(text, at + 1))) {
+        return open;
     }
-    return i < size;
-}
-
-/* A name has a capital letter, or follows a cue. The line's first word is none if lower case follows. */
-static bool may_be_name(struct slice line, size_t at, size_t size, bool *follows_cue)
-{
-    const char *word = (const char *)line.data + at;
-    bool is_known = is_among(word, size, log_words);
-    bool opens_sentence = at == 0 && (size + 1 >= line.size || word[size - 1] == ':' ||
-                                      !isupper((unsigned char)word[size + 1]));
-    bool is_name = !is_known && (*follows_cue || (has_capital(word, size) && !opens_sentence));
-    bool is_plain = isalpha((unsigned char)word[0]) && isalpha((unsigned char)word[size - 1]);
-    bool is_cue = is_among(word, size, name_cues);
-    *follows_cue = is_cue || (*follows_cue && is_name && is_plain);
-    return is_name && !is_cue;
-}
-
-static size_t word_size(const char *text, size_t size)
-{
-    const char *blank = memchr(text, ' ', size);
-    return blank == NULL ? size : (size_t)(blank - text);
-}
-
-static char masked(unsigned char byte, bool hide)
-{
-    if (isdigit(byte)) {
-        return '0';
+    if (open == '\0') {
+        return byte;
     }
-    if (byte >= 0x80 || (hide && isalpha(byte))) {
+    return (char)(byte == open ? '\0' : open);
+}
+
+static char masked(unsigned char byte)
+{
+    if (byte >= 0x80 || isalpha(byte)) {
         return 'x';
     }
-    return (char)byte;
+    return (char)(isdigit(byte) ? '0' : byte);
 }
 
-/* `*quote` is the quote that is open, or zero. */
-static void mask_word(const char *word, size_t size, bool is_name, char *quote, char *out)
+void mail_logs_mask(struct slice line, char *out)
 {
-    bool telling = is_name || is_telling(word, size);
-    for (size_t i = 0; i < size; i++) {
-        bool quoted = *quote != '\0';
-        if (!quoted && (word[i] == '\'' || word[i] == '"')) {
-            *quote = word[i];
-        } else if (quoted && word[i] == *quote) {
-            *quote = '\0';
-        }
-        out[i] = masked((unsigned char)word[i], telling || quoted);
-    }
-}
-
-void mail_logs_mask(struct slice line, char out[MAIL_SAMPLE_SIZE])
-{
-    line = slice_cut(line, MAIL_SAMPLE_SIZE - 1);
-    const char *bytes = line.data;
+    const unsigned char *bytes = line.data;
     char quote = '\0';
-    bool follows_cue = false;
-    size_t i = 0;
-    while (i < line.size) {
-        size_t size = word_size(bytes + i, line.size - i);
-        bool is_name = size > 0 && may_be_name(line, i, size, &follows_cue);
-        mask_word(bytes + i, size, is_name, &quote, out + i);
-        i += size;
-        if (i < line.size) {
-            out[i] = ' ';
-            i++;
+    size_t end = 0;
+    bool is_shown = false;
+    for (size_t i = 0; i < line.size; i++) {
+        if (i >= end) {
+            end = word_end(line, i);
+            quote = quote_after(line, i, quote);
+            is_shown = quote == '\0' && is_technical(bytes + i, end - i);
         }
+        out[i] = (char)(is_shown ? bytes[i] : masked(bytes[i]));
     }
     out[line.size] = '\0';
 }
@@ -165,7 +183,7 @@ static uint32_t shape_of(const char *masked)
 void mail_samples_add(struct mail_samples *samples, struct slice line)
 {
     char masked[MAIL_SAMPLE_SIZE];
-    mail_logs_mask(line, masked);
+    mail_logs_mask(slice_cut(line, MAIL_SAMPLE_SIZE - 1), masked);
     uint32_t shape = shape_of(masked);
     for (size_t i = 0; i < samples->count; i++) {
         if (samples->items[i].shape == shape) {

@@ -28,8 +28,8 @@ struct mail_samples {
 
 void mail_samples_add(struct mail_samples *samples, struct slice line);
 
-/* Mask what could name people or hosts in a line for display: addresses, quoted texts, and words
- * that may be names. */
-void mail_logs_mask(struct slice line, char out[MAIL_SAMPLE_SIZE]);
+/* Digits become 0, and letters x, except in technical words outside quotes. `out` takes the line's
+ * size and a terminating zero. */
+void mail_logs_mask(struct slice line, char *out);
 
 #endif

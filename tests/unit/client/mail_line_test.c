@@ -495,18 +495,23 @@ static void test_mask(void **state)
         const char *line;
         const char *masked;
     } rows[] = {
-        {"MID 9 hums a tune", "MID 0 hums a tune"},
+        {"MID 9 hums a tune", "MID 0 xxxx a xxxx"},
         {"to <ann@example.com> now", "to <xxx@xxxxxxx.xxx> now"},
         {"Subject 'my secret plan' end", "Subject 'xx xxxxxx xxxx' end"},
         {"from 198.51.100.7 port 25", "from 000.00.000.0 port 00"},
         {"Session LH09MofqDf2j21zW ended", "Session xx00xxxxxx0x00xx ended"},
-        {"password=hunter", "xxxxxxxx=xxxxxx"},
+        {"password=hunter", "password=xxxxxx"},
         {"caf\xc3\xa9", "xxxxx"},
         {"MID 9 resembles Nora Lind, says the engine",
-         "MID 0 resembles xxxx xxxx, says the engine"},
-        {"against the entry nora lind in a list", "against the entry xxxx xxxx in a list"},
-        {"Nora LIND wrote", "xxxx xxxx wrote"},
-        {"Greeted user: nora (twice)", "Greeted user: xxxx (xxxxx)"},
+         "MID 0 xxxxxxxxx xxxx xxxx, xxxx the engine"},
+        {"against the entry nora lind in a list", "xxxxxxx the entry xxxx xxxx in a list"},
+        {"Nora LIND wrote", "xxxx xxxx xxxxx"},
+        {"Greeted user: nora (twice)", "xxxxxxx user: xxxx (xxxxx)"},
+        {"Subject: merger with acme", "Subject: xxxxxx with xxxx"},
+        {"Subject 'don't open the mail' end", "Subject 'xxx'x xxxx xxx xxxx' end"},
+        {"to info@mail.host.", "to xxxx@xxxx.xxxx."},
+        {"antivirus result: infected", "antivirus result: infected"},
+        {"totalCount, rule_names, noraCount, Ned", "totalCount, rule_names, xxxxxxxxx, xxx"},
     };
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         char out[MAIL_SAMPLE_SIZE];

@@ -421,7 +421,7 @@ static void test_samples(void **state)
     struct harness *harness = read_log(&defaults, text.data);
     CHECK_U64(harness->counts.samples.count, 2);
     CHECK_U64(harness->counts.samples.items[0].count, 500);
-    CHECK_SLICE(slice_of(harness->counts.samples.items[1].text), slice_of("A wheel came off"));
+    CHECK_SLICE(slice_of(harness->counts.samples.items[1].text), slice_of("A xxxxx xxxx off"));
     harness_destroy(harness);
     buffer_release(&text);
 }
