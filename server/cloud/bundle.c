@@ -295,12 +295,15 @@ static void read_error(struct bundle *bundle, struct bundle_entity *entity, cons
 
     json_quote(json_is_object(error) ? json_text(error, "type") : json_text(result, "error"), type);
     json_quote(json_text(result, "msg"), words);
+    const struct status reason =
+        fail_as(STATUS_INVALID, CODED_BUNDLE_RECORD_REFUSED(type, SAID(words)));
+    if (!failed(bundle->first_error)) {
+        bundle->first_error = reason;
+    }
     entity->put_off =
         is_one_of(type, passing_errors, sizeof passing_errors / sizeof passing_errors[0]);
     bool known = is_one_of(type, final_errors, sizeof final_errors / sizeof final_errors[0]);
     if (!entity->put_off && (known || entity->left_out + 1 >= BUNDLE_LEFT_OUT_MAX)) {
-        struct status reason =
-            fail_as(STATUS_INVALID, CODED_BUNDLE_RECORD_REFUSED(type, SAID(words)));
         settle_rejected(bundle, entity, reason);
     }
 }
@@ -384,6 +387,7 @@ enum bundle_progress bundle_on_taken(struct bundle *bundle, struct slice body)
     json_t *value = json_read(body);
     const json_t *results = json_object_get(value, "results");
 
+    bundle->first_error = OK;
     if (!json_is_array(results)) {
         json_decref(value);
         return BUNDLE_UNREADABLE;

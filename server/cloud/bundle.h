@@ -80,6 +80,8 @@ struct bundle {
     struct buffer text;   /* Entities, one after the other. */
     struct bundle_range ranges[BUNDLE_RANGES_MAX];
     size_t range_count; /* The last one goes out next. */
+    /* The first error of a record in the answer that bundle_on_taken() has read last; may be OK. */
+    struct status first_error;
 };
 
 /*

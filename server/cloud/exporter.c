@@ -389,17 +389,25 @@ void exporter_on_timer(struct exporter *exporter)
     run(exporter);
 }
 
+static struct status with_first_error(const struct bundle *bundle, const struct coded_draft *what)
+{
+    return reason_of(
+        failed(bundle->first_error) ? CODED_BUNDLE_FIRST_ERROR(what, &bundle->first_error) : what);
+}
+
 static void on_progress(struct exporter *exporter, struct exporter_slot *slot,
                         enum bundle_progress progress, struct status reason)
 {
     move_on(slot);
     switch (progress) {
     case BUNDLE_GOES_ON: exporter->failures = 0; break;
-    case BUNDLE_UNANSWERED: back_off(exporter, 0, reason_of(CODED_BUNDLE_UNANSWERED())); break;
+    case BUNDLE_UNANSWERED:
+        back_off(exporter, 0, with_first_error(&slot->bundle, CODED_BUNDLE_UNANSWERED()));
+        break;
     case BUNDLE_UNNAMED:
         /* Begin again at the mark: with the records that came meanwhile one that is at fault itself
          * can be told from a cloud that takes none. */
-        back_off(exporter, 0, reason_of(CODED_BUNDLE_UNNAMED()));
+        back_off(exporter, 0, with_first_error(&slot->bundle, CODED_BUNDLE_UNNAMED()));
         abandon(exporter);
         if (exporter->count > 0) {
             exporter->cursor = slot_at(exporter, 0)->bundle.to;
@@ -428,8 +436,8 @@ static void on_answer(struct exporter *exporter, struct exporter_slot *slot,
 
     if (answer->result == CTIA_TAKEN) {
         exporter->last_error = OK;
-        on_progress(exporter, slot, bundle_on_taken(bundle, answer->body),
-                    reason_of(CODED_BUNDLE_ALL_REFUSED()));
+        const enum bundle_progress progress = bundle_on_taken(bundle, answer->body);
+        on_progress(exporter, slot, progress, with_first_error(bundle, CODED_BUNDLE_ALL_REFUSED()));
         return;
     }
     if (answer->result == CTIA_REFUSED) {
