@@ -12,7 +12,6 @@
 #include "catalogue/appliance_calls.h"
 #include "https/reason.h"
 
-#define QUOTE_SIZE_MAX 160
 #define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define DIGITS "0123456789"
 #define HOST_LETTERS CAPITALS DIGITS "abcdefghijklmnopqrstuvwxyz.-_"
@@ -66,6 +65,7 @@ static struct slice type_line(struct dialogue *dialogue, enum dialogue_step next
     clear_line(dialogue);
     (void)snprintf(dialogue->typed, sizeof dialogue->typed, "%s\n", line);
     dialogue->step = next;
+    dialogue->question[0] = '\0';
     dialogue->is_command_unknown = false;
     dialogue->is_in_menu = false;
     return slice_of(dialogue->typed);
@@ -115,13 +115,25 @@ static void take_menu_line(struct dialogue *dialogue, const char *line)
     }
 }
 
+/* A question begins with a capital letter. Its choices and its prompt, "[1]> ", follow on other lines. */
+static void extend_question(struct dialogue *dialogue)
+{
+    const struct slice line = slice_strip(slice_of(dialogue->line), " ", " ");
+    const size_t used = slice_begins_among(line, CAPITALS) ? 0 : strlen(dialogue->question);
+    (void)snprintf(dialogue->question + used, sizeof dialogue->question - used, "%s%.*s",
+                   used > 0 && line.size > 0 ? " " : "", SLICE_ARG(line));
+}
+
 static void take_line(struct dialogue *dialogue)
 {
     const char *line = dialogue->line;
     while (dialogue->line_size > 0 && line[dialogue->line_size - 1] == ' ') {
         dialogue->line[--dialogue->line_size] = '\0';
     }
-    record(dialogue, "< ", line);
+    if (dialogue->step != DIALOGUE_LOGIN) {
+        record(dialogue, "< ", line);
+        extend_question(dialogue);
+    }
     if (dialogue->step == DIALOGUE_VERSION) {
         take_value(line, "Product:", dialogue->product, sizeof dialogue->product);
         take_value(line, "Version:", dialogue->version, sizeof dialogue->version);
@@ -194,7 +206,7 @@ static struct slice leave_menu(struct dialogue *dialogue)
 {
     const enum sight sight = sight_of(dialogue->verbs);
     dialogue->verbs[strlen(dialogue->verbs) - 1] = '\0';
-    const struct slice verbs = slice_cut(slice_of(dialogue->verbs), QUOTE_SIZE_MAX);
+    const struct slice verbs = slice_cut(slice_of(dialogue->verbs), DIALOGUE_QUOTE_SIZE_MAX);
     conclude(dialogue, sight,
              reason_of(sight == SIGHT_UNKNOWN ? CODED_DIALOGUE_MENU_UNKNOWN(verbs)
                                               : CODED_DIALOGUE_MENU(verbs)));
@@ -258,8 +270,8 @@ static struct slice answer(struct dialogue *dialogue)
         return leave_menu(dialogue);
     }
     if (slice_ends(slice_of(line), "]> ")) {
-        conclude(dialogue, SIGHT_UNKNOWN,
-                 reason_of(CODED_DIALOGUE_QUESTION(slice_cut(slice_of(line), QUOTE_SIZE_MAX))));
+        extend_question(dialogue);
+        conclude(dialogue, SIGHT_UNKNOWN, reason_of(CODED_DIALOGUE_QUESTION(dialogue->question)));
         dialogue_break(dialogue, fail(STATUS_IO, "not answered"));
     }
     return nothing;

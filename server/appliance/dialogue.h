@@ -22,7 +22,8 @@
 
 #define DIALOGUE_INPUT_SIZE_MAX 65536
 #define DIALOGUE_LINE_SIZE 512
-#define DIALOGUE_TRANSCRIPT_SIZE 16384
+#define DIALOGUE_TRANSCRIPT_SIZE 8192
+#define DIALOGUE_QUOTE_SIZE_MAX 160
 
 enum dialogue_step {
     DIALOGUE_LOGIN,
@@ -45,6 +46,7 @@ struct dialogue {
     bool is_clustered;
     struct status detail;
     char release[STORE_ID_SIZE_MAX];
+    /* It begins at the first prompt, because a banner and the last login may name people. */
     char transcript[DIALOGUE_TRANSCRIPT_SIZE];
 
     /* Private. */
@@ -54,6 +56,7 @@ struct dialogue {
     size_t line_size;
     bool is_returned;
     char prompt[DIALOGUE_LINE_SIZE];
+    char question[DIALOGUE_QUOTE_SIZE_MAX + 1];
     char typed[DIALOGUE_LINE_SIZE];
     char product[80];
     char version[40];

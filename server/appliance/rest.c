@@ -13,17 +13,19 @@
 #include "base/text.h"
 #include "base/x509.h"
 #include "catalogue/appliance_calls.h"
+#include "dialogue.h"
 #include "https/http_setup.h"
 #include "https/json_read.h"
 #include "https/reason.h"
 #include "https/write_gate.h"
-#include "protocol/protocol.h"
+#include "protocol/entries.h"
 
 #define LOGIN_SIZE (STORE_NAME_SIZE_MAX + 1 + RPC_PASSWORD_SIZE_MAX + 1)
 #define AUTHORIZATION "Authorization: Basic "
 #define AUTHORIZATION_SIZE (sizeof AUTHORIZATION + (size_t)2 * LOGIN_SIZE)
 /* Of an appliance's words about a refused login: what muster adds to them must fit a message. */
 #define REFUSAL_WORDS_SIZE_MAX 80
+#define OUTLINE_SIZE_MAX 800
 
 /* The call's context is the request's `large`. */
 static size_t on_bytes(char *bytes, size_t size, size_t count, void *context)
@@ -204,6 +206,68 @@ static bool quotes_login(const struct visit *visit, struct slice body, const cha
     return is_quoted;
 }
 
+/* The names of dictionaries and quarantines are a path's third part. */
+static void name_route(struct rest_request request, struct rest_answer *out)
+{
+    const struct slice path = slice_before_any(request.path, "?");
+    const struct slice name = slice_after_first(slice_after_first(slice_after(path, 1), '/'), '/');
+    (void)snprintf(out->route, sizeof out->route, "%s %.*s%s", request.method,
+                   SLICE_ARG(slice_part(path, 0, path.size - name.size)),
+                   name.size > 0 ? "..." : "");
+}
+
+/* Writes the keys and the types of their values. A list's first item stands for all. */
+/* NOLINTNEXTLINE(misc-no-recursion): each level adds to the outline, whose size is bounded. */
+static void write_outline(json_t *value, struct buffer *out)
+{
+    static const char *const types[] = {
+        [JSON_OBJECT] = "{",       [JSON_ARRAY] = "[",     [JSON_STRING] = "string",
+        [JSON_INTEGER] = "number", [JSON_REAL] = "number", [JSON_TRUE] = "boolean",
+        [JSON_FALSE] = "boolean",  [JSON_NULL] = "null"};
+    if (value == NULL || out->size > OUTLINE_SIZE_MAX) {
+        return;
+    }
+    buffer_print(out, "%s", types[json_typeof(value)]);
+    for (void *at = json_object_iter(value); at != NULL && out->size <= OUTLINE_SIZE_MAX;
+         at = json_object_iter_next(value, at)) {
+        char key[JSON_ERROR_SIZE];
+        json_quote(slice_of(json_object_iter_key(at)), key);
+        buffer_print(out, "%s%s: ", at == json_object_iter(value) ? "" : ", ", key);
+        write_outline(json_object_iter_value(at), out);
+    }
+    write_outline(json_array_get(value, 0), out);
+    buffer_print(out, "%s%s", json_is_object(value) ? "}" : "", json_is_array(value) ? "]" : "");
+}
+
+/* Leaves room for the dialogue over SSH. */
+static void record(struct buffer *transcript, const struct rest_answer *answer)
+{
+    struct buffer lines = {0};
+    json_t *body = json_read(answer->body);
+    if (answer->code == 0) {
+        buffer_print(&lines, "= %s: no answer", answer->route);
+    } else {
+        buffer_print(&lines, "= %s: HTTP %u\n< %s", answer->route, answer->code,
+                     body == NULL ? "no JSON" : "");
+        write_outline(body, &lines);
+    }
+    const struct slice shown = slice_cut(buffer_slice(&lines), OUTLINE_SIZE_MAX);
+    if (transcript->size + shown.size + sizeof "...\n" <
+        RPC_TRANSCRIPT_SIZE_MAX - DIALOGUE_TRANSCRIPT_SIZE) {
+        buffer_print(transcript, "%.*s%s\n", SLICE_ARG(shown),
+                     shown.size < lines.size ? "..." : "");
+    }
+    json_decref(body);
+    buffer_release(&lines);
+}
+
+struct status rest_explain(const struct rest_answer *answer, struct status status)
+{
+    return status.code == STATUS_CORRUPT
+               ? fail_as(status.code, CODED_REST_AT_ROUTE(&status, answer->route, answer->code))
+               : status;
+}
+
 /* OK for any code. */
 static struct status exchange(struct visit *visit, struct rest_request request,
                               struct rest_answer *out)
@@ -232,6 +296,10 @@ static struct status exchange(struct visit *visit, struct rest_request request,
     /* The words of an error are logged, stored and shown to viewers. */
     if (out->code / 100 != 2 && quotes_login(visit, out->body, authorization)) {
         out->body.size = 0;
+    }
+    name_route(request, out);
+    if (visit->transcript != NULL) {
+        record(visit->transcript, out);
     }
     curl_easy_cleanup(call.easy);
     buffer_release(&call.received);

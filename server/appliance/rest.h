@@ -31,6 +31,8 @@ struct rest_request {
 };
 
 struct rest_answer {
+    /* "GET /config/dictionaries/...": the request without its query, and without names. */
+    char route[64];
     unsigned code;
     /* In the visit's arena, or in `large`. */
     struct slice body;
@@ -49,6 +51,9 @@ MUST_USE struct status rest_call(struct visit *visit, struct rest_request reques
 
 /* As rest_call(), with a request that needs no right but to log in. */
 MUST_USE struct status rest_log_in(struct visit *visit, struct rest_answer *out);
+
+/* The status of reading an answer. STATUS_CORRUPT gains the route and the HTTP status. */
+MUST_USE struct status rest_explain(const struct rest_answer *answer, struct status status);
 
 /* Fails as rest_call() would before it sends anything. */
 MUST_USE struct status rest_check_allowed(const struct visit *visit);

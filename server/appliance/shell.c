@@ -288,7 +288,7 @@ static void converse(const struct shell *shell, struct dialogue *dialogue)
     }
 }
 
-void shell_look(struct visit *visit, struct buffer *transcript)
+void shell_look(struct visit *visit)
 {
     const struct entry_access *access = &visit->entry.access;
     const bool is_stopped = visit->look.is_login_refused || visit->entry.look.is_login_refused;
@@ -317,8 +317,8 @@ void shell_look(struct visit *visit, struct buffer *transcript)
         .is_clustered = dialogue->is_clustered,
         .is_login_refused = status.code == STATUS_UNAUTHORIZED,
     };
-    if (transcript != NULL) {
-        buffer_print(transcript, "%s", dialogue->transcript);
+    if (visit->transcript != NULL) {
+        buffer_print(visit->transcript, "%s", dialogue->transcript);
     }
 }
 

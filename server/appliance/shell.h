@@ -17,8 +17,8 @@ MUST_USE struct status shell_identify(const struct visit *visit, const struct en
                                       char out[SHELL_PIN_SIZE]);
 
 /* Compare the host key, log in, hold the dialogue, and set `visit->look`. Does nothing without
- * SSH, or after a refused login unless the visit is a retry. `transcript` may be NULL. */
-void shell_look(struct visit *visit, struct buffer *transcript);
+ * SSH, or after a refused login unless the visit is a retry. */
+void shell_look(struct visit *visit);
 
 /* A new RSA key, and its public half as a line for `sshconfig`. `private_key` must be empty. */
 MUST_USE struct status shell_make_key(struct secret *private_key,
