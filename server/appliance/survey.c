@@ -32,7 +32,7 @@ static void run_round(struct visit *visit)
         ((struct round_visit *)visit)->check_rest(visit);
     }
     if (visit->entry.look.sight != SIGHT_NONE) {
-        shell_look(visit, NULL);
+        shell_look(visit);
     }
 }
 
@@ -114,7 +114,7 @@ uint64_t survey_deadline_ms(const struct call *call)
 
 static void run_look(struct visit *visit)
 {
-    shell_look(visit, NULL);
+    shell_look(visit);
 }
 
 static void on_looked(struct visit *visit)

@@ -56,6 +56,8 @@ struct visit {
     uint64_t deadline_ms;
     /* An administrator asks: a login that was refused is tried again. */
     bool is_retry;
+    /* If it is not NULL, rest_call() and shell_look() add their lines (struct rpc_entry_checked). */
+    struct buffer *transcript;
     /* On its thread, unless `status` has failed. It may touch nothing but the visit. */
     void (*run)(struct visit *visit);
     /* On the loop, exactly once, and never from within visit_begin(). */

@@ -278,7 +278,7 @@ static void run_check(struct visit *visit)
     if (entry_has_rest(&visit->entry)) {
         readiness_check(visit, &errand->readiness);
     }
-    shell_look(visit, &errand->transcript);
+    shell_look(visit);
 }
 
 static struct status answer_check(struct errand *errand)
@@ -377,6 +377,7 @@ struct status handle_entry_check(struct call *call, const struct rpc_name *in)
     struct errand *errand = create_errand(call);
     (void)slice_to_text(in->name, errand->visit.name, sizeof errand->visit.name);
     errand->visit.is_retry = true;
+    errand->visit.transcript = &errand->transcript;
     plan_sides(errand, &view, entry);
     if (errand->side_count == 0) {
         return begin_errand(errand, run_check, answer_check);

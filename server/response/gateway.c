@@ -124,9 +124,10 @@ static const struct status *shorten(struct status *cause)
     return cause;
 }
 
-static struct status not_confirmed(void)
+static struct status not_confirmed(const struct rest_answer *answer)
 {
-    return fail_as(STATUS_UNKNOWN, CODED_REST_NOT_UNDERSTOOD());
+    return fail_as(STATUS_UNKNOWN,
+                   CODED_REST_AT_ROUTE(CODED_REST_NOT_UNDERSTOOD(), answer->route, answer->code));
 }
 
 /* ---- Dictionaries ---- */
@@ -188,7 +189,9 @@ struct status dictionary_read(struct visit *visit, struct dictionary_place place
     if (answer.code == HTTP_NOT_FOUND) {
         return explain_missing(visit, place, status, arena, out);
     }
-    return failed(status) ? status : gateway_reply_dictionary(answer.body, place.name, arena, out);
+    return failed(status) ? status
+                          : rest_explain(&answer, gateway_reply_dictionary(answer.body, place.name,
+                                                                           arena, out));
 }
 
 bool dictionary_has(const struct dictionary *dictionary, struct slice term)
@@ -215,7 +218,7 @@ static struct status change_term(struct visit *visit, struct dictionary_place pl
     if (failed(status)) {
         return status;
     }
-    return gateway_reply_has_data(answer.body) ? OK : not_confirmed();
+    return gateway_reply_has_data(answer.body) ? OK : not_confirmed(&answer);
 }
 
 struct status dictionary_add(struct visit *visit, struct dictionary_place place, struct slice term)
@@ -240,7 +243,8 @@ static struct status read_filters_at(struct visit *visit, enum dictionary_level 
     append_level(&path, visit, level);
     const struct status status = get(visit, &path, &answer);
     *out = (struct filters){0};
-    return failed(status) ? status : gateway_reply_filters(answer.body, arena, out);
+    return failed(status) ? status
+                          : rest_explain(&answer, gateway_reply_filters(answer.body, arena, out));
 }
 
 struct status gateway_read_filters(struct visit *visit, struct arena *arena, struct filters *out)
@@ -297,7 +301,9 @@ static struct status search(struct visit *visit, const struct quarantine_query *
     const struct status status = get(visit, &path, &answer);
     *out = (struct quarantine_rows){.is_denied = answer.code == HTTP_UNAUTHORIZED ||
                                                  answer.code == HTTP_FORBIDDEN};
-    return failed(status) ? status : gateway_reply_rows(answer.body, query->offset, arena, out);
+    return failed(status)
+               ? status
+               : rest_explain(&answer, gateway_reply_rows(answer.body, query->offset, arena, out));
 }
 
 /* An empty namesake does no harm: none of its numbers can be meant. */
@@ -368,7 +374,7 @@ struct status quarantine_act_all(struct visit *visit, enum quarantine_action act
     }
     const uint64_t told = gateway_reply_count(answer.body);
     if (told == UINT64_MAX) {
-        return not_confirmed();
+        return not_confirmed(&answer);
     }
     *done_count = told;
     return OK;
@@ -383,7 +389,7 @@ struct status quarantine_act(struct visit *visit, enum quarantine_action action,
         return status;
     }
     return count == 0 ? fail_as(STATUS_NOT_FOUND, CODED_QUARANTINE_LACKS_MESSAGE())
-                      : not_confirmed();
+                      : fail_as(STATUS_UNKNOWN, CODED_REST_NOT_UNDERSTOOD());
 }
 
 struct status quarantine_read_headers(struct visit *visit, struct slice quarantine, uint64_t mid,
@@ -398,7 +404,8 @@ struct status quarantine_read_headers(struct visit *visit, struct slice quaranti
     struct status status = get_large(visit, &path, &message, &answer);
     *out = (struct held_headers){0};
     if (!failed(status)) {
-        status = gateway_reply_headers(answer.body, mid, is_spam, arena, out);
+        status =
+            rest_explain(&answer, gateway_reply_headers(answer.body, mid, is_spam, arena, out));
     }
     arena_release(&message);
     return status;
@@ -516,7 +523,7 @@ static struct status log_in(struct visit *visit)
     if (answer.code == HTTP_NOT_FOUND) {
         status = fail_as(STATUS_REFUSED, CODED_REST_WRONG_PATH(shorten(&status)));
     } else if (!failed(status) && !gateway_reply_has_data(answer.body)) {
-        status = fail_as(STATUS_CORRUPT, CODED_REST_NO_API());
+        status = rest_explain(&answer, fail_as(STATUS_CORRUPT, CODED_REST_NO_API()));
     }
     rest_note(visit, status);
     return status;

@@ -258,6 +258,15 @@ static bool has_need(const struct codec_list *needs, const char *state)
     return false;
 }
 
+static void offer_transcript(const struct cli *cli, const struct rpc_entry_checked *checked)
+{
+    if (!cli_has(cli, "--transcript") &&
+        (is(&checked->entry, "unknown") || has_need(&checked->needs, "failed"))) {
+        (void)fflush(stdout);
+        (void)fputs("Add --transcript to see what the appliance answered.\n", stderr);
+    }
+}
+
 static const char *rest_in_words(const struct rpc_entry_checked *checked)
 {
     if (has_need(&checked->needs, "failed")) {
@@ -318,6 +327,7 @@ static int run_check(struct cli *cli)
             exit_code = print_needs(cli, &checked.needs);
         }
         explain_stop(&checked.entry);
+        offer_transcript(cli, &checked);
     }
     if (cli_has(cli, "--rest")) {
         return rest_exit_code(cli, &checked, exit_code);
@@ -389,7 +399,7 @@ const struct cli_command entry_commands[] = {
         .summary = "Check an appliance now; exit with 0 only if it is not registered",
         .example = "muster appliance login check esa1 --rest",
         .options = CLI_OPTIONS(
-            CLI_FLAG("--transcript", "Print the dialogue with the appliance"),
+            CLI_FLAG("--transcript", "Print the SSH dialogue, and the keys of each REST answer"),
             CLI_FLAG("--rest", "Exit with 0 if blocking and releasing would work there"),
             CLI_FLAG("--exit-code", "With --rest: exit with 7 if something could not be verified")),
         .run = run_check,

@@ -110,6 +110,8 @@ extern const struct codec rpc_entry_need_codec;
 
 struct rpc_entry_checked {
     struct rpc_entry entry;
+    /* Each line has a mark: "<" received, ">" typed, "!" why SSH ended, "=" a REST route and its
+     * status. Only the lines with "=" are sure to name nobody. */
     struct slice transcript;
     /* The REST API showed the entry's serial number. */
     bool rest_serial_seen;
