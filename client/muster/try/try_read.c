@@ -27,7 +27,7 @@ struct status try_read_arguments(struct cli *cli, struct try_sources *out)
 struct naming {
     const char *run;
     char text[MAIL_APPLIANCES_MAX * (MAIL_HOST_SIZE_MAX + RECORD_SERIAL_SIZE_MAX + 2)];
-    const char *arguments[2 * MAIL_APPLIANCES_MAX + 3];
+    const char *arguments[2 * MAIL_APPLIANCES_MAX + 4];
     size_t count;
 };
 
@@ -151,6 +151,9 @@ static struct status run_feed(const struct cli *cli, const struct try_source *so
     struct naming naming = {.run = run};
     if (trial != NULL && output == NULL) {
         return fail_errno(errno, "start muster-feed");
+    }
+    if (trial != NULL && trial->samples != NULL) {
+        naming.arguments[naming.count++] = "--dry-run";
     }
     announce(source);
     name_appliances(cli, source, trial != NULL, &naming);

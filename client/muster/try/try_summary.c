@@ -24,6 +24,12 @@ void try_summary_add(struct try_summary *summary, FILE *output)
     if (zone != NULL) {
         (void)snprintf(summary->guessed_zone, sizeof(summary->guessed_zone), "%s", zone);
     }
+    const json_t *texts = summary->samples != NULL ? json_object_get(run, "samples") : NULL;
+    for (size_t i = 0; i < json_array_size(texts); i++) {
+        buffer_print(summary->samples, "%8lld  %s\n",
+                     json_integer_value(json_array_get(json_object_get(run, "sample_counts"), i)),
+                     json_string_value(json_array_get(texts, i)));
+    }
     json_decref(run);
 }
 

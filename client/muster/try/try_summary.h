@@ -20,6 +20,8 @@ struct try_summary {
     char guessed_zone[80]; /* Empty: none was guessed. */
     bool is_added;         /* The node had records before. */
     struct rpc_count stored;
+    /* If the caller sets it, the runs store nothing, and add their masked unknown lines here. */
+    struct buffer *samples;
 };
 
 /* Add what `muster-feed --output json` has written to `output`. A run that could not begin has written nothing. */
