@@ -108,7 +108,8 @@ static int show_probe(struct cli *cli, const char *mode)
     }
     if (probe.questions.count > 0) {
         (void)fputs("\nThe report on stdout holds no secret and nothing that names your "
-                    "organisation. Please send it to muster's maintainers.\n",
+                    "organisation.\nTo pass it on, see \"Report a difference\" in the manual's "
+                    "guide \"Troubleshooting\".\n",
                     stderr);
     }
     if (count_calls(&probe, "failed") > 0) {

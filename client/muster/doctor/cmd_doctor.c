@@ -178,16 +178,12 @@ static int look_without_node(struct doctor *doctor, const struct connection_erro
     return show(doctor, rpc_exit_code((enum rpc_error)error->code));
 }
 
-static int run_doctor(struct cli *cli)
+static int look(struct doctor *doctor)
 {
+    struct cli *cli = doctor->cli;
     struct rpc_check params = {.region = cli_value(cli, "--region")};
     struct rpc_findings own = {0};
     struct connection_error error;
-    struct doctor *doctor = arena_try_alloc(&cli->arena, 1, sizeof(*doctor));
-    if (doctor == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "look at the node"));
-    }
-    doctor->cli = cli;
     struct status status = cli_try(cli, RPC_NODE_CHECK, &params, &own, &error);
     if (failed(status)) {
         return look_without_node(doctor, &error);
@@ -203,16 +199,35 @@ static int run_doctor(struct cli *cli)
     return show(doctor, 0);
 }
 
+static int run_doctor(struct cli *cli)
+{
+    const char *path = cli_text(cli, "--report");
+    if (path == NULL && cli_has(cli, "--log")) {
+        return cli_usage(cli, "--log needs --report");
+    }
+    struct doctor *doctor = arena_alloc(&cli->arena, 1, sizeof(*doctor));
+    doctor->cli = cli;
+    const int exit_code = look(doctor);
+    const struct status status = path == NULL ? OK : doctor_write_report(doctor, path);
+    return failed(status) ? cli_explain_status(cli, status) : exit_code;
+}
+
 const struct cli_command doctor_commands[] = {
     {
         .words = "doctor",
         .summary = "Check this node, its connection to Cisco XDR and its cluster",
         .example = "muster doctor --region EUROPE",
-        .options =
-            CLI_OPTIONS(CLI_OPTION("--region", "REGION",
-                                   "Check the connection to this region: AMERICAS, EUROPE or APJC"),
-                        CLI_OPTION("--config", "FILE",
-                                   "Configuration of musterd, checked if it is not running")),
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--region", "REGION",
+                       "Check the connection to this region: AMERICAS, EUROPE or APJC"),
+            CLI_OPTION("--config", "FILE",
+                       "Configuration of musterd, checked if it is not running"),
+            CLI_OPTION(
+                "--report", "FILE",
+                "Also write what differs at your site to FILE, masked, for muster's maintainers"),
+            CLI_OPTION(
+                "--log", "PATH",
+                "With --report: a log or a folder of logs (default: this host's recent syslog)")),
         .run = run_doctor,
     },
     {0},

@@ -45,4 +45,7 @@ void doctor_look_at_host(struct doctor *doctor);
 /* The node does not answer on its UNIX socket: socket, rights, program, configuration. */
 void doctor_look_from_outside(struct doctor *doctor);
 
+/* Write the file of --report. A part that cannot be gathered is no failure. */
+MUST_USE struct status doctor_write_report(const struct doctor *doctor, const char *path);
+
 #endif

@@ -61,6 +61,7 @@ class State(RestState):
     registration: str = "not_registered"  # A key of VERBS.
     command: str = "cloudserviceconfig"  # The one that it knows.
     user_key: str = ""  # Of the user "muster".
+    banner: str = ""  # Before the welcome.
     page_lines: int = 0  # 0: no pager.
     split: bool = False  # Each byte in a packet of its own.
     delay_s: float = 0  # That each request to the REST API takes.
@@ -172,7 +173,8 @@ class Terminal:
     async def run(self) -> None:
         state = self.state
         await state.reach("shell")
-        await self.print(f"AsyncOS {state.release} for Cisco C100V\n\nWelcome to this simulated appliance\n")
+        await self.print(f"{state.banner}AsyncOS {state.release} for Cisco C100V\n\n"
+                         "Welcome to this simulated appliance\n")
         while (line := await self.ask("\n" + self.prompt())) != "exit":
             if line == "version":
                 await self.print("\nCurrent Version\n===============\nProduct: Cisco C100V Secure Email Gateway\n"
