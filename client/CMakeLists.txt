@@ -191,7 +191,8 @@ add_library(tool STATIC
     muster/doctor/cmd_node_report.c
     muster/doctor/doctor_cluster.c
     muster/doctor/doctor_host.c
-    muster/doctor/doctor_outside.c)
+    muster/doctor/doctor_outside.c
+    muster/doctor/doctor_report.c)
 target_link_libraries(tool PUBLIC client PRIVATE room_flags PkgConfig::JANSSON PkgConfig::SMARTCOLS ${CMAKE_DL_LIBS})
 target_include_directories(tool PUBLIC muster PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 
