@@ -6,10 +6,17 @@
 #include "protocol/record.h"
 
 /* The worst stands last. */
-enum record_class { CLASS_CLEAN, CLASS_GRAYMAIL, CLASS_REFUSED, CLASS_SPAM, CLASS_THREAT };
+enum record_class {
+    CLASS_CLEAN,
+    CLASS_UNCLEAR,
+    CLASS_GRAYMAIL,
+    CLASS_REFUSED,
+    CLASS_SPAM,
+    CLASS_THREAT
+};
 static const char *const names[] = {
     [CLASS_CLEAN] = "clean", [CLASS_GRAYMAIL] = "graymail", [CLASS_REFUSED] = "refused",
-    [CLASS_SPAM] = "spam",   [CLASS_THREAT] = "threat",
+    [CLASS_SPAM] = "spam",   [CLASS_THREAT] = "threat",     [CLASS_UNCLEAR] = "unclear",
 };
 
 /* Of record_verdict_class(); what is not here (a failed DKIM, say) is known of much honest mail. */
@@ -21,7 +28,7 @@ static enum record_class class_of_verdict(struct slice verdict)
     } rows[] = {
         {"virus", CLASS_THREAT},       {"malware", CLASS_THREAT}, {"phishing", CLASS_THREAT},
         {"outbreak", CLASS_THREAT},    {"spam", CLASS_SPAM},      {"suspect", CLASS_SPAM},
-        {"marketing", CLASS_GRAYMAIL}, {"link", CLASS_THREAT},
+        {"marketing", CLASS_GRAYMAIL}, {"link", CLASS_THREAT},    {"unclear", CLASS_UNCLEAR},
     };
     struct slice found = slice_of(record_verdict_class(verdict));
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {

@@ -892,7 +892,8 @@ static void collect_outcome_asked(struct collector *to, struct slice text)
 /* The class as it is stored; NULL if the word is none. */
 static const char *class_asked(struct slice word)
 {
-    static const char *const classes[] = {"clean", "graymail", "refused", "spam", "threat"};
+    static const char *const classes[] = {"clean", "graymail", "refused",
+                                          "spam",  "threat",   "unclear"};
     for (size_t i = 0; i < COUNT(classes); i++) {
         if (slice_equal(word, slice_of(classes[i]))) {
             return classes[i];

@@ -31,6 +31,7 @@ static const struct {
     {"AMP file reputation verdict : UNSCANNABLE", "unscanned"},
     {"not scanned", "unscanned"},
     {"not completely scanned", "unscanned"},
+    {RECORD_VERDICT_UNCLEAR, "unclear"},
     {"anti-spam: POSITIVE", "spam"},
     {"anti-spam: SUSPECT", "suspect"},
     {"Brightmail positive", "spam"},

@@ -251,8 +251,7 @@ static void run_flow(struct job *job)
     const struct rpc_flow_step *steps = job->view.flow.steps.items;
     uint64_t count = 0;
     for (size_t i = 0; i < job->view.flow.steps.count; i++) {
-        count +=
-            steps[i].clean + steps[i].graymail + steps[i].spam + steps[i].threat + steps[i].refused;
+        count += rpc_flow_step_total(&steps[i]);
     }
     job->is_empty = count == 0;
 }

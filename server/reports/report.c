@@ -120,6 +120,7 @@ uint64_t *report_requests(struct selection *selection, const uint64_t *set)
 struct stepping {
     struct rpc_flow_step *steps;
     size_t count;
+    const uint64_t *unclear;
     const uint64_t *graymail;
     const uint64_t *spam;
     const uint64_t *refused;
@@ -136,7 +137,9 @@ static void add_to_step(void *context, size_t word, uint64_t bits, uint64_t inde
     }
     struct rpc_flow_step *step = &stepping->steps[index];
     step->clean += word_count_bits(bits & ~(stepping->graymail[word] | stepping->spam[word] |
-                                            stepping->refused[word] | stepping->threat[word]));
+                                            stepping->refused[word] | stepping->threat[word] |
+                                            stepping->unclear[word]));
+    step->unclear += word_count_bits(bits & stepping->unclear[word]);
     step->graymail += word_count_bits(bits & stepping->graymail[word]);
     step->spam += word_count_bits(bits & stepping->spam[word]);
     step->refused += word_count_bits(bits & stepping->refused[word]);
@@ -159,6 +162,7 @@ static void count_steps(struct selection *selection, const struct search_plan *p
                         const uint64_t *messages, struct codec_list steps, uint64_t step_ms)
 {
     struct stepping stepping = {.steps = steps.items, .count = steps.count};
+    stepping.unclear = of_class(selection, plan, messages, "unclear");
     stepping.graymail = of_class(selection, plan, messages, "graymail");
     stepping.spam = of_class(selection, plan, messages, "spam");
     stepping.refused = of_class(selection, plan, messages, "refused");

@@ -343,10 +343,10 @@ static json_t *flow_aggregations(struct slice direction, uint64_t from_ms, uint6
                                  json_t *delivered)
 {
     json_t *classes =
-        json_pack("{s:o,s:o,s:o,s:o,s:o,s:o}", "clean", filter(of_class("clean")), "graymail",
-                  filter(of_class("graymail")), "spam", filter(of_class("spam")), "refused",
-                  filter(of_class("refused")), "threat", filter(of_class("threat")), "delivered",
-                  filter(delivered));
+        json_pack("{s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "clean", filter(of_class("clean")), "unclear",
+                  filter(of_class("unclear")), "graymail", filter(of_class("graymail")), "spam",
+                  filter(of_class("spam")), "refused", filter(of_class("refused")), "threat",
+                  filter(of_class("threat")), "delivered", filter(delivered));
     json_t *inner =
         json_pack("{s:{s:o,s:o},s:{s:{s:s,s:i,s:{s:s}}}}", "steps", "date_histogram",
                   histogram(from_ms, step_ms), "aggs", classes, "serials", "terms", "field",
@@ -366,6 +366,7 @@ static void read_steps(const json_t *buckets, uint64_t step_ms, struct rpc_flow 
         const uint64_t index = (json_number(bucket, "key", UINT64_MAX) - steps[0].at_ms) / step_ms;
         if (index < out->steps.count) {
             steps[index].clean = count_in(bucket, "clean");
+            steps[index].unclear = count_in(bucket, "unclear");
             steps[index].graymail = count_in(bucket, "graymail");
             steps[index].spam = count_in(bucket, "spam");
             steps[index].refused = count_in(bucket, "refused");

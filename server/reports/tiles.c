@@ -87,8 +87,7 @@ static json_int_t count_class(const struct rpc_flow_step *step, const struct cla
 
 static json_int_t count_all(const struct rpc_flow_step *step)
 {
-    const uint64_t sum = step->clean + step->graymail + step->spam + step->refused + step->threat;
-    return (json_int_t)sum;
+    return (json_int_t)rpc_flow_step_total(step);
 }
 
 /* Takes both over. NULL if either is. */

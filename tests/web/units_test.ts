@@ -30,6 +30,7 @@ function flowOf([from, until]: [number, number]): Flow {
       at: new Date(at).toISOString(),
       clean,
       graymail: 0,
+      unclear: 0,
       spam: 0,
       threat: 0,
       refused: 0,

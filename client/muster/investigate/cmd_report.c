@@ -96,6 +96,7 @@ static void add_to_rows(struct codec_list *rows, const struct codec_list *steps)
             row++;
         }
         row->clean += step[i].clean;
+        row->unclear += step[i].unclear;
         row->graymail += step[i].graymail;
         row->spam += step[i].spam;
         row->refused += step[i].refused;
@@ -234,8 +235,17 @@ static bool has_mail(const struct rpc_flow *flow)
     const struct rpc_flow_step *steps = flow->steps.items;
     uint64_t sum = 0;
     for (size_t i = 0; i < flow->steps.count; i++) {
-        sum +=
-            steps[i].clean + steps[i].graymail + steps[i].spam + steps[i].refused + steps[i].threat;
+        sum += rpc_flow_step_total(&steps[i]);
+    }
+    return sum > 0;
+}
+
+static bool has_unclear(const struct rpc_flow *flow)
+{
+    const struct rpc_flow_step *steps = flow->steps.items;
+    uint64_t sum = 0;
+    for (size_t i = 0; i < flow->steps.count; i++) {
+        sum += steps[i].unclear;
     }
     return sum > 0;
 }
@@ -264,6 +274,7 @@ static int run_report_flow(struct cli *cli)
         {"REJECTED", "refused", COLUMN_COUNT},
         {"THREATS", "threat", COLUMN_COUNT},
         {"THREATS DELIVERED", "threat_delivered", COLUMN_COUNT},
+        {"UNCLEAR", "unclear", COLUMN_COUNT},
     };
     struct rpc_flow_query query = {.step = slice_of("hour"), .serial = cli_value(cli, "--serial")};
     struct rpc_flow flow = {0};
@@ -275,7 +286,8 @@ static int run_report_flow(struct cli *cli)
         return exit_code;
     }
     exit_code = output_list(cli, &rpc_flow_step_codec, &flow.steps, columns,
-                            sizeof columns / sizeof columns[0], "No mail in this period.");
+                            sizeof columns / sizeof columns[0] - !has_unclear(&flow),
+                            "No mail in this period.");
     if (exit_code == 0 && !cli->csv) {
         print_shares(cli, &flow);
     }

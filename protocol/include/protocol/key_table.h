@@ -113,11 +113,11 @@ enum key_form {
         .new_terms = "tls_in, links or files")                                                     \
     ROW(VERDICT, 14, "verdict", "verdict", FORM_TERM, 2,                                           \
         "spam, suspect, marketing, virus, malware, phishing, outbreak, forged, unscanned, link, "  \
-        "spf, dkim, dmarc, dlp or sender", .is_broad = true, .is_outcome = true)                   \
+        "unclear, spf, dkim, dmarc, dlp or sender", .is_broad = true, .is_outcome = true)          \
     ROW(CLASS, 16, "class", "class", FORM_TERM, 2,                                                 \
-        "clean, graymail, spam, threat, rejected, mail, web, incoming, outgoing, or "              \
+        "clean, graymail, spam, threat, rejected, unclear, mail, web, incoming, outgoing, or "     \
         "\"incoming spam\"", .is_broad = true, .may_change = true, .is_outcome = true,             \
-        .ranked = "(web )?(clean|graymail|spam|threat|refused)")                                   \
+        .ranked = "(web )?(clean|graymail|spam|threat|refused|unclear)")                           \
     ROW(THREAT, 25, "threat", "threat", FORM_NAME, 3, "Troj/Agent-A", .has_labels = true)          \
     ROW(POLICY, 22, "policy", "policy", FORM_NAME, 3, "DEFAULT", .has_labels = true)               \
     ROW(FILTER, 23, "filter", "filter", FORM_NAME, 3, "Block_Executables", .has_labels = true)     \

@@ -52,8 +52,14 @@ struct rpc_flow_step {
     uint64_t threat;
     uint64_t refused;
     uint64_t threat_delivered; /* Of the threats. */
+    uint64_t unclear;
 };
 extern const struct codec rpc_flow_step_codec;
+
+static inline uint64_t rpc_flow_step_total(const struct rpc_flow_step *step)
+{
+    return step->clean + step->graymail + step->spam + step->threat + step->refused + step->unclear;
+}
 
 struct rpc_flow_appliance {
     struct slice serial;

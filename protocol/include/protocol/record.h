@@ -459,7 +459,7 @@ void record_keys_at_level(const struct message_record *record, uint64_t level, s
 bool record_answers(const struct message_record *record, enum record_key_kind kind,
                     struct slice text);
 
-/* What a message was: "threat", "spam", "refused", "graymail" or "clean", the first that it can be called. */
+/* What a message was: "threat", "spam", "refused", "graymail", "unclear" or "clean", the first that it can be called. */
 const char *record_class(const struct message_record *record);
 bool record_is_threat(const struct message_record *record);
 
@@ -475,8 +475,8 @@ bool record_is_replaced(const struct message_record *record);
 bool record_is_counted(const struct message_record *record);
 
 /* What a verdict, as logged, found: "spam", "suspect", "marketing", "virus", "malware", "phishing",
- * "outbreak", "link" (of bad reputation), "dlp", "spf", "dkim", "dmarc", "sender", "forged" or
- * "unscanned". NULL: nothing. */
+ * "outbreak", "link" (of bad reputation), "dlp", "spf", "dkim", "dmarc", "sender", "forged",
+ * "unscanned" or "unclear". NULL: nothing. */
 const char *record_verdict_class(struct slice verdict);
 
 /* The From domain that a DMARC verdict names, as logged. Empty for other verdicts. */

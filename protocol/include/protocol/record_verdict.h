@@ -11,6 +11,10 @@
 /* The verdict of a CEF line whose end is missing. It is stored, so it never changes. */
 #define RECORD_VERDICT_LINE_CUT "The log's line was cut: recipients and the outcome may be missing"
 
+/* A feed adds this to a verdict that it does not understand. The class follows from this stored text alone, so a
+ * release that learns more words changes no search key. */
+#define RECORD_VERDICT_UNCLEAR "A scanner's verdict was not understood"
+
 /* Whether record_verdict_class() gives this word for any verdict. */
 bool record_verdict_is_class(struct slice word);
 

@@ -154,6 +154,7 @@ function flow(world: World, params: Params<'report.flow'>): Result<'report.flow'
     const counts = Object.fromEntries(classes.map(name => [name, within.filter(one => one.class === name).length]));
     steps.push({
       ...(counts as Record<MailClass, number>),
+      unclear: 0,
       at: new Date(at).toISOString(),
       threat_delivered: delivered(within),
     });

@@ -9,10 +9,14 @@ import type { FlowStep } from '../wire/types';
 import type { MailClass } from '../wire/unions';
 import { number, t, word } from '../words/words';
 
-export const classes: MailClass[] = ['clean', 'graymail', 'spam', 'threat', 'refused'];
-const stack: MailClass[] = ['clean', 'graymail', 'spam', 'refused'];
+const classes: MailClass[] = ['clean', 'graymail', 'spam', 'threat', 'refused'];
+const stack = ['clean', 'graymail', 'spam', 'refused', 'unclear'] as const;
 
-export const sumOf = (step: FlowStep) => classes.reduce((sum, one) => sum + step[one], 0);
+/* Only a log that is misread has unclear messages. */
+export const classesIn = (steps: FlowStep[]) =>
+  steps.some(step => step.unclear > 0) ? [...classes, 'unclear' as const] : classes;
+
+export const sumOf = (step: FlowStep) => classes.reduce((sum, one) => sum + step[one], step.unclear);
 
 /* 1, 2 or 5 times a power of ten, not below the value. */
 export function roundUp(value: number): number {
@@ -75,8 +79,9 @@ function Bar({
   daily: boolean;
   open: (name?: string) => void;
 }) {
+  const shown = classesIn([step]);
   let y = FLOW.base;
-  const bar = (name: MailClass, height: number, base: number) =>
+  const bar = (name: MailClass | 'unclear', height: number, base: number) =>
     step[name] > 0 && (
       <rect
         class={`f-${name}`}
@@ -92,7 +97,7 @@ function Bar({
     // biome-ignore lint/a11y/noStaticElementInteractions: the chart's table has the same links for the keyboard.
     <g class="opens" onClick={event => open((event.target as SVGElement).dataset.class)}>
       <title>
-        {`${stepName(step.at ?? '', daily)}\n${classes.map(name => `${word('class', name)} ${number(step[name])}`).join('\n')}`}
+        {`${stepName(step.at ?? '', daily)}\n${shown.map(name => `${word('class', name)} ${number(step[name])}`).join('\n')}`}
       </title>
       <rect class="hit" x={x} y={4} width={width} height={THREATS.base - 4} />
       {stack.map(name => {

@@ -10,7 +10,7 @@ import { address, go, route } from '../show/route';
 import { moment, stepName } from '../show/time';
 import type { Flow, FlowStep } from '../wire/types';
 import { t, word } from '../words/words';
-import { classes, FlowChart } from './charts';
+import { classesIn, FlowChart } from './charts';
 import type { Comparison } from './comparison';
 import { Failed, feedCommand } from './freshness';
 import { between, midnight } from './periods';
@@ -25,6 +25,7 @@ const stepView = (view: View, steps: FlowStep[], i: number): View => ({
 });
 
 function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; daily: boolean }) {
+  const classes = classesIn(steps);
   return (
     <div class="scroll">
       <table class="slim">

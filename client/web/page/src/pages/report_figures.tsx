@@ -8,7 +8,7 @@ import type { Query } from '../show/route';
 import { periodName } from '../show/time';
 import type { Flow } from '../wire/types';
 import { number, t, word } from '../words/words';
-import { classes } from './charts';
+import { classesIn } from './charts';
 import { type Comparison, useEarlier } from './comparison';
 import { type Counted, deliveredOf, messages, readFlow, totalOf } from './report_view';
 
@@ -54,9 +54,9 @@ interface Figure {
   isTotal?: boolean;
 }
 
-const mailFigures = (): Figure[] => [
+const mailFigures = ({ steps }: Flow): Figure[] => [
   { name: t('messages'), count: totalOf, query: {}, isTotal: true },
-  ...classes.map(name => ({
+  ...classesIn(steps).map(name => ({
     name: word('class', name),
     count: (flow: Flow) => flow.steps.reduce((sum, step) => sum + step[name], 0),
     query: { class: name },
@@ -102,7 +102,7 @@ interface TotalsProps {
 
 export function Totals({ title, flow, comparison, earlierName, byAppliance, foot }: TotalsProps) {
   const { value: before, lack = foot, isAwaited } = useEarlier('flow', flow.view, comparison, readFlow);
-  const figures = [...mailFigures(), ...(byAppliance ? applianceFigures(before ? [flow, before] : [flow]) : [])];
+  const figures = [...mailFigures(flow), ...(byAppliance ? applianceFigures(before ? [flow, before] : [flow]) : [])];
   return (
     <section class="panel sums" aria-label={title} aria-busy={isAwaited}>
       <header>

@@ -135,7 +135,7 @@ const UNKNOWN_FILE = /^(AMP: |AMP file reputation verdict ?: )?(FILE |VERDICT )?
 /* "None found" needs a scanner that has said so, and no finding that speaks against it. */
 function scanText(verdicts: string[], findings: string[], files: number): string {
   const says = (pattern: RegExp) => verdicts.some(one => pattern.test(one));
-  const isHarmless = !findings.some(one => [...threats, 'spam', 'suspect', 'unscanned'].includes(one));
+  const isHarmless = !findings.some(one => [...threats, 'spam', 'suspect', 'unscanned', 'unclear'].includes(one));
   const absent = [says(NO_SPAM) && 'spam', says(NO_VIRUS) && 'virus'].filter(Boolean).join('_');
   return [
     isHarmless && absent && word('scan_no', absent),

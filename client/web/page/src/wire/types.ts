@@ -764,6 +764,7 @@ export interface Tables {
     threat: number;
     refused: number;
     threat_delivered: number;
+    unclear: number;
   };
   flow_appliance: {
     serial: string;
@@ -1586,6 +1587,7 @@ export interface Tables {
     silent_logs: SilentLog[];
     entry: string;
     feeds: SilentLog[];
+    misread: number;
   };
   silent_log: {
     log: string;
@@ -2488,13 +2490,13 @@ export const keyTable = {
     text: 'verdict',
     isRanked: true,
     isMail: false,
-    terms: 'spam suspect marketing virus malware phishing outbreak forged unscanned link spf dkim dmarc dlp sender',
+    terms: 'spam suspect marketing virus malware phishing outbreak forged unscanned link unclear spf dkim dmarc dlp sender',
   },
   class: {
     text: 'class',
     isRanked: true,
     isMail: false,
-    terms: 'clean graymail spam threat rejected mail web incoming outgoing',
+    terms: 'clean graymail spam threat rejected unclear mail web incoming outgoing',
   },
   threat: {
     text: 'threat',

@@ -42,7 +42,7 @@ type Unions = OfTables<{
     change: 'reading' | 'without' | 'any_time' | 'person' | 'browsing' | 'near_miss' | 'connections' | 'counted';
   };
   pivot_answer: { state: ActionState };
-  record: { class: '' | MailClass };
+  record: { class: '' | 'unclear' | MailClass };
   register: { mode: 'machine' };
   registration: { verified: '' | 'proven' | 'unproven' | 'gone' | 'recorded' };
   retention: { outlook: 'converting' | 'unknown' | 'fits' | 'fills' | 'full'; limit: 'store' | 'disk' | 'records_max' };
