@@ -40,6 +40,7 @@ static struct appliance_view view_of(const struct appliance_row *row, uint64_t n
         .records_last_hour = sum_from(row->records, hour_ago_ms, APPLIANCE_STEP_MS),
         .lines = sum_from(row->lines, 0, APPLIANCE_HOUR_MS),
         .lines_not_understood = sum_from(row->lines_not_understood, 0, APPLIANCE_HOUR_MS),
+        .misread = sum_from(row->misread, 0, APPLIANCE_HOUR_MS),
     };
 }
 

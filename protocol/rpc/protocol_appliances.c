@@ -30,6 +30,7 @@ static const struct codec_field appliance_fields[] = {
     CODEC_OPTIONAL(struct rpc_appliance, 13, entry, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_appliance, 14, feeds, CODEC_LIST, RPC_APPLIANCE_LOGS_MAX,
                           &rpc_silent_log_codec),
+    CODEC_OPTIONAL(struct rpc_appliance, 15, misread, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_appliance_codec = CODEC(struct rpc_appliance, "appliance", appliance_fields);
 
@@ -58,6 +59,7 @@ static const struct codec_field lines_fields[] = {
     CODEC_FIELD(struct rpc_appliance_lines, 3, lines, CODEC_U64, UINT32_MAX),
     CODEC_OPTIONAL(struct rpc_appliance_lines, 4, lines_not_understood, CODEC_U64, UINT32_MAX),
     CODEC_OPTIONAL(struct rpc_appliance_lines, 5, newest_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_appliance_lines, 6, misread, CODEC_U64, UINT32_MAX),
 };
 const struct codec rpc_appliance_lines_codec =
     CODEC(struct rpc_appliance_lines, "appliance_lines", lines_fields);

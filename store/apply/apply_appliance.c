@@ -14,6 +14,7 @@ static const struct codec_field arrival_fields[] = {
     CODEC_OPTIONAL(struct appliance_arrival, 5, lines, CODEC_U64, UINT32_MAX),
     CODEC_OPTIONAL(struct appliance_arrival, 6, lines_not_understood, CODEC_U64, UINT32_MAX),
     CODEC_OPTIONAL(struct appliance_arrival, 7, current, CODEC_BOOL, 1),
+    CODEC_SINCE(struct appliance_arrival, 8, misread, CODEC_U64, UINT32_MAX, 6),
 };
 static const struct codec arrival_codec =
     CODEC(struct appliance_arrival, "arrival", arrival_fields);
@@ -62,6 +63,7 @@ static void put_arrival(struct apply *apply, struct appliance_row row,
     struct appliance_count records[APPLIANCE_STEPS];
     struct appliance_count lines[APPLIANCE_HOURS];
     struct appliance_count not_understood[APPLIANCE_HOURS];
+    struct appliance_count misread[APPLIANCE_HOURS];
     struct habit habit;
     row.host = arrival->host.size > 0 ? arrival->host : row.host;
     row.logs |= arrival->logs;
@@ -73,6 +75,8 @@ static void put_arrival(struct apply *apply, struct appliance_row row,
     row.lines_not_understood =
         add_count(row.lines_not_understood, at_ms, arrival->lines_not_understood, APPLIANCE_HOUR_MS,
                   APPLIANCE_HOURS, not_understood);
+    row.misread = add_count(row.misread, at_ms, arrival->misread, APPLIANCE_HOUR_MS,
+                            APPLIANCE_HOURS, misread);
     if (arrival->current) {
         habit_of_row(&row.habit, &habit);
         habit_note(&habit, at_ms);

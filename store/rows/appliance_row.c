@@ -33,6 +33,8 @@ static const struct codec_field row_fields[] = {
                    sizeof(uint8_t[HABIT_SLOTS][2])),
     CODEC_OPTIONAL(struct appliance_row, 12, habit.latest, CODEC_BYTES,
                    sizeof(uint8_t[HABIT_LATEST][2])),
+    CODEC_NESTED_OPTIONAL(struct appliance_row, 13, misread, CODEC_LIST, APPLIANCE_HOURS,
+                          &count_codec),
 };
 static const struct codec row_codec = CODEC(struct appliance_row, "appliance", row_fields);
 

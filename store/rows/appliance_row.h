@@ -36,10 +36,11 @@ struct appliance_row {
     uint64_t logs;
     uint64_t first_arrival_ms;
     uint64_t last_arrival_ms;
-    /* Of struct appliance_count, oldest first: records by steps, lines by hours. */
+    /* Of struct appliance_count, oldest first: records by steps, the others by hours. */
     struct codec_list records;
     struct codec_list lines;
     struct codec_list lines_not_understood;
+    struct codec_list misread;
     struct habit_row habit;
 };
 

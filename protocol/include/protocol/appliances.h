@@ -46,6 +46,8 @@ struct rpc_appliance {
     struct slice entry;
     /* rpc_silent_log, although these are not silent: the running feeds that brought its logs in the last day. */
     struct codec_list feeds;
+    /* As in rpc_appliance_lines, in the same hours as `lines`. */
+    uint64_t misread;
 };
 extern const struct codec rpc_appliance_codec;
 
@@ -73,6 +75,8 @@ struct rpc_appliance_lines {
     uint64_t lines_not_understood;
     /* The time of the newest of these lines; 0 if none had one. */
     uint64_t newest_ms;
+    /* How often an unknown wording cost a message its sender, a recipient, an outcome or a verdict. */
+    uint64_t misread;
 };
 extern const struct codec rpc_appliance_lines_codec;
 

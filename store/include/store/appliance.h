@@ -34,6 +34,7 @@ struct appliance_view {
     /* In the 24 hours up to its last arrival. */
     uint64_t lines;
     uint64_t lines_not_understood;
+    uint64_t misread;
     /* struct source_view; only from store_appliances(). */
     struct codec_list sources;
 };

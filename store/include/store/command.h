@@ -1107,6 +1107,8 @@ struct appliance_arrival {
     uint64_t lines_not_understood;
     /* It was logged lately, and so counts for the habit (habit.h). An old log does not. */
     bool current;
+    /* See rpc_appliance_lines. From level 6 on. */
+    uint64_t misread;
 };
 
 #define STORE_APPLIANCE_SOURCES_MAX 16

@@ -271,7 +271,7 @@
     "015a84010102a26d6503a56c6f63616c04a37768798201a26f7002c40168"},
 {{.type = COMMAND_APPLIANCES_NOTE,
   .body.appliances_note = {
-      .arrivals = {.items = (struct appliance_arrival[]){{TEXT("S"), TEXT("h"), 2, 3, 9, 1, true}},
+      .arrivals = {.items = (struct appliance_arrival[]){{TEXT("S"), TEXT("h"), 2, 3, 9, 1, true, 0}},
                    .count = 1},
       .sources = {.items = (struct appliance_source[]){{TEXT("S"), 2, TEXT("f")}}, .count = 1}}},
     "016484010102a26d6503a56c6f63616c04a37768798201918701a15302a168030204030509060107c3"

@@ -546,7 +546,7 @@ static void live_actions(struct life *life)
     STEP(life, REMEDIES_SETTLE, .remedies_settle = {{&listed, 1}});
     STEP(life, APPLIANCES_NOTE,
          .appliances_note = {
-             {(struct appliance_arrival[]){{slice_of("A"), slice_of("esa1"), 2, 3, 40, 1, true},
+             {(struct appliance_arrival[]){{slice_of("A"), slice_of("esa1"), 2, 3, 40, 1, true, 0},
                                            {.serial = slice_of("B")}},
               2},
              {&(struct appliance_source){slice_of("A"), 2, slice_of("mx1:/spool")}, 1}});
