@@ -10,6 +10,7 @@
  */
 #include "line_log.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -35,14 +36,25 @@ struct cef {
     uint64_t lines_cut;  /* The reader's count at the last line. */
     /* The end of the line, if it was cut; else NULL. */
     const char *cut_at;
+    /* What was last not understood in the line, as a sample; empty if all was. */
+    char unclear[MAIL_SAMPLE_SIZE];
     bool no_memory;
     struct mail_draft draft;
 };
 
 /* ---------------------------------------------------------------------------------------- events */
 
+static void note_unclear(struct cef *cef, const char *what, struct slice text)
+{
+    (void)snprintf(cef->unclear, sizeof(cef->unclear), "CEF %s %.*s", what,
+                   SLICE_ARG(slice_cut(text, 64)));
+}
+
 static void add(struct cef *cef, struct mail_event event)
 {
+    if (event.is_unclear) {
+        note_unclear(cef, "verdict", event.kind == MAIL_FILE ? event.third : event.text);
+    }
     cef->no_memory = cef->no_memory || !mail_facts_add(&cef->facts, &event, cef->at_ms);
 }
 
@@ -222,6 +234,7 @@ static void add_digests(struct cef *cef, const struct cef_entry *entry)
         if (!cef_item_next(&verdicts, &file.third) && !has_digest) {
             break;
         }
+        file.is_unclear = mail_verdict_is_unclear(file.third, known(file.third));
         add(cef, file);
     }
     buffer_release(&name);
@@ -303,26 +316,44 @@ static void add_verdicts(struct cef *cef)
     static const struct {
         const char *key;
         const char *engine;
+        bool decides_class;
     } rows[] = {
-        {"ESAASVerdict", "anti-spam"},
-        {"ESAAVVerdict", "anti-virus"},
-        {"ESAAMPVerdict", "AMP"},
-        {"ESAGMVerdict", "graymail"},
-        {"ESAOFVerdict", "outbreak filter"},
-        {"ESACFVerdict", "content filter"},
-        {"ESAMFVerdict", "message filter"},
-        {"ESADLPVerdict", "DLP"},
-        {"ESADKIMVerdict", "DKIM"},
-        {"ESADMARCVerdict", "DMARC"},
+        {"ESAASVerdict", "anti-spam", true},
+        {"ESAAVVerdict", "anti-virus", true},
+        {"ESAAMPVerdict", "AMP", true},
+        {"ESAGMVerdict", "graymail", true},
+        {"ESAOFVerdict", "outbreak filter", true},
+        {"ESACFVerdict", "content filter", false},
+        {"ESAMFVerdict", "message filter", false},
+        {"ESADLPVerdict", "DLP", false},
+        {"ESADKIMVerdict", "DKIM", false},
+        {"ESADMARCVerdict", "DMARC", false},
     };
+    static const char *const results[] = {"Verdict", "Result", "Status", NULL};
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         char text[MESSAGE_TEXT_SIZE_MAX + 1];
         struct slice verdict = slice_cut(known(cef_value(&cef->line, rows[i].key, NULL)), 128);
         if (verdict.size > 0) {
             char *end =
                 mempcpy(stpcpy(stpcpy(text, rows[i].engine), ": "), verdict.data, verdict.size);
+            struct mail_event event = {.kind = MAIL_VERDICT, .text = {text, (size_t)(end - text)}};
+            event.is_unclear =
+                rows[i].decides_class && mail_verdict_is_unclear(event.text, verdict);
+            add(cef, event);
+        }
+    }
+    /* A finding may stand under a key that is not known. */
+    for (size_t i = 0; i < cef->line.count; i++) {
+        const struct cef_field *field = &cef->line.fields[i];
+        bool is_missed =
+            (slice_is(field->value, "POSITIVE") || slice_is(field->value, "MALICIOUS")) &&
+            scan_mentions_any(field->key, results);
+        for (size_t k = 0; is_missed && k < sizeof(rows) / sizeof(rows[0]); k++) {
+            is_missed = !slice_is(field->key, rows[k].key);
+        }
+        if (is_missed) {
             add(cef,
-                (struct mail_event){.kind = MAIL_VERDICT, .text = {text, (size_t)(end - text)}});
+                (struct mail_event){.kind = MAIL_VERDICT, .text = field->key, .is_unclear = true});
         }
     }
 }
@@ -392,6 +423,11 @@ static void add_dane_failure(struct cef *cef)
     }
 }
 
+static bool is_start_of(struct slice part, const char *word)
+{
+    return slice_compare_caseless(part, slice_cut(slice_of(word), part.size)) == 0;
+}
+
 /* What became of it: for all alike, that is all that a line says. */
 static void add_outcome(struct cef *cef, size_t recipients)
 {
@@ -416,12 +452,18 @@ static void add_outcome(struct cef *cef, size_t recipients)
                                      .more = {.data = rids, .size = size},
                                      .fourth = tls_out_protocol(cef)});
     }
+    /* A line may be cut in the middle of the word. */
+    bool is_known = known(act).size == 0 || is_start_of(act, "DELIVERED");
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        is_known |= is_start_of(act, rows[i].act);
         if (slice_is_caseless(act, rows[i].act)) {
             enum mail_event_kind kind =
                 rows[i].kind == MAIL_ABORTED ? mail_failure_kind(why) : rows[i].kind;
             add(cef, (struct mail_event){.kind = kind, .text = why});
         }
+    }
+    if (!is_known) {
+        note_unclear(cef, "action", act);
     }
     /* Without an action it is still in the queue, unless the action was cut off. */
     if (act.size > 0 || cef->cut_at != NULL) {
@@ -499,6 +541,27 @@ static void choose_zone(struct line_log *log, const struct cef *cef)
     }
 }
 
+/* A site chooses its fields, so a missing one is no fault unless another key has taken its place. */
+static void note_renamed(struct cef *cef, struct slice line)
+{
+    static const char *const others[] = {"suser",      "duser",     "cs4",     "ESAFriendlyFrom",
+                                         "ESAReplyTo", "ESAStatus", "ESAHelo", NULL};
+    const bool lacks_address = cef->facts.recipient_count == 0 || !slice_has(line, "suser=");
+    const bool lacks_action = !cef->draft.record.finished;
+    struct slice rest = line;
+    struct slice value;
+    struct slice key;
+    (void)scan_until(&line, " msg=", &rest);
+    while ((lacks_address || lacks_action) && scan_word(&rest, &value)) {
+        if (isalpha(*(const unsigned char *)value.data) && scan_until(&value, "=", &key) &&
+            !scan_mentions_any(key, others) &&
+            ((lacks_address && slice_has(value, "@")) ||
+             (lacks_action && slice_is(value, "DELIVERED")))) {
+            note_unclear(cef, "field", key);
+        }
+    }
+}
+
 static struct status give_out(struct line_log *log, struct cef *cef, uint64_t start_ms,
                               uint64_t end_ms)
 {
@@ -511,7 +574,12 @@ static struct status give_out(struct line_log *log, struct cef *cef, uint64_t st
     record->start_ms = start_ms;
     record->last_ms = end_ms;
     record->revision = end_ms + RECORD_CEF_OFFSET_MS;
-    return line_log_give(log, record);
+    const struct status status = line_log_give(log, record);
+    note_renamed(cef, log->line);
+    if (cef->unclear[0] != '\0') {
+        line_log_misread(log, record->serial, slice_of(cef->unclear));
+    }
+    return status;
 }
 
 static struct status read_line(struct line_log *log, void *state, struct slice line)
@@ -537,6 +605,7 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     buffer_clear(&cef->facts.bytes);
     cef->facts = (struct mail_facts){.bytes = cef->facts.bytes, .cut = was_cut};
     cef->no_memory = false;
+    cef->unclear[0] = '\0';
     cef->at_ms = start_ms;
     add_origin(cef);
     if (cef_value(&cef->line, "startTime", "start").size > 0) {

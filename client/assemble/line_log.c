@@ -87,6 +87,13 @@ struct status line_log_give(struct line_log *log, struct message_record *record)
     return log->on_record(log->record_context, record, log->position);
 }
 
+void line_log_misread(struct line_log *log, struct slice serial, struct slice text)
+{
+    log->counts.lines_unknown++;
+    mail_samples_add(&log->counts.samples, text);
+    mail_logs_misread(&log->options, serial);
+}
+
 struct status line_log_other(struct line_log *log, struct slice line)
 {
     struct mail_frame frame;

@@ -73,6 +73,9 @@ bool line_log_shown_time(struct line_log *log, struct mail_time best, struct mai
 /* Give a record out. Without a serial of its own it gets the appliance's. */
 MUST_USE struct status line_log_give(struct line_log *log, struct message_record *record);
 
+/* The line is used, but its part `text` is not understood. */
+void line_log_misread(struct line_log *log, struct slice serial, struct slice text);
+
 /* A header line of the appliance is obeyed; any other line is counted as not understood. */
 MUST_USE struct status line_log_other(struct line_log *log, struct slice line);
 

@@ -10,6 +10,7 @@
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_verdict.h"
 
 #define TEXTS 4
 #define SUPPLEMENT_LEAD_MIN_MS 60000U /* Two logs may stamp one moment a little differently. */
@@ -274,13 +275,24 @@ static bool add_extra(struct mail_facts *facts, const struct mail_event *event, 
     return !matters || pack(facts, &header, texts);
 }
 
+/* False when memory runs out. */
+static bool mark_unclear(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
+{
+    return !event->is_unclear || verdict_index(event->kind) == TEXTS ||
+           pack(facts, &(struct fact_header){.at_ms = at_ms, .kind = MAIL_VERDICT},
+                (struct slice[TEXTS]){slice_of(RECORD_VERDICT_UNCLEAR)});
+}
+
 bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
 {
     if (event->kind == MAIL_NOTE || event->kind == MAIL_UNKNOWN) {
         return true; /* That it was alive then is all there is to it. */
     }
-    facts->has_scan = facts->has_scan || event->by_scanner;
-    facts->has_other = facts->has_other || !event->by_scanner;
+    if (!mark_unclear(facts, event, at_ms)) {
+        return false;
+    }
+    facts->has_scan |= event->by_scanner;
+    facts->has_other |= !event->by_scanner;
     facts->release_count += event->kind == MAIL_RELEASED_TO;
     facts->is_large = facts->is_large || is_of_large_mailing(event) ||
                       facts->release_count > MESSAGE_RECIPIENTS_MAX;

@@ -703,6 +703,23 @@ static struct status pass_over(struct mail_logs *logs, struct status status)
     return OK;
 }
 
+/* In a line of an unknown shape, any number may be a MID. */
+static void mark_named_messages(struct mail_memory *memory, struct slice text)
+{
+    while (text.size > 0) {
+        uint64_t mid = 0;
+        if (!scan_number(&text, RECORD_NUMBER_MAX, &mid)) {
+            text = (struct slice){(const char *)text.data + 1, text.size - 1};
+            continue;
+        }
+        struct message *message = mail_memory_find(memory, mid);
+        if (message != NULL) {
+            message->unknown_ms = memory->now_ms;
+            message->ends_unknown = true;
+        }
+    }
+}
+
 static struct status on_event(struct mail_logs *logs, struct mail_event *event)
 {
     if (event->kind == MAIL_VERSION) {
@@ -718,6 +735,11 @@ static struct status on_event(struct mail_logs *logs, struct mail_event *event)
         mail_appliances_set_offset(&logs->memory.appliances, logs->memory.appliance, event,
                                    logs->memory.line_start);
         return OK;
+    }
+    if (event->kind == MAIL_UNKNOWN) {
+        mark_named_messages(&logs->memory, logs->text);
+    } else if (event->is_unclear) {
+        mail_logs_misread(&logs->memory.options, slice_of(logs->memory.appliance->context.serial));
     }
     bool is_aside = !event->has_mid && event->kind < MAIL_ICID_NEW;
     if (!is_aside && logs->memory.appliance->context.serial[0] == '\0') {
@@ -777,7 +799,7 @@ static bool line_time(struct mail_logs *logs, const struct mail_time *time, uint
 static void count_event(struct mail_logs *logs, const struct mail_event *event, struct slice text)
 {
     logs->memory.counts.kinds[event->kind]++;
-    if (event->kind == MAIL_UNKNOWN) {
+    if (event->kind == MAIL_UNKNOWN || event->is_unclear) {
         logs->memory.counts.lines_unknown++;
         mail_samples_add(&logs->memory.counts.samples, text);
     }

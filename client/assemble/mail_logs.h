@@ -87,6 +87,8 @@ struct mail_logs_options {
 
     /* Gets each line, after its records. May be NULL. */
     void (*on_line)(void *context, const struct mail_line *line);
+    /* Is told whenever an unknown wording costs a sender, a recipient, an outcome or a verdict. May be NULL. */
+    void (*on_misread)(void *context, struct slice serial);
     void *line_context;
 
     mail_guess_fn on_guess; /* May be NULL. */
@@ -100,10 +102,17 @@ static inline void mail_logs_unnamed(const struct mail_logs_options *options, st
     }
 }
 
+static inline void mail_logs_misread(const struct mail_logs_options *options, struct slice serial)
+{
+    if (options->on_misread != NULL && serial.size > 0) {
+        options->on_misread(options->line_context, serial);
+    }
+}
+
 struct mail_logs_counts {
     uint64_t lines;
     uint64_t lines_bad;       /* No log lines at all. */
-    uint64_t lines_unknown;   /* Log lines of an unknown shape. */
+    uint64_t lines_unknown;   /* Log lines of an unknown shape, or with an unclear verdict. */
     uint64_t lines_cut;       /* Too long; counted among the others too. */
     uint64_t lines_repaired;  /* Had bytes that are no text; counted among the others too. */
     uint64_t lines_escaped;   /* In doubt (parse/html_escapes.h). This count can fall. */

@@ -68,6 +68,43 @@ static uint64_t revision_of(const struct message *message, const struct message_
     return revision > message->revision_min ? revision : message->revision_min;
 }
 
+/* `is_silent`: the log has long gone on without the message. */
+static bool lacks_outcome(const struct message *message, const struct message_outcome *outcome,
+                          bool is_silent)
+{
+    if (message_disposition_is(outcome->disposition, MESSAGE_QUARANTINED)) {
+        return message->ends_unknown && message->is_finished &&
+               message->unknown_ms > outcome->at_ms + MAIL_LOGS_SETTLED_MS;
+    }
+    if (message_disposition_is(outcome->disposition, MESSAGE_PENDING)) {
+        return message->ends_unknown && is_silent && outcome->response.size == 0;
+    }
+    return message_disposition_is(outcome->disposition, MESSAGE_FINISHED);
+}
+
+/*
+ * A message is misread if it lacks its sender, a recipient or an outcome, and an unknown line has named it. Neither
+ * is enough alone: every release has unknown lines that say nothing of value, and a gap without such a line means that
+ * the log itself is incomplete.
+ */
+static bool is_misread(const struct mail_memory *memory, const struct message *message,
+                       const struct message_record *record)
+{
+    if (message->unknown_ms == 0 || !record->started || record->cut) {
+        return false;
+    }
+    const struct message_outcome *outcomes = record->outcomes.items;
+    const bool is_silent =
+        message->heard_ms + memory->flush_after_ms < message->owner->clock.elapsed_ms;
+    bool has_gap = message->is_received && !message->is_copy &&
+                   (!message->has_sender_line || record->outcomes.count == 0);
+    for (size_t i = 0; !has_gap && i < record->outcomes.count; i++) {
+        has_gap = (outcomes[i].recipient.size == 0 && !message->is_copy) ||
+                  lacks_outcome(message, &outcomes[i], is_silent);
+    }
+    return has_gap;
+}
+
 static struct status give_out(struct mail_memory *memory, struct message *message, uint64_t *reason)
 {
     struct message_record *record = &memory->draft.record;
@@ -87,6 +124,10 @@ static struct status give_out(struct mail_memory *memory, struct message *messag
         record->complete = record->started && record->finished;
         record->direction = slice_of("incoming");
         memory->counts.refused++;
+    }
+    if (is_misread(memory, message, record)) {
+        mail_logs_misread(&memory->options, record->serial);
+        message->unknown_ms = 0;
     }
     memory->counts.records++;
     memory->counts.complete += record->complete;
@@ -372,6 +413,9 @@ static void follow_state(const struct mail_memory *memory, struct message *messa
     bool has_left = event->kind == MAIL_REWRITTEN ||
                     (!event->flag && /* Not only one of several quarantines. */
                      (event->kind == MAIL_RELEASED || event->kind == MAIL_DELETED));
+    message->has_sender_line |= event->kind == MAIL_FROM;
+    message->ends_unknown =
+        message->ends_unknown && (event->kind == MAIL_UNKNOWN || event->kind == MAIL_FINISHED);
     message->is_received = message->is_received || event->kind == MAIL_READY;
     message->is_finished = message->is_finished || event->kind == MAIL_FINISHED;
     message->started_ms = event->kind == MAIL_START ? memory->now_ms : message->started_ms;

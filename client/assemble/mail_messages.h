@@ -43,6 +43,11 @@ struct message {
     uint64_t copied_ms;
     /* Of a scan that is given out by itself: its revision. */
     uint64_t scan_revision;
+    /* When an unknown line last named its MID; 0 if none has since it was judged. */
+    uint64_t unknown_ms;
+    /* No line but its finish has followed that one. */
+    bool ends_unknown;
+    bool has_sender_line;
     bool has_news;    /* That no record has told yet. */
     bool is_bound;    /* The facts of its connection are among its own. */
     bool is_waiting;  /* It has named a connection that had not begun. */

@@ -26,6 +26,12 @@ static struct status on_file_verdict(struct line_log *log, struct mail_draft *dr
                                    : line_log_give(log, &draft->record);
 }
 
+static bool makes_record(const struct mail_event *event)
+{
+    return (event->kind == MAIL_FILE || event->kind == MAIL_FILE_VERDICT) &&
+           (event->more.size > 0 || event->third.size > 0);
+}
+
 static struct status read_line(struct line_log *log, void *state, struct slice line)
 {
     struct scanner *scanner = state;
@@ -40,8 +46,7 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     if (!event.by_scanner) {
         return line_log_other(log, line);
     }
-    if ((event.kind != MAIL_FILE && event.kind != MAIL_FILE_VERDICT) ||
-        (event.more.size == 0 && event.third.size == 0)) {
+    if (!makes_record(&event) && !event.is_unclear) {
         return OK;
     }
     struct status status = line_log_from(log, frame.host);
@@ -54,6 +59,12 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     line_log_choose_zone(log, frame.host, (struct slice){0});
     if (!line_log_shown_time(log, frame.time, frame.last_time, &at_ms)) {
         return line_log_other(log, line);
+    }
+    if (event.is_unclear) {
+        line_log_misread(log, slice_of(log->appliance->context.serial), frame.text);
+    }
+    if (!makes_record(&event)) {
+        return OK;
     }
     if (event.kind == MAIL_FILE_VERDICT) {
         return on_file_verdict(log, &scanner->draft, &event, at_ms);

@@ -232,7 +232,7 @@ struct status feed_losses_check(const struct feed_losses *losses,
         return fail(STATUS_INVALID, "%.100s has no log%s", name,
                     losses->options->subfolder != NULL ? " in that subfolder" : "");
     }
-    if (unknown > 0 && (unknown == counts->lines || (is_doubtful && counts->records == 0))) {
+    if (unknown > 0 && counts->records == 0 && (unknown == counts->lines || is_doubtful)) {
         return fail(STATUS_INVALID, "%.100s is %s: it has no line of the format %s", name,
                     log_kind_name(LOG_KIND_UNKNOWN), input_format_name(losses->options->format));
     }

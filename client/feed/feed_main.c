@@ -829,6 +829,7 @@ int main(int argc, char **argv)
     feed.mixture.offsets.is_overridden = feed.options.overrides_headers;
     feed.losses.options = &feed.options;
     feed.options.mail_logs.on_line = feed.options.dry_run ? NULL : feed_report_on_line;
+    feed.options.mail_logs.on_misread = feed.options.dry_run ? NULL : feed_report_on_misread;
     feed.options.mail_logs.line_context = &feed.report;
     feed_batch_init(&feed.batch, feed.options.batch);
     feed_batch_init(&feed.sent, feed.options.batch);

@@ -71,6 +71,14 @@ void feed_report_on_line(void *report, const struct mail_line *line)
     }
 }
 
+void feed_report_on_misread(void *report, struct slice serial)
+{
+    struct feed_tally *tally = find_or_add(report, serial);
+    if (tally != NULL && tally->counts.misread < UINT32_MAX) {
+        tally->counts.misread++;
+    }
+}
+
 void feed_report_send(struct feed_report *report, struct feed_link *link, bool is_final)
 {
     struct rpc_appliance_lines items[RPC_APPLIANCES_MAX];

@@ -1,6 +1,6 @@
 /*
- * What only a feed knows of each appliance: its host name, and how many of its lines were read and
- * not understood. It is sent as appliance.report, also when no line gave a record.
+ * What only a feed knows of each appliance: its host name, how many of its lines were read and
+ * not understood, and what that cost. It is sent as appliance.report, also when no line gave a record.
  *
  * A service also reports its own troubles for as long as they last, and their end.
  *
@@ -43,6 +43,9 @@ void feed_report_name(struct feed_report *report, const char *path);
 
 /* For mail_logs_options.on_line, with a struct feed_report. */
 void feed_report_on_line(void *report, const struct mail_line *line);
+
+/* For mail_logs_options.on_misread. */
+void feed_report_on_misread(void *report, struct slice serial);
 
 /* Send what was counted, if the last report is a few seconds old or this is the final one. */
 void feed_report_send(struct feed_report *report, struct feed_link *link, bool is_final);

@@ -384,6 +384,8 @@ static bool parse_aborted(struct slice rest, struct mail_event *out)
     } else if (slice_begins(rest, "Bounced") || slice_begins(rest, "bounced")) {
         out->kind = MAIL_BOUNCED;
     }
+    out->is_unclear =
+        out->kind == MAIL_ABORTED && slice_has(rest, " by ") && !slice_has_caseless(rest, "abort");
     return true;
 }
 

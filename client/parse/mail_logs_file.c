@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <ctype.h>
 #include <string.h>
 
 #include "mail_logs_parse.h"
@@ -88,6 +89,26 @@ static struct slice word_of(struct slice text, const char *key)
     return scan_trim(scan_until(&value, ",", &before) ? before : value);
 }
 
+bool mail_verdict_is_unclear(struct slice verdict, struct slice result)
+{
+    static const char *const words[] = {
+        "NEGATIVE",      "SPAM NEGATIVE", "VERDICT NEGATIVE", "CLEAN",
+        "UNKNOWN",       "FILE UNKNOWN",  "VERDICT UNKNOWN",  "SKIPPED",
+        "NOT_EVALUATED", "FA_PENDING",    "LOWRISK",          "LOW RISK",
+        "LOW_RISK",      "HIGHRISK",      "UNSCANNABLE",      "ENCRYPTED",
+        "REPAIRED",      "ERROR",         "TIMED OUT"};
+    const unsigned char *bytes = result.data;
+    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+        /* A line may be cut in the middle of the word. */
+        const struct slice word = slice_cut(slice_of(words[i]), result.size);
+        if (slice_compare_caseless(slice_cut(result, word.size), word) == 0 &&
+            (result.size == word.size || !isalpha(bytes[word.size]))) {
+            return false;
+        }
+    }
+    return record_verdict_class(verdict) == NULL;
+}
+
 bool mail_file_aside_parse(struct slice rest, struct mail_event *out)
 {
     (void)rest;
@@ -110,6 +131,7 @@ bool mail_file_parse(struct slice rest, struct mail_event *out)
     out->text = file_name(rest);
     out->more = file_digest(facts);
     out->third = word_of(facts, "Disposition");
+    out->is_unclear = mail_verdict_is_unclear(out->third, out->third);
     out->fourth = slice_is(threat, "None") ? (struct slice){0} : threat;
     return true;
 }
@@ -184,6 +206,8 @@ static bool parse_late_verdict(struct slice rest, bool is_retrospective, struct 
         out->more = file_digest(rest);
         out->third = slice_of(is_retrospective ? "(retrospective verdict)" : "(file analysis)");
         out->fourth = threat_name(out->text.size > 0 ? result : rest);
+    } else {
+        out->is_unclear = is_retrospective && mail_verdict_is_unclear(result, result);
     }
     return true;
 }
@@ -221,6 +245,9 @@ bool mail_antivirus_parse(struct slice rest, struct mail_event *out)
         out->third =
             slice_of(slice_begins(rest, "Result 'VIRAL'") ? "antivirus positive" : "antivirus");
         out->fourth = scan_until(&rest, " 'body.scan", &part) ? part : rest;
+        rest = out->fourth;
+        (void)slice_skip(&rest, "Result '");
+        out->is_unclear = mail_verdict_is_unclear(out->third, rest);
     }
     return true;
 }

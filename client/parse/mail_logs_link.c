@@ -35,15 +35,20 @@ static bool begins_with_verdict(struct slice rest)
  * "URL: http://x/ , URL reputation: -6.8, Condition: ...". */
 bool mail_link_parse(struct slice whole, struct mail_event *out)
 {
+    static const char *const known[] = {"has reputation", "has category", "matched category",
+                                        ", URL ", NULL};
+    static const char *const ratings[] = {"reputation", "category", NULL};
     struct slice rest = whole;
     slice_skip(&rest, "URL");
     slice_skip(&rest, ":");
     scan_blanks(&rest);
     out->kind = MAIL_URL;
     out->more = whole;
-    return scan_link(&rest, &out->text) &&
-           (slice_has(out->text, "://") || begins_with_verdict(rest) ||
-            slice_begins(rest, ", URL "));
+    if (!scan_link(&rest, &out->text)) {
+        return false;
+    }
+    out->is_unclear = !scan_mentions_any(rest, known) && scan_mentions_any(rest, ratings);
+    return slice_has(out->text, "://") || begins_with_verdict(rest) || slice_begins(rest, ", URL ");
 }
 
 /* "Attachment a.pdf URL http://x has reputation -8.8 ...". The sender chooses the file's name, so
@@ -71,6 +76,7 @@ bool mail_threat_feed_parse(struct slice whole, struct mail_event *out)
     out->kind = MAIL_URL;
     out->more = whole;
     if (!scan_until(&rest, " detected ", &word)) {
+        out->is_unclear = slice_has(whole, " malicious ");
         return true;
     }
     static const char *const labels[] = {"URL", "domain", "host", "IP", "address", NULL};

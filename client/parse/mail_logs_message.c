@@ -50,7 +50,9 @@ static bool parse_unnumbered(struct slice rest, struct mail_event *out)
 {
     struct slice at = scan_trim(rest);
     if (!slice_skip(&at, "<") || !scan_until(&at, "> Rejected by ", &out->text)) {
-        return parse_recipient(rest, out);
+        const bool is_whole = parse_recipient(rest, out);
+        out->is_unclear = out->kind == MAIL_TO && slice_has(out->more, " by ");
+        return is_whole;
     }
     out->kind = MAIL_TO_REJECTED;
     out->more = (struct slice){(const char *)at.data - strlen("Rejected by "),
@@ -82,6 +84,7 @@ static bool parse_envelope(struct slice rest, struct mail_event *out)
 static bool parse_rejected(struct slice rest, struct mail_event *out)
 {
     bool is_whole = parse_unnumbered(rest, out);
+    out->is_unclear = false;
     out->kind = MAIL_TO_REJECTED;
     return is_whole;
 }
@@ -152,6 +155,10 @@ static bool parse_engine(struct slice rest, struct mail_event *out)
 {
     out->kind = slice_has(rest, "using cached verdict") ? MAIL_NOTE : MAIL_VERDICT;
     out->text = rest;
+    struct slice engine;
+    struct slice result = rest;
+    out->is_unclear = out->kind == MAIL_VERDICT && scan_word(&result, &engine) &&
+                      mail_verdict_is_unclear(rest, result);
     return rest.size > 0;
 }
 
@@ -160,6 +167,7 @@ static bool parse_antivirus(struct slice rest, struct mail_event *out)
     out->kind = MAIL_VERDICT;
     out->text = (struct slice){.data = (const char *)rest.data - strlen("antivirus "),
                                .size = rest.size + strlen("antivirus ")};
+    out->is_unclear = mail_verdict_is_unclear(out->text, rest);
     return rest.size > 0;
 }
 
@@ -169,6 +177,16 @@ static bool parse_whole(struct slice whole, struct mail_event *out)
     out->kind = MAIL_VERDICT;
     out->text = whole;
     return true;
+}
+
+/* "Outbreak Filters: verdict negative", "AMP file reputation verdict : CLEAN" */
+static bool parse_scan(struct slice whole, struct mail_event *out)
+{
+    struct slice engine;
+    struct slice result = whole;
+    (void)scan_until(&result, ":", &engine);
+    out->is_unclear = mail_verdict_is_unclear(whole, scan_trim(result));
+    return parse_whole(whole, out);
 }
 
 static bool parse_signature(struct slice whole, struct mail_event *out)
@@ -408,6 +426,26 @@ static bool parse_remediated(struct slice rest, struct mail_event *out)
     return slice_has_caseless(rest, "remedia") && parse_whole(rest, out);
 }
 
+/* A line of no known shape that speaks of a finding. Its text is not kept, because it may hold anything. */
+static bool parse_unclear(struct slice head, struct mail_event *out)
+{
+    static const char *const findings[] = {" positive", " infected", "viral", "virus ",
+                                           "malware",   "malicious", " spam", "=phish",
+                                           "verdict ",  "verdict:",  NULL};
+    static const char *const denials[] = {"negative", "clean",      "no ",     "not ", "skip",
+                                          "cache",    "quarantine", "subject", NULL};
+    /* An address, a link or a quotation is the sender's. */
+    const char *bytes = head.data;
+    size_t size = 0;
+    while (size < head.size && strchr("\"<@/", bytes[size]) == NULL) {
+        size++;
+    }
+    head.size = size;
+    out->kind = MAIL_VERDICT;
+    out->is_unclear = scan_mentions_any(head, findings) && !scan_mentions_any(head, denials);
+    return out->is_unclear;
+}
+
 /* Engines word their failures in many ways, and releases differ. Such a line is kept as it is. */
 static bool parse_by_keywords(struct slice whole, struct mail_event *out)
 {
@@ -424,7 +462,8 @@ static bool parse_by_keywords(struct slice whole, struct mail_event *out)
     if (slice_has_caseless(head, "remedia")) {
         return parse_remediated(whole, out);
     }
-    return (slice_has(head, "DANE ") || slice_has(head, "MTA-STS ")) && parse_whole(whole, out);
+    return slice_has(head, "DANE ") || slice_has(head, "MTA-STS ") ? parse_whole(whole, out)
+                                                                   : parse_unclear(head, out);
 }
 
 /* Rows whose function is given what follows; those below it are given the whole. */
@@ -467,8 +506,8 @@ static const struct mail_shape shapes[] = {
 };
 
 static const struct mail_shape whole_shapes[] = {
-    MAIL_SHAPE("Outbreak Filters: ", parse_whole),
-    MAIL_SHAPE("AMP file reputation verdict", parse_whole),
+    MAIL_SHAPE("Outbreak Filters: ", parse_scan),
+    MAIL_SHAPE("AMP file reputation verdict", parse_scan),
     MAIL_SHAPE("not completely scanned by ", parse_whole),
     MAIL_SHAPE("SDR: ", parse_sender_domains),
     MAIL_SHAPE("DLP ", parse_whole),

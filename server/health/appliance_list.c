@@ -145,6 +145,7 @@ struct status appliance_list(struct store *store, struct arena *arena, uint64_t 
             .records_last_hour = view->records_last_hour,
             .lines = view->lines,
             .lines_not_understood = view->lines_not_understood,
+            .misread = view->misread,
             .silent_logs = silent,
             .entry = entry_name(&entries, view->serial),
             .feeds = list_sources(arena, view, now_ms, is_active_feed),

@@ -156,6 +156,7 @@ void arrivals_add_report(struct arrivals *arrivals, const struct rpc_appliance_r
         arrival->counts.current |= is_current(items[i].newest_ms, now_ms);
         add(&arrival->counts.lines, items[i].lines);
         add(&arrival->counts.lines_not_understood, items[i].lines_not_understood);
+        add(&arrival->counts.misread, items[i].misread);
         if (!is_current(items[i].newest_ms, now_ms)) {
             continue;
         }

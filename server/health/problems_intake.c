@@ -19,7 +19,9 @@
 /* An appliance that has no habit yet counts as sending for so long after an arrival. */
 #define LEARNING_ACTIVE_MS UINT64_C(3600000)
 
-/* Every release of an appliance has some lines of unknown shape; so many mean a wrong log or format. */
+/* A mail log is judged by its messages, so its unknown lines matter only if it has hardly any others. In the other
+ * logs, each such line is a lost record. */
+#define NOT_UNDERSTOOD_MAIL_PERCENT 90
 #define NOT_UNDERSTOOD_PERCENT 20
 #define NOT_UNDERSTOOD_LINES_MIN 100
 #define NOT_UNDERSTOOD_PROBLEMS_MAX 5
@@ -40,15 +42,26 @@ static struct slice name_of(struct problem_list *list, const struct rpc_applianc
 
 static bool is_not_understood(const struct rpc_appliance *appliance)
 {
+    const struct slice *logs = appliance->logs.items;
+    uint64_t percent = NOT_UNDERSTOOD_PERCENT;
+    for (size_t i = 0; i < appliance->logs.count; i++) {
+        if (slice_is(logs[i], "mail_logs")) {
+            percent = NOT_UNDERSTOOD_MAIL_PERCENT;
+        }
+    }
     return appliance->lines_not_understood >= NOT_UNDERSTOOD_LINES_MIN &&
            appliance->lines_not_understood <= appliance->lines &&
-           100 * appliance->lines_not_understood >= NOT_UNDERSTOOD_PERCENT * appliance->lines;
+           100 * appliance->lines_not_understood >= percent * appliance->lines;
 }
 
 static void add_not_understood(struct problem_list *list, const struct rpc_appliance *appliance)
 {
     struct slice name = name_of(list, appliance);
     topic_of(list, "lines", appliance->serial);
+    if (appliance->misread > 0) {
+        add(list, CODE_PROBLEM_MISREAD, VALUES(.name = name, .count = appliance->misread));
+        return;
+    }
     add(list, CODE_PROBLEM_NOT_UNDERSTOOD,
         VALUES(.percent = 100 * appliance->lines_not_understood / appliance->lines, .name = name,
                .count = appliance->lines_not_understood));
@@ -138,7 +151,8 @@ void problems_appliances(struct problem_list *list, struct codec_list appliances
         if (appliance_is_silent(&items[i]) && ++silent_count <= PROBLEMS_SILENT_MAX) {
             add_silent(list, &items[i], now_ms);
         }
-        if (is_not_understood(&items[i]) && ++not_understood_count <= NOT_UNDERSTOOD_PROBLEMS_MAX) {
+        if ((items[i].misread > 0 || is_not_understood(&items[i])) &&
+            ++not_understood_count <= NOT_UNDERSTOOD_PROBLEMS_MAX) {
             add_not_understood(list, &items[i]);
         }
         add_silent_feeds(list, &items[i], &named);

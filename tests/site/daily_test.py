@@ -55,6 +55,14 @@ def test_plain_values(fed: Comparison) -> None:
         check(check_search(site, truth, text, where_of(*pairs)), f"{text}: the site has no such mail")
 
 
+def test_no_log_is_misread(fed: Comparison) -> None:
+    node = fed.answers.installation.node
+    wait_for("the lines are counted", lambda: all(one["lines"] for one in node.call("appliance.list")["appliances"]
+                                                  if one["serial"] in (MX1.serial, MX2.serial, MX3.serial)))
+    problems = node.status(stale=False).get("problems", [])
+    check(not any(one.get("topic", "").startswith("lines:") for one in problems), f"{problems}")
+
+
 def test_offers(fed: Comparison) -> None:
     site, truth = fed.answers.installation, fed.truth
     for text, window, offered, *pairs in (

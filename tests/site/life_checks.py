@@ -498,6 +498,7 @@ class Checker:
         yield from differences("the rows with a late verdict", [self.truth.rows[item] for item in view.unconvicted],
                                [view.rows[item] for item in view.unconvicted])
         yield from self.missing_problems(view, topics)
+        yield from (f"a sound log is called misread: {topic}" for topic in topics if topic.startswith("lines:"))
 
     def missing_problems(self, view: View, topics: set[str]) -> Iterator[str]:
         """Somebody is told of a mark in the future, of a plan that waits, and of records that arrive long expired."""

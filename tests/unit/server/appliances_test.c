@@ -320,7 +320,7 @@ static void test_why_mail_is_not_stored(void **state)
             .problems = {.items = problems, .count = 2},
         };
         const char *reason = problems_not_storing(&view, (struct codec_list){0}, START_MS);
-        if (!is(slice_of(reason), rows[i].reason)) {
+        if (!slice_equal(slice_of(reason), slice_of(rows[i].reason))) {
             print_error("row %zu: \"%s\", not \"%s\"\n", i, reason, rows[i].reason);
             _fail(__FILE__, __LINE__);
         }
@@ -348,6 +348,20 @@ static void test_lines_not_understood(void **state)
         CHECK_U64(world.view.problems.count, 0);
         close_world(&world);
     }
+}
+
+static void test_misread_ends_after_a_day(void **state)
+{
+    struct world world;
+    (void)state;
+    open_world(&world, STORE_LEVEL);
+    note(&world, 0, (struct appliance_arrival){slice_of("A"), .lines = 9000, .misread = 1});
+    for (uint64_t hour = 23; hour <= 24; hour++) {
+        note(&world, hour * HOUR, (struct appliance_arrival){slice_of("A"), .lines = 9000});
+        look(&world, hour * HOUR);
+        CHECK_U64(world.view.problems.count, hour < 24);
+    }
+    close_world(&world);
 }
 
 static size_t count_troubles(const struct feed_troubles *troubles, uint64_t at_ms)
@@ -442,6 +456,7 @@ int main(void)
         cmocka_unit_test(test_scanner_lines_are_no_mail_log),
         cmocka_unit_test(test_limits),
         cmocka_unit_test(test_lines_not_understood),
+        cmocka_unit_test(test_misread_ends_after_a_day),
         cmocka_unit_test(test_troubles_of_feeds),
         cmocka_unit_test(test_cut_connection_with_a_second_receiver),
         cmocka_unit_test(test_only_current_lines_make_a_habit),
