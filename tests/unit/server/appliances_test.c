@@ -351,6 +351,20 @@ static void test_lines_not_understood(void **state)
     }
 }
 
+static void test_misread_ends_after_a_day(void **state)
+{
+    struct world world;
+    (void)state;
+    open_world(&world, STORE_LEVEL);
+    note(&world, 0, (struct appliance_arrival){slice_of("A"), .lines = 9000, .misread = 1});
+    for (uint64_t hour = 23; hour <= 24; hour++) {
+        note(&world, hour * HOUR, (struct appliance_arrival){slice_of("A"), .lines = 9000});
+        look(&world, hour * HOUR);
+        CHECK_U64(world.view.problems.count, hour < 24);
+    }
+    close_world(&world);
+}
+
 static size_t count_troubles(const struct feed_troubles *troubles, uint64_t at_ms)
 {
     struct arena arena = {0};
@@ -443,6 +457,7 @@ int main(void)
         cmocka_unit_test(test_scanner_lines_are_no_mail_log),
         cmocka_unit_test(test_limits),
         cmocka_unit_test(test_lines_not_understood),
+        cmocka_unit_test(test_misread_ends_after_a_day),
         cmocka_unit_test(test_troubles_of_feeds),
         cmocka_unit_test(test_cut_connection_with_a_second_receiver),
         cmocka_unit_test(test_only_current_lines_make_a_habit),
