@@ -190,6 +190,14 @@ static size_t byte_at(struct slice text, size_t at, char wanted)
     return at < text.size && tolower((unsigned char)bytes[at]) == tolower((unsigned char)wanted);
 }
 
+static bool is_any_at(struct slice text, size_t at, const char *set)
+{
+    while (*set != '\0' && byte_at(text, at, *set) == 0) {
+        set++;
+    }
+    return *set != '\0';
+}
+
 /* Return addresses of lists, and their links, write "@" as "=". */
 static size_t address_at(struct slice text, size_t at, struct slice address)
 {
@@ -514,10 +522,11 @@ static uint64_t omissions_of_hosts(struct slice text)
         }
         if (*mark == '\0') {
             const struct slice host = word_at(text, from, is_name_byte);
-            const size_t end = from + host.size;
+            size_t end = from + host.size;
+            const size_t colon = byte_at(text, end, ':');
+            end += colon + word_at(text, end + colon, is_ipv4_byte).size; /* The port. */
             /* Otherwise it is a user's name, or goes on after an escape. */
-            const bool is_whole =
-                end == text.size || byte_at(text, end, '/') > 0 || byte_at(text, end, '&') > 0;
+            const bool is_whole = end == text.size || is_any_at(text, end, "/&?#");
             found = is_whole && is_internal_host(host);
         }
     }
@@ -647,28 +656,47 @@ static void append_masked(const struct withheld *withheld, struct slice text, st
     }
 }
 
-/* Without its password. Empty if it is withheld. */
-static struct slice filter_link(const struct withheld *withheld, struct slice url,
-                                char room[RECORD_KEY_SIZE_MAX + 1])
-{
-    struct slice normal = {0};
-    if (url.size == 0 || withheld_by(withheld, slice_of("url"), url) != 0) {
-        return normal;
-    }
-    if (memchr(url.data, '@', url.size) == NULL) {
-        return url;
-    }
-    return record_key_normalise(RECORD_KEY_URL, url, room, &normal) ? normal : (struct slice){0};
-}
-
-/* Where the first link begins; NULL if there is none. */
-static const char *find_link(struct slice text)
+/* Where the first link with a scheme begins; NULL if there is none. */
+static const char *find_scheme(struct slice text)
 {
     const char *at = memmem(text.data, text.size, "://", 3);
     while (at != NULL && at != text.data && isalpha((unsigned char)at[-1])) {
         at--;
     }
     return at;
+}
+
+/* A verdict also names links without a scheme: "URL wiki/a has reputation", "malicious URL: 'wiki/a'". */
+static const char *find_link(struct slice text)
+{
+    const char *scheme = find_scheme(text);
+    struct slice rest = text;
+    if (!(slice_skip(&rest, "URL ") &&
+          (slice_has(rest, " has ") || slice_has(rest, " matched ")))) {
+        (void)slice_take_until(&rest, "URL: ");
+    }
+    (void)slice_skip(&rest, "u'");
+    rest = slice_strip(rest, " '\".,)/\\", "");
+    return rest.size > 0 && (scheme == NULL || (const char *)rest.data < scheme) ? rest.data
+                                                                                 : scheme;
+}
+
+/* Without its password. Empty if it is withheld. */
+static struct slice filter_link(const struct withheld *withheld, struct slice link,
+                                char room[RECORD_KEY_SIZE_MAX + 1])
+{
+    char whole[LINK_SIZE_MAX];
+    const char *scheme = find_scheme(link) == link.data ? "" : "http://";
+    (void)snprintf(whole, sizeof whole, "%s%.*s", scheme, SLICE_ARG(link));
+    struct slice url = slice_of(whole);
+    if (url.size < strlen(scheme) + link.size || withheld_by(withheld, slice_of("url"), url) != 0) {
+        return (struct slice){0};
+    }
+    if (!slice_has(link, "@") || slice_begins_caseless(link, "mailto:")) {
+        return link;
+    }
+    return record_key_normalise(RECORD_KEY_URL, url, room, &url) ? slice_after(url, strlen(scheme))
+                                                                 : (struct slice){0};
 }
 
 static void append_with_links_filtered(const struct withheld *withheld, struct slice text,
@@ -720,6 +748,11 @@ bool withheld_verdict(const struct withheld *withheld, struct slice verdict)
         SIGHTING_OMIT_SUBJECTS | SIGHTING_OMIT_RECIPIENTS | SIGHTING_OMIT_INTERNAL;
     /* A filter writes what its author likes, in any form. */
     if ((withheld->omitted & of_mail) != 0 && has_at(verdict, 0, slice_of("Custom Log Entry:"))) {
+        return true;
+    }
+    /* SPF quotes the name that the sending host gave itself, which may be a single word. */
+    if ((withheld->omitted & SIGHTING_OMIT_INTERNAL) != 0 && slice_begins(verdict, "SPF:") &&
+        is_internal_host(host_after_sign(verdict))) {
         return true;
     }
     /* A remediation names a mailbox, and a forged sender the employee who was imitated. */

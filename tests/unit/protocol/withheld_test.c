@@ -187,6 +187,18 @@ static void test_texts(void **state)
         {"to <BOB@corp.test>: salary 2027.", "to <...>: ...."},
         {"from mx.corp.internal [10.0.0.1], [fe80::1]", "from ... [...], [...]"},
         {"URL http://a.example/?u=bob@corp.test has", "URL ... has"},
+        {"URL hrportal/pay/2026 has reputation -7.5 matched Condition: URL Reputation Rule",
+         "URL ... has reputation -7.5 matched Condition: URL Reputation Rule"},
+        {"URL: hrportal:8080 , URL reputation: -6.8", "URL: ... , URL reputation: -6.8"},
+        {"malicious URL: 'wiki.corp.local/u/kato'. Action", "malicious URL: '...'. Action"},
+        {"URL hrportal/?to=http://a.example/ has 0", "URL ... has 0"},
+        {"URL \\\\files\\pay has 0", "URL \\\\... has 0"},
+        {"URL a.example/?to=http%3A%2F%2Fhrportal%3A81%3Fa has 0", "URL ... has 0"},
+        {"URL ann:secret@a.example/b has 0", "URL a.example/b has 0"},
+        {"URL http://ann:123@a.example/b has 0", "URL http://a.example/b has 0"},
+        {"URL www.a.example/b has 0", "URL www.a.example/b has 0"},
+        {"URL mailto:ann@a.example has 0", "URL mailto:ann@a.example has 0"},
+        {"URL filter for Troj/Agent-A, URL: '.", "URL filter for Troj/Agent-A, URL: '."},
         {"attachment 'Ym9iQGNvcnAudGVzdA.html'", "attachment '....html'"},
         {"by ip-10.1.2.3 and 1.10.1.2.3", "by ip-... and 1.10.1.2.3"},
         {"ann@example.org at 192.0.2.1", "ann@example.org at 192.0.2.1"},
@@ -200,6 +212,16 @@ static void test_texts(void **state)
         CHECK_SLICE(buffer_slice(&out), slice_of(rows[i][1]));
         buffer_release(&out);
     }
+}
+
+static void test_verdicts_that_name_the_sending_host(void **state)
+{
+    const struct withheld internal = {INTERNAL, NULL};
+    const struct slice spf = slice_of("SPF: helo identity postmaster@EXCH01 None");
+    (void)state;
+    CHECK(withheld_verdict(&internal, spf));
+    CHECK(!withheld_verdict(&internal, slice_of("SPF: mailfrom identity ann@a.example Fail")));
+    CHECK(!withheld_verdict(&(struct withheld){SUBJECTS, NULL}, spf));
 }
 
 static void test_markdown(void **state)
@@ -265,6 +287,7 @@ int main(void)
                                        cmocka_unit_test(test_inner_links),
                                        cmocka_unit_test(test_tagged_recipient),
                                        cmocka_unit_test(test_texts),
+                                       cmocka_unit_test(test_verdicts_that_name_the_sending_host),
                                        cmocka_unit_test(test_unlisted_recipients),
                                        cmocka_unit_test(test_markdown),
                                        cmocka_unit_test(test_description)};
