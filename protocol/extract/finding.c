@@ -123,7 +123,7 @@ static struct finding find_url(struct slice text)
     return found;
 }
 
-struct finding finding_of(struct slice word)
+static struct finding find_value(struct slice word)
 {
     /* The replacement character stands for a letter that was lost with the text's encoding. */
     if (word.size > RECORD_KEY_SIZE_MAX || slice_has(word, "\uFFFD")) {
@@ -141,6 +141,26 @@ struct finding finding_of(struct slice word)
         return found_if(is_of(RECORD_KEY_SENDER, address), FINDING_EMAIL, address);
     }
     return is_of(RECORD_KEY_SHA256, word) ? found_if(true, FINDING_SHA256, word) : find_host(word);
+}
+
+/* A text without blanks has none after a label either: "送信元IP192.0.2.7". Other letters in that place, as in
+ * "v1.2.3.4", show that the word is no value. */
+struct finding finding_of(struct slice word)
+{
+    static const struct {
+        const char *text;
+        enum finding_kind kind;
+    } labels[] = {{"IP", FINDING_IP},   {"IPv4", FINDING_IP},       {"IPv6", FINDING_IP},
+                  {"URL", FINDING_URL}, {"SHA256", FINDING_SHA256}, {"SHA-256", FINDING_SHA256}};
+    for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
+        struct slice rest = word;
+        if (slice_skip_caseless(&rest, labels[i].text) &&
+            slice_begins_among(rest, TEXT_LETTERS TEXT_DIGITS) &&
+            find_value(rest).kind == labels[i].kind) {
+            return find_value(rest);
+        }
+    }
+    return find_value(word);
 }
 
 /* A closing bracket that the word itself has opened stays, and so do the colons that end "2001:db8::". */

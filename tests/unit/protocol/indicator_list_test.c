@@ -88,6 +88,7 @@ static const char *const lists[][2] = {
      "a.example;http://b.example/;http://c.example/;"},
     {"a.exampleと日本語.jpです\n例え.テスト", "a.example;?と日本語.jp;xn--r8jz45g.xn--zckzah;"},
     {"<eve@a.example>\nsee hxxp://b[.]example/", "eve@a.example;http://b.example/;"},
+    {"送信元IP203.0.113.77", "203.0.113.77;"},
     {"通信先は１９２．０．２．１とa.exampleです。\n日本語.jp", "192.0.2.1;a.example;xn--wgv71a119e.jp;"},
 };
 
