@@ -187,6 +187,9 @@ class Stage:
     def cloud(self, path: str, body: dict | None) -> object:
         return self.cluster.cloud.json(path) if body is None else self.cluster.cloud.post(path, body)
 
+    def transcript(self) -> str:
+        return self.cluster.cloud.get("/transcript")
+
     def note_failure(self) -> None:
         """The folder with the logs is then kept at the end."""
         self.has_failed = True

@@ -184,17 +184,16 @@ async function paste(): Promise<void> {
   await casebook
     .getByRole('textbox')
     .fill(isJapanese ? 'taro.yamadaさんがgift-card.exampleを開きました。' : 'taro.yamada opened gift-card.example.');
-  await outside('check_sent', 'gift-card.example');
+  await casebook.getByRole('checkbox', { name: 'gift-card.example', checked: true }).waitFor();
   await picture('casebook', casebook);
   await casebook.locator('.paste button.primary').click();
   await casebook.getByRole('listitem').getByText('gift-card.example').waitFor();
+  await outside('check_sent', 'gift-card.example');
 
   await casebook.getByRole('textbox').fill('domain,owner,reference\nreport.zip,山田.jp,blog.example\nsure.example,,');
-  await outside('check_sent', 'sure.example');
-  await look();
-  await outside('check_unsent', 'yamada', 'xn--', '山田', 'report.zip', 'blog.example');
   await casebook.getByRole('checkbox', { name: 'report.zip' }).check();
-  await outside('check_sent', 'report.zip');
+  await look();
+  await outside('check_unsent', 'yamada', 'xn--', '山田', 'report.zip', 'blog.example', 'sure.example');
   await casebook.getByRole('textbox').fill('');
 }
 

@@ -8,8 +8,9 @@ import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Case } from '../../../client/web/page/src/wire/types';
 import { until } from '../browser';
+import { dropFile } from '../dropping';
 import { atRest, hands } from '../hands';
-import { contain, DOMAIN } from './campaign';
+import { contain, DOMAIN, reportedMail } from './campaign';
 import { site } from './site';
 
 const SENDING = `mailer.${DOMAIN}`;
@@ -182,16 +183,34 @@ test('casebook: an own domain and a file name are not ticked in a pasted mail', 
   });
 });
 
-test('casebook: a doubtful value is sent for a verdict only once it is ticked', async () => {
+test('casebook: nothing that is pasted or dropped reaches the cloud before it is added', async () => {
+  const link = 'https://unsent.example/j?pwd=1';
+  const text = `https://unsent.larkfield.example/reset?token=8f3a http://unsent.corp.local/u ${link} unsent.zip`;
   await withCase('cases/1', async page => {
-    const asking = (value: string) =>
-      page.waitForResponse(one => one.request().postData()?.includes(`"value":"${value}"`) ?? false);
-    const sure = asking('sure.example');
-    await page.getByRole('main').locator('textarea').fill('payslip.zip sure.example');
-    await page.getByRole('checkbox', { name: /sure\.example/ }).scrollIntoViewIfNeeded();
-    await sure;
-    assert.ok(!JSON.stringify(site.calls('pivot.verdicts')).includes('payslip'));
-    await Promise.all([asking('payslip.zip'), page.getByRole('checkbox', { name: /payslip/ }).check()]);
+    const paste = async (pasted: string) => {
+      await page.locator('textarea').fill(pasted);
+      await page.getByRole('checkbox', { name: /unsent\.zip/ }).check();
+      await atRest(page);
+    };
+    await site.cloud('/transcript', {});
+    await site.muster(['pivot', 'find', '-'], text);
+    await paste(text);
+    await dropFile(page, reportedMail(link));
+    await page.getByRole('region', { name: /^Campaign of/ }).waitFor();
+    await atRest(page);
+    await page.locator('.top input').fill(link);
+    await page.keyboard.press('Enter');
+    await page.getByRole('heading', { name: 'Messages' }).waitFor();
+    await page.locator('.launch').click();
+    await paste(`${text} 送信元IP203.0.113.77`);
+    for (const tick of await page.getByRole('checkbox', { name: /unsent/ }).all()) {
+      await tick.uncheck();
+    }
+    await page.getByRole('button', { name: 'Add 1 observable' }).click();
+    await page.locator('.casebook li', { hasText: '203.0.113.77' }).locator('.v:not(.dim)').waitFor();
+    const received = await site.transcript();
+    assert.match(received, /203\.0\.113\.77/);
+    assert.doesNotMatch(received, /unsent/);
   });
 });
 
@@ -247,6 +266,5 @@ test('casebook: in Japanese, what only the cloud finds in a pasted text is not t
     await page.getByRole('button', { name: '文章を Cisco XDR に送信して抽出' }).click();
     await page.getByRole('checkbox', { name: /hanako.sato.*Cisco XDR のみ/, checked: false }).waitFor();
     await page.getByRole('button', { name: '観測対象 1 件を追加' }).waitFor();
-    assert.equal(await page.getByText('正常、一般的').count(), 0);
   });
 });

@@ -93,6 +93,8 @@ class Site {
   endpoint = (name: Appliance, kind: string) => this.send<string>('endpoint', name, kind);
   /* The simulator's own interface: GET, or with a body POST. */
   cloud = <T = Fields>(path: string, body: Fields | null = null) => this.send<T>('cloud', path, body);
+  /* What the simulator has received since `cloud('/transcript', {})`. */
+  transcript = () => this.send<string>('transcript');
   /* The browser's clock stays behind. */
   passTime = (seconds: number) => this.send<null>('pass_time', seconds);
   /* Starts another node. A name serves once in a run. */

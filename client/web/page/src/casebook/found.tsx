@@ -1,7 +1,7 @@
 /*
- * Observables that the node finds in pasted text, with ticks. What is clean, common, the site's own or doubtful is not
- * ticked, nor is what only the cloud finds. A doubtful value may be somebody's name, so its verdict is asked for only
- * once it is ticked.
+ * Observables that the node finds in pasted text, with ticks. What is internal, the site's own or doubtful is not
+ * ticked, nor is what only the cloud finds. The rows have no verdicts: any value may hold a name or a password, so none
+ * leaves the cluster before it is added.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -14,9 +14,7 @@ import { call } from '../wire/call';
 import type { Case, Found } from '../wire/types';
 import { t, word } from '../words/words';
 import { isIn, tryAdd } from './current';
-import { VerdictMark } from './observable';
 import { useOwnDomains } from './own_domains';
-import { verdictOf } from './verdicts';
 
 const TYPED_MS = 300;
 
@@ -51,14 +49,12 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
   const known = new Set(byNode?.map(one => one.value));
   const found = byNode?.concat(byCloud.text === text ? byCloud.found.filter(one => !known.has(one.value)) : []);
   const doubtOf = (one: Found) => {
-    if (own.find(one)) {
-      return t('own_domain');
+    if (one.internal || own.find(one)) {
+      return t(one.internal ? 'found_internal' : 'own_domain');
     }
     return known.has(one.value) ? one.doubt && t(doubts[one.doubt] ?? 'may_be_no_domain') : t('found_by_cloud');
   };
-  const isHarmless = (one: Found) =>
-    one.internal || own.find(one) || ['clean', 'common'].includes(verdictOf(one).value?.disposition ?? '');
-  const ticked = (one: Found) => chosen[one.value] ?? !(own.waiting || doubtOf(one) || isHarmless(one));
+  const ticked = (one: Found) => chosen[one.value] ?? !(own.waiting || doubtOf(one));
   const wanted = (found ?? []).filter(one => !isIn(to, one) && ticked(one));
   return (
     <section aria-label={t('found')}>
@@ -78,7 +74,6 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
                 disabled={isIn(to, one)}
                 onChange={event => setChosen({ ...chosen, [one.value]: event.currentTarget.checked })}
               />
-              {!one.doubt || chosen[one.value] ? <VerdictMark of={one} brief /> : <span class="v" />}
               <span title={one.stood === one.value ? undefined : one.doubt ? one.value : one.stood}>
                 <Foreign text={one.doubt ? one.stood : one.value} short />
               </span>
@@ -106,7 +101,6 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
           {t('ask_cloud')}
         </Button>
       </div>
-      {found?.some(one => isHarmless(one) && !ticked(one)) && <p class="help">{t('found_help')}</p>}
     </section>
   );
 }

@@ -1875,10 +1875,7 @@ export const sentences = {
     'IP アドレス、ドメイン、URL、SHA-256 は含まれていません。',
   ],
   found_none_ticked: ['Nothing is selected.', '何も選択されていません。'],
-  found_help: [
-    'Clean, common and internal observables and your own domains are not preselected.',
-    '正常、一般的、内部のものと自組織のドメインは選択されていません。',
-  ],
+  found_internal: ['internal address', '内部アドレス'],
   in_the_case: ['already in the case', 'ケースにあります'],
   add_n: ['Add {n} {n:observable|observables}', '観測対象 {n} 件を追加'],
   ask_cloud: ['Send the text to Cisco XDR to find more', '文章を Cisco XDR に送信して抽出'],
