@@ -185,6 +185,16 @@ for (const [through, register, module] of [
   });
 }
 
+test('cloud: with a client for the pivot menu alone, the casebook names the scopes that it lacks', async () => {
+  await site.willChange({ connected: false });
+  await site.cloud('/clients', { id: 'client-1', password: 'right', region: 'nam', scopes: 'enrich:read response' });
+  await site.call('credentials.add', { name: 'us', client_id: 'client-1', password: 'right', region: 'AMERICAS' });
+  await site.visit({ at: 'messages', who: 'analyst' }, async page => {
+    await page.locator('.launch').click();
+    await page.locator('.casebook').getByText('not saved to Cisco XDR. Missing scope: Casebook').waitFor();
+  });
+});
+
 test('cloud: a missing scope takes away only what needs it, and is named', async () => {
   await site.willChange({ connected: false });
   await site.cloud('/clients', {

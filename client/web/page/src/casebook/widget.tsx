@@ -5,7 +5,7 @@
  */
 import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { apiClients, has } from '../live/cluster';
+import { apiClients, has, lacks } from '../live/cluster';
 import { useReply, useSideReply } from '../live/reply';
 import { Button, Dialog, Field, Menu } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
@@ -229,6 +229,11 @@ function Widget() {
             </li>
           ))}
         {all.length > SHOWN_MAX && <li class="dim">{t('and_more', { n: all.length - SHOWN_MAX })}</li>}
+        {lacks('casebook') && one?.cloud !== 'saved' && (
+          <li class="dim">
+            <span class="capital">{t('cloud_lacks', { scopes: lacks('casebook') })}</span>
+          </li>
+        )}
       </ul>
       {mayCall('case.add') && exists('pivot.find') && (
         <div class="paste">
