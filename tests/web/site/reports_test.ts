@@ -5,8 +5,10 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { groupKeys } from '../../../client/web/page/src/pages/search_key';
 import { until } from '../browser';
 import { atRest, hands } from '../hands';
+import { DOMAIN } from './campaign';
 import { cellsOf, checkLinks, checkTotals, countOf, mailIn, start } from './figures';
 import { site } from './site';
 
@@ -187,9 +189,48 @@ test('reports: a period with only an end shows no beginning', async () => {
   });
 });
 
-test('reports: a list of From domains has pivot menus', async () => {
-  await site.visit({ at: 'reports/groups?key=from_domain', who: 'analyst' }, async page => {
-    await page.locator('tbody button.pivot').first().click();
-    await page.getByRole('dialog').waitFor();
+test('reports: whatever looks like an observable has a pivot menu, in every report', async () => {
+  /* These only look like addresses or domains. */
+  const keys = groupKeys.filter(key => !['message_id', 'user', 'file'].includes(key));
+  const reports = [
+    ...['', 'partners', 'web', 'month'].map(tab => `reports/${tab}?${WEEKS}`),
+    ...keys.map(key => `reports/groups?key=${key}`),
+    'overview',
+    `messages?q=${DOMAIN}&view=affected`,
+  ];
+  await site.visit({ who: 'analyst' }, async page => {
+    const values = page.locator('main :is(td, .help) .foreign', {
+      hasText: /^(https?:\S+|\S+\.(example|test)|(\d+\.){3}\d+|.*[\da-f]{12}….*)$/,
+    });
+    let count = 0;
+    for (const at of reports) {
+      await page.goto(`${site.address}/#/${at}`);
+      await atRest(page);
+      const bare = await values.evaluateAll(all =>
+        all.filter(one => !one.closest('.obs')?.querySelector('.pivot')).map(one => one.textContent),
+      );
+      assert.deepEqual(bare, [], at);
+      count += await values.count();
+    }
+    assert.ok(count > 100, `only ${count} values were seen`);
   });
+});
+
+test('reports: a Reply-To or recipient domain is looked up only in its menu, which finds its mail', async () => {
+  await site.willChange();
+  const log = mailLog('Thu Dec 17 10:00:00', 2).replace(
+    /^(.* Info: )Start (MID \d).*\n/gm,
+    '$&$1$2 SDR: Domains for which SDR is requested: header-from: a.example, reply-to: c.example\n',
+  );
+  await site.feed(log, '--format', 'mail_logs', '--serial', 'NEW', '--timezone', 'UTC');
+  for (const [key, value] of [
+    ['reply_to', 'c.example'],
+    ['recipient_domain', 'b.example'],
+  ]) {
+    await site.visit({ at: `reports/groups?key=${key}&serial=NEW` }, async page => {
+      assert.deepEqual(site.calls('pivot.verdicts'), []);
+      await page.getByRole('button', { name: `Pivot menu for ${value}` }).click();
+      await page.getByRole('button', { name: 'Show 2 messages' }).waitFor();
+    });
+  }
 });

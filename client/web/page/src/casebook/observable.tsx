@@ -17,7 +17,8 @@ import { verdictOf, watch } from './verdicts';
 
 export const DRAGGED = 'application/x-muster-observables';
 
-type About = { observable: Observable } | { message: StoredRecord };
+/* `field` is the search field in which the value stood. */
+type About = { observable: Observable; field?: string | undefined } | { message: StoredRecord };
 
 /* The pivot menu that is open. */
 export const pivot = signal<(About & { anchor: Element }) | null>(null);
@@ -103,18 +104,20 @@ export function MenuButton({ name, about }: { name: string; about: About }) {
   );
 }
 
-export function PivotButton({ of }: { of: Observable }) {
-  return <MenuButton name={plain(of.value)} about={{ observable: of }} />;
+export function PivotButton({ of, field }: { of: Observable; field?: string | undefined }) {
+  return <MenuButton name={plain(of.value)} about={{ observable: of, field }} />;
 }
 
-/* A sender has the type `email`. */
-export function MailAddress({ type, value = '' }: { type: 'email' | 'recipient'; value: string | undefined }) {
-  return (
-    <div class="obs">
-      <Foreign text={value} max={400} />
-      {value.includes('@') && <PivotButton of={{ type, value }} />}
-    </div>
-  );
+/* The cloud and the cases know neither senders nor recipients. */
+export const isAddress = (of: Observable) => of.type === 'email' || of.type === 'recipient';
+
+/* What a value of a search field is as an observable. This alone decides where a report has a pivot menu. */
+export function observableOf(field: string, value: string): Observable | undefined {
+  if (['sender', 'from', 'reply_to', 'recipient'].includes(field) && value.includes('@')) {
+    return { type: field === 'recipient' ? field : 'email', value };
+  }
+  const type = field.endsWith('domain') || field === 'reply_to' ? 'domain' : field;
+  return value && ['domain', 'ip', 'url', 'sha256'].includes(type) ? { type, value } : undefined;
 }
 
 export function drag(event: DragEvent, observables: Observable[]): void {
@@ -122,16 +125,37 @@ export function drag(event: DragEvent, observables: Observable[]): void {
   event.dataTransfer?.setData('text/plain', observables.map(({ value }) => value).join('\n'));
 }
 
-export function Obs({ of, mark, label }: { of: Observable; mark?: boolean; label?: string | undefined }) {
+interface Shown {
+  mark?: boolean;
+  label?: string | undefined;
+  field?: string | undefined;
+}
+
+export function Obs({ of, mark, label, field }: { of: Observable } & Shown) {
+  const drags = exists('case.add') && !(field && isAddress(of));
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the pivot menu does the same for keys.
-    <div class="obs" draggable={exists('case.add')} onDragStart={event => drag(event, [of])}>
-      {exists('case.add') && <Icon name="grip" />}
+    <div class="obs" draggable={drags} onDragStart={event => drags && drag(event, [of])}>
+      {drags && <Icon name="grip" />}
       {mark && <VerdictMark of={of} brief />}
       <span class="val">
         <Foreign text={label ?? of.value} short />
       </span>
-      <PivotButton of={of} />
+      <PivotButton of={of} field={field} />
+    </div>
+  );
+}
+
+/* A value of a search field, with the pivot menu if it is an observable. */
+export function FieldValue({ field, value = '', label }: Shown & { field: string; value: string | undefined }) {
+  const of = observableOf(field, value);
+  return of ? (
+    <Obs of={of} label={label} field={field} />
+  ) : (
+    <div class="obs">
+      <span class="val">
+        <Foreign text={label ?? value} />
+      </span>
     </div>
   );
 }

@@ -26,7 +26,7 @@ import { add, choosingCase, current, newCase } from './current';
 import { ActOnRecord, type RecordAct } from './held_act';
 import { Item } from './menu_item';
 import { MessageMenu } from './message_menu';
-import { pivot, VerdictMark } from './observable';
+import { isAddress, pivot, VerdictMark } from './observable';
 import { useOwnDomains } from './own_domains';
 import {
   actionName,
@@ -51,11 +51,12 @@ const keys: Record<string, string> = {
 };
 export const keyOf = (type: string) => keys[type] ?? type;
 
-/* The cloud and the cases know neither senders nor recipients. */
-const isAddress = (of: Observable) => of.type === 'email' || of.type === 'recipient';
+interface Sought {
+  key: string;
+  value: string;
+}
 
-export const messagesOf = ({ type, value }: Observable, more: Query = {}) =>
-  address('messages', '', { [keyOf(type)]: value, ...more });
+const messagesOf = ({ key, value }: Sought, more: Query = {}) => address('messages', '', { [key]: value, ...more });
 
 /* Others' text is no address before it was looked at. */
 export function safeLink(url: string): URL | null {
@@ -238,9 +239,9 @@ function OnGateways({ of, list }: { of: Observable; list: (listing: Listing) => 
 }
 
 /* Leads to the messages, never to an action: several may share a sender, a file or a Message-ID. */
-function HeldItem({ of }: { of: Observable }) {
+function HeldItem({ of }: { of: Sought }) {
   const also = [{ key: 'disposition', value: 'quarantined' }];
-  const count = useReply('report.count', { key: keyOf(of.type), value: of.value, also, newest: true }).value?.count;
+  const count = useReply('report.count', { ...of, also, newest: true }).value?.count;
   return (
     <Item act={() => go(messagesOf(of, { disposition: 'quarantined' }))}>
       {typeof count === 'number' ? t('show_n_held', { n: count }) : t('show_held')}
@@ -254,8 +255,12 @@ type Next =
   | { kind: 'act'; observable: Observable; action: PivotAction }
   | { kind: 'more'; observable: Observable };
 
-function Open({ of, anchor, next }: { of: Observable; anchor: Element; next: (next: Next) => void }) {
-  const { count, requests, uncounted } = useReply('report.count', { key: keyOf(of.type), value: of.value }).value ?? {};
+type OpenProps = { observable: Observable; field?: string | undefined; anchor: Element; next: (next: Next) => void };
+
+function Open({ observable: of, field, anchor, next }: OpenProps) {
+  /* A search for an address or a domain does not look at Reply-To. */
+  const sought = { key: field === 'reply_to' ? field : keyOf(of.type), value: of.value };
+  const { count, requests, uncounted } = useReply('report.count', sought).value ?? {};
   const change = mayCall('case.add') && !isAddress(of);
   const reply = useMenu(of);
   return (
@@ -327,14 +332,14 @@ function Open({ of, anchor, next }: { of: Observable; anchor: Element; next: (ne
           </Item>
         </div>
       )}
-      <Item icon="mail" short="M" act={() => go(messagesOf(of))}>
+      <Item icon="mail" short="M" act={() => go(messagesOf(sought))}>
         {typeof count === 'number'
           ? t('show_counted', { count: mailAndWeb(count, requests, uncounted) })
           : t('show_messages')}
       </Item>
-      <HeldItem of={of} />
+      <HeldItem of={sought} />
       {exists('report.affected') && (
-        <Item icon="user" act={() => go(messagesOf(of, { view: 'affected' }))}>
+        <Item icon="user" act={() => go(messagesOf(sought, { view: 'affected' }))}>
           {t('who_affected')}
         </Item>
       )}
@@ -478,9 +483,7 @@ export function PivotMenu() {
   useGateways(); /* So that a menu has its height when it is placed. */
   return (
     <>
-      {open && 'observable' in open && (
-        <Open key={open.observable.value} of={open.observable} anchor={open.anchor} next={setNext} />
-      )}
+      {open && 'observable' in open && <Open key={open.observable.value} {...open} next={setNext} />}
       {open && 'message' in open && (
         <MessageMenu of={open.message} anchor={open.anchor} next={of => setNext({ kind: 'held', of })} />
       )}

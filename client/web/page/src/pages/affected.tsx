@@ -4,9 +4,9 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useState } from 'preact/hooks';
+import { FieldValue } from '../casebook/observable';
 import { useReply } from '../live/reply';
 import { Button, Menu } from '../show/controls';
-import { Foreign } from '../show/foreign';
 import { affectedFile, download } from '../wire/files';
 import type { AffectedList, AffectedQuery, Affected as Answer } from '../wire/types';
 import { number, t } from '../words/words';
@@ -64,11 +64,13 @@ function Export({ lists, query }: { lists: AffectedList[]; query: AffectedQuery 
 function Links({ of, familiar }: { of: Answer; familiar: boolean }) {
   const links = of.links?.filter(one => Boolean(one.familiar) === familiar) ?? [];
   return links.length > 0 ? (
-    <p class="help">
+    <div class="help">
       {t(familiar ? 'affected_familiar_help' : 'affected_links')}{' '}
-      {links.slice(0, LINKS_SHOWN).map(({ link }, at) => [at > 0 && ', ', <Foreign text={link} max={80} />])}
-      {links.length > LINKS_SHOWN && ` ${t('and_more', { n: links.length - LINKS_SHOWN })}`}
-    </p>
+      {links.slice(0, LINKS_SHOWN).map(({ link }) => (
+        <FieldValue field={link.includes('/') ? 'url' : /^[\d.]+$|:/.test(link) ? 'ip' : 'domain'} value={link} />
+      ))}
+      {links.length > LINKS_SHOWN && t('and_more', { n: links.length - LINKS_SHOWN })}
+    </div>
   ) : null;
 }
 

@@ -5,7 +5,7 @@
  */
 import { useRef, useState } from 'preact/hooks';
 import { type Act, acts, ConfirmHeld, senderName } from '../casebook/held_act';
-import { PivotButton } from '../casebook/observable';
+import { FieldValue } from '../casebook/observable';
 import { useRestEntries } from '../casebook/remedy';
 import { Button, Field } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
@@ -58,12 +58,7 @@ function Messages({ messages, pick }: { messages: QuarantineMessage[]; pick: (pi
               <Foreign text={message.subject} />
             </td>
             <td class="cut">
-              <div class="obs">
-                <span class="val">
-                  <Foreign text={message.sender} />
-                </span>
-                {message.sender?.includes('@') && <PivotButton of={{ type: 'email', value: message.sender }} />}
-              </div>
+              <FieldValue field="sender" value={message.sender} />
             </td>
             <td class="cut" data-label="→">
               <Recipients of={message} />

@@ -8,7 +8,7 @@ import { tryAdd } from '../casebook/current';
 import { messageName } from '../casebook/held_act';
 import { holdsOf } from '../casebook/holds';
 import { HeldActions, MessageButton } from '../casebook/message_menu';
-import { MailAddress, Obs } from '../casebook/observable';
+import { FieldValue, Obs } from '../casebook/observable';
 import { useOwnDomains } from '../casebook/own_domains';
 import { applianceName } from '../live/cluster';
 import { Button } from '../show/controls';
@@ -133,17 +133,6 @@ function useNoteOpened({ serial, mid, icid = 0 }: MessageRecord): void {
   }, [serial, mid, icid]);
 }
 
-/* A proxy's user may look like a mail address. */
-function Party({ of, ...party }: { of: MessageRecord } & Parameters<typeof MailAddress>[0]) {
-  return isWeb(of) ? (
-    <div>
-      <Foreign text={party.value} max={400} />
-    </div>
-  ) : (
-    <MailAddress {...party} />
-  );
-}
-
 type Row = [string, preact.ComponentChildren];
 
 export function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
@@ -164,7 +153,7 @@ export function Message({ of, onClose }: { of: StoredRecord; onClose: () => void
   const rows: Row[] = [
     [
       t(isWeb(record) ? 'key_user' : header ? 'remedy_envelope' : 'from'),
-      <Party of={record} type="email" value={senderOf(record)} />,
+      <FieldValue field={isWeb(record) ? 'user' : 'sender'} value={senderOf(record)} />,
     ],
     ...(header ? [[t('key_header_from'), <Foreign text={header} max={400} />] as Row] : []),
     [
@@ -173,7 +162,7 @@ export function Message({ of, onClose }: { of: StoredRecord; onClose: () => void
         {recipientsOf(record)
           ?.slice(0, 20)
           .map(one => (
-            <Party of={record} type="recipient" value={one} />
+            <FieldValue field={isWeb(record) ? '' : 'recipient'} value={one} />
           ))}
         {more > 19 && <span class="dim">{t('and_more', { n: more - 19 })}</span>}
       </>,

@@ -3,7 +3,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+
 import type { ComponentChildren } from 'preact';
+import { FieldValue } from '../casebook/observable';
 import { apiClient, apiClients, cluster } from '../live/cluster';
 import { silent } from '../live/events';
 import { readAnywhere, useAnswer, useReply, useSideReply } from '../live/reply';
@@ -126,7 +128,7 @@ function DeliveredThreats({ view, count }: { view: View; count: number }) {
       {reply.value?.values.map(one => (
         <tr key={one.value}>
           <td>
-            <Foreign text={one.value} />
+            <FieldValue field="sender_domain" value={one.value} />
           </td>
           <td class="num">
             <Count count={one.messages} to={messages(view, { sender_domain: one.value })} />

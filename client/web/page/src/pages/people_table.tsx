@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { ComponentChildren } from 'preact';
-import { MailAddress } from '../casebook/observable';
+import { FieldValue } from '../casebook/observable';
 import { Foreign } from '../show/foreign';
 import { clock, fullDay, Moment } from '../show/time';
 import type { AffectedRow, WavePerson } from '../wire/types';
@@ -16,6 +16,9 @@ const rank = (list: string) => (urgent.includes(list) ? urgent.indexOf(list) : u
 const tags: Record<string, string> = { clicked: 'bad', blocked: 'warn', same_host: 'warn', replied: 'bad' };
 
 export const isWeb = (list: string) => ['clicked', 'blocked', 'same_host', 'familiar'].includes(list);
+
+/* The node cuts a detail at 400 bytes, between letters. A part of a link is not the link. */
+const isWholeLink = (detail = '') => /^https?:/.test(detail) && new Blob([detail]).size < 397;
 
 /* Paper knows no "today". */
 export const dated = (at: string | null | undefined) => (at ? `${fullDay(at)} ${clock(at)}` : '');
@@ -43,14 +46,18 @@ function Person({ of, list, knowsRecipients, isReport }: Look & { of: Row; list:
   return (
     <tr>
       <td>
-        {web || isReport ? <Foreign text={of.person} max={320} /> : <MailAddress type="recipient" value={of.person} />}
+        {web || isReport ? <Foreign text={of.person} max={320} /> : <FieldValue field="recipient" value={of.person} />}
       </td>
       <td>
         <span class={tags[list] && `tag prose ${tags[list]}`}>{word('affected', list)}</span>
       </td>
       <td class="dim nowrap">{isReport ? dated(of.last) : <Moment at={of.last} />}</td>
       <td class="dim">
-        {of.detail && <Foreign text={of.detail} max={isReport ? 2048 : 160} />}
+        {web && !isReport && isWholeLink(of.detail) ? (
+          <FieldValue field="url" value={of.detail} />
+        ) : (
+          <Foreign text={of.detail} max={isReport ? 2048 : 160} />
+        )}
         {remarks.length > 0 && <div>{remarks.join(' · ')}</div>}
       </td>
     </tr>
@@ -83,7 +90,7 @@ export function PeopleTable<L extends List>({
       .map(row => (isPassive(list) && subjects.size === 1 ? { ...row, detail: '' } : row))
       .sort((a, b) => Number(!a.recipient) - Number(!b.recipient));
   return filled.length === 0 ? null : (
-    <table class="slim">
+    <table class="slim whole">
       <thead>
         <tr>
           <th class="w-30">{t('affected_person')}</th>

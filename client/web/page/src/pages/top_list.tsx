@@ -4,13 +4,12 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { ComponentChildren } from 'preact';
-import { Obs, PivotButton, VerdictMark } from '../casebook/observable';
+import { FieldValue, observableOf, VerdictMark } from '../casebook/observable';
 import { quotaUntil } from '../casebook/verdicts';
 import { applianceName, has } from '../live/cluster';
 import { noteTaker } from '../live/notes';
 import { readAnywhere } from '../live/reply';
 import { onRowClick } from '../show/controls';
-import { Foreign } from '../show/foreign';
 import { address, go, type Query, route } from '../show/route';
 import { clock, Moment, periodName } from '../show/time';
 import { reportFile } from '../wire/files';
@@ -57,37 +56,21 @@ interface TopProps extends Report {
   ratesOf?: string;
 }
 
-/* null for what has no pivot menu. */
-function observableOf(kind: Key, value: string): Observable | null {
-  const type = /^(sender|from|parent)_domain$/.test(kind) ? 'domain' : kind;
-  return ['domain', 'ip', 'url', 'sha256'].includes(type) ? { type, value } : null;
-}
+/* These lists ask the cloud for verdicts by themselves. Whom the site writes to is looked up only in the pivot menu. */
+const judged: Key[] = ['sender_domain', 'from_domain', 'parent_domain', 'domain', 'ip', 'url', 'sha256'];
 
 /* muster's own words are translated, and an appliance has a name. */
 function textOf(kind: Key, { value, label }: TopValue, view: View): string {
   if (kind === 'disposition') {
     return word(view.direction === 'web' ? 'web' : 'outcome', value);
   }
+  if (kind === 'sha256' && label) {
+    return `${label} (${value.slice(0, 12)}…)`;
+  }
   if (kind === 'category' && label) {
     return storedText(kind, label);
   }
   return kind === 'serial' ? applianceName(value) : label || valueName(kind, value);
-}
-
-function Name({ kind, one, view }: { kind: Key; one: TopValue; view: View }) {
-  const observable = observableOf(kind, one.value);
-  return observable ? (
-    <Obs of={observable} label={one.label ? `${one.label} (${one.value.slice(0, 12)}…)` : undefined} />
-  ) : (
-    <span class="obs">
-      <span class="val">
-        <Foreign text={textOf(kind, one, view)} />
-      </span>
-      {(kind === 'sender' || kind === 'recipient') && one.value.includes('@') && (
-        <PivotButton of={{ type: kind === 'sender' ? 'email' : kind, value: one.value }} />
-      )}
-    </span>
-  );
 }
 
 const rowMessages = (view: View, kind: Key, { value }: TopValue, more: Query) =>
@@ -178,7 +161,7 @@ function Rows({ top: { values, view }, before, kind, by = 'threats', ratesOf, ve
         {values.map(one => (
           <tr key={one.value} onClick={onRowClick(() => go(rowMessages(view, kind, one, {})))}>
             <td>
-              <Name kind={kind} one={one} view={view} />
+              <FieldValue field={kind} value={one.value} label={textOf(kind, one, view)} />
             </td>
             {verdicts && (
               <td class="screen">
@@ -230,7 +213,7 @@ export function TopList(props: TopProps) {
   const none = reply.value?.freshness.notes?.some(note => unlogged.includes(note.code))
     ? t('none_logged')
     : t('none_stands_out', { period: periodName(view) });
-  const verdicts = !ratesOf && observableOf(kind, '') !== null && has('pivot_menu');
+  const verdicts = !ratesOf && judged.includes(kind) && has('pivot_menu');
   return (
     <section class="panel ranking list" aria-label={title} aria-busy={reply.isAwaited || before.isAwaited}>
       <header>
