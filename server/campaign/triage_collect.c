@@ -68,6 +68,15 @@ static void set_aside(struct triage_feature *feature, enum feature_reason reason
     feature->is_used = false;
 }
 
+static void offer_wider(struct triage_features *features, const struct triage_feature *feature)
+{
+    struct triage_feature wider = triage_judge_widen(features, *feature);
+    if (wider.value.size < feature->value.size) {
+        set_aside(&wider, REASON_WIDER);
+        add(features, &wider);
+    }
+}
+
 /* ---- Addresses ---- */
 
 static struct slice domain_of(struct slice address)
@@ -119,10 +128,10 @@ static void add_sender(struct triage_features *features, struct slice address)
     if (is_own && domain.is_used) {
         set_aside(&domain, REASON_OWN);
     }
-    triage_judge_widen(features, &domain);
     if (!domain.is_used || domain.messages > sender.messages) {
         add(features, &domain);
     }
+    offer_wider(features, &domain);
 }
 
 /* What else a new Reply-To address points to. */
@@ -215,9 +224,6 @@ static void add_host(struct triage_features *features, const struct triage_link 
     }
     if (host.is_used && (link->role == LINK_CARRIER || link->role == LINK_CARRIED)) {
         set_aside(&host, link->role == LINK_CARRIER ? REASON_CARRIER : REASON_CARRIED);
-    }
-    if (host.criterion.kind == RECORD_KEY_PARENT_DOMAIN) {
-        triage_judge_widen(features, &host);
     }
     add(features, &host);
 }
@@ -391,6 +397,11 @@ void triage_collect(struct triage_features *features)
     set_aside_shared(features);
     set_aside_own_links(features);
     set_aside_footers(features);
+    for (size_t i = 0; i < features->count && features->count < STRONG_MAX; i++) {
+        if (features->items[i].criterion.kind == RECORD_KEY_PARENT_DOMAIN) {
+            offer_wider(features, &features->items[i]);
+        }
+    }
     add_sender_subject(features, sender);
     judge_and_add(features, triage_feature_make(report, FEATURE_SUBJECT, subject));
     judge_and_add(features, triage_feature_make(report, FEATURE_IP, record->sender_ip));

@@ -41,6 +41,8 @@ static uint64_t count_aside(const struct triage_features *features, struct codec
             (feature->messages > 1 || feature->requests > 0 || feature->reason == REASON_SHARED)) {
             count++;
             add_nearby(features, feature, nearby);
+        } else if (feature->reason == REASON_WIDER && !feature->is_used) {
+            add_nearby(features, feature, nearby);
         }
     }
     return count;

@@ -32,6 +32,7 @@ static const char *const reason_names[] = {
     [REASON_UNKNOWN] = "unknown", [REASON_NEW] = "new",         [REASON_FAMILIAR] = "familiar",
     [REASON_WEAK] = "weak",       [REASON_OWN] = "own",         [REASON_SHARED] = "shared",
     [REASON_FOOTER] = "footer",   [REASON_CARRIER] = "carrier", [REASON_CARRIED] = "carried",
+    [REASON_WIDER] = "wider",
 };
 
 /* ---- One feature ---- */

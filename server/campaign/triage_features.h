@@ -61,6 +61,8 @@ enum feature_reason {
     /* The host of a link that carries another link, and that other link or its host. Either may be honest. */
     REASON_CARRIER,
     REASON_CARRIED,
+    /* A new domain above a host or a sender's domain. It may be a provider's, with honest customers. */
+    REASON_WIDER,
 };
 
 /* Its texts lie in the report's arena. */

@@ -16,16 +16,6 @@
 
 /* ---- History ---- */
 
-static bool is_searchable(struct search_choice choice)
-{
-    struct arena arena = {0};
-    struct record_key_list keys;
-    record_question(choice.kind, choice.text, &arena, &keys);
-    const bool has_keys = keys.count > 0;
-    arena_release(&arena);
-    return has_keys;
-}
-
 /* The roles in which a feature may have been seen. One is enough. */
 struct roles {
     struct search_choice choices[4];
@@ -35,7 +25,7 @@ struct roles {
 static void add_role(struct roles *roles, enum record_key_kind kind, struct slice value)
 {
     const struct search_choice choice = {kind, value};
-    if (is_searchable(choice)) {
+    if (triage_plan_can_search(choice)) {
         roles->choices[roles->count++] = choice;
     }
 }
@@ -118,7 +108,7 @@ bool triage_judge(struct triage_features *features, struct triage_feature *featu
         features->is_cut = true;
         return false;
     }
-    if (!slice_is_text(feature->query) || !is_searchable(feature->criterion) ||
+    if (!slice_is_text(feature->query) || !triage_plan_can_search(feature->criterion) ||
         !plan_history(features, feature, history, &plan)) {
         return false;
     }
@@ -173,21 +163,22 @@ static struct triage_feature make_wider(struct report *report, enum feature_kind
     return wider;
 }
 
-void triage_judge_widen(struct triage_features *features, struct triage_feature *feature)
+struct triage_feature triage_judge_widen(struct triage_features *features,
+                                         struct triage_feature feature)
 {
     const enum triage_history history =
-        feature->kind == FEATURE_SENDER_DOMAIN ? HISTORY_OF_DOMAIN : HISTORY_OF_FEATURE;
-    struct slice domain = parent_of(feature->value);
-    for (; feature->is_used && domain.size > 0; domain = parent_of(domain)) {
-        struct triage_feature wider = make_wider(features->report, feature->kind, domain);
-        if (!triage_judge(features, &wider, history) || !wider.is_used ||
-            triage_judge_is_shared(features, &wider, 0)) {
-            return;
+        feature.kind == FEATURE_SENDER_DOMAIN ? HISTORY_OF_DOMAIN : HISTORY_OF_FEATURE;
+    struct slice domain = parent_of(feature.value);
+    for (; feature.is_used && domain.size > 0; domain = parent_of(domain)) {
+        struct triage_feature wider = make_wider(features->report, feature.kind, domain);
+        if (!triage_judge(features, &wider, history) || !wider.is_used) {
+            break;
         }
-        if (wider.messages + wider.requests > feature->messages + feature->requests) {
-            *feature = wider;
+        if (wider.messages + wider.requests > feature.messages + feature.requests) {
+            feature = wider;
         }
     }
+    return feature;
 }
 
 /* ---- When the wave began ---- */

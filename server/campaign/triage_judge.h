@@ -23,9 +23,10 @@ enum triage_history {
 bool triage_judge(struct triage_features *features, struct triage_feature *feature,
                   enum triage_history history);
 
-/* Senders vary the front of a name. Replace a new host or sender's domain by the lowest new domain above it that finds
- * the most, but not by that of a provider, whose other customers are harmless. */
-void triage_judge_widen(struct triage_features *features, struct triage_feature *feature);
+/* Senders vary the front of a name. This is the lowest new domain above a new host or sender's domain that finds the
+ * most, or else the feature itself. It is only offered, because no list has all providers. */
+struct triage_feature triage_judge_widen(struct triage_features *features,
+                                         struct triage_feature feature);
 
 /* Whether a link or file seems harmless: see triage_others_vouch(), which also says what `bit` is. */
 bool triage_judge_is_shared(struct triage_features *features, const struct triage_feature *feature,

@@ -118,7 +118,7 @@ static void note_outsider(struct triage_features *features, struct slice address
     while (i < features->outsider_count && !slice_equal(features->outsiders[i].address, address)) {
         i++;
     }
-    if (i < TRIAGE_OUTSIDERS_MAX && bit != 0) {
+    if (i < TRIAGE_OUTSIDERS_MAX) {
         features->outsiders[i].address = address;
         features->outsiders[i].features |= bit;
         features->outsider_count += i == features->outsider_count;

@@ -7,6 +7,16 @@
 
 #include <assert.h>
 
+bool triage_plan_can_search(struct search_choice choice)
+{
+    struct arena arena = {0};
+    struct record_key_list keys;
+    record_question(choice.kind, choice.text, &arena, &keys);
+    const bool has_keys = keys.count > 0;
+    arena_release(&arena);
+    return has_keys;
+}
+
 static void add_term(struct report *report, struct search_plan *plan,
                      const struct search_choice *choices, size_t count, bool excludes)
 {

@@ -39,4 +39,7 @@ static inline struct period triage_plan_period(const struct triage_features *fea
     return (struct period){.from_ms = features->since_ms};
 }
 
+/* False for what has no key, such as a subject without a word. */
+bool triage_plan_can_search(struct search_choice choice);
+
 #endif

@@ -198,7 +198,8 @@ void triage_search_add_links(const struct triage_features *features, struct affe
     for (size_t i = 0; i < features->count; i++) {
         const struct triage_feature *feature = &features->items[i];
         const bool is_host = feature->kind == FEATURE_HOST;
-        if (!is_host && feature->kind != FEATURE_LINK) {
+        if ((!is_host && feature->kind != FEATURE_LINK) ||
+            (feature->reason == REASON_WIDER && !feature->is_used)) {
             continue;
         }
         struct affected_link *link =

@@ -64,11 +64,13 @@ def test_the_logs_decide_which_link_counts(analyst: Analyst) -> None:
     for name, indicator, affected in (
             ("front", "front.test", both), ("behind", "behind.test", both), ("next", "next.test", both),
             ("hosted", HOSTED, both), ("open", OPEN, {"received": {"ann"}, "clicked": {"ann"}}),
-            ("short", "xyz.jp", both), ("registry", "one.tokyo.jp", {"received": {"ann"}})):
+            ("short", "a.xyz.jp", {"received": {"ann"}}), ("registry", "one.tokyo.jp", {"received": {"ann"}})):
         answer = analyst.ask(MAILS[name])
         given = [one["value"] for one in answer["observables"] if one["type"] != "email"]
         check_equal(name, (given, people(answer), "carried" in guesses(answer)),
                     ([indicator], affected, name in ("open", "hosted")))
+        check_equal(f"offered for {name}", [one["value"] for one in answer["features"] if one["why"] == "wider"],
+                    ["xyz.jp"] if name == "short" else [])
     answer = analyst.ask(MAILS["open"], "--use", "open.test")
     check_equal("the analyst decides", (people(answer), "carried" in guesses(answer)),
                 ({**both, "clicked": {"ann"}}, False))

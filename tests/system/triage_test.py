@@ -131,6 +131,10 @@ LOGS.mail(NOON + HOUR, "billing@law.example", at_home("zoe"), "Catalogue", "http
 for url in ("https://fair.example/map", "https://www.bank.example/", "https://www.law.example/imprint",
             "https://school.pages.example/", "https://portal.cert.example/5", "https://bait7.test/logo.png?u=zoe"):
     LOGS.visit(NOON + 3 * HOUR, "zoe", url)
+# Neither the platform nor its honest customer was seen before.
+stage("platform", "a@bait14.mailer.test", "https://bait14.platform.test/")
+LOGS.mail(NOON + HOUR, "shop@florist.mailer.test", at_home("zoe"), "Roses", "https://florist.platform.test/")
+LOGS.visit(NOON + 2 * HOUR, "zoe", "https://florist.platform.test/")
 # The answer to a report quotes the bait.
 stage("ticket", "a@ticket.test", "https://bait6.test/")
 LOGS.mail(NOON + HOUR, "ticket@home.example", ["abuse@cert.example"], "FW", "https://bait6.test/")
@@ -322,6 +326,15 @@ def test_harmless_features_are_set_aside(analyst: Analyst) -> None:
                 {"received": {"footer"}, "clicked": {"footer"}, "familiar": {"zoe"}})
     searched = json.loads(analyst.node.muster("report", "affected", "sender:a@hacked.test", "-o", "json"))
     check_equal("the only link, on a sender's site", people(searched), {"received": {"hacked"}, "clicked": {"hacked"}})
+
+
+def test_a_wider_domain_is_only_offered(analyst: Analyst) -> None:
+    answer = analyst.ask(staged("platform"))
+    check_equal("the people", people(answer), {"received": {"platform"}})
+    check_equal("the offers", [(one["value"], one["used"]) for one in answer["features"] if one["why"] == "wider"],
+                [("mailer.test", False), ("platform.test", False)])
+    check_equal("when it is asked for", people(analyst.ask(staged("platform"), "--use", "platform.test")),
+                {"received": {"platform", "zoe"}, "clicked": {"zoe"}})
 
 
 def test_hidden_members_are_found(analyst: Analyst) -> None:

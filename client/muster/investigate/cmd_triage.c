@@ -150,6 +150,7 @@ static struct slice verdict_of(struct cli *cli, const struct rpc_triage_feature 
         {"footer", "a page of a known sender's site"},
         {"carrier", "its link carries another; it may only redirect"},
         {"carried", "stands inside another link; it may be honest"},
+        {"wider", "a wider domain, which others may share; --use adds it"},
         {"weak", "says too little alone"},
         {"unknown", "its past could not be counted"},
         {0}};

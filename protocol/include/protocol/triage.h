@@ -106,7 +106,7 @@ struct rpc_triage_feature {
     struct slice label;
     /* The text of a search for it. It also names the feature. */
     struct slice query;
-    /* "new" tells. "familiar", "own", "shared", "footer", "carrier", "carried", "weak" and "unknown" do not. */
+    /* "new" tells. The other reasons, which docs/reference/triage.md lists, do not. */
     struct slice why;
     /* It makes the wave: because it is new, or because it was `switched`. */
     bool used;

@@ -71,7 +71,8 @@ interface FeaturesProps {
 export function Features({ of: { features = [], found, search }, choices, choose }: FeaturesProps) {
   const [showsAll, setShowsAll] = useState(false);
   /* A row that was switched keeps its place. */
-  const tells = (one: TriageFeature) => one.why === 'new' || (one.used && !(one.query in choices.switched));
+  const tells = (one: TriageFeature) =>
+    one.why === 'new' || one.why === 'wider' || (one.used && !(one.query in choices.switched));
   const ignored = features.filter(one => !tells(one)).sort((a, b) => a.query.localeCompare(b.query));
   const telling = features.filter(tells).sort((a, b) => a.query.localeCompare(b.query));
   const shown = ignored.filter((one, at) => showsAll || at < IGNORED_SHOWN || one.query in choices.switched);
