@@ -284,7 +284,8 @@ static void start(struct visit *visit, uint64_t now_ms)
     if (!failed(visit->status) && visit->name[0] != '\0') {
         visit->status = load_entry(visit);
     }
-    if (visit->deadline_ms == 0 || visit->deadline_ms > now_ms + VISIT_MS_MAX) {
+    if (visit->deadline_ms == 0 ||
+        (!visit->keeps_deadline && visit->deadline_ms > now_ms + VISIT_MS_MAX)) {
         visit->deadline_ms = now_ms + VISIT_MS_MAX;
     }
     launch(visit);

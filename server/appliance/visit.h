@@ -54,6 +54,8 @@ struct visit {
     char name[STORE_NAME_SIZE_MAX + 1];
     /* Monotonic. It is brought forward to VISIT_MS_MAX after the start; 0 means only that. */
     uint64_t deadline_ms;
+    /* A person has chosen how long to wait for a search, so the deadline is not brought forward. */
+    bool keeps_deadline;
     /* An administrator asks: a login that was refused is tried again. */
     bool is_retry;
     /* On its thread, unless `status` has failed. It may touch nothing but the visit. */

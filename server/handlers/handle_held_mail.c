@@ -180,6 +180,7 @@ static struct status begin_search(struct call *call, const struct rpc_quarantine
         struct visit *visit = &visits[i].visit;
         visits[i].search = search;
         visit->deadline_ms = survey_deadline_ms(call);
+        visit->keeps_deadline = true;
         visit->run = run_search;
         visit->done = on_searched;
         (void)slice_to_text(((const struct slice *)names.items)[i], visit->name,

@@ -471,7 +471,7 @@ static bool can_compare(struct slice own, const char *shown)
            (has_serial_form(text) || !has_serial_form(shown));
 }
 
-struct status gateway_identify(struct visit *visit)
+static struct status compare_serial(struct visit *visit)
 {
     char shown[STORE_SERIAL_SIZE_MAX + 1];
     /* What a management appliance tracks has the serial numbers of its gateways. */
@@ -484,6 +484,13 @@ struct status gateway_identify(struct visit *visit)
         rest_note(visit, fail_as(STATUS_UNAUTHORIZED, CODED_VISIT_OTHER_SERIAL(shown)));
     }
     return visit->reply.is_stopped ? rest_check_allowed(visit) : OK;
+}
+
+struct status gateway_identify(struct visit *visit)
+{
+    const struct entry_reply *last = &visit->entry.reply;
+    const bool has_answered = last->is_tried && last->error.size == 0;
+    return visit->is_serial_seen || has_answered ? OK : compare_serial(visit);
 }
 
 struct status gateway_explain_unidentified(const struct visit *visit)
@@ -529,7 +536,7 @@ struct status gateway_check(struct visit *visit)
     /* A failed retry proves nothing, so what stopped the logins stands. */
     visit->reply.is_stopped |= failed(status) && visit->entry.reply.is_stopped;
     if (!failed(status)) {
-        status = gateway_identify(visit);
+        status = compare_serial(visit);
     }
     if (!visit->is_serial_seen && was_another_appliance(&visit->entry.reply)) {
         visit->reply = visit->entry.reply;

@@ -199,14 +199,15 @@ struct codec_list quarantine_read_filters(struct visit *visit, struct slice quar
 MUST_USE struct status gateway_check(struct visit *visit);
 
 /*
- * In each visit, before anything else is asked of a gateway: compare its serial number, and set
+ * In each visit, before anything else is asked of a gateway. Once a login has worked, TLS identifies the
+ * gateway, and this asks nothing. For a new login it compares the serial number, and sets
  * `visit->is_serial_seen`. Another one is STATUS_UNAUTHORIZED, and stops the logins until it shows the
  * entry's. OK also if it shows none, as a management appliance never does, or if the entry has a host
  * name in place of a serial number.
  */
 MUST_USE struct status gateway_identify(struct visit *visit);
 
-/* After gateway_identify(): why the serial number was not compared; OK if it was. */
+/* After gateway_check(): why the serial number was not compared; OK if it was. */
 MUST_USE struct status gateway_explain_unidentified(const struct visit *visit);
 
 #endif

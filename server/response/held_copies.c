@@ -470,6 +470,7 @@ static void add_visit(struct lookup *lookup, const struct entry_access *access)
         }
     }
     own->visit.deadline_ms = survey_deadline_ms(lookup->call);
+    own->visit.keeps_deadline = true;
     own->visit.run = run_visit;
     own->visit.done = on_visited;
     (void)slice_to_text(access->name, own->visit.name, sizeof own->visit.name);

@@ -321,9 +321,11 @@ def test_another_gateway_at_the_address_is_noticed(site: Site) -> None:
     check("compared" not in said and "ERROR" not in said, f"an action repeats what the check has said: {said}")
     site.state(tracks=True, quarantined=[message(1), message(2, "")])
     site.needs(0)
-    site.state(serial="ESA2", requests=[])
+    site.state(serial="ESA2")
+    site.needs(EXIT_UNREACHABLE)
+    site.state(requests=[])
     contains(site.muster("dictionary", "add", "other.example", *ACT, expect=EXIT_FAILED), "serial number ESA2")
-    check_equal("requests after a swap", site.state()["requests"], ["GET message-tracking/messages"])
+    check_equal("requests after a check has found a swap", site.state()["requests"], [])
 
 
 def test_a_policy_quarantine_called_spam(site: Site) -> None:

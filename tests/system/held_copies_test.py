@@ -64,6 +64,7 @@ def test_a_search_is_paged_once(site: Site, sender: str) -> None:
                 ["GET message-tracking/messages", *[SEARCH] * 4, "GET config/local_quarantines/Policy"])
     site.state(delay_s=0, quarantined=[])
     check_equal("when all have left", (site.tally(), site.searches()), ({"gone": 300}, 2))
+    check_equal("the serial number is compared only once", site.state()["requests"], [SEARCH] * 2)
 
 
 def test_mail_that_leaves_between_pages_hides_no_other(site: Site) -> None:

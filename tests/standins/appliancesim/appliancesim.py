@@ -78,7 +78,7 @@ class State(RestState):
     rest_body: str = ""  # Instead of the reply's own; in Latin-1, so that it can be any bytes.
     rest_certificate: str = "first"  # See Certificates.
     # Wait here until the field changes: "login", "shell", "pager", a typed line, "before POST", "after GET", ...
-    # The request for the serial number, with which each visit begins, is "tracking" instead of "GET".
+    # The request for the serial number, with which a new login begins, is "tracking" instead of "GET".
     hold_at: str = ""
     notes_callers: bool = False
 
