@@ -4,7 +4,6 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "rows/case_row.h"
-#include "store/case_flushed.h"
 #include "store_state.h"
 
 struct status store_case_wave(struct store *store, struct arena *arena, uint64_t id,
@@ -63,14 +62,4 @@ struct status store_case_actions(struct store *store, struct arena *arena, uint6
     reader_begin(&txn, store, arena);
     case_action_list(&txn, id, out);
     return reader_end(&txn, store, true, "case");
-}
-
-struct status store_case_actions_flushed(struct store *store, struct arena *arena, uint64_t id,
-                                         struct codec_list *out)
-{
-    struct txn txn;
-    struct head head;
-    flushed_begin(&txn, store, arena, &head);
-    case_action_list(&txn, id, out);
-    return flushed_end(&txn, store);
 }

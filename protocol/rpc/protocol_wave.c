@@ -60,6 +60,8 @@ static const struct codec_field wave_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_wave, 14, guesses, CODEC_LIST, TRIAGE_GUESSES_MAX,
                           &rpc_triage_guess_codec),
     CODEC_OPTIONAL(struct rpc_wave, 15, malware, CODEC_TEXTS, TRIAGE_MALWARE_MAX),
+    CODEC_SINCE(struct rpc_wave, 16, left, CODEC_TEXTS, WAVE_LEFT_MAX, WAVE_LEFT_LEVEL),
+    CODEC_SINCE(struct rpc_wave, 17, has_left, CODEC_BOOL, 1, WAVE_LEFT_LEVEL),
 };
 const struct codec rpc_wave_codec = CODEC(struct rpc_wave, "wave", wave_fields);
 
@@ -106,6 +108,8 @@ static const struct codec_field query_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_wave_query, 6, guesses, CODEC_LIST, TRIAGE_GUESSES_MAX,
                           &rpc_triage_guess_codec),
     CASE_OPTIONAL(struct rpc_wave_query, 7),
+    CODEC_OPTIONAL(struct rpc_wave_query, 8, left, CODEC_TEXTS, WAVE_LEFT_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_query, 9, has_left, CODEC_BOOL, 1),
 };
 const struct codec rpc_wave_query_codec = CODEC(struct rpc_wave_query, "wave_query", query_fields);
 
@@ -133,6 +137,8 @@ static const struct codec_field copy_fields[] = {
     CODEC_OPTIONAL(struct rpc_held_copy, 21, files, CODEC_TEXTS, WAVE_EXAMPLES_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 22, link_count, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 23, file_count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_held_copy, 24, malware, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_held_copy, 25, key, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 30, exit_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 31, exit_action, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
@@ -153,6 +159,8 @@ static const struct codec_field group_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_group, 11, exit_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_wave_group, 12, exit_action, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_wave_group, 13, history, CODEC_MESSAGE, 0, &coded_codec),
+    CODEC_OPTIONAL(struct rpc_wave_group, 14, quarantines, CODEC_TEXTS, WAVE_LABELS_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_group, 15, findings, CODEC_TEXTS, WAVE_LABELS_MAX),
 };
 static const struct codec group_codec = CODEC(struct rpc_wave_group, "wave_group", group_fields);
 
@@ -169,6 +177,7 @@ static const struct codec_field block_fields[] = {
     CODED_FIELD(struct rpc_wave_block, 10, refusal_coded),
     CODEC_OPTIONAL(struct rpc_wave_block, 11, listed_ms, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_wave_block, 12, reason, CODEC_MESSAGE, 0, &coded_codec),
+    CODEC_OPTIONAL(struct rpc_wave_block, 13, key, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
 const struct codec rpc_wave_block_codec = CODEC(struct rpc_wave_block, "wave_block", block_fields);
 

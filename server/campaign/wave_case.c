@@ -5,19 +5,22 @@
  */
 #include "wave_case.h"
 
+#include <openssl/sha.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "base/hex.h"
 #include "base/number.h"
+#include "catalogue/groups.h"
 #include "node/view_text.h"
 #include "protocol/search_results.h"
 #include "reports/affected_links.h"
-#include "store/case_flushed.h"
-#include "store/entry.h"
 
 /* A triage may have used up the report's time, so the cases have their own. */
 #define FINDING_MS 2000
+/* Bytes of a digest in a key. Two equal keys would only take a tick away. */
+#define KEY_SIZE 6
 
 /* ---- Finding ---- */
 
@@ -89,152 +92,102 @@ uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *r
 
 /* ---- What cases have left ---- */
 
-struct earlier_case {
-    uint64_t id;
-    struct arena arena;
-    struct rpc_wave wave;
-    struct codec_list actions;
-    /* Of a large wave, a case keeps only the first messages. These are the slices of name_message() for all that
-     * its search finds, sorted. If that search was cut short, every message of its period counts. */
-    struct buffer found;
-    size_t found_count;
-    bool is_search_cut;
-};
-
-static struct slice name_message(struct earlier_case *earlier, struct slice serial, uint64_t mid)
+static struct slice make_key(struct report *report, struct slice name)
 {
-    return view_text(&earlier->arena, "%llu %.*s", (unsigned long long)mid, SLICE_ARG(serial));
+    uint8_t digest[SHA256_DIGEST_LENGTH] = {0};
+    char key[2 * KEY_SIZE + 1] = "";
+    if (SHA256(name.data, name.size, digest) == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "name the items of a plan");
+    }
+    hex_encode((struct slice){digest, KEY_SIZE}, key);
+    return arena_copy(&report->arena, slice_of(key));
 }
 
-static struct status visit_found(void *context, const struct message_story *story)
+/* Move `*id` to the next case that has changed since then, and read its wave. False after the last. */
+static bool read_next(struct report *report, struct arena *arena, uint64_t since_ms, uint64_t *id,
+                      struct rpc_wave *out)
 {
-    struct earlier_case *earlier = context;
-    const struct slice name = name_message(earlier, story->whole.serial, story->whole.mid);
-    buffer_append(&earlier->found, &name, sizeof name);
-    return OK;
-}
-
-static void repeat_search(struct report *report, struct earlier_case *earlier, uint64_t end_at_ms)
-{
-    const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY),
-                                      .value = earlier->wave.search,
-                                      .since_ms = earlier->wave.first_ms,
-                                      .until_ms = earlier->wave.last_ms + 1};
-    struct search_plan plan;
-    struct message_finder finder = {
-        .end_at_ms = end_at_ms, .context = earlier, .visit = visit_found};
-    earlier->is_search_cut = failed(search_plan_of(&search, &earlier->arena, &plan)) ||
-                             !affected_walk(report, &plan, &finder);
-    struct codec_list names = {earlier->found.data, earlier->found.size / sizeof(struct slice)};
-    wave_set_sort(&names);
-    earlier->found_count = names.count;
-}
-
-static bool has_seen(struct earlier_case *earlier, const struct wave_member *member)
-{
-    const struct rpc_wave_message *message = &member->message;
-    const struct codec_list kept = earlier->wave.messages;
-    const struct codec_list names = {earlier->found.data, earlier->found_count};
-    if (message->at_ms < earlier->wave.first_ms || message->at_ms > earlier->wave.last_ms) {
+    struct slice stored = {0};
+    if (!failed(report->status)) {
+        report->status = store_case_wave_next(report->store, arena, since_ms, id, &stored);
+    }
+    if (failed(report->status) || *id == 0) {
         return false;
     }
-    if (kept.count > 0 &&
-        bsearch(message, kept.items, kept.count, sizeof *message, wave_message_compare) != NULL) {
-        return true;
+    if (failed(codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, arena, out))) {
+        *out = (struct rpc_wave){0};
     }
-    return earlier->is_search_cut ||
-           wave_set_has(names, name_message(earlier, message->serial, message->mid)) ||
-           wave_set_has(names, name_message(earlier, message->serial, member->original_mid));
+    wave_set_sort(&out->left);
+    return true;
 }
 
-/* Whether it releases or deletes a copy at that gateway. An action of release 0.4.0 has no serial number. */
-static bool is_choice_at(const struct action_view *action, struct slice serial)
+static struct coded say_left(struct report *report, uint64_t id, bool is_stored)
 {
-    return (action->remedy == REMEDY_RELEASE || action->remedy == REMEDY_DELETE) &&
-           (action->serial.size == 0 || entry_serials_equal(action->serial, serial));
+    const struct slice name = view_text(&report->arena, "%llu", (unsigned long long)id);
+    return coded_make(&report->arena,
+                      is_stored ? CODED_LEFT_IN_CASE(name) : CODED_MAYBE_LEFT_IN_CASE(name));
 }
 
-static bool has_choice(struct codec_list actions, struct slice serial)
+/* Of a large wave, a case keeps only the first messages. Any message of its period may be among the others. */
+static bool may_have(const struct rpc_wave *wave, const struct rpc_wave_message *message)
 {
-    const struct action_view *all = actions.items;
-    for (size_t i = 0; i < actions.count; i++) {
-        if (is_choice_at(&all[i], serial)) {
-            return true;
-        }
+    const struct codec_list kept = wave->messages;
+    if (kept.count < wave->message_count) {
+        return message->at_ms >= wave->first_ms && message->at_ms <= wave->last_ms;
     }
-    return false;
+    return kept.count > 0 &&
+           bsearch(message, kept.items, kept.count, sizeof *message, wave_message_compare) != NULL;
 }
 
-static const struct action_view *find_last_action(struct codec_list actions,
-                                                  const struct rpc_wave_message *message)
+static void mark_member(struct report *report, uint64_t id, const struct rpc_wave *wave,
+                        struct wave_member *member)
 {
-    const struct action_view *all = actions.items;
-    for (size_t i = actions.count; i > 0; i--) {
-        if (all[i - 1].gateway_mid == message->mid && is_choice_at(&all[i - 1], message->serial)) {
-            return &all[i - 1];
-        }
-    }
-    return NULL;
-}
-
-static void mark_members(struct earlier_case *earlier, struct wave_reading *reading)
-{
-    /* A full plan offers only the newest copies, so nobody has decided on those before its oldest action. */
-    bool was_offered =
-        earlier->wave.held_count <= WAVE_COPIES_MAX && earlier->actions.count < WAVE_COPIES_MAX;
-    for (size_t i = 0; i < reading->member_count; i++) {
-        struct wave_member *member = &reading->members[i];
-        if (!has_seen(earlier, member)) {
-            continue;
-        }
-        const struct action_view *action = find_last_action(earlier->actions, &member->message);
-        was_offered |= action != NULL;
-        if (was_offered && has_choice(earlier->actions, member->message.serial)) {
-            member->seen_in = earlier->id;
-            member->is_left =
-                member->holds.count > 0 && (action == NULL || action->remedy != REMEDY_DELETE);
-        } else if (!member->is_left) {
-            member->seen_in = earlier->id;
-        }
-    }
-}
-
-static void mark_by_case(struct report *report, struct earlier_case *earlier,
-                         struct wave_reading *reading, uint64_t end_at_ms)
-{
-    const struct rpc_wave *wave = &earlier->wave;
-    if (wave->last_ms < reading->wave.first_ms || wave->first_ms > reading->wave.last_ms) {
+    if (member->holds.count == 0 || member->left.code.size > 0) {
         return;
     }
-    report->status =
-        store_case_actions_flushed(report->store, &earlier->arena, earlier->id, &earlier->actions);
-    if (failed(report->status) || earlier->actions.count == 0) {
-        return;
+    const bool is_stored = wave_set_has(wave->left, member->key);
+    if (is_stored || (!wave->has_left && may_have(wave, &member->message))) {
+        member->left = say_left(report, id, is_stored);
     }
-    if (wave->messages.count < wave->message_count) {
-        repeat_search(report, earlier, end_at_ms);
-    }
-    mark_members(earlier, reading);
 }
 
 void wave_case_mark(struct report *report, struct wave_reading *reading)
 {
-    const uint64_t since_ms = earliest_change(reading->wave.first_ms);
-    const uint64_t end_at_ms = clock_monotonic_ms() + FINDING_MS;
+    const struct wave_member *end =
+        reading->members + reading->member_count + reading->nearby_count;
+    struct arena arena = {0};
+    struct rpc_wave wave;
     uint64_t id = 0;
-    for (bool has_more = true; has_more && !failed(report->status); has_more = id != 0) {
-        struct earlier_case earlier = {0};
-        struct slice stored;
-        report->status =
-            store_case_wave_next(report->store, &earlier.arena, since_ms, &id, &stored);
-        if (!failed(report->status) && id != 0 &&
-            !failed(
-                codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &earlier.arena, &earlier.wave))) {
-            earlier.id = id;
-            mark_by_case(report, &earlier, reading, end_at_ms);
+    for (struct wave_member *one = reading->members; one < end; one++) {
+        if (one->holds.count > 0) {
+            one->key = make_key(report,
+                                view_text(&arena, "%llu %.*s", (unsigned long long)one->message.mid,
+                                          SLICE_ARG(one->message.serial)));
         }
-        buffer_release(&earlier.found);
-        arena_release(&earlier.arena);
+    }
+    while (read_next(report, &arena, earliest_change(reading->wave.first_ms), &id, &wave)) {
+        for (struct wave_member *one = reading->members; one < end; one++) {
+            mark_member(report, id, &wave, one);
+        }
+        arena_release(&arena);
+    }
+    arena_release(&arena);
+}
+
+void wave_case_mark_blocks(struct report *report, uint64_t id, struct codec_list blocks)
+{
+    struct rpc_wave wave = {0};
+    uint64_t found = id > 0 ? id - 1 : 0;
+    const bool has_case =
+        id > 0 && read_next(report, &report->arena, 0, &found, &wave) && found == id;
+    for (size_t i = 0; i < blocks.count; i++) {
+        struct rpc_wave_block *block = (struct rpc_wave_block *)blocks.items + i;
+        block->key = make_key(report, block->value);
+        const bool is_stored = wave_set_has(wave.left, block->key);
+        if (has_case && block->suggested && (is_stored || !wave.has_left)) {
+            block->suggested = false;
+            block->reason = say_left(report, id, is_stored);
+        }
     }
 }
 
@@ -392,6 +345,9 @@ void wave_case_merge(struct arena *arena, struct rpc_wave *kept, const struct rp
     (void)unite(
         arena, &kept->guesses, later->guesses,
         (struct list_kind){sizeof(struct rpc_triage_guess), TRIAGE_GUESSES_MAX, compare_names});
+    (void)unite(arena, &kept->left, later->left,
+                (struct list_kind){sizeof(struct slice), WAVE_LEFT_MAX, compare_names});
+    kept->has_left = kept->has_left && later->has_left && kept->left.count < WAVE_LEFT_MAX;
     if (later->first_ms < kept->first_ms) {
         kept->first_ms = later->first_ms;
     }

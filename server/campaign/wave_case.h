@@ -1,6 +1,10 @@
 /*
  * The case that a campaign has already, and adding a later reading to the wave that it keeps.
  *
+ * A case stores the keys of the copies and blocks that a person has left. One without `has_left` was made or extended
+ * below WAVE_LEFT_LEVEL or by an older client, or its list is full. All its mail that is still held, and all its
+ * blocks, may then have been left.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_WAVE_CASE_H
@@ -14,9 +18,11 @@
 /* The newest case whose search finds the reported mail; 0 if there is none. On a worker thread. */
 uint64_t wave_case_find(struct report *report, const struct rpc_triage_member *reported);
 
-/* Set `seen_in` and `is_left` of each member, by the cases that have it and have asked for an action. A message is
- * left if the newest case that chose among the copies at its gateway did not ask to delete it. On a worker thread. */
+/* Set `key` and `left` of each held member and nearby message, by all cases. On a worker thread. */
 void wave_case_mark(struct report *report, struct wave_reading *reading);
+
+/* Set `key` of each struct rpc_wave_block, and untick those that the case `id`, if not 0, has left. Likewise. */
+void wave_case_mark_blocks(struct report *report, uint64_t id, struct codec_list blocks);
 
 /* Add the messages and people of `later` that `kept` lacks. Nothing is taken out, since retention may have
  * deleted the records meanwhile. The result borrows from both. */

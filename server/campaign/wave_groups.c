@@ -11,10 +11,10 @@
 #include "base/hex.h"
 #include "catalogue/groups.h"
 #include "node/view_text.h"
+#include "protocol/record_result.h"
 #include "protocol/sender_tag.h"
 #include "reports/public_suffix.h"
 #include "wave_author.h"
-#include "wave_majority.h"
 #include "wave_past.h"
 
 /* Bytes of a digest in a group's id: too many for a sender to make two ids equal. */
@@ -25,9 +25,6 @@
 /* In the order of the table. */
 enum section { SECTION_TICKED, SECTION_UNTICKED, SECTION_NEARBY, SECTION_COUNT };
 
-/* What a person has decided about mail that would otherwise be ticked. */
-enum decision { DECISION_NONE, DECISION_LEFT, DECISION_RELEASED };
-
 /* A message, and what it is grouped by. */
 struct entry {
     struct wave_member *member;
@@ -36,7 +33,8 @@ struct entry {
     struct search_choice sender;
     bool is_new_sender;
     bool is_indirect;
-    enum decision decision;
+    /* It is like the model, and a case has left it. */
+    bool is_left;
     /* Its group has no room in the table, and joins the others of its section that have none. */
     bool is_rest;
     uint8_t digest[SHA256_DIGEST_LENGTH];
@@ -48,16 +46,14 @@ struct group {
     size_t count;
     size_t held_count;
     bool has_model;
-    bool has_released;
 };
 
 struct table {
     struct report *report;
     const struct wave_reading *reading;
     const struct wave_model *model;
-    bool is_of_search;
-    /* Mail outside the wave looks like the reported mail. It is in the same row, which then has no tick. */
-    bool has_copy_outside;
+    /* Why the model's group has no tick. Empty if nothing speaks against one. */
+    struct coded objection;
     /* Of its oldest message. */
     uint64_t first_ms;
     struct entry *entries;
@@ -120,7 +116,7 @@ static void print_look(const struct entry *entry, struct buffer *key)
         differences &= ~(unsigned)(WAVE_OTHER_SENDER | WAVE_OTHER_HEADER);
     }
     buffer_print(key, "%u %d %d %d %zu\n", differences, entry->is_new_sender, entry->is_indirect,
-                 (int)entry->decision, member->files.count);
+                 entry->is_left, member->files.count);
     if ((differences & WAVE_OTHER_SENDER) != 0) {
         buffer_append(key, entry->sender.text.data, entry->sender.text.size);
     }
@@ -141,6 +137,9 @@ static void make_digest(const struct table *table, struct entry *entry)
     buffer_print(&key, "\n%d\n", (int)entry->section);
     if (!entry->is_rest) {
         print_look(entry, &key);
+        if (table->model->is_of_search) {
+            buffer_print(&key, "\n%.*s", SLICE_ARG(entry->member->whole_subject));
+        }
     }
     if (SHA256((const uint8_t *)key.data, key.size, entry->digest) == NULL) {
         table->report->status = fail(STATUS_NO_MEMORY, "group the messages");
@@ -193,23 +192,9 @@ static void form_groups(struct table *table)
         }
         group->count++;
         group->held_count += entry->member->holds.count > 0;
-        group->has_released |= entry->member->is_released;
         group->has_model |= entry->member == table->model->member;
     }
     qsort(table->groups, table->group_count, sizeof *table->groups, compare_groups);
-}
-
-/* A release speaks for all mail that looks the same, and a case only for the copies that it has left. */
-static void untick_decided(const struct group *group)
-{
-    for (size_t i = 0; i < group->count; i++) {
-        struct entry *entry = &group->entries[i];
-        if (entry->member->is_ticked && (entry->member->is_left || group->has_released)) {
-            entry->decision = entry->member->is_left ? DECISION_LEFT : DECISION_RELEASED;
-            entry->section = SECTION_UNTICKED;
-            entry->member->is_ticked = false;
-        }
-    }
 }
 
 static void join_last_groups(struct table *table)
@@ -224,29 +209,17 @@ static void join_last_groups(struct table *table)
 
 /* ---- A row ---- */
 
-static void say(const struct table *table, struct rpc_wave_group *row,
-                const struct coded_draft *phrase)
+static void add_phrase(struct rpc_wave_group *row, struct coded phrase)
 {
-    if (row->differences.count < WAVE_DIFFERENCES_MAX) {
-        ((struct coded *)row->differences.items)[row->differences.count++] =
-            coded_make(&table->report->arena, phrase);
+    if (phrase.code.size > 0 && row->differences.count < WAVE_DIFFERENCES_MAX) {
+        ((struct coded *)row->differences.items)[row->differences.count++] = phrase;
     }
 }
 
-static void say_of_model(const struct table *table, struct rpc_wave_group *row)
+static void say(const struct table *table, struct rpc_wave_group *row,
+                const struct coded_draft *phrase)
 {
-    if (!table->model->is_reported) {
-        say(table, row, table->is_of_search ? CODED_GROUP_FIRST() : CODED_GROUP_REPORTED_MISSING());
-        return;
-    }
-    say(table, row, CODED_GROUP_REPORTED());
-    if (table->model->familiarity == FAMILIARITY_KNOWN) {
-        say(table, row, CODED_GROUP_NOTHING_NEW());
-    } else if (table->model->familiarity == FAMILIARITY_UNKNOWN) {
-        say(table, row, CODED_GROUP_PAST_UNKNOWN());
-    } else if (table->has_copy_outside) {
-        say(table, row, CODED_GROUP_BEYOND_SEARCH());
-    }
+    add_phrase(row, coded_make(&table->report->arena, phrase));
 }
 
 static void say_of_author(const struct table *table, const struct entry *entry,
@@ -304,31 +277,18 @@ static void say_differences(const struct table *table, const struct group *group
         say(table, row, CODED_GROUP_REST());
         return;
     }
-    if (group->has_model || (table->model->is_reported && entry->differences == 0)) {
-        say_of_model(table, row);
-    }
-    if (entry->decision == DECISION_RELEASED || (row->reported && group->has_released)) {
-        say(table, row, CODED_GROUP_RELEASED());
-    }
-    if (entry->decision == DECISION_LEFT) {
-        say(table, row,
-            CODED_LEFT_IN_CASE(view_text(&table->report->arena, "%llu",
-                                         (unsigned long long)entry->member->seen_in)));
+    if (entry->differences == 0) {
+        say(table, row, table->model->is_reported ? CODED_GROUP_REPORTED() : CODED_GROUP_FIRST());
+        add_phrase(row, entry->is_left ? entry->member->left : table->objection);
     }
     if (entry->is_indirect) {
         say(table, row, CODED_GROUP_INDIRECT());
-    } else if (table->is_of_search && !row->ticked && entry->differences == 0 &&
-               entry->decision == DECISION_NONE) {
-        say(table, row, CODED_GROUP_NO_MAJORITY());
     }
     say_of_author(table, entry, row);
     say_of_content(table, entry, row);
-    if (row->differences.count == 0) {
-        say_of_model(table, row);
-    }
 }
 
-static void add_example(struct codec_list *examples, struct slice text)
+static void add_example(struct codec_list *examples, size_t count_max, struct slice text)
 {
     struct slice *items = examples->items;
     for (size_t i = 0; i < examples->count; i++) {
@@ -336,8 +296,22 @@ static void add_example(struct codec_list *examples, struct slice text)
             return;
         }
     }
-    if (examples->count < WAVE_EXAMPLES_MAX) {
+    if (examples->count < count_max) {
         items[examples->count++] = text;
+    }
+}
+
+static void add_labels(struct rpc_wave_group *row, const struct wave_member *member)
+{
+    const struct record_result *holds = member->holds.items;
+    const struct slice *findings = member->findings.items;
+    for (size_t i = 0; i < member->holds.count; i++) {
+        if (holds[i].quarantine.size > 0) {
+            add_example(&row->quarantines, WAVE_LABELS_MAX, holds[i].quarantine);
+        }
+    }
+    for (size_t i = 0; i < member->findings.count; i++) {
+        add_example(&row->findings, WAVE_LABELS_MAX, findings[i]);
     }
 }
 
@@ -374,6 +348,8 @@ static struct rpc_wave_group make_row(const struct table *table, const struct gr
         .differences.items = arena_alloc(arena, WAVE_DIFFERENCES_MAX, sizeof(struct coded)),
         .senders.items = arena_alloc(arena, WAVE_EXAMPLES_MAX, sizeof(struct slice)),
         .subjects.items = arena_alloc(arena, WAVE_EXAMPLES_MAX, sizeof(struct slice)),
+        .quarantines.items = arena_alloc(arena, WAVE_LABELS_MAX, sizeof(struct slice)),
+        .findings.items = arena_alloc(arena, WAVE_LABELS_MAX, sizeof(struct slice)),
         .messages = group->count,
         .held = group->held_count,
     };
@@ -381,8 +357,9 @@ static struct rpc_wave_group make_row(const struct table *table, const struct gr
         struct wave_member *member = group->entries[i].member;
         member->group = row.id;
         row.delivered += member->is_delivered;
-        add_example(&row.senders, sender_strip_batv(member->message.sender));
-        add_example(&row.subjects, member->message.subject);
+        add_example(&row.senders, WAVE_EXAMPLES_MAX, sender_strip_batv(member->message.sender));
+        add_example(&row.subjects, WAVE_EXAMPLES_MAX, member->message.subject);
+        add_labels(&row, member);
     }
     say_differences(table, group, &row);
     if (row.senders.count == 1) {
@@ -419,22 +396,88 @@ static const struct wave_member *find_reported(const struct wave_reading *readin
     return found;
 }
 
-static void choose_model(struct report *report, struct wave_reading *reading,
-                         const struct rpc_triage_member *reported, struct wave_model *model)
+static const struct wave_member *find_oldest_held(const struct wave_reading *reading)
 {
-    if (reported != NULL) {
-        wave_author_mark(report, reading, reported);
-        const struct wave_member *found = find_reported(reading, reported);
-        model->is_reported = found != NULL;
-        model->member = found != NULL ? found : reading->members;
-        return;
+    for (size_t i = 0; i < reading->member_count; i++) {
+        if (reading->members[i].holds.count > 0) {
+            return &reading->members[i];
+        }
     }
-    const struct wave_member *found = wave_majority_tick(report, reading, model->observables);
-    model->member = found != NULL ? found : reading->members;
-    wave_author_mark(report, reading,
-                     &(struct rpc_triage_member){.from = model->member->message.from,
-                                                 .from_domain = model->member->from_domain,
-                                                 .reply_to = model->member->reply_to});
+    return reading->members;
+}
+
+/* Returns the headers that other messages are compared with. */
+static struct rpc_triage_member choose_model(struct report *report, struct wave_reading *reading,
+                                             struct rpc_triage_member author,
+                                             struct wave_model *model)
+{
+    model->member = find_oldest_held(reading);
+    if (model->is_of_search) {
+        author = (struct rpc_triage_member){.from = model->member->message.from,
+                                            .from_domain = model->member->from_domain,
+                                            .reply_to = model->member->reply_to};
+    }
+    wave_author_mark(report, reading, &author);
+    const struct wave_member *found = model->is_of_search ? NULL : find_reported(reading, &author);
+    if (found != NULL) {
+        model->is_reported = true;
+        model->member = found;
+    }
+    return author;
+}
+
+static bool may_tick(const struct wave_model *model)
+{
+    return model->is_of_search ? model->member->holds.count > 0 && !model->member->is_indirect
+                               : model->is_reported;
+}
+
+static bool is_like_model(const struct table *table, const struct wave_member *member)
+{
+    struct search_choice sender;
+    return wave_model_compare(table->report, table->model, member, &sender) == 0;
+}
+
+static struct coded find_objection(const struct table *table,
+                                   const struct rpc_triage_member *author)
+{
+    const struct wave_reading *reading = table->reading;
+    const struct wave_model *model = table->model;
+    struct wave_reading released = {0};
+    const bool is_read =
+        !may_tick(model) || wave_read_released(table->report, model->member, &released);
+    bool has_released = false;
+    bool has_copy_outside = false;
+    bool has_other_held = false;
+    wave_author_mark(table->report, &released, author);
+    for (size_t i = 0; i < released.member_count; i++) {
+        has_released |= is_like_model(table, &released.members[i]);
+    }
+    for (size_t i = 0; i < table->entry_count; i++) {
+        const struct wave_member *member = &reading->members[i];
+        const bool is_like = is_like_model(table, member);
+        has_released |= is_like && member->is_released;
+        has_copy_outside |= is_like && i >= reading->member_count;
+        has_other_held |= !is_like && member->holds.count > 0;
+    }
+    const struct {
+        bool applies;
+        const struct coded_draft *phrase;
+    } rows[] = {
+        {model->is_of_search && has_other_held, CODED_GROUP_SEVERAL()},
+        {!model->is_of_search && !model->is_reported, CODED_GROUP_REPORTED_MISSING()},
+        {has_released, CODED_GROUP_RELEASED()},
+        {model->is_reported && model->familiarity == FAMILIARITY_KNOWN, CODED_GROUP_NOTHING_NEW()},
+        {!is_read || (model->is_reported && model->familiarity != FAMILIARITY_NEW),
+         CODED_GROUP_PAST_UNKNOWN()},
+        {has_copy_outside, CODED_GROUP_BEYOND_SEARCH()},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (rows[i].applies) {
+            return coded_make(&table->report->arena, rows[i].phrase);
+        }
+    }
+    return (struct coded){0};
 }
 
 static struct entry make_entry(const struct table *table, struct wave_member *member,
@@ -443,15 +486,15 @@ static struct entry make_entry(const struct table *table, struct wave_member *me
     const struct wave_model *model = table->model;
     struct entry entry = {.member = member, .is_indirect = member->is_indirect};
     entry.differences = wave_model_compare(table->report, model, member, &entry.sender);
-    const bool is_copy = model->is_reported && entry.differences == 0;
-    member->is_nearby = is_outside && !is_copy;
+    member->is_nearby = is_outside && !(model->is_reported && entry.differences == 0);
     if (member->is_nearby) {
         entry.section = SECTION_NEARBY;
         return entry;
     }
-    if (is_copy) {
+    if (entry.differences == 0) {
         entry.is_indirect = model->member->is_indirect;
-        member->is_ticked = model->familiarity == FAMILIARITY_NEW && !table->has_copy_outside;
+        entry.is_left = member->left.code.size > 0;
+        member->is_ticked = table->objection.code.size == 0 && !entry.is_left && may_tick(model);
     }
     entry.section = member->is_ticked ? SECTION_TICKED : SECTION_UNTICKED;
     return entry;
@@ -465,19 +508,13 @@ struct codec_list wave_groups_make(struct report *report, struct wave_reading *r
     struct table table = {.report = report,
                           .reading = reading,
                           .model = model,
-                          .is_of_search = reported == NULL,
                           .entries = arena_alloc(&report->arena, count, sizeof *table.entries),
                           .entry_count = count,
                           .first_ms = UINT64_MAX,
                           .groups = arena_alloc(&report->arena, count, sizeof *table.groups)};
-    choose_model(report, reading, reported, model);
+    const struct rpc_triage_member author = choose_model(report, reading, *reported, model);
     wave_model_study(report, reading, model);
-    for (size_t i = 0; i < count; i++) {
-        struct search_choice sender;
-        if (wave_model_compare(report, model, &reading->members[i], &sender) == 0) {
-            table.has_copy_outside |= i >= reading->member_count;
-        }
-    }
+    table.objection = find_objection(&table, &author);
     for (size_t i = 0; i < count; i++) {
         table.entries[i] = make_entry(&table, &reading->members[i], i >= reading->member_count);
         if (reading->members[i].message.at_ms < table.first_ms) {
@@ -485,10 +522,6 @@ struct codec_list wave_groups_make(struct report *report, struct wave_reading *r
         }
     }
     find_new_senders(&table);
-    form_groups(&table);
-    for (size_t i = 0; i < table.group_count; i++) {
-        untick_decided(&table.groups[i]);
-    }
     form_groups(&table);
     if (table.group_count > WAVE_GROUPS_MAX) {
         join_last_groups(&table);

@@ -12,7 +12,7 @@
 #include "reports/public_suffix.h"
 #include "wave_past.h"
 
-struct slice wave_model_sender(struct report *report, struct slice sender, bool ignores_tags)
+static struct slice normalise_sender(struct report *report, struct slice sender, bool ignores_tags)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice key;
@@ -122,7 +122,7 @@ static int compare_uses(const void *left, const void *right)
 static bool may_have_same_sender(const struct study *study, const struct wave_member *member)
 {
     const struct slice own = study->model->sender;
-    const struct slice sender = wave_model_sender(study->report, member->message.sender, true);
+    const struct slice sender = normalise_sender(study->report, member->message.sender, true);
     const struct slice domain = record_address_domain(sender);
     return slice_equal(sender, own) ||
            (slice_equal(domain, record_address_domain(own)) && is_outside_from(member, domain));
@@ -239,7 +239,7 @@ void wave_model_study(struct report *report, const struct wave_reading *reading,
     const struct wave_member *member = model->member;
     model->familiarity = FAMILIARITY_KNOWN;
     model->is_partly_logged |= member->is_crowded;
-    model->sender = wave_model_sender(report, member->message.sender, true);
+    model->sender = normalise_sender(report, member->message.sender, true);
     study_sender(&study);
     study_reply_to(&study);
     study_links(&study);
@@ -305,7 +305,7 @@ static bool has_same_links(const struct wave_model *model, struct codec_list lin
 static bool has_same_sender(struct report *report, const struct wave_model *model,
                             const struct wave_member *member, struct search_choice *out)
 {
-    const struct slice logged = wave_model_sender(report, member->message.sender, false);
+    const struct slice logged = normalise_sender(report, member->message.sender, false);
     const struct slice domain = record_address_domain(logged);
     *out = (struct search_choice){RECORD_KEY_SENDER, sender_strip_batv(logged)};
     if (is_outside_from(member, domain)) {

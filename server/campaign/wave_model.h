@@ -29,6 +29,8 @@ struct wave_model {
     /* The caller sets these, and zeroes the rest. */
     const struct wave_member *member;
     bool is_reported;
+    /* Nobody has reported a mail. */
+    bool is_of_search;
     /* Of struct observable: what tells the wave. It is new if no mail had it before `since_ms`. */
     struct codec_list observables;
     uint64_t since_ms;
@@ -60,8 +62,5 @@ void wave_model_study(struct report *report, const struct wave_reading *reading,
  * is grouped by. */
 unsigned wave_model_compare(struct report *report, const struct wave_model *model,
                             const struct wave_member *member, struct search_choice *sender);
-
-/* The form in which envelope senders are compared. */
-struct slice wave_model_sender(struct report *report, struct slice sender, bool ignores_tags);
 
 #endif

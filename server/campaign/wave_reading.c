@@ -8,6 +8,8 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "base/number.h"
+#include "base/text.h"
 #include "catalogue/requests.h"
 #include "merge/message_inherit.h"
 #include "protocol/header_address.h"
@@ -18,13 +20,15 @@
 #include "reports/malware.h"
 #include "search/message_copies.h"
 #include "search/message_finder.h"
-#include "triage_features.h"
+#include "triage_plan.h"
 
 /* Rows that each list keeps, however long its texts are. */
 #define ROWS_MIN 20
 
 /* For all nearby mail. */
 #define NEARBY_MS 2000
+
+#define RELEASE_AGE_MS (30 * REPORT_DAY_MS)
 
 struct walk {
     struct report *report;
@@ -316,10 +320,12 @@ static void add_member(struct walk *walk, const struct message_story *story)
         .holds = holds,
         .is_indirect = walk->is_indirect,
         .is_released = wave_record_is_released(record),
+        .has_malware = malware_finding_of(record) != NULL,
         .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
         .is_delivered = is_delivered,
     };
     member.targets = targets_of(walk, member.links);
+    record_findings(record, &walk->report->arena, &member.findings);
     read_files(walk, record, &member);
     buffer_append(&walk->members, &member, sizeof member);
 }
@@ -601,6 +607,67 @@ void wave_read_nearby(struct report *report, struct codec_list searches, struct 
     reading->has_more_nearby = !walk.is_complete;
 }
 
+/* ---- Released mail ---- */
+
+/* A gateway gives its reason as in `released from quarantine "Policy" (manual)`, and then sums up without one. */
+static bool may_be_manual(struct slice text)
+{
+    return !slice_begins(text, MESSAGE_RELEASE "all ") &&
+           (slice_has(text, "(manual)") || !slice_has(text, "\" ("));
+}
+
+bool wave_record_is_released(const struct message_record *record)
+{
+    bool found = false;
+    for (size_t i = 0; i < record->actions.count; i++) {
+        found |= slice_is(record->actions.items[i].action, MESSAGE_RELEASED);
+    }
+    for (size_t i = 0; i < record->quarantine_events.count; i++) {
+        const struct quarantine_event *event = &record->quarantine_events.items[i];
+        found |= slice_is(event->action, MESSAGE_RELEASED) && may_be_manual(event->text);
+    }
+    for (size_t i = 0; i < record->relations.count; i++) {
+        found |= slice_begins(record->relations.items[i].reason, MESSAGE_RELEASE);
+    }
+    return found;
+}
+
+static struct status visit_released(void *context, const struct message_story *story)
+{
+    struct walk *walk = context;
+    if (wave_record_is_released(&story->whole)) {
+        add_member(walk, story);
+    }
+    walk->finder.is_full |= walk->members.size >= WAVE_MEMBERS_MAX * sizeof(struct wave_member);
+    return OK;
+}
+
+bool wave_read_released(struct report *report, const struct wave_member *like,
+                        struct wave_reading *out)
+{
+    const struct search_choice choices[] = {
+        {RECORD_KEY_SENDER_DOMAIN, record_address_domain(like->message.sender)},
+        {RECORD_KEY_WORD, like->whole_subject},
+        {RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)}};
+    struct search_plan plan = {.period.from_ms = number_max(like->message.at_ms, RELEASE_AGE_MS) -
+                                                 RELEASE_AGE_MS};
+    struct walk walk = {.report = report,
+                        .finder = {.end_at_ms = end_of_step(report->end_at_ms),
+                                   .context = &walk,
+                                   .visit = visit_released}};
+    for (size_t i = 0; i < sizeof choices / sizeof choices[0]; i++) {
+        if (triage_plan_can_search(choices[i])) {
+            triage_plan_require(report, &plan, &choices[i], 1);
+        }
+    }
+    const bool is_complete =
+        triage_plan_finish(report, &plan) && affected_walk(report, &plan, &walk.finder);
+    *out = (struct wave_reading){0};
+    list_members(&walk, out);
+    buffer_release(&walk.members);
+    return is_complete;
+}
+
 /* ---- Keeping it ---- */
 
 /* Take a quarter off the longest list. A message counts as two people. False if little is left. */
@@ -633,15 +700,4 @@ struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer 
         }
     } while (shorten(wave));
     return fail_as(STATUS_INVALID, CODED_WAVE_EXCEEDS_CASE());
-}
-
-bool wave_record_is_released(const struct message_record *record)
-{
-    const struct message_action *actions = record->actions.items;
-    for (size_t i = 0; i < record->actions.count; i++) {
-        if (slice_equal(actions[i].action, slice_of(MESSAGE_RELEASED))) {
-            return true;
-        }
-    }
-    return false;
 }

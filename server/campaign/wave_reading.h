@@ -42,8 +42,10 @@ struct wave_member {
     bool is_outgoing;
     /* To at least one recipient. */
     bool is_delivered;
-    /* By muster. */
+    /* See wave_record_is_released(), malware_finding_of() and record_findings(). */
     bool is_released;
+    bool has_malware;
+    struct codec_list findings;
     /* The search finds it only through a carried link, as in a bulletin that warns of that link. */
     bool is_indirect;
     /* It may have more links and files than its record or a triage holds. */
@@ -52,10 +54,9 @@ struct wave_member {
      * that is the same for all mail of that author. */
     struct slice other_header;
     struct slice other_author;
-    /* Set by wave_case_mark(): the case that has acted with this message before it, or 0; and whether that
-     * left it held. */
-    uint64_t seen_in;
-    bool is_left;
+    /* Set by wave_case_mark() if it is held: its name in a case's `left`, and the phrase of a case that left it. */
+    struct slice key;
+    struct coded left;
     /* Set by wave_groups_make(). A message outside the wave is nearby, unless it looks like the reported mail. */
     bool is_nearby;
     struct slice group;
@@ -84,6 +85,11 @@ void wave_read(struct report *report, const struct search_plan *plan,
 void wave_read_nearby(struct report *report, struct codec_list searches, struct period period,
                       struct wave_reading *reading);
 
+/* Read the released mail that has the sender's domain and the subject's words of `like`, from a month before it.
+ * False if there may be more. */
+bool wave_read_released(struct report *report, const struct wave_member *like,
+                        struct wave_reading *out);
+
 /* NULL if the message is not in the wave. */
 const struct wave_member *wave_member_find(const struct wave_reading *reading,
                                            const struct message_record *record);
@@ -102,6 +108,7 @@ bool wave_match_is_indirect(const struct search_terms *terms, const struct messa
 /* Encode it for a case. Rows are left out at the end of its lists until it has at most `size_max` bytes. */
 MUST_USE struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer *out);
 
+/* Whether a person may have released it, through muster or at an appliance. An expiry is no decision. */
 bool wave_record_is_released(const struct message_record *record);
 
 #endif

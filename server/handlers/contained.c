@@ -81,13 +81,3 @@ void contained_mark_block(struct arena *arena, struct codec_list actions,
     block->listed_ms = action->at_ms;
     block->reason = coded_make(arena, CODED_UNTICKED_LISTED(action->at_ms));
 }
-
-void contained_mark_left(struct arena *arena, uint64_t id, struct codec_list filed,
-                         const struct record_observable *term, struct rpc_wave_block *block)
-{
-    if (block->suggested && filed.count > 0 && find_first(filed, term) == NULL) {
-        block->suggested = false;
-        block->reason =
-            coded_make(arena, CODED_LEFT_IN_CASE(view_text(arena, "%llu", (unsigned long long)id)));
-    }
-}

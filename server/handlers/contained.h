@@ -19,8 +19,4 @@ void contained_mark_block(struct arena *arena, struct codec_list actions,
                           struct codec_list gateways, const struct record_observable *term,
                           struct rpc_wave_block *block);
 
-/* Untick the block unless one of `filed`, the actions of a case that had its mail, has asked for it. */
-void contained_mark_left(struct arena *arena, uint64_t id, struct codec_list filed,
-                         const struct record_observable *term, struct rpc_wave_block *block);
-
 #endif

@@ -38,7 +38,7 @@
 
 /* Of the copies in one answer, with their searches. */
 #define COPIES_SIZE_MAX (700U << 10)
-#define COPY_SIZE 520
+#define COPY_SIZE 550
 /* Of a link or the name of a file in a copy. */
 #define EXAMPLE_SIZE_MAX 120
 
@@ -54,8 +54,6 @@ struct containing {
     struct codec_list held;    /* struct held_message */
     /* So many of `held` are in the wave. Those of nearby mail follow. */
     size_t held_in_wave;
-    /* The case that had ticked mail, and so was offered its blocks; or 0. */
-    uint64_t seen_in;
     struct rpc_wave_plan plan;
 };
 
@@ -274,6 +272,10 @@ static struct status open_case(struct call *call, struct rpc_wave *wave)
     struct rpc_case_new opening = containing->opening;
     struct buffer stored = {0};
     wave->guesses = containing->query.guesses;
+    if (visits_have_level(call->daemon, WAVE_LEFT_LEVEL)) {
+        wave->left = containing->query.left;
+        wave->has_left = containing->query.has_left;
+    }
     if (!visits_have_level(call->daemon, CODED_FIELD_LEVEL)) {
         /* Older members decode the stored wave strictly. */
         wave->gaps.missing.reason_coded = (struct coded){0};
@@ -343,12 +345,8 @@ static struct status on_own_domains(struct call *call, const struct rpc_own_doma
     struct containing *containing = call->state;
     struct rpc_wave_block *blocks = containing->plan.blocks.items;
     struct codec_list actions = {0};
-    struct codec_list filed = {0};
-    struct status read =
+    const struct status read =
         store_actions(call->daemon->store, &call->arena, 0, STORE_ACTIONS_MAX, &actions);
-    if (!failed(read) && containing->seen_in != 0) {
-        read = store_case_actions(call->daemon->store, &call->arena, containing->seen_in, &filed);
-    }
     if (failed(read)) {
         return read;
     }
@@ -364,8 +362,6 @@ static struct status on_own_domains(struct call *call, const struct rpc_own_doma
             blocks[i].refusal = blocks[i].refusal_coded.text;
             blocks[i].reason = (struct coded){0};
         } else {
-            contained_mark_left(&call->arena, containing->seen_in, filed, &term.observable,
-                                &blocks[i]);
             contained_mark_block(&call->arena, actions, containing->plan.gateways, &term.observable,
                                  &blocks[i]);
         }
@@ -496,6 +492,8 @@ static void add_member(struct holding *holding, const struct wave_member *member
                                    .link_count = member->targets.count,
                                    .file_count = member->files.count,
                                    .group = arena_copy(holding->arena, member->group),
+                                   .key = arena_copy(holding->arena, member->key),
+                                   .malware = member->has_malware,
                                    .unlike = !member->is_ticked};
     if (logged.unlike) {
         logged.other_header = arena_copy(holding->arena, member->other_header);
@@ -556,16 +554,6 @@ static struct status check_actions(const struct call *call)
     return failed(status) ? status : restore_pause_check(call->daemon->store, RPC_DICTIONARY_ADD);
 }
 
-static uint64_t find_case_of_ticked(const struct wave_reading *reading)
-{
-    for (size_t i = 0; i < reading->member_count; i++) {
-        if (reading->members[i].is_ticked && reading->members[i].seen_in != 0) {
-            return reading->members[i].seen_in;
-        }
-    }
-    return 0;
-}
-
 static struct status make_plan(struct call *call, struct wave_job *job)
 {
     struct containing *containing = call->state;
@@ -587,10 +575,6 @@ static struct status make_plan(struct call *call, struct wave_job *job)
     plan->wave.messages.count = 1;
     for (size_t i = 0; i < wave->lists.count; i++) {
         ((struct rpc_wave_list *)plan->wave.lists.items)[i].rows.count = 0;
-    }
-    /* Only a second report keeps to the blocks of its case. A search names what to block. */
-    if (job->casebook != 0) {
-        containing->seen_in = find_case_of_ticked(&job->reading);
     }
     list_gateways(call, containing);
     if (failed(allowed)) {
@@ -642,13 +626,14 @@ static void work_out_plan(struct wave_job *job)
     struct wave_model model = {.observables = containing->observables,
                                .since_ms = period.from_ms != 0 ? period.from_ms
                                                                : job->reading.wave.first_ms,
+                               .is_of_search = !is_triaged(containing),
                                .is_partly_logged = is_partly_logged(&containing->query)};
     job->casebook = wave_case_find(&job->report, message);
-    wave_case_mark(&job->report, &job->reading);
     wave_read_nearby(&job->report, message->nearby, period, &job->reading);
-    job->groups = wave_groups_make(&job->report, &job->reading,
-                                   is_triaged(containing) ? message : NULL, &model);
+    wave_case_mark(&job->report, &job->reading);
+    job->groups = wave_groups_make(&job->report, &job->reading, message, &model);
     job->offer = wave_blocks(&job->report, &job->reading, &model);
+    wave_case_mark_blocks(&job->report, job->casebook, job->offer.blocks);
 }
 
 static struct status run_job(struct read_job *read)

@@ -31,7 +31,7 @@ class Campaign:
     def __init__(self, world: World, node: Node) -> None:
         self.world, self.node = world, node
         self.gateway = Appliance(world, "mx1", "MX1")
-        wait_for("it takes batches", lambda: node.status()["level"] >= 5, 30, PASSING)
+        wait_for("it takes batches", lambda: node.status()["level"] >= 6, 30, PASSING)
         self.gateway.state(
             dictionaries={"machine": {"muster_senders": [], "muster_urls": []}}, case_sensitive=["muster_urls"],
             quarantined=[{"quarantine": "Policy", "mid": mid + 100, "esa_mid": mid, "sender": SENDER,
@@ -140,14 +140,42 @@ def release(campaign: Campaign, mid: int) -> None:
     wait_for("the message knows", lambda: campaign.node.call("records.search", search).get("records"), 60, PASSING)
 
 
-def test_a_search_spares_mail_like_a_released_copy(campaign: Campaign) -> None:
-    release(campaign, 21)
-    done = contain_search(campaign, f"sender:{SENDER}", expect=EXIT_LEFT)
-    check_equal("deleted", campaign.deleted(), [11, 12, 13])
-    spared, = (one for one in done["plan"]["groups"] if not one["ticked"])
-    check_equal("the reason", spared["differences"][0]["code"], "group_released")
-    contain_search(campaign, f"sender:{SENDER}", "--guessed")
-    check_equal("deleted by choice", campaign.deleted(), [11, 12, 13, 22])
+def test_a_search_with_several_groups_ticks_none(campaign: Campaign) -> None:
+    search = f"sender:{SENDER}"
+    groups = {one["subjects"][0]: one["id"] for one in contain_search(campaign, search, "--check")["plan"]["groups"]}
+    said = campaign.node.muster("case", "contain", search, "--reason", "Phishing", "--yes", expect=EXIT_LEFT)
+    contains(said, f"group {groups[BAIT]}, 3 held", f"group {groups[HONEST]}, 2 held", "--group ID", "a tick deletes")
+    contain_search(campaign, search, "--held", "keep", expect=EXIT_LEFT)
+    check_equal("deleted", campaign.deleted(), [])
+    contain_search(campaign, search, "--group", groups[BAIT], expect=EXIT_LEFT)
+    contain_search(campaign, search, expect=EXIT_LEFT)
+    check_equal("the group that was passed over stays", campaign.deleted(), [11, 12, 13])
+
+
+def test_malware_is_not_released(campaign: Campaign) -> None:
+    """The verdict is on the original of a rewritten copy."""
+    end = "MID 14 antivirus positive 'Troj/A'\nMID 14 rewritten to MID 15 by add-heading filter 'Heading'"
+    Feed(campaign.node).mail("MX1", lines(14, "user11", end, subject=BAIT)
+                             + HELD.format(mid=15) + "\nMessage finished MID 15 done\n", START_S + 14)
+    held = campaign.gateway.state()["quarantined"]
+    campaign.gateway.state(quarantined=[*held, {**held[0], "mid": 115, "esa_mid": 15}])
+    words = "case", "contain", f"url:{LINK}", "--held", "release", "--reason", "Expected", "--yes"
+    for options in (), ("--guessed",), ("--copy", "mx1:15"):
+        contains(campaign.node.muster(*words, *options, expect=EXIT_LEFT), "verdict: virus", "held in: Policy",
+                 "it has a malware verdict")
+        check_equal("released", sorted(campaign.gateway.state()["released"]), [111, 112, 113])
+
+
+@pytest.mark.parametrize("how, deleted", [("muster", []), ("manual", []), ("expired", [22])])
+def test_a_release_counts_outside_the_search(campaign: Campaign, how: str, deleted: list[int]) -> None:
+    if how == "muster":
+        release(campaign, 21)
+    else:
+        Feed(campaign.node).mail("MX1", f'MID 21 released from quarantine "Policy" ({how}) t=9\n'
+                                 f"MID 21 released from all quarantines\n{DELIVERED.format(mid=21)}\n"
+                                 "Message finished MID 21 done\n", START_S + 600)
+    done = contain_search(campaign, "to:user22@corp.example", expect=0 if deleted else EXIT_LEFT)
+    check_equal("deleted, and the reason", (campaign.deleted(), "group_released" in str(done)), (deleted, not deleted))
 
 
 def test_a_search_releases_the_rest(campaign: Campaign) -> None:
@@ -165,21 +193,29 @@ def test_a_search_spares_what_a_case_has_left(campaign: Campaign, earlier_count:
         earlier = "".join(lines(1000 + n, "ann", DELIVERED, subject=BAIT) for n in range(earlier_count))
         Feed(campaign.node).mail("MX1", earlier, START_S)
     contain_search(campaign, f"url:{LINK}", "--leave", "mx1:12", expect=EXIT_LEFT)
+    contain_search(campaign, f"url:{LINKS[HONEST]}")
     done = contain_search(campaign, f"sender:{SENDER}", expect=EXIT_LEFT)
     check_equal("deleted", campaign.deleted(), [11, 13, 21, 22])
-    spared, = (one for one in done["plan"]["groups"] if not one["ticked"])
+    spared, = (one for one in done["plan"]["groups"] if one["held"])
     check_equal("the reason", spared["differences"][-1]["text"], "left in case 1")
     contain_search(campaign, f"sender:{SENDER}", "--group", spared["id"])
     check_equal("deleted by choice", campaign.deleted(), sorted(SUBJECTS))
 
 
-def test_a_search_releases_what_a_case_has_left(campaign: Campaign) -> None:
-    contain_search(campaign, f"url:{LINK}", "--leave", "mx1:12", expect=EXIT_LEFT)
-    code, _, said = campaign.world.muster(campaign.node, "case", "contain", f"url:{LINK}", "--reason", "Again", "--yes")
-    check_equal("a second deletion", (code, campaign.deleted()), (EXIT_LEFT, [11, 13]))
-    contains(said, "left in case 1", "with --group ID")
-    contain_search(campaign, f"url:{LINK}", "--held", "release")
-    check_equal("released", campaign.gateway.state()["released"], [112])
+def test_leaving_needs_no_other_action(campaign: Campaign) -> None:
+    contain_search(campaign, "to:user12@corp.example", "--leave", "mx1:12", expect=EXIT_LEFT)
+    campaign.contain("--yes", expect=EXIT_LEFT)
+    contain_search(campaign, f"url:{LINK}", "--held", "release", expect=EXIT_LEFT)
+    check_equal("deleted and released", (campaign.deleted(), campaign.gateway.state()["released"]), ([11, 13], []))
+
+
+def test_a_case_that_does_not_say_may_have_left_anything(campaign: Campaign) -> None:
+    """This is the call of 0.5.0. A later containment in the same case does not settle the doubt."""
+    campaign.node.call("case.contain", {"search": {"key": "url", "value": LINK}}, 60)
+    for _ in range(2):
+        done = campaign.contain("--yes", expect=EXIT_LEFT)
+        contains(str(done), "may have been left in case 1")
+        check_equal("the outcomes", {one["state"] for one in done["items"]}, {"left"})
 
 
 def test_a_new_block_outdates_its_removal(campaign: Campaign) -> None:

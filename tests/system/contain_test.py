@@ -30,6 +30,11 @@ def held(number: int, mid: int, name: str, **more: object) -> dict:
             "recipients": [f"{name}@corp.example"], "received": START_S, **more}
 
 
+def state_at_gateway(copy: dict) -> str:
+    """Its state, whether or not its group is ticked."""
+    return "found" if copy["sure"] else copy["state"]
+
+
 class Site:
     """One node that knows two gateways."""
 
@@ -233,11 +238,11 @@ def test_mail_of_strangers_is_left(site: Site) -> None:
         copies = site.node.call("case.plan", query, 60)["copies"]
         return sorted(one["mid"] for one in copies if one["state"] == "guessed")
 
-    check_equal("beside the main part", guessed(search), [73])
+    check_equal("several groups", guessed(search), [70, 71, 72, 73])
     check_equal("beside a reported mail", guessed(search, sender=mails[73][0], subject="Your statement"),
                 [70, 71, 72])
-    check_equal("without a main part", guessed(f"{search} -sender:a@bait.example"), [71, 73])
-    check_equal("senders that are named", guessed("sender:b@bait.example or sender:news@bank.example"), [])
+    check_equal("two groups", guessed(f"{search} -sender:a@bait.example"), [71, 73])
+    check_equal("senders that are named", guessed("sender:b@bait.example or sender:news@bank.example"), [71, 73])
     by_words, crook = "sender:a@bait.example subject:pay", mails[70][0]
     for named, expected in (({}, [72]), ({"url": own}, [72]), ({"email": "a@bait.example"}, [72]),
                             ({"url": bait}, [72])):
@@ -250,12 +255,13 @@ def test_mail_of_strangers_is_left(site: Site) -> None:
                 guessed(f"{by_words} url:{bait}", sender=crook, subject="Pay now"), [72])
     question = site.node.muster("case", "contain", search, "--reason", "why", expect=EXIT_USAGE)
     check_equal("the rows", sorted(re.findall(r"^\[(.)\] \d.*\n.*\n +subject: (.*)", question, re.M)),
-                [(" ", "Your statement"), ("x", "Pay now"), ("x", "Pay now"), ("x", "Pay today")])
-    done = site.contain(search, *ACT, expect=EXIT_LEFT)
+                [(" ", "Pay now"), (" ", "Pay now"), (" ", "Pay today"), (" ", "Your statement")])
+    plan = site.contain(search, "--check")["plan"]
+    check_equal("suggested", [one["value"] for one in plan["blocks"] if one["suggested"]], [])
+    chosen = ",".join(one["id"] for one in plan["groups"] if one["subjects"] != ["Your statement"])
+    site.contain(search, "--group", chosen, *ACT, expect=EXIT_LEFT)
     check_equal("deleted", sorted(site.two.state()["deleted"]), [170, 171, 172])
-    check_equal("suggested", [one["value"] for one in done["plan"]["blocks"] if one["suggested"]],
-                ["bait.example", bait])
-    check_equal("actions in `case show`", site.node.muster("case", "show").count(" completed\n"), 5)
+    check_equal("actions in `case show`", site.node.muster("case", "show").count(" completed\n"), 3)
     site.contain(search, "--guessed", "--block", "none", *ACT)
     check_equal("deleted by choice", sorted(site.two.state()["deleted"]), [170, 171, 172, 173])
 
@@ -275,7 +281,8 @@ def test_mail_that_only_carries_the_link_is_left(site: Site) -> None:
              66: ("a@shop.example", "https://shop.example/?ref=https%3A%2F%2Fblog.example", "Sale"),
              67: ("a@fine.example", "https://protect-eu.mimecast.com/s/q?domain=share.example", "Notes")}
     site.feed("MX2", lines(60, "ned", DELIVERED, *bulletin), START_S - 5 * 86400)
-    site.feed("MX2", "".join(lines(mid, "ned", HELD, *mail) for mid, mail in mails.items()))
+    site.feed("MX2", "".join(lines(mid, "ned", DELIVERED if mail == bulletin else HELD, *mail)
+                             for mid, mail in mails.items()))
     site.two.state(deleted=[], quarantined=[held(mid, mid, "ned", sender=sender, subject=subject)
                                             for mid, (sender, _, subject) in mails.items()])
 
@@ -291,7 +298,7 @@ def test_mail_that_only_carries_the_link_is_left(site: Site) -> None:
                 ["x@crook.example", "crook.example", bait])
     site.feed("MX2", lines(59, "ned", DELIVERED, link="https://lure.example/news"), START_S - 3 * 86400)
     check_equal("with honest mail after the first bulletin", suggested(f"url:{bait}"), [])
-    site.contain(f"url:{bait}", *ACT, expect=EXIT_LEFT)
+    site.contain(f"url:{bait}", *ACT)
     check_equal("deleted", sorted(site.two.state()["deleted"]), [61, 65])
     site.contain("domain:blog.example", "--guessed", *ACT)
     check_equal("deleted by choice", sorted(site.two.state()["deleted"]), [61, 65, 66])
@@ -299,13 +306,13 @@ def test_mail_that_only_carries_the_link_is_left(site: Site) -> None:
 
 def test_a_search_for_a_sender_minds_its_tags(site: Site) -> None:
     """Mail without a tag may forge a sender whose real mail has one."""
-    mails = {81: ("real@partner.example", "Bank"), 82: ("prvs=0123abcdef=real@partner.example", "Agenda"),
-             83: ("prvs=0123abcdef=new@partner.example", "Tax"), 84: ("prvs=0124abcdef=new@partner.example", "Fee")}
+    mails = {81: ("real@partner.example", "Bank"), 82: ("prvs=0123abcdef=real@partner.example", "Bank"),
+             83: ("prvs=0123abcdef=new@partner.example", "Tax"), 84: ("prvs=0124abcdef=new@partner.example", "Tax")}
     site.feed("MX2", "".join(lines(mid, "ned", HELD, sender, LINK, text) for mid, (sender, text) in mails.items()))
     site.two.state(quarantined=[held(mid, mid, "ned", sender=sender, subject=text)
                                 for mid, (sender, text) in mails.items()])
     check_equal("the copies", site.states("sender:real@partner.example") + site.states("sender:new@partner.example"),
-                [(81, "found"), (82, "guessed"), (83, "found"), (84, "found")])
+                [(81, "guessed"), (82, "guessed"), (83, "found"), (84, "found")])
 
 
 def test_harmless_visits_are_no_clicks(site: Site) -> None:
@@ -498,7 +505,7 @@ def test_held_copies_are_identified(site: Site) -> None:
         rows = [held(mid, mid, "ann", **{**table["mail"], **case["shown"]}) for mid, case in cases.items()]
         holder.state(deleted=[], quarantined=[{**row, "esa_host": "elsewhere.example"} for row in rows])
         done = site.contain(f"url:{link}", "--guessed", "--block", "none", *ACT, expect=EXIT_LEFT)
-        check_equal("the copies", {one["mid"]: one["state"] for one in done["plan"]["copies"]},
+        check_equal("the copies", {one["mid"]: state_at_gateway(one) for one in done["plan"]["copies"]},
                     {mid: case["state"].replace("found", best) for mid, case in cases.items()})
         check_equal("deleted", sorted(holder.state(quarantined=[])["deleted"]),
                     [mid for mid, case in cases.items() if case["state"] in ("found", "guessed")])
@@ -526,7 +533,8 @@ def similar_spam(site: Site, manager: Appliance) -> None:
         row(1, "ann"), row(2, "ben", subject="Withheld"), row(3, "cat", subject="B [SPAM]"),
         row(4, "cat", received=START_S - 480), row(5, "cat", received=START_S - 900),
         row(6, "dan"), row(7, "dan", quarantine="Spam", esa_mid=244)])
-    check_equal("similar spam", site.states(f"url:{link}"),
+    copies = site.contain(f"url:{link}", "--check")["plan"]["copies"]
+    check_equal("similar spam", sorted((one["mid"], state_at_gateway(one)) for one in copies),
                 [(240, "unsure"), (241, "unsure"), (242, "guessed"), (243, "unsure"), (244, "found")])
 
 

@@ -147,7 +147,7 @@ class Site:
         self.world, self.gateway, self.cluster = world, Appliance(world, "mx1", "MX1"), Cluster(world, 1)
         self.cluster.form()
         self.node, self.mids = self.cluster.leader(), itertools.count(1000)
-        wait_for("it knows the commands", lambda: self.node.status()["level"] >= 5, 30, PASSING)
+        wait_for("it knows the commands", lambda: self.node.status()["level"] >= 6, 30, PASSING)
         self.gateway.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}},
                            case_sensitive=["muster_urls"])
         self.gateway.add_rest(self.node)

@@ -124,6 +124,31 @@ test('contain: a release blocks nothing, and a copy that only looks the same nee
   });
 });
 
+test('contain: malware is not released, and the case learns what was left', async () => {
+  await stage.visit(HELD, async page => {
+    await page.route(
+      /case.plan/,
+      async route => {
+        const response = await route.fetch();
+        const json = await response.json();
+        for (const copy of json.copies) {
+          Object.assign(copy, { key: `key ${copy.id}`, malware: copy.id === 13 });
+        }
+        Object.assign(json.groups[0], { quarantines: ['Policy', 'Virus'], findings: ['virus'] });
+        await route.fulfill({ response, json });
+      },
+      { times: 1 },
+    );
+    const dialog = await openPlan(page);
+    await dialog.getByLabel('Release 1 held copy').check();
+    await dialog.getByText('1 copy: malware is not released here').waitFor();
+    assert.match(await dialog.innerText(), /Verdict: virus\s+Held in: Policy · Virus\s+A tick releases/);
+    await confirm(page);
+    await dialog.getByText(/^1 of 1 action/).waitFor();
+    assert.deepEqual([sent('remedy.start'), stage.calls('case.contain')[0]?.left], [[[11]], ['key 12']]);
+  });
+});
+
 test('contain: a group opens to copies and headers, and mail that is left takes the tick off the blocks', async () => {
   await stage.visit(HELD, async page => {
     const dialog = await openPlan(page);

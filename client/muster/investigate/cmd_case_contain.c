@@ -123,17 +123,29 @@ static int print_outcomes(struct cli *cli, const struct contain_choice *choice,
                        sizeof columns / sizeof columns[0], "Nothing was done at the gateways.");
 }
 
-static void advise_on_unticked(const struct contain_choice *choice)
+/* The IDs hold only until a copy is deleted or released. */
+static void advise_on_unticked(struct cli *cli, const struct contain_choice *choice)
 {
-    const struct contain_item *items = choice->items.items;
-    for (size_t i = 0; choice->held != CONTAIN_KEEP && i < choice->items.count; i++) {
-        if (items[i].copy != NULL && !items[i].is_nearby && !items[i].is_ticked) {
-            (void)fflush(stdout);
-            (void)fputs(
-                "To include a group that is not ticked, repeat the command with --group ID.\n",
-                stderr);
-            return;
+    const struct rpc_wave_group *groups = choice->plan.groups.items;
+    const bool has_acted = contain_choice_count_copies(choice) > 0;
+    bool has_unticked = false;
+    (void)fflush(stdout);
+    for (size_t i = 0; i < choice->plan.groups.count; i++) {
+        const struct rpc_wave_group *group = &groups[i];
+        const bool is_unticked = group->held > 0 && !group->nearby && !choice->is_group_ticked[i];
+        has_unticked |= is_unticked;
+        if (is_unticked && !has_acted && group->subjects.count > 0 && group->senders.count > 0) {
+            (void)fprintf(stderr, "Not ticked: group %s, %llu held, such as \"%s\" from <%s>\n",
+                          safe(cli, group->id), (unsigned long long)group->held,
+                          safe(cli, *(const struct slice *)group->subjects.items),
+                          safe(cli, *(const struct slice *)group->senders.items));
         }
+    }
+    if (has_unticked) {
+        (void)fprintf(
+            stderr,
+            "To include a group that is not ticked, repeat the command with --group ID.%s\n",
+            has_acted ? " --check shows the new IDs." : "");
     }
 }
 
@@ -242,6 +254,8 @@ static int submit_choice(struct cli *cli, struct contain_choice *choice,
     query.search.until_ms = choice->plan.until_ms;
     query.request_id = new_request_id(cli);
     query.casebook = choice->casebook;
+    query.left = contain_choice_list_left(cli, choice);
+    query.has_left = true;
     if (exit_code == 0) {
         exit_code = cli_call(cli, RPC_CASE_CONTAIN, &query, &change);
     }
@@ -258,8 +272,8 @@ static int submit_choice(struct cli *cli, struct contain_choice *choice,
         exit_code = CLI_EXIT_WARNING;
     }
     const int printing = print_outcomes(cli, choice, &change.casebook);
-    if (exit_code == CLI_EXIT_WARNING && !cli->json) {
-        advise_on_unticked(choice);
+    if (exit_code == CLI_EXIT_WARNING && !cli->json && choice->held != CONTAIN_KEEP) {
+        advise_on_unticked(cli, choice);
     }
     return printing != 0 ? printing : exit_code;
 }

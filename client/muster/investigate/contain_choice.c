@@ -101,6 +101,18 @@ bool contain_choice_is_located(const struct rpc_held_copy *copy)
     return slice_is(copy->state, "found") || slice_is(copy->state, "guessed");
 }
 
+static bool is_barred(const struct contain_choice *choice, const struct rpc_held_copy *copy)
+{
+    return copy->malware && choice->held == CONTAIN_RELEASE;
+}
+
+static void tick_copy(const struct contain_choice *choice, struct contain_item *item,
+                      bool is_ticked)
+{
+    item->is_ticked =
+        is_ticked && contain_choice_is_located(item->copy) && !is_barred(choice, item->copy);
+}
+
 void contain_choice_tick_group(const struct cli *cli, struct contain_choice *choice, size_t index,
                                bool is_ticked)
 {
@@ -109,8 +121,9 @@ void contain_choice_tick_group(const struct cli *cli, struct contain_choice *cho
     choice->is_group_ticked[index] = is_ticked;
     for (size_t i = choice->plan.blocks.count; i < choice->items.count; i++) {
         const struct rpc_held_copy *copy = items[i].copy;
-        if (slice_equal(copy->group, groups[index].id) && contain_choice_is_located(copy)) {
-            items[i].is_ticked = is_ticked && (copy->sure || cli_has(cli, "--guessed"));
+        if (slice_equal(copy->group, groups[index].id)) {
+            items[i].is_unticked = !is_ticked;
+            tick_copy(choice, &items[i], is_ticked && (copy->sure || cli_has(cli, "--guessed")));
         }
     }
 }
@@ -126,8 +139,9 @@ void contain_choice_tick_message(struct contain_choice *choice, const struct rpc
 {
     struct contain_item *items = choice->items.items;
     for (size_t i = choice->plan.blocks.count; i < choice->items.count; i++) {
-        if (is_same_message(items[i].copy, copy) && contain_choice_is_located(items[i].copy)) {
-            items[i].is_ticked = is_ticked;
+        if (is_same_message(items[i].copy, copy)) {
+            items[i].is_unticked = !is_ticked;
+            tick_copy(choice, &items[i], is_ticked);
         }
     }
 }
@@ -210,6 +224,10 @@ static struct slice explain_copy(struct cli *cli, const struct contain_choice *c
                                  const struct contain_item *item)
 {
     const struct rpc_held_copy *copy = item->copy;
+    if (is_barred(choice, copy)) {
+        return slice_of(
+            "it has a malware verdict, so only `muster quarantine release` releases it");
+    }
     if (is_redundant(choice, copy)) {
         return slice_of("deleting it from one quarantine is enough");
     }
@@ -218,9 +236,10 @@ static struct slice explain_copy(struct cli *cli, const struct contain_choice *c
                            SLICE_ARG(copy->also_in));
     }
     if (slice_is(copy->state, "guessed") && !copy->sure) {
-        return slice_of(item->is_ticked
-                            ? "a possible match: it only looks the same"
-                            : "one there only looks the same, so it needs a tick of its own");
+        return slice_of(
+            item->is_ticked
+                ? "a possible match: the quarantine does not confirm that it is this message"
+                : "a possible match: read its headers, and tick it if it is this message");
     }
     if (slice_is(copy->state, "gone")) {
         return slice_of("the quarantine no longer shows it");
@@ -276,6 +295,46 @@ size_t contain_choice_count_copies(const struct contain_choice *choice)
     return count_planned(choice, choice->plan.blocks.count, choice->items.count);
 }
 
+static bool is_passed_over(const struct contain_choice *choice, const struct rpc_held_copy *copy)
+{
+    const struct rpc_wave_group *groups = choice->plan.groups.items;
+    for (size_t i = 0; i < choice->plan.groups.count; i++) {
+        if (slice_equal(groups[i].id, copy->group)) {
+            return !groups[i].nearby && !choice->is_group_ticked[i];
+        }
+    }
+    return false;
+}
+
+struct codec_list contain_choice_list_left(struct cli *cli, const struct contain_choice *choice)
+{
+    const bool takes_copies = contain_choice_count_copies(choice) > 0;
+    const bool acts = takes_copies || contain_choice_count_blocks(choice) > 0;
+    struct slice *keys = arena_alloc(&cli->arena, choice->items.count, sizeof *keys);
+    size_t count = 0;
+    for (size_t i = 0; i < choice->items.count; i++) {
+        const struct contain_item *item = (const struct contain_item *)choice->items.items + i;
+        if (item->is_ticked) {
+            continue;
+        }
+        if (item->block != NULL && acts && item->block->listed_ms == 0) {
+            keys[count++] = item->block->key;
+        } else if (item->copy != NULL &&
+                   (item->is_unticked || (takes_copies && is_passed_over(choice, item->copy)))) {
+            keys[count++] = item->copy->key;
+        }
+    }
+    return (struct codec_list){keys, count};
+}
+
+/* Whether a search's first group lacks its tick for this reason. */
+static bool is_unticked_for(const struct rpc_wave_group *group, const char *code)
+{
+    const struct coded *phrases = group->differences.items;
+    return group->differences.count == 2 && coded_is(&phrases[0], CODE_GROUP_FIRST) &&
+           coded_is(&phrases[1], code);
+}
+
 static bool lacks_blocks(const struct cli *cli, const struct contain_choice *choice)
 {
     const struct slice *types = choice->plan.more_blocks.items;
@@ -284,7 +343,10 @@ static bool lacks_blocks(const struct cli *cli, const struct contain_choice *cho
             return true;
         }
     }
-    return choice->plan.more_telling && !cli_has(cli, "--block") && choice->held != CONTAIN_RELEASE;
+    const bool is_undecided = choice->held == CONTAIN_KEEP && choice->plan.groups.count > 0 &&
+                              is_unticked_for(choice->plan.groups.items, CODE_GROUP_SEVERAL);
+    return (choice->plan.more_telling || is_undecided) && !cli_has(cli, "--block") &&
+           choice->held != CONTAIN_RELEASE;
 }
 
 static bool lacks_copies(const struct contain_choice *choice)
@@ -362,21 +424,6 @@ static int tick_list(struct cli *cli, struct contain_choice *choice, const char 
     return exit_code;
 }
 
-/* Whether a search's group lacks its tick only because of an earlier decision, which protects it from deletion. */
-static bool is_spared(const struct rpc_wave_group *group)
-{
-    const struct coded *phrases = group->differences.items;
-    bool is_decided = false;
-    for (size_t i = 0; i < group->differences.count; i++) {
-        if (coded_is(&phrases[i], CODE_GROUP_REPORTED)) {
-            return false;
-        }
-        is_decided |=
-            coded_is(&phrases[i], CODE_GROUP_RELEASED) || coded_is(&phrases[i], CODE_LEFT_IN_CASE);
-    }
-    return is_decided;
-}
-
 static void tick_defaults(const struct cli *cli, struct contain_choice *choice)
 {
     const struct rpc_wave_group *groups = choice->plan.groups.items;
@@ -386,12 +433,12 @@ static void tick_defaults(const struct cli *cli, struct contain_choice *choice)
         choice->is_group_ticked[i] = groups[i].ticked || (takes_all && !groups[i].nearby);
     }
     for (size_t i = choice->plan.blocks.count; i < choice->items.count; i++) {
-        const struct slice state = items[i].copy->state;
-        items[i].is_ticked = !items[i].is_nearby && (slice_is(state, "found") ||
-                                                     (takes_all && slice_is(state, "guessed")));
+        tick_copy(choice, &items[i],
+                  !items[i].is_nearby && (takes_all || slice_is(items[i].copy->state, "found")));
     }
     for (size_t i = 0; i < choice->plan.groups.count; i++) {
-        if (choice->held == CONTAIN_RELEASE && is_spared(&groups[i])) {
+        /* One release does not speak against another. */
+        if (choice->held == CONTAIN_RELEASE && is_unticked_for(&groups[i], CODE_GROUP_RELEASED)) {
             contain_choice_tick_group(cli, choice, i, true);
         }
     }

@@ -31,6 +31,8 @@ struct contain_item {
     bool is_nearby;
     /* The analyst decided on this block, so it does not follow the ticks of the mail. */
     bool is_explicit;
+    /* The analyst has taken the tick off this copy, or off its group. */
+    bool is_unticked;
     bool is_ticked;
     /* It is ticked, and there is something to do. */
     bool is_planned;
@@ -72,6 +74,9 @@ struct contain_item *contain_choice_find_copy(const struct contain_choice *choic
 /* Of the planned items. */
 size_t contain_choice_count_blocks(const struct contain_choice *choice);
 size_t contain_choice_count_copies(const struct contain_choice *choice);
+
+/* The keys for the `left` of case.contain: what the analyst has unticked, or has passed over while acting. */
+struct codec_list contain_choice_list_left(struct cli *cli, const struct contain_choice *choice);
 
 /* Whether held copies or blocks remain even if all that is planned succeeds. */
 bool contain_choice_is_partial(const struct cli *cli, const struct contain_choice *choice);

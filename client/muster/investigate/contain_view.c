@@ -64,6 +64,17 @@ static char mark_group(const struct contain_choice *choice, size_t index)
     return ticked == located ? 'x' : '-';
 }
 
+static void print_held(struct cli *cli, enum contain_held held, const struct rpc_wave_group *group)
+{
+    static const char *const effects[] = {
+        [CONTAIN_DELETE] = "deletes its held copies for good",
+        [CONTAIN_RELEASE] =
+            "releases its held copies to their recipients, unless they have malware",
+        [CONTAIN_KEEP] = "leaves its copies in quarantine"};
+    print_examples(cli, "held in:", group->quarantines, 0);
+    (void)fprintf(stderr, INDENT "a tick %s\n", effects[held]);
+}
+
 static void print_group(struct cli *cli, const struct contain_choice *choice, size_t index)
 {
     const struct rpc_wave_group *group =
@@ -80,6 +91,10 @@ static void print_group(struct cli *cli, const struct contain_choice *choice, si
     print_examples(cli, "sender: ", group->senders, 0);
     if (group->history.text.size > 0) {
         (void)fprintf(stderr, INDENT "%s\n", safe(cli, group->history.text));
+    }
+    print_examples(cli, "verdict:", group->findings, 0);
+    if (group->held > 0) {
+        print_held(cli, choice->held, group);
     }
     if (group->exit_ms != 0) {
         print_exit(group);

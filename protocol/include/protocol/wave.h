@@ -23,6 +23,8 @@
 #define WAVE_LISTS_MAX 16
 #define WAVE_TEXT_SIZE_MAX 320
 #define WAVE_SEARCH_SIZE_MAX 16384
+#define WAVE_LEFT_MAX 4000
+#define WAVE_LEFT_LEVEL 6
 
 /* Of one plan. */
 #define WAVE_COPIES_MAX 500
@@ -30,6 +32,7 @@
 #define WAVE_GROUPS_MAX 24
 #define WAVE_DIFFERENCES_MAX 8
 #define WAVE_EXAMPLES_MAX 3
+#define WAVE_LABELS_MAX 16
 
 #define WAVE_ACTIONS_MAX 700
 #define CASE_REPORT_SIZE_MAX (RPC_FORWARD_SIZE_MAX - 4096U)
@@ -98,6 +101,9 @@ struct rpc_wave {
     bool complete;
     /* What the logs lacked when it was read: see answer_gaps.h. */
     struct rpc_freshness gaps;
+    /* Since WAVE_LEFT_LEVEL: the `left` of all its containments, and whether each of them gave one. */
+    struct codec_list left;
+    bool has_left;
 };
 extern const struct codec rpc_wave_codec;
 
@@ -123,6 +129,10 @@ struct rpc_wave_query {
     struct slice request_id;
     /* For case.contain: add to this case, instead of making one. */
     struct slice casebook;
+    /* For case.contain, texts: the `key` of each copy and block that the person has left. No later plan ticks
+     * these. Without `has_left`, the caller does not say, and anything in the case may have been left. */
+    struct codec_list left;
+    bool has_left;
 };
 extern const struct codec rpc_wave_query_codec;
 
@@ -172,6 +182,10 @@ struct rpc_held_copy {
      * "Reply-To: ann@shop.example", or "Reply-To: <>" for none. */
     struct slice other_header;
     struct coded error_coded;
+    /* It has a malware verdict, so a containment does not release it. */
+    bool malware;
+    /* Its message's name in `left`. */
+    struct slice key;
 };
 extern const struct codec rpc_held_copy_codec;
 
@@ -198,6 +212,9 @@ struct rpc_wave_group {
     struct slice exit_action;
     /* Earlier mail from and to its sender. Empty if it has several. */
     struct coded history;
+    /* Texts: the quarantines that hold its messages, and their record_findings(). */
+    struct codec_list quarantines;
+    struct codec_list findings;
 };
 
 /* What could go on the gateways' block list. */
@@ -224,6 +241,8 @@ struct rpc_wave_block {
     uint64_t listed_ms;
     /* What speaks against ticking it, if anything does. */
     struct coded reason;
+    /* Its name in `left`. */
+    struct slice key;
 };
 extern const struct codec rpc_wave_block_codec;
 

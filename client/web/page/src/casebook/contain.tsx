@@ -4,7 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { has } from '../live/cluster';
 import { Button, Dialog, Field, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
@@ -37,6 +37,7 @@ import {
   type Item,
   itemsOf,
   leftCopies,
+  leftKeys,
 } from './contain_choice';
 import { Groups } from './contain_groups';
 import { isTrouble, Progress, useProgress } from './contain_progress';
@@ -333,16 +334,24 @@ function useContainment({ search, since, until, message, guesses, observables }:
   }, []);
   /* One case, and one batch for the same ticks, however often they are confirmed. */
   const [caseRequest] = useState(randomId);
+  const sentLeft = useRef<string[]>([]);
   const batchRequest = useMemo(randomId, [choice]);
   const items = useMemo(() => (choice ? itemsOf(choice) : []), [choice]);
-  const confirm = async (plan: WavePlan) => {
+  const confirm = async (chosen: Choice) => {
+    const { plan } = chosen;
     if (items.length > 0) {
       await checkUpgrade(plan);
     }
     /* Only a title that the analyst wrote may go to the cloud. */
     const title = filing.title === plan.title ? {} : { title: filing.title };
-    const query = { ...queryUntil(plan.until), ...(filing.isNew ? title : { case: plan.contained?.case }) };
-    const made = filed ?? took(await call('case.contain', query, { request_id: caseRequest }));
+    const query = { ...queryUntil(plan.until), left: leftKeys(chosen), has_left: true };
+    const place = filing.isNew ? title : { case: plan.contained?.case };
+    /* The ticks may have changed since a first try, and the case must know what is left now. */
+    if (filed && query.left.some(key => !sentLeft.current.includes(key))) {
+      await call('case.contain', { ...query, case: filed.id });
+    }
+    const made = filed ?? took(await call('case.contain', { ...query, ...place }, { request_id: caseRequest }));
+    sentLeft.current = query.left;
     setFiled(made);
     setBatch(items.length > 0 ? await start({ items, case: made.id, reason: filing.reason }, batchRequest) : null);
   };
@@ -396,7 +405,7 @@ function Containing({ onClose, ...props }: ContainProps & { onClose: () => void 
         stays: true,
         danger: items.some(one => one.what === 'delete'),
         foot: summaryOf(choice),
-        onOk: () => confirm(choice.plan),
+        onOk: () => confirm(choice),
       }
     : { ok: t('close'), only: true, onOk: () => undefined };
   const close = () => {

@@ -57,20 +57,41 @@ export function tickCopy(choice: Choice, { appliance, mid, at }: HeldCopy, isOn:
   return { ...choice, copies: ticked(choice.copies, same.filter(isLocated), isOn) };
 }
 
-/* Every quarantine must release a message, but one is enough to delete it. */
-export const chosenCopies = ({ plan, copies, held }: Choice) =>
-  allCopies(plan).filter(one => held !== 'keep' && copies.has(one) && (held === 'release' || !one.further));
+export const isBarred = ({ held }: Choice, { malware }: HeldCopy) => held === 'release' && Boolean(malware);
 
-export const leftCopies = ({ plan, copies, held }: Choice) =>
-  allCopies(plan)
-    .filter(one => !plan.groups?.some(group => group.nearby && group.id === one.group))
-    .filter(one => (held === 'keep' || !copies.has(one)) && one.state !== 'gone' && !one.further);
+export const isTicked = (choice: Choice, copy: HeldCopy) => choice.copies.has(copy) && !isBarred(choice, copy);
+
+/* Every quarantine must release a message, but one is enough to delete it. */
+export const chosenCopies = (choice: Choice) =>
+  allCopies(choice.plan).filter(
+    one => choice.held !== 'keep' && isTicked(choice, one) && (choice.held === 'release' || !one.further),
+  );
+
+export const leftCopies = (choice: Choice) =>
+  allCopies(choice.plan)
+    .filter(one => !choice.plan.groups?.some(group => group.nearby && group.id === one.group))
+    .filter(one => (choice.held === 'keep' || !isTicked(choice, one)) && one.state !== 'gone' && !one.further);
 
 /* The node suggests a block because all mail with it is ticked. Released mail is wanted. */
 export function chosenBlocks({ plan, held, groups, copies, blocks }: Choice): WaveBlock[] {
   const first = firstChoice(plan);
   const isWhole = [...first.groups].every(one => groups.has(one)) && [...first.copies].every(one => copies.has(one));
   return plan.blocks?.filter(one => blocks.get(one) ?? (one.suggested && isWhole && held !== 'release')) ?? [];
+}
+
+/* For the case: what the analyst has unticked, or has passed over while acting. No later plan ticks these. */
+export function leftKeys(choice: Choice): string[] {
+  const { groups = [], blocks = [] } = choice.plan;
+  const chosen = chosenBlocks(choice);
+  const takesCopies = chosenCopies(choice).length > 0;
+  const isLeft = (group: WaveGroup, copy: HeldCopy) =>
+    choice.groups.has(group) ? copy.sure : group.ticked || (takesCopies && !group.nearby);
+  return [
+    ...groups.flatMap(group =>
+      copiesOf(choice.plan, group).filter(one => !choice.copies.has(one) && isLeft(group, one)),
+    ),
+    ...blocks.filter(one => (takesCopies || chosen.length > 0) && !chosen.includes(one) && !one.listed),
+  ].flatMap(one => one.key ?? []);
 }
 
 /* 0: it never expires. */

@@ -13,7 +13,16 @@ import type { HeldCopy, WaveGroup } from '../wire/types';
 import { codedText, isJapanese } from '../words/coded';
 import { errorWords, outcomeText } from '../words/trouble';
 import { number, t, word } from '../words/words';
-import { type ChoiceProps, copiesOf, isLocated, tickCopy, tickGroup } from './contain_choice';
+import {
+  type Choice,
+  type ChoiceProps,
+  copiesOf,
+  isBarred,
+  isLocated,
+  isTicked,
+  tickCopy,
+  tickGroup,
+} from './contain_choice';
 
 function Headers({ of: { search, id, generation } }: { of: HeldCopy }) {
   const { value, error } = useSideReply('quarantine.headers', { search, id, generation });
@@ -55,12 +64,16 @@ function Examples({
 }
 
 /* Why the tick of its group does not take it. */
-const obstacleOf = (copy: HeldCopy) =>
-  copy.sure ? '' : outcomeText(copy.error, copy.error_coded) || word('copy', copy.state);
+function obstacleOf(choice: Choice, copy: HeldCopy): string {
+  if (isBarred(choice, copy)) {
+    return t('contain_barred');
+  }
+  return copy.sure ? '' : outcomeText(copy.error, copy.error_coded) || word('copy', copy.state);
+}
 
 function Copy({ of, group, choice, choose }: ChoiceProps & { of: HeldCopy; group: WaveGroup }) {
   const [isOpen, setOpen] = useState(false);
-  const isOn = choice.copies.has(of);
+  const isOn = isTicked(choice, of);
   const { subjects = [], senders = [] } = group;
   return (
     <li>
@@ -68,7 +81,7 @@ function Copy({ of, group, choice, choose }: ChoiceProps & { of: HeldCopy; group
         <label class="tick sp">
           <input
             type="checkbox"
-            disabled={!isLocated(of)}
+            disabled={!isLocated(of) || isBarred(choice, of)}
             checked={isOn}
             onChange={() => choose(tickCopy(choice, of, !isOn))}
           />
@@ -90,7 +103,7 @@ function Copy({ of, group, choice, choose }: ChoiceProps & { of: HeldCopy; group
         {senders.length > 1 && <Examples name={t('remedy_envelope')} texts={[of.sender || '<>']} />}
         <Examples name={t('contain_links')} texts={of.links} count={of.link_count} />
         <Examples name={t('contain_files')} texts={of.files} count={of.file_count} />
-        <div class="done-already">{obstacleOf(of)}</div>
+        <div class="done-already">{obstacleOf(choice, of)}</div>
         {isOpen && <Headers of={of} />}
       </div>
     </li>
@@ -111,11 +124,11 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
   const [isOpen, setOpen] = useState(false);
   const copies = copiesOf(choice.plan, of);
   const located = copies.filter(isLocated).length;
-  const ticked = copies.filter(one => choice.copies.has(one)).length;
+  const ticked = copies.filter(one => isTicked(choice, one)).length;
   const isOn = ticked > 0 || (choice.groups.has(of) && !copies.some(one => one.sure));
   const obstacles = copies
-    .filter(one => !choice.copies.has(one))
-    .map(obstacleOf)
+    .filter(one => !isTicked(choice, one))
+    .map(one => obstacleOf(choice, one))
     .filter(Boolean);
   const toggle = () => {
     choose(tickGroup(choice, of, !isOn));
@@ -148,6 +161,11 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
             <div class="sender">
               <Examples name={t('remedy_envelope')} texts={of.senders} />
               <span class="dim">{codedText(of.history ?? {})}</span>
+            </div>
+            <Examples name={t('verdict')} texts={of.findings?.map(one => word('finding', one))} />
+            <div class="sender">
+              <Examples name={t('contain_held_in')} texts={of.quarantines} />
+              {located > 0 && <span class="dim">{t(`contain_tick_${choice.held}`)}</span>}
             </div>
             <Exit of={of} isLeft={ticked < located || choice.held === 'keep'} />
             {!isOpen &&
