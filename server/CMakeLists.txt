@@ -223,7 +223,6 @@ add_room(server
         campaign/wave_blocks.c
         campaign/wave_case.c
         campaign/wave_groups.c
-        campaign/wave_majority.c
         campaign/wave_model.c
         campaign/wave_past.c
         campaign/wave_reading.c

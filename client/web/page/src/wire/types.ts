@@ -1360,6 +1360,8 @@ export interface Tables {
     request_id?: string;
     guesses?: TriageGuess[];
     case?: string;
+    left?: string[];
+    has_left?: boolean;
   };
   wave_plan: {
     wave: Wave;
@@ -1395,6 +1397,8 @@ export interface Tables {
     gaps: Freshness;
     guesses: TriageGuess[];
     malware: string[];
+    left: string[];
+    has_left: boolean;
   };
   wave_message: {
     appliance: string;
@@ -1448,6 +1452,8 @@ export interface Tables {
     files: string[];
     link_count: number;
     file_count: number;
+    malware: boolean;
+    key: string;
     exit: Time;
     exit_action: string;
   };
@@ -1472,6 +1478,7 @@ export interface Tables {
     refusal_coded: CodedField;
     listed: Time;
     reason: Coded;
+    key: string;
   };
   wave_group: {
     id: string;
@@ -1487,6 +1494,8 @@ export interface Tables {
     exit: Time;
     exit_action: string;
     history: Coded;
+    quarantines: string[];
+    findings: string[];
   };
   case_wave: {
     wave: Wave;
