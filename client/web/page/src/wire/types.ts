@@ -1361,6 +1361,8 @@ export interface Tables {
     request_id?: string;
     guesses?: TriageGuess[];
     case?: string;
+    left?: string[];
+    has_left?: boolean;
   };
   wave_plan: {
     wave: Wave;
@@ -1396,6 +1398,8 @@ export interface Tables {
     gaps: Freshness;
     guesses: TriageGuess[];
     malware: string[];
+    left: string[];
+    has_left: boolean;
   };
   wave_message: {
     appliance: string;
@@ -1449,6 +1453,8 @@ export interface Tables {
     files: string[];
     link_count: number;
     file_count: number;
+    malware: boolean;
+    key: string;
     exit: Time;
     exit_action: string;
   };
@@ -1473,6 +1479,7 @@ export interface Tables {
     refusal_coded: CodedField;
     listed: Time;
     reason: Coded;
+    key: string;
   };
   wave_group: {
     id: string;
@@ -1488,6 +1495,8 @@ export interface Tables {
     exit: Time;
     exit_action: string;
     history: Coded;
+    quarantines: string[];
+    findings: string[];
   };
   case_wave: {
     wave: Wave;
