@@ -58,7 +58,7 @@ struct codec_list {
 
 /* A list whose item type the compiler knows. `any` is the same list, for code that takes lists of any type. */
 #define CODEC_LIST_OF(name, type)                                                                  \
-    union name {                                                                                   \
+    union name { /* NOLINT(bugprone-macro-parentheses): a tag cannot have any. */                  \
         struct {                                                                                   \
             __typeof__(type) *items;                                                               \
             size_t count;                                                                          \
