@@ -89,7 +89,8 @@ static char *read_address(struct writer *writer, const char *at, const char *end
         const char byte = decoded.data[i];
         is_path = is_path && byte != '?' && byte != '#';
         if ((unsigned char)byte >= ' ') {
-            g_string_append(address, (char[]){(char)(is_path && byte == '\\' ? '/' : byte), '\0'});
+            const char shown = (char)(is_path && byte == '\\' ? '/' : byte);
+            (void)g_string_insert_c(address, -1, shown);
         }
     }
     writer->no_memory |= decoder.no_memory;
