@@ -8,6 +8,7 @@ import signal
 import pytest
 from testenv.cloud import SCOPES, Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.ledger import Ledger, wait_delivered
 from testenv.wait import check, check_equal, wait_for
 
 EXIT_REFUSED = 3
@@ -86,6 +87,20 @@ def test_a_drill_does_not_speak_as_the_device(world: World) -> None:
     check(cluster.cloud.requests("/iroh/iroh-enrich/observe", since), "a question is no write, although it is a POST")
     spare.muster("cluster", "resume", "--yes")
     wait_for("a heartbeat", lambda: any(one.endswith(":heartbeat") for one in writes(cluster.cloud, since)), 60)
+
+
+def test_followers_export_nothing(world: World) -> None:
+    """The cloud keeps one of two equal sightings, so only the callers' names would show a second exporter."""
+    cluster = Cluster(world, 3, election_timeout_ms=5000)
+    cluster.form()
+    cluster.register()
+    cluster.add_credentials()
+    leader, ledger = cluster.leader(), Ledger(cluster)
+    for seed in range(3):
+        ledger.feed(300, seed).join()
+        wait_delivered(cluster)
+    callers = {one["user_agent"].split()[-1] for one in cluster.cloud.requests("/ctia")}
+    check_equal("nodes that have exported", callers, {f"({leader.name})"})
 
 
 def test_a_leader_that_is_cut_off_stops_writing_at_once(world: World) -> None:
