@@ -33,7 +33,7 @@ struct entry {
     struct search_choice sender;
     bool is_new_sender;
     bool is_indirect;
-    /* It is like the model, and a case has left it. */
+    /* A case has left the message. */
     bool is_left;
     /* Its group has no room in the table, and joins the others of its section that have none. */
     bool is_rest;
@@ -279,6 +279,8 @@ static void say_differences(const struct table *table, const struct group *group
     }
     if (entry->differences == 0) {
         say(table, row, table->model->is_reported ? CODED_GROUP_REPORTED() : CODED_GROUP_FIRST());
+    }
+    if (entry->is_left || entry->differences == 0) {
         add_phrase(row, entry->is_left ? entry->member->left : table->objection);
     }
     if (entry->is_indirect) {
@@ -484,7 +486,9 @@ static struct entry make_entry(const struct table *table, struct wave_member *me
                                bool is_outside)
 {
     const struct wave_model *model = table->model;
-    struct entry entry = {.member = member, .is_indirect = member->is_indirect};
+    struct entry entry = {.member = member,
+                          .is_indirect = member->is_indirect,
+                          .is_left = member->left.code.size > 0};
     entry.differences = wave_model_compare(table->report, model, member, &entry.sender);
     member->is_nearby = is_outside && !(model->is_reported && entry.differences == 0);
     if (member->is_nearby) {
@@ -493,7 +497,6 @@ static struct entry make_entry(const struct table *table, struct wave_member *me
     }
     if (entry.differences == 0) {
         entry.is_indirect = model->member->is_indirect;
-        entry.is_left = member->left.code.size > 0;
         member->is_ticked = table->objection.code.size == 0 && !entry.is_left && may_tick(model);
     }
     entry.section = member->is_ticked ? SECTION_TICKED : SECTION_UNTICKED;

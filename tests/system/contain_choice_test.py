@@ -209,6 +209,15 @@ def test_leaving_needs_no_other_action(campaign: Campaign) -> None:
     check_equal("deleted and released", (campaign.deleted(), campaign.gateway.state()["released"]), ([11, 13], []))
 
 
+def test_a_left_copy_is_apart_from_any_group(campaign: Campaign) -> None:
+    contain_search(campaign, "to:user22@corp.example", "--leave", "mx1:22", expect=EXIT_LEFT)
+    search = f"sender:{SENDER}"
+    groups = contain_search(campaign, search, "--check")["plan"]["groups"]
+    (other,) = (one for one in groups if one["subjects"] == [HONEST] and "left_in_case" not in str(one))
+    contain_search(campaign, search, "--group", other["id"], expect=EXIT_LEFT)
+    check_equal("deleted", campaign.deleted(), [21])
+
+
 def test_a_case_that_does_not_say_may_have_left_anything(campaign: Campaign) -> None:
     """This is the call of 0.5.0. A later containment in the same case does not settle the doubt."""
     campaign.node.call("case.contain", {"search": {"key": "url", "value": LINK}}, 60)
