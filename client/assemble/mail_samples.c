@@ -90,7 +90,7 @@ static bool is_in_vocabulary(struct slice word)
     return false;
 }
 
-/* Each part of "totalCount" must muster be known. */
+/* Each part of "totalCount" must be known. */
 static bool is_technical(const unsigned char *word, size_t size)
 {
     size_t start = 0;
@@ -119,7 +119,7 @@ static bool is_in_word(struct slice text, size_t at)
 static size_t word_end(struct slice text, size_t at)
 {
     while (is_in_word(text, at) ||
-           (is_in_word(text, at + 1) && slice_begins_among(slice_after(text, at), "@./\\"))) {
+           (is_in_word(text, at + 1) && slice_begins_among(slice_after(text, at), "@+./\\"))) {
         at++;
     }
     return at;

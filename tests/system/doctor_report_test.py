@@ -104,3 +104,10 @@ def test_log_lines_with_and_without_a_node(world: World, node: Node) -> None:
     contains(report(node, "--log", str(spool)), *shown, "== Export ==\nNot gathered: the node cannot be reached")
     contains(report(node, "--log", str(spool / "yamada")), "Not gathered: no log could be read")
     contains(node.muster("doctor", "--report", str(spool), expect=1), "Is a directory")
+
+
+def test_a_log_is_not_overwritten(world: World, node: Node) -> None:
+    log = pathlib.Path(world.directory, "mail.current")
+    log.write_text("Evidence\n")
+    contains(node.muster("doctor", "--report", str(log), expect=2), "is no earlier report", "--log")
+    assert log.read_text() == "Evidence\n"

@@ -7,6 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <errno.h>
+#include <sys/stat.h>
 
 #include "assemble/mail_samples.h"
 #include "base/text.h"
@@ -20,6 +21,7 @@
 
 /* The syslog service that `muster setup` enables always keeps its newest file here. */
 #define SPOOL_FOLDER "/var/lib/muster-feed/syslog-mail"
+#define TITLE "Report of muster "
 #define VISIT_PATIENCE_MS 30000U
 
 struct report {
@@ -216,8 +218,30 @@ static void write_log_lines(const struct report *report)
     buffer_release(&samples);
 }
 
+/* A log is easily given to --report instead of --log. */
+static bool has_other_content(const char *path)
+{
+    char start[sizeof TITLE] = "";
+    struct stat facts;
+    if (stat(path, &facts) != 0 || !S_ISREG(facts.st_mode) || facts.st_size == 0) {
+        return false;
+    }
+    FILE *file = fopen(path, "re");
+    if (file != NULL) {
+        (void)!fread(start, 1, strlen(TITLE), file);
+        (void)fclose(file);
+    }
+    return strcmp(start, TITLE) != 0;
+}
+
 struct status doctor_write_report(const struct doctor *doctor, const char *path)
 {
+    if (has_other_content(path)) {
+        return fail(STATUS_INVALID,
+                    "%.80s exists, and is no earlier report\nName a new file. To read a log, add "
+                    "--log PATH.",
+                    path);
+    }
     const struct report report = {doctor->cli, fopen(path, "we")};
     if (report.file == NULL) {
         return fail_errno(errno, "write %s", path);
@@ -226,8 +250,7 @@ struct status doctor_write_report(const struct doctor *doctor, const char *path)
         report.cli->timeout_ms = VISIT_PATIENCE_MS;
     }
     (void)fflush(stdout);
-    (void)fputs("Report of muster " MUSTER_VERSION
-                ". In masked text, x stands for a letter and 0 for a digit.\n",
+    (void)fputs(TITLE MUSTER_VERSION ". In masked text, x stands for a letter and 0 for a digit.\n",
                 report.file);
     write_findings(&report, doctor);
     write_appliances(&report);
