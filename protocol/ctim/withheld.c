@@ -118,8 +118,9 @@ static bool is_internal_name(struct slice host)
 /* Where a host is expected, a single word is a local name too. */
 static bool is_internal_host(struct slice host)
 {
-    return host.size > 0 && (is_internal_name(host) || (memchr(host.data, '.', host.size) == NULL &&
-                                                        memchr(host.data, ':', host.size) == NULL));
+    host = slice_strip(host, "", ".");
+    return host.size > 0 &&
+           (is_internal_name(host) || slice_before_any(host, ".:").size == host.size);
 }
 
 static bool is_ipv4_byte(char byte)
@@ -742,6 +743,20 @@ void withheld_append(const struct withheld *withheld, struct slice text, struct 
     buffer_release(&linked);
 }
 
+/* These checks quote the name that the sender gave itself, which may be a single word. */
+static bool names_internal_sender(struct slice verdict)
+{
+    static const char *const rows[][2] = {
+        {"SPF:", "@"}, {"DKIM:", "(d="}, {"DMARC:", "from domain "}, {"SDR:", "for domain: "}};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (slice_skip(&verdict, rows[i][0])) {
+            (void)slice_take_until(&verdict, rows[i][1]);
+            return is_internal_host(word_at(verdict, 0, is_name_byte));
+        }
+    }
+    return false;
+}
+
 bool withheld_verdict(const struct withheld *withheld, struct slice verdict)
 {
     const uint64_t of_mail =
@@ -750,9 +765,7 @@ bool withheld_verdict(const struct withheld *withheld, struct slice verdict)
     if ((withheld->omitted & of_mail) != 0 && has_at(verdict, 0, slice_of("Custom Log Entry:"))) {
         return true;
     }
-    /* SPF quotes the name that the sending host gave itself, which may be a single word. */
-    if ((withheld->omitted & SIGHTING_OMIT_INTERNAL) != 0 && slice_begins(verdict, "SPF:") &&
-        is_internal_host(host_after_sign(verdict))) {
+    if ((withheld->omitted & SIGHTING_OMIT_INTERNAL) != 0 && names_internal_sender(verdict)) {
         return true;
     }
     /* A remediation names a mailbox, and a forged sender the employee who was imitated. */

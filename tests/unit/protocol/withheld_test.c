@@ -189,6 +189,7 @@ static void test_texts(void **state)
         {"URL http://a.example/?u=bob@corp.test has", "URL ... has"},
         {"URL hrportal/pay/2026 has reputation -7.5 matched Condition: URL Reputation Rule",
          "URL ... has reputation -7.5 matched Condition: URL Reputation Rule"},
+        {"URL http://hrportal./pay has 0", "URL ... has 0"},
         {"URL: hrportal:8080 , URL reputation: -6.8", "URL: ... , URL reputation: -6.8"},
         {"malicious URL: 'wiki.corp.local/u/kato'. Action", "malicious URL: '...'. Action"},
         {"URL hrportal/?to=http://a.example/ has 0", "URL ... has 0"},
@@ -220,6 +221,13 @@ static void test_verdicts_that_name_the_sending_host(void **state)
     const struct slice spf = slice_of("SPF: helo identity postmaster@EXCH01 None");
     (void)state;
     CHECK(withheld_verdict(&internal, spf));
+    CHECK(withheld_verdict(&internal, slice_of("DKIM: pass signature verified (d=exch01 s=a)")));
+    CHECK(withheld_verdict(&internal, slice_of("DMARC: Message from domain exch01, DMARC fail")));
+    CHECK(
+        withheld_verdict(&internal, slice_of("SDR: Sender Maturity: unknown for domain: exch01")));
+    CHECK(
+        !withheld_verdict(&internal, slice_of("DMARC: Message from domain a.example, DMARC fail")));
+    CHECK(!withheld_verdict(&internal, slice_of("DMARC: Verification passed")));
     CHECK(!withheld_verdict(&internal, slice_of("SPF: mailfrom identity ann@a.example Fail")));
     CHECK(!withheld_verdict(&(struct withheld){SUBJECTS, NULL}, spf));
 }
