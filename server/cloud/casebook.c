@@ -21,6 +21,7 @@
 
 #include "base/back_off.h"
 #include "base/state_machine.h"
+#include "base/text.h"
 #include "casebook_json.h"
 #include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
@@ -460,7 +461,8 @@ static void on_missing(struct casebook *casebook, const struct ctia_answer *answ
 
 static void on_forbidden(struct casebook *casebook, const struct ctia_answer *answer)
 {
-    if (!answer->lacks_scope && answer->body.size > 0 && is_about_it(casebook, answer->body)) {
+    if (slice_has(answer->body, "\"Access Control Error\"") &&
+        is_about_it(casebook, answer->body)) {
         settle(casebook, CASE_FAULT_FOREIGN, reason_of(CODED_CASEBOOK_FOREIGN()));
         return;
     }
