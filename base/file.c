@@ -125,7 +125,9 @@ struct status file_replace(const char *path, struct slice bytes, const struct fi
                           (fchown(fd, (uid_t)-1, *options->readers) == 0 && fchmod(fd, 0640) == 0);
     struct status status = has_mode ? file_write_synced(fd, bytes, beside)
                                     : fail_errno(errno, "set the group of %s", path);
-    (void)close(fd);
+    if (close(fd) != 0 && !failed(status)) {
+        status = fail_errno(errno, "write %s", beside);
+    }
     if (!failed(status)) {
         int error = fault_fires(FAULT_FILE_RENAME) ? (errno = EIO, -1) : rename(beside, path);
         status = error == 0 ? OK : fail_errno(errno, "rename %s", beside);
