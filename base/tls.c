@@ -20,22 +20,12 @@
 #include "catalogue/stream.h"
 #include "tls_chain.h"
 #include "tls_context.h"
+#include "x509_pem.h"
 
 #define CERTIFICATE_COUNT_MAX 64   /* In one PEM bundle. */
 #define CERTIFICATE_LIST_MAX 65536 /* Bytes of the chain the other side may send. */
 
 static const char session_name[] = "muster";
-
-static struct status fail_openssl(enum status_code code, const char *action)
-{
-    unsigned long error = ERR_peek_error();
-    const char *words = ERR_reason_error_string(error);
-    ERR_clear_error();
-    if (ERR_GET_REASON(error) == ERR_R_MALLOC_FAILURE) {
-        code = STATUS_NO_MEMORY;
-    }
-    return fail(code, "%s: %s", action, words == NULL ? "unknown error" : words);
-}
 
 /* Did the other side refuse our certificate, or the lack of one? (RFC 8446, 6.2) */
 static bool is_certificate_alert(int reason)
@@ -125,7 +115,7 @@ static struct status add_authorities(SSL_CTX *ssl, BIO *pem)
                      SSL_CTX_add_client_CA(ssl, certificate) == 1;
         X509_free(certificate);
         if (!added) {
-            return fail_openssl(STATUS_INVALID, "use a CA certificate");
+            return x509_fail(STATUS_INVALID, "use a CA certificate");
         }
     }
     if (!pem_ended() || count == 0) {
@@ -151,12 +141,12 @@ static struct status add_chain(SSL_CTX *ssl, BIO *pem)
 {
     X509 *own = PEM_read_bio_X509(pem, NULL, NULL, NULL);
     if (own == NULL) {
-        return fail_openssl(STATUS_INVALID, "read the certificate");
+        return x509_fail(STATUS_INVALID, "read the certificate");
     }
     int used = SSL_CTX_use_certificate(ssl, own);
     X509_free(own);
     if (used != 1) {
-        return fail_openssl(STATUS_INVALID, "use the certificate");
+        return x509_fail(STATUS_INVALID, "use the certificate");
     }
     for (unsigned i = 0; i < CERTIFICATE_COUNT_MAX; i++) {
         X509 *issuer = PEM_read_bio_X509(pem, NULL, NULL, NULL);
@@ -165,7 +155,7 @@ static struct status add_chain(SSL_CTX *ssl, BIO *pem)
         }
         if (SSL_CTX_add0_chain_cert(ssl, issuer) != 1) { /* Takes the issuer on success. */
             X509_free(issuer);
-            return fail_openssl(STATUS_INVALID, "use the certificate chain");
+            return x509_fail(STATUS_INVALID, "use the certificate chain");
         }
     }
     return fail(STATUS_INVALID, "the certificate chain has more than %d certificates",
@@ -183,12 +173,12 @@ static struct status load_key(SSL_CTX *ssl, struct slice pem)
     EVP_PKEY *key = PEM_read_bio_PrivateKey(bio, NULL, NULL, (void *)(uintptr_t) "");
     BIO_free(bio);
     if (key == NULL) {
-        return fail_openssl(STATUS_INVALID, "read the private key");
+        return x509_fail(STATUS_INVALID, "read the private key");
     }
     int used = SSL_CTX_use_PrivateKey(ssl, key);
     EVP_PKEY_free(key);
     if (used != 1) {
-        return fail_openssl(STATUS_INVALID, "use the private key with its certificate");
+        return x509_fail(STATUS_INVALID, "use the private key with its certificate");
     }
     return OK;
 }
@@ -331,7 +321,7 @@ struct status tls_context_create(const struct tls_options *options, struct tls_c
     context->ssl = SSL_CTX_new(TLS_method());
     struct status status = OK;
     if (context->ssl == NULL || !set_protocol(context->ssl, options->version_1_2_allowed)) {
-        status = fail_openssl(STATUS_NO_MEMORY, "make a TLS context");
+        status = x509_fail(STATUS_NO_MEMORY, "make a TLS context");
     }
     if (!failed(status) && options->times_ignored) {
         (void)X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context->ssl),

@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "query_records.h"
 #include "search/search_time.h"
 #include "selection_private.h"
@@ -414,13 +415,6 @@ static void examine_successors(struct pruning *pruning, const struct index_key *
 
 /* ---- Dead letters ---- */
 
-static int compare_times(const void *left, const void *right)
-{
-    const uint64_t l = *(const uint64_t *)left;
-    const uint64_t r = *(const uint64_t *)right;
-    return (l > r) - (l < r);
-}
-
 static void note_suspects(void *context, size_t word, const uint64_t times_ms[64])
 {
     struct pruning *pruning = context;
@@ -428,7 +422,7 @@ static void note_suspects(void *context, size_t word, const uint64_t times_ms[64
     for (uint64_t left = pruning->set[word]; left != 0;) {
         unsigned bit = bit_take(&left);
         if (bsearch(&times_ms[bit], retried->data, retried->size / sizeof(uint64_t),
-                    sizeof(uint64_t), compare_times) != NULL) {
+                    sizeof(uint64_t), numbers_order) != NULL) {
             pruning->suspects[word] |= UINT64_C(1) << bit;
         }
     }
@@ -441,7 +435,7 @@ static void examine_retried(struct pruning *pruning, const struct record_query *
     if (retried->size == 0) {
         return;
     }
-    qsort(retried->data, retried->size / sizeof(uint64_t), sizeof(uint64_t), compare_times);
+    qsort(retried->data, retried->size / sizeof(uint64_t), sizeof(uint64_t), numbers_order);
     pruning->suspects = selection_new_set(selection);
     selection_times(selection, pruning->set, pruning, note_suspects);
     examine_each(pruning, pruning->suspects, selection->word_count, query);

@@ -8,6 +8,7 @@
 #include <ctype.h>
 #include <stdio.h>
 
+#include "base/array.h"
 #include "cef_line.h"
 #include "line_kind.h"
 #include "line_reader.h"
@@ -30,12 +31,7 @@ void siem_rows_append(struct buffer *value, const void *bytes, size_t size)
 
 static bool is_placeholder(struct slice value)
 {
-    for (size_t i = 0; i < COUNT(placeholders); i++) {
-        if (slice_is(value, placeholders[i])) {
-            return true;
-        }
-    }
-    return value.size == 0;
+    return value.size == 0 || texts_have(placeholders, COUNT(placeholders), value);
 }
 
 /* "192.0.2.1:40312" and "[2001:db8::1]:40312": each connection of a host has another port. */

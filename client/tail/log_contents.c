@@ -340,18 +340,12 @@ static struct status visit_export(struct walk *walk, enum log_kind kind)
 
 /* ---------------------------------------------------------------------------------------- members */
 
-static const char *name_of(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-    return slash == NULL ? path : slash + 1;
-}
-
 /* What file managers leave in a folder. macOS adds a twin of each file, with "._" in front. */
 static bool is_litter(const char *path)
 {
     static const char *const names[] = {".DS_Store", ".localized", ".directory", "Thumbs.db",
                                         "desktop.ini"};
-    const struct slice name = slice_of(name_of(path));
+    const struct slice name = slice_of(basename(path));
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         if (slice_is(name, names[i])) {
             return true;
@@ -414,7 +408,7 @@ static bool is_left_out(struct walk *walk)
         walk->litter_count += is_counted;
         return true;
     }
-    if (is_hidden(is_named ? name_of(member->path) : member->path)) {
+    if (is_hidden(is_named ? basename(member->path) : member->path)) {
         walk->hidden_count += is_counted && member->head.size > 0;
         return true;
     }

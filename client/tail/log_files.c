@@ -25,12 +25,6 @@
 #define STAMP "@00000000T000000" /* In the names of pushed files. */
 #define STAMP_TEXT "0000-00-00T00:00:00Z"
 
-static const char *name_of(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-    return slash == NULL ? path : slash + 1;
-}
-
 /* The stem is the part of the name that all files of one log share. */
 static void set_stem(struct log_files *files, const char *name)
 {
@@ -50,8 +44,8 @@ static void set_stem(struct log_files *files, const char *name)
 struct status log_files_init(struct log_files *files, const char *path, const char *checkpoint_path)
 {
     const char *slash = strrchr(path, '/');
-    const char *name = name_of(path);
-    const char *own = checkpoint_path == NULL ? "" : name_of(checkpoint_path);
+    const char *name = basename(path);
+    const char *own = checkpoint_path == NULL ? "" : basename(checkpoint_path);
     struct stat info;
     size_t folder_size = slash == NULL ? 0 : (size_t)(slash - path);
     *files = (struct log_files){0};

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/hex.h"
 #include "base/secret.h"
 #include "catalogue/access.h"
@@ -489,12 +490,7 @@ static bool leads_to_manual(const char *path)
 {
     static const char *const paths[] = {"/manual", "/manual/", "/docs",
                                         "/docs/",  "/help",    "/help/"};
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
-        if (strcmp(path, paths[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return texts_have(paths, sizeof paths / sizeof paths[0], slice_of(path));
 }
 
 static void say_word(struct web_answer *answer, bool good, const char *word)

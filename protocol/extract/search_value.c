@@ -8,7 +8,6 @@
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 #include "base/clock.h"
 #include "base/text.h"
@@ -43,8 +42,7 @@ static const struct joint_key {
 
 static bool is_named(struct slice text, const char *name)
 {
-    return name != NULL && text.size == strlen(name) &&
-           strncasecmp(text.data, name, text.size) == 0;
+    return name != NULL && slice_is_caseless(text, name);
 }
 
 /* Its name is NULL if there is no such key. */

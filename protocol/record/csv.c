@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 
 /* Signs of full width count as the others in Japanese spreadsheets. */
@@ -52,16 +53,6 @@ bool csv_text(struct buffer *out, struct slice text, const char *end)
     return done && buffer_try_print(out, "\"%s", end);
 }
 
-static bool is_among(const struct slice *names, size_t count, struct slice name)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (slice_equal_caseless(names[i], name)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool csv_recipients(struct buffer *out, const struct message_record *record)
 {
     const struct slice *accepted = record->recipients.items;
@@ -71,7 +62,7 @@ bool csv_recipients(struct buffer *out, const struct message_record *record)
     bool done = true;
     for (size_t i = 0; i < count + record->outcomes.count && done; i++) {
         struct slice name = i < count ? accepted[i] : outcomes[i - count].recipient;
-        if (name.size > 0 && (i < count || !is_among(accepted, count, name))) {
+        if (name.size > 0 && (i < count || !slices_have_caseless(accepted, count, name))) {
             done = buffer_try_print(out, "%s%.*s", named > 0 ? ", " : "", SLICE_ARG(name));
             named++;
         }

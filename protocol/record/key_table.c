@@ -6,7 +6,8 @@
 #include "protocol/key_table.h"
 
 #include <string.h>
-#include <strings.h>
+
+#include "base/text.h"
 
 #define KEY_ROW(constant, number, pair_name, in_text, key_form, key_level, key_example, ...)       \
     {.kind = RECORD_KEY_##constant,                                                                \
@@ -82,8 +83,7 @@ bool key_row_takes(const struct key_row *row, struct slice value)
 
 static bool is_named(struct slice text, const char *name)
 {
-    return name != NULL && text.size == strlen(name) &&
-           strncasecmp(text.data, name, text.size) == 0;
+    return name != NULL && slice_is_caseless(text, name);
 }
 
 /* "domain" is one key's name in a text, and another's in pairs. */

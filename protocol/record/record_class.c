@@ -5,6 +5,9 @@
  */
 #include "protocol/record.h"
 
+#include "base/array.h"
+#include "protocol/record_outcome.h"
+
 /* The worst stands last. */
 enum record_class {
     CLASS_CLEAN,
@@ -57,38 +60,28 @@ bool record_is_threat(const struct message_record *record)
     return record_class(record) == names[CLASS_THREAT];
 }
 
-static bool says(struct slice text, enum message_disposition disposition)
-{
-    return slice_equal(text, slice_of(message_disposition_name(disposition)));
-}
-
 static bool gave_up_all_recipients(const struct message_record *record)
 {
     const struct message_outcome *outcomes = record->outcomes.items;
     size_t left = 0;
     for (size_t i = 0; i < record->outcomes.count; i++) {
-        if (says(outcomes[i].disposition, MESSAGE_SPLIT)) {
+        if (message_disposition_is(outcomes[i].disposition, MESSAGE_SPLIT)) {
             left++;
-        } else if (!says(outcomes[i].disposition, MESSAGE_REJECTED)) {
+        } else if (!message_disposition_is(outcomes[i].disposition, MESSAGE_REJECTED)) {
             return false;
         }
     }
     struct slice overall = record->overall.disposition;
-    bool went_on =
-        record->deliveries.count > 0 || (overall.size > 0 && !says(overall, MESSAGE_SPLIT));
+    bool went_on = record->deliveries.count > 0 ||
+                   (overall.size > 0 && !message_disposition_is(overall, MESSAGE_SPLIT));
     bool kept_unlisted = record->recipient_count > left && went_on;
-    return (left > 0 || says(record->disposition, MESSAGE_SPLIT)) && !kept_unlisted;
+    return (left > 0 || message_disposition_is(record->disposition, MESSAGE_SPLIT)) &&
+           !kept_unlisted;
 }
 
 bool record_has_passed_on(const struct message_record *record, struct slice finding)
 {
-    const struct slice *findings = record->passed_on.items;
-    for (size_t i = 0; i < record->passed_on.count; i++) {
-        if (slice_equal(findings[i], finding)) {
-            return true;
-        }
-    }
-    return false;
+    return slices_have(record->passed_on.items, record->passed_on.count, finding);
 }
 
 bool record_is_replaced(const struct message_record *record)

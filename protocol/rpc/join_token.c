@@ -68,14 +68,6 @@ static void append_bytes(const struct join_token *token, struct buffer *out)
     buffer_append(out, crc_bytes, sizeof(crc_bytes));
 }
 
-static void wipe_and_release(struct buffer *bytes)
-{
-    if (bytes->data != NULL) {
-        secret_wipe(bytes->data, bytes->capacity);
-    }
-    buffer_release(bytes);
-}
-
 struct status join_token_format(const struct join_token *token, struct buffer *out)
 {
     if (token->address_count == 0 || token->address_count > RPC_JOIN_TOKEN_ADDRESSES_MAX) {
@@ -96,7 +88,7 @@ struct status join_token_format(const struct join_token *token, struct buffer *o
     append_bytes(token, &bytes);
     buffer_append(out, token->named ? PREFIX : PREFIX_BARE, PREFIX_SIZE);
     bool done = base64url_encode(buffer_slice(&bytes), out);
-    wipe_and_release(&bytes);
+    secret_wipe_buffer(&bytes);
     if (!done) {
         out->size = size_before;
         return fail(STATUS_NO_MEMORY, "format a join token");
@@ -184,7 +176,7 @@ struct status join_token_parse(struct slice text, struct join_token *out)
         out->named = named;
         status = parse_bytes((const uint8_t *)bytes.data, bytes.size, out);
     }
-    wipe_and_release(&bytes);
+    secret_wipe_buffer(&bytes);
     if (failed(status)) {
         secret_wipe(out, sizeof(*out));
     }

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "access_log.h"
+#include "base/text.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/affected.h"
@@ -184,12 +185,6 @@ static void describe_flow(struct note *note, const void *params)
     note->entry.until_ms = query->until_ms;
 }
 
-static bool has_text(const struct buffer *buffer, const struct buffer *part)
-{
-    return part->size == 0 ||
-           (buffer->size > 0 && memmem(buffer->data, buffer->size, part->data, part->size) != NULL);
-}
-
 /* Whose mail it is stands in the entry, because the record may be deleted before the review. */
 static void describe_message(struct note *note, const void *params)
 {
@@ -212,7 +207,7 @@ static void describe_message(struct note *note, const void *params)
         }
         buffer_clear(&recipients);
         note->is_incomplete |= !csv_recipients(&recipients, record);
-        if (!has_text(&note->target, &recipients)) {
+        if (!slice_contains(buffer_slice(&note->target), buffer_slice(&recipients))) {
             add(note, slice_of("to"), buffer_slice(&recipients));
         }
     }

@@ -5,6 +5,7 @@
  */
 #include "convicted_files.h"
 
+#include "base/array.h"
 #include "merge/file_withdrawal.h"
 #include "protocol/record_names.h"
 #include "protocol/search_terms.h"
@@ -22,12 +23,9 @@ static struct slice first_threat(const struct message_record *record)
 
 static bool has_verdict(const struct message_record *message, const struct message_record *verdict)
 {
-    const struct slice *all = message->verdicts.items;
-    bool found = false;
-    for (size_t i = 0; i < message->verdicts.count && verdict->verdicts.count > 0; i++) {
-        found |= slice_equal(all[i], *(const struct slice *)verdict->verdicts.items);
-    }
-    return found;
+    return verdict->verdicts.count > 0 &&
+           slices_have(message->verdicts.items, message->verdicts.count,
+                       verdict->verdicts.items[0]);
 }
 
 static void remove_verdict(struct codec_list *verdicts, struct slice verdict)

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/number.h"
@@ -225,11 +226,6 @@ static size_t unite(struct arena *arena, struct codec_list *list, struct codec_l
     return lacking_count;
 }
 
-/* For texts, and for structs that begin with their name. */
-static int compare_names(const void *left, const void *right)
-{
-    return slice_compare(*(const struct slice *)left, *(const struct slice *)right);
-}
 _Static_assert(offsetof(struct rpc_wave_person, person) + offsetof(struct rpc_wave_list, list) +
                        offsetof(struct rpc_triage_guess, code) ==
                    0,
@@ -269,7 +265,7 @@ static void merge_people(struct arena *arena, struct rpc_wave_list *kept,
     struct codec_list rows = later->rows;
     const size_t lacking_count =
         unite(arena, &rows, kept->rows,
-              (struct list_kind){sizeof(struct rpc_wave_person), WAVE_PEOPLE_MAX, compare_names});
+              (struct list_kind){sizeof(struct rpc_wave_person), WAVE_PEOPLE_MAX, slices_order});
     kept->rows = rows;
     kept->cut |= later->cut || rows.count < later->rows.count + lacking_count;
     kept->people =
@@ -315,7 +311,7 @@ static void merge_lists(struct arena *arena, struct codec_list *kept, struct cod
         merge_list(arena, (struct rpc_wave_list *)kept->items + i, later);
     }
     (void)unite(arena, kept, later,
-                (struct list_kind){sizeof(struct rpc_wave_list), WAVE_LISTS_MAX, compare_names});
+                (struct list_kind){sizeof(struct rpc_wave_list), WAVE_LISTS_MAX, slices_order});
 }
 
 /* Where a wave keeps only some of its messages, the counts are the least that is certain. */
@@ -341,12 +337,12 @@ void wave_case_merge(struct arena *arena, struct rpc_wave *kept, const struct rp
     merge_messages(arena, kept, later);
     merge_lists(arena, &kept->lists, omit_deleted(arena, kept->lists, later->lists));
     (void)unite(arena, &kept->malware, later->malware,
-                (struct list_kind){sizeof(struct slice), TRIAGE_MALWARE_MAX, compare_names});
+                (struct list_kind){sizeof(struct slice), TRIAGE_MALWARE_MAX, slices_order});
     (void)unite(
         arena, &kept->guesses, later->guesses,
-        (struct list_kind){sizeof(struct rpc_triage_guess), TRIAGE_GUESSES_MAX, compare_names});
+        (struct list_kind){sizeof(struct rpc_triage_guess), TRIAGE_GUESSES_MAX, slices_order});
     (void)unite(arena, &kept->left, later->left,
-                (struct list_kind){sizeof(struct slice), WAVE_LEFT_MAX, compare_names});
+                (struct list_kind){sizeof(struct slice), WAVE_LEFT_MAX, slices_order});
     kept->has_left = kept->has_left && later->has_left && kept->left.count < WAVE_LEFT_MAX;
     if (later->first_ms < kept->first_ms) {
         kept->first_ms = later->first_ms;

@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -64,11 +65,6 @@ static struct codec_list keep_addresses(struct walk *walk, struct codec_list tex
     return (struct codec_list){copies, count};
 }
 
-static int compare_texts(const void *left, const void *right)
-{
-    return slice_compare(*(const struct slice *)left, *(const struct slice *)right);
-}
-
 void wave_set_sort(struct codec_list *texts)
 {
     struct slice *items = texts->items;
@@ -76,7 +72,7 @@ void wave_set_sort(struct codec_list *texts)
     if (texts->count == 0) {
         return;
     }
-    qsort(items, texts->count, sizeof *items, compare_texts);
+    qsort(items, texts->count, sizeof *items, slices_order);
     for (size_t i = 1; i < texts->count; i++) {
         if (!slice_equal(items[count - 1], items[i])) {
             items[count++] = items[i];
@@ -87,8 +83,7 @@ void wave_set_sort(struct codec_list *texts)
 
 bool wave_set_has(struct codec_list set, struct slice text)
 {
-    return set.count > 0 &&
-           bsearch(&text, set.items, set.count, sizeof text, compare_texts) != NULL;
+    return set.count > 0 && bsearch(&text, set.items, set.count, sizeof text, slices_order) != NULL;
 }
 
 /* ---- What tells ---- */

@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "catalogue/cloud_calls.h"
 #include "https/json_read.h"
 #include "https/reason.h"
@@ -277,16 +278,6 @@ static const char *const passing_errors[] = {
     "version_conflict_engine_exception",
 };
 
-static bool is_one_of(const char *type, const char *const *names, size_t count)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (strcmp(type, names[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void read_error(struct bundle *bundle, struct bundle_entity *entity, const json_t *result)
 {
     const json_t *error = json_object_get(result, "error");
@@ -300,9 +291,10 @@ static void read_error(struct bundle *bundle, struct bundle_entity *entity, cons
     if (!failed(bundle->first_error)) {
         bundle->first_error = reason;
     }
-    entity->put_off =
-        is_one_of(type, passing_errors, sizeof passing_errors / sizeof passing_errors[0]);
-    bool known = is_one_of(type, final_errors, sizeof final_errors / sizeof final_errors[0]);
+    entity->put_off = texts_have(passing_errors, sizeof passing_errors / sizeof passing_errors[0],
+                                 slice_of(type));
+    bool known =
+        texts_have(final_errors, sizeof final_errors / sizeof final_errors[0], slice_of(type));
     if (!entity->put_off && (known || entity->left_out + 1 >= BUNDLE_LEFT_OUT_MAX)) {
         settle_rejected(bundle, entity, reason);
     }

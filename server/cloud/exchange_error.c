@@ -7,6 +7,8 @@
 
 #include <stddef.h>
 
+#include "base/array.h"
+
 bool exchange_error_ends_token(struct slice code)
 {
     static const char *const codes[] = {
@@ -14,10 +16,5 @@ bool exchange_error_ends_token(struct slice code)
         "wrong_region",     "tenant_disabled", "device_registered",
         "enrolment_failed", "connector_token", "connector_earlier",
     };
-    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++) {
-        if (slice_equal(code, slice_of(codes[i]))) {
-            return true;
-        }
-    }
-    return false;
+    return texts_have(codes, sizeof codes / sizeof codes[0], code);
 }

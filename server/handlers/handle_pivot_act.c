@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "action_request.h"
+#include "base/array.h"
 #include "case_view.h"
 #include "catalogue/actions.h"
 #include "cloud/cloud_pivot.h"
@@ -83,15 +84,6 @@ static struct status values_asked(struct call *call, const struct rpc_pivot_hist
     return OK;
 }
 
-static bool is_listed(const struct codec_list *values, struct slice value)
-{
-    bool found = false;
-    for (size_t i = 0; i < values->count && !found; i++) {
-        found = slice_equal(((const struct slice *)values->items)[i], value);
-    }
-    return found;
-}
-
 /* A case cannot hold a sender, so it also has the actions on senders at its domains. */
 static bool is_at_listed_domain(const struct codec_list *values, const struct action_view *action)
 {
@@ -101,7 +93,8 @@ static bool is_at_listed_domain(const struct codec_list *values, const struct ac
     const char *at =
         is_address && action->value.size > 0 ? memrchr(bytes, '@', action->value.size) : NULL;
     return at != NULL &&
-           is_listed(values, (struct slice){at + 1, action->value.size - (size_t)(at + 1 - bytes)});
+           slices_have(values->items, values->count,
+                       (struct slice){at + 1, action->value.size - (size_t)(at + 1 - bytes)});
 }
 
 struct status action_history(struct call *call, struct rpc_pivot_history params,
@@ -118,7 +111,7 @@ struct status action_history(struct call *call, struct rpc_pivot_history params,
     }
     for (size_t i = 0; i < actions.count && !view.more && !failed(status); i++) {
         const struct action_view *action = (const struct action_view *)actions.items + i;
-        const bool is_asked = is_listed(&values, action->value) ||
+        const bool is_asked = slices_have(values.items, values.count, action->value) ||
                               (params.value.size == 0 && is_at_listed_domain(&values, action));
         view.more = is_asked && view.actions.count == PIVOT_ROWS_MAX;
         if (is_asked && !view.more) {

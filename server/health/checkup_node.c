@@ -14,6 +14,7 @@
 #include <unistd.h>
 #include <uv.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/x509.h"
 #include "node/root_secret.h"
@@ -116,13 +117,6 @@ void checkup_node(struct daemon *daemon, struct findings *findings)
 
 /* ---- The disk ---- */
 
-static int compare_u64(const void *a, const void *b)
-{
-    uint64_t left = *(const uint64_t *)a;
-    uint64_t right = *(const uint64_t *)b;
-    return (left > right) - (left < right);
-}
-
 static struct status time_syncs(int fd, uint64_t us[SYNC_ROUNDS])
 {
     static const char page[SYNC_SIZE];
@@ -150,7 +144,7 @@ void checkup_sync(const char *folder, struct sync_seen *seen)
     (void)unlink(path); /* At once: nothing is left of it, whatever happens. */
     seen->status = time_syncs(fd, us);
     (void)close(fd);
-    qsort(us, SYNC_ROUNDS, sizeof us[0], compare_u64);
+    qsort(us, SYNC_ROUNDS, sizeof us[0], numbers_order);
     seen->median_us = us[SYNC_ROUNDS / 2];
     seen->worst_us = us[SYNC_ROUNDS - 1];
 }

@@ -10,6 +10,7 @@
 
 #include "appliance_list.h"
 #include "arrivals.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalogue/imports.h"
@@ -117,12 +118,7 @@ struct named_feeds {
 /* False if the feed is among them, or there is no room. */
 static bool name_feed(struct named_feeds *named, struct slice feed)
 {
-    for (size_t i = 0; i < named->count; i++) {
-        if (slice_equal(named->items[i], feed)) {
-            return false;
-        }
-    }
-    if (named->count == SILENT_FEEDS_MAX) {
+    if (slices_have(named->items, named->count, feed) || named->count == SILENT_FEEDS_MAX) {
         return false;
     }
     named->items[named->count++] = feed;

@@ -116,14 +116,6 @@ static void detach(struct http_call *call)
     call->lost = false;
 }
 
-static void wipe(struct buffer *received)
-{
-    if (received->data != NULL) {
-        secret_wipe(received->data, received->capacity);
-    }
-    buffer_release(received);
-}
-
 static void finish_call(struct http_call *call, CURLcode code)
 {
     struct http_response response = {
@@ -151,7 +143,7 @@ static void finish_call(struct http_call *call, CURLcode code)
     call->received = (struct buffer){0};
     response.body = buffer_slice(&received);
     call->done(call, &response);
-    wipe(&received);
+    secret_wipe_buffer(&received);
 }
 
 static void finish_calls(struct http_client *client)
@@ -401,7 +393,7 @@ void http_cancel(struct http_call *call)
         return;
     }
     detach(call);
-    wipe(&call->received);
+    secret_wipe_buffer(&call->received);
 }
 
 /* ---- The client ---- */

@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#include "base/array.h"
+
 #define CASEBOOK_PREFIX "casebook-"
 #define UUID_SIZE 36U
 
@@ -55,12 +57,7 @@ struct slice investigate_casebook(const char *portal, struct slice cloud_id, str
 static bool needs_type(struct slice type)
 {
     static const char *const plain[] = {"ip", "ipv6", "domain", "sha256"};
-    for (size_t i = 0; i < sizeof plain / sizeof plain[0]; i++) {
-        if (slice_equal(type, slice_of(plain[i]))) {
-            return false;
-        }
-    }
-    return true;
+    return !texts_have(plain, sizeof plain / sizeof plain[0], type);
 }
 
 static void append_observable(struct buffer *url, const struct investigated *observable)

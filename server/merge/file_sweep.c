@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "message_inherit.h"
 #include "message_merge.h"
 #include "protocol/record_names.h"
@@ -139,16 +140,6 @@ void file_sweep_describe(const struct file_sweep *sweep, struct buffer *out)
 
 /* ---- Which messages lack the verdict ---- */
 
-static bool has_text(const struct codec_list *texts, struct slice text)
-{
-    for (size_t i = 0; i < texts->count; i++) {
-        if (slice_equal(((const struct slice *)texts->items)[i], text)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The verdicts that the message is to have. While a withdrawal holds, only a message that was
  * called malicious gets one. */
 static struct codec_list due_verdicts(const struct file_sweep *sweep, struct arena *arena,
@@ -158,7 +149,8 @@ static struct codec_list due_verdicts(const struct file_sweep *sweep, struct are
     const bool is_withdrawn = file_withdrawal_holds(sweep->withdrawal);
     size_t count = 0;
     for (size_t i = 0; i < sweep->verdict_count; i++) {
-        if (!is_withdrawn || has_text(&message->verdicts.any, sweep->verdicts[i])) {
+        if (!is_withdrawn ||
+            slices_have(message->verdicts.items, message->verdicts.count, sweep->verdicts[i])) {
             due[count++] = sweep->verdicts[i];
         }
     }
@@ -177,7 +169,8 @@ static bool lacks_verdict(struct codec_list due, const struct message_record *re
         return !record_verdicts_have(record->verdicts.items, record->verdicts.count, FILE_FINDING);
     }
     for (size_t i = 0; i < due.count; i++) {
-        if (!has_text(&record->verdicts.any, ((const struct slice *)due.items)[i])) {
+        if (!slices_have(record->verdicts.items, record->verdicts.count,
+                         ((const struct slice *)due.items)[i])) {
             return true;
         }
     }

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/number.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_tls.h"
@@ -264,22 +265,17 @@ struct item_rules {
     bool (*matters)(const struct message_record *record, size_t at);
 };
 
-static int compare_texts(const void *left, const void *right)
-{
-    return slice_compare(*(const struct slice *)left, *(const struct slice *)right);
-}
-
 /* Findings first: a list that is too long loses its end. */
 static int compare_verdicts(const void *left, const void *right)
 {
     int by_finding = (record_verdict_class(*(const struct slice *)left) == NULL) -
                      (record_verdict_class(*(const struct slice *)right) == NULL);
-    return by_finding != 0 ? by_finding : compare_texts(left, right);
+    return by_finding != 0 ? by_finding : slices_order(left, right);
 }
 
 static bool text_includes(const void *item, const void *less)
 {
-    return compare_texts(item, less) == 0;
+    return slices_order(item, less) == 0;
 }
 
 static bool is_equal_or_unknown(struct slice text, struct slice less)
@@ -390,7 +386,7 @@ static int compare_actions(const void *left, const void *right)
     if (l->recipients.count == 0 || r->recipients.count == 0) {
         return (l->recipients.count > 0) - (r->recipients.count > 0);
     }
-    return compare_texts(l->recipients.items, r->recipients.items);
+    return slices_order(l->recipients.items, r->recipients.items);
 }
 
 static bool action_includes(const void *item, const void *less)
@@ -437,11 +433,11 @@ static const struct item_rules event_rules = {sizeof(struct quarantine_event),
 static const struct item_rules action_rules = {sizeof(struct message_action), MESSAGE_ACTIONS_MAX,
                                                compare_actions, action_includes, NULL};
 static const struct item_rules recipient_rules = {sizeof(struct slice), MESSAGE_RECIPIENTS_MAX,
-                                                  compare_texts, text_includes, NULL};
+                                                  slices_order, text_includes, NULL};
 static const struct item_rules name_rules = {sizeof(struct slice), MESSAGE_ATTACHMENTS_MAX,
-                                             compare_texts, text_includes, NULL};
+                                             slices_order, text_includes, NULL};
 static const struct item_rules protocol_rules = {sizeof(struct slice), MESSAGE_PROTOCOLS_MAX,
-                                                 compare_texts, text_includes, NULL};
+                                                 slices_order, text_includes, NULL};
 static const struct item_rules verdict_rules = {sizeof(struct slice), MESSAGE_VERDICTS_MAX,
                                                 compare_verdicts, text_includes, verdict_matters};
 static const struct item_rules attachment_rules = {sizeof(struct message_attachment),

@@ -6,8 +6,8 @@
 #include "zone_shift.h"
 
 #include <stdlib.h>
-#include <strings.h>
 
+#include "base/text.h"
 #include "message_merge.h"
 
 #define QUARTER_MS INT64_C(900000)
@@ -79,8 +79,7 @@ static bool match_texts(const void *one, const void *other)
 {
     const struct slice *left = one;
     const struct slice *right = other;
-    return left->size == right->size &&
-           (left->size == 0 || strncasecmp(left->data, right->data, left->size) == 0);
+    return slice_equal_caseless(*left, *right);
 }
 
 static bool match_deliveries(const void *one, const void *other)

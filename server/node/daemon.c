@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/x509.h"
@@ -123,16 +124,6 @@ static bool was_vouched_for(const struct daemon *daemon, uint64_t node_id)
     return false;
 }
 
-static bool admitted_us(const struct identity *identity, uint64_t node_id)
-{
-    for (size_t i = 0; i < identity->member_count; i++) {
-        if (identity->members[i] == node_id) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* `*unnamed`: the state does not say, or has it as removed, and it may have joined again since. */
 static bool is_named(struct daemon *daemon, uint64_t node_id, bool *unnamed)
 {
@@ -144,7 +135,8 @@ static bool is_named(struct daemon *daemon, uint64_t node_id, bool *unnamed)
     *unnamed = status.code == STATUS_NOT_FOUND || (!failed(status) && !named);
     if (status.code == STATUS_NOT_FOUND) {
         status = store_members(daemon->store, &arena, &members);
-        named = !failed(status) && members.count == 0 && admitted_us(&daemon->identity, node_id);
+        named = !failed(status) && members.count == 0 &&
+                numbers_have(daemon->identity.members, daemon->identity.member_count, node_id);
     }
     arena_release(&arena);
     return named;

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/log.h"
@@ -336,20 +337,11 @@ struct status damage_save_contacts(const char *path, const struct codec_list *me
     return status;
 }
 
-static bool knows(const struct identity *identity, uint64_t node_id)
-{
-    for (size_t i = 0; i < identity->member_count; i++) {
-        if (identity->members[i] == node_id) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void take(struct identity *identity, const struct contact *contact)
 {
     struct ask_addresses *out = &identity->contacts;
-    if (identity->member_count < IDENTITY_MEMBERS_MAX && !knows(identity, contact->node_id)) {
+    if (identity->member_count < IDENTITY_MEMBERS_MAX &&
+        !numbers_have(identity->members, identity->member_count, contact->node_id)) {
         identity->members[identity->member_count++] = contact->node_id;
     }
     for (size_t i = 0; i < out->count; i++) {

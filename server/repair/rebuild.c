@@ -19,6 +19,7 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
@@ -157,12 +158,7 @@ static bool believe_member(void *context, uint64_t node_id)
 {
     const struct rebuild *rebuild = context;
     const struct identity *identity = &rebuild->daemon->identity;
-    for (size_t i = 0; i < identity->member_count; i++) {
-        if (identity->members[i] == node_id) {
-            return true;
-        }
-    }
-    return false;
+    return numbers_have(identity->members, identity->member_count, node_id);
 }
 
 /* Everybody, beginning with another one each time: who does not lead passes the question on to nobody,

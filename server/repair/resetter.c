@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "catalogue/maintenance.h"
 #include "cluster/leave.h"
 #include "cluster/standing.h"
@@ -112,12 +113,7 @@ static bool believe_member(void *context, uint64_t node_id)
 {
     const struct resetter *resetter = context;
     const struct identity *identity = &resetter->daemon->identity;
-    for (size_t i = 0; i < identity->member_count; i++) {
-        if (identity->members[i] == node_id) {
-            return true;
-        }
-    }
-    return false;
+    return numbers_have(identity->members, identity->member_count, node_id);
 }
 
 static struct status ask(struct resetter *resetter)

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "archive/archive_reach.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "catalogue/requests.h"
 #include "search/message_copies.h"
@@ -456,13 +457,6 @@ struct removing {
     size_t count;
 };
 
-static int compare_sequences(const void *left, const void *right)
-{
-    const uint64_t l = *(const uint64_t *)left;
-    const uint64_t r = *(const uint64_t *)right;
-    return (l > r) - (l < r);
-}
-
 static bool remove_listed(void *context, size_t word, uint64_t bit, uint64_t sequence)
 {
     struct removing *removing = context;
@@ -481,7 +475,7 @@ static void remove_partial(struct archive_reach *reach, struct search_set *set)
     struct removing removing = {set->messages, (void *)partial->data,
                                 partial->size / sizeof(uint64_t)};
     if (removing.count > 0) {
-        qsort(removing.sequences, removing.count, sizeof(uint64_t), compare_sequences);
+        qsort(removing.sequences, removing.count, sizeof(uint64_t), numbers_order);
         (void)selection_each(&set->selection, set->messages, &removing, remove_listed);
     }
 }

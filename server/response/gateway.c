@@ -6,10 +6,10 @@
 #include "gateway.h"
 
 #include <stdlib.h>
-#include <strings.h>
 #include <time.h>
 
 #include "appliance/rest.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "catalogue/appliance_calls.h"
 #include "gateway_reply.h"
@@ -196,12 +196,7 @@ struct status dictionary_read(struct visit *visit, struct dictionary_place place
 
 bool dictionary_has(const struct dictionary *dictionary, struct slice term)
 {
-    for (size_t i = 0; i < dictionary->term_count; i++) {
-        if (slice_equal(dictionary->terms[i], term)) {
-            return true;
-        }
-    }
-    return false;
+    return slices_have(dictionary->terms, dictionary->term_count, term);
 }
 
 static struct status change_term(struct visit *visit, struct dictionary_place place,
@@ -260,7 +255,7 @@ struct status gateway_read_filters(struct visit *visit, struct arena *arena, str
 
 bool quarantine_is_called_spam(struct slice name)
 {
-    return name.size == strlen(REMEDY_SPAM) && strncasecmp(name.data, REMEDY_SPAM, name.size) == 0;
+    return slice_is_caseless(name, REMEDY_SPAM);
 }
 
 static struct slice without_mark(struct slice name)

@@ -8,6 +8,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "catalogue/appliance_calls.h"
 #include "catalogue/quarantines.h"
@@ -20,12 +21,7 @@
 
 static bool has_recipient(const struct quarantine_row *row, struct slice recipient)
 {
-    for (size_t i = 0; i < row->recipient_count; i++) {
-        if (slice_equal_caseless(row->recipients[i], recipient)) {
-            return true;
-        }
-    }
-    return false;
+    return slices_have_caseless(row->recipients, row->recipient_count, recipient);
 }
 
 enum agreement { AGREEMENT_NO, AGREEMENT_UNKNOWN, AGREEMENT_YES };

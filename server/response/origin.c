@@ -5,8 +5,6 @@
  */
 #include "origin.h"
 
-#include <strings.h>
-
 #include "base/clock.h"
 #include "base/text.h"
 #include "store/appliance.h"
@@ -46,8 +44,7 @@ struct status origins_load(struct store *store, struct arena *arena, struct orig
 
 static bool is_same(struct slice one, struct slice other)
 {
-    return one.size > 0 && one.size == other.size &&
-           strncasecmp(one.data, other.data, one.size) == 0;
+    return one.size > 0 && slice_equal_caseless(one, other);
 }
 
 /* An IP address is no host name: its last label is a number. */

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "catalogue/search_text.h"
 #include "health/arrivals.h"
@@ -127,12 +128,8 @@ static bool is_listed(const struct resolver *resolver, struct slice serial)
 /* False if it is there already, or does not fit. */
 static bool add_serial(struct serials *serials, struct slice serial)
 {
-    for (size_t i = 0; i < serials->count; i++) {
-        if (slice_equal(serials->items[i], serial)) {
-            return false;
-        }
-    }
-    if (serials->count == SEARCH_VALUES_MAX) {
+    if (slices_have(serials->items, serials->count, serial) ||
+        serials->count == SEARCH_VALUES_MAX) {
         return false;
     }
     serials->items[serials->count++] = serial;

@@ -10,6 +10,7 @@
 #include <sys/resource.h>
 
 #include "base/alloc.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/gate.h"
 #include "base/log.h"
@@ -119,12 +120,7 @@ void rpc_doors_destroy(struct rpc_doors *doors)
 
 static bool is_member(const struct rpc_doors *doors, uint64_t source)
 {
-    for (size_t i = 0; i < doors->member_count; i++) {
-        if (doors->members[i] == source) {
-            return true;
-        }
-    }
-    return false;
+    return numbers_have(doors->members, doors->member_count, source);
 }
 
 static bool turn_away(struct rpc_doors *doors, uint64_t source)

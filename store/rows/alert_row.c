@@ -7,6 +7,7 @@
 
 #include <endian.h>
 
+#include "base/array.h"
 #include "base/text.h"
 #include "command_fields.h"
 
@@ -42,19 +43,9 @@ bool alert_grows(const struct alert_view *alert, uint64_t now_ms)
     return alert->done_ms == 0 && now_ms < alert->raised_ms + ALERT_GROWS_MS;
 }
 
-static bool has_person(const struct codec_list *people, struct slice person)
-{
-    for (size_t i = 0; i < people->count; i++) {
-        if (slice_equal_caseless(((const struct slice *)people->items)[i], person)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool add_person(struct alert_finding *sum, struct slice person, struct arena *arena)
 {
-    if (has_person(&sum->people, person)) {
+    if (slices_have_caseless(sum->people.items, sum->people.count, person)) {
         return true;
     }
     if (sum->people.count == STORE_ALERT_PEOPLE_MAX) {

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "store/command.h"
 
 static const struct codec_field entry_access_fields[] = {
@@ -147,13 +148,7 @@ bool entry_is_manager(const struct entry_access *access)
 
 bool entry_is_proven(const struct entries_view *view, const struct appliance_entry *entry)
 {
-    const struct slice *releases = view->proven.items;
-    for (size_t i = 0; i < view->proven.count; i++) {
-        if (slice_equal(releases[i], entry->look.release)) {
-            return true;
-        }
-    }
-    return false;
+    return slices_have(view->proven.items, view->proven.count, entry->look.release);
 }
 
 unsigned entry_refuses_join(const struct entries_view *view, struct slice serial, bool unchecked)

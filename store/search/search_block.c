@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "rows/record_store.h"
 
 #define HASH_SEED UINT64_C(0x6d7573746572)
@@ -30,13 +31,6 @@ uint64_t search_block_first(uint64_t block)
 static uint64_t key_hash(const struct index_key *key)
 {
     return mix_hash(HASH_SEED + key->kind, key->value) & ~OFFSET_MASK;
-}
-
-static int compare_entries(const void *left, const void *right)
-{
-    uint64_t a = *(const uint64_t *)left;
-    uint64_t b = *(const uint64_t *)right;
-    return (a > b) - (a < b);
 }
 
 struct building {
@@ -81,7 +75,7 @@ static void sort_and_put(struct txn *txn, uint64_t block, struct building *build
 {
     uint64_t *words = (uint64_t *)(void *)building->entries.data;
     size_t count = building->entries.size / sizeof *words;
-    qsort(words + 2, count - 2, sizeof *words, compare_entries);
+    qsort(words + 2, count - 2, sizeof *words, numbers_order);
     words[0] = building->observed_min_ms;
     words[1] = building->observed_max_ms;
     for (size_t i = 0; i < count; i++) {
