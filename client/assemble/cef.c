@@ -38,7 +38,6 @@ struct cef {
     const char *cut_at;
     /* What was last not understood in the line, as a sample; empty if all was. */
     char unclear[MAIL_SAMPLE_SIZE];
-    bool no_memory;
     struct mail_draft draft;
 };
 
@@ -55,7 +54,7 @@ static void add(struct cef *cef, struct mail_event event)
     if (event.is_unclear) {
         note_unclear(cef, "verdict", event.kind == MAIL_FILE ? event.third : event.text);
     }
-    cef->no_memory = cef->no_memory || !mail_facts_add(&cef->facts, &event, cef->at_ms);
+    mail_facts_add(&cef->facts, &event, cef->at_ms);
 }
 
 /* Equals signs are escaped, by some releases twice. Valid until the next call. */
@@ -72,7 +71,7 @@ static struct slice plain(struct cef *cef, struct slice value)
             slashes++;
         }
         i += slashes > 0 && i + slashes < value.size && bytes[i + slashes] == '=' ? slashes : 0;
-        cef->no_memory = cef->no_memory || !buffer_try_append(&cef->texts, bytes + i, 1);
+        buffer_append(&cef->texts, bytes + i, 1);
     }
     return buffer_slice(&cef->texts);
 }
@@ -226,7 +225,7 @@ static void add_digests(struct cef *cef, const struct cef_entry *entry)
     if (digests.size + verdicts.size == 0) {
         return;
     }
-    cef->no_memory = cef->no_memory || !mail_unescape(entry->name, &name);
+    mail_unescape(entry->name, &name);
     file.text = buffer_slice(&name);
     for (;;) {
         file.more = (struct slice){0};
@@ -566,9 +565,7 @@ static struct status give_out(struct line_log *log, struct cef *cef, uint64_t st
                               uint64_t end_ms)
 {
     struct message_record *record = &cef->draft.record;
-    if (cef->no_memory || !mail_draft_build(&cef->draft, &cef->facts)) {
-        return fail(STATUS_NO_MEMORY, "work out the record of a message");
-    }
+    mail_draft_build(&cef->draft, &cef->facts);
     record->serial = own_serial(log, cef);
     record->mid = number_of(cef, "ESAMID");
     record->start_ms = start_ms;
@@ -604,7 +601,6 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     }
     buffer_clear(&cef->facts.bytes);
     cef->facts = (struct mail_facts){.bytes = cef->facts.bytes, .cut = was_cut};
-    cef->no_memory = false;
     cef->unclear[0] = '\0';
     cef->at_ms = start_ms;
     add_origin(cef);

@@ -80,14 +80,8 @@ static struct status create_reader(const struct input_start *start,
 struct status input_create(const struct input_start *start, const struct mail_logs_options *options,
                            void *context, mail_record_fn on_record, struct input **out)
 {
-    struct input *input = alloc_try_zeroed(1, sizeof(*input));
-    struct mail_logs_options *resumed =
-        alloc_try_zeroed(1, sizeof(*resumed)); /* Large for a stack. */
-    if (input == NULL || resumed == NULL) {
-        free(input);
-        free(resumed);
-        return fail(STATUS_NO_MEMORY, "read a log");
-    }
+    struct input *input = alloc_zeroed(1, sizeof(*input));
+    struct mail_logs_options *resumed = alloc_zeroed(1, sizeof(*resumed)); /* Large for a stack. */
     *resumed = *options;
     struct status status = create_reader(start, resumed, context, on_record, input);
     free(resumed);
@@ -128,10 +122,7 @@ struct status input_flush(struct input *input)
 struct status input_checkpoint(struct input *input, uint64_t unsafe_position, uint64_t *position,
                                struct buffer *saved)
 {
-    struct mail_logs_contexts *contexts = alloc_try_zeroed(1, sizeof(*contexts));
-    if (contexts == NULL) {
-        return fail(STATUS_NO_MEMORY, "remember where a log is");
-    }
+    struct mail_logs_contexts *contexts = alloc_zeroed(1, sizeof(*contexts));
     *position = input->lines != NULL
                     ? line_log_checkpoint(input->lines, unsafe_position, contexts)
                     : mail_logs_checkpoint(input->mail_logs, unsafe_position, contexts);

@@ -174,15 +174,9 @@ struct status line_log_create(const struct line_format *format,
                               const struct mail_logs_options *options, uint64_t position,
                               void *context, mail_record_fn on_record, struct line_log **out)
 {
-    struct line_log *log = alloc_try_zeroed(1, sizeof(*log));
-    void *state = alloc_try_zeroed(1, format->state_size);
-    if (log == NULL || state == NULL) {
-        free(log);
-        free(state);
-        return fail(STATUS_NO_MEMORY, "read a log");
-    }
+    struct line_log *log = alloc_zeroed(1, sizeof(*log));
     log->format = format;
-    log->state = state;
+    log->state = alloc_zeroed(1, format->state_size);
     log->options = *options;
     log->on_record = on_record;
     log->record_context = context;

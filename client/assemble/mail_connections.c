@@ -95,7 +95,7 @@ void mail_connections_expire(struct mail_connections *all, uint64_t now_ms, uint
     }
 }
 
-/* The connection, added if it is not known. NULL when memory runs out. */
+/* The connection, added if it is not known. */
 static struct mail_connection *get(struct mail_connections *all, enum mail_direction direction,
                                    uint64_t id, const struct mail_moment *when)
 {
@@ -103,11 +103,8 @@ static struct mail_connection *get(struct mail_connections *all, enum mail_direc
     if (connection != NULL) {
         return connection;
     }
-    connection = alloc_try_zeroed(1, sizeof(*connection));
-    if (connection == NULL || !number_map_add(&all->by_id[direction], id, connection)) {
-        free(connection);
-        return NULL;
-    }
+    connection = alloc_zeroed(1, sizeof(*connection));
+    number_map_add(&all->by_id[direction], id, connection);
     connection->direction = direction;
     connection->id = id;
     connection->position = UINT64_MAX;
@@ -119,7 +116,7 @@ static struct mail_connection *get(struct mail_connections *all, enum mail_direc
     return connection;
 }
 
-static bool begin(struct mail_connections *all, const struct mail_event *event, uint64_t id,
+static void begin(struct mail_connections *all, const struct mail_event *event, uint64_t id,
                   const struct mail_moment *when)
 {
     enum mail_direction direction = event->kind == MAIL_ICID_NEW ? MAIL_INCOMING : MAIL_OUTGOING;
@@ -129,18 +126,15 @@ static bool begin(struct mail_connections *all, const struct mail_event *event, 
         forget(all, known); /* The appliance has begun to count anew. */
     }
     struct mail_connection *connection = get(all, direction, id, when);
-    if (connection == NULL) {
-        return false;
-    }
     connection->has_begun = true;
     connection->position = when->position;
     connection->first_ms = when->clock_ms;
     if (direction == MAIL_INCOMING) {
-        return mail_facts_add(&connection->facts, event, when->now_ms);
+        mail_facts_add(&connection->facts, event, when->now_ms);
+        return;
     }
     struct slice address = slice_cut(event->text, sizeof(connection->address) - 1);
-    return slice_to_text(address, connection->address, sizeof(connection->address)) ||
-           connection->address[0] == '\0';
+    (void)slice_to_text(address, connection->address, sizeof(connection->address));
 }
 
 bool mail_connections_concern(enum mail_event_kind kind)
@@ -150,11 +144,12 @@ bool mail_connections_concern(enum mail_event_kind kind)
            kind == MAIL_DCID_TLS || kind == MAIL_DCID_CLOSE;
 }
 
-bool mail_connections_take(struct mail_connections *all, const struct mail_event *event,
+void mail_connections_take(struct mail_connections *all, const struct mail_event *event,
                            uint64_t id, const struct mail_moment *when)
 {
     if (event->kind == MAIL_ICID_NEW || event->kind == MAIL_DCID_NEW) {
-        return begin(all, event, id, when);
+        begin(all, event, id, when);
+        return;
     }
     if (event->kind == MAIL_DCID_TLS) {
         struct mail_connection *known = number_map_find(&all->by_id[MAIL_OUTGOING], id);
@@ -162,7 +157,7 @@ bool mail_connections_take(struct mail_connections *all, const struct mail_event
             (void)slice_to_text(slice_cut(event->text, sizeof known->tls - 1), known->tls,
                                 sizeof known->tls);
         }
-        return true;
+        return;
     }
     enum mail_direction direction = event->kind == MAIL_DCID_CLOSE ? MAIL_OUTGOING : MAIL_INCOMING;
     if (event->kind == MAIL_ICID_CLOSE || event->kind == MAIL_DCID_CLOSE) {
@@ -170,23 +165,24 @@ bool mail_connections_take(struct mail_connections *all, const struct mail_event
         if (known != NULL) {
             forget(all, known);
         }
-        return true;
+        return;
     }
     if (id == 0 && number_map_find(&all->by_id[direction], id) == NULL) {
-        return true; /* ICID 0 stands for many, so none can be waited for. */
+        return; /* ICID 0 stands for many, so none can be waited for. */
     }
     struct mail_connection *connection = get(all, direction, id, when);
-    return connection != NULL && (connection->facts.bytes.size > FACTS_SIZE_MAX ||
-                                  mail_facts_add(&connection->facts, event, when->now_ms));
+    if (connection->facts.bytes.size <= FACTS_SIZE_MAX) {
+        mail_facts_add(&connection->facts, event, when->now_ms);
+    }
 }
 
-bool mail_connections_await(struct mail_connections *all, uint64_t id, uint64_t message_id,
+void mail_connections_await(struct mail_connections *all, uint64_t id, uint64_t message_id,
                             const struct mail_moment *when)
 {
     struct mail_connection *connection = get(all, MAIL_INCOMING, id, when);
-    return connection != NULL &&
-           (connection->waiting.size >= WAITING_SIZE_MAX ||
-            buffer_try_append(&connection->waiting, &message_id, sizeof(message_id)));
+    if (connection->waiting.size < WAITING_SIZE_MAX) {
+        buffer_append(&connection->waiting, &message_id, sizeof(message_id));
+    }
 }
 
 uint64_t mail_connections_position(const struct mail_connections *all, uint64_t floor)

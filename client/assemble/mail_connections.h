@@ -58,8 +58,8 @@ struct mail_moment {
     uint64_t clock_ms; /* mail_clock.steady_ms, as all other times here. */
 };
 
-/* What a line says about the connection `id`. False when memory runs out. */
-bool mail_connections_take(struct mail_connections *all, const struct mail_event *event,
+/* What a line says about the connection `id`. */
+void mail_connections_take(struct mail_connections *all, const struct mail_event *event,
                            uint64_t id, const struct mail_moment *when);
 
 /* NULL if it is not known. Counts as use. */
@@ -70,8 +70,8 @@ struct mail_connection *mail_connections_find(struct mail_connections *all,
 /* The ICID of the connection from an address that was used last; 0 if none of the recent ones is. */
 uint64_t mail_connections_last_from(const struct mail_connections *all, struct slice address);
 
-/* List a message as waiting for the incoming connection `id` to begin. False when memory runs out. */
-bool mail_connections_await(struct mail_connections *all, uint64_t id, uint64_t message_id,
+/* List a message as waiting for the incoming connection `id` to begin. */
+void mail_connections_await(struct mail_connections *all, uint64_t id, uint64_t message_id,
                             const struct mail_moment *when);
 
 /* Forget those not used for `idle_ms`. */

@@ -10,6 +10,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "mail_content.h"
 #include "mail_facts.h"
 #include "mail_origin.h"
@@ -42,14 +43,11 @@ static void add_delivery(struct mail_draft *draft, const struct mail_fact *fact,
         (struct message_delivery){.dcid = fact->id, .address = fact->third, .response = response};
 }
 
-/* Two texts of a fact with a blank between them. No data when memory runs out. */
+/* Two texts of a fact with a blank between them. */
 static struct slice joined(struct mail_draft *draft, struct slice one, struct slice other)
 {
     size_t size = one.size + 1 + other.size;
-    char *text = arena_try_alloc(&draft->arena, size, 1);
-    if (text == NULL) {
-        return (struct slice){0};
-    }
+    char *text = arena_alloc(&draft->arena, size, 1);
     for (size_t i = 0; i < 2; i++) {
         struct slice part = i == 0 ? one : other;
         if (part.size > 0) {
@@ -63,23 +61,20 @@ static struct slice joined(struct mail_draft *draft, struct slice one, struct sl
 /* ------------------------------------------------------------------------------------- outcomes */
 
 /* The line after "Message done" belongs to it. */
-static bool take_response(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_response(struct mail_draft *draft, const struct mail_fact *fact)
 {
     size_t count = draft->record.deliveries.count;
     if (count > 0 && draft->deliveries[count - 1].response.size == 0) {
         draft->deliveries[count - 1].response = fact->text;
     }
     mail_outcome_answer(draft, fact);
-    return true;
 }
 
 static void add_protocol(struct mail_draft *draft, struct slice protocol)
 {
     union codec_texts *list = &draft->record.tls_out;
-    bool is_new = protocol.size > 0 && protocol.size <= RECORD_WORD_SIZE_MAX;
-    for (size_t i = 0; is_new && i < list->count; i++) {
-        is_new = !slice_equal(draft->tls_out[i], protocol);
-    }
+    const bool is_new = protocol.size > 0 && protocol.size <= RECORD_WORD_SIZE_MAX &&
+                        !slices_have(draft->tls_out, list->count, protocol);
     if (is_new && list->count < MESSAGE_PROTOCOLS_MAX) {
         draft->tls_out[list->count++] = protocol;
     }
@@ -92,7 +87,7 @@ static bool is_to_quarantine(const struct mail_draft *draft, const struct mail_f
            (draft->transfer_dcid != 0 && draft->transfer_dcid == fact->id);
 }
 
-static bool take_delivery(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_delivery(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct mail_fact delivery = *fact;
     mail_fact_fill(&draft->record.from, fact, fact->text);
@@ -108,24 +103,21 @@ static bool take_delivery(struct mail_draft *draft, const struct mail_fact *fact
         add_protocol(draft, fact->fourth);
     }
     mail_outcome_settle(draft, &delivery, is_transfer ? MESSAGE_QUARANTINED : MESSAGE_DELIVERED);
-    return true;
 }
 
-static bool take_delivery_start(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_delivery_start(struct mail_draft *draft, const struct mail_fact *fact)
 {
     if (fact->flag || draft->transfer_dcid == fact->id) {
         draft->transfer_dcid = fact->flag ? fact->id : 0;
     }
-    return true;
 }
 
-static bool take_possible(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_possible(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct mail_fact delay = *fact;
     delay.text =
         joined(draft, slice_of("possible delivery, the next host may have it:"), fact->text);
     mail_outcome_settle(draft, &delay, MESSAGE_PENDING);
-    return delay.text.data != NULL;
 }
 
 /* Take a word off a list. At a separator, take that and return nothing. */
@@ -172,12 +164,7 @@ static uint64_t next_free_rid(const struct mail_draft *draft)
 
 static bool has_address(const struct mail_draft *draft, struct slice address)
 {
-    for (size_t i = 0; i < draft->record.recipients.count; i++) {
-        if (slice_equal(draft->recipients[i], address)) {
-            return true;
-        }
-    }
-    return false;
+    return slices_have(draft->recipients, draft->record.recipients.count, address);
 }
 
 static bool has_outcome(const struct mail_draft *draft, struct slice address)
@@ -192,7 +179,7 @@ static bool has_outcome(const struct mail_draft *draft, struct slice address)
 
 /* The log does not number the addresses. The first takes the alias's place, the others free ones. The
  * alias stays a recipient without an outcome, which tells a merge that it was replaced. */
-static bool take_alias(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_alias(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct slice rest = fact->text;
     struct slice number = fact->more;
@@ -212,7 +199,6 @@ static bool take_alias(struct mail_draft *draft, const struct mail_fact *fact)
             add_recipient(draft, next.recipient);
         }
     }
-    return true;
 }
 
 /* ------------------------------------------------------------------------------------- relations */
@@ -245,7 +231,7 @@ static void pass_findings_on(struct mail_draft *draft)
     }
 }
 
-static bool take_relation(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_relation(struct mail_draft *draft, const struct mail_fact *fact)
 {
     union message_relation_list *list = &draft->record.relations;
     size_t row = 0;
@@ -266,11 +252,10 @@ static bool take_relation(struct mail_draft *draft, const struct mail_fact *fact
     }
     if (list->count == MESSAGE_RELATIONS_MAX) {
         draft->record.cut = true;
-        return true;
+        return;
     }
     draft->relations[list->count++] = (struct message_relation){
         .relation = slice_of(relation_rows[row].relation), .mid = fact->id, .reason = fact->text};
-    return true;
 }
 
 /* ------------------------------------------------------------------------------------ beginnings */
@@ -288,7 +273,7 @@ static bool is_repeated(const struct mail_draft *draft, uint64_t rid, struct sli
     return false;
 }
 
-static bool take_envelope(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_envelope(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct message_record *record = &draft->record;
     bool names_origin = fact->is_inherited ? record->icid == 0 : !draft->has_returned;
@@ -305,15 +290,14 @@ static bool take_envelope(struct mail_draft *draft, const struct mail_fact *fact
                                        .at_ms = fact->at_ms};
         if (is_repeated(draft, fact->number, recipient)) {
             draft->repeated_count++;
-            return true;
+            return;
         }
         add_recipient(draft, recipient);
         mail_outcome_set(draft, fact->number, &next);
     }
-    return true;
 }
 
-static bool take_policy(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_policy(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_fact_fill(&draft->record.policy, fact, fact->text);
     if (slice_equal(fact->more, slice_of("inbound"))) {
@@ -321,64 +305,57 @@ static bool take_policy(struct mail_draft *draft, const struct mail_fact *fact)
     } else if (slice_equal(fact->more, slice_of("outbound"))) {
         mail_fact_fill(&draft->record.direction, fact, slice_of("outgoing"));
     }
-    return true;
 }
 
-static bool take_tls(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_tls(struct mail_draft *draft, const struct mail_fact *fact)
 {
     draft->record.tls = joined(draft, fact->text, fact->more);
-    return draft->record.tls.data != NULL;
 }
 
-/* False when memory runs out. */
-static bool take_file(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_file(struct mail_draft *draft, const struct mail_fact *fact)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal;
     bool sound = record_key_normalise(RECORD_KEY_SHA256, fact->more, room, &normal);
-    struct slice digest = sound ? arena_try_copy(&draft->arena, normal) : (struct slice){0};
+    struct slice digest = sound ? arena_copy(&draft->arena, normal) : (struct slice){0};
     if (fact->text.size > 0 || digest.size > 0) {
         mail_content_add_file(draft, fact, digest);
     }
     struct slice verdict =
         fact->fourth.size > 0 ? joined(draft, fact->third, fact->fourth) : fact->third;
     mail_content_add_verdict(draft, verdict);
-    return verdict.data != NULL && (!sound || digest.data != NULL);
 }
 
 /* ------------------------------------------------------------------------------------- all facts */
 
-static bool take_start(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_start(struct mail_draft *draft, const struct mail_fact *fact)
 {
     draft->record.started = draft->record.started || !fact->is_inherited;
-    return take_envelope(draft, fact);
+    take_envelope(draft, fact);
 }
 
 /* Of a message, or of a connection that was refused. */
-static bool take_end(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_end(struct mail_draft *draft, const struct mail_fact *fact)
 {
     (void)fact;
     draft->record.finished = true;
     draft->is_in_transfer = false;
-    return true;
 }
 
-static bool take_text(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_text(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_fact_fill(fact->kind == MAIL_SUBJECT ? &draft->record.subject : &draft->record.message_id,
                    fact, fact->text);
     draft->subject_is_printable = draft->subject_is_printable || fact->flag;
-    return true;
 }
 
-static bool take_header_from(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_header_from(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_fact_fill(&draft->record.from, fact, fact->text);
-    return true;
 }
 
 /* "Not Present" is no domain. */
-static bool take_domains(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_domains(struct mail_draft *draft, const struct mail_fact *fact)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice domain;
@@ -389,46 +366,37 @@ static bool take_domains(struct mail_draft *draft, const struct mail_fact *fact)
         mail_fact_fill(&draft->record.reply_to, fact,
                        fact->third.size > 0 ? fact->third : fact->more);
     }
-    return true;
 }
 
-static bool take_ready(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_ready(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct message_record *record = &draft->record;
     record->size = fact->is_inherited && record->size > 0 ? record->size : fact->number;
     record->sender = record->sender.size > 0 ? record->sender : fact->text;
-    return true;
 }
 
-static bool take_verdict(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_verdict(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_content_add_verdict(draft, fact->text);
-    return true;
 }
 
-static bool take_link(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_link(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_content_add_link_verdict(draft, fact->more);
-    return true;
 }
 
-static bool take_labelled_verdict(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_labelled_verdict(struct mail_draft *draft, const struct mail_fact *fact)
 {
-    if (fact->more.size == 0) {
-        return take_verdict(draft, fact);
-    }
-    struct slice verdict = joined(draft, fact->more, fact->text);
-    mail_content_add_verdict(draft, verdict.data != NULL ? verdict : (struct slice){0});
-    return verdict.data != NULL;
+    mail_content_add_verdict(draft, fact->more.size == 0 ? fact->text
+                                                         : joined(draft, fact->more, fact->text));
 }
 
-static bool take_attachment(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_attachment(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_content_add_file(draft, fact, (struct slice){0});
-    return true;
 }
 
-static bool take_rejected(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_rejected(struct mail_draft *draft, const struct mail_fact *fact)
 {
     bool is_connection = fact->kind == MAIL_ICID_RECIPIENT;
     if (!fact->is_inherited) {
@@ -436,7 +404,6 @@ static bool take_rejected(struct mail_draft *draft, const struct mail_fact *fact
                             is_connection ? draft->record.overall.response : fact->more,
                             fact->at_ms);
     }
-    return true;
 }
 
 /* Only beside recipients of the copy's own: alone, they would say that the copy was rejected. */
@@ -452,22 +419,20 @@ static void add_inherited_rejections(struct mail_draft *draft, const struct mail
     }
 }
 
-static bool take_bounced(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_bounced(struct mail_draft *draft, const struct mail_fact *fact)
 {
     add_delivery(draft, fact, fact->text);
     mail_outcome_settle(draft, fact, MESSAGE_BOUNCED);
-    return true;
 }
 
-static bool take_outcome(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_outcome(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_outcome_settle(draft, fact,
                         fact->kind == MAIL_DROPPED ? MESSAGE_DROPPED : MESSAGE_PENDING);
-    return true;
 }
 
 /* The first reason is the cause. "Receiving aborted" follows it. */
-static bool take_not_received(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_not_received(struct mail_draft *draft, const struct mail_fact *fact)
 {
     const struct message_outcome *overall = &draft->record.overall;
     enum message_disposition disposition =
@@ -476,21 +441,22 @@ static bool take_not_received(struct mail_draft *draft, const struct mail_fact *
         overall->response.size == 0 || slice_begins(overall->response, "Receiving aborted")) {
         mail_outcome_settle(draft, fact, disposition);
     }
-    return true;
 }
 
 /* It goes to the roster alone. */
-static bool take_extra(struct mail_draft *draft, const struct mail_fact *fact)
+static void take_extra(struct mail_draft *draft, const struct mail_fact *fact)
 {
     enum message_disposition disposition =
         fact->kind == MAIL_BOUNCED ? MESSAGE_BOUNCED : MESSAGE_DROPPED;
     struct slice rids = fact->more;
     uint64_t rid = 0;
     if (fact->kind == MAIL_DELIVERY_START) {
-        return take_delivery_start(draft, fact);
+        take_delivery_start(draft, fact);
+        return;
     }
     if (fact->kind == MAIL_RELEASED_TO) {
-        return mail_outcome_release_to(draft, fact);
+        mail_outcome_release_to(draft, fact);
+        return;
     }
     if (fact->kind == MAIL_TO && (!fact->is_inherited || draft->named_count == 0)) {
         mail_roster_note(draft, fact->number, &(struct message_outcome){.recipient = fact->text});
@@ -502,11 +468,9 @@ static bool take_extra(struct mail_draft *draft, const struct mail_fact *fact)
                          &(struct message_outcome){.disposition = mail_outcome_word(disposition)});
         slice_skip(&rids, ",");
     }
-    return true;
 }
 
-/* False when memory runs out. */
-typedef bool (*take_fn)(struct mail_draft *draft, const struct mail_fact *fact);
+typedef void (*take_fn)(struct mail_draft *draft, const struct mail_fact *fact);
 
 /* NULL: it says nothing that a record has. */
 static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
@@ -644,32 +608,26 @@ static void collect_observables(struct mail_draft *draft, struct slice facts)
     record->cut = record->cut || list.cut;
 }
 
-/* Replace a text by a decoded one, which lies in the decoder. False when memory runs out. */
-static bool keep_decoded(struct mail_draft *draft, struct slice *text, struct slice plain,
+/* Replace a text by a decoded one, which lies in the decoder. */
+static void keep_decoded(struct mail_draft *draft, struct slice *text, struct slice plain,
                          size_t size_max)
 {
     if (plain.data == text->data || plain.size == 0) {
-        return true;
+        return;
     }
-    *text = arena_try_copy(&draft->arena, slice_cut(plain, size_max));
-    return text->data != NULL;
+    *text = arena_copy(&draft->arena, slice_cut(plain, size_max));
 }
 
-/* `*text` becomes what a reader sees, `*raw` what was logged if that is something else. False when
- * memory runs out. */
-static bool decode(struct mail_draft *draft, struct slice *text, struct slice *raw, size_t size_max,
+/* `*text` becomes what a reader sees, `*raw` what was logged if that is something else. */
+static void decode(struct mail_draft *draft, struct slice *text, struct slice *raw, size_t size_max,
                    bool is_printable)
 {
     const struct slice logged = *text;
-    if (is_printable &&
-        !keep_decoded(draft, text, text_decode_printable(&draft->decoder, *text), size_max)) {
-        return false;
+    if (is_printable) {
+        keep_decoded(draft, text, text_decode_printable(&draft->decoder, *text), size_max);
     }
-    if (!keep_decoded(draft, text, text_decode_words(&draft->decoder, *text), size_max)) {
-        return false;
-    }
+    keep_decoded(draft, text, text_decode_words(&draft->decoder, *text), size_max);
     *raw = text->data != logged.data ? logged : *raw;
-    return true;
 }
 
 static void keep_raw(struct mail_draft *draft, struct slice raw)
@@ -682,27 +640,26 @@ static void keep_raw(struct mail_draft *draft, struct slice raw)
     }
 }
 
-static bool decode_all(struct mail_draft *draft)
+static void decode_all(struct mail_draft *draft)
 {
     struct message_record *record = &draft->record;
     struct slice raw = {0};
-    bool done = decode(draft, &record->subject, &record->subject_raw, MESSAGE_SUBJECT_SIZE_MAX,
-                       draft->subject_is_printable) &&
-                decode(draft, &record->from, &raw, MESSAGE_SUBJECT_SIZE_MAX, false);
+    decode(draft, &record->subject, &record->subject_raw, MESSAGE_SUBJECT_SIZE_MAX,
+           draft->subject_is_printable);
+    decode(draft, &record->from, &raw, MESSAGE_SUBJECT_SIZE_MAX, false);
     keep_raw(draft, raw);
-    for (size_t i = 0; done && i < record->attachments.count; i++) {
+    for (size_t i = 0; i < record->attachments.count; i++) {
         raw = (struct slice){0};
-        done = decode(draft, &draft->attachments[i].name, &raw, MESSAGE_TEXT_SIZE_MAX, true);
+        decode(draft, &draft->attachments[i].name, &raw, MESSAGE_TEXT_SIZE_MAX, true);
         keep_raw(draft, raw);
     }
-    if (done && record->names_raw.count > 0) {
+    if (record->names_raw.count > 0) {
         mail_content_join_files(draft);
     }
-    return done;
 }
 
 /* After the last fact. */
-static bool finish(struct mail_draft *draft, const struct mail_facts *facts)
+static void finish(struct mail_draft *draft, const struct mail_facts *facts)
 {
     struct message_record *record = &draft->record;
     uint64_t recipient_count = facts->recipient_count > 0
@@ -717,17 +674,12 @@ static bool finish(struct mail_draft *draft, const struct mail_facts *facts)
     record->complete = record->started && record->finished;
     record->quarantine_events.count = draft->lists_events ? record->quarantine_events.count : 0;
     message_record_settle(record);
-    if (!mail_roster_finish(draft)) {
-        return false;
-    }
+    mail_roster_finish(draft);
     mail_origin_infer_direction(record);
     mail_deliveries_join(draft);
     mail_outcomes_limit(draft);
-    if (!decode_all(draft)) {
-        return false;
-    }
+    decode_all(draft);
     collect_observables(draft, buffer_slice(&facts->bytes));
-    return true;
 }
 
 void mail_draft_release(struct mail_draft *draft)
@@ -737,12 +689,11 @@ void mail_draft_release(struct mail_draft *draft)
     buffer_release(&draft->noted);
 }
 
-bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
+void mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
 {
     arena_release(&draft->arena);
     buffer_clear(&draft->noted);
     draft->is_large = facts->is_large;
-    draft->lacks_memory = false;
     draft->quarantines = 0;
     draft->lists_events = false;
     draft->has_returned = false;
@@ -771,8 +722,8 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
     struct mail_fact fact;
     while (mail_facts_next(&rest, &fact)) {
         const take_fn take = fact.is_extra ? take_extra : takers[fact.kind];
-        if (take != NULL && !take(draft, &fact)) {
-            return false;
+        if (take != NULL) {
+            take(draft, &fact);
         }
         if (draft->is_large && !fact.is_inherited) { /* The caller sets the times again. */
             draft->record.start_ms =
@@ -781,16 +732,14 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
         }
     }
     add_inherited_rejections(draft, facts);
-    return finish(draft, facts);
+    finish(draft, facts);
 }
 
-bool mail_draft_file_verdict(struct mail_draft *draft, const struct mail_event *event,
+void mail_draft_file_verdict(struct mail_draft *draft, const struct mail_event *event,
                              uint64_t at_ms)
 {
     struct message_record *record = &draft->record;
-    if (!mail_draft_build(draft, &(struct mail_facts){0})) {
-        return false;
-    }
+    mail_draft_build(draft, &(struct mail_facts){0});
     struct slice name =
         event->flag ? (struct slice){0} : slice_cut(event->fourth, RECORD_VERDICT_WORD_SIZE_MAX);
     const struct mail_fact file = {.kind = MAIL_FILE,
@@ -799,9 +748,8 @@ bool mail_draft_file_verdict(struct mail_draft *draft, const struct mail_event *
                                    .third = slice_of(event->flag ? "NO THREAT" : "MALICIOUS"),
                                    .fourth = name.size > 0 ? joined(draft, name, event->third)
                                                            : event->third};
-    if (file.fourth.data == NULL || !take_file(draft, &file) || !decode_all(draft)) {
-        return false;
-    }
+    take_file(draft, &file);
+    decode_all(draft);
     collect_observables(draft, (struct slice){0});
     if (record->observables.count > 0) {
         uint64_t hash = scan_hash(draft->observables[0].value) ^ scan_hash(draft->verdicts[0]);
@@ -811,5 +759,4 @@ bool mail_draft_file_verdict(struct mail_draft *draft, const struct mail_event *
     record->disposition = mail_outcome_word(MESSAGE_FINISHED);
     record->started = record->finished = record->complete = true;
     record->revision = record->start_ms = record->last_ms = at_ms;
-    return true;
 }

@@ -157,41 +157,37 @@ static size_t packed_size(const struct slice texts[TEXTS])
     return size;
 }
 
-/* False when memory runs out. */
-static bool append(struct mail_facts *facts, struct fact_header *header,
+static void append(struct mail_facts *facts, struct fact_header *header,
                    const struct slice texts[TEXTS])
 {
     const size_t total = packed_size(texts);
     for (size_t i = 0; i < TEXTS; i++) {
         header->sizes[i] = (uint16_t)texts[i].size;
     }
-    if (!buffer_try_reserve(&facts->bytes, total)) {
-        return false;
-    }
+    buffer_reserve(&facts->bytes, total);
     facts->has_rejections = facts->has_rejections || header->kind == MAIL_TO_REJECTED;
     facts->extra_size += header->is_extra ? total : 0;
-    bool packed = buffer_try_append(&facts->bytes, header, sizeof(*header));
-    for (size_t i = 0; packed && i < TEXTS; i++) {
-        packed =
-            texts[i].size == 0 || buffer_try_append(&facts->bytes, texts[i].data, texts[i].size);
+    buffer_append(&facts->bytes, header, sizeof(*header));
+    for (size_t i = 0; i < TEXTS; i++) {
+        buffer_append(&facts->bytes, texts[i].data, texts[i].size);
     }
-    return packed;
 }
 
-/* Append the fact if it has room. False when memory runs out. */
-static bool pack(struct mail_facts *facts, struct fact_header *header,
+/* Append the fact if it has room. */
+static void pack(struct mail_facts *facts, struct fact_header *header,
                  const struct slice texts[TEXTS])
 {
     if (has_room(facts, header, texts, packed_size(texts))) {
-        return append(facts, header, texts);
+        append(facts, header, texts);
+        return;
     }
     facts->cut = true;
     if (facts->lacks_remediations || header->kind != MAIL_VERDICT ||
         !slice_equal(texts[1], slice_of(MAIL_REMEDIATION))) {
-        return true;
+        return;
     }
     facts->lacks_remediations = true;
-    return append(facts, header, (struct slice[TEXTS]){slice_of(MESSAGE_REMEDIATIONS_CUT)});
+    append(facts, header, (struct slice[TEXTS]){slice_of(MESSAGE_REMEDIATIONS_CUT)});
 }
 
 static bool has_rids(enum mail_event_kind kind)
@@ -253,8 +249,8 @@ static bool is_of_large_mailing(const struct mail_event *event)
 }
 
 /* Keep what the event says of recipients as an extra fact, if that is anything. Its other fact may
- * be cut or have no room, and saying it twice does no harm. False when memory runs out. */
-static bool add_extra(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
+ * be cut or have no room, and saying it twice does no harm. */
+static void add_extra(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
 {
     const enum mail_event_kind kind = event->kind;
     const bool is_result =
@@ -272,25 +268,25 @@ static bool add_extra(struct mail_facts *facts, const struct mail_event *event, 
         texts[0] = slice_cut(event->text, MESSAGE_ADDRESS_SIZE_MAX);
     }
     const bool matters = is_result || has_address || (kind == MAIL_DELIVERY_START && event->flag);
-    return !matters || pack(facts, &header, texts);
+    if (matters) {
+        pack(facts, &header, texts);
+    }
 }
 
-/* False when memory runs out. */
-static bool mark_unclear(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
+static void mark_unclear(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
 {
-    return !event->is_unclear || verdict_index(event->kind) == TEXTS ||
-           pack(facts, &(struct fact_header){.at_ms = at_ms, .kind = MAIL_VERDICT},
-                (struct slice[TEXTS]){slice_of(RECORD_VERDICT_UNCLEAR)});
+    if (event->is_unclear && verdict_index(event->kind) < TEXTS) {
+        pack(facts, &(struct fact_header){.at_ms = at_ms, .kind = MAIL_VERDICT},
+             (struct slice[TEXTS]){slice_of(RECORD_VERDICT_UNCLEAR)});
+    }
 }
 
-bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
+void mail_facts_add(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
 {
     if (event->kind == MAIL_NOTE || event->kind == MAIL_UNKNOWN) {
-        return true; /* That it was alive then is all there is to it. */
+        return; /* That it was alive then is all there is to it. */
     }
-    if (!mark_unclear(facts, event, at_ms)) {
-        return false;
-    }
+    mark_unclear(facts, event, at_ms);
     facts->has_scan |= event->by_scanner;
     facts->has_other |= !event->by_scanner;
     facts->release_count += event->kind == MAIL_RELEASED_TO;
@@ -299,20 +295,17 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
     if (event->kind == MAIL_TO && event->number >= facts->rid_end) {
         facts->rid_end = event->number + 1;
     }
-    if (facts->is_large && !add_extra(facts, event, at_ms)) {
-        return false;
+    if (facts->is_large) {
+        add_extra(facts, event, at_ms);
     }
     if (event->kind == MAIL_TO && ++facts->recipient_count > MESSAGE_RECIPIENTS_MAX) {
         facts->cut = true;
-        return true;
+        return;
     }
     struct buffer plain = {0};
     struct slice texts[TEXTS] = {event->text, event->more, event->third, event->fourth};
     if (has_escapes(event->kind) && slice_has(event->text, "\\")) {
-        if (!mail_unescape(event->text, &plain)) {
-            buffer_release(&plain);
-            return false;
-        }
+        mail_unescape(event->text, &plain);
         texts[0] = buffer_slice(&plain);
     }
     char room[MESSAGE_TEXT_SIZE_MAX];
@@ -324,9 +317,8 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
         .kind = (uint8_t)event->kind,
         .flag = event->flag,
     };
-    bool added = pack(facts, &header, texts);
+    pack(facts, &header, texts);
     buffer_release(&plain);
-    return added;
 }
 
 uint64_t mail_supplement_revision(struct slice text, uint64_t at_ms)
@@ -385,14 +377,13 @@ static bool is_rejection(enum mail_event_kind kind)
     return kind == MAIL_TO_REJECTED;
 }
 
-static bool inherit(struct mail_facts *facts, const struct mail_facts *origin,
+static void inherit(struct mail_facts *facts, const struct mail_facts *origin,
                     bool (*is_wanted)(enum mail_event_kind kind))
 {
     struct slice rest = buffer_slice(&origin->bytes);
     struct mail_fact fact;
-    bool added = true;
     facts->cut = facts->cut || origin->cut;
-    while (added && mail_facts_next(&rest, &fact)) {
+    while (mail_facts_next(&rest, &fact)) {
         const struct slice texts[TEXTS] = {fact.text, fact.more, fact.third, fact.fourth};
         if (!is_wanted(fact.kind)) {
             continue;
@@ -405,29 +396,27 @@ static bool inherit(struct mail_facts *facts, const struct mail_facts *origin,
             .flag = fact.flag,
             .is_inherited = true,
         };
-        added = pack(facts, &header, texts);
+        pack(facts, &header, texts);
     }
-    return added;
 }
 
-bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin)
+void mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin)
 {
-    return inherit(facts, origin, is_of_content);
+    inherit(facts, origin, is_of_content);
 }
 
-bool mail_facts_inherit_rejections(struct mail_facts *facts, const struct mail_facts *origin)
+void mail_facts_inherit_rejections(struct mail_facts *facts, const struct mail_facts *origin)
 {
-    return inherit(facts, origin, is_rejection);
+    inherit(facts, origin, is_rejection);
 }
 
-bool mail_facts_inherit_recipients(struct mail_facts *facts, const struct message_record *original,
+void mail_facts_inherit_recipients(struct mail_facts *facts, const struct message_record *original,
                                    uint64_t at_ms)
 {
     const struct message_outcome *outcomes = original->outcomes.items;
-    bool added = true;
     /* Those that the original had no room for cannot have been seen to leave it. */
     facts->inherited_count = original->recipient_count - message_listed_count(original);
-    for (size_t i = 0; added && i < original->outcomes.count; i++) {
+    for (size_t i = 0; i < original->outcomes.count; i++) {
         struct slice state = outcomes[i].disposition;
         if (outcomes[i].recipient.size > 0 && (message_disposition_is(state, MESSAGE_PENDING) ||
                                                message_disposition_is(state, MESSAGE_QUARANTINED) ||
@@ -438,24 +427,23 @@ bool mail_facts_inherit_recipients(struct mail_facts *facts, const struct messag
                                          .is_inherited = true,
                                          .is_extra = i >= MESSAGE_RECIPIENTS_MAX};
             facts->is_large = facts->is_large || outcomes[i].rid >= MESSAGE_RECIPIENTS_MAX;
-            added = pack(facts, &header, (struct slice[TEXTS]){outcomes[i].recipient});
+            pack(facts, &header, (struct slice[TEXTS]){outcomes[i].recipient});
             facts->inherited_count++;
         }
     }
-    return added;
 }
 
-bool mail_facts_prepend(struct mail_facts *facts, const struct mail_facts *earlier)
+void mail_facts_prepend(struct mail_facts *facts, const struct mail_facts *earlier)
 {
     struct buffer *bytes = &facts->bytes;
     size_t size = earlier->bytes.size;
-    if (size == 0 || !buffer_try_reserve(bytes, size)) {
-        return size == 0;
+    if (size == 0) {
+        return;
     }
+    buffer_reserve(bytes, size);
     memmove(bytes->data + size, bytes->data, bytes->size);
     memcpy(bytes->data, earlier->bytes.data, size);
     bytes->size += size;
-    return true;
 }
 
 void mail_fact_fill(struct slice *field, const struct mail_fact *fact, struct slice text)

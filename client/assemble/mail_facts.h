@@ -36,24 +36,23 @@ struct mail_facts {
     bool has_other;           /* Something else did. */
 };
 
-/* Add what an event said at `at_ms`, with its texts cut to what a record holds. False when memory
- * runs out. */
-bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms);
+/* Add what an event said at `at_ms`, with its texts cut to what a record holds. */
+void mail_facts_add(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms);
 
 /* Add what a message made out of another one has in common with it: where it came from, and what is
- * in it. It gets every class of finding. Its own lines count more. False when memory runs out. */
-bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin);
+ * in it. It gets every class of finding. Its own lines count more. */
+void mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin);
 
-/* Add the recipients that were rejected when `origin` arrived. False when memory runs out. */
-bool mail_facts_inherit_rejections(struct mail_facts *facts, const struct mail_facts *origin);
+/* Add the recipients that were rejected when `origin` arrived. */
+void mail_facts_inherit_rejections(struct mail_facts *facts, const struct mail_facts *origin);
 
 /* Add the recipients that `original`, which is expanded (protocol/roster.h), still had when it was rewritten. They count only if the new
- * message names none itself. False when memory runs out. */
-bool mail_facts_inherit_recipients(struct mail_facts *facts, const struct message_record *original,
+ * message names none itself. */
+void mail_facts_inherit_recipients(struct mail_facts *facts, const struct message_record *original,
                                    uint64_t at_ms);
 
-/* Put the facts of a connection before those of its message. False when memory runs out. */
-bool mail_facts_prepend(struct mail_facts *facts, const struct mail_facts *earlier);
+/* Put the facts of a connection before those of its message. */
+void mail_facts_prepend(struct mail_facts *facts, const struct mail_facts *earlier);
 
 /*
  * The revision of a supplement made of `text` at `at_ms`. It lies up to a day before that time, so the mail log's
@@ -110,7 +109,6 @@ struct mail_draft {
     /* Of struct message_outcome, see mail_roster.h. */
     struct buffer noted;
     bool is_large;
-    bool lacks_memory;
     unsigned quarantines;    /* That hold the message. */
     bool lists_events;       /* It has left one of them, or been in several. */
     uint64_t repeated_count; /* Recipients that were told twice. */
@@ -125,16 +123,16 @@ struct mail_draft {
 };
 
 /* Make `draft->record` the record of a MAIL_FILE_VERDICT, all but its serial. Its number is 0 if the
- * digest is none. It borrows from `draft`. False when memory runs out. */
-bool mail_draft_file_verdict(struct mail_draft *draft, const struct mail_event *event,
+ * digest is none. It borrows from `draft`. */
+void mail_draft_file_verdict(struct mail_draft *draft, const struct mail_event *event,
                              uint64_t at_ms);
 
 void mail_draft_release(struct mail_draft *draft);
 
 /*
  * Work the facts out into `draft->record`, all but serial, mid, revision and times, which the caller
- * knows. Everything in it borrows from `draft` and `facts`. False when memory runs out.
+ * knows. Everything in it borrows from `draft` and `facts`.
  */
-bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts);
+void mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts);
 
 #endif

@@ -63,45 +63,40 @@ static struct mail_moment moment_of(struct mail_memory *memory)
                                 mail_memory_own(memory)->clock.steady_ms};
 }
 
-static struct status attach_connection(struct mail_logs *logs, struct message *message,
-                                       const struct mail_connection *connection)
+static void attach_connection(struct mail_logs *logs, struct message *message,
+                              const struct mail_connection *connection)
 {
-    if (!mail_facts_prepend(&message->facts, &connection->facts)) {
-        return fail(STATUS_NO_MEMORY, "keep what is known of a connection");
-    }
+    mail_facts_prepend(&message->facts, &connection->facts);
     logs->memory.counts.no_connection -= message->is_waiting && message->mid != 0;
     message->is_bound = true;
     message->has_news = true;
     message->list->size += connection->facts.bytes.size;
     mail_memory_hold(&logs->memory, message, connection->position);
-    return OK;
 }
 
 /* What is known of the connection it came by becomes its own, once; or it waits for that. */
-static struct status bind_connection(struct mail_logs *logs, struct message *message, uint64_t icid)
+static void bind_connection(struct mail_logs *logs, struct message *message, uint64_t icid)
 {
     struct mail_memory *memory = &logs->memory;
     if (message->is_bound) {
-        return OK;
+        return;
     }
     const struct mail_connection *connection = find_connection(logs, MAIL_INCOMING, icid);
     if (connection != NULL && connection->has_begun) {
-        return attach_connection(logs, message, connection);
+        attach_connection(logs, message, connection);
+        return;
     }
     if (message->is_waiting || icid == 0) {
-        return OK;
+        return;
     }
     const struct mail_moment when = moment_of(memory);
     message->is_waiting = true;
     memory->counts.no_connection += message->mid != 0;
     mail_memory_limit_connections(memory);
-    if (!mail_connections_await(&message->owner->connections, icid, message->key, &when)) {
-        return fail(STATUS_NO_MEMORY, "keep a connection");
-    }
+    mail_connections_await(&message->owner->connections, icid, message->key, &when);
     if (message->mid != 0) {
         find_connection(logs, MAIL_INCOMING, icid)->last_mid = message->mid;
     }
-    return OK;
 }
 
 /* The first line of a connection has come after lines of its messages. */
@@ -118,8 +113,8 @@ static struct status bind_waiting(struct mail_logs *logs, uint64_t icid)
             continue;
         }
         mail_memory_reopen(memory, message);
-        status = attach_connection(logs, message, connection);
-        if (!failed(status) && message->is_finished) {
+        attach_connection(logs, message, connection);
+        if (message->is_finished) {
             status = mail_memory_close(memory, message, NULL);
         }
     }
@@ -161,33 +156,31 @@ static void name_host(struct mail_logs *logs, struct message *message, struct ma
 /* ---------------------------------------------------------------------------------------- events */
 
 /* The policy is the copy's alone. Its table gives the direction of both. */
-static struct status learn_split_policy(struct mail_memory *memory, const struct mail_event *split,
-                                        struct message *original, struct message *copy)
+static void learn_split_policy(struct mail_memory *memory, const struct mail_event *split,
+                               struct message *original, struct message *copy)
 {
     struct mail_event policy = {.kind = MAIL_POLICY, .text = split->more, .more = split->third};
-    struct status status = mail_memory_learn(memory, copy, &policy);
+    mail_memory_learn(memory, copy, &policy);
     policy.text = (struct slice){0};
-    return failed(status) ? status : mail_memory_learn(memory, original, &policy);
+    mail_memory_learn(memory, original, &policy);
 }
 
-static struct status fill_copy(struct mail_memory *memory, const struct mail_event *event,
-                               struct message *original, struct message *copy)
+static void fill_copy(struct mail_memory *memory, const struct mail_event *event,
+                      struct message *original, struct message *copy)
 {
     struct mail_event told = {.kind =
                                   event->kind == MAIL_SPLIT ? MAIL_SPLIT_FROM : MAIL_REWRITTEN_FROM,
                               .other_mid = event->mid,
                               .text = event->text};
     mail_memory_hold(memory, copy, original->position);
-    struct status status = mail_memory_learn(memory, copy, &told);
-    if (!failed(status) && event->kind == MAIL_SPLIT && event->more.size > 0) {
-        status = learn_split_policy(memory, event, original, copy);
+    mail_memory_learn(memory, copy, &told);
+    if (event->kind == MAIL_SPLIT && event->more.size > 0) {
+        learn_split_policy(memory, event, original, copy);
     }
-    status = failed(status) ? status : mail_memory_inherit(copy, &original->facts);
-    if (!failed(status) && event->kind == MAIL_REWRITTEN &&
-        !message_rewrite_redirects(event->text)) {
-        status = mail_memory_inherit_recipients(memory, copy, original);
+    mail_memory_inherit(copy, &original->facts);
+    if (event->kind == MAIL_REWRITTEN && !message_rewrite_redirects(event->text)) {
+        mail_memory_inherit_recipients(memory, copy, original);
     }
-    return status;
 }
 
 /* "rewritten to" may follow the lines of the new MID, even its last. Any other message that is closed
@@ -218,7 +211,8 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
             return OK;
         }
         mail_memory_hold(memory, message, other->position);
-        return mail_memory_inherit(message, &other->facts);
+        mail_memory_inherit(message, &other->facts);
+        return OK;
     }
     if (!may_be_copy(memory, other)) {
         return OK;
@@ -227,15 +221,15 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
     if (failed(status)) {
         return status;
     }
-    status = fill_copy(memory, event, message, other);
+    fill_copy(memory, event, message, other);
     event->flag = true;
     message->last_copy = event->other_mid;
     message->copied_ms = memory->now_ms;
     other->is_copy = true;
     other->split_from = event->kind == MAIL_SPLIT ? event->mid : 0;
     other->released_from = is_spam_release(event) && !other->is_finished ? event->mid : 0;
-    bool is_over = !failed(status) && other->is_finished && !memory->options.once;
-    return is_over ? mail_memory_close(memory, other, NULL) : status;
+    bool is_over = other->is_finished && !memory->options.once;
+    return is_over ? mail_memory_close(memory, other, NULL) : OK;
 }
 
 /* Whether the line cannot be about the message that is known under the MID that it makes or names. */
@@ -306,15 +300,13 @@ static struct status follow_release(struct mail_memory *memory, struct message *
         return OK;
     }
     if (event->kind == MAIL_TO) {
-        return mail_memory_learn(
-            memory, original, &(struct mail_event){.kind = MAIL_RELEASED_TO, .text = event->text});
+        mail_memory_learn(memory, original,
+                          &(struct mail_event){.kind = MAIL_RELEASED_TO, .text = event->text});
+        return OK;
     }
     copy->released_from = 0;
-    const struct status status = mail_memory_pass_rejections(memory, original);
-    if (failed(status) || memory->options.once) {
-        return status;
-    }
-    return mail_memory_close(memory, original, NULL);
+    mail_memory_pass_rejections(memory, original);
+    return memory->options.once ? OK : mail_memory_close(memory, original, NULL);
 }
 
 /* Beyond this size, notes of a split could take the room of the original's own facts. */
@@ -322,20 +314,20 @@ static struct status follow_release(struct mail_memory *memory, struct message *
 
 /* The envelopes of the copies show who has left the original, and which copy is the last and so inherits the rejected recipients.
  * The original's end shows that too, but may come after the copy's, or be read by another feed. */
-static struct status follow_split(struct mail_memory *memory, const struct message *copy,
-                                  const struct mail_event *event)
+static void follow_split(struct mail_memory *memory, const struct message *copy,
+                         const struct mail_event *event)
 {
     if (event->kind != MAIL_TO || copy->split_from == 0) {
-        return OK;
+        return;
     }
     struct message *original = mail_memory_find(memory, copy->split_from);
     if (original == NULL || !message_is_open(original) || original->is_finished ||
         original->facts.is_large || original->facts.bytes.size > SPLIT_FACTS_SIZE_MAX) {
-        return OK;
+        return;
     }
-    const struct status status = mail_memory_learn(
-        memory, original, &(struct mail_event){.kind = MAIL_SPLIT_TO, .text = event->text});
-    return failed(status) ? status : mail_memory_pass_rejections(memory, original);
+    mail_memory_learn(memory, original,
+                      &(struct mail_event){.kind = MAIL_SPLIT_TO, .text = event->text});
+    mail_memory_pass_rejections(memory, original);
 }
 
 /* That it was alive is no news of a message that was given out, or never seen. */
@@ -373,22 +365,21 @@ static bool is_last_line(struct mail_memory *memory, const struct mail_event *ev
 }
 
 /* Keep what the line says, and mark the message if the line's date is implausible. */
-static struct status learn(struct mail_logs *logs, struct message *message,
-                           const struct mail_event *event)
+static void learn(struct mail_logs *logs, struct message *message, const struct mail_event *event)
 {
-    struct status status = mail_memory_learn(&logs->memory, message, event);
-    if (event->sender.size > 0 && message->started_ms == 0 && !failed(status)) {
+    mail_memory_learn(&logs->memory, message, event);
+    if (event->sender.size > 0 && message->started_ms == 0) {
         const struct mail_event from = {.kind = MAIL_FROM, .text = event->sender};
-        status = mail_memory_learn(&logs->memory, message, &from);
+        mail_memory_learn(&logs->memory, message, &from);
     }
-    if (failed(status) || !logs->has_implausible_date || message->is_marked) {
-        return status;
+    if (!logs->has_implausible_date || message->is_marked) {
+        return;
     }
     const struct mail_event mark = {.kind = MAIL_VERDICT,
                                     .text = slice_of(MAIL_IMPLAUSIBLE_DATE),
                                     .by_scanner = event->by_scanner};
     message->is_marked = true;
-    return mail_memory_learn(&logs->memory, message, &mark);
+    mail_memory_learn(&logs->memory, message, &mark);
 }
 
 /* Close the messages of which the line has said the last. */
@@ -396,16 +387,17 @@ static struct status close_ended(struct mail_memory *memory, struct message *mes
                                  const struct mail_event *event)
 {
     struct status status = follow_release(memory, message, event);
-    if (!failed(status)) {
-        status = follow_split(memory, message, event);
+    if (failed(status)) {
+        return status;
     }
+    follow_split(memory, message, event);
     const bool is_last = is_last_line(memory, event);
     const bool makes_copy = event->kind == MAIL_SPLIT || event->kind == MAIL_REWRITTEN;
-    if (!failed(status) && (is_last || (makes_copy && !is_spam_release(event)))) {
-        status = mail_memory_pass_rejections(memory, message);
+    if (is_last || (makes_copy && !is_spam_release(event))) {
+        mail_memory_pass_rejections(memory, message);
     }
-    if (failed(status) || memory->options.once || !is_last) {
-        return status;
+    if (memory->options.once || !is_last) {
+        return OK;
     }
     status = mail_memory_close(memory, message, NULL);
     return failed(status) ? status : mail_memory_repeat_last_copy(memory, message);
@@ -433,15 +425,20 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
     }
     assert(message != NULL);
     name_host(logs, message, event);
-    status = event->icid == 0 ? OK : bind_connection(logs, message, event->icid);
+    if (event->icid != 0) {
+        bind_connection(logs, message, event->icid);
+    }
     bool is_related =
         event->kind == MAIL_SPLIT || event->kind == MAIL_REWRITTEN || event->kind == MAIL_GENERATED;
-    if (is_related && !failed(status)) { /* First, because it sets the event's flag. */
+    if (is_related) { /* First, because it sets the event's flag. */
         status = relate(logs, event, message);
     }
-    status = failed(status) ? status : learn(logs, message, event);
+    if (failed(status)) {
+        return status;
+    }
+    learn(logs, message, event);
     /* A scanner's lines may lag behind the mail log's. The leader gives a supplement to the copies that missed it. */
-    if (!failed(status) && is_scan_result(event) && !logs->memory.options.once &&
+    if (is_scan_result(event) && !logs->memory.options.once &&
         logs->memory.now_ms <= message->copied_ms + MESSAGE_SKEW_MAX_MS) {
         status = mail_memory_give_scan(&logs->memory, message, event, logs->text);
     }
@@ -469,10 +466,8 @@ static struct status change_sender(struct mail_memory *memory, uint64_t id, uint
     }
     const bool is_same_second = message->last_ms / 1000 >= memory->now_ms / 1000;
     const struct mail_event end = {.kind = MAIL_ICID_CLOSE};
-    struct status status = mail_memory_learn(memory, message, &end);
-    if (!failed(status)) {
-        status = mail_memory_forget(memory, message);
-    }
+    mail_memory_learn(memory, message, &end);
+    struct status status = mail_memory_forget(memory, message);
     if (failed(status) || !is_same_second) {
         return status;
     }
@@ -518,13 +513,14 @@ static struct status on_refusal(struct mail_logs *logs, const struct mail_event 
     if (sender_hash != 0) {
         message->sender_hash = sender_hash;
     }
-    status = bind_connection(logs, message, event->icid);
-    if (!failed(status) && (event->kind != MAIL_ICID_GROUP || !message->is_bound)) {
-        status = mail_memory_learn(&logs->memory, message,
-                                   event); /* What the connection knows was just bound. */
+    bind_connection(logs, message, event->icid);
+    /* A bound message has the sender group from its connection. */
+    if (event->kind != MAIL_ICID_GROUP || !message->is_bound) {
+        mail_memory_learn(&logs->memory, message, event);
     }
     message->has_news = true;
-    return failed(status) ? status : learn(logs, message, &(struct mail_event){.kind = MAIL_NOTE});
+    learn(logs, message, &(struct mail_event){.kind = MAIL_NOTE});
+    return OK;
 }
 
 /* Whether a refusal gets a record. One that a message could disprove is noted on the connection. */
@@ -550,12 +546,10 @@ static struct status end_refusal(struct mail_logs *logs, uint64_t icid)
         return OK;
     }
     struct status status = mail_memory_touch(&logs->memory, icid | MAIL_CONNECTION_KEY, &message);
-    if (!failed(status)) {
-        status = mail_memory_learn(&logs->memory, message, &end);
-    }
     if (failed(status)) {
         return status;
     }
+    mail_memory_learn(&logs->memory, message, &end);
     message->is_finished = true;
     return mail_memory_close(&logs->memory, message, NULL);
 }
@@ -569,10 +563,8 @@ static struct status on_connection_event(struct mail_logs *logs, const struct ma
     struct status status = event->kind == MAIL_ICID_CLOSE ? end_refusal(logs, event->icid) : OK;
     if (!failed(status) && mail_connections_concern(event->kind)) {
         mail_memory_limit_connections(memory);
-        if (!mail_connections_take(&mail_memory_own(memory)->connections, event,
-                                   is_outgoing ? event->dcid : event->icid, &when)) {
-            return fail(STATUS_NO_MEMORY, "keep a connection");
-        }
+        mail_connections_take(&mail_memory_own(memory)->connections, event,
+                              is_outgoing ? event->dcid : event->icid, &when);
     }
     if (event->kind == MAIL_ICID_NEW) {
         return bind_waiting(logs, event->icid);
@@ -661,9 +653,7 @@ static struct status on_file_verdict(struct mail_logs *logs, const struct mail_e
 {
     struct mail_memory *memory = &logs->memory;
     struct message_record *record = &memory->draft.record;
-    if (!mail_draft_file_verdict(&memory->draft, event, memory->now_ms)) {
-        return fail(STATUS_NO_MEMORY, "work out the record of a verdict");
-    }
+    mail_draft_file_verdict(&memory->draft, event, memory->now_ms);
     if (record->icid == 0) {
         memory->counts.lines_unknown++;
         mail_samples_add(&memory->counts.samples, logs->line);
@@ -1016,10 +1006,7 @@ struct status mail_logs_configure(const struct mail_logs_options *options,
 struct status mail_logs_create(const struct mail_logs_options *options, uint64_t position,
                                void *context, mail_record_fn on_record, struct mail_logs **out)
 {
-    struct mail_logs *logs = alloc_try_zeroed(1, sizeof(*logs));
-    if (logs == NULL) {
-        return fail(STATUS_NO_MEMORY, "read mail_logs");
-    }
+    struct mail_logs *logs = alloc_zeroed(1, sizeof(*logs));
     logs->memory.options = *options;
     logs->memory.on_record = on_record;
     logs->memory.record_context = context;

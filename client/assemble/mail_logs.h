@@ -147,14 +147,14 @@ MUST_USE struct status mail_logs_configure(const struct mail_logs_options *optio
 
 struct mail_logs;
 
-/* `position` is where the first byte to be read stands in the stream. Fails with STATUS_NO_MEMORY,
- * or STATUS_INVALID if the serial given does not fit a record. `context` is the callback's. */
+/* `position` is where the first byte to be read stands in the stream. Fails with STATUS_INVALID
+ * if the serial given does not fit a record. `context` is the callback's. */
 MUST_USE struct status mail_logs_create(const struct mail_logs_options *options, uint64_t position,
                                         void *context, mail_record_fn on_record,
                                         struct mail_logs **out);
 void mail_logs_destroy(struct mail_logs *logs); /* Takes NULL. */
 
-/* Fails with STATUS_NO_MEMORY, or as the callback did; the object can then only be destroyed. */
+/* Fails as the callback did; the object can then only be destroyed. */
 MUST_USE struct status mail_logs_read(struct mail_logs *logs, struct slice chunk);
 
 /* The next chunk is the first of a file. */

@@ -30,7 +30,8 @@ static void pack_facts(struct message *message)
 {
     struct buffer packed = {0};
     struct slice bytes = buffer_slice(&message->facts.bytes);
-    if (bytes.size > 0 && buffer_try_append(&packed, bytes.data, bytes.size)) {
+    if (bytes.size > 0) {
+        buffer_append(&packed, bytes.data, bytes.size);
         buffer_release(&message->facts.bytes);
         message->facts.bytes = packed;
     }
@@ -108,9 +109,7 @@ static bool is_misread(const struct mail_memory *memory, const struct message *m
 static struct status give_out(struct mail_memory *memory, struct message *message, uint64_t *reason)
 {
     struct message_record *record = &memory->draft.record;
-    if (!mail_draft_build(&memory->draft, &message->facts)) {
-        return fail(STATUS_NO_MEMORY, "work out the record of a message");
-    }
+    mail_draft_build(&memory->draft, &message->facts);
     record->serial = slice_of(memory->appliances.items[message->appliance].context.serial);
     record->mid = message->mid;
     record->start_ms =
@@ -148,9 +147,8 @@ struct status mail_memory_give_scan(struct mail_memory *memory, const struct mes
                            .start_ms = memory->now_ms,
                            .last_ms = memory->now_ms};
     scan.scan_revision = mail_supplement_revision(line, memory->now_ms);
-    const struct status status = mail_facts_add(&scan.facts, event, memory->now_ms)
-                                     ? give_out(memory, &scan, NULL)
-                                     : fail(STATUS_NO_MEMORY, "keep what a line says");
+    mail_facts_add(&scan.facts, event, memory->now_ms);
+    const struct status status = give_out(memory, &scan, NULL);
     buffer_release(&scan.facts.bytes);
     return status;
 }
@@ -352,11 +350,8 @@ static struct status open_message(struct mail_memory *memory, uint64_t id, struc
     if (failed(status)) {
         return status;
     }
-    struct message *message = alloc_try_zeroed(1, sizeof(*message));
-    if (message == NULL || !number_map_add(&own->messages, id, message)) {
-        free(message);
-        return fail(STATUS_NO_MEMORY, "open a message");
-    }
+    struct message *message = alloc_zeroed(1, sizeof(*message));
+    number_map_add(&own->messages, id, message);
     message->owner = own;
     message->key = id;
     message->mid = id >= MAIL_CONNECTION_KEY ? 0 : id;
@@ -430,72 +425,57 @@ static void follow_state(const struct mail_memory *memory, struct message *messa
     }
 }
 
-struct status mail_memory_learn(struct mail_memory *memory, struct message *message,
-                                const struct mail_event *event)
+void mail_memory_learn(struct mail_memory *memory, struct message *message,
+                       const struct mail_event *event)
 {
     size_t size = message->facts.bytes.size;
-    if (!mail_facts_add(&message->facts, event, memory->now_ms)) {
-        return fail(STATUS_NO_MEMORY, "keep what a line says");
-    }
+    mail_facts_add(&message->facts, event, memory->now_ms);
     message->list->size += message->facts.bytes.size - size;
     message->has_news = true;
     follow_state(memory, message, event);
-    return OK;
 }
 
-struct status mail_memory_inherit(struct message *message, const struct mail_facts *facts)
+void mail_memory_inherit(struct message *message, const struct mail_facts *facts)
 {
     size_t size = message->facts.bytes.size;
-    if (!mail_facts_inherit(&message->facts, facts)) {
-        return fail(STATUS_NO_MEMORY, "keep what is known of a message");
-    }
+    mail_facts_inherit(&message->facts, facts);
     message->list->size += message->facts.bytes.size - size;
-    return OK;
 }
 
-struct status mail_memory_inherit_recipients(struct mail_memory *memory, struct message *message,
-                                             const struct message *original)
+void mail_memory_inherit_recipients(struct mail_memory *memory, struct message *message,
+                                    const struct message *original)
 {
     size_t size = message->facts.bytes.size;
-    bool added = mail_draft_build(&memory->draft, &original->facts);
-    if (added) {
-        roster_expand(&memory->draft.record, &memory->draft.arena);
-        added =
-            mail_facts_inherit_recipients(&message->facts, &memory->draft.record, memory->now_ms);
-    }
+    mail_draft_build(&memory->draft, &original->facts);
+    roster_expand(&memory->draft.record, &memory->draft.arena);
+    mail_facts_inherit_recipients(&message->facts, &memory->draft.record, memory->now_ms);
     message->list->size += message->facts.bytes.size - size;
-    return added ? OK : fail(STATUS_NO_MEMORY, "keep the recipients of a message");
 }
 
-static struct status inherit_rejections(struct mail_memory *memory, struct message *copy,
-                                        const struct message *original)
+static void inherit_rejections(struct mail_memory *memory, struct message *copy,
+                               const struct message *original)
 {
     const size_t size = copy->facts.bytes.size;
     mail_memory_reopen(memory, copy);
     mail_memory_hold(memory, copy, original->position);
-    const bool added = mail_facts_inherit_rejections(&copy->facts, &original->facts);
+    mail_facts_inherit_rejections(&copy->facts, &original->facts);
     copy->list->size += copy->facts.bytes.size - size;
     copy->has_news = true;
-    return added ? OK : fail(STATUS_NO_MEMORY, "keep the recipients of a message");
 }
 
-struct status mail_memory_pass_rejections(struct mail_memory *memory, struct message *original)
+void mail_memory_pass_rejections(struct mail_memory *memory, struct message *original)
 {
-    struct status status = OK;
     /* The copy may have been replaced in turn. */
-    while (!failed(status) && original->last_copy != 0 && original->facts.has_rejections) {
+    while (original->last_copy != 0 && original->facts.has_rejections) {
         struct message *copy = mail_memory_find(memory, original->last_copy);
-        if (!mail_draft_build(&memory->draft, &original->facts)) {
-            return fail(STATUS_NO_MEMORY, "keep the recipients of a message");
-        }
+        mail_draft_build(&memory->draft, &original->facts);
         if (copy == NULL || !record_is_replaced(&memory->draft.record)) {
             break;
         }
         original->last_copy = 0;
-        status = inherit_rejections(memory, copy, original);
+        inherit_rejections(memory, copy, original);
         original = copy;
     }
-    return status;
 }
 
 /* A copy has a higher MID than its original, so a walk from copy to copy ends. */
@@ -518,9 +498,7 @@ struct status mail_memory_repeat_last_copy(struct mail_memory *memory,
     if (message_is_open(copy)) {
         return OK;
     }
-    if (!mail_draft_build(&memory->draft, &original->facts)) {
-        return fail(STATUS_NO_MEMORY, "work out the record of a message");
-    }
+    mail_draft_build(&memory->draft, &original->facts);
     if (memory->draft.record.sender_ip.size > 0) {
         return OK;
     }

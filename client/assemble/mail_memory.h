@@ -95,17 +95,15 @@ MUST_USE struct status mail_memory_touch(struct mail_memory *memory, uint64_t id
                                          struct message **out);
 
 /* Keep what a line says of an open message. */
-MUST_USE struct status mail_memory_learn(struct mail_memory *memory, struct message *message,
-                                         const struct mail_event *event);
+void mail_memory_learn(struct mail_memory *memory, struct message *message,
+                       const struct mail_event *event);
 
 /* Give a rewritten message the recipients of its original. */
-MUST_USE struct status mail_memory_inherit_recipients(struct mail_memory *memory,
-                                                      struct message *message,
-                                                      const struct message *original);
+void mail_memory_inherit_recipients(struct mail_memory *memory, struct message *message,
+                                    const struct message *original);
 
 /* If copies have replaced the message, give its rejected recipients to the last one: reports count only the copies. */
-MUST_USE struct status mail_memory_pass_rejections(struct mail_memory *memory,
-                                                   struct message *original);
+void mail_memory_pass_rejections(struct mail_memory *memory, struct message *original);
 
 /* Only the leader knows the rejected recipients of a split message whose arrival this feed missed.
  * It adds them to a record of the last copy that follows the original's end. So call this after
@@ -114,7 +112,7 @@ MUST_USE struct status mail_memory_repeat_last_copy(struct mail_memory *memory,
                                                     const struct message *original);
 
 /* Keep what is known of the message that this one was made of. */
-MUST_USE struct status mail_memory_inherit(struct message *message, const struct mail_facts *facts);
+void mail_memory_inherit(struct message *message, const struct mail_facts *facts);
 
 /* Move the message's restart offset back to `position`, but not before the last checkpoint. */
 void mail_memory_hold(struct mail_memory *memory, struct message *message, uint64_t position);

@@ -10,14 +10,14 @@
 #include "mail_outcomes.h"
 #include "parse/line_reader.h"
 
-bool mail_origin_connect(struct mail_draft *draft, const struct mail_fact *fact)
+void mail_origin_connect(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct message_record *record = &draft->record;
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice value;
     record->icid = record->icid == 0 ? fact->id : record->icid;
     if (fact->is_inherited && record->sender_ip.size > 0) {
-        return true;
+        return;
     }
     if (record_key_normalise(RECORD_KEY_IP, fact->text, room, &value)) {
         memcpy(draft->sender_ip, value.data, value.size);
@@ -28,19 +28,18 @@ bool mail_origin_connect(struct mail_draft *draft, const struct mail_fact *fact)
         record->sender_host = (struct slice){.data = draft->sender_host, .size = value.size};
         record->sender_host_verified = fact->flag;
     }
-    return true;
 }
 
 /* Who connected was a relay of ours: who sent it to the relay is the sender, and its name is not
  * known. */
-bool mail_origin_relay(struct mail_draft *draft, const struct mail_fact *fact)
+void mail_origin_relay(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct message_record *record = &draft->record;
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice value;
     if (!record_key_normalise(RECORD_KEY_IP, fact->text, room, &value) ||
         slice_equal(value, record->sender_ip) || record->relay_ip.size > 0) {
-        return true;
+        return;
     }
     memcpy(draft->relay_ip, draft->sender_ip, sizeof(draft->relay_ip));
     record->relay_ip = (struct slice){.data = draft->relay_ip, .size = record->sender_ip.size};
@@ -49,7 +48,6 @@ bool mail_origin_relay(struct mail_draft *draft, const struct mail_fact *fact)
     record->sender_host = (struct slice){0};
     record->sender_host_verified = false;
     record->sbrs = slice_cut(fact->third, RECORD_WORD_SIZE_MAX);
-    return true;
 }
 
 void mail_origin_return(struct mail_draft *draft)
@@ -67,7 +65,7 @@ static bool refuses(struct slice action)
     return slice_equal(action, slice_of("REJECT")) || slice_equal(action, slice_of("TCPREFUSE"));
 }
 
-bool mail_origin_group(struct mail_draft *draft, const struct mail_fact *fact)
+void mail_origin_group(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct message_record *record = &draft->record;
     mail_fact_fill(&record->sender_action, fact, fact->text);
@@ -79,7 +77,6 @@ bool mail_origin_group(struct mail_draft *draft, const struct mail_fact *fact)
                                      .response = slice_cut(fact->fourth, MESSAGE_TEXT_SIZE_MAX),
                                      .at_ms = fact->at_ms};
     }
-    return true;
 }
 
 void mail_origin_infer_direction(struct message_record *record)
@@ -91,7 +88,7 @@ void mail_origin_infer_direction(struct message_record *record)
     }
 }
 
-bool mail_origin_refuse(struct mail_draft *draft, const struct mail_fact *fact)
+void mail_origin_refuse(struct mail_draft *draft, const struct mail_fact *fact)
 {
     draft->record.sender = fact->text;
     if (fact->more.size > 0) {
@@ -100,17 +97,15 @@ bool mail_origin_refuse(struct mail_draft *draft, const struct mail_fact *fact)
                                      .response = fact->more,
                                      .at_ms = fact->at_ms};
     }
-    return true;
 }
 
-bool mail_origin_login(struct mail_draft *draft, const struct mail_fact *fact)
+void mail_origin_login(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_fact_fill(&draft->record.request.user, fact, fact->text);
-    return true;
 }
 
 /* The first failure is the cause of those that follow. */
-bool mail_origin_fail(struct mail_draft *draft, const struct mail_fact *fact)
+void mail_origin_fail(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_fact_fill(&draft->record.request.user, fact, fact->more);
     if (draft->record.overall.disposition.size == 0) {
@@ -119,5 +114,4 @@ bool mail_origin_fail(struct mail_draft *draft, const struct mail_fact *fact)
                                      .response = fact->text,
                                      .at_ms = fact->at_ms};
     }
-    return true;
 }

@@ -1,6 +1,5 @@
 /*
- * Where a message came from: what lines about its connection say of a draft. Those that take a fact
- * return true: nothing in them can run out.
+ * Where a message came from: what lines about its connection say of a draft.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,24 +8,24 @@
 
 #include "mail_facts.h"
 
-bool mail_origin_connect(struct mail_draft *draft, const struct mail_fact *fact);
-bool mail_origin_group(struct mail_draft *draft, const struct mail_fact *fact);
+void mail_origin_connect(struct mail_draft *draft, const struct mail_fact *fact);
+void mail_origin_group(struct mail_draft *draft, const struct mail_fact *fact);
 
 /* Who connected was a relay of ours: who sent it to the relay is the sender. */
-bool mail_origin_relay(struct mail_draft *draft, const struct mail_fact *fact);
+void mail_origin_relay(struct mail_draft *draft, const struct mail_fact *fact);
 
 /* A management appliance gave the message back. Forget that connection, so that the original's is
  * inherited. */
 void mail_origin_return(struct mail_draft *draft);
 
 /* A sender that a connection was refused for, or with. */
-bool mail_origin_refuse(struct mail_draft *draft, const struct mail_fact *fact);
+void mail_origin_refuse(struct mail_draft *draft, const struct mail_fact *fact);
 
 /* The account that logged in by SMTP AUTH. */
-bool mail_origin_login(struct mail_draft *draft, const struct mail_fact *fact);
+void mail_origin_login(struct mail_draft *draft, const struct mail_fact *fact);
 
 /* A connection ended without a message: TLS or a login failed, or the gateway refused to receive. */
-bool mail_origin_fail(struct mail_draft *draft, const struct mail_fact *fact);
+void mail_origin_fail(struct mail_draft *draft, const struct mail_fact *fact);
 
 /* Rejected mail never gets the policy line that names its direction. It is taken as incoming if its connection had
  * ACCEPT and no SMTP AUTH. */

@@ -144,10 +144,9 @@ void mail_outcome_split(struct mail_draft *draft, const struct mail_fact *fact)
 }
 
 /* The outcome is the same as if only the original's end showed the split, so that two readings of a log agree. */
-bool mail_outcome_split_to(struct mail_draft *draft, const struct mail_fact *fact)
+void mail_outcome_split_to(struct mail_draft *draft, const struct mail_fact *fact)
 {
     leave(draft, fact->text, 0);
-    return true;
 }
 
 /* Whether a line only repeats the last event, as "released from all quarantines" usually does. */
@@ -191,7 +190,7 @@ static void name_remaining_quarantine(struct mail_draft *draft)
 }
 
 /* A message may be in several quarantines, and leaves when the last one lets it go. */
-bool mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *fact)
+void mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *fact)
 {
     add_quarantine_event(draft, fact);
     draft->is_in_transfer =
@@ -200,17 +199,16 @@ bool mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *f
     if (fact->kind == MAIL_QUARANTINED) {
         draft->quarantines += fact->flag ? 1 : 0;
         mail_outcome_settle(draft, fact, MESSAGE_QUARANTINED);
-        return true;
+        return;
     }
     if (fact->flag && draft->quarantines > 1) {
         draft->quarantines--;
         name_remaining_quarantine(draft);
-        return true;
+        return;
     }
     draft->quarantines = 0;
     mail_outcome_settle(draft, fact,
                         fact->kind == MAIL_RELEASED ? MESSAGE_PENDING : MESSAGE_DROPPED);
-    return true;
 }
 
 void mail_outcome_rewrite(struct mail_draft *draft, const struct mail_fact *fact)
@@ -225,7 +223,7 @@ void mail_outcome_rewrite(struct mail_draft *draft, const struct mail_fact *fact
 
 /* The release has turned out to be for some recipients only. If the message's own are all listed and this is
  * none of them, it stays a release of all. */
-bool mail_outcome_release_to(struct mail_draft *draft, const struct mail_fact *fact)
+void mail_outcome_release_to(struct mail_draft *draft, const struct mail_fact *fact)
 {
     union message_outcome_list *list = &draft->record.outcomes;
     struct message_outcome *outcome = draft->outcomes;
@@ -239,18 +237,17 @@ bool mail_outcome_release_to(struct mail_draft *draft, const struct mail_fact *f
                                              .disposition = mail_outcome_word(MESSAGE_SPLIT)};
         mail_roster_note(draft, 0, &left);
         draft->record.overall = draft->before_rewrite;
-        return true;
+        return;
     }
     if (outcome == draft->outcomes + list->count) {
         if (draft->record.recipients.count > 0 || list->count == MESSAGE_OUTCOMES_MAX) {
-            return true;
+            return;
         }
         *outcome = (struct message_outcome){.recipient = fact->text};
         list->count++;
     }
     leave(draft, outcome->recipient, fact->at_ms);
     draft->record.overall = draft->before_rewrite;
-    return true;
 }
 
 /* Take a text's size from `*room`, or leave the text out. */

@@ -30,12 +30,12 @@ void mail_outcome_split(struct mail_draft *draft, const struct mail_fact *fact);
 /* All recipients left for a new message. */
 void mail_outcome_rewrite(struct mail_draft *draft, const struct mail_fact *fact);
 
-/* A split copy has taken a recipient. Returns true: it needs no memory. */
-bool mail_outcome_split_to(struct mail_draft *draft, const struct mail_fact *fact);
+/* A split copy has taken a recipient. */
+void mail_outcome_split_to(struct mail_draft *draft, const struct mail_fact *fact);
 
-/* The message entered or left a quarantine. Returns true: it needs no memory. */
-bool mail_outcome_release_to(struct mail_draft *draft, const struct mail_fact *fact);
-bool mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *fact);
+/* The message entered or left a quarantine. */
+void mail_outcome_release_to(struct mail_draft *draft, const struct mail_fact *fact);
+void mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *fact);
 
 /* Keep them within MAIL_OUTCOMES_SIZE_MAX. */
 void mail_outcomes_limit(struct mail_draft *draft);

@@ -16,25 +16,19 @@ void mail_roster_note(struct mail_draft *draft, uint64_t rid, const struct messa
     }
     struct message_outcome noted = *outcome;
     noted.rid = rid;
-    if (!buffer_try_append(&draft->noted, &noted, sizeof noted)) {
-        draft->lacks_memory = true;
-    }
+    buffer_append(&draft->noted, &noted, sizeof noted);
 }
 
-bool mail_roster_finish(struct mail_draft *draft)
+void mail_roster_finish(struct mail_draft *draft)
 {
     struct message_record *record = &draft->record;
     const struct codec_list noted = {.items = draft->noted.data,
                                      .count = draft->noted.size / sizeof(struct message_outcome)};
     if (!draft->is_large) {
-        return true;
-    }
-    if (draft->lacks_memory) {
-        return false;
+        return;
     }
     roster_fold(record, (struct slice){0}, &noted, &draft->arena);
     memmove(draft->outcomes, record->outcomes.items,
             record->outcomes.count * sizeof draft->outcomes[0]);
     record->outcomes.items = draft->outcomes;
-    return true;
 }

@@ -13,7 +13,7 @@
 void mail_roster_note(struct mail_draft *draft, uint64_t rid,
                       const struct message_outcome *outcome);
 
-/* Likewise. The record must have its times. False if memory ran out, now or before. */
-bool mail_roster_finish(struct mail_draft *draft);
+/* Likewise. The record must have its times. */
+void mail_roster_finish(struct mail_draft *draft);
 
 #endif

@@ -35,13 +35,10 @@ void *number_map_find(const struct number_map *map, uint64_t number)
     return map->count == 0 ? NULL : slot_of(map, number)->value;
 }
 
-static bool grow(struct number_map *map)
+static void grow(struct number_map *map)
 {
     struct number_map larger = {.capacity = map->capacity == 0 ? CAPACITY_MIN : map->capacity * 2};
-    larger.slots = alloc_try_zeroed(larger.capacity, sizeof(*larger.slots));
-    if (larger.slots == NULL) {
-        return false;
-    }
+    larger.slots = alloc_zeroed(larger.capacity, sizeof(*larger.slots));
     for (size_t i = 0; i < map->capacity; i++) {
         if (map->slots[i].value != NULL) {
             *slot_of(&larger, map->slots[i].number) = map->slots[i];
@@ -50,21 +47,19 @@ static bool grow(struct number_map *map)
     larger.count = map->count;
     free(map->slots);
     *map = larger;
-    return true;
 }
 
-bool number_map_add(struct number_map *map, uint64_t number, void *value)
+void number_map_add(struct number_map *map, uint64_t number, void *value)
 {
     assert(value != NULL);
     /* At most half full: probes stay short. */
-    if (map->count * 2 >= map->capacity && !grow(map)) {
-        return false;
+    if (map->count * 2 >= map->capacity) {
+        grow(map);
     }
     struct number_map_slot *slot = slot_of(map, number);
     assert(slot->value == NULL);
     *slot = (struct number_map_slot){.number = number, .value = value};
     map->count++;
-    return true;
 }
 
 void number_map_remove(struct number_map *map, uint64_t number)

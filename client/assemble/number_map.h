@@ -25,8 +25,8 @@ struct number_map {
 /* NULL if it is not there. */
 void *number_map_find(const struct number_map *map, uint64_t number);
 
-/* `number` must not be there, `value` not be NULL. False when memory runs out. */
-bool number_map_add(struct number_map *map, uint64_t number, void *value);
+/* `number` must not be there, `value` not be NULL. */
+void number_map_add(struct number_map *map, uint64_t number, void *value);
 
 /* Nothing happens if it is not there. */
 void number_map_remove(struct number_map *map, uint64_t number);

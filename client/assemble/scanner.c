@@ -19,9 +19,7 @@ struct scanner {
 static struct status on_file_verdict(struct line_log *log, struct mail_draft *draft,
                                      const struct mail_event *event, uint64_t at_ms)
 {
-    if (!mail_draft_file_verdict(draft, event, at_ms)) {
-        return fail(STATUS_NO_MEMORY, "work out the record of a verdict");
-    }
+    mail_draft_file_verdict(draft, event, at_ms);
     return draft->record.icid == 0 ? line_log_other(log, log->line)
                                    : line_log_give(log, &draft->record);
 }
@@ -73,11 +71,11 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
         .kind = MAIL_VERDICT, .text = slice_of(MAIL_IMPLAUSIBLE_DATE), .by_scanner = true};
     buffer_clear(&scanner->facts.bytes);
     scanner->facts.cut = false;
-    if (!mail_facts_add(&scanner->facts, &event, at_ms) ||
-        (log->has_implausible_date && !mail_facts_add(&scanner->facts, &mark, at_ms)) ||
-        !mail_draft_build(&scanner->draft, &scanner->facts)) {
-        return fail(STATUS_NO_MEMORY, "work out the record of a scan");
+    mail_facts_add(&scanner->facts, &event, at_ms);
+    if (log->has_implausible_date) {
+        mail_facts_add(&scanner->facts, &mark, at_ms);
     }
+    mail_draft_build(&scanner->draft, &scanner->facts);
     record->mid = event.mid;
     record->start_ms = at_ms;
     record->last_ms = at_ms;

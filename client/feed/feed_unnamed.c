@@ -39,8 +39,8 @@ static struct status keep(struct feed_unnamed *unnamed, struct slice line)
     if (unnamed->size >= FILE_SIZE_MAX && !unnamed->is_starting) {
         return fail(STATUS_FULL, "%s is full", unnamed->path);
     }
-    if (unnamed->is_starting && !is_known && !number_map_add(&unnamed->earlier, hash, unnamed)) {
-        return fail(STATUS_NO_MEMORY, "keep a line");
+    if (unnamed->is_starting && !is_known) {
+        number_map_add(&unnamed->earlier, hash, unnamed);
     }
     ssize_t put = pwritev(unnamed->file, parts, 2, (off_t)unnamed->size);
     if (put != (ssize_t)line.size + 1) {
@@ -57,8 +57,11 @@ static bool is_news(struct feed_unnamed *unnamed, uint64_t hash)
         number_map_release(&unnamed->told);
         unnamed->told_ms = now_ms;
     }
-    return unnamed->told.count < TELL_HOSTS_MAX && number_map_find(&unnamed->told, hash) == NULL &&
-           number_map_add(&unnamed->told, hash, unnamed);
+    if (unnamed->told.count >= TELL_HOSTS_MAX || number_map_find(&unnamed->told, hash) != NULL) {
+        return false;
+    }
+    number_map_add(&unnamed->told, hash, unnamed);
+    return true;
 }
 
 static void on_line(void *context, struct slice host, struct slice line)

@@ -201,10 +201,10 @@ static void start_sync(struct syslog_server *server)
     }
 }
 
-static bool take_message(struct syslog_server *server, const char *host, struct slice message)
+static void take_message(struct syslog_server *server, const char *host, struct slice message)
 {
     server->messages++;
-    return syslog_write_line(message, host, clock_now_ms(), &server->spool.lines);
+    syslog_write_line(message, host, clock_now_ms(), &server->spool.lines);
 }
 
 /* -------------------------------------------------------------------------------------- UDP */
@@ -240,8 +240,10 @@ static void on_datagram(uv_udp_t *socket, ssize_t size, const uv_buf_t *bytes,
     if (server->spool.lines.size > LINES_SIZE_MAX) {
         write_lines(server);
     }
-    if (atomic_load(&server->is_full) || !take_message(server, host, message)) {
+    if (atomic_load(&server->is_full)) {
         server->drops.count++;
+    } else {
+        take_message(server, host, message);
     }
 }
 
@@ -268,11 +270,11 @@ static void count_system_drops(struct door *door)
 
 /* -------------------------------------------------------------------------------------- TCP, TLS */
 
-static bool on_message(void *context, struct slice message)
+static void on_message(void *context, struct slice message)
 {
     struct sender *sender = context;
     sender->has_sent = true;
-    return take_message(sender->server, sender->host, message);
+    take_message(sender->server, sender->host, message);
 }
 
 static void on_open(struct stream *stream, void *context)
@@ -288,12 +290,11 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
 {
     struct sender *sender = context;
     uint64_t cuts = sender->reader.cuts;
+    (void)stream;
     sender->read_tick = sender->server->read_tick = sender->server->ticks;
-    bool done = syslog_read(&sender->reader, bytes, sender, on_message);
+    syslog_read(&sender->reader, bytes, sender, on_message);
     sender->server->cuts += sender->reader.cuts - cuts;
-    if (!done) {
-        stream_close_because(stream, fail(STATUS_NO_MEMORY, "receive syslog"));
-    } else if (sender->server->spool.lines.size > LINES_SIZE_MAX) {
+    if (sender->server->spool.lines.size > LINES_SIZE_MAX) {
         write_lines(sender->server);
     }
 }
@@ -325,9 +326,8 @@ static struct status finish_sender(struct sender *sender, struct status reason)
     if (sender->has_sent || is_counted) {
         return fail(STATUS_IO, "it ended within a message");
     }
-    return syslog_finish(&sender->reader, sender, on_message)
-               ? OK
-               : fail(STATUS_NO_MEMORY, "receive syslog");
+    syslog_finish(&sender->reader, sender, on_message);
+    return OK;
 }
 
 static void on_close(struct stream *stream, void *context, struct status reason)
@@ -364,13 +364,12 @@ static void on_connection(struct listener *listener, void *context)
         .on_open = on_open, .on_read = on_read, .on_close = on_close};
     struct door *door = context;
     struct syslog_server *server = door->server;
-    struct sender *sender =
-        server->sender_count < SYSLOG_CONNECTIONS_MAX ? alloc_try_zeroed(1, sizeof(*sender)) : NULL;
-    if (sender == NULL) {
+    if (server->sender_count >= SYSLOG_CONNECTIONS_MAX) {
         count_loss(&server->refused, fail(STATUS_FULL, "%zu are open", server->sender_count));
         listener_refuse(listener);
         return;
     }
+    struct sender *sender = alloc_zeroed(1, sizeof(*sender));
     sender->server = server;
     const struct stream_options options = {
         .loop = &server->loop, .handlers = &handlers, .context = sender, .admit = admit};
@@ -582,8 +581,8 @@ static struct status start_thread(struct syslog_server *server)
 struct status syslog_server_start(const struct syslog_options *options, const char *folder,
                                   struct syslog_server **out)
 {
-    struct syslog_server *server = alloc_try_zeroed(1, sizeof(*server));
-    if (server == NULL || uv_loop_init(&server->loop) != 0) {
+    struct syslog_server *server = alloc_zeroed(1, sizeof(*server));
+    if (uv_loop_init(&server->loop) != 0) {
         free(server);
         return fail(STATUS_NO_MEMORY, "receive syslog");
     }

@@ -267,17 +267,14 @@ static struct status hand_out(struct line_reader *reader, struct slice text, uin
 }
 
 /* Keep what may still become a line; one byte beyond the limit, so that a CR can be told apart. */
-static struct status keep(struct line_reader *reader, const char *bytes, size_t size)
+static void keep(struct line_reader *reader, const char *bytes, size_t size)
 {
     size_t room = LINE_SIZE_MAX + 1 - reader->partial.size;
     if (size > room) {
         reader->overlong = true;
         size = room;
     }
-    if (size > 0 && !buffer_try_append(&reader->partial, bytes, size)) {
-        return fail(STATUS_NO_MEMORY, "keep a line of the log");
-    }
-    return OK;
+    buffer_append(&reader->partial, bytes, size);
 }
 
 static struct status end_line(struct line_reader *reader, const char *bytes, size_t size)
@@ -285,11 +282,8 @@ static struct status end_line(struct line_reader *reader, const char *bytes, siz
     if (reader->partial.size == 0 && !reader->overlong) {
         return hand_out(reader, (struct slice){.data = bytes, .size = size}, reader->position);
     }
-    struct status status = keep(reader, bytes, size);
-    if (failed(status)) {
-        return status;
-    }
-    status = hand_out(reader, buffer_slice(&reader->partial), reader->position);
+    keep(reader, bytes, size);
+    struct status status = hand_out(reader, buffer_slice(&reader->partial), reader->position);
     buffer_clear(&reader->partial);
     return status;
 }
@@ -302,7 +296,8 @@ struct status line_reader_read(struct line_reader *reader, struct slice chunk)
         const char *found = memchr(bytes + from, '\n', chunk.size - from);
         if (found == NULL) {
             reader->position += chunk.size - from;
-            return keep(reader, bytes + from, chunk.size - from);
+            keep(reader, bytes + from, chunk.size - from);
+            return OK;
         }
         size_t size = (size_t)(found - (bytes + from));
         reader->position += size + 1;

@@ -62,7 +62,7 @@ void line_reader_init(struct line_reader *reader, uint64_t position, line_fn on_
                       void *context);
 void line_reader_release(struct line_reader *reader);
 
-/* Fails with STATUS_NO_MEMORY, or as the callback did. */
+/* Fails as the callback did. */
 MUST_USE struct status line_reader_read(struct line_reader *reader, struct slice chunk);
 
 /* The stream is over: a last line without a line end counts as one. */

@@ -198,7 +198,7 @@ bool mail_event_is_release(const struct mail_event *event);
 struct mail_event mail_event_parse(struct slice text);
 
 /* Append `text` with the escapes of a Python string literal resolved, then cleaned as
- * text_append_clean() does. False when memory runs out. */
-bool mail_unescape(struct slice text, struct buffer *out);
+ * text_append_clean() does. */
+void mail_unescape(struct slice text, struct buffer *out);
 
 #endif

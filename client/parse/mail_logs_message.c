@@ -575,23 +575,23 @@ static size_t unescape_one(const char *bytes, size_t size, char *out)
     return 2;
 }
 
-bool mail_unescape(struct slice text, struct buffer *out)
+void mail_unescape(struct slice text, struct buffer *out)
 {
     if (text.size == 0) {
-        return true;
+        return;
     }
     const char *bytes = text.data;
     if (memchr(bytes, '\\', text.size) == NULL) {
-        return buffer_try_append(out, bytes, text.size); /* A line is clean already. */
+        buffer_append(out, bytes, text.size); /* A line is clean already. */
+        return;
     }
     struct buffer raw = {0};
-    bool done = buffer_try_reserve(&raw, text.size);
-    for (size_t i = 0; done && i < text.size;) {
+    buffer_reserve(&raw, text.size);
+    for (size_t i = 0; i < text.size;) {
         char byte = bytes[i];
         i += byte == '\\' ? unescape_one(bytes + i, text.size - i, &byte) : 1;
-        done = buffer_try_append(&raw, &byte, 1);
+        buffer_append(&raw, &byte, 1);
     }
     text_append_clean(out, buffer_slice(&raw));
     buffer_release(&raw);
-    return done;
 }

@@ -268,10 +268,12 @@ struct status siem_line_split(const struct siem_row *row, struct buffer *room, v
 
 static struct status append_line(void *context, const struct siem_line *line)
 {
-    bool is_appended = !line->lacks_time && !line->has_local_date &&
-                       buffer_try_append(context, line->text.data, line->text.size) &&
-                       buffer_try_append(context, "\n", 1);
-    return is_appended ? OK : fail(STATUS_INVALID, "unwrap a row");
+    if (line->lacks_time || line->has_local_date) {
+        return fail(STATUS_INVALID, "unwrap a row");
+    }
+    buffer_append(context, line->text.data, line->text.size);
+    buffer_append(context, "\n", 1);
+    return OK;
 }
 
 static struct status append_row(void *context, const struct siem_row *row)

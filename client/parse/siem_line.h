@@ -43,7 +43,7 @@ MUST_USE struct status siem_line_split(const struct siem_row *row, struct buffer
                                        void *context, siem_line_fn on_line);
 
 /* If `line` is one whole row of JSON, append its lines to `out`, each with a line end. False if it is none,
- * if only the whole export can tell its date, or if memory ran out. */
+ * or if only the whole export can tell its date. */
 bool siem_line_unwrap(struct slice line, struct buffer *out);
 
 #endif

@@ -84,14 +84,16 @@ static bool take(struct syslog_reader *reader, struct slice *bytes, struct slice
     return true;
 }
 
-bool syslog_read(struct syslog_reader *reader, struct slice chunk, void *context,
+void syslog_read(struct syslog_reader *reader, struct slice chunk, void *context,
                  syslog_fn on_message)
 {
     struct slice message;
-    bool done = buffer_try_append(&reader->bytes, chunk.data, chunk.size);
+    buffer_append(&reader->bytes, chunk.data, chunk.size);
     struct slice rest = skip(reader, buffer_slice(&reader->bytes));
-    while (done && rest.size > 0 && take(reader, &rest, &message)) {
-        done = message.size == 0 || on_message(context, message);
+    while (rest.size > 0 && take(reader, &rest, &message)) {
+        if (message.size > 0) {
+            on_message(context, message);
+        }
         rest = skip(reader, rest);
     }
     if (rest.size == 0) {
@@ -99,10 +101,9 @@ bool syslog_read(struct syslog_reader *reader, struct slice chunk, void *context
     } else {
         buffer_consume(&reader->bytes, reader->bytes.size - rest.size);
     }
-    return done;
 }
 
-bool syslog_finish(struct syslog_reader *reader, void *context, syslog_fn on_message)
+void syslog_finish(struct syslog_reader *reader, void *context, syslog_fn on_message)
 {
     struct slice rest = buffer_slice(&reader->bytes);
     struct slice text = rest;
@@ -110,9 +111,10 @@ bool syslog_finish(struct syslog_reader *reader, void *context, syslog_fn on_mes
     if (scan_number(&text, COUNT_MAX, &count) && slice_begins(text, " <")) {
         rest = slice_after(text, 1);
     }
-    bool done = rest.size == 0 || on_message(context, rest);
+    if (rest.size > 0) {
+        on_message(context, rest);
+    }
     syslog_release(reader);
-    return done;
 }
 
 void syslog_release(struct syslog_reader *reader)
@@ -247,19 +249,16 @@ static void read_old_header(struct slice *rest, struct syslog_header *out)
 }
 
 /* Line ends and the like would end the line, or begin another one. */
-static bool append_text(struct buffer *out, struct slice text)
+static void append_text(struct buffer *out, struct slice text)
 {
     size_t before = out->size;
-    if (!buffer_try_append(out, text.data, text.size)) {
-        return false;
-    }
+    buffer_append(out, text.data, text.size);
     for (size_t i = before; i < out->size; i++) {
         char *byte = (char *)out->data + i;
         if (*byte == '\n' || *byte == '\r' || *byte == '\0') {
             *byte = ' ';
         }
     }
-    return true;
 }
 
 struct slice syslog_line_host(struct slice line)
@@ -289,7 +288,7 @@ struct syslog_header syslog_scan_header(struct slice *message)
     return header;
 }
 
-bool syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, struct buffer *out)
+void syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, struct buffer *out)
 {
     char now[CLOCK_TEXT_SIZE];
     const char *bytes = message.data;
@@ -300,7 +299,10 @@ bool syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, 
     const struct syslog_header header = syslog_scan_header(&rest);
     struct slice time = header.time.size > 0 ? header.time : slice_of(clock_format(now_ms, now));
     struct slice host = header.host.size > 0 ? header.host : slice_of(peer);
-    return append_text(out, time) && buffer_try_append(out, " ", 1) && append_text(out, host) &&
-           buffer_try_append(out, " -: ", 4) && append_text(out, scan_trim(rest)) &&
-           buffer_try_append(out, "\n", 1);
+    append_text(out, time);
+    buffer_append(out, " ", 1);
+    append_text(out, host);
+    buffer_append(out, " -: ", 4);
+    append_text(out, scan_trim(rest));
+    buffer_append(out, "\n", 1);
 }

@@ -33,15 +33,14 @@ struct syslog_reader {
     enum syslog_ending ending;
 };
 
-/* A message is there, valid during the call. False: stop, as memory ran out. */
-typedef bool (*syslog_fn)(void *context, struct slice message);
+/* A message is there, valid during the call. */
+typedef void (*syslog_fn)(void *context, struct slice message);
 
-/* False if memory ran out; the reader can then only be released. */
-bool syslog_read(struct syslog_reader *reader, struct slice chunk, void *context,
+void syslog_read(struct syslog_reader *reader, struct slice chunk, void *context,
                  syslog_fn on_message);
 
 /* The connection ended: what is left is a message. Releases the reader. */
-bool syslog_finish(struct syslog_reader *reader, void *context, syslog_fn on_message);
+void syslog_finish(struct syslog_reader *reader, void *context, syslog_fn on_message);
 
 void syslog_release(struct syslog_reader *reader);
 
@@ -69,9 +68,9 @@ bool syslog_scan_new_header(struct slice *line, struct syslog_header *out);
 
 /*
  * Append a message as "TIME HOST -: TEXT", with a line end. What it does not say is when it came and from
- * `peer`, the sender's address. False if memory ran out.
+ * `peer`, the sender's address.
  */
-bool syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, struct buffer *out);
+void syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, struct buffer *out);
 
 /* The host of such a line; empty for any other line. */
 struct slice syslog_line_host(struct slice line);

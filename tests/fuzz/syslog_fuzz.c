@@ -14,18 +14,17 @@
 #include "line_reader.h"
 #include "syslog.h"
 
-static bool on_message(void *context, struct slice message)
+static void on_message(void *context, struct slice message)
 {
     uint32_t *crc = context;
     struct buffer line = {0};
-    if (!syslog_write_line(message, "192.0.2.1", UINT64_C(1583143200000), &line) ||
-        memchr(line.data, '\n', line.size) != line.data + line.size - 1 ||
+    syslog_write_line(message, "192.0.2.1", UINT64_C(1583143200000), &line);
+    if (memchr(line.data, '\n', line.size) != line.data + line.size - 1 ||
         line.size > LINE_SIZE_MAX) {
         abort();
     }
     *crc = crc32c(*crc, buffer_slice(&line));
     buffer_release(&line);
-    return true;
 }
 
 static uint32_t read_in_chunks(const char *bytes, size_t size, size_t chunk_size)
@@ -35,14 +34,12 @@ static uint32_t read_in_chunks(const char *bytes, size_t size, size_t chunk_size
     for (size_t at = 0; at < size; at += chunk_size) {
         struct slice chunk = {.data = bytes + at,
                               .size = size - at < chunk_size ? size - at : chunk_size};
-        if (!syslog_read(&reader, chunk, &crc, on_message) ||
-            reader.bytes.size > SYSLOG_MESSAGE_SIZE_MAX + 16) {
+        syslog_read(&reader, chunk, &crc, on_message);
+        if (reader.bytes.size > SYSLOG_MESSAGE_SIZE_MAX + 16) {
             abort();
         }
     }
-    if (!syslog_finish(&reader, &crc, on_message)) {
-        abort();
-    }
+    syslog_finish(&reader, &crc, on_message);
     return crc;
 }
 

@@ -90,8 +90,8 @@ static int read_pages(struct cli *cli, struct rpc_access_query *query, size_t li
     struct rpc_access *entries =
         arena_try_alloc(&cli->arena, limit + RPC_LIST_MAX, sizeof *entries);
     out->entries.items = entries;
-    out->gaps.items = arena_try_alloc(&cli->arena, RPC_LIST_MAX, sizeof(struct rpc_access_gap));
-    if (entries == NULL || out->gaps.items == NULL) {
+    out->gaps.items = arena_alloc(&cli->arena, RPC_LIST_MAX, sizeof(struct rpc_access_gap));
+    if (entries == NULL) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "read the access log"));
     }
     do {

@@ -32,7 +32,7 @@ struct slice doctor_text(struct doctor *doctor, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    return arena_try_copy(&doctor->cli->arena, slice_of(text));
+    return arena_copy(&doctor->cli->arena, slice_of(text));
 }
 
 static const char *verdict_name(enum doctor_verdict verdict)

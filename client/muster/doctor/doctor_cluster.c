@@ -268,7 +268,7 @@ void doctor_look_at_cluster(struct doctor *doctor)
     }
     if (failed(asked)) {
         doctor_add(doctor, "state", DOCTOR_FAILURE, "state",
-                   arena_try_copy(&doctor->cli->arena, slice_of(error.message)),
+                   arena_copy(&doctor->cli->arena, slice_of(error.message)),
                    slice_of("`muster node status` says what this node can still do."));
         return;
     }

@@ -155,7 +155,7 @@ static struct slice new_request_id(struct cli *cli)
 {
     uint8_t id[PIVOT_REQUEST_SIZE];
     random_bytes(id, sizeof id);
-    return arena_try_copy(&cli->arena, (struct slice){id, sizeof id});
+    return arena_copy(&cli->arena, (struct slice){id, sizeof id});
 }
 
 static struct codec_list list_remedies(struct cli *cli, const struct contain_choice *choice)

@@ -38,7 +38,7 @@ static struct slice recipients_of(struct cli *cli, const struct rpc_quarantine_m
     (void)snprintf(text, sizeof text, "%s and %llu more",
                    output_safe(&cli->arena, slice_cut(all[0], 256)),
                    (unsigned long long)message->recipient_count - 1);
-    return arena_try_copy(&cli->arena, slice_of(text));
+    return arena_copy(&cli->arena, slice_of(text));
 }
 
 struct shown_message {
@@ -52,7 +52,7 @@ static struct slice mid_of(struct cli *cli, const struct rpc_quarantine_message 
 {
     char text[OUTPUT_TEXT_SIZE];
     (void)snprintf(text, sizeof text, "%llu", (unsigned long long)message->mid);
-    return arena_try_copy(&cli->arena, slice_of(message->mid == 0 ? "" : text));
+    return arena_copy(&cli->arena, slice_of(message->mid == 0 ? "" : text));
 }
 
 static int show_messages(struct cli *cli, const struct codec_list *messages)

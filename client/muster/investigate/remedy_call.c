@@ -37,7 +37,7 @@ int remedy_call_act(struct cli *cli, enum rpc_method method, const void *params,
     struct rpc_pivot_answer answer = {0};
     uint8_t id[PIVOT_REQUEST_SIZE];
     random_bytes(id, sizeof id);
-    *request_id = arena_try_copy(&cli->arena, (struct slice){id, sizeof id});
+    *request_id = arena_copy(&cli->arena, (struct slice){id, sizeof id});
     const int exit_code = remedy_call(cli, method, params, &answer);
     return exit_code != 0 ? exit_code : cmd_show_action(cli, &answer);
 }

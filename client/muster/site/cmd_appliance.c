@@ -50,10 +50,10 @@ static struct slice join_logs(struct arena *arena, const struct rpc_appliance *a
     const struct slice *names = logs->items;
     struct buffer text = {0};
     for (size_t i = 0; i < logs->count; i++) {
-        (void)buffer_try_print(&text, "%s%.*s%s", i == 0 ? "" : ",", SLICE_ARG(names[i]),
-                               mark_of(appliance, names[i]));
+        buffer_print(&text, "%s%.*s%s", i == 0 ? "" : ",", SLICE_ARG(names[i]),
+                     mark_of(appliance, names[i]));
     }
-    struct slice joined = arena_try_copy(arena, buffer_slice(&text));
+    struct slice joined = arena_copy(arena, buffer_slice(&text));
     buffer_release(&text);
     return joined;
 }
@@ -70,7 +70,7 @@ static struct slice share_not_understood(struct arena *arena, const struct rpc_a
         return slice_of("< 0.1 %");
     }
     (void)snprintf(text, sizeof text, "%.1f %%", percent);
-    return arena_try_copy(arena, slice_of(text));
+    return arena_copy(arena, slice_of(text));
 }
 
 static int show_appliances(struct cli *cli, const void *result, bool compact)

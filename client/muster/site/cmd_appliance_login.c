@@ -32,7 +32,7 @@ static struct rpc_entry in_words(struct cli *cli, struct rpc_entry entry)
         words, sizeof words, "%.*s%s",
         SLICE_ARG(is(&entry, "not_registered") ? slice_of("not registered") : entry.registration),
         is_unregistered(&entry) || is(&entry, "registered") ? proof : "");
-    entry.registration = entry.ssh.size > 0 ? arena_try_copy(&cli->arena, slice_of(words))
+    entry.registration = entry.ssh.size > 0 ? arena_copy(&cli->arena, slice_of(words))
                                             : slice_of("not seen: no SSH");
     return entry;
 }

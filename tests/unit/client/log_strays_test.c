@@ -46,7 +46,7 @@ static const struct row {
 static void receive(struct input *input, struct slice message)
 {
     struct buffer line = {0};
-    CHECK(syslog_write_line(message, "192.0.2.9", UINT64_C(1583143200000), &line));
+    syslog_write_line(message, "192.0.2.9", UINT64_C(1583143200000), &line);
     CHECK_OK(input_read(input, buffer_slice(&line)));
     buffer_release(&line);
 }

@@ -52,7 +52,7 @@ static void test_forms(void **state)
         struct buffer out = {0};
         struct mail_frame frame;
         check_row(forms[i].name);
-        CHECK(syslog_write_line(slice_of(forms[i].message), PEER, NOW_MS, &out));
+        syslog_write_line(slice_of(forms[i].message), PEER, NOW_MS, &out);
         CHECK_SLICE(buffer_slice(&out), slice_of(forms[i].line));
         /* A reader of the line finds the host again. */
         if (mail_frame_parse((struct slice){out.data, out.size - 1}, &frame)) {
@@ -64,10 +64,11 @@ static void test_forms(void **state)
     }
 }
 
-static bool on_message(void *context, struct slice message)
+static void on_message(void *context, struct slice message)
 {
     struct buffer *all = context;
-    return buffer_try_append(all, message.data, message.size) && buffer_try_append(all, "|", 1);
+    buffer_append(all, message.data, message.size);
+    buffer_append(all, "|", 1);
 }
 
 #define BYTES(text) ((struct slice){text, sizeof(text) - 1})
@@ -81,9 +82,9 @@ static void check_framing(struct slice stream, struct slice expected)
         for (size_t at = 0; at < stream.size; at += step) {
             size_t left = stream.size - at;
             struct slice chunk = {(const char *)stream.data + at, left < step ? left : step};
-            CHECK(syslog_read(&reader, chunk, &all, on_message));
+            syslog_read(&reader, chunk, &all, on_message);
         }
-        CHECK(syslog_finish(&reader, &all, on_message));
+        syslog_finish(&reader, &all, on_message);
         CHECK_SLICE(buffer_slice(&all), expected);
         buffer_release(&all);
     }
@@ -107,8 +108,8 @@ static void test_broken_off(void **state)
     (void)state;
     struct syslog_reader reader = {0};
     struct buffer all = {0};
-    CHECK(syslog_read(&reader, slice_of("99 <1>one"), &all, on_message));
-    CHECK(syslog_finish(&reader, &all, on_message));
+    syslog_read(&reader, slice_of("99 <1>one"), &all, on_message);
+    syslog_finish(&reader, &all, on_message);
     CHECK_SLICE(buffer_slice(&all), slice_of("<1>one|"));
     buffer_release(&all);
 }
@@ -119,13 +120,13 @@ static void check_long(const char *begin, const char *end)
     struct syslog_reader reader = {0};
     struct buffer all = {0};
     memset(filler, 'a', sizeof(filler));
-    CHECK(syslog_read(&reader, slice_of(begin), &all, on_message));
+    syslog_read(&reader, slice_of(begin), &all, on_message);
     for (size_t i = 0; i < 200; i++) {
-        CHECK(syslog_read(&reader, (struct slice){filler, sizeof(filler)}, &all, on_message));
+        syslog_read(&reader, (struct slice){filler, sizeof(filler)}, &all, on_message);
         CHECK(reader.bytes.size <= SYSLOG_MESSAGE_SIZE_MAX + sizeof(filler));
     }
-    CHECK(syslog_read(&reader, slice_of(end), &all, on_message));
-    CHECK(syslog_finish(&reader, &all, on_message));
+    syslog_read(&reader, slice_of(end), &all, on_message);
+    syslog_finish(&reader, &all, on_message);
     CHECK_U64(reader.cuts, 1);
     CHECK_U64(all.size, SYSLOG_MESSAGE_SIZE_MAX + 1 + strlen("<2>next|"));
     CHECK(memcmp(all.data + all.size - 8, "<2>next|", 8) == 0);
