@@ -553,7 +553,7 @@ static void note_renamed(struct cef *cef, struct slice line)
     (void)scan_until(&line, " msg=", &rest);
     while ((lacks_address || lacks_action) && scan_word(&rest, &value)) {
         if (isalpha(*(const unsigned char *)value.data) && scan_until(&value, "=", &key) &&
-            !scan_mentions_any(key, others) &&
+            !scan_mentions_any(key, others) && !slice_begins(value, "{") &&
             ((lacks_address && slice_has(value, "@")) ||
              (lacks_action && slice_is(value, "DELIVERED")))) {
             note_unclear(cef, "field", key);

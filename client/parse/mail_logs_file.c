@@ -95,7 +95,7 @@ bool mail_verdict_is_unclear(struct slice verdict, struct slice result)
         "NEGATIVE",      "SPAM NEGATIVE", "VERDICT NEGATIVE", "CLEAN",
         "UNKNOWN",       "FILE UNKNOWN",  "VERDICT UNKNOWN",  "SKIPPED",
         "NOT_EVALUATED", "FA_PENDING",    "LOWRISK",          "LOW RISK",
-        "LOW_RISK",      "HIGHRISK",      "UNSCANNABLE",      "ENCRYPTED",
+        "LOW_RISK",      "LIMIT",         "UNSCANNABLE",      "ENCRYPTED",
         "REPAIRED",      "ERROR",         "TIMED OUT"};
     const unsigned char *bytes = result.data;
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {

@@ -167,7 +167,12 @@ static bool parse_antivirus(struct slice rest, struct mail_event *out)
     out->kind = MAIL_VERDICT;
     out->text = (struct slice){.data = (const char *)rest.data - strlen("antivirus "),
                                .size = rest.size + strlen("antivirus ")};
-    out->is_unclear = mail_verdict_is_unclear(out->text, rest);
+    const bool is_unclear = mail_verdict_is_unclear(out->text, rest);
+    if (is_unclear && slice_has(slice_before_any(rest, "'"), " error")) {
+        out->more = slice_of("not scanned:");
+    } else {
+        out->is_unclear = is_unclear;
+    }
     return rest.size > 0;
 }
 
@@ -432,17 +437,20 @@ static bool parse_unclear(struct slice head, struct mail_event *out)
     static const char *const findings[] = {" positive", " infected", "viral", "virus ",
                                            "malware",   "malicious", " spam", "=phish",
                                            "verdict ",  "verdict:",  NULL};
-    static const char *const denials[] = {"negative", "clean",      "no ",     "not ", "skip",
-                                          "cache",    "quarantine", "subject", NULL};
+    static const char *const denials[] = {"negative", "clean", "skip", "subject", NULL};
+    /* These deny only their own clause: "infected, not repaired" is a finding. */
+    static const char *const near_denials[] = {"no ", "not ", "cache", "quarantine", NULL};
     /* An address, a link or a quotation is the sender's. */
-    const char *bytes = head.data;
-    size_t size = 0;
-    while (size < head.size && strchr("\"<@/", bytes[size]) == NULL) {
-        size++;
+    head = slice_before_any(head, "\"<@/");
+    bool has_finding = false;
+    for (struct slice rest = head; rest.size > 0;) {
+        const struct slice clause = slice_before_any(rest, ",(");
+        has_finding |=
+            scan_mentions_any(clause, findings) && !scan_mentions_any(clause, near_denials);
+        rest = slice_after(rest, clause.size + 1);
     }
-    head.size = size;
     out->kind = MAIL_VERDICT;
-    out->is_unclear = scan_mentions_any(head, findings) && !scan_mentions_any(head, denials);
+    out->is_unclear = has_finding && !scan_mentions_any(head, denials);
     return out->is_unclear;
 }
 

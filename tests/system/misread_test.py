@@ -68,6 +68,8 @@ FACTS: dict[str, Rewording] = {
 VERDICTS: dict[str, Rewording] = {
     "virus": (delivered("MID 701 antivirus positive 'Troj/A'"), "positive", "result: infected"),
     "virus-line": (delivered("MID 701 antivirus positive 'Troj/A'"), "antivirus", "AV"),
+    "virus-clauses": (delivered("MID 701 antivirus positive 'Troj/A'"), "antivirus positive",
+                      "AV verdict: infected, not repaired"),
     "virus-interim": (delivered("MID 701 interim AV verdict using Sophos VIRAL"), "VIRAL", "CLEANED"),
     "spam": (delivered("MID 701 using engine: CASE spam positive"), "positive", "certain"),
     "spam-line": (delivered("MID 701 using engine: CASE spam suspect"), "using engine:", "engine"),
@@ -82,6 +84,7 @@ VERDICTS: dict[str, Rewording] = {
                     "detected", "found"),
     "cef-virus": (CEF, "AVVerdict=NEGATIVE", "AVVerdict=INFECTED"),
     "cef-virus-key": (CEF.replace("AVVerdict=NEGATIVE", "AVVerdict=POSITIVE"), "AVVerdict", "VirusResult"),
+    "cef-high-risk": (CEF, "FILE UNKNOWN", "HIGHRISK"),
     "cef-file": (CEF, "FILE UNKNOWN", "HARMFUL"),
 }
 # In each of these, a clean message from Ann reaches Bob.
@@ -102,6 +105,10 @@ NO_FAULT = {
     "ends-in-a-word": ARRIVES + "MID 701 antivirus neg",
     "lost-line": ARRIVES + ENDS,
     "cef-few-fields": CEF.replace(" duser=u4@corp.test", "").replace(" act=DELIVERED", ""),
+    "cef-sign-in-link": CEF.replace(" duser=u4@corp.test", "").rstrip()
+    + " ESAURLDetails={'https://video.test/@ann': {}}\n",
+    "virus-scan-failed": delivered("MID 701 antivirus timeout error using Sophos"),
+    "scanner-limit": "sophos antivirus - MID 701 - Limit - 'Too many files'",
     "cef-cut": CEF[:CEF.index("VERED")] + "\n",
 }
 
