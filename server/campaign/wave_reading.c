@@ -315,7 +315,9 @@ static void add_member(struct walk *walk, const struct message_story *story)
         .holds = holds,
         .is_indirect = walk->is_indirect,
         .is_released = wave_record_is_released(record),
-        .has_malware = malware_finding_of(record) != NULL,
+        .has_malware =
+            malware_finding_of(record) != NULL ||
+            record_verdicts_have(record->verdicts.items, record->verdicts.count, "unclear"),
         .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
         .is_delivered = is_delivered,
     };

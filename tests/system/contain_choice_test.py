@@ -152,16 +152,17 @@ def test_a_search_with_several_groups_ticks_none(campaign: Campaign) -> None:
     check_equal("the group that was passed over stays", campaign.deleted(), [11, 12, 13])
 
 
-def test_malware_is_not_released(campaign: Campaign) -> None:
+@pytest.mark.parametrize("result, finding", [("positive", "virus"), ("result: infected", "unclear")])
+def test_malware_is_not_released(campaign: Campaign, result: str, finding: str) -> None:
     """The verdict is on the original of a rewritten copy."""
-    end = "MID 14 antivirus positive 'Troj/A'\nMID 14 rewritten to MID 15 by add-heading filter 'Heading'"
+    end = f"MID 14 antivirus {result} 'Troj/A'\nMID 14 rewritten to MID 15 by add-heading filter 'Heading'"
     Feed(campaign.node).mail("MX1", lines(14, "user11", end, subject=BAIT)
                              + HELD.format(mid=15) + "\nMessage finished MID 15 done\n", START_S + 14)
     held = campaign.gateway.state()["quarantined"]
     campaign.gateway.state(quarantined=[*held, {**held[0], "mid": 115, "esa_mid": 15}])
     words = "case", "contain", f"url:{LINK}", "--held", "release", "--reason", "Expected", "--yes"
     for options in (), ("--guessed",), ("--copy", "mx1:15"):
-        contains(campaign.node.muster(*words, *options, expect=EXIT_LEFT), "verdict: virus", "held in: Policy",
+        contains(campaign.node.muster(*words, *options, expect=EXIT_LEFT), f"verdict: {finding}", "held in: Policy",
                  "it has a malware verdict")
         check_equal("released", sorted(campaign.gateway.state()["released"]), [111, 112, 113])
 

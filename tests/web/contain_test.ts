@@ -141,7 +141,7 @@ test('contain: malware is not released, and the case learns what was left', asyn
     );
     const dialog = await openPlan(page);
     await dialog.getByLabel('Release 1 held copy').check();
-    await dialog.getByText('1 copy: malware is not released here').waitFor();
+    await dialog.getByText('1 copy: possible malware is not released here').waitFor();
     assert.match(await dialog.innerText(), /Verdict: virus\s+Held in: Policy · Virus\s+A tick releases/);
     await confirm(page);
     await dialog.getByText(/^1 of 1 action/).waitFor();

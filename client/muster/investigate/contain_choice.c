@@ -225,8 +225,8 @@ static struct slice explain_copy(struct cli *cli, const struct contain_choice *c
 {
     const struct rpc_held_copy *copy = item->copy;
     if (is_barred(choice, copy)) {
-        return slice_of(
-            "it has a malware verdict, so only `muster quarantine release` releases it");
+        return slice_of("it has a malware verdict or an unclear one, so only `muster quarantine "
+                        "release` releases it");
     }
     if (is_redundant(choice, copy)) {
         return slice_of("deleting it from one quarantine is enough");

@@ -1602,7 +1602,7 @@ export const sentences = {
   contain_tick_delete: ['A tick deletes for good', '選択すると完全に削除'],
   contain_tick_release: ['A tick releases', '選択すると解放'],
   contain_tick_keep: ['A tick leaves it held', '選択しても隔離したまま'],
-  contain_barred: ['malware is not released here', 'マルウェアはここでは解放できません'],
+  contain_barred: ['possible malware is not released here', 'マルウェアの疑いがあるため、ここでは解放できません'],
   contain_obstacle: ['{n} {n:copy|copies}: {why}', '{n} 件: {why}'],
   contain_headers: ['Headers', 'ヘッダー'],
   contain_links: ['Links', 'リンク'],
