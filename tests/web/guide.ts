@@ -241,7 +241,7 @@ async function deregister(): Promise<void> {
   const notice = main.getByText(text('appliance_deregistered', 'mx1'));
   await notice.waitFor();
   await outside('check_registered');
-  await picture('deregistered', page, { x: 184, y: 48, width: 800, height: 124 });
+  await picture('deregistered', page, { x: 184, y: 48, width: 960, height: 124 });
   await open('page_overview');
   await look();
   await open('page_cloud');
