@@ -204,18 +204,41 @@ static void configure_heaps(void)
     (void)mallopt(M_TRIM_THRESHOLD, KEPT_MEMORY_SIZE);
 }
 
+/* Says on stderr why the login cannot be read. */
+static bool read_proxy(const struct config *config, struct http_proxy *out)
+{
+    *out = (struct http_proxy){.url = config->cloud_proxy};
+    if (out->url[0] == '\0' || config->cloud_proxy_login_file[0] == '\0') {
+        return true;
+    }
+    const struct status status = http_login_read(config->cloud_proxy_login_file, out);
+    if (failed(status)) {
+        (void)fprintf(stderr, "musterd: cloud_proxy_login_file: %s\n", status.message);
+    }
+    return !failed(status);
+}
+
+static int check_config(const struct config *config)
+{
+    struct http_proxy proxy;
+    if (!read_proxy(config, &proxy)) {
+        return EXIT_CONFIG;
+    }
+    secret_release(&proxy.login);
+    warn_if_foreign("rpc_listen", config->rpc_listen);
+    warn_if_foreign("peer_listen", config->peer_listen);
+    (void)printf("the configuration is valid\n");
+    return 0;
+}
+
 /* The proxy's login is read once, so that `muster doctor` tests the one that the export uses. */
 static int run(struct config config)
 {
-    struct http_proxy proxy = {.url = config.cloud_proxy};
-    config.proxy = proxy.url[0] != '\0' ? &proxy : NULL;
-    if (config.proxy != NULL && config.cloud_proxy_login_file[0] != '\0') {
-        const struct status status = http_login_read(config.cloud_proxy_login_file, &proxy);
-        if (failed(status)) {
-            (void)fprintf(stderr, "musterd: cloud_proxy_login_file: %s\n", status.message);
-            return EXIT_CONFIG;
-        }
+    struct http_proxy proxy;
+    if (!read_proxy(&config, &proxy)) {
+        return EXIT_CONFIG;
     }
+    config.proxy = proxy.url[0] != '\0' ? &proxy : NULL;
     int exit_code;
     struct life_next next = {0};
     do {
@@ -261,10 +284,7 @@ int main(int argc, char **argv)
         return EXIT_CONFIG;
     }
     if (arguments.check) {
-        warn_if_foreign("rpc_listen", config.rpc_listen);
-        warn_if_foreign("peer_listen", config.peer_listen);
-        (void)printf("the configuration is valid\n");
-        return 0;
+        return check_config(&config);
     }
     enum log_level level = LOG_LEVEL_INFO;
     (void)log_level_parse(config.log_level, &level);

@@ -125,8 +125,10 @@ def test_unusable_login_files(world: World, cloud: Cloud) -> None:
                               (f"{USER}\n{PASSWORD}\n", 0o644, "chmod 0600")):
         node.settings["cloud_proxy_login_file"] = write_login(world, text, mode)
         node.write_config()
-        ran = subprocess.run([node.binary, "--config", node.config], capture_output=True, text=True, timeout=60)
-        check(ran.returncode == BAD_CONFIGURATION and words in ran.stderr and PASSWORD not in ran.stderr, str(ran))
+        for options in [], ["--check-config"]:
+            ran = subprocess.run([node.binary, "--config", node.config, *options], capture_output=True, text=True,
+                                 timeout=60)
+            check(ran.returncode == BAD_CONFIGURATION and words in ran.stderr and PASSWORD not in ran.stderr, str(ran))
 
 
 def test_setup(world: World) -> None:
