@@ -144,7 +144,8 @@ def test_a_search_with_several_groups_ticks_none(campaign: Campaign) -> None:
     search = f"sender:{SENDER}"
     groups = {one["subjects"][0]: one["id"] for one in contain_search(campaign, search, "--check")["plan"]["groups"]}
     said = campaign.node.muster("case", "contain", search, "--reason", "Phishing", "--yes", expect=EXIT_LEFT)
-    contains(said, f"group {groups[BAIT]}, 3 held", f"group {groups[HONEST]}, 2 held", "--group ID", "a tick deletes")
+    contains(said, f"group {groups[BAIT]}, 3 held", f"group {groups[HONEST]}, 2 held", "--group ID --case 1",
+             "a tick deletes")
     contain_search(campaign, search, "--held", "keep", expect=EXIT_LEFT)
     check_equal("deleted", campaign.deleted(), [])
     contain_search(campaign, search, "--group", groups[BAIT], expect=EXIT_LEFT)

@@ -124,7 +124,8 @@ static int print_outcomes(struct cli *cli, const struct contain_choice *choice,
 }
 
 /* The IDs hold only until a copy is deleted or released. */
-static void advise_on_unticked(struct cli *cli, const struct contain_choice *choice)
+static void advise_on_unticked(struct cli *cli, const struct contain_choice *choice,
+                               struct slice casebook)
 {
     const struct rpc_wave_group *groups = choice->plan.groups.items;
     const bool has_acted = contain_choice_count_copies(choice) > 0;
@@ -142,10 +143,10 @@ static void advise_on_unticked(struct cli *cli, const struct contain_choice *cho
         }
     }
     if (has_unticked) {
-        (void)fprintf(
-            stderr,
-            "To include a group that is not ticked, repeat the command with --group ID.%s\n",
-            has_acted ? " --check shows the new IDs." : "");
+        (void)fprintf(stderr,
+                      "To include a group that is not ticked, repeat the command with --group ID "
+                      "--case %s.%s\n",
+                      safe(cli, casebook), has_acted ? " --check shows the new IDs." : "");
     }
 }
 
@@ -273,7 +274,7 @@ static int submit_choice(struct cli *cli, struct contain_choice *choice,
     }
     const int printing = print_outcomes(cli, choice, &change.casebook);
     if (exit_code == CLI_EXIT_WARNING && !cli->json && choice->held != CONTAIN_KEEP) {
-        advise_on_unticked(cli, choice);
+        advise_on_unticked(cli, choice, change.casebook.id);
     }
     return printing != 0 ? printing : exit_code;
 }
