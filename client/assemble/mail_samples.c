@@ -26,8 +26,8 @@ static const char *const vocabulary['z' - 'a' + 1] = {
     " bad be been before begin block body boolean bounce bundle but by byte ",
     " cache can cannot case casebook category cef certificate change check choose cipher cisco"
     " clean client close cloud cloudserviceconfig cluster clustermode code command complete"
-    " confidence config configuration configure connect connection contain content continue"
-    " copy could count country create critical current ",
+    " confidence config configuration configure confirm connect connection contain content"
+    " continue copy could count country create critical current ",
     " dane data date day dcid debug default defer delay delete deliver delivery denied"
     " deregister description destination detail detect detection device dictionaries dictionary"
     " disable disallowed disposition dkim dlp dmarc dns do does domain done drop dropped due ",
@@ -53,10 +53,10 @@ static const char *const vocabulary['z' - 'a' + 1] = {
     " rcpt read ready reason receive receiving recipient record refuse register registration"
     " reject relation relay release remote reply reputation request require response result"
     " retention retrospective retry reverse rewrite rewritten rid role row rpc rule ",
-    " sat sbrs scan scanned schedule schema scope score sdr secure security send sender sensor"
-    " sent serial server service session setting severity sha sighting size skipped sma smtp"
-    " source spam spf split ssh ssl start state status string subject success successful"
-    " support suspect switch system ",
+    " sat sbrs scan scanned schedule schema scope score sdr search secure security send sender"
+    " sensor sent serial server service session setting severity sha show sighting size"
+    " skipped sma smtp source spam spf split ssh ssl start state status string subject success"
+    " successful support suspect switch system ",
     " target term text than that the this threat threatresponseconfig thu time timeout"
     " timestamp title tlp tls to token too total track true tue type ",
     " unable unauthorized unavailable understood unexpected unit unknown unscannable update"

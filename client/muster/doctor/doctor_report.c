@@ -261,8 +261,9 @@ struct status doctor_write_report(const struct doctor *doctor, const char *path)
     if (fclose(report.file) != 0 || has_failed) {
         return fail_errno(errno, "write %s", path);
     }
-    (void)fprintf(
-        stderr,
-        "Wrote %s. See \"Report a difference\" in the manual's guide \"Troubleshooting\".\n", path);
+    (void)fprintf(stderr,
+                  "Wrote %s. Read it, and fill in each masked word that matters and names nobody.\n"
+                  "See \"Report a difference\" in the manual's guide \"Troubleshooting\".\n",
+                  path);
     return OK;
 }
