@@ -107,6 +107,16 @@ struct status file_sync_folder_of(const char *path)
     return status;
 }
 
+static struct status fill_and_close(int fd, struct slice bytes, const char *path,
+                                    const gid_t *readers)
+{
+    const bool has_mode =
+        readers == NULL || (fchown(fd, (uid_t)-1, *readers) == 0 && fchmod(fd, 0640) == 0);
+    const struct status status = has_mode ? file_write_synced(fd, bytes, path)
+                                          : fail_errno(errno, "set the group of %s", path);
+    return close(fd) == 0 || failed(status) ? status : fail_errno(errno, "write %s", path);
+}
+
 struct status file_replace(const char *path, struct slice bytes, const struct file_options *options)
 {
     char beside[PATH_MAX];
@@ -121,13 +131,7 @@ struct status file_replace(const char *path, struct slice bytes, const struct fi
     if (fd < 0) {
         return fail_errno(errno, "make %s", beside);
     }
-    const bool has_mode = options->readers == NULL ||
-                          (fchown(fd, (uid_t)-1, *options->readers) == 0 && fchmod(fd, 0640) == 0);
-    struct status status = has_mode ? file_write_synced(fd, bytes, beside)
-                                    : fail_errno(errno, "set the group of %s", path);
-    if (close(fd) != 0 && !failed(status)) {
-        status = fail_errno(errno, "write %s", beside);
-    }
+    struct status status = fill_and_close(fd, bytes, beside, options->readers);
     if (!failed(status)) {
         int error = fault_fires(FAULT_FILE_RENAME) ? (errno = EIO, -1) : rename(beside, path);
         status = error == 0 ? OK : fail_errno(errno, "rename %s", beside);
