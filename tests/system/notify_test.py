@@ -212,12 +212,14 @@ class Webhook(http.server.BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         self.posts.append((self.headers["Content-Type"],
                            json.loads(self.rfile.read(int(self.headers["Content-Length"])))))
+        body = {"410": b"channel_is_archived\n",
+                "404": f"<h1>Error</h1>\n<pre>Cannot POST {self.path}</pre>".encode() + b"\xff" * 9000
+                }.get(self.path[-3:], b"")
         self.send_response(int(self.path[-3:]))
         self.send_header("Location", "/hunter2/200")
+        self.send_header("Content-Length", str(len(body)))
         self.end_headers()
-        self.wfile.write({"410": b"channel_is_archived\n",
-                          "404": f"<h1>Error</h1>\n<pre>Cannot POST {self.path}</pre>".encode() + b"\xff" * 9000
-                          }.get(self.path[-3:], b""))
+        self.wfile.write(body)
 
     def log_message(self, *_arguments: Any) -> None:
         pass
