@@ -90,17 +90,17 @@ class Run:
         with self.report.phase("configure and install"):
             if not self.configure(choice.builds):
                 return
-            tests = chosen(choice, options.names)
+            tests = chosen(choice)
             if any(test.depth != "run" for test in tests) and not self.prepare("packages", "deploy/packages ci"):
                 return
         self.test("linters", [test for test in tests if not test.requires] + [plan.LINT_CHANGED] * options.quick)
         ready = self.provide(tests)
-        self.test("tests", [test for test in chosen(choice, []) if test.requires and ready.issuperset(test.requires)])
+        self.test("tests", [test for test in chosen(choice) if test.requires and ready.issuperset(test.requires)])
 
 
-def chosen(choice: plan.Choice, names: list[str]) -> list[Job]:
+def chosen(choice: plan.Choice) -> list[Job]:
     tests = [test for build in choice.builds for test in plan.tests_of(build) if choice.wants(test)]
-    for name in names:
+    for name in choice.patterns:
         if not any(plan.matches(test, name) for test in tests):
             refuse(f"no test is named {name}. A test with fault points is asan/NAME; tests/run --list --all names all.")
     if unknown := {name for test in tests for name in test.requires} - plan.PREPARATIONS.keys():
@@ -125,7 +125,7 @@ def main() -> int:
         choice = plan.choose(options)
         if not run.configure(choice.builds):
             return 1
-        print("\n".join(f"{test.depth:3} {test.name}" for test in chosen(choice, options.names)))
+        print("\n".join(f"{test.depth:3} {test.name}" for test in chosen(choice)))
         return 0
 
     received: list[int] = []

@@ -67,6 +67,7 @@ VARIATIONS = ("MUSTER_SEED", "MUSTER_ROUNDS")  # A test is only repeated with th
 class Choice:
     builds: list[str]
     wants: Callable[[Job], bool]
+    patterns: tuple[str, ...] = ()  # Each must find a test.
 
 
 def build_of(name: str) -> str:
@@ -81,7 +82,7 @@ def matches(test: Job, pattern: str) -> bool:
 
 def by_patterns(patterns: list[str]) -> Choice:
     return Choice([build for build in BUILDS if build in map(build_of, patterns)],
-                  lambda test: any(matches(test, pattern) for pattern in patterns))
+                  lambda test: any(matches(test, pattern) for pattern in patterns), tuple(patterns))
 
 
 def choose(options: argparse.Namespace) -> Choice:
@@ -90,7 +91,7 @@ def choose(options: argparse.Namespace) -> Choice:
     if options.all:
         return by_patterns([pattern for part in options.all for pattern in PARTS[part]])
     if options.all is not None:
-        return by_patterns(["*", *(f"{build}/*" for build in BUILDS)])
+        return by_patterns([f"{build}/*".removeprefix("release/") for build in BUILDS])
     if options.pattern:
         return Choice(["asan"], lambda test: bool(options.pattern.search(test.name.removeprefix("asan/"))))
     if options.quick:

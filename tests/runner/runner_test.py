@@ -107,7 +107,14 @@ def test_one_list_has_the_failures_of_all_phases_and_runs(scratch: pathlib.Path,
 def test_a_misspelt_requirement_drops_no_test(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(plan, "tests_of", lambda _: [script("false", depth="run", requires=("browsr",))])
     with pytest.raises(SystemExit, match="2"):
-        chosen(plan.choose(parse([])), [])
+        chosen(plan.choose(parse([])))
+
+
+def test_an_empty_part_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(plan, "tests_of", lambda _build: [plan.shell_job("sso.recipe", "true")])
+    assert chosen(plan.choose(parse(["--all", "sso"])))
+    with pytest.raises(SystemExit):
+        chosen(plan.choose(parse(["--all", "sso", "fuzz"])))
 
 
 def test_an_unmarked_test_gets_no_earlier_release(monkeypatch: pytest.MonkeyPatch) -> None:
