@@ -187,8 +187,9 @@ def notices(machines: list[Machine]) -> None:
         for words in (f"{level}: {leader} is unreachable", f"{level}: musterd on {leader} reports no status"):
             wait_for(words, lambda: words in subjects(), 60)
         dead.wait(f"journalctl -t muster | grep {level}; grep {level} /var/lib/muster-notify/ran")
+    wait_for("the notice that registering has enabled the export", lambda: "enabled the export" in subjects(), 60)
     print(subjects(), end="", flush=True)
-    check_equal("mails", subjects().count("\n"), 4)
+    check_equal("mails", subjects().count("\n"), 5)
 
 
 def snapshots(machines: list[Machine]) -> None:
