@@ -231,6 +231,9 @@ add_program(muster-feed
     USES client
     NEEDS PkgConfig::JANSSON PkgConfig::UV Threads::Threads)
 
+add_executable(rpc_doc web/manual/rpc_doc.c)
+target_link_libraries(rpc_doc PRIVATE protocol room_flags)
+
 # The page is built by npm, which fetches its packages. Without the page, muster-web serves a note at "/".
 option(WEB_PAGE "Build the web page and the manual into muster-web" ON)
 set(page_files web/web_no_page.c)
@@ -247,10 +250,17 @@ if(WEB_PAGE)
     endif()
     set(manual ${CMAKE_CURRENT_BINARY_DIR}/manual)
     file(GLOB_RECURSE manual_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/* web/manual/*)
+    # An unchanged text keeps its date, so that a change in the library does not build the manual again.
+    set(rpc_page ${CMAKE_CURRENT_BINARY_DIR}/rpc.md)
+    add_custom_command(OUTPUT ${rpc_page}
+        COMMAND rpc_doc --fields > ${rpc_page}.new
+        COMMAND ${CMAKE_COMMAND} -E copy_if_different ${rpc_page}.new ${rpc_page}
+        DEPENDS rpc_doc
+        VERBATIM)
     add_custom_command(OUTPUT ${manual}/sections.json
-        COMMAND ${CMAKE_COMMAND} -E env PYTHONDONTWRITEBYTECODE=1
+        COMMAND ${CMAKE_COMMAND} -E env PYTHONDONTWRITEBYTECODE=1 RPC_PAGE=${rpc_page}
             ${MKDOCS} build --quiet --config-file ${PROJECT_SOURCE_DIR}/mkdocs.yml --site-dir ${manual}
-        DEPENDS ${manual_sources} ${PROJECT_SOURCE_DIR}/mkdocs.yml
+        DEPENDS ${manual_sources} ${rpc_page} ${PROJECT_SOURCE_DIR}/mkdocs.yml
         VERBATIM)
     set(page ${CMAKE_CURRENT_SOURCE_DIR}/web/page)
     set(page_files ${CMAKE_CURRENT_BINARY_DIR}/page_files.c)

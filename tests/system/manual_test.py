@@ -111,6 +111,10 @@ def test_the_pages(manual: Manual) -> None:
     assert not faults, "\n".join(faults)
 
 
+def test_the_build_adds_the_fields_of_the_rpc(manual: Manual) -> None:
+    assert manual.broken(["/manual/reference/rpc.html#cluster_status"]) == []
+
+
 def test_every_view_has_its_guide(manual: Manual) -> None:
     addresses = re.findall(r"'(\S+\.html\S*)'", (ROOT / "client/web/page/src/show/help.tsx").read_text())
     assert "guides/helpdesk.html" in addresses

@@ -1,10 +1,11 @@
-"""What the manual adds to MkDocs: GitHub's anchors, blocks that scroll, and the text that the search reads.
+"""What the manual adds to MkDocs: the RPC's fields, GitHub's anchors, blocks that scroll, and the text that the search reads.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import collections
 import html
 import json
+import os
 import pathlib
 import re
 
@@ -16,6 +17,13 @@ HEADING = re.compile(r'<h[1-6] id="([^"]*)">(.*?)</h[1-6]>', re.S)
 
 # The type Section of client/web/page/src/manual/ranking.ts.
 sections: list[dict[str, str]] = []
+
+
+def on_page_read_source(page: Page, **_: object) -> str | None:
+    """Take the page of the RPC from the build, which adds the tables of fields."""
+    if page.file.src_uri == "reference/rpc.md" and "RPC_PAGE" in os.environ:
+        return pathlib.Path(os.environ["RPC_PAGE"]).read_text("utf-8")
+    return None
 
 
 def on_page_markdown(_markdown: str, config: MkDocsConfig, **_: object) -> None:
