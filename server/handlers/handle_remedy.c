@@ -168,6 +168,9 @@ static struct status read_copy(struct call *call, struct rpc_remedy_item *item,
     if (failed(status)) {
         return status;
     }
+    if (query.quarantine.size > 0 && item->mid == 0 && item->sender.size == 0) {
+        return fail_as(STATUS_INVALID, CODED_REMEDY_ITEM_UNDESCRIBED());
+    }
     const bool is_central = holder != NULL && entry_is_manager(&holder->access);
     *out = (struct remedy_ask){
         .remedy = is_a(item, "delete") ? REMEDY_DELETE : REMEDY_RELEASE,

@@ -209,6 +209,7 @@ def test_a_batch_is_refused_whole(world: World, node: Node) -> None:
     first = gateway.copy(1, "release")
     for item, words in [(gateway.copy(2), "only remedy.delete"), (first, "same copy"), ({"what": "burn"}, "must be"),
                         (block("corp.example"), "own domain"), ({"what": "release"}, "appliance"),
+                        ({key: first[key] for key in ("what", "search", "id", "generation")}, "`mid` and `sender`"),
                         ({**block("evil.example"), "expires_ms": 1}, "not in the future")]:
         with pytest.raises(RpcError, match=f"item 2: .*{words}"):
             node.call("remedy.start", batch([first, item]))

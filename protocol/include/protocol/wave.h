@@ -182,7 +182,7 @@ struct rpc_held_copy {
      * "Reply-To: ann@shop.example", or "Reply-To: <>" for none. */
     struct slice other_header;
     struct coded error_coded;
-    /* It has a malware verdict, so a containment does not release it. */
+    /* The copy has a malware verdict or an unclear one, so a containment does not release it. */
     bool malware;
     /* Its message's name in `left`. */
     struct slice key;
