@@ -231,7 +231,7 @@ add_program(muster-feed
     USES client
     NEEDS PkgConfig::JANSSON PkgConfig::UV Threads::Threads)
 
-add_executable(rpc_doc web/manual/rpc_doc.c)
+add_executable(rpc_doc web/rpc_doc.c)
 target_link_libraries(rpc_doc PRIVATE protocol room_flags)
 
 # The page is built by npm, which fetches its packages. Without the page, muster-web serves a note at "/".
