@@ -52,7 +52,7 @@ static struct status read_answer(struct slice answer, int exit_code, struct aren
         return read_refusal(answer);
     }
     if (exit_code == exit_not_loaded) {
-        return fail(STATUS_IO, PROGRAM " does not start\nInstall libgmime-3.0-0.");
+        return fail(STATUS_IO, PROGRAM " does not start\nInstall libgmime-3.0-0 and libgsf-1-114.");
     }
     answer = arena_try_copy(arena, answer);
     if (exit_code != 0 || answer.data == NULL ||

@@ -26,6 +26,14 @@ bool mime_container_is_compound(struct slice bytes)
     return slice_begins(bytes, COMPOUND_MAGIC);
 }
 
+bool mime_container_is_outlook(struct slice bytes)
+{
+    /* How the names of a message's streams begin, in UTF-16 (MS-OXMSG). */
+    static const char stream[] = "_\0_\0s\0u\0b\0s\0t\0g";
+    return mime_container_is_compound(bytes) &&
+           slice_contains(bytes, (struct slice){stream, sizeof stream});
+}
+
 bool mime_container_is_zip(struct slice bytes)
 {
     return bytes.size >= ZIP_HEADER_SIZE && memcmp(bytes.data, ZIP_MAGIC, strlen(ZIP_MAGIC)) == 0;
@@ -58,8 +66,6 @@ static bool is_zipped_mail(struct slice bytes)
 
 const char *mime_container_format(struct slice content, const char *type, const char *name)
 {
-    /* How the names of a message's streams begin, in UTF-16 (MS-OXMSG). */
-    static const char stream[] = "_\0_\0s\0u\0b\0s\0t\0g";
     if (slice_begins(content, TNEF_MAGIC)) {
         return "tnef";
     }
@@ -67,10 +73,15 @@ const char *mime_container_format(struct slice content, const char *type, const 
         return "rpmsg";
     }
     if (mime_container_is_compound(content) &&
-        (slice_contains(content, (struct slice){stream, sizeof stream}) ||
-         slice_ends_caseless(slice_of(name), ".msg") ||
+        (mime_container_is_outlook(content) || slice_ends_caseless(slice_of(name), ".msg") ||
          slice_ends_caseless(slice_of(type), "/vnd.ms-outlook"))) {
         return "msg";
+    }
+    /* The body of a .msg file, compressed or not, behind two sizes (MS-OXRTFCP). */
+    if (slice_is(slice_of(type), "application/rtf") &&
+        (slice_begins(slice_after(content, 8), "LZFu") ||
+         slice_begins(slice_after(content, 8), "MELA"))) {
+        return "rtf";
     }
     if (is_zipped_mail(content)) {
         return "zip";

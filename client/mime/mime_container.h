@@ -1,5 +1,5 @@
 /*
- * Recognising the files that hold a mail or its content, and that muster does not open.
+ * Recognising the files that hold a mail or its content.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,6 +11,7 @@
 /* The format of Outlook's .msg, and of old Office documents. */
 bool mime_container_is_compound(struct slice bytes);
 
+bool mime_container_is_outlook(struct slice bytes);
 bool mime_container_is_zip(struct slice bytes);
 
 /* The `format` of struct rpc_unread_part, or NULL for any other part. The content decides, and the media type or the

@@ -15,6 +15,7 @@
 #include "mime_container.h"
 #include "mime_header.h"
 #include "mime_html.h"
+#include "mime_outlook.h"
 #include "mime_parse.h"
 #include "mime_quote.h"
 #include "mime_text.h"
@@ -40,11 +41,6 @@ struct body {
     GPtrArray *texts;
     bool has_content;
 };
-
-static struct status refuse_outlook_file(void)
-{
-    return fail_as(STATUS_INVALID, CODED_MAIL_OUTLOOK());
-}
 
 static struct status refuse_zip(void)
 {
@@ -467,7 +463,15 @@ static GMimeMessage *parse_attached(struct body *body, struct slice bytes)
         body->mail->cut = true;
         return NULL;
     }
-    return mime_parse(bytes, &body->walk->is_cut);
+    return mime_container_is_compound(bytes) ? mime_outlook_parse(bytes, &body->walk->is_cut)
+                                             : mime_parse(bytes, &body->walk->is_cut);
+}
+
+/* Outlook's formatted body is RTF. */
+static bool is_body(GMimeObject *part)
+{
+    return is_a(part, GMIME_TYPE_TEXT_PART) ||
+           (has_type(part, "application", "rtf") && !g_mime_part_is_attachment(GMIME_PART(part)));
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by MIME_DEPTH_MAX. */
@@ -482,11 +486,11 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
     }
     GByteArray *bytes = decode_content(wrapper);
     const struct slice content = {bytes->data, bytes->len};
-    const bool is_file = name != NULL || !is_a(object, GMIME_TYPE_TEXT_PART);
+    const bool is_file = name != NULL || !is_body(object);
     const bool is_mail =
         slice_ends_caseless(slice_of(name), ".eml") || has_type(object, "message", "rfc822") ||
         has_type(object, "message", "global") || has_type(object, "text", "rfc822-headers") ||
-        (is_file && !is_page(object) && is_source(content));
+        mime_container_is_outlook(content) || (is_file && !is_page(object) && is_source(content));
     /* Shorter ones are the empty lines after headers. */
     const bool has_content = content.size > strlen("\r\n\r\n");
     const struct slice first = first_of_mbox(content);
@@ -650,6 +654,17 @@ static void read_saved_file(struct walk *walk, struct slice file)
     }
 }
 
+static void read_outlook_file(struct walk *walk, struct slice file)
+{
+    GMimeMessage *message = mime_outlook_parse(file, &walk->is_cut);
+    if (message == NULL) {
+        walk->reading.status = fail_as(STATUS_INVALID, CODED_MAIL_OUTLOOK());
+        return;
+    }
+    read_message(walk, message, NULL, 0);
+    g_object_unref(message);
+}
+
 /* Whether all that was read is a colleague's report, whose mail is attached in this format. */
 static bool is_report_of(const struct mime_reading *reading, const char *format)
 {
@@ -665,6 +680,7 @@ static bool is_report_of(const struct mime_reading *reading, const char *format)
 void mime_mail_init(void)
 {
     mime_parse_init();
+    mime_outlook_init();
 }
 
 struct status mime_mail_read(struct slice file, struct arena *arena, struct codec_list *out)
@@ -676,12 +692,13 @@ struct status mime_mail_read(struct slice file, struct arena *arena, struct code
     if (mime_container_is_zip(file)) {
         return refuse_zip();
     }
-    if (mime_container_is_compound(file)) {
-        return refuse_outlook_file();
-    }
     struct mime_reading *reading = &walk->reading;
     reading->arena = arena;
-    read_saved_file(walk, file);
+    if (mime_container_is_compound(file)) {
+        read_outlook_file(walk, file);
+    } else {
+        read_saved_file(walk, file);
+    }
     for (size_t i = 0; i < reading->count; i++) {
         mime_text_add_carried_links(reading, &reading->mails[i]);
         reading->mails[i].cut |= walk->is_cut;
@@ -691,7 +708,7 @@ struct status mime_mail_read(struct slice file, struct arena *arena, struct code
         return reading->status;
     }
     if (is_report_of(reading, "msg")) {
-        return refuse_outlook_file();
+        return fail_as(STATUS_INVALID, CODED_MAIL_OUTLOOK());
     }
     if (is_report_of(reading, "zip")) {
         return refuse_zip();

@@ -8,6 +8,7 @@ import urllib.parse
 
 import pytest
 
+from outlook_file import Properties, attached, message, packed
 from testenv.cluster import Cluster, World
 from testenv.wait import Failure, check, check_equal, wait_for
 from triage_test import DAY, HOUR, NOON, OUTLOOK, Analyst, Logs, at_home, guesses, people, source, with_part, zipped
@@ -168,8 +169,8 @@ def test_a_file_is_known_by_its_content(analyst: Analyst) -> None:
     bounce = f"From: {EVE}\nDate: 14 Jan 2025 09:05 +0000\nSubject: Failed\n\n{LINK}\n\n{second}"
     check_equal("a bounce", [(one["from"], LINK in one["links"]) for one in read(analyst, bounce)],
                 [(EVE, True), ("b@b.test", False)])
-    attached = read(analyst, with_part("ann@home.example", "application/x; name=a.dat", first.encode()))
-    check_equal("an attached message", (attached[1]["form"], attached[1]["links"]), ("attached", [LINK]))
+    mails = read(analyst, with_part("ann@home.example", "application/x; name=a.dat", first.encode()))
+    check_equal("an attached message", (mails[1]["form"], mails[1]["links"]), ("attached", [LINK]))
 
 
 def attach(parameters: bytes, encoding: str, content: bytes) -> bytes:
@@ -200,3 +201,47 @@ def test_japanese_names_are_read(analyst: Analyst) -> None:
         check_equal(repr(parameters), read(analyst, attach(parameters, "7bit", b"Hello"))[0]["files"][0]["name"], meant)
     for charset in ("iso-2022-jp", "cp932"):
         check_equal(charset, read(analyst, f"Message-ID: <1@x>\nSubject: {old}\n".encode(charset))[0]["subject"], old)
+
+
+def test_an_outlook_file_is_read_wherever_it_stands(analyst: Analyst) -> None:
+    headers = ("Microsoft Mail Internet Headers Version 2.0\r\nContent-Transfer-Encoding: base64\r\n"
+               + MAILS["behind"].partition("https://")[0])
+    bait: Properties = {0x007D001F: headers, 0x0037001F: "Renamed", 0x1000001F: "\0Open <https://behind.test/1>"}
+    files: list[Properties] = [{0x3707001F: "請求書.txt", 0x370E001F: "text/plain", 0x37010102: b"one\ntwo\n"}]
+    report: Properties = {0x0065001F: "/O=HOME/CN=ANN", 0x5D01001F: "ann@home.example"}
+    file = packed(message(bait, files))
+    for name, mail in (("dropped", file), ("attached", with_part("ann@home.example", "application/x; name=a", file)),
+                       ("nested", packed(message(report, [attached(report, [attached(bait, files)])]))),
+                       ("as a file in another", packed(message(report, [{0x37010102: file}])))):
+        answer = analyst.ask(mail)
+        last = answer["mails"][-1]
+        check_equal(name, (answer["identified_by"], last["from"], last["subject"], last["links"], last["files"]),
+                    ("message_id", "a@behind1.test", "behind", ["https://behind.test/1"],
+                     [{"name": "請求書.txt", "sha256": hashlib.sha256(b"one\ntwo\n").hexdigest()}]))
+    check("is damaged" in analyst.run(file[:-600], expect=2), "a file that is cut short")
+    check("is not an email" in analyst.run(packed({"WordDocument": b"text"}), expect=2), "a Word document")
+
+
+@pytest.mark.parametrize("tag, number, charset, text", [
+    (0x3FFD0003, 932, "cp932", "①請求書ソ"), (0x3FDE0003, 50220, "cp932", "請求書"), (0x3FF10003, 1041, "cp932", "請求書"),
+    (0x3FDE0003, 20866, "cp1251", "Счёт"), (0x3FDE0003, 20127, "cp1252", "Gebühr 5 €")])
+def test_an_outlook_file_without_headers(analyst: Analyst, tag: int, number: int, charset: str, text: str) -> None:
+    (mail,) = read(analyst, packed(message(
+        {tag: number, 0x0037001E: text.encode(charset), 0x0C1F001E: EVE.encode(), 0x1035001E: b"<7@parcel.test>\0",
+         0x10130102: f'<a href="{LINK}">x</a>'.encode(), 0x00390040: (11_644_473_600 + 86_400) * 10**7},
+        [{0x3704001E: text.encode(charset), 0x37010102: b"content"}], [{0x39FE001E: b"ann@home.example"}])))
+    check_equal(text, [mail[key] for key in ("subject", "from", "message_id", "recipients", "links", "sent_at")],
+                [text, EVE, "7@parcel.test", ["ann@home.example"], [LINK], "1970-01-02T00:00:00.000Z"])
+    check_equal("the file's name", mail["files"][0]["name"], text)
+
+
+def test_what_is_left_of_an_outlook_file_is_named(analyst: Analyst) -> None:
+    sender: Properties = {0x5D01001F: EVE}
+    (mail,) = read(analyst, packed(message({**sender, 0x10090102: bytes(8) + b"LZFu" + bytes(9)})))
+    check_equal("only RTF", (mail["unread"], mail["files"]), ([{"format": "rtf", "name": "application/rtf"}], []))
+    deep = attached(sender)
+    for _ in range(30):
+        deep = attached(sender, [deep])
+    check_equal("deep", [one["cut"] for one in read(analyst, packed(message(sender, [deep])))], [True] * 4)
+    (mail,) = read(analyst, packed(message(sender, [{0x37010102: b"content"}] * 1100)))
+    check_equal("many files", (len(mail["files"]), mail["cut"]), (32, True))

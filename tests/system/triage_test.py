@@ -567,8 +567,8 @@ def test_what_is_no_mail_is_refused(analyst: Analyst) -> None:
             (".zip", zipped("a.eml"), "Unpack"),
             ("an attached .zip", with_part("ann@home.example", "application/zip; name=a.zip", zipped("a.EML")),
              "Unpack"),
-            (".msg", OUTLOOK, "msgconvert"),
-            ("an attached .msg", with_part("ann@home.example", "application/x; name=a.msg", OUTLOOK), "msgconvert"),
+            (".msg", OUTLOOK, "is damaged"),
+            ("an attached .msg", with_part("ann@home.example", "application/x; name=a.msg", OUTLOOK), "is damaged"),
             ("nothing", b"", "not an email"), ("a picture", b"\x89PNG\r\n\x1a\n" + bytes(range(256)), "not an email"),
             ("too much", REPORTED + " " * (50 << 20), "larger than 50 MiB")):
         check(words in analyst.run(mail, expect=2), f"{name} is not refused with {words}")
@@ -671,5 +671,5 @@ def test_triage_over_http(analyst: Analyst) -> None:
     check_equal("too much", send(viewer, REPORTED + " " * (50 << 20))[0], 413)
     check_equal("too much for a call", viewer.ask("POST", "/api/v1/call/report.count", large.encode())[0], 413)
     status, answer = send(viewer, OUTLOOK)
-    check(status == 400 and "msgconvert" in answer["helps"], f"a .msg: {status} {answer}")
+    check(status == 400 and "from Outlook again" in answer["helps"], f"a .msg: {status} {answer}")
     as_file(viewer, helpdesk)

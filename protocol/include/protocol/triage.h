@@ -33,7 +33,7 @@
 
 /* A part that holds the mail's content, or other mails, and was not opened. */
 struct rpc_unread_part {
-    /* "tnef", "smime", "pgp", "rpmsg", "msg", "zip", or "mbox" for the further mails of such a file. */
+    /* "tnef", "smime", "pgp", "rpmsg", "rtf", "msg", "zip", or "mbox" for the further mails of such a file. */
     struct slice format;
     /* Its file name, or else its media type. */
     struct slice name;
