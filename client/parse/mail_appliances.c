@@ -131,7 +131,7 @@ static struct status refuse_second(const struct mail_appliances *all, struct sli
 
 bool mail_appliances_need_header(const struct mail_appliances *all)
 {
-    return all->is_open && all->serial == NULL;
+    return all->is_open && all->serial == NULL && !all->names_unknown;
 }
 
 struct mail_appliance *mail_appliances_known(struct mail_appliances *all, struct slice host)

@@ -581,9 +581,6 @@ static const struct mail_shape shapes[] = {
     MAIL_SHAPE("Possible delivery: ", parse_possible),
     MAIL_SHAPE("SMTP Auth: ", mail_login_parse),
     MAIL_SHAPE("SMTP AUTH: ", mail_login_parse),
-    MAIL_SHAPE("File reputation query initiating.", mail_file_parse),
-    MAIL_SHAPE("Response received for file reputation query", mail_file_parse),
-    MAIL_SHAPE("File not uploaded for analysis.", mail_file_parse),
     MAIL_SHAPE("File uploaded for analysis.", mail_file_aside_parse),
     MAIL_SHAPE("Retrospective ", mail_retrospective_parse),
     MAIL_SHAPE("File Analysis ", mail_analysis_parse),
@@ -621,7 +618,8 @@ struct mail_event mail_event_parse(struct slice text)
     struct mail_event event = {0};
     size_t size = shape == NULL ? 0 : shape->size;
     struct slice rest = {.data = (const char *)text.data + size, .size = text.size - size};
-    if (shape == NULL || !shape->parse(rest, &event)) {
+    const mail_parse_fn parse = shape != NULL ? shape->parse : mail_file_parse;
+    if (!parse(rest, &event)) {
         event = (struct mail_event){.kind = MAIL_UNKNOWN};
         event.has_mid = mail_scan_id(&text, "MID ", &event.mid);
     }

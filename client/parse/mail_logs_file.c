@@ -28,14 +28,41 @@ static bool find_value(struct slice text, const char *key, struct slice *out)
     return text.size > 0;
 }
 
+/* The text from the first or the last pair with this key on; empty if there is none. */
+static struct slice from_key(struct slice text, const char *key, bool is_last)
+{
+    struct slice found = {0};
+    struct slice rest = text;
+    struct slice unused;
+    while ((is_last || found.size == 0) && scan_until(&rest, key, &unused)) {
+        if (find_value(rest, "", &unused)) {
+            found = slice_after(text, text.size - rest.size - strlen(key));
+        }
+    }
+    return found;
+}
+
+/* The text from the pair with the file's name on. */
+static struct slice from_name(struct slice text)
+{
+    static const char *const keys[] = {"File Name", "FileName", "file name", "File name"};
+    struct slice first = {0};
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+        const struct slice pair = from_key(text, keys[i], false);
+        first = pair.size > first.size ? pair : first;
+    }
+    return first;
+}
+
 /* A name may hold commas and quotes, so it ends where the next key begins. */
 static struct slice file_name(struct slice text)
 {
-    static const char *const ends[] = {", MID",    ", File Size", ", Disposition", ", SHA256",
-                                       ", Submit", ", Timestamp", ", Verdict"};
+    static const char *const ends[] = {", MID",         ", File Size", ", File Type",
+                                       ", Disposition", ", SHA256",    ", sha256",
+                                       ", Submit",      ", Timestamp", ", Verdict"};
+    const struct slice pair = from_name(text);
     struct slice value;
-    if (!find_value(text, "File Name", &value) && !find_value(text, "FileName", &value) &&
-        !find_value(text, "file name", &value) && !find_value(text, "File name", &value)) {
+    if (!find_value(slice_after(pair, slice_before_any(pair, "=:").size), "", &value)) {
         return (struct slice){0};
     }
     for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
@@ -65,18 +92,24 @@ static struct slice file_digest(struct slice text)
     return first.size >= 64 ? (struct slice){.data = first.data, .size = 64} : (struct slice){0};
 }
 
-/* The text from the last "MID = " on. A file's name stands before it and is chosen by the sender, who must
- * not be able to name another message, verdict or digest in it. */
-static struct slice from_mid(struct slice text)
+/*
+ * The pairs behind a file's name. The sender chooses the name, and must not be able to state another message, verdict
+ * or digest in it. So they begin at the last key that is sure to be the engine's: the MID or, in a line that has the
+ * MID in front, the digest. A name in quotes ends at the last quote before that.
+ */
+static struct slice pairs_behind(struct slice name, bool follows_mid)
 {
-    struct slice last = {0};
-    struct slice before;
-    while (scan_until(&text, "MID", &before)) {
-        if (slice_begins(text, " =") || slice_begins(text, "=") || slice_begins(text, ":")) {
-            last = (struct slice){.data = (const char *)text.data - 3, .size = text.size + 3};
-        }
+    struct slice pairs = from_key(name, follows_mid ? "sha256" : "MID", true);
+    const struct slice upper = from_key(name, "SHA256", true);
+    if (follows_mid && upper.size > 0 && (pairs.size == 0 || upper.size < pairs.size)) {
+        pairs = upper;
     }
-    return last;
+    const struct slice value =
+        slice_strip(slice_after_first(slice_part(name, 0, name.size - pairs.size), '='), " ", "");
+    if (slice_begins_among(value, "'\"")) {
+        pairs.size += slice_after_last(slice_after(value, 1), *(const char *)value.data).size;
+    }
+    return slice_after(name, name.size - pairs.size);
 }
 
 static struct slice word_of(struct slice text, const char *key)
@@ -102,7 +135,7 @@ bool mail_verdict_is_unclear(struct slice verdict, struct slice result)
         /* A line may be cut in the middle of the word. */
         const struct slice word = slice_cut(slice_of(words[i]), result.size);
         if (slice_compare_caseless(slice_cut(result, word.size), word) == 0 &&
-            (result.size == word.size || !isalpha(bytes[word.size]))) {
+            (result.size <= word.size || !isalpha(bytes[word.size]))) {
             return false;
         }
     }
@@ -117,23 +150,48 @@ bool mail_file_aside_parse(struct slice rest, struct mail_event *out)
     return true;
 }
 
+static void read_verdict(struct slice sentence, struct slice pairs, struct mail_event *out)
+{
+    const struct slice threat = word_of(pairs, "Malware");
+    out->third = word_of(pairs, "Disposition");
+    out->fourth = slice_is(threat, "None") ? (struct slice){0} : threat;
+    if (out->third.size > 0) {
+        out->is_unclear = mail_verdict_is_unclear(out->third, out->third);
+    } else if (slice_has_caseless(sentence, "is marked as malicious")) {
+        out->third = slice_of("MALICIOUS");
+    } else if (slice_has(pairs, "Unscannable ")) {
+        out->third = slice_of("UNSCANNABLE");
+        out->fourth = word_of(pairs, "Unscannable Reason");
+    } else {
+        out->is_unclear = slice_has_caseless(sentence, "malicious");
+    }
+}
+
 bool mail_file_parse(struct slice rest, struct mail_event *out)
 {
-    struct slice facts = from_mid(rest);
-    struct slice mid = word_of(facts, "MID");
-    if (!scan_number(&mid, RECORD_NUMBER_MAX, &out->mid)) {
-        return mail_file_aside_parse(rest, out);
+    /* Other lines quote what a stranger wrote, and that may look like pairs. */
+    const struct slice sentence = slice_before_any(rest, "=<'\"");
+    if (!slice_begins(slice_after(rest, sentence.size), "=") || from_name(sentence).size > 0 ||
+        !scan_mentions_any(sentence, (const char *[]){"file", "attachment", "sha256", NULL})) {
+        return false;
     }
-    struct slice threat = word_of(facts, "Malware");
+    const struct slice name = from_name(rest);
+    const struct slice front = slice_part(rest, 0, rest.size - name.size);
+    const struct slice early = from_key(front, "MID", false);
+    const struct slice late = name.size > 0 ? pairs_behind(name, early.size > 0) : front;
+    struct slice mid = word_of(early.size > 0 ? early : late, "MID");
+    if (!scan_number(&mid, RECORD_NUMBER_MAX, &out->mid)) {
+        return false;
+    }
     out->has_mid = true;
     out->by_scanner = true;
     out->kind = MAIL_FILE;
-    out->text = file_name(rest);
-    out->more = file_digest(facts);
-    out->third = word_of(facts, "Disposition");
-    out->is_unclear = mail_verdict_is_unclear(out->third, out->third);
-    out->fourth = slice_is(threat, "None") ? (struct slice){0} : threat;
-    return true;
+    out->text = file_name(name);
+    /* In the line of an extracted file, the digest in front is the archive's. */
+    const bool is_in_front = file_digest(front).size > 0 && !slice_has(front, "Extracted");
+    out->more = file_digest(is_in_front ? front : late);
+    read_verdict(sentence, slice_has(front, "Disposition") ? front : late, out);
+    return out->text.size > 0 || out->more.size > 0 || out->third.size > 0;
 }
 
 /* All that follows the last "key:". An earlier one may be a part of a file's name. */

@@ -583,6 +583,17 @@ static size_t unescape_one(const char *bytes, size_t size, char *out)
     return 2;
 }
 
+/* The size of the line end and the indent with which a folded header goes on; 0 if the text begins otherwise. */
+static size_t fold_size(struct slice text)
+{
+    struct slice rest = text;
+    if (slice_skip(&rest, "\\r\\n") || slice_skip(&rest, "\\n")) {
+        while (slice_skip(&rest, " ") || slice_skip(&rest, "\\t")) {
+        }
+    }
+    return text.size - rest.size;
+}
+
 void mail_unescape(struct slice text, struct buffer *out)
 {
     if (text.size == 0) {
@@ -596,6 +607,13 @@ void mail_unescape(struct slice text, struct buffer *out)
     struct buffer raw = {0};
     buffer_reserve(&raw, text.size);
     for (size_t i = 0; i < text.size;) {
+        const size_t fold = fold_size(slice_after(text, i));
+        if (fold > 0) {
+            i += fold;
+            raw.size = slice_strip(buffer_slice(&raw), "", " ").size;
+            buffer_append(&raw, " ", raw.size > 0 && i < text.size);
+            continue;
+        }
         char byte = bytes[i];
         i += byte == '\\' ? unescape_one(bytes + i, text.size - i, &byte) : 1;
         buffer_append(&raw, &byte, 1);

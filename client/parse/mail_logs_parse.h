@@ -73,7 +73,7 @@ bool mail_threat_feed_parse(struct slice whole, struct mail_event *out);
 bool mail_link_expanded_parse(struct slice rest, struct mail_event *out);
 bool mail_link_rewritten_parse(struct slice rest, struct mail_event *out);
 
-/* The file reputation lines of the AMP engine, which name a MID further on. */
+/* A whole line of the AMP engine: any sentence, and pairs of key and value that name a MID and a file. */
 bool mail_file_parse(struct slice rest, struct mail_event *out);
 
 /* Lines of the AMP engine that name no message. */

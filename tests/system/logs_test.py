@@ -180,6 +180,9 @@ def test_lines_without_a_serial_number_are_kept(cluster: Cluster) -> None:
     check_equal("lines of other hosts", len(kept.read_text().splitlines()), 2)
     applied_everywhere(cluster)
     check_equal("found", [record["complete"] for record in search(node, "NEW", "recipient", "bob@corp.test")], [True])
+    feed = follow(node, "by-host", "--host-as-serial", "--serial=new=NEW", *options)
+    wait_for("the other hosts go by their names", lambda: kept.read_text() == "")
+    feed.stop()
 
 
 ONE_SECOND = """New SMTP ICID {0} interface Data (192.0.2.1) address 198.51.100.7 reverse dns host mx.test verified yes

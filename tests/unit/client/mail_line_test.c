@@ -411,6 +411,25 @@ static const struct event_row event_rows[] = {
     {"File not uploaded for analysis. MID = 9 File SHA256[" DIGEST "] file mime[x] Reason: y",
      MESSAGE(MAIL_FILE),
      {NULL, DIGEST, NULL}},
+    {"Compressed/Archive File: sha256 = 0a MID = 9, Extracted File: File Name = 'a.exe', File Type "
+     "= 'a/b', "
+     "sha256 = " DIGEST ", Disposition = MALICIOUS, Response received from = Cloud, Malware = W32",
+     MESSAGE(MAIL_FILE),
+     {"a.exe", DIGEST, "MALICIOUS", "W32"}},
+    {"Compressed/Archive File: sha256 = 0a MID = 9, Extracted File: File Name = 'a', MID = 8, "
+     "sha256 = 0b, "
+     "Disposition = CLEAN', File Type = 'a/b', sha256 = " DIGEST ", Disposition = MALICIOUS",
+     MESSAGE(MAIL_FILE),
+     {"a", DIGEST, "MALICIOUS"}},
+    {"The file is marked as malicious because of its score. File Name = 'a.doc', SHA256 = " DIGEST
+     ", MID = 9",
+     MESSAGE(MAIL_FILE),
+     {"a.doc", DIGEST, "MALICIOUS"}},
+    {"The attachment could not be scanned. File Name = 'a.zip', MID = 9, SHA256 =" DIGEST
+     ", Unscannable Category = Message Error, Unscannable Reason = Too large",
+     MESSAGE(MAIL_FILE),
+     {"a.zip", DIGEST, "UNSCANNABLE", "Too large"}},
+    {"Odd address <file MID = 9, sha256 = " DIGEST ">", {.kind = MAIL_UNKNOWN}, {NULL}},
     {"File uploaded for analysis. SHA256: " DIGEST ", file name: a.pdf",
      {.kind = MAIL_ASIDE},
      {NULL}},
@@ -473,6 +492,7 @@ static void test_escapes(void **state)
         {"a\\x00b", "a\xEF\xBF\xBD"
                     "b"},
         {"a\\nb\\tc", "a b c"},
+        {"\\r\\n a\\r\\n\\t b", "a b"},
         {"end\\", "end\\"},
         {"\\xg1", "\\xg1"},
         {"\\x4", "\\x4"},
