@@ -214,13 +214,13 @@ static bool may_begin_table(struct slice text)
 static bool is_in_table(struct line_reader *reader, struct slice text)
 {
     if (reader->delimiter != 0 && text.size > 0 &&
-        siem_csv_count(text, reader->delimiter) < reader->delimiter_count) {
+        csv_count_delimiters(text, reader->delimiter) < reader->delimiter_count) {
         reader->delimiter = 0;
     }
     if (reader->delimiter == 0 && may_begin_table(text) && siem_csv_is_header(text) &&
         line_kind_of(text).kind == LOG_KIND_UNKNOWN) {
         reader->delimiter = siem_csv_delimiter(text);
-        reader->delimiter_count = siem_csv_count(text, reader->delimiter);
+        reader->delimiter_count = csv_count_delimiters(text, reader->delimiter);
     }
     return reader->delimiter != 0 && text.size > 0;
 }

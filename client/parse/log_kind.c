@@ -89,12 +89,12 @@ static bool is_table(struct slice head)
         return false;
     }
     for (const char *delimiter = ",;\t"; *delimiter != '\0'; delimiter++) {
-        const size_t count = siem_csv_count(header, *delimiter);
+        const size_t count = csv_count_delimiters(header, *delimiter);
         struct slice rest = head;
         size_t rows = 0;
         bool fits = count > 0;
         for (; fits && scan_until(&rest, "\n", &line); rows++) {
-            fits = siem_csv_count(line, *delimiter) == count;
+            fits = csv_count_delimiters(line, *delimiter) == count;
         }
         if (fits && rows >= TABLE_ROWS_MIN) {
             return true;

@@ -27,22 +27,10 @@ static struct slice without_return(struct slice text)
 /* Take a title off the header. False if there is none left. */
 static bool scan_title(struct slice *rest, char delimiter, struct slice *out)
 {
-    const char *bytes = rest->data;
-    bool is_quoted = false;
-    size_t size = 0;
-    if (bytes == NULL) {
+    if (rest->data == NULL) {
         return false;
     }
-    while (size < rest->size && (is_quoted || bytes[size] != delimiter)) {
-        is_quoted = is_quoted != (bytes[size] == '"');
-        size++;
-    }
-    *out = scan_trim((struct slice){bytes, size});
-    if (out->size >= 2 && slice_skip(out, "\"")) {
-        *out = scan_trim((struct slice){out->data, out->size - 1});
-    }
-    *rest = size == rest->size ? (struct slice){0}
-                               : (struct slice){bytes + size + 1, rest->size - size - 1};
+    *out = csv_take_cell(rest, delimiter);
     return true;
 }
 
@@ -103,18 +91,6 @@ char siem_csv_delimiter(struct slice line)
     return delimiter;
 }
 
-size_t siem_csv_count(struct slice line, char delimiter)
-{
-    const char *bytes = line.data;
-    bool is_quoted = false;
-    size_t count = 0;
-    for (size_t i = 0; i < line.size; i++) {
-        is_quoted = is_quoted != (bytes[i] == '"');
-        count += !is_quoted && bytes[i] == delimiter;
-    }
-    return count;
-}
-
 static void add_column(struct buffer *columns, const struct siem_column *column)
 {
     if (columns->size < SIEM_CSV_COLUMNS_MAX * sizeof(*column)) {
@@ -126,13 +102,12 @@ static void end_title_line(struct siem_csv *csv)
 {
     struct slice rest = bare(buffer_slice(&csv->text));
     struct slice title;
-    const bool is_header = csv->delimiter != 0 && csv->title_line_count == 0;
+    const bool is_header = csv->reader.delimiter != 0 && csv->title_line_count == 0;
     csv->title_line_count -= csv->title_line_count > 0;
-    while (is_header && scan_title(&rest, csv->delimiter, &title)) {
+    while (is_header && scan_title(&rest, csv->reader.delimiter, &title)) {
         const struct siem_column column = siem_column_of(title);
         add_column(&csv->columns, &column);
         csv->column_count++;
-        csv->state = SIEM_CSV_CELL;
     }
     buffer_clear(&csv->text);
 }
@@ -174,13 +149,12 @@ static void end_cell(struct siem_csv *csv, bool is_last)
         note_title(csv, value, column.hash == csv->rows->usual_hash);
     }
     if (csv->index >= csv->column_count) {
-        csv->is_damaged = csv->is_damaged || value.size > 0;
+        csv->reader.is_damaged = csv->reader.is_damaged || value.size > 0;
     } else if (has_column) {
         siem_rows_offer(csv->rows, &column, value);
     }
     buffer_clear(&csv->text);
     csv->index++;
-    csv->state = SIEM_CSV_CELL;
 }
 
 static void end_row(struct siem_csv *csv)
@@ -194,7 +168,7 @@ static void end_row(struct siem_csv *csv)
         siem_rows_clear(csv->rows);
     } else if (!csv->has_text) {
         siem_rows_clear(csv->rows);
-    } else if (csv->is_damaged || csv->index < csv->column_count) {
+    } else if (csv->reader.is_damaged || csv->index < csv->column_count) {
         siem_rows_end_damaged(csv->rows);
     } else {
         siem_rows_end(csv->rows);
@@ -202,84 +176,44 @@ static void end_row(struct siem_csv *csv)
     buffer_clear(&csv->titles);
     csv->index = 0;
     csv->has_text = false;
-    csv->is_damaged = false;
+    csv->reader.is_damaged = false;
     csv->is_data = false;
     csv->names_line = false;
 }
 
-/* Keep the bytes before the first `one` or `other`. Returns their number. */
-static size_t keep_until(struct siem_csv *csv, struct slice text, char one, char other)
+/* Take a line above the rows, or a piece of a cell. Returns whether a line or a row has ended. */
+static bool step(struct siem_csv *csv, struct slice *rest)
 {
-    const char *bytes = text.data;
-    size_t size = 0;
-    while (size < text.size && bytes[size] != one && bytes[size] != other) {
-        size++;
-    }
-    siem_rows_append(&csv->text, bytes, size);
-    return size;
-}
-
-/* A byte that ends the text of a cell, or follows a quote. */
-static void read_mark(struct siem_csv *csv, char byte)
-{
-    if (byte == '\n') {
-        end_row(csv);
-    } else if (byte == csv->delimiter) {
-        end_cell(csv, false);
-    } else if (byte == '"') {
-        siem_rows_append(&csv->text, &byte, 1);
-        csv->state = SIEM_CSV_QUOTED;
-    } else if (byte != '\r' && byte != ' ') {
-        csv->is_damaged = true;
-        csv->state = SIEM_CSV_PLAIN;
-    }
-}
-
-/* Returns the number of bytes taken, which may be one more than there are. */
-static size_t step(struct siem_csv *csv, struct slice text)
-{
-    const char *bytes = text.data;
-    size_t size = 0;
-    switch (csv->state) {
-    case SIEM_CSV_TITLE:
-        size = keep_until(csv, text, '\n', '\n');
-        if (size < text.size) {
+    struct slice piece;
+    if (csv->column_count == 0) {
+        const size_t size = rest->size;
+        piece = slice_take_until(rest, "\n");
+        siem_rows_append(&csv->text, piece.data, piece.size);
+        if (piece.size < size) {
             end_title_line(csv);
         }
-        break;
-    case SIEM_CSV_CELL:
-        if (bytes[0] == ' ') {
-            break;
-        }
-        csv->state = bytes[0] == '"' ? SIEM_CSV_QUOTED : SIEM_CSV_PLAIN;
-        return bytes[0] == '"';
-    case SIEM_CSV_PLAIN:
-        size = keep_until(csv, text, '\n', csv->delimiter);
-        if (size < text.size) {
-            read_mark(csv, bytes[size]);
-        }
-        break;
-    case SIEM_CSV_QUOTED:
-        size = keep_until(csv, text, '"', '"');
-        if (size < text.size) {
-            csv->state = SIEM_CSV_QUOTE;
-        }
-        break;
-    case SIEM_CSV_QUOTE: read_mark(csv, bytes[0]); break;
+        return piece.size < size;
     }
-    return size + 1;
+    const enum csv_end end = csv_read(&csv->reader, rest, &piece);
+    siem_rows_append(&csv->text, piece.data, piece.size);
+    if (end == CSV_END_ROW) {
+        end_row(csv);
+    } else if (end == CSV_END_CELL) {
+        end_cell(csv, false);
+    }
+    return end == CSV_END_ROW;
 }
 
 void siem_csv_read(struct siem_csv *csv, struct slice chunk)
 {
-    for (size_t at = 0; at < chunk.size;) {
-        at += step(csv, (struct slice){(const char *)chunk.data + at, chunk.size - at});
+    while (chunk.size > 0) {
+        (void)step(csv, &chunk);
     }
 }
 
 void siem_csv_finish(struct siem_csv *csv)
 {
-    if (csv->state == SIEM_CSV_QUOTED) {
+    if (csv->reader.state == CSV_QUOTED) {
         siem_rows_end_damaged(csv->rows);
     } else {
         siem_csv_read(csv, slice_of("\n"));
@@ -315,12 +249,10 @@ static size_t count_titles(struct slice line, char delimiter)
 static bool has_lines(struct slice table, char delimiter)
 {
     struct siem_rows rows = {0};
-    struct siem_csv csv = {.rows = &rows, .delimiter = delimiter};
+    struct siem_csv csv = {.rows = &rows, .reader.delimiter = delimiter};
     size_t row_count = 0;
-    for (size_t at = 0; at < table.size && row_count <= SAMPLE_ROWS_MAX;) {
-        const char *bytes = table.data;
-        at += step(&csv, (struct slice){bytes + at, table.size - at});
-        row_count += csv.state == SIEM_CSV_CELL && bytes[at - 1] == '\n';
+    while (table.size > 0 && row_count <= SAMPLE_ROWS_MAX) {
+        row_count += step(&csv, &table);
     }
     siem_csv_finish(&csv);
     siem_rows_release(&rows);
@@ -333,12 +265,12 @@ static size_t rate_header(struct slice line, struct slice rest, char delimiter)
     const struct slice table = {
         line.data, (size_t)((const char *)rest.data - (const char *)line.data) + rest.size};
     if (delimiter == delimiter_of(line)) {
-        return 2 * siem_csv_count(line, delimiter) + 3;
+        return 2 * csv_count_delimiters(line, delimiter) + 3;
     }
     const bool has_columns =
         delimiter == '\n'
             ? slice_has(table, "\n\"") && count_titles(line, ',') == 1 && !slice_begins(line, "[")
-            : siem_csv_count(line, delimiter) > 0;
+            : csv_count_delimiters(line, delimiter) > 0;
     const size_t count = has_columns ? count_titles(line, delimiter) : 0;
     return count > 0 && has_lines(table, delimiter) ? 2 * count : 0;
 }
@@ -351,7 +283,7 @@ static bool try_delimiters(struct slice line, struct slice rest, size_t *best, s
         const size_t rating = rate_header(line, rest, delimiters[k]);
         if (rating > *best) {
             *best = rating;
-            out->delimiter = delimiters[k];
+            out->reader.delimiter = delimiters[k];
         }
     }
     return *best > before;

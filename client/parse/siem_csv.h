@@ -10,29 +10,20 @@
 #ifndef SIEM_CSV_H
 #define SIEM_CSV_H
 
+#include "protocol/csv_reader.h"
 #include "siem_row.h"
 
 #define SIEM_CSV_COLUMNS_MAX 4096 /* Later ones are not read. */
 
-enum siem_csv_state {
-    SIEM_CSV_TITLE, /* Before the header. */
-    SIEM_CSV_CELL,  /* At its beginning. */
-    SIEM_CSV_PLAIN,
-    SIEM_CSV_QUOTED,
-    SIEM_CSV_QUOTE, /* Behind a quote within quotes. */
-};
-
 /* Zero-initialised but for `rows`, and what siem_csv_find_header() sets. */
 struct siem_csv {
     struct siem_rows *rows;
-    enum siem_csv_state state;
-    char delimiter;
+    struct csv_reader reader;
     size_t title_line_count; /* Still to come before the header. */
     struct buffer columns;   /* struct siem_column */
-    size_t column_count;
-    size_t index; /* Of the cell being read. */
+    size_t column_count;     /* 0 before the header. */
+    size_t index;            /* Of the cell being read. */
     bool has_text;
-    bool is_damaged;
     struct buffer text;
 
     /* Whether the row so far is no header; whether it has the title of log lines; and its columns as a header. */
@@ -52,9 +43,6 @@ bool siem_csv_is_header(struct slice line);
 
 /* Of such a header with several columns; else 0. */
 char siem_csv_delimiter(struct slice line);
-
-/* The delimiters of a line that stand outside of quotes. */
-size_t siem_csv_count(struct slice line, char delimiter);
 
 void siem_csv_read(struct siem_csv *csv, struct slice chunk);
 

@@ -133,7 +133,7 @@ static void decode(const struct walk *walk, struct slice head, struct log_layers
         chunk = layers == NULL ? (struct slice){0} : log_layers_read(layers);
     }
     if (is_csv && layers != NULL && failed(log_layers_problem(layers, &is_truncated))) {
-        csv.is_damaged = true; /* Nothing else shows that the last row is cut. */
+        csv.reader.is_damaged = true; /* Nothing else shows that the last row is cut. */
     }
     siem_json_finish(&json);
     siem_csv_finish(&csv);

@@ -166,7 +166,10 @@ struct finding finding_of(struct slice word)
 /* A closing bracket that the word itself has opened stays, and so do the colons that end "2001:db8::". */
 struct slice finding_trim(struct slice word)
 {
-    word = slice_strip(word, "\"'<([{`=", "");
+    while (slice_skip(&word, "–") || slice_skip(&word, "—")) {
+    }
+    word = slice_strip(word, "\"'<([{`=-*", "");
+    word = slice_strip(word, slice_has(word, "@") ? "" : "+", "");
     const bool has_round = slice_has(word, "(");
     const bool has_square = slice_has(word, "[");
     while (slice_ends_among(word, "\"'>}`.,;!?") ||

@@ -35,7 +35,7 @@ struct finding {
 /* Only a whole word counts: "ev*l.example" is nothing. */
 struct finding finding_of(struct slice word);
 
-/* The word without the quotes, brackets and punctuation that a sentence puts around it. */
+/* The word without the bullet, quotes, brackets and punctuation that a sentence puts around it. */
 struct slice finding_trim(struct slice word);
 
 /* The link that begins at `from`. It ends at a blank, a quote or an angle bracket, at the bracket that closes one just

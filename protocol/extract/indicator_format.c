@@ -121,14 +121,15 @@ static bool has_json_below(struct slice text)
            slice_has(text, "\"objects\"");
 }
 
-struct status indicator_format_convert(struct slice text, bool more, struct buffer *table)
+struct status indicator_format_convert(struct slice text, bool more, uint64_t now_ms,
+                                       struct buffer *table)
 {
     const struct slice content = content_of(text);
     const struct slice head = slice_cut(content, HEAD_SIZE);
     const char *name = slice_begins_caseless(head, "<") ? markup_name(head) : rules_name(head);
     if (is_json(head) || (name == NULL && has_json_below(head))) {
         return more ? fail_as(STATUS_INVALID, CODED_INDICATORS_JSON_IN_PARTS())
-                    : indicator_json_to_table(content, table);
+                    : indicator_json_to_table(content, now_ms, table);
     }
     return name != NULL ? fail_as(STATUS_INVALID, CODED_INDICATORS_FORMAT(name))
                         : indicator_format_check(head);

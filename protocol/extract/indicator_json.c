@@ -1,9 +1,9 @@
 /*
  * STIX 2 and MISP documents, turned into a table that indicator_list.c reads like any other.
  *
- *     type     value          comment
- *     domain   evil.example
- *                             md5 d41d8cd98f00b204e9800998ecf8427e
+ *     type     value          to_ids   comment
+ *     domain   evil.example   1
+ *                                      md5 d41d8cd98f00b204e9800998ecf8427e
  *
  * What must not or cannot be looked up has only a comment. The reader names such a row as unread, and so does a node
  * of release 0.4.0, which knows no types.
@@ -17,8 +17,9 @@
 #include <ctype.h>
 #include <jansson.h>
 
+#include "base/clock.h"
 #include "catalogue/indicators.h"
-#include "protocol/indicators.h"
+#include "indicator_list.h"
 #include "stix_pattern.h"
 #include "text_span.h"
 
@@ -30,8 +31,13 @@ static const char valueless_objects[] =
     " artifact autonomous-system directory email-message file mutex network-traffic process"
     " software user-account windows-registry-key x509-certificate ";
 
+/* These two reasons only mark a value. Any other keeps it from being looked up. */
+#define UNFLAGGED "to_ids: false"
+#define EXPIRED "expired"
+
 struct document {
     struct buffer *table;
+    uint64_t now_ms;
     /* By a STIX id, the property that makes the object no indicator. */
     json_t *excluded;
     /* The same by a value in the pattern of such an object. OpenCTI repeats those as observable objects. */
@@ -74,7 +80,7 @@ static bool has_string(const json_t *object, const char *key, const char *start)
 /* `reason` is the document's own word for why this is no indicator, or NULL. */
 static void write_unread(struct buffer *table, struct typed_value stated, const char *reason)
 {
-    buffer_print(table, "\t\t");
+    buffer_print(table, "\t\t\t");
     const size_t start = table->size;
     if (reason != NULL) {
         buffer_print(table, "(%s) ", reason);
@@ -101,12 +107,36 @@ static struct slice without_display_name(struct slice value)
                : value;
 }
 
+/* The cell `to_ids`; NULL if the reason leaves the value out. */
+static const char *flag_of(const char *reason)
+{
+    if (reason == NULL) {
+        return "1";
+    }
+    if (strcmp(reason, UNFLAGGED) == 0) {
+        return "0";
+    }
+    return strcmp(reason, EXPIRED) == 0 ? INDICATOR_TO_IDS_EXPIRED : NULL;
+}
+
+struct judgement {
+    struct document *document;
+    const char *reason;
+};
+
 static void write_stated(void *context, struct typed_value stated)
 {
+    const struct judgement *judgement = context;
+    struct buffer *table = judgement->document->table;
+    const char *flag = flag_of(judgement->reason);
     struct typed_value halves[2];
+    if (flag == NULL) {
+        write_unread(table, stated, judgement->reason);
+        return;
+    }
     const size_t count = indicator_type_split(stated, halves);
     if (count == 0) {
-        write_unread(context, stated, NULL);
+        write_unread(table, stated, NULL);
     }
     for (size_t i = 0; i < count; i++) {
         char buffer[INDICATOR_NAME_SIZE];
@@ -115,9 +145,9 @@ static void write_stated(void *context, struct typed_value stated)
             without_display_name(slice_strip(halves[i].value, TEXT_BLANKS, TEXT_BLANKS));
         if (value.size > RECORD_KEY_SIZE_MAX ||
             slice_before_any(value, TEXT_BLANKS "\"").size < value.size) {
-            write_unread(context, halves[i], NULL);
+            write_unread(table, halves[i], NULL);
         } else {
-            buffer_print(context, "%.*s\t%.*s\n", SLICE_ARG(type), SLICE_ARG(value));
+            buffer_print(table, "%.*s\t%.*s\t%s\n", SLICE_ARG(type), SLICE_ARG(value), flag);
         }
     }
 }
@@ -131,23 +161,26 @@ static void write_attribute(struct document *document, const json_t *attribute, 
     if (indicator_type_is_remark(stated.type) && !is_wanted) {
         return;
     }
-    if (is_deleted) {
-        write_unread(document->table, stated, "deleted");
-    } else if (!is_wanted && json_object_get(attribute, "to_ids") != NULL) {
-        write_unread(document->table, stated, "to_ids: false");
-    } else {
-        write_stated(document->table, stated);
-    }
+    const char *reason =
+        !is_wanted && json_object_get(attribute, "to_ids") != NULL ? UNFLAGGED : NULL;
+    write_stated(&(struct judgement){document, is_deleted ? "deleted" : reason}, stated);
 }
 
 /* ---- STIX ---- */
 
-static void exclude(struct document *document, const json_t *id, const char *reason)
+/* A mark does not replace a reason to leave the value out. */
+static void set_reason(struct document *document, json_t *reasons, const char *key,
+                       const char *reason)
 {
-    if (json_is_string(id) &&
-        json_object_set_new(document->excluded, json_string_value(id), json_string(reason)) != 0) {
+    if (key != NULL && flag_of(json_string_value(json_object_get(reasons, key))) != NULL &&
+        json_object_set_new_nocheck(reasons, key, json_string(reason)) != 0) {
         document->lacks_memory = true;
     }
+}
+
+static void exclude(struct document *document, const json_t *id, const char *reason)
+{
+    set_reason(document, document->excluded, json_string_value(id), reason);
 }
 
 static void exclude_all(struct document *document, const json_t *ids, const char *reason)
@@ -170,20 +203,20 @@ static const char *key_of(struct slice value, char out[RECORD_KEY_SIZE_MAX + 1])
     return out;
 }
 
-struct withdrawal {
-    struct document *document;
-    const char *reason;
-};
-
 static void withdraw(void *context, struct typed_value stated)
 {
-    const struct withdrawal *withdrawal = context;
+    const struct judgement *judgement = context;
     char key[RECORD_KEY_SIZE_MAX + 1];
-    if (stated.type.size > 0 &&
-        json_object_set_new_nocheck(withdrawal->document->withdrawn, key_of(stated.value, key),
-                                    json_string(withdrawal->reason)) != 0) {
-        withdrawal->document->lacks_memory = true;
+    if (stated.type.size > 0) {
+        set_reason(judgement->document, judgement->document->withdrawn, key_of(stated.value, key),
+                   judgement->reason);
     }
+}
+
+static bool is_expired(const struct document *document, const json_t *object)
+{
+    uint64_t until_ms = 0;
+    return clock_parse(text_at(object, "valid_until"), &until_ms) && until_ms < document->now_ms;
 }
 
 /* MISP exports an attribute without to_ids as observed data. */
@@ -204,13 +237,19 @@ static void note_exclusions(struct document *document, const json_t *object)
                has_string(object, "labels", "benign")) {
         reason = "benign";
     } else if (is_misp_context(object)) {
-        reason = "to_ids: false";
+        /* A link to the analysis becomes a URL like any other, but for its label. */
+        reason = has_string(object, "labels", "misp:type=\"link") ? "link" : UNFLAGGED;
+    }
+    if (reason != NULL) {
+        exclude(document, json_object_get(object, "id"), reason);
+    } else if (is_expired(document, object)) {
+        /* The id is not excluded, because a later version may prolong the indicator. */
+        reason = EXPIRED;
     }
     if (reason != NULL) {
         struct arena arena = {0};
-        exclude(document, json_object_get(object, "id"), reason);
-        stix_pattern_read(text_at(object, "pattern"), &arena,
-                          &(struct withdrawal){document, reason}, withdraw);
+        stix_pattern_read(text_at(object, "pattern"), &arena, &(struct judgement){document, reason},
+                          withdraw);
         arena_release(&arena);
     }
     if (reason != NULL && is_listed(text_at(object, "type"), " observed-data ")) {
@@ -257,11 +296,7 @@ static void write_observable(struct document *document, const json_t *object, co
     if (reason == NULL) {
         reason = json_string_value(json_object_get(document->withdrawn, key_of(stated.value, key)));
     }
-    if (reason != NULL) {
-        write_unread(document->table, stated, reason);
-    } else {
-        write_stated(document->table, stated);
-    }
+    write_stated(&(struct judgement){document, reason}, stated);
 }
 
 /* STIX 2.0 keeps observable objects inside observed data, under keys that hold only there. */
@@ -275,8 +310,8 @@ static void write_observed(struct document *document, json_t *objects, const cha
     }
     for (void *at = json_object_iter(objects); at != NULL;
          at = json_object_iter_next(objects, at)) {
-        write_observable(&inner, json_object_iter_value(at),
-                         reason != NULL ? reason : reason_of(&inner, json_object_iter_key(at)));
+        const char *own = reason_of(&inner, json_object_iter_key(at));
+        write_observable(&inner, json_object_iter_value(at), own != NULL ? own : reason);
     }
     document->lacks_memory |= inner.lacks_memory;
     json_decref(inner.excluded);
@@ -294,7 +329,8 @@ static void write_indicator(struct document *document, const json_t *object, con
     if (reason != NULL || stated.type.size > 0) {
         write_unread(document->table, stated, reason);
     } else {
-        stix_pattern_read(stated.value, &arena, document->table, write_stated);
+        struct judgement judgement = {document, is_expired(document, object) ? EXPIRED : NULL};
+        stix_pattern_read(stated.value, &arena, &judgement, write_stated);
     }
     arena_release(&arena);
 }
@@ -436,17 +472,17 @@ static struct status parse(struct slice text, json_t *roots)
     return OK;
 }
 
-struct status indicator_json_to_table(struct slice text, struct buffer *out)
+struct status indicator_json_to_table(struct slice text, uint64_t now_ms, struct buffer *out)
 {
     struct document document = {
-        .table = out, .excluded = json_object(), .withdrawn = json_object()};
+        .table = out, .now_ms = now_ms, .excluded = json_object(), .withdrawn = json_object()};
     json_t *roots = json_array();
     const struct status status = parse(text, roots);
     if (!failed(status)) {
         walk(&document, roots, note_item);
     }
     if (document.is_known) {
-        buffer_print(out, "type\tvalue\tcomment\n");
+        buffer_print(out, "type\tvalue\tto_ids\tcomment\n");
         walk(&document, roots, write_item);
     }
     json_decref(roots);

@@ -9,6 +9,7 @@
 #include "base/slice.h"
 
 /* Append the table of a whole document. STATUS_INVALID if it is damaged, or other JSON. STATUS_NO_MEMORY. */
-MUST_USE struct status indicator_json_to_table(struct slice text, struct buffer *out);
+MUST_USE struct status indicator_json_to_table(struct slice text, uint64_t now_ms,
+                                               struct buffer *out);
 
 #endif

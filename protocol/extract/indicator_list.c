@@ -1,10 +1,8 @@
 /*
  * Reading a list of indicators.
  *
- * A list is a table from a line on that names a column of indicators. If that is one for all kinds, such as
- * "ioc", it alone counts, and the columns "type" and "to_ids" say what its values are. Otherwise all count but
- * references, comments and recipients. Beside a column "url", a column whose title does not speak of indicators is
- * doubtful: its links and domains may be the publisher's or the victim's, so they are named and not looked up.
+ * indicator_columns.h says where a table begins, and which of its columns count. The links and domains in a doubtful
+ * column may be the publisher's or the victim's, so they are named and not looked up.
  * indicator_cell.h reads each cell, and each line outside a table.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -12,82 +10,49 @@
 #include "indicator_list.h"
 
 #include "indicator_cell.h"
+#include "indicator_columns.h"
+#include "protocol/csv_reader.h"
+#include "protocol/pivot.h"
 #include "text_span.h"
 
 /* A longer line is read in pieces. */
 #define PIECE_SIZE_MAX 4096
 /* A quote that stays open for longer was no quote. */
 #define ROW_SIZE_MAX 32768
+/* So many bytes show what a table holds. No client sends smaller parts. */
+#define SAMPLE_SIZE 16384
 
 /* A layout travels as one number of 53 bits, which JSON keeps exact. */
 #define SEPARATOR_BITS 3U
 #define PLACE_BITS 5U
-#define COLUMNS_MAX 40U
 #define PLACE_MAX ((1U << PLACE_BITS) - 1)
 /* With this as the place of the type, the upper half of the columns' bits marks the doubtful ones. */
 #define PLACE_OF_DOUBTS PLACE_MAX
-#define DOUBTFUL_MAX (COLUMNS_MAX / 2)
 
 /* By their number in a layout. The others are not a table: see INDICATOR_LAYOUT_LINES. */
 static const char separators[1U << SEPARATOR_BITS] = {0, '\t', ';', ',', '|'};
 
-struct layout {
-    unsigned separator;
-    /* The places of these columns, from 1; 0 if there is none. */
-    unsigned type;
-    unsigned to_ids;
-    /* A bit for each column that counts. */
-    uint64_t columns;
-    /* Those of them that are doubtful. Such a table has no type. */
-    uint64_t doubtful;
-};
-
-static const char column_names[] =
-    " indicator indicators ioc iocs iocvalue indicatorvalue value observable observablevalue"
-    " artifact url urls uri domain domains domainname host hostname fqdn ip ips ipv4 ipv6 ipaddress"
-    " dstip srcip ipdst ipsrc sourceip destinationip sha256 sha256hash hash filehash email"
-    " emailaddress sender wert indikator 値 インジケーター ドメイン メールアドレス ハッシュ値 ";
-
-/* A column with one of these names has all kinds, so that one called "url" beside it is a reference. */
-static const char general_names[] =
-    " indicator indicators ioc iocs iocvalue indicatorvalue value observable observablevalue"
-    " artifact ";
-
-/* A type also holds for a column with one of these names. */
-static const char value_names[] = " wert indikator 値 インジケーター ";
-
-static const char type_names[] =
-    " type ioctype indicatortype observabletype attributetype datatype typ 種別 種類 タイプ ";
-
-static const char remark_names[] =
-    " reference references ref link urlhauslink source reporter comment comments note notes"
-    " referenceurl referenceurls referencelink refurl reporturl advisoryurl"
-    " description context tags file filename name kommentar bemerkung beschreibung quelle"
-    " to cc recipient recipients reportedby empfänger 宛先 受信者 報告者"
-    " recipientemail recipientaddress recipientemailaddress victim an"
-    " dateiname 備考 コメント 説明 出典 参考 参考url ファイル名 ";
-
-static uint64_t layout_pack(struct layout layout)
+static uint64_t layout_pack(struct indicator_columns layout)
 {
     if (layout.doubtful != 0) {
         layout.type = PLACE_OF_DOUBTS;
-        layout.columns |= layout.doubtful << DOUBTFUL_MAX;
+        layout.counted |= layout.doubtful << INDICATOR_DOUBTFUL_MAX;
     }
-    return ((layout.columns << PLACE_BITS | layout.to_ids) << PLACE_BITS | layout.type)
+    return ((layout.counted << PLACE_BITS | layout.to_ids) << PLACE_BITS | layout.type)
                << SEPARATOR_BITS |
-           layout.separator;
+           (uint64_t)(strchr(separators + 1, layout.separator) - separators);
 }
 
-static struct layout layout_unpack(uint64_t number)
+static struct indicator_columns layout_unpack(uint64_t number)
 {
     const uint64_t places = number >> SEPARATOR_BITS;
-    struct layout layout = {(unsigned)(number % sizeof separators), (unsigned)(places & PLACE_MAX),
-                            (unsigned)(places >> PLACE_BITS & PLACE_MAX), places >> 2 * PLACE_BITS,
-                            0};
+    struct indicator_columns layout = {
+        separators[number % sizeof separators], (unsigned)(places & PLACE_MAX),
+        (unsigned)(places >> PLACE_BITS & PLACE_MAX), places >> 2 * PLACE_BITS, 0};
     if (layout.type == PLACE_OF_DOUBTS) {
         layout.type = 0;
-        layout.doubtful = layout.columns >> DOUBTFUL_MAX;
-        layout.columns &= (UINT64_C(1) << DOUBTFUL_MAX) - 1;
+        layout.doubtful = layout.counted >> INDICATOR_DOUBTFUL_MAX;
+        layout.counted &= (UINT64_C(1) << INDICATOR_DOUBTFUL_MAX) - 1;
     }
     return layout;
 }
@@ -95,145 +60,32 @@ static struct layout layout_unpack(uint64_t number)
 /* 0 outside a table. */
 static char separator_of(uint64_t layout)
 {
-    return separators[layout_unpack(layout).separator];
+    return layout_unpack(layout).separator;
 }
 
 /* ---- Tables ---- */
 
-/* Take the next cell off a row, without its outer quotes. */
-static struct slice take_cell(struct slice *row, char separator)
-{
-    const char *bytes = row->data;
-    const bool is_quoted = slice_begins_caseless(slice_strip(*row, " ", ""), "\"");
-    bool is_open = false;
-    size_t size = 0;
-    for (; size < row->size && (is_open || bytes[size] != separator); size++) {
-        is_open = is_open != (is_quoted && bytes[size] == '"');
-    }
-    *row = slice_after(*row, size < row->size ? size + 1 : size);
-    return slice_strip((struct slice){bytes, size}, " \t\r\n\"", " \t\r\n\"");
-}
-
 size_t indicator_list_cell_count(const struct indicator_list *list, struct slice line)
 {
-    const char separator[] = {separator_of(list->layout), '\0'};
-    size_t count = slice_ends_among(line, separator) ? 1 : 0;
-    for (; separator[0] != '\0' && line.size > 0; count++) {
-        (void)take_cell(&line, separator[0]);
-    }
-    return count;
+    const char separator = separator_of(list->layout);
+    return separator != '\0' ? csv_count_delimiters(line, separator) + 1 : 0;
 }
 
 /* Empty for the place 0. */
 static struct slice cell_at(struct slice row, char separator, unsigned place)
 {
-    struct slice cell = {0};
+    struct slice cell = slice_of("");
     for (unsigned i = 0; i < place; i++) {
-        cell = take_cell(&row, separator);
+        cell = csv_take_cell(&row, separator);
     }
     return cell;
 }
 
-/* "IPアドレス" is known by its ASCII letters, and "備考" as a whole. */
-static bool is_name(struct slice cell, const char *names)
-{
-    char buffer[INDICATOR_NAME_SIZE];
-    char ascii[INDICATOR_NAME_SIZE];
-    size_t ascii_size = 0;
-    if (slice_has(cell, ".") || slice_has(cell, "/")) {
-        return false;
-    }
-    const struct slice name = indicator_name(cell, buffer);
-    for (size_t i = 0; i < name.size; i++) {
-        if ((unsigned char)buffer[i] < 0x80) {
-            ascii[ascii_size++] = buffer[i];
-        }
-    }
-    return is_listed(name, names) ||
-           (name.size < sizeof buffer && is_listed((struct slice){ascii, ascii_size}, names));
-}
-
-/* "C2 server" and "final_url" do; "detail_url" and "target" do not. */
-static bool speaks_of_indicators(struct slice title)
-{
-    static const char *const parts[] = {
-        "domain",    "host",    "server",   "c2",     "addr",    "sha256",  "hash",     "sender",
-        "from",      "replyto", "redirect", "final",  "landing", "payload", "download", "phishing",
-        "malicious", "defang",  "接続先",   "誘導先", "通信先",  "送信",    "ハッシュ", "ドメイン"};
-    char buffer[INDICATOR_NAME_SIZE];
-    const struct slice name = indicator_name(title, buffer);
-    bool found = is_name(title, column_names) || slice_begins_caseless(name, "ip") ||
-                 slice_ends_caseless(name, "ip") ||
-                 is_listed(slice_strip(name, "", TEXT_DIGITS), " url ");
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
-        found = found || slice_has(name, parts[i]);
-    }
-    return found;
-}
-
-/* A bit for each column that has one of these names. */
-static uint64_t columns_named(const struct slice *titles, unsigned count, const char *names)
-{
-    uint64_t columns = 0;
-    for (unsigned i = 0; i < count; i++) {
-        columns |= (uint64_t)is_name(titles[i], names) << i;
-    }
-    return columns;
-}
-
-static unsigned place_named(const struct slice *titles, unsigned count, const char *names)
-{
-    return (unsigned)ffs(
-        (int)columns_named(titles, count < PLACE_MAX ? count : PLACE_MAX - 1, names));
-}
-
-/* 0 if the line has no titles with this separator. */
-static uint64_t layout_with(struct slice line, unsigned separator, const char *names)
-{
-    struct slice titles[COLUMNS_MAX];
-    unsigned count = 0;
-    while (line.size > 0 && count < COLUMNS_MAX) {
-        titles[count++] = take_cell(&line, separators[separator]);
-    }
-    if (count < 2 || columns_named(titles, count, names) == 0) {
-        return 0;
-    }
-    struct layout layout = {separator, place_named(titles, count, type_names),
-                            place_named(titles, count, " toids "),
-                            columns_named(titles, count, general_names), 0};
-    if (layout.columns == 0 && layout.type != 0) {
-        layout.columns = columns_named(titles, count, value_names);
-    }
-    if (layout.columns != 0) {
-        return layout_pack(layout);
-    }
-    const bool has_doubts = count <= DOUBTFUL_MAX && columns_named(titles, count, " url ") != 0;
-    for (unsigned i = 0; i < count; i++) {
-        const bool counts = !is_name(titles[i], remark_names);
-        layout.columns |= (uint64_t)counts << i;
-        layout.doubtful |= (uint64_t)(counts && has_doubts && !speaks_of_indicators(titles[i]))
-                           << i;
-    }
-    layout.type = 0;
-    return layout_pack(layout);
-}
-
-/* Within a table, "domain" is more likely the type of a row than a new title. */
-static uint64_t layout_of(struct slice line, bool is_in_table)
-{
-    uint64_t layout = 0;
-    for (unsigned i = 1; separators[i] != '\0' && layout == 0; i++) {
-        layout = layout_with(line, i, is_in_table ? general_names : column_names);
-    }
-    return layout;
-}
-
 /* Some cells are dates or numbers. But a whole row without an indicator must not pass in silence. */
-static struct slice describe_row(struct slice row, struct typed_value stated, bool is_unwanted,
+static struct slice describe_row(struct slice row, struct typed_value stated, const char *reason,
                                  struct arena *arena)
 {
-    if (slice_strip(row, TEXT_BLANKS ",;|\"", "").size == 0 ||
-        (is_unwanted && indicator_type_is_remark(stated.type))) {
+    if (slice_strip(row, TEXT_BLANKS ",;|\"", "").size == 0) {
         return (struct slice){0};
     }
     if (stated.type.size == 0 || stated.value.size == 0) {
@@ -241,8 +93,7 @@ static struct slice describe_row(struct slice row, struct typed_value stated, bo
     }
     /* MISP's rows begin with ids, which tell a reader nothing. */
     struct buffer text = {0};
-    buffer_print(&text, "%s%.*s %.*s", is_unwanted ? "(to_ids: false) " : "",
-                 SLICE_ARG(stated.type), SLICE_ARG(stated.value));
+    buffer_print(&text, "%s%.*s %.*s", reason, SLICE_ARG(stated.type), SLICE_ARG(stated.value));
     const struct slice kept = arena_copy(arena, buffer_slice(&text));
     buffer_release(&text);
     return kept;
@@ -267,12 +118,13 @@ static struct slice add_doubtful(struct indicator_cells *cells, struct slice cel
 }
 
 /* "(column 3, 5) a.example b.example". A layout has no room for titles, and the end of the text may be cut off. */
-static struct slice describe_columns(const struct slice left_out[COLUMNS_MAX], struct arena *arena)
+static struct slice describe_columns(const struct slice left_out[INDICATOR_COLUMNS_MAX],
+                                     struct arena *arena)
 {
     struct buffer text = {0};
     struct buffer values = {0};
     struct slice kept = {0};
-    for (unsigned i = 0; i < COLUMNS_MAX; i++) {
+    for (unsigned i = 0; i < INDICATOR_COLUMNS_MAX; i++) {
         if (left_out[i].size > 0) {
             buffer_print(&text, "%s %u", text.size == 0 ? "(column" : ",", i + 1);
             buffer_print(&values, " %.*s", SLICE_ARG(left_out[i]));
@@ -287,24 +139,48 @@ static struct slice describe_columns(const struct slice left_out[COLUMNS_MAX], s
     return kept;
 }
 
-static void add_row(struct indicator_cells *cells, struct slice row, struct layout layout)
+struct mark {
+    const char *name;
+    /* The words before a value of this mark that is not read. */
+    const char *reason;
+};
+
+static struct mark mark_of(struct slice to_ids)
 {
-    const char separator = separators[layout.separator];
-    const bool is_unwanted =
-        is_listed(cell_at(row, separator, layout.to_ids), " 0 0.0 false no falsch ");
-    struct typed_value stated = {.type = cell_at(row, separator, layout.type)};
+    if (is_listed(to_ids, " 0 0.0 false no falsch ")) {
+        return (struct mark){INDICATOR_MARK_UNFLAGGED, "(to_ids: false) "};
+    }
+    return slice_is(to_ids, INDICATOR_TO_IDS_EXPIRED)
+               ? (struct mark){INDICATOR_MARK_EXPIRED, "(expired) "}
+               : (struct mark){NULL, ""};
+}
+
+/* Elsewhere an unknown type may be "phishing", but MISP has only types of values. */
+static bool has_other_type(struct typed_value stated, struct indicator_columns layout)
+{
     struct typed_value halves[2];
-    /* Elsewhere an unknown type may be "phishing", but MISP has only types of values. */
-    const bool is_misp = layout.to_ids != 0 && stated.type.size > 0;
-    struct slice left_out[COLUMNS_MAX] = {0};
+    return layout.to_ids != 0 && stated.type.size > 0 && indicator_type_split(stated, halves) == 0;
+}
+
+/* Returns the row's mark, or NULL. */
+static const char *add_row(struct indicator_cells *cells, struct slice row,
+                           struct indicator_columns layout, bool takes_marked)
+{
+    const struct mark mark = mark_of(cell_at(row, layout.separator, layout.to_ids));
+    const bool is_unwanted = mark.name != NULL && !takes_marked;
+    struct typed_value stated = {.type = cell_at(row, layout.separator, layout.type)};
+    if (mark.name != NULL && indicator_type_is_remark(stated.type)) {
+        return NULL;
+    }
+    struct slice left_out[INDICATOR_COLUMNS_MAX] = {0};
     struct slice rest = row;
-    for (unsigned column = 0; rest.size > 0 && column < COLUMNS_MAX; column++) {
-        const struct slice cell = take_cell(&rest, separator);
-        if ((layout.columns >> column & 1U) == 0) {
+    for (unsigned column = 0; rest.size > 0 && column < INDICATOR_COLUMNS_MAX; column++) {
+        const struct slice cell = csv_take_cell(&rest, layout.separator);
+        if ((layout.counted >> column & 1U) == 0) {
             continue;
         }
         stated.value = cell;
-        if (is_unwanted || (is_misp && indicator_type_split(stated, halves) == 0)) {
+        if (is_unwanted || has_other_type(stated, layout)) {
             continue;
         }
         if ((layout.doubtful >> column & 1U) != 0) {
@@ -314,52 +190,38 @@ static void add_row(struct indicator_cells *cells, struct slice row, struct layo
         }
     }
     cells->unread = cells->found.size > 0 ? describe_columns(left_out, cells->arena)
-                                          : describe_row(row, stated, is_unwanted, cells->arena);
+                                          : describe_row(row, stated, mark.reason, cells->arena);
+    return mark.name;
 }
 
-/* "domain,evil.example" has no titles, nor has a row of the type "regkey|value", or a comment that says "value". */
-static bool is_row(struct slice line, uint64_t present, struct arena *arena)
+/* Titles may stand in a comment, and again where two files were joined. Returns the entry's mark, or NULL. */
+static const char *read_entry(struct indicator_cells *cells, struct slice entry, struct slice below,
+                              struct indicator_list *list)
 {
-    const struct layout layout = layout_unpack(present);
-    const char separator = separators[layout.separator];
-    if (layout.type != 0 && memchr(line.data, separator, line.size) != NULL) {
-        const struct layout next = layout_unpack(layout_of(line, true));
-        const struct slice type = cell_at(line, separator, layout.type);
-        if (next.separator != layout.separator || type.size == 0 ||
-            indicator_type_is_searchable(type) || (next.type == 0 && layout.to_ids != 0)) {
-            return true;
-        }
-    }
-    struct indicator_cells cells = {.arena = arena};
-    indicator_cell_add_line(&cells, slice_strip(line, TEXT_BLANKS "#;", ""));
-    const bool has_value = cells.found.size > 0 || cells.has_other_hash;
-    buffer_release(&cells.found);
-    return has_value;
-}
-
-/* Titles may stand in a comment, and again where two files were joined. */
-static void read_entry(struct indicator_cells *cells, struct slice entry, uint64_t *layout)
-{
-    while (slice_begins_caseless(entry, "\uFEFF")) {
-        entry = slice_after(entry, strlen("\uFEFF"));
-    }
-    const char separator = separator_of(*layout);
+    struct indicator_columns layout = layout_unpack(list->layout);
     const struct slice start = slice_strip(entry, TEXT_BLANKS, "");
-    if (slice_begins_caseless(start, "; ") && separator != ';' &&
+    if (slice_begins_caseless(start, "; ") && layout.separator != ';' &&
         !slice_has(slice_after(start, 1), ";")) {
-        return;
+        return NULL;
     }
-    const uint64_t titles = layout_of(entry, separator != '\0');
-    if (titles != 0 && !is_row(entry, *layout, cells->arena)) {
-        *layout = titles;
-    } else if (slice_begins_caseless(start, "#") || slice_begins_caseless(start, "//") ||
-               slice_begins_caseless(start, "sep=")) {
-        return;
-    } else if (separator != '\0') {
-        add_row(cells, entry, layout_unpack(*layout));
-    } else if (!is_name(start, column_names)) {
+    const enum indicator_start table = indicator_columns_find(entry, below, &layout);
+    if (table != INDICATOR_START_NONE) {
+        list->layout = layout_pack(layout);
+    }
+    if (table == INDICATOR_START_TITLES || slice_begins(start, "#") || slice_begins(start, "//") ||
+        slice_begins_caseless(start, "sep=")) {
+        return NULL;
+    }
+    /* A line with one cell, or with a value in the place of the type, is text below the table. */
+    const struct slice type =
+        pivot_refang(cell_at(entry, layout.separator, layout.type), cells->arena);
+    if (indicator_list_cell_count(list, entry) > 1 && finding_of(type).kind == FINDING_NONE) {
+        return add_row(cells, entry, layout, list->takes_marked);
+    }
+    if (!indicator_columns_is_title(start)) {
         indicator_cell_add_line(cells, entry);
     }
+    return NULL;
 }
 
 /* ---- Where an entry ends ---- */
@@ -367,20 +229,11 @@ static void read_entry(struct indicator_cells *cells, struct slice entry, uint64
 /* With its line end; 0 if the text ends first. In a table, a cell in quotes may have several lines. */
 static size_t line_size(struct slice text, char separator)
 {
-    const char *bytes = text.data;
-    bool is_quoted = false;
-    bool is_open = false;
-    for (size_t i = 0; i < text.size; i++) {
-        if (bytes[i] == '"' && separator != '\0') {
-            is_quoted = is_quoted || i == 0 || bytes[i - 1] == separator;
-            is_open = is_open != is_quoted;
-        } else if (!is_open && byte_is_among(bytes[i], "\r\n")) {
-            return i + 1;
-        } else if (!is_open) {
-            is_quoted = false;
-        }
+    if (separator != '\0') {
+        return csv_row_size(text, separator);
     }
-    return 0;
+    const size_t size = slice_before_any(text, "\r\n").size;
+    return size < text.size ? size + 1 : 0;
 }
 
 static size_t piece_size(struct slice text)
@@ -413,19 +266,47 @@ static size_t entry_size(const struct indicator_list *list)
 struct status indicator_list_next(struct indicator_list *list, struct arena *arena,
                                   struct indicator_entry *out)
 {
-    const struct slice entry = {list->text.data, entry_size(list)};
+    const size_t size = entry_size(list);
+    const struct slice below = slice_after(slice_cut(list->text, SAMPLE_SIZE), size);
+    const struct indicator_columns layout = layout_unpack(list->layout);
+    struct slice entry = {list->text.data, size};
     struct indicator_cells cells = {.arena = arena};
-    if (entry.size == 0) {
+    while (slice_skip(&entry, "\uFEFF")) {
+    }
+    if (size == 0 || (list->more && list->text.size < SAMPLE_SIZE &&
+                      indicator_columns_may_start(entry, &layout))) {
         return fail(STATUS_NOT_FOUND, "the list ends here");
     }
-    list->text = slice_after(list->text, entry.size);
-    read_entry(&cells, entry, &list->layout);
+    list->text = slice_after(list->text, size);
+    const char *mark = read_entry(&cells, entry, below, list);
     const size_t count = cells.found.size / sizeof(struct record_observable);
     void *items = arena_alloc(arena, count, sizeof(struct record_observable));
     if (count > 0) {
         memcpy(items, cells.found.data, cells.found.size);
     }
     buffer_release(&cells.found);
-    *out = (struct indicator_entry){{items, count}, cells.unread};
+    *out = (struct indicator_entry){{items, count}, cells.unread, slice_of(mark)};
     return OK;
+}
+
+/* ---- What was not read ---- */
+
+static bool is_defanged(struct slice text)
+{
+    return slice_has(text, "[.") || slice_has(text, ".]") || slice_has(text, "(.)") ||
+           slice_has_caseless(text, "hxxp");
+}
+
+void indicator_unread_add(struct codec_list *unread, struct slice text)
+{
+    struct slice *items = unread->items;
+    size_t place = unread->count;
+    while (place > 0 && is_defanged(text) && !is_defanged(items[place - 1])) {
+        place--;
+    }
+    if (place < INDICATOR_UNREAD_MAX) {
+        unread->count += unread->count < INDICATOR_UNREAD_MAX;
+        memmove(items + place + 1, items + place, (unread->count - 1 - place) * sizeof *items);
+        items[place] = slice_cut(text, INDICATOR_UNREAD_SIZE_MAX);
+    }
 }

@@ -15,9 +15,9 @@
 
 static const char files[] =
     " filename filenames filepath path attachment emailattachment malwaresample process dateiname"
-    " ファイル名 添付ファイル 添付ファイル名 ";
+    " filepathname ファイル名 添付ファイル 添付ファイル名 ";
 
-static const char remarks[] = " comment text link other datetime reference ";
+static const char remarks[] = " comment text link other datetime reference description ";
 
 /* Publishers call a host a URL, a link a domain, and an IP address a sender. The first row with the name holds. */
 static const struct {
@@ -26,9 +26,9 @@ static const struct {
 } rows[] = {
     {EVIDENT,
      " ip ipv4 ipv6 ipsrc ipdst ipaddr ipaddress ipv4addr ipv6addr ipv4address ipv6address ipport"
-     " cidr ipアドレス "},
+     " srcip dstip sourceip destinationip cidr ipアドレス "},
     {EVIDENT | KIND(DOMAIN) | KIND(BARE_LINK),
-     " domain domainname host hostname fqdn ドメイン ホスト名 url uri link other"
+     " domain domainname domainport host hostname fqdn ドメイン ホスト名 url uri link other"
      " email emailsrc emailreplyto emailaddr emailaddress sender メールアドレス "},
     {KIND(SHA256), " sha256 sha256hash filesha256 filehashsha256 hash filehash file ハッシュ値 "},
     {0, " pdb mutex regkey registry registrykey useragent yara sigma snort subject emailsubject "
@@ -71,7 +71,8 @@ unsigned indicator_type_kinds_behind(struct slice label)
 {
     char buffer[INDICATOR_NAME_SIZE];
     const struct slice name = indicator_name(label, buffer);
-    if (slice_has(label, ".") || is_listed(name, " text ") || indicator_type_kinds(name) != 0) {
+    if (slice_has(label, ".") || is_listed(name, " text description ") ||
+        indicator_type_kinds(name) != 0) {
         return INDICATOR_KINDS_ANY;
     }
     return is_listed(name, files) ? KIND(SHA256) | KIND(URL) : KIND(SHA256);

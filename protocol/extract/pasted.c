@@ -15,6 +15,7 @@
 #include "finding.h"
 #include "mail_parts.h"
 #include "plain_text.h"
+#include "protocol/csv_reader.h"
 #include "protocol/link.h"
 #include "protocol/observable_table.h"
 #include "protocol/pivot.h"
@@ -149,18 +150,13 @@ static struct slice line_around(struct slice text, const char *at)
     return (struct slice){begin, (size_t)(end - begin)};
 }
 
-/* Those outside of quotes. In a sentence a blank follows, and such a one does not count. */
-static size_t count_delimiters(struct slice line, char delimiter)
+/* In a sentence a blank follows the delimiter. */
+static bool has_columns(struct slice line, char delimiter)
 {
-    const char *bytes = line.data;
-    bool is_quoted = false;
-    size_t count = 0;
-    for (size_t i = 0; i < line.size; i++) {
-        const bool is_followed = i + 1 < line.size && !byte_is_among(bytes[i + 1], " \r");
-        is_quoted = is_quoted != (bytes[i] == '"');
-        count += !is_quoted && bytes[i] == delimiter && is_followed;
-    }
-    return count;
+    do {
+        (void)csv_take_cell(&line, delimiter);
+    } while (slice_begins_among(line, " \r"));
+    return line.size > 0;
 }
 
 static bool begins_with_url(struct slice line, char delimiter)
@@ -184,7 +180,7 @@ static enum table find_table(struct slice text, struct slice *line, char delimit
             return found;
         }
         const struct slice next = line_around(text, bytes + (is_above ? begin - 1 : end + 1));
-        if (count_delimiters(next, delimiter) == 0) {
+        if (!has_columns(next, delimiter)) {
             return found;
         }
         if (!begins_with_url(next, delimiter)) {

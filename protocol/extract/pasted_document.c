@@ -145,6 +145,8 @@ static void read_rows(struct slice text, struct arena *arena, struct pasted_docu
         if (list.layout != before_entry.layout) {
             title_count = count;
             follows_unspaced_row = false;
+            /* A table without titles begins with a row. */
+            add_entry(out, &entry, arena);
         } else if (count > 0 && count == title_count &&
                    !(follows_unspaced_row && is_sentence(line, arena))) {
             follows_unspaced_row = !is_spaced(line);
@@ -176,7 +178,8 @@ struct status pasted_document_read(struct slice text, struct arena *arena,
                                    struct pasted_document *out)
 {
     struct buffer table = {0};
-    const struct status status = indicator_format_convert(text, false, &table);
+    /* A case is about the past, so nothing has expired. */
+    const struct status status = indicator_format_convert(text, false, 0, &table);
     *out = (struct pasted_document){
         .found.found.items = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof(struct rpc_found))};
     if (!failed(status) && table.size > 0) {

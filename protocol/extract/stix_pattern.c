@@ -103,6 +103,8 @@ static struct slice unquote(struct slice token, struct arena *arena)
     size_t size = 0;
     for (size_t at = 1; at + 1 < token.size; at++) {
         at += bytes[at] == '\\';
+        /* Cisco Talos escapes a link's percent signs once more, as for LIKE. */
+        at += bytes[at] == '\\' && bytes[at + 1] == '%';
         out[size++] = bytes[at];
     }
     return (struct slice){out, size};

@@ -24,9 +24,9 @@ static void read_document(struct slice text)
 {
     struct buffer table = {0};
     struct buffer found = {0};
-    if (!failed(indicator_format_convert(text, false, &table)) && table.size > 0) {
+    if (!failed(indicator_format_convert(text, false, 0, &table)) && table.size > 0) {
         struct indicator_list list = {.text = buffer_slice(&table)};
-        struct indicator_list titles = {.text = slice_of("type\tvalue\n")};
+        struct indicator_list titles = {.text = slice_of("type\tvalue\tto_ids\n")};
         fuzz_must(slice_is_text(list.text), "a document's table can be sent");
         read_part(&list, &found);
         read_part(&titles, &found);

@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import csv
 import json
 import pathlib
 
@@ -87,6 +88,26 @@ def test_what_cannot_be_read_is_named(node: Node) -> None:
     for text, words in (("", "no indicator"), (MD5, "no indicator"), ("PK\x03\x04", "workbook")):
         said = node.muster("report", "indicators", "-", secret=text, expect=EXIT_USAGE)
         check(words in said, said)
+
+
+def test_an_unread_defanged_value_is_shown_first(node: Node) -> None:
+    found = look_up(node, b"a.example\n" + b"Some prose\n" * 12 + b"ev*l[.]example\n")
+    check_equal("the examples", found["unread"], ["ev*l[.]example"] + ["Some prose"] * 9)
+
+
+def test_marked_values_are_looked_up_but_not_watched(node: Node) -> None:
+    text = json.dumps([
+        *({"type": "domain", "value": f"{name}.example", "to_ids": flag} for name, flag in zip("aab", (1, 0, 0))),
+        {"type": "indicator", "id": "indicator--1", "pattern": "[domain-name:value = 'c.example']",
+         "valid_until": "2019-01-01T00:00:00Z"}])
+    table = csv.DictReader(node.muster("-o", "csv", "report", "indicators", "-", secret=text).splitlines())
+    check_equal("the CSV", [(row["VALUE"], row["MARK"]) for row in table],
+                [("a.example", ""), ("b.example", "unflagged"), ("c.example", "expired")])
+    check_equal("the page", [row.get("mark") for row in node.call("report.indicators", {"document": text})["rows"]],
+                [None, "unflagged", "unflagged", "expired"])
+    for said in (node.call("watch.add", {"name": "marked", "indicators": text})["message"],
+                 node.muster("watch", "add", "typed", "--indicators", "-", secret=text)):
+        check("1 indicator; 3 lines" in said, said)
 
 
 def test_long_lists_are_answered_whole(world: World) -> None:

@@ -29,6 +29,10 @@
 #define INDICATOR_LAYOUT_DOCUMENT 7U
 #define INDICATOR_LAYOUT_STEP 8U
 
+/* The publisher does not want alerts for a value: MISP's to_ids is off, or STIX's valid_until has passed. */
+#define INDICATOR_MARK_UNFLAGGED "unflagged"
+#define INDICATOR_MARK_EXPIRED "expired"
+
 struct rpc_indicator_query {
     struct slice text;
     /* The list goes on after this part. */
@@ -47,6 +51,8 @@ struct rpc_indicator_row {
     /* ip, ipv6, network, domain, url, sha256 or email; and the value in its one form. */
     struct slice type;
     struct slice value;
+    /* One of INDICATOR_MARK_*, or empty. */
+    struct slice mark;
     /* The text of the search that was counted. */
     struct slice query;
     /* Mail, and web requests. */
@@ -79,14 +85,17 @@ MUST_USE struct status indicator_format_check(struct slice bytes);
 /* Call this with the beginning of a list, in UTF-8. For STIX 2 and MISP it fills the empty `table`, which is then the
  * list to read; for text and CSV it leaves that empty. STATUS_INVALID for other formats, for damaged JSON, and for
  * JSON of which there is `more`. STATUS_NO_MEMORY. The caller releases `table`, also after a failure. */
-MUST_USE struct status indicator_format_convert(struct slice text, bool more, struct buffer *table);
+MUST_USE struct status indicator_format_convert(struct slice text, bool more, uint64_t now_ms,
+                                                struct buffer *table);
 
-/* The caller sets all three, as in struct rpc_indicator_query. */
+/* The caller sets all members, the first three as in struct rpc_indicator_query. */
 struct indicator_list {
     /* What is still to be read. */
     struct slice text;
     bool more;
     uint64_t layout;
+    /* Without this, a marked value is unread. */
+    bool takes_marked;
 };
 
 /* A line, a row of a table, or a piece of a long line. */
@@ -94,11 +103,16 @@ struct indicator_entry {
     struct codec_list indicators; /* struct record_observable */
     /* What looks like an indicator but is none, such as an MD5 or a mistyped address. Or empty. */
     struct slice unread;
+    /* As in struct rpc_indicator_row. */
+    struct slice mark;
 };
 
 /* Take the next entry off the list; it lies in `arena`. STATUS_NOT_FOUND at the end, and if the entry may go
- * on in the next part. Any text is safe. */
+ * on in the next part, or may begin a table that does. Any text is safe. */
 MUST_USE struct status indicator_list_next(struct indicator_list *list, struct arena *arena,
                                            struct indicator_entry *out);
+
+/* Keep INDICATOR_UNREAD_MAX examples. Those with a defanged value come first, because an indicator was lost there. */
+void indicator_unread_add(struct codec_list *unread, struct slice text);
 
 #endif

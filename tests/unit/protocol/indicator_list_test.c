@@ -7,6 +7,7 @@
 #include "scratch.h"
 
 #define DIGEST "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
+#define NOW_MS UINT64_C(1767225600000) /* 2026-01-01 */
 #define BUNDLE(objects) "{`type`:`bundle`,`objects`:[" objects "]}"
 #define OBJECT(type, id, rest) "{`type`:`" type "`,`id`:`" type "--" id "`," rest "}"
 #define PATTERN(text) OBJECT("indicator", "1", "`pattern`:`" text "`")
@@ -64,13 +65,32 @@ static const char *const lists[][2] = {
     {"IOC;Type\na.zip;File name\nb.zip;Domain\nc.example;C2\nd.example;IPv4",
      "?File name a.zip;b.zip;c.example;?IPv4 d.example;"},
     {"種別,値\nファイル名,a.zip\nドメイン,a.example", "?ファイル名 a.zip;a.example;"},
-    {"id,url,detail_url,target,Server IP\n1,http://a.example/,https://feed.example/1,Shop.example,192.0.2.1",
-     "http://a.example/;192.0.2.1;?(column 3, 4) https://feed.example/1 shop.example;"},
+    {"id,url,page,target,Server IP\n1,http://a.example/,https://feed.example/1,Shop.example,192.0.2.1\n"
+     "2,http://b.example/,https://feed.example/2,A bank,\n3,c.example,,A post,\n4,d.example,,A shop,",
+     "http://a.example/;192.0.2.1;?(column 3, 4) https://feed.example/1 shop.example;"
+     "http://b.example/;?(column 3) https://feed.example/2;c.example;d.example;"},
+    {"Indicator,Data,Notes\nDescription,https://cert.example/,\nurl,http://a.example/x,Second\nfile_path_name,a.one,",
+     "?Description https://cert.example/;http://a.example/x;?file_path_name a.one;"},
+    {"Remarque;Valeur;Genre\nvoir cert.example;a.example;domain\n;a.zip;filename", "a.example;?filename a.zip;"},
+    {"url,http://a.example/x,Second\nip,192.0.2.1,see cert.example", "http://a.example/x;192.0.2.1;"},
+    {"Fecha,Enlace,Nota\n2026-01-02,http://a.example/x,ver cert.example", "http://a.example/x;?(column 3) cert.example;"},
+    {"domain,a.example\ndomain,b.example\nc.example,d.example\nip,192.0.2.1,192.0.2.2",
+     "a.example;b.example;c.example;d.example;192.0.2.1;192.0.2.2;"},
+    {"date,link\n2026-01-02,http://a.example/x", "http://a.example/x;"},
+    {"Report,May\ndomain,recipient\na.example,ann@b.example", "?Report,May;a.example;"},
+    {"type,value\ndomain,a.example\n\nAlso b.example", "a.example;b.example;"},
+    {"-192[.]0.2.1\n-a[.]example\n*hxxp://b[.]example/\n•c.example\n–d.example\n・e.example\n+f.example\n-" DIGEST,
+     "192.0.2.1;a.example;http://b.example/;c.example;d.example;e.example;f.example;" DIGEST ";"},
+    {PATTERN("[url:value = 'http://a.example/a\\\\\\\\%20b']"), "http://a.example/a%20b;"},
+    {BUNDLE(OBJECT("indicator", "1", "`valid_until`:`2025-01-01T00:00:00Z`,`pattern`:`[url:value='a.example']`") ","
+            OBJECT("domain-name", "1", "`value`:`a.example`") ","
+            OBJECT("indicator", "1", "`valid_until`:`2026-06-01T00:00:00Z`,`pattern`:`[url:value='a.example']`")),
+     "?(expired) url a.example;?(expired) domainname a.example;a.example;"},
     {"受信日,差出人,宛先,Recipient Email,URL,Relay,Digest\n"
      "2026/1/2,Eve <eve@a.example>,ann@b.example,bob@b.example,c.example,192.0.2.1," DIGEST,
      "eve@a.example;c.example;192.0.2.1;" DIGEST ";"},
-    {"url,,,,,,,,,,,,,,,,,,,Site\na.example,,,,,,,,,,,,,,,,,,,b.example", "a.example;?(column 20) b.example;"},
-    {"url,,,,,,,,,,,,,,,,,,,,Site\na.example,,,,,,,,,,,,,,,,,,,,b.example", "a.example;b.example;"},
+    {"url,,,,,,,,,,,,,,,,,,,Site\na.example,,,,,,,,,,,,,,,,,,,at b.example", "a.example;?(column 20) b.example;"},
+    {"url,,,,,,,,,,,,,,,,,,,,Site\na.example,,,,,,,,,,,,,,,,,,,,at b.example", "a.example;b.example;"},
     {"type,ioc\nLink,hxxp://a[.]example/\nHost,http://b.example/\nSender,192.0.2.1\nURL|Host,c.example\n"
      "Attachment," DIGEST "\nReference,http://d.example/",
      "http://a.example/;http://b.example/;192.0.2.1;c.example;" DIGEST ";?Reference http://d.example/;"},
@@ -139,7 +159,7 @@ static void test_lists(void **state)
         struct buffer said = {0};
         const struct slice text = with_quotes(lists[i][0], &arena);
         check_row(lists[i][0]);
-        CHECK_OK(indicator_format_convert(text, false, &table));
+        CHECK_OK(indicator_format_convert(text, false, NOW_MS, &table));
         print_list((struct indicator_list){.text = table.size > 0 ? buffer_slice(&table) : text},
                    &arena, &said);
         CHECK_SLICE(buffer_slice(&said), slice_of(lists[i][1]));
@@ -157,7 +177,7 @@ static void test_refused(void **state)
         struct buffer table = {0};
         check_row(refused[i][0]);
         const struct status status =
-            indicator_format_convert(with_quotes(refused[i][0], &arena), false, &table);
+            indicator_format_convert(with_quotes(refused[i][0], &arena), false, NOW_MS, &table);
         CHECK_CODE(status, STATUS_INVALID);
         CHECK(strstr(status.message, refused[i][1]) != NULL);
         buffer_release(&table);
