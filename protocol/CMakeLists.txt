@@ -78,9 +78,11 @@ add_room(protocol
         ctim/sighting_text.c
         ctim/withheld.c
         ecs/ecs.c
+        extract/csv_reader.c
         extract/delivery_query.c
         extract/finding.c
         extract/indicator_cell.c
+        extract/indicator_columns.c
         extract/indicator_format.c
         extract/indicator_json.c
         extract/indicator_list.c
@@ -112,6 +114,7 @@ add_room(protocol
         cloud_check.h
         cluster_key.h
         csv.h
+        csv_reader.h
         ctim_casebook.h
         ctim_report.h
         ecs.h

@@ -87,4 +87,5 @@ add_fuzzer(server node_file_fuzz NEEDS PkgConfig::UV)
 add_fuzzer(server join_answer_fuzz
     SOURCES fuzz_value.c
     NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON)
+add_fuzzer(mime outlook_fuzz NEEDS -Wl,--wrap=gsf_infile_msole_new)
 add_fuzzer(mime reported_mail_fuzz)
