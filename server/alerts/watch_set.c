@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/clock.h"
 #include "catalogue/indicators.h"
 #include "protocol/header_address.h"
 #include "protocol/indicators.h"
@@ -376,7 +377,7 @@ struct status watch_read_indicators(struct slice text, struct arena *arena, stru
                                     struct watch_skipped *skipped)
 {
     struct buffer table = {0};
-    struct status status = indicator_format_convert(text, false, &table);
+    struct status status = indicator_format_convert(text, false, clock_now_ms(), &table);
     struct indicator_list list = {.text = table.size > 0 ? buffer_slice(&table) : text};
     *out = (struct codec_list){.items = arena_alloc(arena, LINES_MAX, sizeof(struct observable))};
     *skipped = (struct watch_skipped){0};

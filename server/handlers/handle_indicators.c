@@ -84,10 +84,7 @@ static void note_unread(struct indicator_job *job, struct slice text)
 {
     struct rpc_indicator_hits *hits = &job->hits;
     hits->unread_count++;
-    if (hits->unread.count < INDICATOR_UNREAD_MAX) {
-        ((struct slice *)hits->unread.items)[hits->unread.count++] =
-            slice_cut(text, INDICATOR_UNREAD_SIZE_MAX);
-    }
+    indicator_unread_add(&hits->unread, text);
 }
 
 static void count_row(struct report *report, const struct search_plan *plan,
@@ -122,11 +119,14 @@ static void add_notes(struct indicator_job *job, const struct search_plan *plan,
                           .plan = plan, .is_empty = is_empty, .freshness = &job->hits.freshness});
 }
 
-static void look_up(struct indicator_job *job, const struct record_observable *indicator)
+static void look_up(struct indicator_job *job, const struct record_observable *indicator,
+                    struct slice mark)
 {
     struct report *report = &job->report;
-    struct rpc_indicator_row row = {
-        .type = indicator->type, .value = indicator->value, .query = query_of(indicator, report)};
+    struct rpc_indicator_row row = {.type = indicator->type,
+                                    .value = indicator->value,
+                                    .mark = mark,
+                                    .query = query_of(indicator, report)};
     const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY),
                                       .value = row.query,
                                       .since_ms = job->query.since_ms,
@@ -164,7 +164,7 @@ static void read_list(struct indicator_job *job, struct indicator_list *list)
             note_unread(job, entry.unread);
         }
         for (size_t i = 0; i < entry.indicators.count && !failed(report->status); i++) {
-            look_up(job, (const struct record_observable *)entry.indicators.items + i);
+            look_up(job, (const struct record_observable *)entry.indicators.items + i, entry.mark);
         }
     } while (!failed(report->status) && job->hits.rows.count < ROWS_FULL &&
              job->rows_size < ROWS_SIZE_FULL && clock_monotonic_ms() < pause_at_ms);
@@ -173,7 +173,7 @@ static void read_list(struct indicator_job *job, struct indicator_list *list)
 /* The first entry has the titles. What earlier calls have read after it is skipped. */
 static void read_document(struct indicator_job *job, struct slice table)
 {
-    struct indicator_list list = {.text = table};
+    struct indicator_list list = {.text = table, .takes_marked = true};
     struct indicator_entry titles;
     const size_t read_size =
         slice_cut(table, (size_t)(job->query.layout / INDICATOR_LAYOUT_STEP)).size;
@@ -193,10 +193,10 @@ static void read_query(struct indicator_job *job)
     struct report *report = &job->report;
     struct buffer table = {0};
     if (query->document.size > 0) {
-        report->status = indicator_format_convert(query->document, false, &table);
+        report->status = indicator_format_convert(query->document, false, clock_now_ms(), &table);
     } else if (query->layout == 0 ||
                query->layout % INDICATOR_LAYOUT_STEP == INDICATOR_LAYOUT_DOCUMENT) {
-        report->status = indicator_format_convert(query->text, query->more, &table);
+        report->status = indicator_format_convert(query->text, query->more, clock_now_ms(), &table);
     }
     const struct slice kept = arena_copy(&report->arena, buffer_slice(&table));
     buffer_release(&table);
@@ -208,7 +208,7 @@ static void read_query(struct indicator_job *job)
     } else if (query->document.size > 0) {
         report->status = fail_as(STATUS_INVALID, CODED_INDICATORS_DAMAGED_JSON(1));
     } else {
-        struct indicator_list list = {query->text, query->more, query->layout};
+        struct indicator_list list = {query->text, query->more, query->layout, true};
         read_list(job, &list);
         const bool is_midway =
             list.text.size < query->text.size && (list.more || list.text.size > 0);

@@ -9,9 +9,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/clock.h"
+#include "catalogue/indicators.h"
 #include "cli/cli_output.h"
 #include "cli/cli_search.h"
 #include "cli/cmd.h"
+#include "cmd_records_search.h"
 #include "protocol/indicators.h"
 
 #define FILE_SIZE_MAX ((size_t)64 << 20)
@@ -100,7 +103,7 @@ struct status cmd_indicators_read(const char *path, struct buffer *out)
     struct buffer table = {0};
     struct status status = read_text(path, out);
     if (!failed(status)) {
-        status = indicator_format_convert(buffer_slice(out), false, &table);
+        status = indicator_format_convert(buffer_slice(out), false, clock_now_ms(), &table);
     }
     if (table.size > 0) {
         buffer_release(out);
@@ -149,13 +152,14 @@ static bool add_answer(struct lookup *lookup, const struct rpc_indicator_hits *a
     for (size_t i = 0; i < count; i++) {
         if (i + 1 == count || compare_queries(&rows[i], &rows[i + 1]) != 0) {
             rows[lookup->indicators.count++] = rows[i];
+        } else if (rows[i].mark.size == 0) {
+            /* A value that the list also gives without a mark has none. */
+            rows[i + 1].mark.size = 0;
         }
     }
     lookup->unread_count += answer->unread_count;
-    for (size_t i = 0; i < answer->unread.count && lookup->unread.count < INDICATOR_UNREAD_MAX;
-         i++) {
-        ((struct slice *)lookup->unread.items)[lookup->unread.count++] =
-            ((const struct slice *)answer->unread.items)[i];
+    for (size_t i = 0; i < answer->unread.count; i++) {
+        indicator_unread_add(&lookup->unread, ((const struct slice *)answer->unread.items)[i]);
     }
     rpc_freshness_merge(&lookup->freshness, answer->freshness);
     return lookup->indicators.count <= INDICATORS_MAX;
@@ -192,6 +196,18 @@ static int ask(struct cli *cli, struct rpc_indicator_query *query, struct slice 
 
 /* ---- Showing ---- */
 
+/* Few lists have marks, so the table has no column for them. */
+static void add_marks_to_types(struct cli *cli, struct codec_list shown)
+{
+    struct rpc_indicator_row *rows = shown.items;
+    for (size_t i = 0; i < shown.count; i++) {
+        if (rows[i].mark.size > 0) {
+            rows[i].type =
+                record_text(cli, "%.*s (%.*s)", SLICE_ARG(rows[i].type), SLICE_ARG(rows[i].mark));
+        }
+    }
+}
+
 static void note_unread(struct cli *cli, const struct lookup *lookup)
 {
     if (lookup->unread_count == 0) {
@@ -218,6 +234,7 @@ static int show(struct cli *cli, struct lookup *lookup)
         {"WEB REQUESTS", "requests", COLUMN_COUNT},
         {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
         {"MAY BE MORE", "at_least", COLUMN_YES_NO},
+        {"MARK", "mark", COLUMN_TEXT},
     };
     struct rpc_indicator_row *rows = lookup->indicators.items;
     const size_t count = lookup->indicators.count;
@@ -235,11 +252,13 @@ static int show(struct cli *cli, struct lookup *lookup)
         return exit_code;
     }
     if (!cli->csv) {
+        add_marks_to_types(cli, shown);
         (void)printf("Seen: %llu of %zu indicators.\n", (unsigned long long)lookup->hits, count);
     }
     if (shown.count > 0) {
-        exit_code = output_list(cli, &rpc_indicator_row_codec, &shown, columns,
-                                sizeof columns / sizeof *columns - (!is_unsure && !cli->csv), "");
+        exit_code =
+            output_list(cli, &rpc_indicator_row_codec, &shown, columns,
+                        sizeof columns / sizeof *columns - (cli->csv ? 0U : 1U + !is_unsure), "");
     }
     note_unread(cli, lookup);
     return exit_code;
@@ -265,7 +284,7 @@ static int run_report_indicators(struct cli *cli)
     buffer_release(&text);
     if (exit_code == 0 && lookup.indicators.count == 0) {
         note_unread(cli, &lookup);
-        return cli_explain_status(cli, fail(STATUS_INVALID, "the list has no indicator"));
+        return cli_explain_status(cli, fail_as(STATUS_INVALID, CODED_WATCH_LIST_EMPTY()));
     }
     return exit_code != 0 ? exit_code : show(cli, &lookup);
 }

@@ -138,6 +138,14 @@ test('daily: the time of an older message stays in its column', async () => {
   });
 });
 
+test('daily: a value that its publisher has not flagged is looked up, and marked', async () => {
+  await site.visit({ at: 'cases?view=indicators', who: 'analyst' }, async page => {
+    await page.getByRole('textbox', { name: 'Look up indicators' }).fill('type,value,to_ids\nip,203.0.113.66,0');
+    await page.getByRole('button', { name: 'Look up', exact: true }).click();
+    await page.getByRole('cell', { name: '203.0.113.66' }).getByText('Not flagged for detection').waitFor();
+  });
+});
+
 test('daily: the notes of a list of indicators leave with it, and keep a name as it is written', async () => {
   await site.visit({ at: 'cases?view=indicators', who: 'analyst' }, async page => {
     const unread = (text: string) => note('mail_parts_unread', { name: 'names', text }, { name: 'count', count: 1 });

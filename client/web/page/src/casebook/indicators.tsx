@@ -31,6 +31,9 @@ const DOCUMENT_SIZE_MAX = 900 << 10;
 const PROSE =
   /^(description|comment|data|payload_bin|external_references|kill_chain_phases|extensions|object_marking_refs|created|created_by_ref|modified|valid_from|uuid|timestamp|category|distribution|\w+_id|x_\w+|Tag|Galaxy|RelatedEvent|Sighting|EventReport)$/;
 
+/* An unread line with such a value has lost an indicator, and is shown first. */
+const DEFANGED = /\[\.|\.]|\(\.\)|hxxp/i;
+
 interface Lookup {
   rows: IndicatorRow[];
   unreadCount: number;
@@ -95,7 +98,10 @@ async function lookUp(list: string, range: Range | undefined, show: (found: Look
     takeNotes(`report.indicators ${at} ${layout}`, answer);
     const size = text.length - (answer.rest?.length ?? 0);
     for (const row of answer.rows ?? []) {
-      rows.set(row.query, row);
+      /* A value that the list also gives without a mark has none. */
+      if (!row.mark || !rows.has(row.query)) {
+        rows.set(row.query, row);
+      }
     }
     if (rows.size > ROWS_MAX || (size === 0 && text)) {
       throw new CallError(code.invalid, t('indicators_too_many'));
@@ -104,7 +110,9 @@ async function lookUp(list: string, range: Range | undefined, show: (found: Look
     layout = answer.layout ?? 0;
     found.rows = [...rows.values()];
     found.unreadCount += answer.unread_count ?? 0;
-    found.unread = [...found.unread, ...(answer.unread ?? [])].slice(0, UNREAD_MAX);
+    found.unread = [...found.unread, ...(answer.unread ?? [])]
+      .sort((a, b) => Number(DEFANGED.test(b)) - Number(DEFANGED.test(a)))
+      .slice(0, UNREAD_MAX);
     found.isDone = document ? layout === 0 : at >= list.length || !text;
   }
 }
@@ -134,6 +142,9 @@ function Hits({ rows, range }: { rows: IndicatorRow[]; range: Range | undefined 
         {rows.map(row => (
           <tr key={row.query}>
             <td>
+              {row.mark && (
+                <div class="dim">{t(row.mark === 'expired' ? 'indicators_expired' : 'indicators_unflagged')}</div>
+              )}
               <Foreign text={row.value} />
             </td>
             {count(row, row.messages, 'mail')}
@@ -154,7 +165,7 @@ function Found({ of: { rows, unread, unreadCount, isDone }, range }: { of: Looku
     .filter(row => isHit(row) || row.at_least)
     .sort((a, b) => (b.last_seen ?? '').localeCompare(a.last_seen ?? ''));
   const hits = listed.filter(isHit);
-  const observables = hits.filter(one => one.type !== 'network');
+  const observables = hits.filter(one => one.type !== 'network' && one.mark !== 'unflagged');
   return (
     <>
       <div class="foot grid tighter">

@@ -735,6 +735,7 @@ export interface Tables {
     requests: number;
     last_seen: Time;
     at_least: boolean;
+    mark: string;
   };
   flow_query: {
     from: Time;
