@@ -200,7 +200,7 @@ static json_t *triage_operation(struct description *description)
                      "operationId", "triage", "tags", "report", "summary",
                      "Read a reported mail, and answer as `report.triage`.", "description",
                      "Role: ", rpc_role_name(rpc_methods[RPC_REPORT_TRIAGE].role),
-                     ". The body is an .eml file, a mail's headers, or a forwarded text.",
+                     ". The body is an .eml or .msg file, a mail's headers, or a forwarded text.",
                      "requestBody", "required", true, "content", WEB_UPLOAD_TYPE, "responses",
                      "200", "description", "The result.", "content",
                      content_of(message_reference(description, &rpc_triage_codec, false)),

@@ -1446,14 +1446,14 @@ export const sentences = {
   /* Triage */
   triage_drop: ['Drop the reported email anywhere on this page', '報告されたメールをページ上にドロップ'],
   triage_forms: [
-    'An .eml file, or a report with the email attached or forwarded. You can also paste its source or headers. Nothing in it is opened or stored.',
-    '.eml ファイル、またはメールを添付・転送した報告に対応します。ソースやヘッダーの貼り付けもできます。内容を開いたり保存したりすることはありません。',
+    'An .eml or .msg file, or a report with the email attached or forwarded. You can also paste its source or headers. Nothing in it is opened or stored.',
+    '.eml や .msg のファイル、またはメールを添付・転送した報告に対応します。ソースやヘッダーの貼り付けもできます。内容を開いたり保存したりすることはありません。',
   ],
   triage_choose: ['Choose an email …', 'メールを選択…'],
   triage_one_file: ['Only the first file is examined.', '最初のファイルだけを調べます。'],
   triage_unreadable: [
-    'This file cannot be read. Save the email as an .eml file, or paste its headers.',
-    'このファイルは読み取れません。メールを .eml ファイルとして保存するか、ヘッダーを貼り付けてください。',
+    'This file cannot be read. Save the email as an .eml or .msg file, or paste its headers.',
+    'このファイルは読み取れません。メールを .eml または .msg ファイルとして保存するか、ヘッダーを貼り付けてください。',
   ],
   triage_too_large: [
     'The file is larger than 50 MiB. Paste the email’s headers instead.',
@@ -1694,6 +1694,8 @@ export const sentences = {
   indicators_ask: ['Look up', '照合'],
   indicators_busy: ['{n} looked up …', '{n} 件を照合済み…'],
   indicators_seen: ['Seen: {hits} of {n} {n:indicator|indicators}.', '{n} 件中 {hits} 件が見つかりました。'],
+  indicators_expired: ['Expired', '有効期限切れ'],
+  indicators_unflagged: ['Not flagged for detection', '検知対象の指定なし'],
   indicators_unread: [
     'Not looked up: {n}. Only addresses, domains, URLs and SHA-256 that the list gives as indicators can be.',
     '{n} 件は照合していません。対象は、リストでインジケーターとされているアドレス、ドメイン、URL、SHA-256 です。',
