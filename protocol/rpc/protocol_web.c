@@ -37,6 +37,7 @@ static const struct codec_field groups_fields[] = {
     CODEC_OPTIONAL(struct rpc_proxy_groups, 2, viewers, CODEC_TEXT, RPC_PROXY_GROUP_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_proxy_groups, 3, helpdesk, CODEC_TEXT, RPC_PROXY_GROUP_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_proxy_groups, 4, sign_out, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_proxy_groups, 5, allow_delete, CODEC_BOOL, 1),
 };
 const struct codec rpc_proxy_groups_codec =
     CODEC(struct rpc_proxy_groups, "proxy_groups", groups_fields);

@@ -41,7 +41,8 @@ struct status handle_proxy_status(struct call *call, const struct rpc_empty *in)
     }
     return call_reply(call, &(struct rpc_proxy){
                                 .enabled = !failed(status),
-                                .groups = {row.operators, row.viewers, row.helpdesk, row.sign_out},
+                                .groups = {row.operators, row.viewers, row.helpdesk, row.sign_out,
+                                           row.allow_delete},
                                 .freshness = daemon_freshness(call->daemon, call->options.stale)});
 }
 
@@ -66,14 +67,15 @@ struct status handle_proxy_enable(struct call *call, const struct rpc_proxy_grou
         slice_has(in->helpdesk, ",")) {
         return fail_as(STATUS_INVALID, CODED_PROXY_GROUP_COMMA());
     }
-    if (in->sign_out.size > 0) {
-        uint64_t level = 0;
-        if (!slice_begins(in->sign_out, "/") && !slice_begins(in->sign_out, "https://")) {
-            return fail_as(STATUS_INVALID, CODED_PROXY_SIGN_OUT_INVALID());
-        }
-        if (failed(store_level(call->daemon->store, &level)) || level < STORE_WEB_REVIEW_LEVEL) {
-            return call_refuse(call, REFUSAL_LEVEL);
-        }
+    if (in->sign_out.size > 0 && !slice_begins(in->sign_out, "/") &&
+        !slice_begins(in->sign_out, "https://")) {
+        return fail_as(STATUS_INVALID, CODED_PROXY_SIGN_OUT_INVALID());
+    }
+    uint64_t level = 0;
+    if (failed(store_level(call->daemon->store, &level)) ||
+        (in->sign_out.size > 0 && level < STORE_WEB_REVIEW_LEVEL) ||
+        (in->allow_delete && level < STORE_PROXY_DELETE_LEVEL)) {
+        return call_refuse(call, REFUSAL_LEVEL);
     }
     struct rpc_proxy *answer = arena_alloc(&call->arena, 1, sizeof *answer);
     *answer = (struct rpc_proxy){.enabled = true, .groups = *in};
@@ -84,9 +86,9 @@ struct status handle_proxy_enable(struct call *call, const struct rpc_proxy_grou
     } else if (failed(status)) {
         return status;
     }
-    struct command command = {
-        .type = COMMAND_PROXY_ENABLE,
-        .body.proxy_enable = {row.hash, in->operators, in->viewers, in->helpdesk, in->sign_out}};
+    struct command command = {.type = COMMAND_PROXY_ENABLE,
+                              .body.proxy_enable = {row.hash, in->operators, in->viewers,
+                                                    in->helpdesk, in->sign_out, in->allow_delete}};
     return call_change_reply(call, &command, answer);
 }
 

@@ -295,6 +295,18 @@ static struct status become_token(struct call *call, struct slice address)
     return failed(status) ? status : check_without_password(call, "a token");
 }
 
+static struct status check_proxied(struct call *call)
+{
+    struct proxy_enable proxy;
+    const bool deletes_held_mail = call->row == &rpc_methods[RPC_QUARANTINE_DELETE] ||
+                                   call->row == &rpc_methods[RPC_REMEDY_DELETE];
+    if (deletes_held_mail && !failed(store_proxy(call->daemon->store, &call->arena, &proxy)) &&
+        proxy.allow_delete) {
+        return OK;
+    }
+    return check_without_password(call, "a user of the single sign-on");
+}
+
 static struct status become_operator(struct call *call)
 {
     const uint64_t now_ms = clock_monotonic_ms();
@@ -311,7 +323,7 @@ static struct status become_operator(struct call *call)
     access_print_actor(found.name, session_account(session), call->caller.actor);
     set_origin(call, slice_of(session->origin), "web");
     if (session->is_proxied) {
-        return check_without_password(call, "a user of the single sign-on");
+        return check_proxied(call);
     }
     if (session->generation != 0 && found.role != RPC_ROLE_ADMIN &&
         call->row == &rpc_methods[RPC_OPERATOR_PASSWORD]) {

@@ -156,7 +156,8 @@ static void print_proxy_enable(struct txn *txn, const struct command *command,
 {
     const struct proxy_enable *proxy = &command->body.proxy_enable;
     (void)txn;
-    (void)snprintf(out, AUDIT_TARGET_SIZE, "operators=%.*s viewers=%.*s helpdesk=%.*s",
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%soperators=%.*s viewers=%.*s helpdesk=%.*s",
+                   proxy->allow_delete ? "allow-delete " : "",
                    SLICE_ARG(slice_cut(proxy->operators, AUDIT_TARGET_SIZE / 4)),
                    SLICE_ARG(slice_cut(proxy->viewers, AUDIT_TARGET_SIZE / 4)),
                    SLICE_ARG(slice_cut(proxy->helpdesk, AUDIT_TARGET_SIZE / 4)));

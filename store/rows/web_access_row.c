@@ -66,6 +66,7 @@ static const struct codec_field proxy_enable_fields[] = {
     CODEC_OPTIONAL(struct proxy_enable, 3, viewers, CODEC_TEXT, STORE_PROXY_GROUP_SIZE_MAX),
     CODEC_OPTIONAL(struct proxy_enable, 4, helpdesk, CODEC_TEXT, STORE_PROXY_GROUP_SIZE_MAX),
     CODEC_OPTIONAL(struct proxy_enable, 5, sign_out, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_SINCE(struct proxy_enable, 6, allow_delete, CODEC_BOOL, 1, STORE_PROXY_DELETE_LEVEL),
 };
 COMMAND_CODEC(proxy_enable);
 

@@ -53,6 +53,18 @@ def test_groups_give_roles(node: Node, address: str, secret: str) -> None:
                 "operator otto (proxy)")
 
 
+def test_deleting_held_mail_must_be_allowed(node: Node, address: str, secret: str) -> None:
+    otto, vera = Proxied(address, secret, "otto", "soc"), Proxied(address, secret, "vic", "readers")
+    token = new_script(node, address, "soar", "operator")
+    for options, wanted in ([], 403), (["--allow-delete"], 400), ([], 403):
+        node.muster("proxy", "enable", "--operators", "soc", "--viewers", "readers", *options)
+        for method in "quarantine.delete", "remedy.delete":
+            check_equal(f"{method} of nothing, with {options}",
+                        [one.call(method, {})[0] for one in (otto, vera, token)], [wanted, 403, 403])
+        check_equal("deleting a case", otto.call("case.remove", {"case": "1"})[0], 403)
+    check("allow-delete operators=soc" in node.muster("audit", "list"), "the audit log lacks the permission")
+
+
 def test_encodings_of_names_and_groups(address: str, secret: str) -> None:
     """http.client sends a header's text in Latin-1, as mod_auth_openidc does by default."""
     for groups, wanted in (("soc,Domänen-Benutzer", "operator"), ("Domänen-Benutzer,???", 401), ("fun\\,soc", 401),

@@ -15,11 +15,16 @@ static int run_enable(struct cli *cli)
     const struct rpc_proxy_groups groups = {.operators = cli_value(cli, "--operators"),
                                             .viewers = cli_value(cli, "--viewers"),
                                             .helpdesk = cli_value(cli, "--helpdesk"),
-                                            .sign_out = cli_value(cli, "--sign-out")};
+                                            .sign_out = cli_value(cli, "--sign-out"),
+                                            .allow_delete = cli_has(cli, "--allow-delete")};
     struct rpc_proxy proxy = {0};
     int exit_code = cli_call(cli, RPC_PROXY_ENABLE, &groups, &proxy);
     if (exit_code == 0 && groups.sign_out.size > proxy.groups.sign_out.size) {
         (void)fprintf(stderr, "--sign-out was ignored. Repeat it when all members run 0.5.0.\n");
+    }
+    if (exit_code == 0 && groups.allow_delete && !proxy.groups.allow_delete) {
+        (void)fprintf(stderr,
+                      "--allow-delete was ignored. Repeat it when all members run 0.6.0.\n");
     }
     if (exit_code != 0 || output_json(cli, &rpc_proxy_codec, &proxy, &exit_code)) {
         return exit_code;
@@ -37,10 +42,9 @@ static int run_enable(struct cli *cli)
 static int show_proxy(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
-        {"operators", "operators", COLUMN_TEXT},
-        {"viewers", "viewers", COLUMN_TEXT},
-        {"helpdesk", "helpdesk", COLUMN_TEXT},
-        {"sign-out", "sign_out", COLUMN_TEXT},
+        {"operators", "operators", COLUMN_TEXT},         {"viewers", "viewers", COLUMN_TEXT},
+        {"helpdesk", "helpdesk", COLUMN_TEXT},           {"sign-out", "sign_out", COLUMN_TEXT},
+        {"allow-delete", "allow_delete", COLUMN_YES_NO},
     };
     const struct rpc_proxy *proxy = result;
     (void)compact;
@@ -77,6 +81,7 @@ const struct cli_command proxy_commands[] = {
             CLI_OPTION("--operators", "GROUP", "Group whose members get the role operator"),
             CLI_OPTION("--viewers", "GROUP", "Group whose members get the role viewer"),
             CLI_OPTION("--helpdesk", "GROUP", "Group whose members get the role helpdesk"),
+            CLI_FLAG("--allow-delete", "Let its operators delete held mail, without a password"),
             CLI_OPTION("--sign-out", "URL", "Where the proxy signs users out")),
         .run = run_enable,
     },

@@ -53,6 +53,8 @@ struct rpc_proxy_groups {
     struct slice helpdesk;
     /* The address at which users sign out: a path, or an https URL. */
     struct slice sign_out;
+    /* Its operators may delete held mail, which otherwise needs a password. */
+    bool allow_delete;
 };
 extern const struct codec rpc_proxy_groups_codec;
 

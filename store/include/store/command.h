@@ -872,6 +872,8 @@ struct api_token_use {
     struct slice name;
 };
 
+#define STORE_PROXY_DELETE_LEVEL 6
+
 /* The reverse proxy that may name users, and the group that gives each role. A group may be empty. */
 struct proxy_enable {
     struct slice hash; /* SHA-256 of the secret by which the proxy proves itself. */
@@ -879,6 +881,7 @@ struct proxy_enable {
     struct slice viewers;
     struct slice helpdesk;
     struct slice sign_out; /* Where its users sign out. From level 5 on. */
+    bool allow_delete;     /* Its operators may delete held mail. */
 };
 
 struct proxy_disable {

@@ -372,7 +372,7 @@
     "01b584010102a26d6503a56c6f63616c04a37768798101a16e"},
 {{.type = COMMAND_API_TOKEN_USE, .body.api_token_use = {TEXT("n")}},
     "01b984010102a26d6503a56c6f63616c04a37768798101a16e"},
-{{.type = COMMAND_PROXY_ENABLE, .body.proxy_enable = {TEXT("h"), TEXT("o"), TEXT("v"), TEXT("d"), {0}}},
+{{.type = COMMAND_PROXY_ENABLE, .body.proxy_enable = {TEXT("h"), TEXT("o"), TEXT("v"), TEXT("d"), {0}, false}},
     "01b784010102a26d6503a56c6f63616c04a37768798401c4016802a16f03a17604a164"},
 {{.type = COMMAND_SETUP_SET, .body.setup_set = {TEXT("s"), TEXT("g"), TEXT("z"), TEXT("p"), TEXT("n"), TEXT("m"), TEXT("c")}},
     "01d284010102a26d6503a56c6f63616c04a37768798701a17302a16703a17a04a17005a16e06a16d07a163"},
