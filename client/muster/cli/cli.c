@@ -41,7 +41,8 @@ static const struct explanation explanations[] = {
      "bring voters back (`muster cluster status --stale` shows which are missing)"},
     {RPC_UNREACHABLE, "not reachable",
      "check that musterd is running (systemctl status musterd), or name it with --socket or "
-     "--address; a new host needs `muster setup`, or `muster setup --restore FILE` for a backup"},
+     "--address; a new host needs `muster setup`, `muster setup --join -` or `muster setup "
+     "--restore FILE`"},
     {RPC_OUTCOME_UNKNOWN, "outcome unknown",
      "check whether it took effect (`muster status`, `muster audit list`) before you repeat it"},
     {RPC_BUSY, "busy", "try again in a moment"},

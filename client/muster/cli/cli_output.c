@@ -69,7 +69,12 @@ const char *output_ago(uint64_t at_ms, char out[OUTPUT_TEXT_SIZE])
         (void)snprintf(out, OUTPUT_TEXT_SIZE, "never");
         return out;
     }
-    (void)output_span(now_ms > at_ms ? now_ms - at_ms : 0, out);
+    const uint64_t age_ms = now_ms > at_ms ? now_ms - at_ms : 0;
+    if (age_ms < MINUTE_MS) {
+        (void)snprintf(out, OUTPUT_TEXT_SIZE, "%u s ago", (unsigned)(age_ms / SECOND_MS));
+        return out;
+    }
+    (void)output_span(age_ms, out);
     (void)strncat(out, " ago", OUTPUT_TEXT_SIZE - strlen(out) - 1);
     return out;
 }
