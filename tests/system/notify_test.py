@@ -126,6 +126,17 @@ def test_a_flood_is_gathered(c: Checker) -> None:
     a.look("the rest together", 3, problems, ["WARNING: 6", "WARNING: 7"])
 
 
+def test_a_failure_does_not_wait_behind_warnings(c: Checker) -> None:
+    a = Notifier(c, "a")
+    problems = [{"what": str(number), "remedy": ""} for number in range(6)]
+    for count in range(6):
+        a.look("a burst", 1, problems[:count + 1], [f"WARNING: {count - 1}"] if count else [])
+    a.look("its last message", 1, [*problems, GONE], ["WARNING: 5"])
+    a.look("the failure", 1, [*problems, GONE, LOW], FAILURE)
+    a.look("warnings still wait", 1, [*problems, GONE, LOW], [])
+    a.look("until one gets worse", 0, [*problems, GONE, {**LOW, "severe": True}], [f"FAILURE: {LOW['what']}"])
+
+
 def test_a_long_subject_ends_after_a_word(c: Checker) -> None:
     for what, expected in (("a" * 107 + " bait.example@a.test", "a" * 107 + "..."), ("a" * 118 + " b",) * 2,
                            ("a" * 121, "a" * 120 + "..."), ("on " + "請" * 90, "on " + "請" * 79 + "...")):

@@ -52,6 +52,9 @@
 /* Greylisting has ended by then. */
 #define DEFERRAL_ALARM_MS UINT64_C(3600000)
 
+/* Older settings get no test mail, so that an upgrade or a reboot sends none. */
+#define SETTINGS_NEW_MS UINT64_C(600000)
+
 struct state {
     struct codec_list channels; /* struct notices, by enum notice_channel */
 };
@@ -480,6 +483,16 @@ static struct status send_due(struct notifier *notifier, enum notice_channel cha
     return status;
 }
 
+static bool has_untried_settings(const struct notifier *notifier, const struct notices *mail,
+                                 uint64_t now_ms)
+{
+    const uint64_t written_ms =
+        notifier->has_restarted
+            ? notice_settings_written_ms(cli_text(notifier->cli, "--test-if-new"))
+            : 0;
+    return written_ms > mail->sent_ms && written_ms + SETTINGS_NEW_MS > now_ms;
+}
+
 static struct status report(struct notifier *notifier, enum notice_channel channel,
                             struct notices *notices, struct notices_look look)
 {
@@ -493,6 +506,7 @@ static struct status report(struct notifier *notifier, enum notice_channel chann
         notices->reason = (struct slice){0};
         notices->failed_ms = notices->failed_ms != 0 ? 1 : 0;
     }
+    look.is_test = channel == NOTICE_MAIL && has_untried_settings(notifier, notices, look.now_ms);
     choose_sender(notifier, channel, notices, &look);
     struct status status = OK;
     notices_update(notices, &look, &cli->arena, &due);
@@ -502,6 +516,11 @@ static struct status report(struct notifier *notifier, enum notice_channel chann
                     .topic = slice_of("notices-test")},
         .since_ms = look.now_ms,
         .gone_ms = look.now_ms};
+    if (look.is_test) {
+        test.problem.what = slice_of("this host can send notices by mail");
+        test.problem.topic = slice_of(NOTICE_TEST_TOPIC);
+        test.gone_ms = 0;
+    }
     if (notices_is_retry_due(notices, &look)) {
         due = (struct codec_list){&test, 1};
     }
@@ -649,7 +668,10 @@ const struct cli_command notify_commands[] = {
                    "mail that matches "
                    "SEARCH",
         .example = "muster notify watch --syslog --mail postmaster@example.com",
-        .options = CLI_OPTIONS(NOTIFY),
+        .options = CLI_OPTIONS(
+            NOTIFY,
+            CLI_OPTION("--test-if-new", "FILE",
+                       "Send a test mail first, if this file of settings has just changed")),
         .run = run_notify_watch,
     },
     {

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -47,6 +48,9 @@ static int priority_of(const struct notice *notice)
 
 static const char *level_of(const struct notice *notice)
 {
+    if (slice_is(notice->problem.topic, NOTICE_TEST_TOPIC)) {
+        return "TEST";
+    }
     return notice->gone_ms != 0 ? "RESOLVED" : notice->problem.severe ? "FAILURE" : "WARNING";
 }
 
@@ -464,6 +468,15 @@ static struct status send_by_mail(struct cli *cli, struct slice node,
 }
 
 /* An empty value chooses nothing: the units pass variables that may not be set. */
+uint64_t notice_settings_written_ms(const char *path)
+{
+    struct stat facts;
+    if (path == NULL || stat(path, &facts) != 0) {
+        return 0;
+    }
+    return 1000 * (uint64_t)facts.st_mtime + (uint64_t)facts.st_mtim.tv_nsec / 1000000;
+}
+
 bool notice_channel_is_chosen(const struct cli *cli, enum notice_channel channel)
 {
     bool mail = cli_value(cli, "--mail").size > 0;

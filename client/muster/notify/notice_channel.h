@@ -22,6 +22,12 @@ enum notice_channel {
 
 #define NOTICE_NO_SENDMAIL "it has no sendmail, and no relay is named"
 
+/* The topic of the mail that tries new settings. */
+#define NOTICE_TEST_TOPIC "settings-test"
+
+/* When a file with settings was last written; 0 if `path` is NULL or names no file. */
+uint64_t notice_settings_written_ms(const char *path);
+
 /* Whether the options of the channels are usable; says why not. */
 bool notice_channel_check(const struct cli *cli);
 

@@ -61,6 +61,9 @@ static bool read_relay(struct slice given, struct relay *out)
     char *end = host + size;
     const bool has_port = end[0] == ':' && isdigit((unsigned char)end[1]);
     const unsigned long port = has_port ? strtoul(end + 1, &end, 10) : form->port;
+    if (form->beginning[0] == '\0' && port == forms[0].port) {
+        form = &forms[0];
+    }
     out->needs_trust = form->needs_trust;
     return size > 0 && *end == '\0' && port > 0 && port <= UINT16_MAX &&
            snprintf(out->url, sizeof out->url, "%s://%.*s:%lu", form->scheme, (int)size, host,
@@ -294,9 +297,13 @@ static bool set_security(const struct curl_library *curl, CURL *easy,
 
 static struct status explain(CURLcode code, const char *error, const char *reply)
 {
-    if (code == CURLE_LOGIN_DENIED) { /* The reply's words might quote the password. */
-        return fail(STATUS_IO, "the relay refused the login%s%.3s", reply[0] != '\0' ? ": " : "",
-                    reply);
+    if (code == CURLE_LOGIN_DENIED && reply[0] == '\0') {
+        return fail(STATUS_IO, "the relay offers no login by password (PLAIN or LOGIN)");
+    }
+    if (code == CURLE_LOGIN_DENIED) { /* The words after "535 5.7.8" might quote the password. */
+        const bool is_enhanced = strlen(reply) > 5 && reply[4] == reply[0] && reply[5] == '.';
+        return fail(STATUS_IO, "the relay refused the login: %.*s",
+                    is_enhanced ? 4 + (int)strspn(reply + 4, "0123456789.") : 3, reply);
     }
     if (code == CURLE_USE_SSL_FAILED) {
         return fail(STATUS_IO, "the relay does not offer STARTTLS");

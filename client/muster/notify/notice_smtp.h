@@ -3,7 +3,7 @@
  *
  *     HOST[:25], smtp://HOST[:25]   STARTTLS if it works, with any certificate, as between mail servers (RFC 7435)
  *     starttls://HOST[:587]         STARTTLS, with a trusted certificate for HOST
- *     smtps://HOST[:465]            TLS from the start, with such a certificate
+ *     smtps://HOST[:465], HOST:465  TLS from the start, with such a certificate
  *
  * A password is sent only to a relay with such a certificate, whatever the form.
  *

@@ -6,12 +6,13 @@
 #include "notices.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "notice_smtp.h"
 
 #define REMINDER_MS UINT64_C(86400000)
 #define BURST 6        /* Messages that may follow each other at once. */
-#define PACE_DELAYS 10 /* After a burst, one message in so many delays. */
+#define PACE_DELAYS 10 /* After a burst, one message in so many delays, unless it has a failure. */
 
 /* Without its code and values: notices do not use them, and older versions refuse such a state. */
 static const struct codec_field kept_problem_fields[] = {
@@ -76,7 +77,7 @@ static bool is_event(const struct notice *notice)
            slice_equal(notice->problem.about, slice_of("event"));
 }
 
-/* An event whose text has changed is reported anew, but not so often that it delays failures. */
+/* An event whose text has changed is reported anew, but not at each change. */
 static void update_problem(struct notice *notice, const struct notices_look *look,
                            const struct rpc_problem *problem)
 {
@@ -171,14 +172,13 @@ static bool is_to_send(const struct notice *notice)
     return notice->due_ms != 0 && notice->owed;
 }
 
-static bool may_send(struct notices *notices, const struct notices_look *look)
+static bool is_within_pace(struct notices *notices, const struct notices_look *look)
 {
     uint64_t pace_ms = PACE_DELAYS * look->delay_ms;
     if (notices->spent_until_ms > look->now_ms + BURST * pace_ms) {
         notices->spent_until_ms = 0; /* The clock was set back, or the delay shortened. */
     }
-    return notices->spent_until_ms <= look->now_ms + (BURST - 1) * pace_ms &&
-           has_passed(look, notices->failed_ms, look->delay_ms);
+    return notices->spent_until_ms <= look->now_ms + (BURST - 1) * pace_ms;
 }
 
 void notices_update(struct notices *notices, const struct notices_look *look, struct arena *arena,
@@ -198,7 +198,7 @@ void notices_update(struct notices *notices, const struct notices_look *look, st
     }
     enter_problems(notices, look, seen);
 
-    bool may = may_send(notices, look);
+    bool may = is_within_pace(notices, look) || look->is_test;
     /* What this node could not send is now the sender's, unless that is a leader of 0.4.0. */
     const bool is_relieved =
         notices->failed_ms != 0 && !look->speaks && look->sender.settled_at_ms != UINT64_MAX;
@@ -210,12 +210,16 @@ void notices_update(struct notices *notices, const struct notices_look *look, st
         if (!pass_over(notices, &items[i], look)) {
             continue;
         }
-        if (may && is_to_send(&items[i])) {
+        if (is_to_send(&items[i])) {
+            may |= items[i].problem.severe && items[i].gone_ms == 0;
             due_items[due->count++] = items[i];
         }
         items[kept++] = items[i];
     }
     notices->list.count = kept;
+    if (!may || !has_passed(look, notices->failed_ms, look->delay_ms)) {
+        due->count = 0;
+    }
 }
 
 bool notices_is_retry_due(const struct notices *notices, const struct notices_look *look)
@@ -226,7 +230,8 @@ bool notices_is_retry_due(const struct notices *notices, const struct notices_lo
             return false;
         }
     }
-    return notices->failed_ms != 0 && has_passed(look, notices->failed_ms, look->delay_ms);
+    return look->is_test ||
+           (notices->failed_ms != 0 && has_passed(look, notices->failed_ms, look->delay_ms));
 }
 
 bool notices_is_waiting(const struct notices *notices)
@@ -255,9 +260,9 @@ void notices_settle(struct notices *notices, const struct notices_look *look, bo
     }
     notices->list.count = kept;
     notices->sent_ms = look->now_ms;
-    uint64_t from_ms =
-        notices->spent_until_ms > look->now_ms ? notices->spent_until_ms : look->now_ms;
-    notices->spent_until_ms = from_ms + PACE_DELAYS * look->delay_ms;
+    const uint64_t pace_ms = PACE_DELAYS * look->delay_ms;
+    const uint64_t from_ms = MAX(notices->spent_until_ms, look->now_ms);
+    notices->spent_until_ms = MIN(from_ms + pace_ms, look->now_ms + BURST * pace_ms);
 }
 
 void notices_defer(struct notices *notices, const struct notices_look *look, struct codec_list sent,

@@ -59,7 +59,8 @@ struct notices_look {
     struct codec_list problems; /* struct rpc_problem */
     /* Without a name, no leader answered, so problems that are not listed may still be there. */
     struct notice_sender sender;
-    bool speaks; /* This node is the one to report. */
+    bool speaks;  /* This node is the one to report. */
+    bool is_test; /* The settings are new, and are to be tried at once. */
 };
 
 /* Enter what was seen; the books borrow from the look and the arena. `due` gets what is to be sent now, as
@@ -67,7 +68,7 @@ struct notices_look {
 void notices_update(struct notices *notices, const struct notices_look *look, struct arena *arena,
                     struct codec_list *due);
 
-/* Whether the last attempt failed, it is time for another, and this node has no notice to make it with. */
+/* Whether it is time for a test, or for another attempt after a failure, and this node has no notice to make it with. */
 bool notices_is_retry_due(const struct notices *notices, const struct notices_look *look);
 
 /* Whether a notice is due, and is not known to have been sent. */
