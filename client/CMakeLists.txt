@@ -15,6 +15,7 @@ add_room(client
         parse/encoded_words.c
         parse/html_escapes.c
         parse/line_kind.c
+        parse/gateway_list.c
         parse/line_reader.c
         parse/log_kind.c
         parse/mail_appliances.c
@@ -75,6 +76,7 @@ add_room(client
         feed/feed_batch.c
         feed/feed_link.c
         feed/feed_old.c
+        feed/feed_shifts.c
     DOOR connection.h json_params.h json_view.h mail_reader.h
     USES base protocol
     NEEDS OpenSSL::SSL PkgConfig::ARCHIVE PkgConfig::JANSSON PkgConfig::ZLIB PkgConfig::LZMA PkgConfig::ZSTD BZip2::BZip2)
