@@ -75,9 +75,37 @@ static bool resolve_yearless(int64_t yearless_ms, struct mail_logs_context *cont
     return true;
 }
 
+/* A header has the offset of one moment, and a zone also knows when the clocks change. So a named zone that has the
+ * same offset at that moment takes over. True if it does; `*header_ms` is that moment. */
+static bool replace_header(struct mail_logs_context *context, uint64_t *header_ms)
+{
+    const struct mail_time time = context->header_time;
+    const int64_t offset_s = context->utc_offset_s;
+    int64_t local_ms = (int64_t)time.ms;
+    if (time.kind == MAIL_TIME_NO_YEAR) {
+        local_ms = in_year(local_ms, context->year);
+    } else if (time.kind == MAIL_TIME_UTC) {
+        local_ms += offset_s * 1000;
+    }
+    context->header_time.kind = MAIL_TIME_NONE;
+    if (time_zone_offset(context->rules, local_ms, NULL, offset_s) != offset_s) {
+        return false;
+    }
+    context->has_offset = false;
+    context->quarter = INT64_MIN;
+    *header_ms = (uint64_t)(local_ms - offset_s * 1000);
+    return true;
+}
+
 bool mail_time_resolve(const struct mail_time *time, struct mail_logs_context *context,
                        const uint64_t *last_ms, uint64_t *out_ms)
 {
+    uint64_t header_ms = 0;
+    const bool has_year = context->header_time.kind != MAIL_TIME_NO_YEAR;
+    if (context->header_time.kind != MAIL_TIME_NONE && context->has_offset &&
+        context->are_rules_named && replace_header(context, &header_ms) && has_year) {
+        last_ms = &header_ms; /* In the hour that comes twice, the header tells which one it is. */
+    }
     switch (time->kind) {
     case MAIL_TIME_NONE: *out_ms = last_ms != NULL ? *last_ms : 0; return last_ms != NULL;
     case MAIL_TIME_NO_YEAR: return resolve_yearless((int64_t)time->ms, context, last_ms, out_ms);

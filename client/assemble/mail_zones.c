@@ -13,6 +13,7 @@ const struct mail_zone *mail_zones_find(const struct mail_zones *zones, struct s
     for (size_t i = 0; i < zones->count; i++) {
         const struct mail_zone *zone = &zones->items[i];
         if (slice_equal_caseless(zone->appliance, serial) ||
+            (serial.size > 0 && slice_equal_caseless(zone->serial, serial)) ||
             mail_host_is_same(zone->appliance, host)) {
             return zone;
         }

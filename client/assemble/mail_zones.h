@@ -13,7 +13,7 @@
 
 enum mail_zone_rank {
     MAIL_ZONE_GUESSED,     /* Nobody has given one: it is this machine's, and overrides nothing. */
-    MAIL_ZONE_DEFAULT,     /* It overrides nothing. */
+    MAIL_ZONE_DEFAULT,     /* It replaces a header that agrees with it. */
     MAIL_ZONE_OVER_HEADER, /* It overrides the header. */
     MAIL_ZONE_FORCED,      /* It overrides both. */
 };
@@ -22,6 +22,7 @@ struct mail_zone {
     struct slice appliance; /* A host or a serial number. */
     enum mail_zone_rank rank;
     struct time_zone *rules; /* NULL: the process's. */
+    struct slice serial;     /* A second name of the appliance; may be empty. */
 };
 
 /* Zero-initialised, no zone is given. */
@@ -65,6 +66,7 @@ static inline struct mail_zone_choice mail_zones_choose(const struct mail_zones 
         context->rules = zone->rules;
         context->quarter = INT64_MIN;
     }
+    context->are_rules_named = zone->rank != MAIL_ZONE_GUESSED;
     return (struct mail_zone_choice){
         zone->rank, host, serial, zone == &zones->others ? 0 : (size_t)(zone - zones->items) + 1};
 }

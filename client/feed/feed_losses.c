@@ -95,7 +95,7 @@ void feed_losses_report_gaps(struct feed_losses *losses, const struct log_follow
 void feed_losses_report_zones(struct feed_losses *losses, const struct mail_logs_counts *counts)
 {
     const char *name = counts->zone_gaps.unnamed;
-    if (losses->options->mail_logs.zones.count == 0 || losses->has_told_zones || name[0] == '\0') {
+    if (losses->options->given_zone_count == 0 || losses->has_told_zones || name[0] == '\0') {
         return;
     }
     losses->has_told_zones = true;
@@ -109,7 +109,12 @@ void feed_losses_report_unused_zones(const struct feed_losses *losses,
 {
     const struct mail_zones *zones = &losses->options->mail_logs.zones;
     const bool *is_used = counts->zone_gaps.is_used;
-    for (size_t i = 0; is_used[0] && i < zones->count; i++) {
+    const size_t given_count = losses->options->given_zone_count;
+    bool has_others = is_used[0];
+    for (size_t i = given_count; i < zones->count; i++) {
+        has_others |= is_used[i + 1];
+    }
+    for (size_t i = 0; has_others && i < given_count; i++) {
         if (!is_used[i + 1]) {
             (void)fprintf(stderr,
                           "muster-feed: warning: the time zone for %.*s was not used: no line has "

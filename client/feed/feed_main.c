@@ -42,6 +42,7 @@
 #include "feed_mixture.h"
 #include "feed_options.h"
 #include "feed_report.h"
+#include "feed_shifts.h"
 #include "feed_stdin.h"
 #include "feed_summary.h"
 #include "feed_unnamed.h"
@@ -85,6 +86,7 @@ struct feed {
     struct feed_kept kept;
     struct feed_mixture mixture;
     struct feed_report report;
+    struct feed_shifts shifts;
     int watch; /* inotify, -1: none. */
     uint64_t start_ms;
     uint64_t saved_ms;
@@ -122,6 +124,7 @@ static void send_report(struct feed *feed, bool is_final)
         health->messages_lost = loss.messages;
         health->connections_cut = loss.connections;
         health->failed_syncs = loss.failed_syncs;
+        feed_shifts_report(&feed->shifts, clock_now_ms(), health);
     } else if (feed->follow != NULL) {
         health->files_unread = log_follow_counts(feed->follow)->unread;
         health->kept_mib =
@@ -129,6 +132,7 @@ static void send_report(struct feed *feed, bool is_final)
     }
     /* A file that is left unread for this reason is reported as such. */
     health->lacks_serial = feed->unnamed.has_lines && health->files_unread == 0;
+    health->unnamed_host = slice_of(feed->unnamed.host);
     feed_report_send(&feed->report, &feed->link, is_final);
 }
 
@@ -569,6 +573,10 @@ static bool may_arrive(struct feed *feed)
 /* All that is there is read: nothing must wait in the batch for more to come. */
 static struct status catch_up(struct feed *feed)
 {
+    for (size_t i = 0; feed->syslog != NULL && i < feed->report.count; i++) {
+        const struct feed_tally *tally = &feed->report.items[i];
+        feed_shifts_note(&feed->shifts, tally->serial, tally->counts.newest_ms, clock_now_ms());
+    }
     struct status status = submit(feed);
     status = failed(status) ? status : unblock_spool(feed);
     status = failed(status) ? status : save(feed);
@@ -827,6 +835,7 @@ int main(int argc, char **argv)
     (void)mallopt(M_TRIM_THRESHOLD, KEPT_MEMORY_SIZE);
 
     feed.mixture.offsets.is_overridden = feed.options.overrides_headers;
+    feed.mixture.offsets.zones = &feed.options.mail_logs.zones;
     feed.losses.options = &feed.options;
     feed.options.mail_logs.on_line = feed.options.dry_run ? NULL : feed_report_on_line;
     feed.options.mail_logs.on_misread = feed.options.dry_run ? NULL : feed_report_on_misread;

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "parse/text_scan.h"
+#include "parse/time_zone.h"
 
 #define SHIFT_S 3600
 #define PAUSE_MAX_MS 1800000 /* A longer pause before the header could hide the jump. */
@@ -34,6 +35,9 @@ void feed_offsets_read(struct feed_offsets *offsets, struct feed_offset **curren
     char time[CLOCK_TEXT_SIZE];
     if (event->kind == MAIL_VERSION) {
         *current = find_appliance(offsets, scan_hash(event->text));
+        if (*current != NULL) {
+            (*current)->zone = mail_zones_find(offsets->zones, frame->host, event->text);
+        }
     }
     struct feed_offset *appliance = *current;
     if (appliance == NULL || offsets->is_overridden || frame->time.kind != MAIL_TIME_LOCAL) {
@@ -46,15 +50,20 @@ void feed_offsets_read(struct feed_offsets *offsets, struct feed_offset **curren
         return;
     }
     const int64_t offset_s = event->flag ? -(int64_t)event->number : (int64_t)event->number;
-    if (appliance->is_known && llabs(offset_s - appliance->offset_s) == SHIFT_S &&
+    const bool is_in_zone = appliance->zone->rank != MAIL_ZONE_GUESSED &&
+                            time_zone_offset(appliance->zone->rules, (int64_t)frame->time.ms, NULL,
+                                             offset_s) == offset_s;
+    const bool was_followed = is_in_zone && appliance->is_in_zone;
+    if (appliance->is_known && !was_followed && llabs(offset_s - appliance->offset_s) == SHIFT_S &&
         frame->time.ms > appliance->last_ms && frame->time.ms - appliance->last_ms < PAUSE_MAX_MS) {
         (void)fprintf(stderr,
                       "muster-feed: warning: daylight saving time seems to have changed within the "
                       "file that ends at %.16s, so its "
-                      "later times are an hour off. Give the zone's name, as in --force-timezone "
+                      "later times are an hour off. Give the zone's name, as in --timezone "
                       "Europe/Berlin\n",
                       clock_format(frame->time.ms, time));
     }
     appliance->is_known = true;
+    appliance->is_in_zone = is_in_zone;
     appliance->offset_s = offset_s;
 }

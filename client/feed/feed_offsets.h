@@ -9,19 +9,22 @@
 #ifndef FEED_OFFSETS_H
 #define FEED_OFFSETS_H
 
-#include "parse/mail_appliances.h"
+#include "assemble/mail_zones.h"
 #include "parse/mail_logs_line.h"
 
 struct feed_offset {
     uint64_t serial_hash;
     bool is_known;
+    const struct mail_zone *zone;
+    bool is_in_zone; /* Its last header agrees with a zone that somebody named. */
     int64_t offset_s;
     uint64_t last_ms; /* Of its last message, by its own clock. */
 };
 
-/* Zero-initialised is the beginning of the input. */
+/* Zero-initialised, but for `zones`, is the beginning of the input. */
 struct feed_offsets {
     bool is_overridden; /* An option gives the zone instead of the headers. */
+    const struct mail_zones *zones;
     struct feed_offset appliances[MAIL_APPLIANCES_MAX];
     size_t count;
 };

@@ -14,6 +14,7 @@
 #include "feed_batch.h"
 #include "parse/access_w3c.h"
 #include "parse/encoded_words.h"
+#include "parse/gateway_list.h"
 #include "parse/text_scan.h"
 #include "parse/time_zone.h"
 
@@ -34,6 +35,8 @@ enum option_key {
     OPTION_BATCH,
     OPTION_STATE,
     OPTION_RUN,
+    OPTION_GATEWAYS,
+    OPTION_GATEWAY_ZONES,
     OPTION_SERIAL,
     OPTION_FLUSH_AFTER,
     OPTION_YEAR,
@@ -77,8 +80,10 @@ static const struct argp_option options[] = {
      0},
     {"remove-unknown", OPTION_REMOVE_UNKNOWN, NULL, 0,
      "Like --remove, but also remove logs in which some lines were not understood", 0},
-    /* The feeds of one `muster records import` are one import. */
+    /* The feeds of one `muster records import` are one import, and get the cluster's gateways. */
     {"run", OPTION_RUN, "NAME", OPTION_HIDDEN, NULL, 0},
+    {"known-gateways", OPTION_GATEWAYS, "LIST", OPTION_HIDDEN, NULL, 0},
+    {"known-zones", OPTION_GATEWAY_ZONES, "LIST", OPTION_HIDDEN, NULL, 0},
     {"state", OPTION_STATE, "FILE", 0, "Keep the position in this file, and resume from it", 0},
     {"serial", OPTION_SERIAL, "[HOST=]TEXT", 0,
      "Serial number of the appliance, overriding the log. Add HOST= if several appliances share "
@@ -97,7 +102,7 @@ static const struct argp_option options[] = {
      "HOST= or SERIAL= for one appliance; can be repeated",
      0},
     {"default-timezone", OPTION_DEFAULT_TIMEZONE, "[HOST=]NAME", 0,
-     "The same, but only for logs whose header states no zone (this machine's)", 0},
+     "The same, unless the log's header states another zone (this machine's)", 0},
     {"force-timezone", OPTION_FORCE_TIMEZONE, "[HOST=]NAME", 0,
      "Like --timezone, but also for times to which a syslog relay has added its own zone", 0},
     {"encoding", OPTION_ENCODING, "NAME", 0,
@@ -251,6 +256,29 @@ static void add_zones(struct argp_state *state, const char *text, enum mail_zone
     }
 }
 
+/* The user's zones come first, and one for all appliances leaves nothing to add. */
+static void add_gateway_zones(struct argp_state *state, struct feed_options *out)
+{
+    struct mail_zones *zones = &out->mail_logs.zones;
+    struct mail_serial gateway;
+    out->given_zone_count = zones->count;
+    while (zones->others.rank == MAIL_ZONE_GUESSED && zones->count < MAIL_APPLIANCES_MAX &&
+           gateway_list_next(&out->gateways, &gateway)) {
+        struct mail_zone zone = {gateway.host, MAIL_ZONE_DEFAULT, NULL, gateway.serial};
+        char name[ZONE_NAME_SIZE_MAX + 1];
+        if (!slice_to_text(gateway_list_zone(out->gateway_zones, &gateway).name, name,
+                           sizeof name) ||
+            name[0] == '\0') {
+            continue;
+        }
+        const struct status status = time_zone_load(name, &zone.rules);
+        if (failed(status)) {
+            argp_error(state, "%s", status.message);
+        }
+        out->zones[zones->count++] = zone;
+    }
+}
+
 static void set_subfolder(char *text, struct feed_options *out)
 {
     for (size_t size = strlen(text); size > 1 && text[size - 1] == '/'; size--) {
@@ -388,6 +416,7 @@ static void check_whole(struct argp_state *state, struct feed_options *out)
         out->format = INPUT_ACCESS;
         out->format_is_given = true;
     }
+    add_gateway_zones(state, out);
     check_tls(state, &out->syslog);
     list_nodes(state, out);
 }
@@ -414,6 +443,8 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_DEFAULT_TIMEZONE: add_zones(state, text, MAIL_ZONE_DEFAULT, out); return 0;
     case OPTION_TIMEZONE: add_zones(state, text, MAIL_ZONE_OVER_HEADER, out); return 0;
     case OPTION_FORCE_TIMEZONE: add_zones(state, text, MAIL_ZONE_FORCED, out); return 0;
+    case OPTION_GATEWAYS: out->gateways = slice_of(text); return 0;
+    case OPTION_GATEWAY_ZONES: out->gateway_zones = slice_of(text); return 0;
     case OPTION_SUBFOLDER: set_subfolder(text, out); return 0;
     case OPTION_HOST_AS_SERIAL: out->mail_logs.names_unknown = true; return 0;
     case OPTION_DATE_ORDER: set_date_order(state, text, out); return 0;

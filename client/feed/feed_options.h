@@ -49,6 +49,10 @@ struct feed_options {
     bool give_up_is_given;
     struct mail_serial serials[MAIL_APPLIANCES_MAX]; /* For single hosts. */
     struct mail_zone zones[MAIL_APPLIANCES_MAX];     /* For single appliances. */
+    /* The first zones are the user's. The rest are from the cluster's lists (parse/gateway_list.h). */
+    size_t given_zone_count;
+    struct slice gateways;
+    struct slice gateway_zones;
     struct mail_logs_options mail_logs;
     struct connection_options connection; /* As given, but without an address. */
     const char *addresses[FEED_ADDRESSES_MAX];

@@ -78,6 +78,9 @@ static void on_line(void *context, struct slice host, struct slice line)
     if (!is_news(unnamed, scan_hash(host) ^ (uint64_t)failed(status))) {
         return;
     }
+    if (host.size > 0 && slice_is_text(host)) {
+        (void)slice_to_text(host, unnamed->host, sizeof unnamed->host);
+    }
     struct slice who = host.size > 0 ? host : slice_of("the log");
     (void)fprintf(stderr,
                   "muster-feed: %.*s has no serial number: restart with --serial %.*s%sNUMBER. "

@@ -19,8 +19,9 @@ struct feed_unnamed {
     uint64_t size;
     uint64_t synced_size;
     bool is_starting;
-    bool has_lines;     /* In this run, kept or not. */
-    struct status loss; /* Why a line could not be kept. */
+    bool has_lines;                   /* In this run, kept or not. */
+    char host[RPC_NAME_SIZE_MAX + 1]; /* The last host that was named. */
+    struct status loss;               /* Why a line could not be kept. */
     struct number_map
         earlier;            /* Hashes of the lines kept by earlier runs: the spool repeats some. */
     struct number_map told; /* Hashes of the hosts named since `told_ms`. */

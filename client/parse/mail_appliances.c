@@ -206,6 +206,9 @@ void mail_appliances_begin_header(struct mail_appliances *all, struct mail_appli
 {
     const size_t index = (size_t)(appliance - all->items);
     appliance->has_own_header |= kind == MAIL_VERSION;
+    if (kind == MAIL_OFFSET) {
+        appliance->context.header_time = frame->time;
+    }
     if (all->is_open || mail_frame_has_own_host(frame)) {
         return;
     }
@@ -219,6 +222,7 @@ void mail_appliances_begin_header(struct mail_appliances *all, struct mail_appli
         if (kind == MAIL_OFFSET && other->number == appliance->number &&
             other->context.has_offset) {
             set_offset(all, other, appliance->context.utc_offset_s, position);
+            other->context.header_time = frame->time;
         }
     }
 }
@@ -299,6 +303,7 @@ static void copy_time(struct mail_appliances *all, const struct mail_appliance *
 {
     if (source->context.has_offset) {
         set_offset(all, sender, source->context.utc_offset_s, position);
+        sender->context.header_time = source->context.header_time;
     }
     /* A line without a year is dated near the line before. */
     if (source->has_time && !sender->has_time) {

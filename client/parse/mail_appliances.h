@@ -38,6 +38,9 @@ struct mail_logs_context {
     /* Not kept in checkpoints: the rules (NULL: the process's), and the quarter of an hour for which they were asked. */
     const struct time_zone *rules;
     int64_t quarter;
+    /* Nor these: whether somebody named the rules, and the time of a header that is yet to be compared with them. */
+    bool are_rules_named;
+    struct mail_time header_time;
 };
 
 /* Of all appliances, as a checkpoint keeps them. The one without a host is the last while its header holds:

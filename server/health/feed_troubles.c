@@ -30,6 +30,11 @@ void feed_troubles_note(struct feed_troubles *troubles, const struct rpc_feed_he
     }
     place->health = *health;
     place->health.source = (struct slice){0};
+    place->health.unnamed_host = (struct slice){0};
+    place->health.shifted_serial = (struct slice){0};
+    (void)slice_to_text(health->unnamed_host, place->unnamed_host, sizeof place->unnamed_host);
+    (void)slice_to_text(health->shifted_serial, place->shifted_serial,
+                        sizeof place->shifted_serial);
     place->until_ms = rpc_feed_is_well(health) ? 0 : monotonic_ms + FEED_TROUBLES_LAST_MS;
 }
 
@@ -48,7 +53,17 @@ static void list_trouble(const struct feed_trouble *one, struct problem_list *li
     }
     if (health->lacks_serial) {
         topic_of(list, "feed-serial", slice_of(one->source));
-        add(list, CODE_PROBLEM_FEED_SERIAL, VALUES(.feed = slice_of(one->source)));
+        add(list, CODE_PROBLEM_FEED_SERIAL,
+            VALUES(.feed = slice_of(one->source), .name = slice_of(one->unnamed_host),
+                   .part = one->unnamed_host[0] != '\0' ? CODE_PHRASE_UNNAMED_HOST : NULL));
+    }
+    if (health->shift_minutes > 0) {
+        const unsigned minutes = (unsigned)health->shift_minutes;
+        topic_of(list, "feed-zone", slice_of(one->source));
+        add(list, CODE_PROBLEM_FEED_ZONE,
+            VALUES(.feed = slice_of(one->source), .name = slice_of(one->shifted_serial),
+                   .detail = view_text(list->arena, "%c%02u:%02u", health->is_ahead ? '+' : '-',
+                                       minutes / 60, minutes % 60)));
     }
     if (health->is_full) {
         topic_of(list, "feed-full", slice_of(one->source));

@@ -19,7 +19,9 @@
 
 struct feed_trouble {
     char source[RPC_FEED_SOURCE_SIZE_MAX + 1];
-    /* Without its text. */
+    char unnamed_host[RPC_NAME_SIZE_MAX + 1];
+    char shifted_serial[RECORD_SERIAL_SIZE_MAX + 1];
+    /* Without its texts. */
     struct rpc_feed_health health;
     /* Monotonic; the place is free from then on. */
     uint64_t until_ms;

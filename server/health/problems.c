@@ -128,26 +128,11 @@ static void look_at_writers(struct daemon *daemon, const struct consensus_status
     severe(list);
 }
 
-/* Voters that a recovered cluster is to have again before anything else of it is lost. */
-#define MEMBERS_WANTED 3
-
-static void look_at_recovery(struct daemon *daemon, struct problem_list *list,
-                             const struct rpc_cluster_status *view)
+static void look_at_recovery(struct daemon *daemon, struct problem_list *list)
 {
-    const struct rpc_member *members = view->members.items;
-    size_t count = 0;
-    for (size_t i = 0; i < view->members.count; i++) {
-        count += slice_is(members[i].standing, "member");
-    }
     topic(list, "setback");
     if (daemon->setback[0] != '\0') {
         add(list, CODE_PROBLEM_SETBACK, VALUES(.reason = slice_of(daemon->setback)));
-    }
-    topic(list, "recovered");
-    if (view->lineage > 1 && view->name.size > 0 && count < MEMBERS_WANTED && !daemon->removed) {
-        add(list, CODE_PROBLEM_RECOVERED,
-            VALUES(.number = view->lineage, .at = view->recovered_at_ms, .count = count,
-                   .limit = MEMBERS_WANTED));
     }
 }
 
@@ -406,7 +391,7 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     look_at_data(daemon, &list);
     look_at_quorum(daemon, &list, out);
     look_at_writers(daemon, raft, &list, out);
-    look_at_recovery(daemon, &list, out);
+    look_at_recovery(daemon, &list);
     look_at_pause(daemon, &list);
     list.about = "members";
     const struct rpc_member *members = out->members.items;

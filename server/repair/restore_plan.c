@@ -151,10 +151,8 @@ static void judge_losses(struct restore_plan *plan)
                               (unsigned long long)header->index,
                               clock_format(header->taken_at_ms, at)));
     objections_loss(&plan->objections,
-                    slice_of("records that were exported since then are sent again; their ids are "
-                             "the same, so Cisco XDR keeps one of each"));
-    objections_loss(&plan->objections, slice_of("records that were submitted since then are "
-                                                "exported only if the feeds submit them again"));
+                    slice_of("newer records come back only if their logs are read again; an export "
+                             "then creates no duplicates"));
     objections_loss(
         &plan->objections,
         view_text(

@@ -23,8 +23,8 @@ SERIAL = "564D0A1B2C3D-FFFF"  # That of esa1 on the page.
 
 
 def commands_under(page: str, heading: str) -> list[tuple[str, str]]:
-    """Host and command of each line with a prompt, in the section's sh blocks."""
-    text = (DOCS / page).read_text().replace("\\\n", "")
+    """Host and command of each line with a prompt, in the section's sh blocks. The manual's node1 is mx1 here."""
+    text = re.sub(r"\bnode(\d)", r"mx\1", (DOCS / page).read_text()).replace("\\\n", "")
     section = text.split(f"\n## {heading}\n")[1].split("\n## ")[0]
     blocks = "".join(re.findall(r"^```sh\n(.*?)^```$", section, re.M | re.S))
     commands = re.findall(r"^(mx\d)# (.*)", blocks, re.M)
@@ -149,9 +149,11 @@ def follow(site: Site, twelve: str, thirteen: str) -> None:
     first.run("umask 077; cat >/root/password", PASSWORD)
     count = site.type(FIRST_HOST + MORE_HOSTS)
     check(count <= 5, f"{count} commands for three hosts")
+    vault.wait("test $(grep -c '^Subject:.* TEST:' /var/mail/ops) = 3")
     site.find("mx2", "mx3", 1)
     key = take_key(first)
     site.type(COPY)
+    first.run("systemctl is-active muster-copy.timer")
     check_equal("the recorded copy", first.status()["backup"]["copied_to"], "backup@vault:/srv/muster")
     site.wait_healthy()
 

@@ -174,7 +174,7 @@ def upgrade(machines: list[Machine], cloud: Cloud) -> None:
 
 def notices(machines: list[Machine]) -> None:
     def subjects() -> str:
-        return "".join(machine.run(f"grep -s ^Subject: {MAILBOX} || true") for machine in machines)
+        return "".join(machine.run(f"grep -s ^Subject: {MAILBOX} | grep -v TEST: || true") for machine in machines)
 
     for machine in machines:
         machine.write("/etc/muster/notify.conf", "MAIL_TO=anna@localhost\nOPTIONS=--delay 5s\n"

@@ -1,4 +1,4 @@
-"""A wrong import that is undone, and feeds that meet a node whose certificate seems out of date.
+"""Wrong time zones in an import and at a receiver, and feeds that meet a node whose certificate seems out of date.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -16,7 +16,7 @@ from life_site import Site
 from life_traffic import GATEWAYS
 from registration_site import Equipment
 from testenv.cluster import Cluster
-from testenv.feed import Feed, Service, write
+from testenv.feed import Feed, Service, connect, write
 from testenv.log_lines import bare_lines, stamped
 from testenv.wait import check_equal
 
@@ -40,6 +40,28 @@ def test_wrong_zone_is_undone(world: World) -> None:
     site.pass_hours(2)
     site.feed_new([log])
     checker.check_step()
+
+
+def test_receiver_reports_a_wrong_zone(world: World) -> None:
+    """Only the receiver's clock skips minutes. A new leader learns of the problem, too."""
+    cluster = Cluster(world, 3)
+    cluster.form()
+    port, clock = world.free_port(), Clock(world, time.time())
+    Service(world, "syslog", "--socket", cluster.nodes[0].socket, f"--listen=tcp:127.0.0.1:{port}", "--timezone=UTC",
+            "--serial=esa1=A", f"{world.directory}/spool")
+
+    def problems() -> list[str]:
+        return [one["what"] for one in cluster.call("cluster.status").get("problems", []) if one["code"] == "feed_zone"]
+
+    def send_line() -> None:
+        clock.set(clock.now() + 100)
+        link.sendall(time.strftime("<22>%b %d %H:%M:%S esa1 mail_logs: Info: ICID 1 close\n",
+                                   time.gmtime(clock.now() + 3600)).encode())
+    with connect(port) as link:
+        (said,) = wait_for("the problem", lambda: problems() or send_line(), 60, poll_s=0.5)
+    check("of A are steadily off by +01:00" in said, said)
+    cluster.leader().muster("cluster", "transfer", cluster.followers()[0].name)
+    wait_for("the new leader has it", problems, 60)
 
 
 def test_pending_records_are_not_exported(world: World) -> None:

@@ -5,6 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import tempfile
 
@@ -13,7 +14,7 @@ from testenv.cluster import Cluster, Node, World
 from testenv.fake_node import Checker
 from testenv.hosts import Host
 from testenv.network import Network
-from testenv.wait import check, check_equal, contains, wait_for
+from testenv.wait import Failure, check, check_equal, contains, wait_for
 
 UNITS = ["muster-syslog@mail", "muster-web", "muster-notify", "muster-snapshot.timer"]
 # Stands in for sftp and a server without posix-rename.
@@ -90,6 +91,34 @@ def test_the_nightly_copy_replaces_one_that_root_made(world: World) -> None:
     host.run(f"touch /vault/full; {nightly}", expect=1)
     check_equal("after a failed upload", file.read_text(), "last week's")
     host.run(f"rm /vault/full; {nightly}; cmp /vault/*.snapshot /var/backups/muster/*.snapshot")
+    host.run(f"touch /vault/full; {nightly} --if-new")
+    host.run(f"{nightly}/. --if-new", expect=1)
+    host.run(f"rm /vault/full /vault/*.snapshot; {nightly}/. --if-new; ls /vault/*.snapshot")
+
+
+def test_setup_sends_one_mail_by_the_stored_settings(world: World) -> None:
+    host = Host(world, Network(world, ["a"]), "a", "mx1")
+    host.run("cat >/opt/sendmail; chmod 755 /opt/sendmail; install -m 666 /dev/null /sent", "#!/bin/sh\ncat >>/sent\n")
+    contains(host.run("muster setup --cluster hq --notify ops@example.com --smtp 127.0.0.1:2525 --yes", expect=7),
+             "The test mail was NOT sent", "port 2525")
+    contains(host.attempt("muster status").stdout, "mx1 cannot send notices")
+    contains(host.run("muster setup --smtp off --yes"), "by mail: this host sent one")
+    host.run("systemctl stop muster-notify; muster setup --yes")
+    check_equal("test mails", host.file("sent").read_text().count("Subject: [muster mx1] TEST"), 1)
+
+
+def test_a_restored_host_is_healthy_alone(world: World) -> None:
+    network = Network(world, ["a", "b"])
+    lost, host = Host(world, network, "a", "mx1"), Host(world, network, "b", "mx2")
+    lost.run("muster setup --cluster hq --gateway esa1=A --page off --yes; cp /var/backups/muster/* /root/backup")
+    shutil.copytree(lost.file("root"), host.file("root"), dirs_exist_ok=True)
+    said = host.run("muster setup --restore /root/backup --recovery-key-file /root/muster-recovery.key "
+                    "--notify off --copy-to off --yes")
+    ending = said[said.index("==> save a backup"):]
+    check("rehearsal" in ending and "resume" not in ending and "Let each gateway" not in ending, ending)
+    lost.switch_off()
+    host.run("rm /root/*; muster cluster resume --yes; muster snapshot copied /var/backups/muster --to tape")
+    wait_for("it is healthy", lambda: host.run("muster status --exit-code"), 60, (Failure,), poll_s=0.5)
 
 
 def test_a_backup_on_a_file_server_is_a_copy_without_the_hosts_report(world: World, node: Node) -> None:

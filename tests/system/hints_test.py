@@ -19,7 +19,7 @@ from testenv.terminal import answer_questions
 from testenv.wait import PATIENCE, check, check_equal, wait_for
 
 DONE, REFUSED, UNREACHABLE = 0, 3, 4  # Exit codes.
-JOIN = ["muster cluster token create", "muster cluster join"]
+JOIN = "Run `muster cluster token create` on a member, then `muster cluster join`."
 TO_RENEW = ("could read the password", "the saved recovery key")
 JOIN_S = min(20, 60 / SLOWNESS)  # To join; stretched on a busy machine, but not beyond the tool's patience.
 SNAPSHOTS = 10  # Before, one in eight lacked what was acknowledged.
@@ -240,7 +240,7 @@ def join_undone(world, cluster):
 
 
 def restore(world, cluster):
-    """Every node is lost, and a new one goes on. Gives it, what it advises, and the old ones, which are down."""
+    """Every node is lost, and a new one goes on. Gives it and the old ones, which are down."""
     path, key = os.path.join(world.directory, "office.snapshot"), os.path.join(world.directory, "recovery.key")
     cluster.leader().muster("cluster", "recovery-key", key)
     snapshot_holds_all(cluster, path)
@@ -255,14 +255,12 @@ def restore(world, cluster):
     cluster.nodes = [fresh]
     check(advised(trouble_of(fresh, "paused since a restore")) == ["muster cluster resume"], "the pause is told")
     typed(fresh, "muster cluster resume --yes")
-    told = trouble_of(fresh, "of the recommended 3 members")
-    check("former members" in told and advised(told) == JOIN, f"the restored node: {told}")
-    return fresh, told, old
+    return fresh, old
 
 
 def restored(world, cluster):
     """The old ones are found again, one after the other."""
-    fresh, _, (first, second, *_) = restore(world, cluster)
+    fresh, (first, second, *_) = restore(world, cluster)
     first.start()
     follow(first, trouble_of(first, "no quorum"), when="restored elsewhere", member=fresh)
     cluster.nodes.append(first)
@@ -274,11 +272,11 @@ def restored(world, cluster):
 
 def restored_beside_quorum(world, cluster):
     """The old ones were only away, and go on as a second cluster, where nothing seems wrong."""
-    fresh, told, (first, second, _) = restore(world, cluster)
+    fresh, (first, second, _) = restore(world, cluster)
     first.spawn()
     second.spawn()
     wait_for("the old ones have a leader", lambda: first.status(stale=False)["quorum"], 60, PASSING)
-    follow(first, told, member=fresh)
+    follow(first, JOIN, member=fresh)
     cluster.nodes.append(first)
     follow(second, trouble_of(second, "the cluster was recovered"), member=fresh)
     cluster.nodes.append(second)

@@ -202,6 +202,36 @@ def test_zones_of_files(world: World) -> None:
         check(done.returncode == 2 and word in done.stderr, f"{done}")
 
 
+def test_a_zone_that_agrees_with_the_header_knows_the_clock_change(world: World) -> None:
+    """Berlin's clocks went back from 03:00 to 02:00 on 26 October 2025."""
+    def file(header: str, offset: int, mid: int, start: str) -> str:
+        return "".join(f"Sun Oct 26 {at}:00 2025 Info: {text}\n" for at, text in (
+            (header, "Version: 15.0.0-104 SN: A"), (header, f"Time offset from UTC: {offset} seconds"),
+            (start, f"Start MID {mid} ICID 0")))
+    for log, zone, wanted in (
+            (file("01:00", 7200, 1, "09:00") + file("09:01", 3600, 2, "09:02"), "Europe/Berlin", ["08:00", "08:02"]),
+            (file("02:10", 7200, 1, "02:50"), "A=Europe/Berlin", ["00:50"]),
+            (file("02:10", 3600, 1, "02:50"), "A=Europe/Berlin", ["01:50"]),
+            (file("01:00", 7200, 1, "09:00"), "Europe/London", ["07:00"])):
+        starts, said = printed(world, log, f"--default-timezone={zone}")
+        check_equal(log, (sorted(start[11:16] for start in starts), said), (wanted, ""))
+
+
+def test_an_import_knows_the_gateways_of_setup(world: World, node: Node) -> None:
+    node.call("setup.set", {"gateways": "esa1=A,esa2=B", "timezone": "+01:00,esa2=Asia/Tokyo"})
+    syslog = "<22>%b %d %H:%M:%S {} mail_logs:"
+    for mid, (form, options, serial, hours) in enumerate((
+            (syslog.format("esa1"), [], "A", 1), (syslog.format("esa2.example.com"), [], "B", 9),
+            ("%a %b %d %H:%M:%S %Y", ["--serial=B"], "B", 9), (syslog.format("esa2"), ["--timezone=+03:00"], "B", 3),
+            (syslog.format("esa2"), ["--serial=OLD", "--timezone=esa2=+04:00"], "OLD", 4)), 1):
+        head = time.strftime(form, time.gmtime(NOON_S + hours * 3600))
+        log = write(pathlib.Path(world.directory, "old"), "".join(f"{head} Info: {text}\n" for text in bare_lines(mid)))
+        done = run(world, "muster", "--socket", node.socket, "records", "import", *options, log)
+        check(done.returncode == 0 and "warning" not in done.stderr and "assumed" not in done.stdout, f"{done}")
+        (row,) = node.call("records.search", {"key": "mid", "value": str(mid)})["records"]
+        check_equal(f"{head} {options}", (row["record"]["serial"], row["record"]["start_ms"]), (serial, NOON_S * 1000))
+
+
 def test_zones_of_a_cluster(world: World, node: Node) -> None:
     def starts(mid: int) -> list[int]:
         rows = node.call("records.search", {"key": "mid", "value": str(mid)}).get("records", [])

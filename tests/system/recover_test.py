@@ -127,7 +127,6 @@ def test_one_of_three_goes_on(cluster: Cluster) -> None:
     status = survivor.status()
     check_equal("lineage", status["lineage"], 2)
     check_equal("cluster id", status["cluster_id"], cluster_id)
-    check("recommended 3 members" in " ".join(p["what"] for p in status.get("problems", [])), f"no alarm: {status}")
     check_audit(survivor, ["lineage 2", survivor.name, "uid"])
     check_equal("records kept", survivor.call("export.status")["produced"], RECORDS)
     survivor.muster("export", "resume")
@@ -138,8 +137,6 @@ def test_one_of_three_goes_on(cluster: Cluster) -> None:
     old[1].start()
     leave_and_join(cluster, old[1], survivor)
     cluster.wait_voters(3)
-    wait_for("the alarm has gone",
-             lambda: "recommended 3 members" not in str(cluster.leader().status().get("problems")), 30, PASSING)
     ledger.feed(RECORDS, seed + 1).join()
     wait_delivered(cluster)
     index = check_replicas(cluster)

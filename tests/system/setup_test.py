@@ -139,6 +139,7 @@ def changes(first: Host, second: Host) -> None:
     """A gateway is added on one host. What somebody wrote stays."""
     send_message(first.address, "esa3", 2, "second@example.org")
     wait_for("the remedy", lambda: "muster setup --gateway HOST=SERIAL" in first.attempt("muster status").stdout)
+    contains(first.attempt("muster status").stdout, "a host (esa3) that")
     contains(first.run("muster setup --gateway esa3=SERIAL-3 --gateway esa2= --yes"), "- restart muster-syslog@mail")
     wanted = SYSLOG.replace("esa2=SERIAL-2", "esa3=SERIAL-3")
     check_equal("syslog", lines_of(first, "syslog-mail.conf"), [wanted])
@@ -192,6 +193,10 @@ def zones(host: Host) -> None:
                             ("UTC", "UTC --timezone esa2=+09:00"), ("esa2=", "UTC")):
         host.run(f"muster setup --timezone {options} --yes")
         contains(lines_of(host, "syslog-mail.conf")[0], f"tcp:514 --timezone {wanted} --serial")
+    plan = host.run("muster setup --gateway esa5=E,esa6=F --timezone Asia/Tokyo,f=+02:00 --check")
+    contains(plan, "--timezone UTC --timezone esa5=Asia/Tokyo --timezone f=+02:00 --serial", "of esa5 in Asia/Tokyo")
+    check("times of esa1" not in plan, plan)
+    contains(host.run("muster setup --timezone Asia/Tokyo --check"), "read the times of esa1 in Asia/Tokyo")
 
 
 def without_effect(host: Host) -> None:

@@ -6,9 +6,12 @@ import datetime
 import email
 import email.policy
 import json
+import os
 import pathlib
+import re
 import ssl
 import subprocess
+import time
 from typing import Any
 
 import pytest
@@ -17,6 +20,8 @@ from aiosmtpd.smtp import SMTP, AuthResult, Envelope, LoginPassword, Session
 
 from testenv.cluster import Node, World
 from testenv.fake_node import Checker
+from testenv.feed import Feed
+from testenv.log_lines import bare_lines
 from testenv.wait import PATIENCE, check_equal, contains
 
 PASSWORD = "p@ss: wörd"
@@ -135,6 +140,21 @@ def test_a_deferred_recipient_gets_the_notice_later(world: World, node: Node) ->
     check_equal("a warning afterwards", "recipients" in node.muster("status"), False)
 
 
+def test_the_manuals_weekly_report(world: World, node: Node) -> None:
+    relay = Relay(world)
+    Feed(node).mail("A", bare_lines(1), time.time() - 3600)
+    guide = pathlib.Path(__file__).parents[2] / "docs/guides/notices.md"
+    (script,) = re.findall(r"^#!/bin/sh\n.*?(?=^```)", guide.read_text(), re.M | re.S)
+    path = f"{os.path.dirname(world.program('muster'))}:{os.defpath}"
+    subprocess.run(["sh", "-c", script.replace("relay.example.com", relay.address)], check=True,
+                   env={**world.environment(), "PATH": path, "MUSTER_SOCKET": node.socket, "no_proxy": "*"})
+    ((envelope, _),) = relay.mails
+    mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
+    check_equal("its head", (envelope.rcpt_tos, mail["Subject"]), (["ops@example.com"], "Weekly mail report"))
+    contains(mail.get_content(), "Mail flow", time.strftime("%Y-%m-%d", time.localtime(time.time() - 3600)),
+             "Senders of threats")
+
+
 def test_only_optional_tls_is_given_up(world: World, tls: ssl.SSLContext) -> None:
     tls.maximum_version = ssl.TLSVersion.TLSv1_2
     tls.set_ciphers("aRSA")  # Its key is of another kind, so no handshake succeeds.
@@ -171,6 +191,8 @@ def test_a_password_goes_only_to_a_trusted_relay(world: World, tls: ssl.SSLConte
     for one in (relay, exchange):
         ran = c.run("a login", sending(one.address, login), environment=trusting)
         check_equal("mails and output", (len(one.mails), ran.stdout + ran.stderr), (1, ""))
-    for text, code, words in (("ann\nhunter2", 1, "refused the login: 535"), ("ann:hunter2\n", 2, "two lines")):
+    modern = Relay(world, tls_context=tls, auth_exclude_mechanism=["PLAIN", "LOGIN"])
+    c.run("no method fits", sending(modern.address, login), code=1, err=["no login by password"], environment=trusting)
+    for text, code, words in (("ann\nhunter2", 1, "refused the login: 535 5.7.8"), ("ann:hunter2\n", 2, "two lines")):
         file.write_text(text)
         c.run(words, sending(relay.address, login), code=code, err=[words], not_out=["hunter2"], environment=trusting)

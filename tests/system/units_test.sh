@@ -48,6 +48,8 @@ hardened "$folder/muster-snapshot.service" # The others may run sendmail.
 copy muster-copy.service "$2" "$3" "$4"
 verify "$folder/muster-copy.service"
 hardened "$folder/muster-copy.service"
+copy muster-copy.timer "$2" "$3" "$4"
+verify "$folder/muster-copy.timer"
 
 copy muster-duties.service "$2" "$3" "$4"
 verify "$folder/muster-duties.service"

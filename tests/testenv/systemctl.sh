@@ -61,6 +61,7 @@ stop:*)
 start:*.timer:) echo 1 >"$state.pid" ;;
 start:*:oneshot)
     rm -f "$state.failed"
+    touch "$state.ran"
     (run) >>"/var/log/$name.log" 2>&1 || { touch "$state.failed"; exit 1; }
     ;;
 start:*)

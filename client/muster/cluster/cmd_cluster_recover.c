@@ -53,8 +53,8 @@ static void print_head(struct cli *cli, const struct rpc_recovery *plan)
     if (plan->taken_at_ms > 0) {
         (void)printf("taken     %s\n", output_time(plan->taken_at_ms, at));
     }
-    (void)printf("records   %s, %s of them not exported\n", output_count(plan->produced, produced),
-                 output_count(plan->pending, pending));
+    (void)printf("records   %s ever stored, including deleted ones; %s not exported\n",
+                 output_count(plan->produced, produced), output_count(plan->pending, pending));
 }
 
 int recovery_show(struct cli *cli, const struct rpc_recovery *plan)

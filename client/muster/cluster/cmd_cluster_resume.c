@@ -65,7 +65,8 @@ static int run_resume(struct cli *cli)
         print_unfetched(cli);
         if (!cli_confirm(cli, &exit_code,
                          "The export, the relay, the archive, actions at gateways and deleting go "
-                         "on. What is sent or deleted cannot be taken back.")) {
+                         "on. What is sent or deleted cannot be taken back. Do not resume a "
+                         "rehearsal, or while the original cluster still runs.")) {
             return exit_code;
         }
         result = (struct rpc_resumed){0};

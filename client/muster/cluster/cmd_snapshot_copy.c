@@ -19,6 +19,7 @@
 
 #include "base/file.h"
 #include "base/program.h"
+#include "base/text.h"
 #include "catalogue/setup.h"
 #include "cli/cmd.h"
 #include "protocol/recovery.h"
@@ -29,6 +30,7 @@
     "][A-Za-z0-9._/-]*$"
 #define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 #define NAME_SIZE 200
+#define MARK_SIZE ((size_t)2 * PATH_MAX)
 #define DAY_MS UINT64_C(86400000)
 
 static const char key_path[] = SNAPSHOT_COPY_KEYS "/key";
@@ -175,16 +177,33 @@ static int record_copy(struct cli *cli, const struct snapshot_header *header, co
     return cli_call(cli, RPC_SNAPSHOT_COPIED, &copied, NULL);
 }
 
+static bool is_marked(const char *mark_path, const char *mark)
+{
+    struct buffer text = {0};
+    const bool is_same =
+        !failed(file_read(mark_path, MARK_SIZE, &text)) && slice_is(buffer_slice(&text), mark);
+    buffer_release(&text);
+    return is_same;
+}
+
 static int run_snapshot_copy(struct cli *cli)
 {
     const char *folder = cli->arguments[0];
     const char *destination = cli->arguments[1];
-    char path[PATH_MAX];
+    char path[PATH_MAX] = "";
+    char mark_path[PATH_MAX];
+    char mark[MARK_SIZE];
     struct snapshot_header header = {0};
     if (!snapshot_copy_is_destination(destination)) {
         return cli_usage(cli, "give the destination as USER@HOST:FOLDER");
     }
     struct status status = snapshot_folder_newest(folder, path);
+    (void)snprintf(mark_path, sizeof mark_path, "%s/" SNAPSHOT_COPIED_NAME, folder);
+    (void)snprintf(mark, sizeof mark, "%s %s", destination, path);
+    if (cli_has(cli, "--if-new") &&
+        (failed_as(status, CODE_BACKUP_FOLDER_EMPTY) || is_marked(mark_path, mark))) {
+        return 0;
+    }
     if (!failed(status)) {
         status = check_file(path, &cli->arena, &header);
     }
@@ -195,9 +214,8 @@ static int run_snapshot_copy(struct cli *cli)
         status = upload(path, &header, destination);
     }
     if (!failed(status)) {
-        (void)snprintf(path, sizeof path, "%s/" SNAPSHOT_COPIED_NAME, folder);
         status =
-            file_replace(path, slice_of(destination), &(struct file_options){.is_ordinary = true});
+            file_replace(mark_path, slice_of(mark), &(struct file_options){.is_ordinary = true});
     }
     return failed(status) ? cli_explain_status(cli, status)
                           : record_copy(cli, &header, destination);
@@ -230,6 +248,8 @@ const struct cli_command snapshot_copy_commands[] = {
         .arguments = {"FOLDER DESTINATION", 2, 2},
         .summary = "Copy the newest backup in FOLDER off this host by SFTP",
         .example = "muster snapshot copy /var/backups/muster backup@vault:/srv/muster",
+        .options =
+            CLI_OPTIONS(CLI_FLAG("--if-new", "Do nothing if that backup was copied there already")),
         .run = run_snapshot_copy,
     },
     {

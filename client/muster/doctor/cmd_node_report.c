@@ -107,7 +107,11 @@ static void look_at_unit(struct setup *setup, const char *properties,
     }
     if (has_value(setup, properties, "ActiveState", "failed")) {
         host->backup_failed |= strcmp(unit, "muster-snapshot") == 0;
-        host->copy_failed |= strcmp(unit, "muster-copy") == 0;
+    }
+    /* During another attempt, the result of the last one stands. */
+    if (strcmp(unit, SETUP_COPY_UNIT) == 0 &&
+        !has_value(setup, properties, "ActiveState", "activating")) {
+        host->copy_failed = has_value(setup, properties, "ActiveState", "failed");
     }
     const struct setup_duty duty = take_duty(duties, unit);
     add_service(setup, properties, &duty, &host->services);
@@ -125,7 +129,7 @@ static struct status look_at_services(struct setup *setup, struct rpc_host *host
                                        SETUP_NOTICES_UNIT,
                                        SETUP_BACKUP_UNIT,
                                        "muster-snapshot",
-                                       "muster-copy",
+                                       SETUP_COPY_UNIT,
                                        "muster-syslog@*",
                                        "muster-feed@*",
                                        NULL};
@@ -227,17 +231,18 @@ static void look_at_backups(struct setup *setup, struct rpc_host *host)
 /* ---- The command ---- */
 
 /* The exit code. With `is_quiet`, a failure is not explained. */
-static int report(struct cli *cli, bool is_quiet)
+static int report(struct cli *cli, bool is_quiet, bool *copy_failed)
 {
     struct setup setup = {.cli = cli};
     struct rpc_service services[RPC_HOST_SERVICES_MAX];
-    struct rpc_host host = {.services.items = services};
+    struct rpc_host host = {.services.items = services, .copy_failed = *copy_failed};
     struct rpc_done done;
     struct connection_error error;
     const struct status status = look_at_services(&setup, &host);
     if (failed(status)) {
         return is_quiet ? CLI_EXIT_ERROR : cli_explain_status(cli, status);
     }
+    *copy_failed = host.copy_failed;
     look_at_backups(&setup, &host);
     if (!cli_has(cli, "--watch")) {
         return cli_call(cli, RPC_NODE_REPORT, &host, NULL);
@@ -252,12 +257,13 @@ static int run_node_report(struct cli *cli)
 {
     struct setup setup = {.cli = cli};
     const char *const named = cli->connect.socket_path;
+    bool copy_failed = false;
     for (int exit_code = 0;; cmd_pause(REPORT_EVERY_MS)) {
         if (named == NULL) {
             cli->connect.socket_path =
                 setup_file_value(&setup, text_of(&setup, SETUP_FOLDER "/musterd.conf"), "socket");
         }
-        exit_code = report(cli, exit_code != 0);
+        exit_code = report(cli, exit_code != 0, &copy_failed);
         if (!cli_has(cli, "--watch")) {
             return exit_code;
         }

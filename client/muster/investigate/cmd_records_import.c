@@ -8,8 +8,22 @@
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/import_messages.h"
+#include "protocol/setup_messages.h"
 #include "try/try_programs.h"
 #include "try/try_read.h"
+
+/* Without an answer, as from an older node, the feed says what it lacks or assumes. */
+static void recall_gateways(struct cli *cli, struct try_sources *sources)
+{
+    struct rpc_setup_view view = {0};
+    struct connection_error error;
+    cli->stale = true; /* The feed outlasts an election, so this must not fail in one. */
+    if (!failed(cli_try(cli, RPC_SETUP_SHOW, &(struct rpc_empty){0}, &view, &error)) &&
+        view.setup.gateways.size > 0) {
+        sources->gateways = output_safe(&cli->arena, view.setup.gateways);
+        sources->gateway_zones = output_safe(&cli->arena, view.setup.timezone);
+    }
+}
 
 static int run_import(struct cli *cli)
 {
@@ -17,6 +31,7 @@ static int run_import(struct cli *cli)
     int exit_code = 0;
     struct status status = try_read_arguments(cli, &sources);
     if (!failed(status)) {
+        recall_gateways(cli, &sources);
         try_catch_signals();
         status = try_read(cli, &sources, NULL, &exit_code);
     }

@@ -2,7 +2,8 @@
  * `muster setup`: makes this host ready, as the first member of a cluster or as a further one. setup.h has the overview.
  *
  * Exit code: 0 although `muster doctor` warns; 1 if it finds a failure; 7 if an option had no effect because somebody
- * wrote its file, or if the copy that --copy-to asked for has failed; otherwise that of the step that failed.
+ * wrote its file, or if the copy that --copy-to asked for or the test mail through --smtp has failed;
+ * otherwise that of the step that failed.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -14,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/hex.h"
+#include "base/text.h"
 #include "cli/cmd.h"
 #include "cli/status_view.h"
 #include "setup.h"
@@ -143,6 +145,13 @@ static int walk(struct setup *setup, bool is_plan)
 
 /* ---- The end ---- */
 
+/* The manual's command for a rehearsal has these options. */
+static bool is_rehearsal(const struct setup *setup)
+{
+    return setup->has_restored && slice_is(cli_value(setup->cli, "--notify"), SETUP_OFF) &&
+           slice_is(cli_value(setup->cli, "--copy-to"), SETUP_OFF);
+}
+
 static void print_advice(struct setup *setup)
 {
     struct rpc_setup answers;
@@ -155,6 +164,19 @@ static void print_advice(struct setup *setup)
         (void)printf(
             "\nTo copy the backups off the hosts: muster setup --copy-to USER@HOST:FOLDER\n");
     }
+    if (setup->mail_failure != NULL) {
+        (void)printf(
+            "\nThe test mail was NOT sent: %s\n"
+            "This host keeps trying. To name another relay: muster setup --smtp HOST:PORT\n",
+            setup->mail_failure);
+    }
+    if (is_rehearsal(setup)) {
+        (void)printf("\nThe cluster is back, and paused. With notices and copies off, this looks "
+                     "like a rehearsal:\n"
+                     "leave it paused, and leave the gateways as they are. Otherwise see `muster "
+                     "status`.\n");
+        return;
+    }
     if (answers.gateways.size > 0 && !slice_equal(answers.syslog, slice_of(SETUP_OFF))) {
         (void)printf(
             "\nLet each gateway send its syslog to this host (%s) and to a second one.\n"
@@ -164,7 +186,8 @@ static void print_advice(struct setup *setup)
     if (setup->has_restored) {
         (void)printf(
             "\nThe cluster is back, and stores logs. Until you have checked its settings, it\n"
-            "exports, archives and deletes nothing. Next, run: muster cluster resume\n");
+            "exports, archives and deletes nothing.\n"
+            "Unless this is a rehearsal, run next: muster cluster resume\n");
     }
 }
 
@@ -182,7 +205,7 @@ static void print_next_steps(struct setup *setup)
         (void)printf("\nTo add an administrator: muster setup --admin NAME\n");
     }
     print_advice(setup);
-    if (status_view_count_members(&setup->cluster.status.members) < 3) {
+    if (status_view_count_members(&setup->cluster.status.members) < 3 && !is_rehearsal(setup)) {
         (void)printf("\nThree hosts survive the loss of one. To add a host:\n"
                      "  here:   muster cluster token create\n"
                      "  there:  muster setup --join -\n");
@@ -199,7 +222,8 @@ static int finish(struct setup *setup)
         return verdict;
     }
     const bool lacks_copy = setup->failed_copy != NULL && cli_has(setup->cli, "--copy-to");
-    return setup->has_ignored || lacks_copy ? CLI_EXIT_WARNING : 0;
+    const bool lacks_mail = setup->mail_failure != NULL && cli_has(setup->cli, "--smtp");
+    return setup->has_ignored || lacks_copy || lacks_mail ? CLI_EXIT_WARNING : 0;
 }
 
 static int plan_and_act(struct setup *setup)
@@ -275,7 +299,7 @@ const struct cli_command setup_commands[] = {
             CLI_LIST("--gateway", "HOST=SERIAL",
                      "Add a gateway that sends syslog; HOST= removes it. Can be repeated"),
             CLI_LIST("--timezone", "NAME",
-                     "Zone for times that have none: +09:00, or esa1=Asia/Tokyo,esa2=UTC"),
+                     "Zone of the --gateway, else the default; or esa1=Asia/Tokyo,esa2=+01:00"),
             CLI_OPTION("--page", "PORT|off", "Serve the web interface on this port (default 8443)"),
             CLI_OPTION(
                 "--page-certificate", "FILE",

@@ -49,6 +49,8 @@ struct setup {
     bool has_restored;
     /* Where this run failed to copy a backup; NULL if it did not. */
     const char *failed_copy;
+    /* Why this run's test mail was not sent; NULL if it was, or if there was none. */
+    const char *mail_failure;
     /* Of the token. */
     char token_cluster[2 * RPC_CLUSTER_ID_SIZE + 1];
     char token_address[128];

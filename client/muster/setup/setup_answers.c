@@ -12,9 +12,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/text.h"
 #include "catalogue/setup.h"
 #include "cli/cli_output.h"
 #include "cluster/cmd_snapshot_copy.h"
+#include "parse/gateway_list.h"
 #include "protocol/retention_messages.h"
 #include "setup.h"
 #include "setup_address.h"
@@ -422,6 +424,32 @@ static struct slice put_item(struct setup *setup, struct slice list, struct slic
     return slice_of(result + (result[0] == ','));
 }
 
+/* A zone without a name belongs to the gateways of the same command. It holds for all others only if the command
+ * names no gateway, or is the first to set up syslog. */
+static struct slice put_bare_zone(struct setup *setup, struct slice zones, struct slice zone)
+{
+    const struct rpc_setup *stored = &setup->cluster.stored;
+    const bool is_first = stored->gateways.size + stored->timezone.size + stored->syslog.size == 0;
+    struct slice gateways = cli_value(setup->cli, "--gateway");
+    struct mail_serial gateway;
+    bool is_taken = false;
+    while (!is_first && gateway_list_next(&gateways, &gateway)) {
+        if (gateway.serial.size == 0 ||
+            gateway_list_zone(cli_value(setup->cli, "--timezone"), &gateway).key.size > 0) {
+            continue;
+        }
+        is_taken = true;
+        const struct gateway_zone known = gateway_list_zone(zones, &gateway);
+        const struct slice key = known.key.size > 0 ? known.key : gateway.host;
+        if (!slice_equal(known.name, zone)) {
+            zones =
+                put_item(setup, zones,
+                         slice_of(setup_text(setup, "%.*s=%.*s", SLICE_ARG(key), SLICE_ARG(zone))));
+        }
+    }
+    return is_taken ? zones : put_item(setup, zones, zone);
+}
+
 /* The result ends with a zero byte. */
 static bool settle(struct setup *setup, const struct answer *answer, struct slice *value)
 {
@@ -429,7 +457,8 @@ static bool settle(struct setup *setup, const struct answer *answer, struct slic
     struct slice item;
     if (strcmp(answer->option, "--gateway") == 0 || strcmp(answer->option, "--timezone") == 0) {
         while (setup_next_item(&given, &item)) {
-            *value = put_item(setup, *value, item);
+            *value = slice_has(item, "=") ? put_item(setup, *value, item)
+                                          : put_bare_zone(setup, *value, item);
         }
     } else if (given.size > 0) {
         *value = given;

@@ -15,8 +15,6 @@
 #include "setup_file.h"
 #include "setup_unit.h"
 
-#define COPY_UNIT "muster-copy"
-
 const char *setup_compose_copy(struct setup *setup, const struct rpc_setup *answers)
 {
     if (answers->copy_to.size == 0 || slice_equal(answers->copy_to, slice_of(SETUP_OFF))) {
@@ -61,7 +59,7 @@ static int configure_copy(struct setup *setup, const char **destination)
         return exit_code;
     }
     const size_t count_before = setup->change_count;
-    const struct setup_unit unit = {.name = COPY_UNIT,
+    const struct setup_unit unit = {.name = SETUP_COPY_UNIT,
                                     .path = SETUP_COPY_PATH,
                                     .text = setup_compose_copy(setup, &wanted),
                                     .former = setup->cluster.stored.copy_to,
@@ -89,7 +87,7 @@ int setup_backup(struct setup *setup)
     }
     /* The destination cannot know a new host's key yet, so a failure does not stop setup. */
     if (exit_code == 0 && destination != NULL && setup_will(setup, "copy it to %s", destination) &&
-        failed(setup_unit_control(setup, "start", COPY_UNIT))) {
+        failed(setup_unit_control(setup, "start", SETUP_COPY_UNIT))) {
         setup->failed_copy = destination;
     }
     return exit_code;
@@ -98,7 +96,8 @@ int setup_backup(struct setup *setup)
 void setup_explain_failed_copy(struct setup *setup)
 {
     struct setup_file key;
-    (void)printf("\nThe backup is NOT yet copied to %s (`journalctl -u " COPY_UNIT "` says why).\n",
+    (void)printf("\nThe backup is NOT yet copied to %s (`journalctl -u " SETUP_COPY_UNIT
+                 "` says why).\n",
                  setup->failed_copy);
     if (!failed(setup_file_read(setup, SNAPSHOT_COPY_KEYS "/key.pub", &key)) &&
         key.origin != SETUP_MISSING) {

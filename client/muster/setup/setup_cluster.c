@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "parse/mail_appliances.h"
+#include "parse/gateway_list.h"
 #include "parse/text_scan.h"
 #include "protocol/password_rule.h"
 #include "protocol/retention_messages.h"
@@ -109,6 +109,23 @@ static void warn_of_shared_serials(struct slice gateways)
     }
 }
 
+/* Stored times cannot be corrected, so the plan names the zone of each new gateway, and each zone that changes. */
+static void announce_zones(struct setup *setup, const struct rpc_setup *wanted)
+{
+    const struct rpc_setup *stored = &setup->cluster.stored;
+    struct slice gateways = wanted->gateways;
+    struct mail_serial gateway;
+    while (gateway_list_next(&gateways, &gateway)) {
+        const struct slice zone = gateway_list_zone(wanted->timezone, &gateway).name;
+        if (!is_gateway(stored->gateways, gateway.host) ||
+            !slice_equal(zone, gateway_list_zone(stored->timezone, &gateway).name)) {
+            const struct slice shown = zone.size > 0 ? zone : slice_of("the receiving host's zone");
+            (void)setup_will(setup, "read the times of %.*s in %.*s", SLICE_ARG(gateway.host),
+                             SLICE_ARG(shown));
+        }
+    }
+}
+
 int setup_store_answers(struct setup *setup)
 {
     const struct rpc_setup *stored = &setup->cluster.stored;
@@ -136,6 +153,7 @@ int setup_store_answers(struct setup *setup)
                                  "the cluster cannot keep these options until its upgrade is "
                                  "complete\nFinish that, or write the files by hand."));
     }
+    announce_zones(setup, &wanted);
     return setup_will(
                setup,
                "keep these options in the cluster; `muster setup` applies them on other hosts")

@@ -6,7 +6,10 @@
 #include "base/address_scope.h"
 #include "base/clock.h"
 #include "base/program.h"
+#include "base/text.h"
+#include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "notify/notice_channel.h"
 #include "setup.h"
 #include "setup_address.h"
 #include "setup_certificate.h"
@@ -19,11 +22,24 @@
 #define SYSLOG_DEFAULT "tcp:514"
 #define PAGE_DEFAULT "8443"
 #define PAGE_PATIENCE_MS 30000U
+#define MAIL_PATIENCE_MS 30000U
 #define LOOK_MS 50U
 
 static bool is_off(struct slice answer)
 {
     return slice_equal(answer, slice_of(SETUP_OFF));
+}
+
+/* `text` is what setup would write; NULL for no file. Whoever wrote a foreign file decides about its unit. */
+static struct setup_duty compare_file(struct setup *setup, const char *unit, const char *path,
+                                      const char *text)
+{
+    struct setup_file file;
+    if (failed(setup_file_read(setup, path, &file)) || file.origin == SETUP_FOREIGN) {
+        return (struct setup_duty){.unit = unit};
+    }
+    return (struct setup_duty){unit, text != NULL,
+                               strcmp(text != NULL ? text : "", file.text) != 0};
 }
 
 /* ---- Syslog ---- */
@@ -219,6 +235,45 @@ static const char *compose_notices(struct setup *setup, const struct rpc_setup *
     return setup_text(setup, "%sSMTP=%.*s\n", text, SLICE_ARG(answers->smtp));
 }
 
+/* What this host's notifier has last told the node of its mail; all zero if nothing. */
+static struct rpc_channel ask_for_mail(struct cli *cli)
+{
+    struct rpc_cluster_status status = {0};
+    struct connection_error error;
+    cli->stale = true;
+    const bool is_known =
+        !failed(cli_try(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &status, &error));
+    cli->stale = false;
+    const struct rpc_member *members = status.members.items;
+    for (size_t i = 0; is_known && i < status.members.count; i++) {
+        const struct rpc_channel *channels = members[i].host.channels.items;
+        for (size_t k = 0; members[i].self && k < members[i].host.channels.count; k++) {
+            if (slice_is(channels[k].name, "mail")) {
+                return channels[k];
+            }
+        }
+    }
+    return (struct rpc_channel){0};
+}
+
+/* The service sends the test when it finds new settings, so a failure also stays in `muster status`. */
+static void await_test_mail(struct setup *setup)
+{
+    const uint64_t written_ms = notice_settings_written_ms(NOTICES_PATH);
+    const uint64_t deadline_ms = clock_monotonic_ms() + MAIL_PATIENCE_MS;
+    struct rpc_channel mail = {0};
+    while (mail.sent_at_ms < written_ms && mail.settled_at_ms < written_ms &&
+           clock_monotonic_ms() < deadline_ms) {
+        cmd_pause(LOOK_MS);
+        mail = ask_for_mail(setup->cli);
+    }
+    if (mail.reason.size > 0) {
+        setup->mail_failure = output_safe(&setup->cli->arena, mail.reason);
+    } else if (mail.sent_at_ms < written_ms) {
+        setup->mail_failure = "no answer yet; see `journalctl -u " SETUP_NOTICES_UNIT "`";
+    }
+}
+
 /* Without recipients the service still writes to syslog. */
 int setup_notices(struct setup *setup)
 {
@@ -229,26 +284,22 @@ int setup_notices(struct setup *setup)
         .former = slice_of(setup_text(setup, "%.*s,%.*s", SLICE_ARG(setup->cluster.stored.notify),
                                       SLICE_ARG(setup->cluster.stored.smtp))),
         .is_asked = cli_has(setup->cli, "--notify") || cli_has(setup->cli, "--smtp")};
-    const int exit_code = setup_shared(setup, &wanted);
-    if (exit_code == 0) {
-        unit.text = compose_notices(setup, &wanted);
+    int exit_code = setup_shared(setup, &wanted);
+    if (exit_code != 0) {
+        return exit_code;
     }
-    return exit_code != 0 ? exit_code : setup_unit_provide(setup, &unit);
+    unit.text = compose_notices(setup, &wanted);
+    const bool is_new =
+        unit.text != NULL && compare_file(setup, unit.name, unit.path, unit.text).is_outdated;
+    exit_code = setup_unit_provide(setup, &unit);
+    if (exit_code == 0 && is_new &&
+        setup_will(setup, "send a test mail to %.*s", SLICE_ARG(wanted.notify))) {
+        await_test_mail(setup);
+    }
+    return exit_code;
 }
 
 /* ---- What this host should run ---- */
-
-/* `text` is what setup would write; NULL for no file. Whoever wrote a foreign file decides about its unit. */
-static struct setup_duty compare_file(struct setup *setup, const char *unit, const char *path,
-                                      const char *text)
-{
-    struct setup_file file;
-    if (failed(setup_file_read(setup, path, &file)) || file.origin == SETUP_FOREIGN) {
-        return (struct setup_duty){.unit = unit};
-    }
-    return (struct setup_duty){unit, text != NULL,
-                               strcmp(text != NULL ? text : "", file.text) != 0};
-}
 
 /* A file that was edited still has setup's first line. */
 static bool has_made_host(struct setup *setup)
@@ -302,11 +353,10 @@ size_t setup_list_duties(struct cli *cli, struct setup_duty out[SETUP_DUTIES_MAX
         out[count] = compare_file(&setup, SETUP_NOTICES_UNIT, NOTICES_PATH,
                                   compose_notices(&setup, &wanted));
         out[count++].is_wanted = true;
+        out[count] = compare_file(&setup, SETUP_COPY_UNIT, SETUP_COPY_PATH,
+                                  setup_compose_copy(&setup, &wanted));
+        out[count++].is_wanted = false; /* Other units start it. */
     }
-    const bool is_copy_outdated =
-        is_member && compare_file(&setup, SETUP_BACKUP_UNIT, SETUP_COPY_PATH,
-                                  setup_compose_copy(&setup, &wanted))
-                         .is_outdated;
-    out[count++] = (struct setup_duty){SETUP_BACKUP_UNIT, is_member, is_copy_outdated};
+    out[count++] = (struct setup_duty){SETUP_BACKUP_UNIT, is_member, false};
     return count;
 }

@@ -14,6 +14,7 @@
 #define SETUP_SYSLOG_UNIT "muster-syslog@mail"
 #define SETUP_PAGE_UNIT "muster-web"
 #define SETUP_NOTICES_UNIT "muster-notify"
+#define SETUP_COPY_UNIT "muster-copy"
 #define SETUP_BACKUP_UNIT "muster-snapshot.timer"
 
 struct setup_unit {

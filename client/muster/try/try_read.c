@@ -26,8 +26,8 @@ struct status try_read_arguments(struct cli *cli, struct try_sources *out)
 /* The arguments of muster-feed that name the import and its appliances. */
 struct naming {
     const char *run;
-    char text[MAIL_APPLIANCES_MAX * (MAIL_HOST_SIZE_MAX + RECORD_SERIAL_SIZE_MAX + 2)];
-    const char *arguments[2 * MAIL_APPLIANCES_MAX + 4];
+    const struct try_sources *sources;
+    const char *arguments[4];
     size_t count;
 };
 
@@ -37,16 +37,6 @@ static void add_serial(struct naming *naming, const char *serial)
     naming->arguments[naming->count++] = serial;
 }
 
-/* "esa1=NUMBER,esa2=NUMBER" */
-static void name_hosts(const char *given, struct naming *out)
-{
-    char *rest = out->text;
-    (void)snprintf(out->text, sizeof(out->text), "%s", given);
-    for (size_t i = 0; i < MAIL_APPLIANCES_MAX && rest != NULL; i++) {
-        add_serial(out, strsep(&rest, ","));
-    }
-}
-
 static void name_appliances(const struct cli *cli, const struct try_source *source,
                             bool makes_up_serials, struct naming *out)
 {
@@ -54,7 +44,9 @@ static void name_appliances(const struct cli *cli, const struct try_source *sour
     const bool is_by_host = given != NULL && strchr(given, '=') != NULL;
     const bool lacks_serial = source->serial[0] != '\0';
     if (is_by_host) {
-        name_hosts(given, out);
+        add_serial(out, given);
+    } else if (given == NULL && lacks_serial && out->sources->gateways != NULL) {
+        add_serial(out, out->sources->gateways);
     }
     if (makes_up_serials && source->has_hosts && (given == NULL || is_by_host)) {
         out->arguments[out->count++] = "--host-as-serial";
@@ -85,6 +77,8 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
         {"--key", cli->connect.key_path},
         {"--default-timezone", cli_text(cli, "--timezone")},
         {"--force-timezone", cli_text(cli, "--force-timezone")},
+        {"--known-gateways", naming->sources->gateways},
+        {"--known-zones", naming->sources->gateway_zones},
         {"--year", cli_text(cli, "--year")},
         {"--date-order", cli_text(cli, "--date-order")},
         {"--format", source->format},
@@ -143,12 +137,11 @@ static void announce(const struct try_source *source)
 }
 
 static struct status run_feed(const struct cli *cli, const struct try_source *source,
-                              const char *run, bool ignores_files, struct try_summary *trial,
+                              struct naming naming, bool ignores_files, struct try_summary *trial,
                               int *exit_code)
 {
     FILE *output = trial != NULL ? fdopen(memfd_create("summary", MFD_CLOEXEC), "r") : NULL;
     struct try_program feed = {.output = output};
-    struct naming naming = {.run = run};
     if (trial != NULL && output == NULL) {
         return fail_errno(errno, "start muster-feed");
     }
@@ -182,13 +175,14 @@ struct status try_read(const struct cli *cli, const struct try_sources *sources,
     const bool ignores_files = trial != NULL && sources->log_count > 0;
     char run[RPC_RUN_SIZE_MAX + 1];
     rpc_run_make(run);
+    const struct naming naming = {.run = run, .sources = sources};
     *exit_code = 0;
     for (size_t i = 0; i < count && !failed(status) && !try_is_interrupted(); i++) {
         if (i > 0 && trial == NULL) {
             (void)fputc('\n', stderr);
         }
         if (!ignores_files || !ordered[i]->is_foreign) {
-            status = run_feed(cli, ordered[i], run, ignores_files, trial, exit_code);
+            status = run_feed(cli, ordered[i], naming, ignores_files, trial, exit_code);
         }
     }
     return status;

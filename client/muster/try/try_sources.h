@@ -31,6 +31,9 @@ struct try_source {
 struct try_sources {
     struct try_source all[TRY_SOURCES_MAX];
     size_t count;
+    /* For an import: the cluster's lists (parse/gateway_list.h); else NULL. */
+    const char *gateways;
+    const char *gateway_zones;
     /* Of files, also within archives. One that may be a log, but cannot be read, is neither. */
     uint64_t log_count;
     uint64_t foreign_count;

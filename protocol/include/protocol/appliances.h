@@ -97,6 +97,12 @@ struct rpc_feed_health {
     uint64_t failed_syncs;
     /* The size of its subfolder "kept", if that is worth a warning. */
     uint64_t kept_mib;
+    /* With `lacks_serial`: one such host, if its lines name it. */
+    struct slice unnamed_host;
+    /* An appliance whose live lines are steadily ahead of the receiver's clock, or behind it. */
+    struct slice shifted_serial;
+    uint64_t shift_minutes;
+    bool is_ahead;
 };
 extern const struct codec rpc_feed_health_codec;
 
@@ -104,7 +110,7 @@ static inline bool rpc_feed_is_well(const struct rpc_feed_health *health)
 {
     return health->files_unread == 0 && !health->is_full && health->messages_lost == 0 &&
            health->connections_cut == 0 && !health->lacks_serial && health->failed_syncs == 0 &&
-           health->kept_mib == 0;
+           health->kept_mib == 0 && health->shift_minutes == 0;
 }
 
 struct rpc_appliance_report {
