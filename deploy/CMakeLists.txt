@@ -43,7 +43,7 @@ add_custom_target(documents ALL DEPENDS changelog.gz)
 # known when it is installed, stands in its place.
 set(units musterd.service muster-feed@.service muster-syslog@.service muster-web.service
     muster-notify.service muster-failed@.service muster-snapshot.service muster-snapshot.timer
-    muster-copy.service muster-duties.service)
+    muster-copy.service muster-copy.timer muster-duties.service)
 install(FILES ${units} DESTINATION lib/systemd/system)
 install(CODE "set(units ${units})")
 install(CODE [[
