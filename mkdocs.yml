@@ -88,7 +88,6 @@ nav:
       - The cluster:
           - Members: reference/cluster.md
           - Records and retention: reference/records.md
-          - Backups: reference/backups.md
           - The archive: reference/archive.md
           - Notices: reference/notices.md
           - Files: reference/formats.md
