@@ -190,7 +190,9 @@ def left_behind(first: Host, host: Host) -> None:
 def zones(host: Host) -> None:
     """A change for one gateway leaves the zones of the others."""
     for options, wanted in (("Europe/Berlin", "Europe/Berlin"), ("esa2=+09:00", "Europe/Berlin --timezone esa2=+09:00"),
-                            ("UTC", "UTC --timezone esa2=+09:00"), ("esa2=", "UTC")):
+                            ("UTC", "UTC --timezone esa2=+09:00"),
+                            ("SERIAL-2=+08:00", "UTC --timezone SERIAL-2=+08:00"),
+                            ("esa2=", "UTC")):
         host.run(f"muster setup --timezone {options} --yes")
         contains(lines_of(host, "syslog-mail.conf")[0], f"tcp:514 --timezone {wanted} --serial")
     plan = host.run("muster setup --gateway esa5=E,esa6=F --timezone Asia/Tokyo,f=+02:00 --check")

@@ -450,15 +450,33 @@ static struct slice put_bare_zone(struct setup *setup, struct slice zones, struc
     return is_taken ? zones : put_item(setup, zones, zone);
 }
 
+/* The list may know the same gateway by another name: its host, or its serial number. */
+static struct slice put_zone(struct setup *setup, struct slice zones, struct slice item)
+{
+    struct slice gateways = setup->cluster.stored.gateways;
+    struct mail_serial gateway;
+    if (!slice_has(item, "=")) {
+        return put_bare_zone(setup, zones, item);
+    }
+    while (gateway_list_next(&gateways, &gateway)) {
+        const struct slice given = gateway_list_zone(item, &gateway).key;
+        const struct slice known = gateway_list_zone(zones, &gateway).key;
+        if (given.size > 0 && known.size > 0 && !slice_equal_caseless(given, known)) {
+            zones = put_item(setup, zones, slice_of(setup_text(setup, "%.*s=", SLICE_ARG(known))));
+        }
+    }
+    return put_item(setup, zones, item);
+}
+
 /* The result ends with a zero byte. */
 static bool settle(struct setup *setup, const struct answer *answer, struct slice *value)
 {
     struct slice given = cli_value(setup->cli, answer->option);
     struct slice item;
-    if (strcmp(answer->option, "--gateway") == 0 || strcmp(answer->option, "--timezone") == 0) {
+    const bool is_zones = strcmp(answer->option, "--timezone") == 0;
+    if (is_zones || strcmp(answer->option, "--gateway") == 0) {
         while (setup_next_item(&given, &item)) {
-            *value = slice_has(item, "=") ? put_item(setup, *value, item)
-                                          : put_bare_zone(setup, *value, item);
+            *value = is_zones ? put_zone(setup, *value, item) : put_item(setup, *value, item);
         }
     } else if (given.size > 0) {
         *value = given;

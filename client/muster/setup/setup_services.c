@@ -235,6 +235,17 @@ static const char *compose_notices(struct setup *setup, const struct rpc_setup *
     return setup_text(setup, "%sSMTP=%.*s\n", text, SLICE_ARG(answers->smtp));
 }
 
+static struct rpc_channel find_mail(const struct rpc_host *host)
+{
+    const struct rpc_channel *channels = host->channels.items;
+    for (size_t i = 0; i < host->channels.count; i++) {
+        if (slice_is(channels[i].name, "mail")) {
+            return channels[i];
+        }
+    }
+    return (struct rpc_channel){0};
+}
+
 /* What this host's notifier has last told the node of its mail; all zero if nothing. */
 static struct rpc_channel ask_for_mail(struct cli *cli)
 {
@@ -246,11 +257,8 @@ static struct rpc_channel ask_for_mail(struct cli *cli)
     cli->stale = false;
     const struct rpc_member *members = status.members.items;
     for (size_t i = 0; is_known && i < status.members.count; i++) {
-        const struct rpc_channel *channels = members[i].host.channels.items;
-        for (size_t k = 0; members[i].self && k < members[i].host.channels.count; k++) {
-            if (slice_is(channels[k].name, "mail")) {
-                return channels[k];
-            }
+        if (members[i].self) {
+            return find_mail(&members[i].host);
         }
     }
     return (struct rpc_channel){0};

@@ -45,8 +45,6 @@ static void name_appliances(const struct cli *cli, const struct try_source *sour
     const bool lacks_serial = source->serial[0] != '\0';
     if (is_by_host) {
         add_serial(out, given);
-    } else if (given == NULL && lacks_serial && out->sources->gateways != NULL) {
-        add_serial(out, out->sources->gateways);
     }
     if (makes_up_serials && source->has_hosts && (given == NULL || is_by_host)) {
         out->arguments[out->count++] = "--host-as-serial";
@@ -150,6 +148,11 @@ static struct status run_feed(const struct cli *cli, const struct try_source *so
     }
     announce(source);
     name_appliances(cli, source, trial != NULL, &naming);
+    /* A serial number in the log itself stands: the gateway may have been replaced since. */
+    if (!cli_has(cli, "--serial") && source->serial[0] != '\0' &&
+        naming.sources->gateways != NULL) {
+        add_serial(&naming, naming.sources->gateways);
+    }
     const struct status status = start_feed(cli, source, &naming, ignores_files, &feed);
     while (try_is_running(&feed) && !try_is_interrupted()) {
         (void)try_pause(1000, -1);
