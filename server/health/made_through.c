@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "node/view_text.h"
+#include "protocol/protocol.h"
 #include "store/web_access.h"
 
 #define NAMES_SIZE_MAX STORE_NAME_SIZE_MAX /* Of one list; further names are only counted. */
@@ -78,7 +79,10 @@ static struct slice name_operators(const struct inquiry *inquiry, struct codec_l
     const struct operator_view *all = operators.items;
     struct name_list list = {0};
     for (size_t i = 0; i < operators.count; i++) {
+        const struct slice change = view_text(inquiry->arena, "%.*s to %s", SLICE_ARG(all[i].name),
+                                              rpc_role_name((enum rpc_role)all[i].role));
         if (was_done(inquiry, COMMAND_OPERATOR_PUT, all[i].name) ||
+            was_done(inquiry, COMMAND_OPERATOR_ROLE, change) ||
             was_done(inquiry, COMMAND_OPERATOR_PASSWORD, all[i].name)) {
             add_name(inquiry->arena, &list, all[i].name);
         }

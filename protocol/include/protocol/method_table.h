@@ -292,6 +292,9 @@
     ROW(RPC_OPERATOR_REMOVE, operator_remove, "operator.remove",                                   \
         rpc_name, rpc_done, ADMIN, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,                   \
         "Remove a user and close their connections.")                                           \
+    ROW(RPC_OPERATOR_ROLE, operator_role, "operator.role",                                         \
+        rpc_operator_role, rpc_done, ADMIN, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,          \
+        "Change a user's role, also in open sessions. Password and certificate stay valid.")       \
     ROW(RPC_OPERATOR_PASSWORD, operator_password, "operator.password",                             \
         rpc_operator_password, rpc_done, ADMIN, LEADER, WEB, PASSWORD, PARAMS, NEVER, UNLOGGED,    \
         "Set a user's password for the web page; users may set their own.")               \

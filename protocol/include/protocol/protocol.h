@@ -915,6 +915,12 @@ struct rpc_operator_password {
 };
 extern const struct codec rpc_operator_password_codec;
 
+struct rpc_operator_role {
+    struct slice name;
+    struct slice role; /* helpdesk, viewer, operator or admin */
+};
+extern const struct codec rpc_operator_role_codec;
+
 /* ---- Sessions: operators who came by the web page, and whose calls the gateway passes on ---- */
 
 #define RPC_SESSIONS_MAX 256

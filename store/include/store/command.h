@@ -848,6 +848,12 @@ struct operator_remove {
     struct slice name;
 };
 
+/* The user keeps password and certificate. Refused for the last administrator, and from or to ROLE_FEED. */
+struct operator_role {
+    struct slice name;
+    uint64_t role; /* enum role */
+};
+
 #define STORE_PASSWORD_HASH_SIZE_MAX 128 /* yescrypt: 73. */
 
 /* With what the operator signs in to the web page, beside the certificate. */
@@ -1376,6 +1382,7 @@ enum refusal {
     REFUSAL_OTHER_ORGANISATION = 64,
     REFUSAL_ACTIONS_WAITING = 65,
     REFUSAL_EXPIRIES_FULL = 66,
+    REFUSAL_LAST_ADMIN = 67,
     REFUSAL_COUNT,
 };
 

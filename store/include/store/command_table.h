@@ -118,6 +118,7 @@
     ROW(COMMAND_OPERATOR_PASSWORD,         90, operator_password,       2, TEXT,   name)           \
     ROW(COMMAND_DIRECTORY_ENABLE,          91, directory_enable,        3, TEXT,   place.urls)     \
     ROW(COMMAND_DIRECTORY_DISABLE,         92, directory_disable,       3, ALONE,  -)              \
+    ROW(COMMAND_OPERATOR_ROLE,             93, operator_role,           6, OWN,    -)              \
     /* 180 to 189: access to the web gateway. */                                                   \
     ROW(COMMAND_API_TOKEN_CREATE,         180, api_token_create,        4, TEXT,   name)           \
     ROW(COMMAND_API_TOKEN_REVOKE,         181, api_token_revoke,        4, TEXT,   name)           \

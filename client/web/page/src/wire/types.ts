@@ -853,6 +853,10 @@ export interface Tables {
     not_after: Time;
     web: boolean;
   };
+  operator_role: {
+    name: string;
+    role: string;
+  };
   operator_password: {
     name: string;
     password: string;
@@ -1761,6 +1765,10 @@ export interface Tables {
     type: string;
     value: string;
     expires: Time;
+    at: Time;
+    by: string;
+    reason: string;
+    case_id: number;
   };
   quarantine_messages: {
     messages: QuarantineMessage[];
@@ -1792,6 +1800,7 @@ export interface Tables {
   quarantine_headers: {
     headers: string;
     cut: boolean;
+    message: QuarantineMessage;
   };
   quarantine_act: {
     search: QuarantineSearch;
@@ -2007,6 +2016,7 @@ export type OperatorAdd = Narrowed<'operator_add'>;
 export type OperatorAdded = Narrowed<'operator_added'>;
 export type Operators = Narrowed<'operators'>;
 export type Operator = Narrowed<'operator'>;
+export type OperatorRole = Narrowed<'operator_role'>;
 export type OperatorPassword = Narrowed<'operator_password'>;
 export type AlertQuery = Narrowed<'alert_query'>;
 export type Alerts = Narrowed<'alerts'>;
@@ -2187,6 +2197,7 @@ export interface Methods {
   'operator.add': [OperatorAdd, OperatorAdded];
   'operator.list': [Empty, Operators];
   'operator.remove': [Name, Done];
+  'operator.role': [OperatorRole, Done];
   'operator.password': [OperatorPassword, Done];
   'alert.list': [AlertQuery, Alerts];
   'alert.show': [AlertNumber, Alerts];
@@ -2295,6 +2306,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'export.discard': 'operator',
   'operator.add': 'admin',
   'operator.remove': 'admin',
+  'operator.role': 'admin',
   'alert.done': 'operator',
   'watch.add': 'operator',
   'watch.remove': 'operator',

@@ -12,6 +12,7 @@ export const sentences = {
   page_overview: ['Overview', '概要'],
   page_reports: ['Reports', 'レポート'],
   page_quarantines: ['Quarantines', '隔離'],
+  page_blocklist: ['Blocklist', 'ブロックリスト'],
   page_messages: ['Messages', 'メッセージ'],
   page_triage: ['Triage', 'トリアージ'],
   page_cases: ['Cases', 'ケース'],
@@ -537,6 +538,12 @@ export const sentences = {
   password_rule: ['At least 12 characters, and different from the user name.', '12 文字以上で、名前と異なるもの。'],
   new_password: ['Change password …', 'パスワードを変更…'],
   new_password_for: ['New password for {name}', '{name} の新しいパスワード'],
+  new_role: ['Change role …', '権限を変更…'],
+  new_role_for: ['New role for {name}', '{name} の新しい権限'],
+  new_role_about: [
+    'It applies at once. The password stays, and so do API tokens that the user has created.',
+    'すぐに適用されます。パスワードと、このユーザーが作成した API トークンは変わりません。',
+  ],
   password_changed: ['The password for {name} was changed.', '{name} のパスワードを変更しました。'],
   remove_person_about: [
     'This user’s sessions and certificates stop working immediately on all nodes.',
@@ -651,6 +658,7 @@ export const sentences = {
   did_credential_select: ['selected the API client {target}', 'API クライアント {target} を選択'],
   did_credential_remove: ['deleted the API client {target}', 'API クライアント {target} を削除'],
   did_operator_put: ['added or updated the user {target}', 'ユーザー {target} を追加または更新'],
+  did_operator_role: ['changed the role of {target}', '{target} の権限を変更'],
   did_operator_password: ['set the password for {target}', '{target} のパスワードを設定'],
   did_operator_remove: ['removed the user {target}', 'ユーザー {target} を削除'],
   did_alert_close: ['closed alert {target}', 'アラート {target} を対応済みに変更'],
@@ -1055,6 +1063,8 @@ export const sentences = {
   tab_partners: ['TLS and DMARC', 'TLS と DMARC'],
   tab_month: ['Monthly report', '月次レポート'],
   print_month: ['Print {month}', '{month}分を印刷'],
+  cases_clicked: ['Clicked through', 'サイトに到達'],
+  cases_contained: ['Time to containment', '封じ込めまでの時間'],
   closed_cases: ['Cases closed', 'クローズしたケース'],
   totals: ['Totals', '合計'],
   count_and_rate: ['Count, rate', '件数・割合'],
@@ -1290,6 +1300,7 @@ export const sentences = {
   outcome_blocked: ['blocked', 'ブロック'],
   outcome_denied: ['denied', '拒否'],
   delivered_threat: ['Delivered despite containing a threat', '脅威を含むのに配信されました'],
+  n_delayed: ['{n} {n:message is|messages are} waiting for delivery', '{n} 件のメッセージが配信待ちです'],
   n_delivered: ['{n} delivered', '{n} 件が配信済み'],
   add_n_to_case: ['Add {n} {n:observable|observables} to case', '観測対象 {n} 件をケースに追加'],
   time_in: ['Time ({zone})', '時刻 ({zone})'],
@@ -1513,7 +1524,6 @@ export const sentences = {
   held_why: ['Why', '理由'],
   held_no_reason: ['no reason logged', '理由の記録なし'],
   held_unnamed: ['not logged', '記録なし'],
-  held_newest: ['Newest', '最新のメッセージ'],
   held_all: ['All held and waiting mail', '隔離中と配信待ちのすべてのメール'],
 
   /* Actions at the gateways */
@@ -1549,6 +1559,18 @@ export const sentences = {
   remedy_matches_url: [
     'This concerns mail that contains this URL, in text or HTML, but not with another path or query.',
     'テキストまたは HTML にこの URL を含むメールが対象です。パスやクエリが異なるものは対象外です。',
+  ],
+  unblock: ['Unblock', 'ブロックを解除'],
+  blocklist_missing: ['Not blocked on {gateways}', '{gateways} ではブロックされていません'],
+  blocklist_cut: [
+    '{appliance} has more entries than are shown here.',
+    '{appliance} には、ここに表示されていない項目もあります。',
+  ],
+  blocklist_no_reason: ['See the audit log', '監査ログを参照'],
+  blocklist_foreign: ['Entered on the gateway', 'ゲートウェイで直接登録'],
+  blocklist_no_login: [
+    'To block senders, muster needs a login for the REST API of a gateway.',
+    '送信者をブロックするには、ゲートウェイの REST API へのログインが必要です。',
   ],
   block_expiry: ['Expires', '有効期限'],
   block_after: ['After {n} days', '{n} 日後'],
