@@ -160,6 +160,13 @@ static const struct codec_field operators_fields[] = {
 };
 const struct codec rpc_operators_codec = CODEC(struct rpc_operators, "operators", operators_fields);
 
+static const struct codec_field operator_role_fields[] = {
+    CODEC_FIELD(struct rpc_operator_role, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_operator_role, 2, role, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+};
+const struct codec rpc_operator_role_codec =
+    CODEC(struct rpc_operator_role, "operator_role", operator_role_fields);
+
 static const struct codec_field operator_password_fields[] = {
     CODEC_FIELD(struct rpc_operator_password, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_FIELD(struct rpc_operator_password, 2, password, CODEC_TEXT, RPC_PASSWORD_SIZE_MAX),

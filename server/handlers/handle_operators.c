@@ -218,6 +218,29 @@ struct status handle_operator_remove(struct call *call, const struct rpc_name *i
         "removed; each member refuses the certificate as soon as the change reaches it");
 }
 
+struct status handle_operator_role(struct call *call, const struct rpc_operator_role *in)
+{
+    struct operator_view user;
+    uint64_t role = ROLE_NONE;
+    if (!role_parse(in->role, &role)) {
+        return fail_as(STATUS_INVALID, CODED_USER_ROLE_INVALID());
+    }
+    if (role == ROLE_FEED ||
+        (!failed(store_operator(call->daemon->store, &call->arena, in->name, &user)) &&
+         user.role == ROLE_FEED)) {
+        return fail_as(STATUS_INVALID, CODED_FEED_ROLE_FIXED());
+    }
+    if (!store_takes(call->daemon->store, COMMAND_OPERATOR_ROLE)) {
+        return call_refuse(call, REFUSAL_LEVEL);
+    }
+    struct command command = {
+        .type = COMMAND_OPERATOR_ROLE,
+        .body.operator_role = {.name = in->name, .role = role},
+    };
+    return call_change(call, &command, "%.*s now has the role %.*s", SLICE_ARG(in->name),
+                       SLICE_ARG(in->role));
+}
+
 /* ---- Audit ---- */
 
 static bool is_audited(struct slice method)

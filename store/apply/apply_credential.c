@@ -214,6 +214,40 @@ enum refusal apply_operator_remove(struct apply *apply, const struct operator_re
     return REFUSAL_NONE;
 }
 
+static const struct codec_field operator_role_fields[] = {
+    CODEC_FIELD(struct operator_role, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_FIELD(struct operator_role, 2, role, CODEC_U64, STORE_ENUM_MAX),
+};
+COMMAND_CODEC(operator_role);
+
+static size_t count_admins(struct txn *txn)
+{
+    const struct codec_list all = rows_all(txn, TABLE_OPERATOR, &operator_row_codec);
+    const struct operator_view *users = all.items;
+    size_t count = 0;
+    for (size_t i = 0; i < all.count; i++) {
+        count += users[i].role == ROLE_ADMIN;
+    }
+    return count;
+}
+
+enum refusal apply_operator_role(struct apply *apply, const struct operator_role *change)
+{
+    struct operator_view row;
+    if (!row_get(apply->txn, TABLE_OPERATOR, change->name, &operator_row_codec, &row)) {
+        return REFUSAL_OPERATOR_UNKNOWN;
+    }
+    if (!is_role(apply, change->role) || change->role == ROLE_FEED || row.role == ROLE_FEED) {
+        return REFUSAL_FIELD;
+    }
+    if (row.role == ROLE_ADMIN && change->role != ROLE_ADMIN && count_admins(apply->txn) == 1) {
+        return REFUSAL_LAST_ADMIN;
+    }
+    row.role = change->role;
+    row_put(apply->txn, TABLE_OPERATOR, change->name, &operator_row_codec, &row);
+    return REFUSAL_NONE;
+}
+
 static const struct codec_field operator_password_fields[] = {
     CODEC_FIELD(struct operator_password, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_FIELD(struct operator_password, 2, hash, CODEC_BYTES, STORE_PASSWORD_HASH_SIZE_MAX),

@@ -87,6 +87,19 @@ static void print_export_pause(struct txn *txn, const struct command *command,
     print_text(out, slice_of(command->body.export_pause.paused ? "pause" : "resume"), "");
 }
 
+static void print_operator_role(struct txn *txn, const struct command *command,
+                                char out[AUDIT_TARGET_SIZE])
+{
+    static const char *const notes[] = {[ROLE_VIEWER] = " to viewer",
+                                        [ROLE_OPERATOR] = " to operator",
+                                        [ROLE_ADMIN] = " to admin",
+                                        [ROLE_HELPDESK] = " to helpdesk"};
+    const struct operator_role *change = &command->body.operator_role;
+    const char *note = change->role < sizeof notes / sizeof notes[0] ? notes[change->role] : NULL;
+    (void)txn;
+    print_text(out, change->name, note != NULL ? note : "");
+}
+
 static void print_entry_see(struct txn *txn, const struct command *command,
                             char out[AUDIT_TARGET_SIZE])
 {

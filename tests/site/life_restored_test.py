@@ -56,6 +56,7 @@ def test_old_snapshot(world: World) -> None:
     site.restore(snapshot, holder)
     old_node_is_refused(site, previous)
     has_words(holder.muster("cluster", "resume", "--yes", expect=REFUSED), "[level]")
+    has_words(holder.muster("user", "role", "anna", "viewer", expect=REFUSED), "[level]")
     # What is due is shown under the hold, too, because the older version would delete it.
     site.pass_hours(3 * 24)
     has_words(holder.muster("retention", "set", "mail", "1", "--yes"), "older than 1 day")

@@ -64,6 +64,7 @@ static const struct {
     {"credential_remove", "*", "deleted the API client *"},
     {"operator_put", "*", "added or updated the user *"},
     {"operator_password", "*", "set the password for *"},
+    {"operator_role", "*", "changed the role of *"},
     {"operator_remove", "*", "removed the user *"},
     {"alert_close", "alert *", "closed alert *"},
     {"release_ask", "*", "asked for a release to *"},

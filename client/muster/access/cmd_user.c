@@ -221,6 +221,12 @@ static int run_operator_remove(struct cli *cli)
     return cli_call(cli, RPC_OPERATOR_REMOVE, &name, NULL);
 }
 
+static int run_operator_role(struct cli *cli)
+{
+    const struct rpc_operator_role change = {cli_argument(cli, 0), cli_argument(cli, 1)};
+    return cli_call(cli, RPC_OPERATOR_ROLE, &change, NULL);
+}
+
 static int run_operator_password(struct cli *cli)
 {
     struct secret password = {0};
@@ -264,6 +270,13 @@ const struct cli_command user_commands[] = {
             CLI_FLAG("--revoke-tokens", "Also revoke the API tokens that the user created"),
             CLI_OPTION_YES),
         .run = run_operator_remove,
+    },
+    {
+        .words = "user role",
+        .arguments = {"NAME ROLE", 2, 2},
+        .summary = "Change a user's role to helpdesk, viewer, operator or admin",
+        .example = "muster user role eve operator",
+        .run = run_operator_role,
     },
     {
         .words = "user password",

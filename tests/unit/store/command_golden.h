@@ -265,6 +265,10 @@
 {{.type = COMMAND_ACTION_SETTLE,
   .body.action_settle = {.number = 7, .state = ACTION_UNKNOWN, .error = TEXT("lost")}},
     "015684010102a26d6503a56c6f63616c04a3776879830107020403a46c6f7374"},
+{{.type = COMMAND_OPERATOR_ROLE,
+  .body.operator_role = {
+      .name = TEXT("op"), .role = ROLE_ADMIN}},
+    "015d84010102a26d6503a56c6f63616c04a37768798201a26f700203"},
 {{.type = COMMAND_OPERATOR_PASSWORD,
   .body.operator_password = {
       .name = TEXT("op"), .hash = TEXT("h")}},

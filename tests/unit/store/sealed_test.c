@@ -414,6 +414,7 @@ static void live_cluster(struct life *life)
     STEP(life, OPERATOR_PUT,
          .operator_put = {slice_of("eve"), ROLE_VIEWER, check_of(1), .not_after_ms = 9000});
     STEP(life, OPERATOR_PASSWORD, .operator_password = {slice_of("eve"), check_of(3)});
+    STEP(life, OPERATOR_ROLE, .operator_role = {slice_of("eve"), ROLE_OPERATOR});
     STEP(life, OPERATOR_REMOVE, .operator_remove = {slice_of("eve")});
     STEP(life, OPERATOR_PUT, .operator_put = {slice_of("bob"), ROLE_ADMIN, check_of(2), 9000});
 }
