@@ -26,6 +26,10 @@ static const struct codec_field term_fields[] = {
     CODEC_OPTIONAL(struct rpc_dictionary_term, 3, type, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_dictionary_term, 4, value, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_dictionary_term, 5, expires_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_dictionary_term, 6, at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_dictionary_term, 7, by, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_dictionary_term, 8, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_dictionary_term, 9, case_id, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_dictionary_term_codec =
     CODEC(struct rpc_dictionary_term, "dictionary_term", term_fields);
@@ -107,6 +111,8 @@ const struct codec rpc_quarantine_copy_codec =
 static const struct codec_field headers_fields[] = {
     CODEC_FIELD(struct rpc_quarantine_headers, 1, headers, CODEC_TEXT, REMEDY_HEADERS_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_quarantine_headers, 2, cut, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_quarantine_headers, 3, message, CODEC_MESSAGE, 0,
+                          &rpc_quarantine_message_codec),
 };
 const struct codec rpc_quarantine_headers_codec =
     CODEC(struct rpc_quarantine_headers, "quarantine_headers", headers_fields);

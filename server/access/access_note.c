@@ -124,8 +124,18 @@ static void describe_quarantine(struct note *note, const void *params)
 static void describe_held_copy(struct note *note, const void *params)
 {
     const struct rpc_quarantine_copy *copy = params;
+    struct rpc_quarantine_headers shown = {0};
     describe_quarantine(note, &copy->search);
     add_number(note, "number", copy->id);
+    if (!decode_result(note, &rpc_quarantine_headers_codec, &shown)) {
+        return;
+    }
+    const struct slice *recipients = shown.message.recipients.items;
+    add(note, slice_of("from"), shown.message.sender);
+    for (size_t i = 0; i < shown.message.recipients.count; i++) {
+        add(note, slice_of("to"), recipients[i]);
+    }
+    note->is_incomplete = shown.message.recipient_count > shown.message.recipients.count;
 }
 
 static void describe_affected(struct note *note, const void *params)

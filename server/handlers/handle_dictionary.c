@@ -178,17 +178,45 @@ static void run_show(struct visit *visit)
     }
 }
 
-static struct status reply_with_expiries(struct showing *showing)
+/* `actions` has the newest first. An action of a release before 0.5.0 has no term id. */
+static void add_reason(struct showing *showing, size_t index, struct codec_list actions)
+{
+    struct rpc_dictionary_term *row = &showing->terms[index];
+    for (size_t i = 0; i < actions.count && showing->size <= SHOWN_SIZE_MAX; i++) {
+        const struct action_view *action = (const struct action_view *)actions.items + i;
+        if (action->remedy != REMEDY_LIST || !slice_equal(action->type, row->type)) {
+            continue;
+        }
+        if (slice_equal(action->term_id, showing->term_ids[index]) ||
+            slice_equal(action->value, row->value)) {
+            row->at_ms = action->at_ms;
+            row->by = action->actor;
+            row->reason = action->reason;
+            row->case_id = action->casebook;
+            showing->size += row->by.size + row->reason.size;
+            return;
+        }
+    }
+}
+
+static struct status reply_with_terms(struct showing *showing)
 {
     struct call *call = showing->call;
+    struct codec_list actions;
+    struct status status =
+        store_actions(call->daemon->store, &showing->arena, 0, STORE_ACTIONS_MAX, &actions);
+    if (failed(status)) {
+        return status;
+    }
     for (size_t i = 0; i < showing->view.terms.count; i++) {
         struct block_expiry expiry = {0};
-        const struct status status =
+        status =
             store_block_expiry(call->daemon->store, &showing->arena, showing->term_ids[i], &expiry);
         if (failed(status) && status.code != STATUS_NOT_FOUND) {
             return status;
         }
         showing->terms[i].expires_ms = expiry.expires_ms;
+        add_reason(showing, i, actions);
     }
     return call_reply(call, &showing->view);
 }
@@ -198,7 +226,7 @@ static void on_shown(struct visit *visit)
     struct showing *showing = (struct showing *)visit;
     struct call *call = showing->call;
     const bool can_reply = visit->has_run && (!failed(visit->status) || daemon_leads(call->daemon));
-    call_fail_if(call, can_reply ? reply_with_expiries(showing) : visit->status);
+    call_fail_if(call, can_reply ? reply_with_terms(showing) : visit->status);
     arena_release(&showing->arena);
     call_release(call);
 }

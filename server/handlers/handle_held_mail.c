@@ -302,8 +302,15 @@ static struct status pick_message(struct held_search *search)
 
 static struct status reply_headers(struct held_search *search, const struct quarantine_row *row)
 {
-    (void)row;
-    return call_reply(search->call, &search->visits[0].headers.shown);
+    struct call *call = search->call;
+    struct origins origins;
+    const struct status status = origins_load(call->daemon->store, &call->arena, &origins);
+    if (failed(status)) {
+        return status;
+    }
+    struct rpc_quarantine_headers view = search->visits[0].headers.shown;
+    view.message = show_message((struct found_row){row, &search->visits[0]}, &origins);
+    return call_reply(call, &view);
 }
 
 struct status handle_quarantine_headers(struct call *call, const struct rpc_quarantine_copy *in)

@@ -66,7 +66,8 @@ static struct rpc_quarantine_headers read_lines(struct slice text, struct arena 
         }
         is_line_ended |= is_break;
     }
-    struct rpc_quarantine_headers out = {slice_of(""), lines.size >= REMEDY_HEADERS_SIZE_MAX};
+    struct rpc_quarantine_headers out = {.headers = slice_of(""),
+                                         .cut = lines.size >= REMEDY_HEADERS_SIZE_MAX};
     if (lines.size > 0) {
         lines.size = slice_cut(buffer_slice(&lines), REMEDY_HEADERS_SIZE_MAX - 1).size;
         buffer_append(&lines, "\n", 1);

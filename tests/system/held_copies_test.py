@@ -135,6 +135,10 @@ def test_headers_are_shown_without_the_body(site: Site) -> None:
                     f"Subject: {SUBJECT}\nReply-To: <br><br>&lt; 請求 \ufffd[2J\ufffd\n")
     check(site.node.call("quarantine.headers", asked[3], 60)["cut"], "long headers are cut")
     wait_for("the access log", lambda: "to:u2@corp.example number:2" in str(site.node.call("access.list", {})), 60)
+    unnamed = {key: value for key, value in asked[1]["search"].items() if key not in ("sender", "recipient")}
+    site.node.call("quarantine.headers", {**asked[1], "search": unnamed}, 60)
+    people = f"appliance:{unnamed['appliance']} number:1 from:{SENDER} to:u1@corp.example"
+    wait_for("its people", lambda: people in str(site.node.call("access.list", {"text": "u1@corp.example"})), 60)
     for wrong in ({"id": 3}, {"id": 0}, {"generation": asked[1]["generation"] + 1}):
         with pytest.raises(RpcError):
             site.node.call("quarantine.headers", {**asked[1], **wrong}, 60)

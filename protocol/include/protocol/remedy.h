@@ -42,6 +42,11 @@ struct rpc_dictionary_term {
     struct slice value;
     /* 0: never. */
     uint64_t expires_ms;
+    /* These describe the newest block of the term. They are empty if that action is no longer kept. */
+    uint64_t at_ms;
+    struct slice by;
+    struct slice reason;
+    uint64_t case_id;
 };
 extern const struct codec rpc_dictionary_term_codec;
 
@@ -140,6 +145,8 @@ struct rpc_quarantine_headers {
     /* The sender wrote most of them. Each line ends in a line feed, the only control character. */
     struct slice headers;
     bool cut;
+    /* The copy, as quarantine.search shows it. */
+    struct rpc_quarantine_message message;
 };
 extern const struct codec rpc_quarantine_headers_codec;
 
