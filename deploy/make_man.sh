@@ -31,8 +31,12 @@ write_page() { # Name of the page; its summary, or nothing for the first sentenc
     printf '%s\n' "$text" | gzip -9n >"$folder/$1.$section.gz"
 }
 
+full_help() {
+    if [ "$name" = muster ]; then "$program" help all; else "$program" --help; fi
+}
+
 write_command_pages() { # Prints their examples, which the program's own page shows, too.
-    "$program" --help | sed -nE -e 's/$/ /' -e 's/^  muster (([a-z-]+ )+).*/\1/p' | while read -r words; do
+    full_help | sed -nE -e 's/$/ /' -e 's/^  muster (([a-z-]+ )+).*/\1/p' | while read -r words; do
         # shellcheck disable=SC2086  # Each word is an argument.
         help=$("$program" $words --help)
         write_page "$(echo "$name $words" | tr ' ' -)" '' "$help"
@@ -43,6 +47,6 @@ write_command_pages() { # Prints their examples, which the program's own page sh
 rm -rf "$folder"
 mkdir -p "$folder"
 examples=$(write_command_pages)
-help=$("$program" --help)
+help=$(full_help)
 write_page "$name" "$summary" "$help
 $examples"
