@@ -182,9 +182,10 @@ static json_t *operation_of(struct description *description, enum rpc_method met
     for (char *dot = strchr(id, '.'); dot != NULL; dot = strchr(dot, '.')) {
         *dot = '_';
     }
-    return json_pack("{s:s,s:[s%],s:s,s:s++,s:{s:b,s:o},s:{s:{s:s,s:o},s:{s:s}}}", "operationId",
+    return json_pack("{s:s,s:[s%],s:s,s:s+++,s:{s:b,s:o},s:{s:{s:s,s:o},s:{s:s}}}", "operationId",
                      id, "tags", row->name, group_size, "summary", row->summary, "description",
                      "Role: ", rpc_role_name(row->role),
+                     rpc_role_allows(RPC_ROLE_HELPDESK, method) ? " or helpdesk" : "",
                      row->needs_password ? ". It needs a password, so a token cannot call it."
                                          : ".",
                      "requestBody", "required", true, "content",

@@ -91,6 +91,7 @@ def fields(viewer: Script, person: Browser) -> None:
 def description(admin: Script) -> None:
     """Every method is called. Answers may not have undescribed fields here, though a later release's may."""
     document = Browser(admin.address).ask("GET", "/api/v1/openapi.json")[2]
+    assert document["paths"]["/api/v1/call/release.ask"]["post"]["description"] == "Role: operator or helpdesk."
     for schema in document["components"]["schemas"].values():
         jsonschema.Draft202012Validator.check_schema(schema)
         schema["additionalProperties"] = False

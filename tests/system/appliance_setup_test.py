@@ -275,7 +275,7 @@ def test_a_check_names_what_is_lacking(site: Site) -> None:
     site.reset(*member[:2], **clustered)
     contains(site.needs(EXIT_UNSURE)[of_urls], "unsure", "--machine")
     contains(site.muster("dictionary", "add", "evil.example", *ACT), "completed", "--machine")
-    contains(site.muster("dictionary", "show", "esa"), "@evil[.]example$")
+    contains(site.muster("dictionary", "show", "esa", "-o", "wide"), "@evil[.]example$")
     site.reset(absent=[""], quarantined=[], quarantines=None)
     check_equal("quarantines that show nothing", [one[:6] for one in site.needs(EXIT_UNSURE).values()],
                 ["unsure"] * 2)

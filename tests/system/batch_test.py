@@ -307,6 +307,8 @@ def test_a_block_expires(world: World, node: Node) -> None:
     node.muster("dictionary", "add", "http://ann@evil.example/a#ann", "--expires", "90d", *ACT)
     (shown,) = node.call("dictionary.show", {"name": "esa"})["terms"]
     assert shown["expires_ms"] / 1000 - time.time() == pytest.approx(90 * 86400, abs=600)
+    assert shown["reason"] == "phishing"
+    assert node.muster("dictionary", "show", "esa").split()[:4] == ["DICTIONARY", "VALUE", "EXPIRES", "REASON"]
     node.muster("dictionary", "add", "http://evil.example/a", *ACT)
     assert "expires_ms" not in node.call("dictionary.show", {"name": "esa"})["terms"][0]
 

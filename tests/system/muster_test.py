@@ -464,12 +464,13 @@ def test_waiting_for_registrations_and_joins(c: Checker, folder: str) -> None:
 
 def test_help_slips_and_widths(c: Checker) -> None:
     """For who types: groups first, the nearest word, the error last, and tables that fit."""
-    for arguments in (["help"], ["-h"], ["help", "cluster"], ["--help"]):
+    for arguments in (["help"], ["-h"], ["help", "cluster"], ["help", "all"]):
         ran = c.run("help: " + " ".join(arguments), arguments, out=["muster cluster"])
         check_equal("lines that are too long", [line for line in ran.stdout.splitlines() if len(line) > 80], [])
     c.run("help for one command", ["help", "cluster", "join"], out=["--token-file"])
     c.run("-h after a command", ["cluster", "join", "-h"], out=["--token-file"])
     for typed, meant in (("recrods search", "records"), ("cluster jion", "cluster join"),
+                         ("block", "dictionary add"), ("backup", "snapshot save"),
                          ("cluster token crate", "cluster token create")):
         c.run("a slip: " + typed, typed.split(), code=2, err=[f"did you mean: muster {meant}\n"])
     ran = c.run("no such command", ["cluster", "nonsense"], code=2)

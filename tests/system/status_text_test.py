@@ -62,7 +62,8 @@ def test_help_and_former_names(c: Checker) -> None:
 
     grouped = c.run("by task", ["help"], out=["their logs.\n\nForm a cluster", "\nInvestigate\n", "\nRepair\n"],
                     not_out=["\nOther\n"]).stdout
-    listed = c.run("all commands", ["--help"], not_out=["muster operator", "muster appliance add"]).stdout
+    listed = c.run("all commands", ["help", "all"], not_out=["muster operator", "muster appliance add"]).stdout
+    check_equal("the option", c.run("--help", ["--help"]).stdout, grouped)
     check_equal("each group once", sorted(first_words(grouped)), sorted(set(first_words(listed))))
     for former, present in (("operator add", "user add"), ("operator password", "user password"),
                             ("appliance access", "appliance login list"), ("appliance add", "appliance login add"),

@@ -161,7 +161,7 @@ void cli_help_groups(FILE *out)
         }
     }
     (void)fprintf(
-        out, "\nTo list the commands of a group: muster help cluster\n"
+        out, "\nTo list the commands of a group: muster help cluster (or: muster help all)\n"
              "To read the manual, choose Help in the web interface, or open /manual/ there.\n");
 }
 
@@ -199,7 +199,15 @@ static size_t distance(const char *left, const char *right, size_t right_size)
     return row[right_size];
 }
 
-void cli_help_guess(const char *words, const char *typed, char out[CLI_HELP_WORD_SIZE])
+/* Words that people try first, and the commands that they mean. */
+static const char *const meanings[][2] = {
+    {"backup", "snapshot save"},
+    {"block", "dictionary add"},
+    {"blocklist", "dictionary show"},
+    {"unblock", "dictionary remove"},
+};
+
+static void guess_by_spelling(const char *words, const char *typed, char out[CLI_HELP_WORD_SIZE])
 {
     size_t size = strlen(words);
     size_t nearest = FAR;
@@ -222,4 +230,15 @@ void cli_help_guess(const char *words, const char *typed, char out[CLI_HELP_WORD
             (void)snprintf(out, CLI_HELP_WORD_SIZE, "%s", next);
         }
     }
+}
+
+void cli_help_guess(const char *words, const char *typed, char out[CLI_HELP_WORD_SIZE])
+{
+    for (size_t i = 0; words[0] == '\0' && i < sizeof meanings / sizeof meanings[0]; i++) {
+        if (strcmp(typed, meanings[i][0]) == 0) {
+            (void)snprintf(out, CLI_HELP_WORD_SIZE, "%s", meanings[i][1]);
+            return;
+        }
+    }
+    guess_by_spelling(words, typed, out);
 }

@@ -455,6 +455,17 @@ static int add_row(struct libscols_table *table, const struct codec *codec, cons
     return error;
 }
 
+void output_hide(const struct cli *cli, const char *field, struct column *columns, size_t *count)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < *count; i++) {
+        if (cli->csv || cli->wide || strcmp(columns[i].field, field) != 0) {
+            columns[kept++] = columns[i];
+        }
+    }
+    *count = kept;
+}
+
 int output_list(const struct cli *cli, const struct codec *codec, const struct codec_list *list,
                 const struct column *columns, size_t column_count, const char *otherwise)
 {

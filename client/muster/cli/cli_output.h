@@ -28,6 +28,9 @@ struct column {
 int output_list(const struct cli *cli, const struct codec *codec, const struct codec_list *list,
                 const struct column *columns, size_t column_count, const char *otherwise);
 
+/* Takes the column of a field out of `columns`, except with -o csv and -o wide. */
+void output_hide(const struct cli *cli, const char *field, struct column *columns, size_t *count);
+
 /* More rows of a CSV file that output_list() began. */
 int output_csv_rows(const struct codec *codec, const struct codec_list *list,
                     const struct column *columns, size_t column_count);

@@ -121,8 +121,8 @@ struct word_search {
     struct cli *cli;
     char words[WORDS_SIZE];
     bool help;
-    bool by_word; /* `muster help` or -h: the groups, not all commands. */
-    int next;     /* argv index after the last word. */
+    bool lists_all; /* `muster help all` lists the commands instead of their groups. */
+    int next;       /* argv index after the last word. */
 };
 
 static bool begins_a_command(const char *words)
@@ -184,7 +184,11 @@ static error_t take_word(struct word_search *search, const char *word, struct ar
 {
     size_t used = strlen(search->words);
     if (used == 0 && !search->help && strcmp(word, "help") == 0) {
-        search->help = search->by_word = true;
+        search->help = true;
+        return 0;
+    }
+    if (used == 0 && search->help && strcmp(word, "all") == 0) {
+        search->lists_all = true;
         return 0;
     }
     int size = snprintf(search->words + used, sizeof(search->words) - used, "%s%s",
@@ -212,7 +216,7 @@ static error_t parse_word(int key, char *value, struct argp_state *state)
     switch (key) {
     case ARGP_KEY_INIT: state->child_inputs[0] = search->cli; return 0;
     case ARGP_KEY_ARG: return take_word(search, value, state);
-    case 'h': search->help = search->by_word = true; return 0;
+    case 'h':
     case KEY_HELP: search->help = true; return 0;
     case KEY_VERSION: (void)printf("muster %s\n", MUSTER_VERSION); exit(0);
     default: return ARGP_ERR_UNKNOWN;
@@ -242,7 +246,7 @@ static int find_words(struct cli *cli, int argc, char **argv)
         read_arguments(cli, 2, words, 1);
     }
     if (search.help) {
-        print_help(search.words, search.by_word && search.words[0] == '\0');
+        print_help(search.words, !search.lists_all && search.words[0] == '\0');
     }
     if (error != 0 || cli->command == NULL) {
         if (search.words[0] == '\0') {

@@ -155,21 +155,38 @@ static int run_dictionary_remove(struct cli *cli)
     return change_dictionary(cli, RPC_DICTIONARY_REMOVE, 0);
 }
 
-static int run_dictionary_show(struct cli *cli)
+static int list_terms(const struct cli *cli, struct codec_list terms)
 {
-    static const struct column columns[] = {
+    struct column columns[] = {
         {"DICTIONARY", "dictionary", COLUMN_TEXT},
         {"VALUE", "value", COLUMN_TEXT},
         {"TERM", "term", COLUMN_TEXT},
         {"EXPIRES", "expires_ms", COLUMN_TIME},
+        {"REASON", "reason", COLUMN_TEXT},
     };
+    /* CSV keeps its released columns, which lack the last. */
+    size_t count = sizeof columns / sizeof columns[0] - cli->csv;
+    const struct rpc_dictionary_term *rows = terms.items;
+    /* An entry that muster did not write has only its term. */
+    bool needs_terms = false;
+    for (size_t i = 0; i < terms.count; i++) {
+        needs_terms |= rows[i].value.size == 0;
+    }
+    if (!needs_terms) {
+        output_hide(cli, "term", columns, &count);
+    }
+    return output_list(cli, &rpc_dictionary_term_codec, &terms, columns, count,
+                       "Nothing is listed.");
+}
+
+static int run_dictionary_show(struct cli *cli)
+{
     const struct rpc_name params = {cli_argument(cli, 0)};
     struct rpc_dictionary_terms terms = {0};
     int exit_code = remedy_call(cli, RPC_DICTIONARY_SHOW, &params, &terms);
     if (exit_code == 0 && !output_json(cli, &rpc_dictionary_terms_codec, &terms, &exit_code) &&
         (terms.terms.count > 0 || terms.faults.count == 0)) {
-        exit_code = output_list(cli, &rpc_dictionary_term_codec, &terms.terms, columns,
-                                sizeof columns / sizeof columns[0], "Nothing is listed.");
+        exit_code = list_terms(cli, terms.terms);
     }
     if (terms.more) {
         (void)fprintf(stderr, "There are more terms: see the gateway's own pages.\n");

@@ -339,11 +339,16 @@ static int list_top(struct cli *cli, const struct rpc_top_query *query, const st
                                              sizeof(struct top_row), fields);
     const struct rpc_top_value *values = top->values.items;
     struct top_row *rows = arena_alloc(&cli->arena, top->values.count, sizeof *rows);
+    bool has_names = false;
     for (size_t i = 0; i < top->values.count; i++) {
         rows[i] = make_top_row(cli, values[i], top->exact);
+        has_names |= values[i].label.size > 0;
     }
     struct column columns[CODEC_FIELDS_MAX];
     memcpy(columns, given, count * sizeof *columns);
+    if (!has_names) {
+        output_hide(cli, "label", columns, &count);
+    }
     if (cli->csv) {
         columns[count++] = (struct column){"RANKING", "ranking", COLUMN_TEXT};
     }
@@ -366,12 +371,8 @@ static void explain_shares(const struct cli *cli, const struct rpc_top *top, boo
 {
     const struct rpc_top_value *values = top->values.items;
     if (cli->terminal && !cli->csv && top->values.count > 0 && values[0].total != 0) {
-        (void)puts(
-            is_web
-                ? "A share is of the row's requests in the chosen period and appliances."
-                : "A share is of the row's mail in the chosen period, appliances and direction.\n"
-                  "A search by TLS, From domain, DMARC, SPF or DKIM counts only mail whose log "
-                  "tells of that.");
+        (void)printf("A share is of the row's %s, not of all that the search finds.\n",
+                     is_web ? "requests" : "mail");
     }
 }
 
