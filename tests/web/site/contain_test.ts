@@ -173,5 +173,11 @@ test('indicators: JSON is sent uncut, without a sample that would not fit', asyn
     await page.getByRole('button', { name: 'Look up indicators' }).click();
     await page.getByLabel('File of indicators').setInputFiles({ name: 'a.json', mimeType: 'text/plain', buffer });
     await page.getByText('Seen: 1 of 2 indicators.').waitFor();
+    await site.willChange();
+    await page.getByRole('button', { name: 'Add a watch' }).click();
+    await page.getByLabel('Name').fill('bulletin');
+    await page.keyboard.press('Enter');
+    await page.getByText('The watch was added.').waitFor();
+    assert.equal((await site.call<{ watches: { indicators: number }[] }>('watch.list')).watches[0]?.indicators, 2);
   });
 });

@@ -7,6 +7,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { dropNotes, takeNotes } from '../live/notes';
 import { readAnywhere } from '../live/reply';
+import { AddWatch } from '../pages/alerts';
 import { TimeMenu } from '../pages/time_menu';
 import { Button, Problem } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -15,6 +16,7 @@ import { type Range, rangeOf } from '../show/range';
 import { address } from '../show/route';
 import { Moment } from '../show/time';
 import { CallError } from '../wire/call';
+import { mayCall } from '../wire/session';
 import { code, type IndicatorRow } from '../wire/types';
 import { number, t } from '../words/words';
 import { add } from './current';
@@ -32,6 +34,7 @@ const PROSE =
   /^(description|comment|data|payload_bin|external_references|kill_chain_phases|extensions|object_marking_refs|created|created_by_ref|modified|valid_from|uuid|timestamp|category|distribution|\w+_id|x_\w+|Tag|Galaxy|RelatedEvent|Sighting|EventReport)$/;
 
 interface Lookup {
+  list: string;
   rows: IndicatorRow[];
   unreadCount: number;
   unread: string[];
@@ -83,7 +86,7 @@ function documentOf(list: string): string | undefined {
 async function lookUp(list: string, range: Range | undefined, show: (found: Lookup) => boolean): Promise<void> {
   const period = range && { since: range.from, until: new Date(Date.parse(range.until) - 1).toISOString() };
   const rows = new Map<string, IndicatorRow>();
-  const found: Lookup = { rows: [], unreadCount: 0, unread: [], isDone: false };
+  const found: Lookup = { list, rows: [], unreadCount: 0, unread: [], isDone: false };
   const document = documentOf(list);
   for (let at = 0, layout = 0; show({ ...found }) && !found.isDone; ) {
     const text = list.slice(at, at + PART).replace(/[\ud800-\udbff]$/, '');
@@ -148,8 +151,9 @@ function Hits({ rows, range }: { rows: IndicatorRow[]; range: Range | undefined 
   );
 }
 
-function Found({ of: { rows, unread, unreadCount, isDone }, range }: { of: Lookup; range: Range | undefined }) {
+function Found({ of: { list, rows, unread, unreadCount, isDone }, range }: { of: Lookup; range: Range | undefined }) {
   const [shownCount, setShownCount] = useState(SHOWN_MAX);
+  const [watching, setWatching] = useState(false);
   const listed = rows
     .filter(row => isHit(row) || row.at_least)
     .sort((a, b) => (b.last_seen ?? '').localeCompare(a.last_seen ?? ''));
@@ -158,7 +162,7 @@ function Found({ of: { rows, unread, unreadCount, isDone }, range }: { of: Looku
   return (
     <>
       <div class="foot grid tighter">
-        <p class="row" role="status">
+        <p class="row wrap" role="status">
           {isDone
             ? t(rows.length > 0 ? 'indicators_seen' : 'indicators_none', { hits: hits.length, n: rows.length })
             : t('indicators_busy', { n: rows.length })}
@@ -167,7 +171,13 @@ function Found({ of: { rows, unread, unreadCount, isDone }, range }: { of: Looku
               {t('add_n_to_case', { n: observables.length })}
             </Button>
           )}
+          {isDone && rows.length > 0 && mayCall('watch.add') && (
+            <Button kind="link" does="watch.add" onPress={() => setWatching(true)}>
+              {t('watch_add')}
+            </Button>
+          )}
         </p>
+        {watching && <AddWatch list={documentOf(list) ?? list} onClose={() => setWatching(false)} />}
         {unreadCount > 0 && (
           <details>
             <summary class="danger">{t('indicators_unread', { n: unreadCount })}</summary>

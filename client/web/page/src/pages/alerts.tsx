@@ -134,12 +134,12 @@ function AlertRow({ alert, confirm }: { alert: Alert; confirm: (act: RecordAct) 
   );
 }
 
-function AddWatch({ onClose }: { onClose: () => void }) {
+export function AddWatch({ list = '', onClose }: { list?: string; onClose: () => void }) {
   const id = useId();
   const [name, setName] = useState('');
-  const [kind, setKind] = useState('search');
+  const [kind, setKind] = useState(list ? 'list' : 'search');
   const [search, setSearch] = useState('');
-  const [indicators, setIndicators] = useState('');
+  const [indicators, setIndicators] = useState(list);
   const [chosen, choose] = useState('');
   const cases = useReply('case.list', { limit: 1000 }).value?.cases.filter(one => !one.closed) ?? [];
   const caseId = chosen || (cases[0]?.id ?? '');
