@@ -169,6 +169,7 @@ async function collect(): Promise<void> {
   await look();
   await pivot(second);
   await press('add_to_new');
+  await page.locator('.launch', { hasText: '1' }).click();
   await casebook.getByText(second).waitFor();
   await pivot(first);
   await dialog.getByRole('button', { name: text('add_to_new') }).waitFor();

@@ -21,6 +21,8 @@ export async function contain(): Promise<void> {
   await site.muster(['case', 'contain', DOMAIN, '--reason', 'Payroll phishing', '--yes']);
 }
 
+export const containAndClose = () => contain().then(() => site.muster(['case', 'close', '1']));
+
 export async function openPlan(page: Page) {
   await dropFile(page, reportedMail());
   await page.getByRole('button', { name: /Contain the campaign|封じ込め/ }).click();

@@ -41,6 +41,8 @@ for (const { name: by, press, write } of hands) {
       await press(page.getByRole('button', { name: `Pivot menu for ${SENDING}` }).first());
       await press(page.getByRole('button', { name: 'Add to current case' }));
       const casebook = page.getByRole('complementary', { name: 'Casebook' });
+      assert.equal(await casebook.count(), 0);
+      await press(page.locator('.launch'));
       await casebook.getByText(SENDING).waitFor();
       const link = casebook.getByRole('link', { name: 'Investigate this case' });
       assert.match((await link.getAttribute('href')) ?? '', /^https:\/\/[\w.]+\.cisco\.com\/investigate\?/);
@@ -105,6 +107,7 @@ test('casebook: the pivot menu of a row opens with Shift+F10, works by letters, 
 test('casebook: an observable is dragged onto the casebook', async () => {
   await withCase(REPORT, async page => {
     const row = page.locator('.obs', { hasText: SENDING }).first();
+    await page.locator('.launch').click();
     await row.dragTo(page.getByRole('complementary', { name: 'Casebook' }));
     await page.getByText('Added 1 observable to “Invoice phishing”.').waitFor();
   });
@@ -113,6 +116,7 @@ test('casebook: an observable is dragged onto the casebook', async () => {
 test('casebook: an observable is dragged onto the closed casebook', async () => {
   await withCase(REPORT, async page => {
     const casebook = page.getByRole('complementary', { name: 'Casebook' });
+    await page.locator('.launch').click();
     await casebook.getByRole('textbox').press('Escape');
     await page.locator('.obs', { hasText: SENDING }).first().dragTo(page.locator('.launch'));
     await page.getByText('Added 1 observable to “Invoice phishing”.').waitFor();

@@ -103,6 +103,7 @@ for (const { name: by, press, write } of hands) {
   test(`cloud: casebook and pivot menu are made to work from the Casebook button, by ${by}`, async () => {
     await site.willChange({ connected: false });
     await site.cloud('/clients', { id: 'client-1', password: 'right', region: 'nam', scopes: SCOPES });
+    await site.cloud('/modules', { verdicts: { 'mailer.pay-roll.example': [2] } });
     await site.visit({ at: 'reports' }, async page => {
       await press(page.getByRole('button', { name: 'Casebook' }));
       await write(page.getByLabel('Client ID'), 'client-1');

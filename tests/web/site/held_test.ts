@@ -66,7 +66,7 @@ test('held: a held message is deleted from its details, and released from the li
     assert.deepEqual(await gone('deleted'), [13]);
 
     await page.getByRole('link', { name: 'Quarantines' }).click();
-    await page.getByRole('region', { name: 'Newest' }).waitFor();
+    await page.getByRole('link', { name: 'All held and waiting mail' }).click();
     await rowOf(page, 'Wanted').getByRole('link').press('Shift+F10');
     await page.getByRole('button', { name: 'Release from quarantine: Policy' }).click();
     await confirm(page);

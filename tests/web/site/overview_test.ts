@@ -60,6 +60,10 @@ test('overview: each day stands beside the same hours a week before, and its fig
     }
     const delivered = await countOf(`${mailIn(start('12-16'), until)} AND ${DELIVERED}`);
     await page.getByRole('link', { name: `Threats delivered since yesterday ${delivered}`, exact: true }).waitFor();
+    const waiting = await countOf(
+      `${mailIn(until - 3 * 86_400_000, until)} AND id IN (SELECT record FROM recipients WHERE result = 'pending')`,
+    );
+    await page.getByRole('link', { name: `${waiting} messages are waiting for delivery`, exact: true }).waitFor();
     await atRest(page);
     await checkLinks(page.locator('.days a, .card:first-child a'));
   });

@@ -25,7 +25,7 @@ test('people: who has no password is told how to get one, and a wrong one is ref
   });
 });
 
-test('people: a user is added, and can sign in', async () => {
+test('people: a user is added, gets another role, and can sign in', async () => {
   await site.willChange();
   await site.visit({ at: 'people' }, async page => {
     await page.getByRole('button', { name: 'Add a user' }).click();
@@ -34,6 +34,11 @@ test('people: a user is added, and can sign in', async () => {
     await page.getByRole('button', { name: 'Add', exact: true }).click();
     await page.getByText('night shift can now sign in.').waitFor();
     await page.getByRole('cell', { name: 'night shift', exact: true }).waitFor();
+    await page.getByRole('row', { name: 'night shift' }).getByRole('button').click();
+    await page.getByRole('menuitem', { name: 'Change role' }).click();
+    await page.locator('dialog select').selectOption('operator');
+    await page.getByRole('button', { name: 'Save' }).click();
+    await page.getByRole('row', { name: 'night shift Operator' }).waitFor();
   });
   await site.visit({ who: 'night shift' }, page =>
     page.getByRole('button', { name: /settings for night shift/ }).waitFor(),

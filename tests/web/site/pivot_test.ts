@@ -93,6 +93,7 @@ test('pivot: no verdict is asked for on a mail address in the casebook', async (
     await page.getByRole('button', { name: 'Set as current case' }).click();
     await page.getByText('your current case').waitFor();
     await page.getByRole('link', { name: 'Reports' }).click();
+    await page.locator('.launch').click();
     await page.locator('.casebook').getByText('eve@free.example').waitFor();
     await page.locator('.casebook .v.malicious').first().waitFor();
     assert.doesNotMatch(JSON.stringify(site.calls('pivot.verdicts')), /eve@/);

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { atRest, hands } from '../hands';
-import { blocklists, DOMAIN, heldCopies, LINK, SENDER } from './campaign';
+import { blocklists, contain, DOMAIN, heldCopies, LINK, SENDER } from './campaign';
 import { site } from './site';
 
 const BLOCK = 'Block on the gateways';
@@ -79,10 +79,33 @@ for (const [report, value, dictionary, days] of [
   });
 }
 
+test('remedy: the blocklist says why, until when and where not, and unblocks', async () => {
+  await contain();
+  await site.muster(['dictionary', 'add', 'bulk.example', '--expires', '30d', '--reason', 'Too much', '--yes']);
+  await site.appliance('mx2', { dictionaries: { machine: { muster_senders: ['^by hand$'], muster_urls: [] } } });
+  await site.appliance('mx3', { denied: ['config'] });
+  await site.visit({ at: 'blocklist', who: 'analyst' }, async page => {
+    const row = (name: string) => page.getByRole('row', { name });
+    await page.getByText('mx3 was not read').first().waitFor();
+    assert.match(await row(LINK).innerText(), /Payroll phishing.*Case 1/s);
+    assert.match(await row('bulk.example').innerText(), /Not blocked on mx2\s+Too much.*16.*2027/s);
+    assert.match(await row('by hand').innerText(), /Entered on the gateway\s+Never\s*$/);
+    await site.appliance('mx3', { denied: [] });
+    await row('bulk.example').getByRole('button', { name: 'Unblock' }).click();
+    await page.getByLabel('Reason').fill('a mistake');
+    await page.keyboard.press('Enter');
+    await page.getByText('Removed from the blocklist').waitFor();
+    await page.keyboard.press('Escape');
+    await page.locator('td', { hasText: 'bulk.example' }).waitFor({ state: 'detached' });
+    assert.doesNotMatch(`${await blocklists('muster_senders')}`, /bulk/);
+  });
+});
+
 test('remedy: nothing is offered to a viewer, or without REST access', async () => {
   const offersNothing = (who: string) =>
     site.visit({ at: 'quarantines', who }, async page => {
       await page.locator('table').first().waitFor();
+      assert.equal(await page.getByRole('link', { name: 'Blocklist' }).count(), who === 'viewer' ? 0 : 1);
       assert.equal(await page.getByRole('button', { name: 'Ask the gateways' }).count(), 0);
     });
   await offersNothing('viewer');

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { groupKeys } from '../../../client/web/page/src/pages/search_key';
 import { until } from '../browser';
 import { atRest, hands } from '../hands';
-import { DOMAIN } from './campaign';
+import { containAndClose, DOMAIN, SENDER, SUBJECT, truePeople } from './campaign';
 import { cellsOf, checkLinks, checkTotals, countOf, mailIn, start } from './figures';
 import { site } from './site';
 
@@ -137,6 +137,31 @@ for (const [language, share] of [
     });
   });
 }
+
+test('reports: the chosen week is printed, with the people of its cases and the time to containment', async () => {
+  await containAndClose();
+  const people = await truePeople();
+  const count = (said: string) => `${people.filter(one => one[1] === said).length}`;
+  const [first] = await site.truth<{ at: number }>('SELECT min(at_ms) AS at FROM records WHERE sender = ?', SENDER);
+  const minutes = (site.now() - (first?.at ?? 0)) / 60_000;
+  await site.visit({ at: 'reports?last=168', who: 'viewer' }, async page => {
+    const printed = await page.evaluateHandle(() => {
+      const cells: unknown[] = [];
+      window.print = () =>
+        cells.push(...[...document.querySelectorAll('[aria-label="Cases closed"] td')].map(one => one.textContent));
+      return cells;
+    });
+    await page.getByRole('button', { name: 'Print', exact: true }).click();
+    await until('it is printed', async () => (await printed.jsonValue()).length > 0);
+    await page.getByRole('button', { name: 'Time Last 7 days' }).waitFor();
+    assert.deepEqual((await printed.jsonValue()).slice(0, 4), [
+      SUBJECT,
+      count('Received it'),
+      count('Clicked, and reached the site'),
+      `${Math.floor(minutes / 60)} h`,
+    ]);
+  });
+});
 
 test('reports: a bookmark of the last hours moves on, and one with two times stays', async () => {
   const begun = site.now();

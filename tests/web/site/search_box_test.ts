@@ -102,6 +102,20 @@ test('search box: a new search keeps the period, and Down leads to its first row
   });
 });
 
+test('search box: a new search drops the times of a link, and keeps those that were chosen', async () => {
+  await site.visit({ ...MESSAGES, at: 'messages?from=2026-12-17T10:00Z&until=2026-12-17T10:12Z' }, async page => {
+    const search = async (text: string, period: string) => {
+      await boxOf(page).fill(text);
+      await page.keyboard.press('Enter');
+      await page.locator('.chip', { hasText: text }).waitFor();
+      await page.getByRole('button', { name: `Time ${period}` }).click();
+    };
+    await search('pay-roll.example', 'Any time');
+    await page.getByRole('menuitemradio', { name: 'Yesterday' }).click();
+    await search('larkfield.example', 'Yesterday');
+  });
+});
+
 test('search box: a refusal or a note links to what was meant, and is not tried again', async () => {
   for (const [q, says, name, next] of [
     ['to:ann -tls:none', 'Did you mean tls_in: or tls_out:?', 'tls_out:', 'to:ann -tls_out:none'],

@@ -10,7 +10,7 @@ import type { Page } from 'playwright-core';
 import { findings } from '../axe';
 import { atRest } from '../hands';
 import { variants } from '../variants';
-import { contain, openPlan } from './campaign';
+import { contain, containAndClose, openPlan } from './campaign';
 import { askForReleases, searchAtDesk } from './desk';
 import { layoutFaults } from './layout';
 import { site, type Visit } from './site';
@@ -33,7 +33,7 @@ const views: Record<string, View> = {
   senders: { at: 'reports/senders', waits: 'table' },
   'web-report': { at: 'reports/web', waits: 'table' },
   partners: { at: 'reports/partners?last=168', waits: 'table' },
-  month: { at: 'reports/month', waits: 'table' },
+  month: { at: 'reports/month?last=168', waits: 'table', prepare: containAndClose },
   cloud: { at: 'cloud', waits: '.kv' },
   members: { at: 'system/members', waits: 'table' },
   appliances: { at: 'system/appliances', waits: '.entries table' },
@@ -48,7 +48,10 @@ const views: Record<string, View> = {
 
   messages: { at: 'messages', waits: 'table' },
   requests: { at: 'messages?direction=web', waits: 'table' },
-  attachments: { at: 'messages?q=extension:docm size:>10KB', waits: 'table' },
+  attachments: {
+    at: 'messages?q=pay-roll.example or 198.51.100.77 or a@b.example or extension:docm size:>10KB',
+    waits: 'table',
+  },
   suggestions: { at: 'messages?q=tls:none', waits: '.note', act: page => page.locator('#find').fill('re') },
   filter: { at: 'messages?q=4002 -to:ann', waits: '.offers', act: page => page.locator('.bar > .quiet').click() },
   message: { at: 'messages?q=pay-roll.example result:quarantined', waits: 'table', act: openFirstRow },
@@ -62,6 +65,7 @@ const views: Record<string, View> = {
   containment: { at: 'triage', waits: 'h2', act: openPlan },
   pivot: { at: 'reports/senders', waits: 'table', menu: 'button.pivot' },
   quarantines: { at: 'quarantines', waits: 'table' },
+  blocklist: { at: 'blocklist', waits: 'table', prepare: contain },
   cases: { at: 'cases', waits: 'table', prepare: contain },
   case: { at: 'cases/1', waits: 'table.fixed', prepare: contain, act: page => page.click('main summary') },
   'case-report': { at: 'cases/1?view=report', waits: 'table', prepare: contain },

@@ -11,7 +11,9 @@ import { HelpdeskPage } from './pages/helpdesk';
 import { SignIn } from './pages/sign_in';
 import { withholdComposingKeys } from './show/composition';
 import { refine, route } from './show/route';
-import { findSession, session, signIn } from './wire/session';
+import { findSession, followRole, session, signIn } from './wire/session';
+
+const ROLE_CHECK_MS = 60_000;
 
 function Page() {
   if (session.value?.role === 'helpdesk') {
@@ -39,6 +41,7 @@ effect(() => {
     beginEvents();
   }
 });
+setInterval(followRole, ROLE_CHECK_MS);
 withholdComposingKeys();
 /* A second link differs only behind the #, which loads no page. */
 addEventListener('hashchange', () => route.value.query.invitation && location.reload());

@@ -3,9 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { computed, signal } from '@preact/signals';
+import { signal } from '@preact/signals';
 import { attempt, tell } from '../show/notice';
-import { route } from '../show/route';
 import { clock, fullDay } from '../show/time';
 import { call } from '../wire/call';
 import type { Case, CaseChange, Observable } from '../wire/types';
@@ -17,13 +16,9 @@ const CALL_MAX = 100;
 /* undefined: not known yet; null: there is none. */
 export const current = signal<Case | null | undefined>(undefined);
 
-/* Reports have room for the current case; elsewhere, or without one, the casebook opens when asked for. */
-const widgetAsked = signal<boolean | null>(null);
-export const widgetOpen = computed(
-  () => widgetAsked.value ?? (Boolean(current.value) && route.value.page === 'reports' && innerWidth > 1180),
-);
+export const widgetOpen = signal(false);
 export const openWidget = (open: boolean) => {
-  widgetAsked.value = open;
+  widgetOpen.value = open;
 };
 export const choosingCase = signal<Observable[] | null>(null);
 export const askingForClient = signal(false);

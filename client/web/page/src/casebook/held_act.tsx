@@ -232,13 +232,16 @@ export function ActOnRecord({ of, onClose }: { of: RecordAct; onClose: () => voi
   }, []);
   /* The rest of the dialog calls the gateway by the name of its entry, and a node on it may have another. */
   const entry = useRestEntries().find(one => isSame(one.serial, record.serial));
+  /* What a sure copy shows is not repeated. Any other must be compared with the record. */
+  const sure = found && 'search' in found && found.isSure ? found.message : undefined;
+  const sender = (name: string, text?: string) =>
+    text && !isSame(text, sure?.sender) && [<br />, `${name}: `, <Foreign text={text} />];
   const about = (
     <>
-      {messageName(record, entry && plain(entry.name))}, <Moment at={record.start} />:{' '}
-      <Foreign text={record.subject} max={255} />
-      <br />
-      {t('remedy_envelope')}: <Foreign text={record.sender || '<>'} />
-      {record.from && [<br />, `${t('key_header_from')}: `, <Foreign text={record.from} />]}
+      {messageName(record, entry && plain(entry.name))}
+      {!sure && [', ', <Moment at={record.start} />, ': ', <Foreign text={record.subject} max={255} />]}
+      {sender(t('remedy_envelope'), record.sender || '<>')}
+      {sender(t('key_header_from'), record.from)}
     </>
   );
   if (found && 'search' in found) {

@@ -45,7 +45,7 @@ function missing(verdict: Partial<Verdict> | undefined): string {
   }
 }
 
-export function VerdictMark({ of, brief }: { of: Observable; brief?: boolean }) {
+export function VerdictMark({ of, brief, hidden }: { of: Observable; brief?: boolean; hidden?: boolean }) {
   const box = useRef<HTMLSpanElement>(null);
   const verdict = verdictOf(of).value;
   useEffect(() => (box.current ? watch(box.current, of) : undefined), [of.type, of.value]);
@@ -59,6 +59,10 @@ export function VerdictMark({ of, brief }: { of: Observable; brief?: boolean }) 
         –
       </span>
     );
+  }
+  if (hidden) {
+    /* It still asks for the verdict. */
+    return <span ref={box} />;
   }
   if (!verdict?.disposition) {
     const why = missing(verdict);

@@ -28,7 +28,8 @@ export function useRestEntries(): Entry[] {
 }
 
 /* The names of those that have dictionaries. */
-export const useGateways = () => useRestEntries().flatMap(entry => (entry.management ? [] : entry.name));
+export const gatewaysOf = (entries: Entry[]) => entries.flatMap(one => (one.rest && !one.management ? one.name : []));
+export const useGateways = () => gatewaysOf(useRestEntries());
 
 export const listingTitle = (listing: string) => word('remedy', listing);
 

@@ -51,7 +51,7 @@ function targetOf({ action, target = '' }: Access): string {
 }
 
 function Entry({ of }: { of: Access }) {
-  const target = targetOf(of);
+  const target = targetOf(of).replaceAll(/[\t\r\n]+/g, ' ');
   const actor = of.actor === 'cloud' ? t('the_cloud') : actorName(of.actor ?? '');
   return (
     <tr>

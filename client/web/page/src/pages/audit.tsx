@@ -27,13 +27,17 @@ interface Filter {
   actor?: string;
 }
 
+/* A response action has the line of its request. The page adds its outcome at a gateway only if that is no success. */
+const isRoutine = ({ command, target = '', outcome }: AuditLine) =>
+  outcome === 'done' && auditSentence(command, target)[0] === 'remedy_settle';
+
 /* The method tells the oldest first; what is newest stands at the end of its last page. */
 async function newestFirst(filter: Filter): Promise<{ lines: AuditLine[]; more: boolean }> {
   let lines: AuditLine[] = [];
   let after = 0;
   for (let page = 0; page < PAGES_MAX; page++) {
     const answer = await read('audit.list', { ...filter, after, limit: PAGE });
-    lines = lines.concat(answer.lines ?? []);
+    lines = lines.concat(answer.lines?.filter(line => !isRoutine(line)) ?? []);
     after = answer.next ?? 0;
     if (!after) {
       break;

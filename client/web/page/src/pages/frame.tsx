@@ -19,12 +19,13 @@ import { Reason } from '../show/reason';
 import { address, go, type Page, refine, route } from '../show/route';
 import { choose, language, type Theme, theme } from '../show/settings';
 import { looking, slow } from '../wire/call';
-import { atLeast, exists, here, role, session, signOut } from '../wire/session';
+import { atLeast, exists, here, mayCall, role, session, signOut } from '../wire/session';
 import type { Method } from '../wire/types';
 import { number, t, word } from '../words/words';
 import { Alerts } from './alerts';
 import { NotStoring } from './appliances';
 import { AuditPage } from './audit';
+import { BlocklistPage } from './blocklist';
 import { CasePage } from './case';
 import { CasesPage } from './cases';
 import { CloudPage } from './cloud';
@@ -56,6 +57,7 @@ const pages: Record<Page, PageView> = {
   messages: { icon: 'mail', show: () => <MessagesPage />, asks: 'records.search', casebook: true },
   triage: { icon: 'tray', show: () => <TriagePage />, asks: 'report.triage', casebook: true },
   quarantines: { icon: 'stop', show: () => <QuarantinesPage />, asks: 'report.held' },
+  blocklist: { icon: 'shield', show: () => <BlocklistPage />, asks: 'dictionary.show' },
   cases: {
     icon: 'book',
     show: () => (route.value.id ? <CasePage key={route.value.id} id={route.value.id} /> : <CasesPage />),
@@ -73,7 +75,7 @@ const startPages = { helpdesk: 'messages', viewer: 'messages', operator: 'report
 /* The page that the URL names, or else the start page of the person's role. */
 function pageNow(): Page {
   const wanted = route.value.page || startPages[role.value];
-  return exists(pages[wanted].asks) ? wanted : 'messages';
+  return mayCall(pages[wanted].asks) ? wanted : 'messages';
 }
 
 /* The URL always names the page that is shown. */
@@ -134,7 +136,7 @@ function Pages() {
     </a>
   );
   const names = (Object.keys(pages) as Page[]).filter(
-    page => exists(pages[page].asks) && (!pages[page].admin || atLeast('admin')),
+    page => mayCall(pages[page].asks) && (!pages[page].admin || atLeast('admin')),
   );
   return (
     <nav class="pages" aria-label={t('pages')}>

@@ -8,21 +8,12 @@ import { byName, cluster } from '../live/cluster';
 import { useReply } from '../live/reply';
 import { Button, Dialog, Field, Menu } from '../show/controls';
 import { attempt, tell } from '../show/notice';
-import { Moment } from '../show/time';
+import { Moment, span } from '../show/time';
 import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
 import type { ClusterStatus, Member } from '../wire/types';
 import { number, t, word } from '../words/words';
 import { Hosts } from './hosts';
-
-function span(ms: number): string {
-  const minutes = Math.floor(ms / 60_000);
-  return minutes < 1
-    ? t('span_s', { n: Math.round(ms / 1000) })
-    : minutes < 120
-      ? t('span_min', { n: minutes })
-      : t('span_h', { n: Math.floor(minutes / 60) });
-}
 
 function State({ member }: { member: Member }) {
   /* A leader knows nothing of the contact before its election. */

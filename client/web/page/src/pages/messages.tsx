@@ -335,7 +335,7 @@ export function MessagesPage() {
           {open && <Message key={query.open} of={open} onClose={() => refine({ open: undefined })} />}
         </div>
       )}
-      {reply.value && !reply.value.more && <Reach />}
+      {reply.value && !reply.value.more && records.length === 0 && <Reach />}
     </>
   );
 }

@@ -10,7 +10,7 @@ import { apiClient, apiClients, cluster } from '../live/cluster';
 import { silent } from '../live/events';
 import { readAnywhere, useAnswer, useReply, useSideReply } from '../live/reply';
 import { Foreign } from '../show/foreign';
-import { minute } from '../show/range';
+import { minute, wholeHours } from '../show/range';
 import { address } from '../show/route';
 import { clock, Moment } from '../show/time';
 import { atLeast, exists } from '../wire/session';
@@ -24,8 +24,14 @@ import { NoMail } from './mail_flow';
 import { between, midnight, weekBefore } from './periods';
 import { Count, deliveredThreats, Totals } from './report_figures';
 import { type Counted, checked, deliveredOf, messages, scopeOf, totalOf, useFlow, type View } from './report_view';
+import { searchOf } from './search_key';
 
 const MINUTE_MS = 60_000;
+
+/* By default a gateway gives up after three days, so older mail waits only in a log that lacks its end. */
+const QUEUE_HOURS = 72;
+/* Each count is a line of the access log. */
+const QUEUE_GAP_MS = 10 * MINUTE_MS;
 
 /* What fits into one screen. An alert takes two lines. */
 const ROWS_SHOWN = 5;
@@ -225,6 +231,14 @@ function Mail() {
   );
 }
 
+function Delayed() {
+  const query = { q: 'result:pending', direction: 'mail', ...wholeHours(QUEUE_HOURS) };
+  const count = () => readAnywhere('report.count', searchOf(query, { ...query, last: undefined }));
+  const n = useAnswer(exists('report.count') ? `delayed ${query.from}` : null, count, ['export'], QUEUE_GAP_MS).value
+    ?.count;
+  return n ? <a href={address('messages', '', query)}>{t('n_delayed', { n })}</a> : null;
+}
+
 export function OverviewPage() {
   const reply = useReply('cluster.status', {}, ['cluster', 'registration', 'export']);
   const status = reply.value ?? cluster.value;
@@ -233,9 +247,11 @@ export function OverviewPage() {
   }
   return (
     <div class="overview">
-      <div class="head">
+      <div class="head wrap">
         <h1>{t('page_overview')}</h1>
         <Freshness reply={reply} age={status.freshness.stale ? status.freshness.age_ms : 0} />
+        <span class="sp" />
+        <Delayed />
       </div>
       <Failed reply={reply} />
       <Health status={status} isOld={Boolean(reply.error) || silent.value} />

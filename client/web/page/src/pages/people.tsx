@@ -10,7 +10,7 @@ import { Foreign } from '../show/foreign';
 import { tell } from '../show/notice';
 import { Moment } from '../show/time';
 import { call } from '../wire/call';
-import { session } from '../wire/session';
+import { exists, followRole, session } from '../wire/session';
 import type { Operator } from '../wire/types';
 import { storedText } from '../words/stored';
 import { t, word } from '../words/words';
@@ -20,6 +20,34 @@ import { Failed, Freshness } from './freshness';
 
 const PASSWORD_MIN = 12;
 const roles = ['helpdesk', 'viewer', 'operator', 'admin'];
+
+function RoleField({ value, onValue }: { value: string; onValue: (role: string) => void }) {
+  return (
+    <Select
+      name={t('role')}
+      value={value}
+      onValue={onValue}
+      choices={roles.map(one => [one, `${word('role', one)}: ${word('may', one)}`])}
+    />
+  );
+}
+
+function NewRole({ of: { name, role: before }, onClose }: { of: Operator; onClose: () => void }) {
+  const [role, setRole] = useState<string>(before);
+  const save = () => call('operator.role', { name, role }).then(followRole);
+  return (
+    <Dialog
+      title={t('new_role_for', { name })}
+      about={t('new_role_about')}
+      ok={t('save')}
+      does="operator.role"
+      onOk={save}
+      onClose={onClose}
+    >
+      <RoleField value={role} onValue={setRole} />
+    </Dialog>
+  );
+}
 
 function Add({ onDone, onClose }: { onDone: () => void; onClose: () => void }) {
   const [name, setName] = useState('');
@@ -48,12 +76,7 @@ function Add({ onDone, onClose }: { onDone: () => void; onClose: () => void }) {
         required
         help={t('password_rule')}
       />
-      <Select
-        name={t('role')}
-        value={role}
-        onValue={setRole}
-        choices={roles.map(one => [one, `${word('role', one)}: ${word('may', one)}`])}
-      />
+      <RoleField value={role} onValue={setRole} />
     </Dialog>
   );
 }
@@ -146,7 +169,7 @@ function Sessions() {
   ) : null;
 }
 
-type Asked = { what: 'add' } | { what: 'password' | 'remove'; name: string } | null;
+type Asked = { what: 'add' } | { what: 'role'; of: Operator } | { what: 'password' | 'remove'; name: string } | null;
 
 export function PeoplePage() {
   const reply = useReply('operator.list', {}, ['cluster']);
@@ -202,6 +225,9 @@ export function PeoplePage() {
                       label={t('actions_for', { name: one.name })}
                       choices={[
                         { name: t('new_password'), act: () => ask({ what: 'password', name: one.name }) },
+                        ...(exists('operator.role') && roles.includes(one.role)
+                          ? [{ name: t('new_role'), act: () => ask({ what: 'role', of: one }) }]
+                          : []),
                         {
                           name: <span class="danger">{t('remove_menu')}</span>,
                           act: () => ask({ what: 'remove', name: one.name }),
@@ -223,6 +249,7 @@ export function PeoplePage() {
       </div>
       {asked?.what === 'add' && <Add onDone={again} onClose={close} />}
       {asked?.what === 'password' && <NewPassword name={asked.name} onClose={close} />}
+      {asked?.what === 'role' && <NewRole of={asked.of} onClose={close} />}
       {asked?.what === 'remove' && <Remove name={asked.name} onDone={again} onClose={close} />}
     </>
   );

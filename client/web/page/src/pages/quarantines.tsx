@@ -1,19 +1,13 @@
-/*
- * Quarantines: what is held, where, why and since when, and the mail that waits for delivery.
- *
- * SPDX-License-Identifier: Apache-2.0
- */
-import { MessageButton } from '../casebook/message_menu';
 import { noteTaker } from '../live/notes';
-import { readAnywhere, useAnswer, useSideReply } from '../live/reply';
+import { readAnywhere, useAnswer } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
-import { rangeOf } from '../show/range';
+import { periodOf, rangeOf } from '../show/range';
 import { withFullStop } from '../show/reason';
 import { address, route } from '../show/route';
 import { Moment } from '../show/time';
 import { exists } from '../wire/session';
-import type { AnswerNote, HeldPlace, Search, StoredRecord } from '../wire/types';
+import type { AnswerNote, HeldPlace, Search } from '../wire/types';
 import { codedText } from '../words/coded';
 import { number, t } from '../words/words';
 import { Failed } from './freshness';
@@ -22,16 +16,14 @@ import { whyOf } from './result_text';
 import { searchOf } from './search_key';
 import { TimeMenu } from './time_menu';
 
-const NEWEST = 25;
 const HELD = 'result:quarantined or pending';
 
 /* Every answer has this note where quarantines are central. It explains a figure, and warns of nothing. */
 const CENTRAL = 'held_centrally';
 
 /* The messages of a search text, in the page's period. */
-function messages(q: string, open?: number): string {
-  const { from, until } = route.value.query;
-  return address('messages', '', { q, from, until, open: open ? String(open) : undefined });
+function messages(q: string): string {
+  return address('messages', '', { q, ...periodOf(route.value.query) });
 }
 
 function Reasons({ of }: { of: HeldPlace }) {
@@ -102,70 +94,6 @@ function Places({ places, waiting, foot }: { places: HeldPlace[]; waiting?: bool
   );
 }
 
-function HeldRow({ of }: { of: StoredRecord }) {
-  const { record, results, sequence } = of;
-  const result = results?.find(one => ['quarantined', 'pending'].includes(one.disposition));
-  const [first, ...others] = result?.recipients ?? [];
-  return (
-    <tr>
-      <td>
-        <a href={messages(HELD, sequence)}>
-          <Moment at={record.start} />
-        </a>
-      </td>
-      <td class="cut">
-        <Foreign text={record.sender || record.sender_ip} />
-      </td>
-      <td class="cut">
-        <Foreign text={first} />
-        {others.length > 0 && <span class="dim"> +{number(others.length)}</span>}
-      </td>
-      <td class="cut lead">
-        <Foreign text={record.subject} />
-      </td>
-      <td class="trail">
-        <div class="obs">
-          <span class="val sp">
-            <span class="tag">
-              {result?.disposition === 'pending' ? t('outcome_pending') : <Foreign text={result?.quarantine || '?'} />}
-            </span>{' '}
-            <span class="hide">{whyOf(result ?? {})}</span>
-          </span>
-          <MessageButton of={of} />
-        </div>
-      </td>
-    </tr>
-  );
-}
-
-function Newest({ records }: { records: StoredRecord[] }) {
-  return (
-    <section class="panel" aria-label={t('held_newest')}>
-      <header>
-        <h2>{t('held_newest')}</h2>
-        <span class="sp" />
-        <a href={messages(HELD)}>{t('held_all')}</a>
-      </header>
-      <table class="fixed slim">
-        <thead>
-          <tr>
-            <th class="w-l">{t('time')}</th>
-            <th>{t('from')}</th>
-            <th>{t('to')}</th>
-            <th>{t('subject')}</th>
-            <th class="w-24">{t('held_why')}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {records.map(one => (
-            <HeldRow key={one.sequence} of={one} />
-          ))}
-        </tbody>
-      </table>
-    </section>
-  );
-}
-
 function useHeld(search: Search) {
   return useAnswer(exists('report.held') ? `report.held ${JSON.stringify(search)}` : null, async () => {
     const takeNotes = noteTaker();
@@ -180,29 +108,26 @@ export function QuarantinesPage() {
   const range = rangeOf();
   const reply = useHeld(searchOf({}, range));
   const central = reply.value?.freshness?.notes?.find(note => note.code === CENTRAL);
-  const newest = useSideReply('records.search', { ...searchOf({ q: HELD }, rangeOf()), limit: NEWEST });
   const places = reply.value?.places ?? [];
-  const records = newest.value?.records ?? [];
   return (
     <>
       <div class="head">
         <h1>{t('page_quarantines')}</h1>
-        <Button
-          kind="quiet"
-          icon="refresh"
-          label={t('look_again')}
-          onPress={() => Promise.all([reply.again(), newest.again()])}
-        />
+        <Button kind="quiet" icon="refresh" label={t('look_again')} onPress={reply.again} />
         <span class="sp" />
         <TimeMenu range={range} any />
       </div>
-      <Failed reply={reply.error ? reply : newest} />
+      <Failed reply={reply} />
       <HeldNow
         key={`${query.quarantine} ${query.recipient}`}
         known={places.flatMap(one => (one.disposition === 'quarantined' && one.place) || [])}
       />
       {reply.value && [<Places places={places} foot={central} />, <Places places={places} waiting />]}
-      {records.length > 0 && <Newest records={records} />}
+      {places.length > 0 && (
+        <p class="gap">
+          <a href={messages(HELD)}>{t('held_all')}</a>
+        </p>
+      )}
     </>
   );
 }

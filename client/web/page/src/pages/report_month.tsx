@@ -5,24 +5,21 @@
  */
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import { useSideReply } from '../live/reply';
 import { Button, Menu } from '../show/controls';
-import { Foreign } from '../show/foreign';
-import { minute, rangeOf } from '../show/range';
+import { minute, type Range, rangeOf } from '../show/range';
 import { address, go, route } from '../show/route';
-import { day, monthName } from '../show/time';
+import { monthName } from '../show/time';
 import { exists } from '../wire/session';
 import type { Time } from '../wire/types';
-import { number, t } from '../words/words';
-import { Failed } from './freshness';
+import { t } from '../words/words';
 import { MailFlow } from './mail_flow';
 import { endsOf, monthOf, type Period } from './periods';
+import { ClosedCases } from './report_cases';
 import type { FlowReply } from './report_view';
+import { nameOf } from './time_menu';
 import { PartnerLists, type Report, TopList } from './top_list';
 
 const MONTHS_OFFERED = 13;
-const CASES_MAX = 1000;
-const CASES_SHOWN = 10;
 
 const wantsPrint = signal(false);
 
@@ -36,36 +33,41 @@ export function chosenMonth(oldest?: Time): Period {
   return oldest && Date.parse(oldest) >= Date.parse(last.until) ? monthOf(minute.value) : last;
 }
 
-export function monthAddress(month: Period): string {
+export const isWholeMonth = (period: Period) => `${endsOf(period)}` === `${endsOf(monthOf(Date.parse(period.from)))}`;
+
+/* Without a month, the report keeps the period that is chosen. */
+export function monthAddress(month?: Period): string {
   const { query } = route.value;
   const kept = query.direction === 'web' ? {} : query;
-  return address('reports', 'month', { ...kept, last: undefined, ...month });
+  return address('reports', 'month', month ? { ...kept, last: undefined, ...month } : kept);
 }
 
-export function MonthMenu({ month }: { month: Period }) {
+export function MonthMenu({ range }: { range: Range }) {
   const months = Array.from({ length: MONTHS_OFFERED }, (_, back) => monthOf(minute.value, -back));
   return (
     <Menu
       label={t('time')}
       choices={months.map(one => ({
         name: monthName(one.from),
-        chosen: one.from === month.from,
+        chosen: `${endsOf(one)}` === `${endsOf(range)}`,
         act: () => go(monthAddress(one)),
       }))}
     >
-      {monthName(month.from)}
+      {isWholeMonth(range) ? monthName(range.from) : nameOf(range)}
     </Menu>
   );
 }
 
+/* It prints the chosen period, or else the month. */
 export function PrintButton({ month }: { month: Period }) {
+  const chosen = rangeOf();
   const press = () => {
-    go(monthAddress(month), { replace: route.value.id === 'month' });
+    go(monthAddress(chosen ? undefined : month), { replace: route.value.id === 'month' });
     wantsPrint.value = true;
   };
   return (
     <Button icon="print" aria-disabled={wantsPrint.value} onPress={press}>
-      {t('print_month', { month: monthName(month.from) })}
+      {chosen && !isWholeMonth(chosen) ? t('case_report_print') : t('print_month', { month: monthName(month.from) })}
     </Button>
   );
 }
@@ -90,51 +92,6 @@ function usePrinting(): void {
       wantsPrint.value = false;
     };
   }, [wantsPrint.value]);
-}
-
-function ClosedCases({ view, comparison }: Report) {
-  const reply = useSideReply('case.list', { limit: CASES_MAX }, ['cases']);
-  const closedIn = (period: Period) => {
-    const [from, until] = endsOf(period);
-    return (
-      reply.value?.cases.filter(({ closed }) => closed && Date.parse(closed) >= from && Date.parse(closed) < until) ??
-      []
-    );
-  };
-  const countIn = (period: Period) => number(closedIn(period).length) + (reply.value?.more ? '+' : '');
-  const cases = closedIn(view);
-  return (
-    <section class="panel" aria-label={t('closed_cases')} aria-busy={!reply.value && !reply.error}>
-      <header>
-        <h2>{t('closed_cases')}</h2>
-        {reply.value && <b>{countIn(view)}</b>}
-        <span class="sp" />
-        {reply.value && comparison.period && (
-          <span class="dim">
-            {t('period_before')} {countIn(comparison.period)}
-          </span>
-        )}
-      </header>
-      <Failed reply={reply} />
-      {cases.length > 0 && (
-        <table class="slim">
-          <tbody>
-            {cases.slice(0, CASES_SHOWN).map(one => (
-              <tr key={one.id}>
-                <td>
-                  <a href={address('cases', one.id)}>
-                    <Foreign text={one.title} />
-                  </a>
-                </td>
-                <td class="num dim nowrap">{day(one.closed ?? '')}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
-      {cases.length > CASES_SHOWN && <p class="help foot">{t('top_cut', { n: CASES_SHOWN })}</p>}
-    </section>
-  );
 }
 
 export function MonthReport({ flow, ...report }: Report & { flow: FlowReply }) {

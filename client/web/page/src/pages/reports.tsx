@@ -17,7 +17,7 @@ import { Freshness } from './freshness';
 import { MailFlow } from './mail_flow';
 import { Chip, GroupMenu, useHasWeb } from './messages';
 import { periodBefore } from './periods';
-import { chosenMonth, MonthMenu, MonthReport, monthAddress, PrintButton } from './report_month';
+import { chosenMonth, isWholeMonth, MonthMenu, MonthReport, monthAddress, PrintButton } from './report_month';
 import { type FlowReply, isSearched, useFlow, type View } from './report_view';
 import { SearchForm } from './search_box';
 import { addressKey, criteriaOf, groupKeys, type Key } from './search_key';
@@ -186,7 +186,7 @@ function Choices({ view, flow }: { view: View; flow: Flow | undefined }) {
 export function ReportsPage() {
   const { id, query } = route.value;
   const isMonth = id === 'month';
-  const range = isMonth ? { ...chosenMonth(), last: undefined } : (rangeOf(24) as Range);
+  const range = isMonth ? (rangeOf() ?? { ...chosenMonth(), last: undefined }) : (rangeOf(24) as Range);
   const direction = id === 'web' ? 'web' : (query.direction ?? 'both');
   const view: View = {
     ...range,
@@ -202,11 +202,11 @@ export function ReportsPage() {
   return (
     <>
       <div class="head less wrap">
-        <h1>{t(isMonth ? 'tab_month' : 'page_reports')}</h1>
+        <h1>{t(isMonth && isWholeMonth(range) ? 'tab_month' : 'page_reports')}</h1>
         {cluster.value?.quorum === false && <Freshness reply={status} age={cluster.value.freshness.age_ms} />}
         <span class="sp" />
         <Choices view={view} flow={flow.value} />
-        {isMonth ? <MonthMenu month={month} /> : <TimeMenu range={range} />}
+        {isMonth ? <MonthMenu range={range} /> : <TimeMenu range={range} />}
         <PrintButton month={month} />
       </div>
       <p class="paper under">

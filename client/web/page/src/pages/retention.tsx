@@ -213,7 +213,7 @@ export function RetentionPanel() {
   );
 }
 
-/* Below a search: what it could not have found in the cluster. */
+/* Below an empty search: what it could not have found in the cluster. */
 export function Reach() {
   const retention = useRetention().value;
   const kinds = retention?.kinds.filter(one => one.records > 0) ?? [];

@@ -9,7 +9,7 @@ import { read, useReply } from '../live/reply';
 import { Button, Dialog, Field, Select } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { Icon } from '../show/icon';
-import { periodOf } from '../show/range';
+import { isFromLink, markChosen, periodOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
 import { call } from '../wire/call';
 import { exists } from '../wire/session';
@@ -21,11 +21,13 @@ import { SearchInput } from './search_input';
 import { addressKeyOfText, commonFields, criterion, queryOfText, textKeys } from './search_key';
 import { fieldName, knownValues } from './search_suggest';
 
-/* A new search keeps the period of the one before it, unless its text names another. */
-function queryOf(text: string) {
+/* A new search keeps a period that the user chose for the one before it, unless its text names another. */
+function openSearch(text: string, more: Query = {}): void {
   const { page, query } = route.value;
   const typed = queryOfText(text, Date.now());
-  return { ...(page === 'messages' && !typed.from ? periodOf(query) : {}), ...typed } as Query;
+  const period = page === 'messages' && !typed.from && !isFromLink() ? periodOf(query) : {};
+  go(address('messages', '', { ...period, ...typed, ...more }));
+  markChosen();
 }
 
 export function SearchBox() {
@@ -35,13 +37,12 @@ export function SearchBox() {
   const q = text.trim();
   const search = (typed: string) => {
     if (typed.trim() || shown) {
-      const query = queryOf(typed.trim());
-      setText(query.q ?? '');
-      go(address('messages', '', query));
+      openSearch(typed.trim());
+      setText(route.value.query.q ?? '');
     }
   };
   const showPeople = () => {
-    go(address('messages', '', { ...queryOf(q), view: 'affected' }));
+    openSearch(q, { view: 'affected' });
     document.getElementById('main')?.focus(); /* The button is about to go. */
   };
   return (
@@ -72,7 +73,7 @@ export function SearchBox() {
 export function TermChip({ term: { values, excludes, without } }: { term: Term }) {
   const first = values[0]?.key ?? '';
   return (
-    <span class="chip">
+    <span class={values.length > 1 ? 'chip several' : 'chip'}>
       {excludes && <span class="tag">{t('search_not')}</span>}
       {values.map(({ key, value }, at) => [
         at > 0 && <span class="dim">{t('search_or')}</span>,

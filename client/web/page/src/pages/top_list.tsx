@@ -5,7 +5,7 @@
  */
 import type { ComponentChildren } from 'preact';
 import { FieldValue, observableOf, VerdictMark } from '../casebook/observable';
-import { quotaUntil } from '../casebook/verdicts';
+import { quotaUntil, verdictOf } from '../casebook/verdicts';
 import { applianceName, has } from '../live/cluster';
 import { noteTaker } from '../live/notes';
 import { readAnywhere } from '../live/reply';
@@ -140,13 +140,20 @@ function Rows({ top: { values, view }, before, kind, by = 'threats', ratesOf, ve
   };
   const figures: Figure[] = web ? ['blocked', 'messages'] : ['threats', 'delivered', 'messages'];
   const others = ratesOf ? [] : figures.filter(figure => figure !== by);
+  const observable = (one: TopValue) => observableOf(kind, one.value) as Observable;
+  const isJudged =
+    verdicts && values.some(one => (verdictOf(observable(one)).value?.disposition || 'unknown') !== 'unknown');
   const most = Math.max(...values.map(one => one[by]), 1);
   return (
     <table class="slim">
       <thead>
         <tr>
           <th>{word('key', addressKey(kind))}</th>
-          {verdicts && <th class="screen">{t('verdict')}</th>}
+          {verdicts && (
+            <th class="screen">
+              <span class={isJudged ? undefined : 'unseen'}>{t('verdict')}</span>
+            </th>
+          )}
           <th class="num" colSpan={2}>
             {names[by]}
           </th>
@@ -165,7 +172,7 @@ function Rows({ top: { values, view }, before, kind, by = 'threats', ratesOf, ve
             </td>
             {verdicts && (
               <td class="screen">
-                <VerdictMark of={observableOf(kind, one.value) as Observable} />
+                <VerdictMark of={observable(one)} hidden={!isJudged} />
               </td>
             )}
             <td class="meter">

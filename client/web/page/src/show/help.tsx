@@ -28,6 +28,7 @@ const guides = {
   messages: { en: 'guides/trace-message.html', parts: { affected: 'reference/affected.html' } },
   triage: { en: 'guides/investigate-phishing.html' },
   quarantines: { en: 'guides/quarantines.html' },
+  blocklist: { en: 'guides/block-sender.html' },
   cases: {
     en: 'guides/contain-campaign.html',
     parts: {
@@ -37,9 +38,9 @@ const guides = {
     },
   },
   system: {
-    en: 'guides/replace-host.html',
+    en: 'reference/cluster.html',
     parts: {
-      members: 'guides/replace-host.html',
+      members: 'reference/cluster.html',
       appliances: 'guides/connect-esa.html',
       domains: 'reference/pivot.html#your-own-domains',
       retention: 'guides/retention.html',

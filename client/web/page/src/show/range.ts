@@ -6,7 +6,7 @@
  */
 import { computed } from '@preact/signals';
 import { now } from '../live/now';
-import { type Query, refine, route } from './route';
+import { type Query, type Route, refine, route } from './route';
 
 const HOUR_MS = 3_600_000;
 
@@ -52,12 +52,23 @@ export function wholeHours(hours: number): Pick<Range, 'from' | 'until'> {
 /* The part of an address that names its span. */
 export const periodOf = ({ from, until, last }: Query) => ({ from, until, last });
 
+/* The two times that the user last chose, and on which page. Any others came with a link. */
+let chosen = '';
+const spanKey = ({ page, query }: Route) => `${page} ${query.from} ${query.until}`;
+
+export function markChosen(): void {
+  chosen = spanKey(route.value);
+}
+
+export const isFromLink = () => Boolean(route.value.query.from) && chosen !== spanKey(route.value);
+
 export function chooseLast(hours: number | undefined): void {
   refine({ ...periodOf({}), last: hours?.toString() });
 }
 
 export function chooseSpan(from: Date, until: Date): void {
   refine(periodOf({ from: text(from.getTime()), until: text(until.getTime()) }));
+  markChosen();
 }
 
 /* Whole days and months of the browser's calendar. */

@@ -13,6 +13,7 @@ export const pages = [
   'messages',
   'triage',
   'quarantines',
+  'blocklist',
   'cases',
   'system',
   'cloud',

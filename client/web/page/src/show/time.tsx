@@ -102,6 +102,15 @@ export function whole(at: Date | string): string {
   return formatted(new Date(at), { dateStyle: 'full', timeStyle: 'long' });
 }
 
+export function span(ms: number): string {
+  const minutes = Math.floor(ms / 60_000);
+  return minutes < 1
+    ? t('span_s', { n: Math.round(ms / 1000) })
+    : minutes < 120
+      ? t('span_min', { n: minutes })
+      : t('span_h', { n: Math.floor(minutes / 60) });
+}
+
 export function ago(at: Date | string | number): string {
   const seconds = Math.max(0, Math.round((now.value - new Date(at).getTime()) / 1000));
   if (seconds < 60) {

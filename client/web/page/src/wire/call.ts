@@ -47,6 +47,7 @@ const patience: Partial<Record<Method, number>> = {
   'report.indicators': 30_000,
   'dictionary.add': 65_000,
   'dictionary.remove': 65_000,
+  'dictionary.show': 65_000,
   'quarantine.search': 65_000,
   'quarantine.headers': 65_000,
   'quarantine.release': 65_000,

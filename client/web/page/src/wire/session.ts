@@ -62,6 +62,16 @@ export async function findSession(): Promise<void> {
   }
 }
 
+/* The node applies a new role at once. The page begins anew, and so forgets what the former role could read. */
+export async function followRole(): Promise<void> {
+  if (session.value && !session.value.proxy) {
+    const present = (await request('GET', 'session').catch(() => null)) as Session | null;
+    if (present && present.role !== role.value) {
+      location.reload();
+    }
+  }
+}
+
 export async function signIn(name: string, password: string): Promise<void> {
   session.value = (await request('POST', 'session', { name, password })) as Session;
 }

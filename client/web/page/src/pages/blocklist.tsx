@@ -1,0 +1,149 @@
+/*
+ * The blocklist as the gateways have it now: what is blocked, why and until when.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useState } from 'preact/hooks';
+import { gatewaysOf, kindName, ListOnGateways } from '../casebook/remedy';
+import { useAnswer, useReply } from '../live/reply';
+import { Button } from '../show/controls';
+import { Foreign, plain } from '../show/foreign';
+import { failure } from '../show/notice';
+import { address } from '../show/route';
+import { day, fullDay } from '../show/time';
+import { call } from '../wire/call';
+import type { DictionaryTerm, Observable } from '../wire/types';
+import { actorName } from '../words/audit_text';
+import { outcomeText } from '../words/trouble';
+import { t } from '../words/words';
+import { Failed } from './freshness';
+
+const SHOWN_MAX = 200;
+
+/* `lacks` says why the terms are not all that the gateway has. */
+async function readGateway(name: string): Promise<{ name: string; terms: DictionaryTerm[]; lacks: string[] }> {
+  const appliance = plain(name);
+  try {
+    const { terms = [], faults = [], more } = await call('dictionary.show', { name }, { reads: true });
+    const lacks = faults.map(one => t('held_unread', { appliance, what: outcomeText(one.what, one.what_coded) }));
+    return { name, terms, lacks: more ? [...lacks, t('blocklist_cut', { appliance })] : lacks };
+  } catch (error) {
+    return { name, terms: [], lacks: [t('held_unread', { appliance, what: failure(error)?.text ?? '' })] };
+  }
+}
+
+type Block = DictionaryTerm & { missingOn: string[] };
+
+const keyOf = (one: DictionaryTerm) => `${one.dictionary} ${one.value || one.term}`;
+
+async function readBlocklist(names: string[]) {
+  const gateways = await Promise.all(names.map(readGateway));
+  const whole = gateways.filter(one => one.lacks.length === 0).map(one => one.name);
+  const blocks = new Map<string, Block>();
+  for (const { name, terms } of gateways) {
+    for (const term of terms) {
+      const missingOn = (blocks.get(keyOf(term))?.missingOn ?? whole).filter(other => other !== name);
+      blocks.set(keyOf(term), { ...term, missingOn });
+    }
+  }
+  return {
+    blocks: [...blocks.values()].sort((a, b) => (b.at ?? '').localeCompare(a.at ?? '')),
+    lacks: [...new Set(gateways.flatMap(one => one.lacks))],
+  };
+}
+
+function Row({ of, unblock }: { of: Block; unblock: (observable: Observable) => void }) {
+  const { type, value } = of;
+  return (
+    <tr>
+      <td>
+        <Foreign text={value || of.term} />
+        <div class="dim">{value ? kindName(type) : of.dictionary}</div>
+        {value && of.missingOn.length > 0 && (
+          <div class="danger">{t('blocklist_missing', { gateways: plain(of.missingOn.join(', '), 400) })}</div>
+        )}
+      </td>
+      {of.at ? (
+        <td>
+          <Foreign text={of.reason} max={512} />
+          <div class="dim">
+            <Foreign text={actorName(of.by)} />, {day(of.at)}
+          </div>
+        </td>
+      ) : (
+        <td class="dim">{t(value ? 'blocklist_no_reason' : 'blocklist_foreign')}</td>
+      )}
+      <td class="nowrap">
+        {of.case_id > 0 && <a href={address('cases', `${of.case_id}`)}>{`${t('case')} ${of.case_id}`}</a>}
+      </td>
+      <td class="nowrap" data-label={t('block_expiry')}>
+        {of.expires ? fullDay(of.expires) : t('block_never')}
+      </td>
+      <td class="num nowrap trail">
+        {value && (
+          <Button does="dictionary.remove" onPress={() => unblock({ type, value })}>
+            {t('unblock')}
+          </Button>
+        )}
+      </td>
+    </tr>
+  );
+}
+
+export function BlocklistPage() {
+  const logins = useReply('appliance.access', {});
+  const gateways = gatewaysOf(logins.value?.entries ?? []);
+  const reply = useAnswer(gateways.length > 0 ? `blocklist ${gateways}` : null, () => readBlocklist(gateways));
+  const [text, setText] = useState('');
+  const [unblocked, unblock] = useState<Observable>();
+  const { blocks = [], lacks = [] } = reply.value ?? {};
+  const wanted = text.trim().toLowerCase();
+  const found = blocks.filter(one => `${one.value || one.term} ${one.reason}`.toLowerCase().includes(wanted));
+  const close = () => {
+    unblock(undefined);
+    void reply.again();
+  };
+  return (
+    <>
+      <div class="head wrap">
+        <h1>{t('page_blocklist')}</h1>
+        <Button kind="quiet" icon="refresh" label={t('look_again')} onPress={reply.again} />
+        <span class="sp" />
+        <input
+          class="by"
+          type="search"
+          aria-label={t('filter')}
+          placeholder={t('filter')}
+          onInput={event => setText(event.currentTarget.value)}
+        />
+      </div>
+      <Failed reply={logins} />
+      {logins.value && gateways.length === 0 && <p class="panel none">{t('blocklist_no_login')}</p>}
+      {reply.isAwaited && <p role="status">{t('held_asking', { appliance: plain(gateways.join(', ')) })}</p>}
+      {lacks.map(lack => (
+        <p class="note">{lack}</p>
+      ))}
+      {reply.value && found.length + lacks.length === 0 && <p class="panel none">{t('held_none')}</p>}
+      {found.length > 0 && (
+        <div class="panel">
+          <table class="slim">
+            <thead>
+              <tr>
+                <th>{t('value')}</th>
+                <th colSpan={2}>{t('why')}</th>
+                <th colSpan={2}>{t('block_expiry')}</th>
+              </tr>
+            </thead>
+            <tbody>
+              {found.slice(0, SHOWN_MAX).map(one => (
+                <Row key={keyOf(one)} of={one} unblock={unblock} />
+              ))}
+            </tbody>
+          </table>
+          {found.length > SHOWN_MAX && <p class="help foot">{t('top_cut', { n: SHOWN_MAX })}</p>}
+        </div>
+      )}
+      {unblocked && <ListOnGateways observable={unblocked} listing="unlist" onClose={close} />}
+    </>
+  );
+}
