@@ -46,7 +46,7 @@ function targetOf({ action, target = '' }: Access): string {
     const sentences = target.slice(MALWARE.length + 1).split(/(?<= messages?\)) /);
     return [storedText('access', MALWARE), ...sentences.map(one => storedText('malware', one))].join(' ');
   }
-  const own = action === 'refused' ? /\S+/g : /^\S+( list:\w+)?/;
+  const own = action === 'refused' ? /\S+/g : /^\S+( list:\w+)?|\bcase:\d+$/g;
   return action === 'search' ? target : target.replace(own, words => storedText('access', words));
 }
 
