@@ -46,12 +46,12 @@ function targetOf({ action, target = '' }: Access): string {
     const sentences = target.slice(MALWARE.length + 1).split(/(?<= messages?\)) /);
     return [storedText('access', MALWARE), ...sentences.map(one => storedText('malware', one))].join(' ');
   }
-  const own = action === 'refused' ? /\S+/g : /^\S+( list:\w+)?/;
+  const own = action === 'refused' ? /\S+/g : /^\S+( list:\w+)?|\bcase:\d+$/g;
   return action === 'search' ? target : target.replace(own, words => storedText('access', words));
 }
 
 function Entry({ of }: { of: Access }) {
-  const target = targetOf(of);
+  const target = targetOf(of).replaceAll(/[\t\r\n]+/g, ' ');
   const actor = of.actor === 'cloud' ? t('the_cloud') : actorName(of.actor ?? '');
   return (
     <tr>
