@@ -139,6 +139,23 @@ static void note_start(struct mail_logs *logs, const struct mail_event *event)
     connection->last_mid = event->mid;
 }
 
+/* Each delivery repeats the logged headers. A Reply-To that would be cut leaves only its domain. */
+static void take_reply_to(struct mail_logs *logs, struct message *message, struct mail_event *event)
+{
+    if (event->kind != MAIL_DELIVERED || event->third.size == 0) {
+        return;
+    }
+    struct mail_event header = {.kind = MAIL_DOMAINS, .more = scan_header_domain(event->third)};
+    if (event->third.size <= MESSAGE_TEXT_SIZE_MAX) {
+        header.third = event->third;
+    }
+    if (!message->has_reply_to) {
+        mail_memory_learn(&logs->memory, message, &header);
+    }
+    message->has_reply_to = true;
+    event->third = (struct slice){0};
+}
+
 static void name_host(struct mail_logs *logs, struct message *message, struct mail_event *event)
 {
     const struct mail_connection *connection =
@@ -424,6 +441,7 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
         return status;
     }
     assert(message != NULL);
+    take_reply_to(logs, message, event);
     name_host(logs, message, event);
     if (event->icid != 0) {
         bind_connection(logs, message, event->icid);

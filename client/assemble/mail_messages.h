@@ -48,6 +48,7 @@ struct message {
     /* No line but its finish has followed that one. */
     bool ends_unknown;
     bool has_sender_line;
+    bool has_reply_to;
     bool has_news;    /* That no record has told yet. */
     bool is_bound;    /* The facts of its connection are among its own. */
     bool is_waiting;  /* It has named a connection that had not begun. */

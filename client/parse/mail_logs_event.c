@@ -249,22 +249,18 @@ static bool parse_rpc_done(struct slice rest, struct mail_event *out)
     return mail_scan_id(&rest, "", &rcid) && scan_mid(&rest, out);
 }
 
-/* The header's sender, of "[('from', '\"Ann\" <ann@example.com>'), ('x-sbrs', '0.0')]": headers that
- * the log is set to show. */
-static struct slice logged_from(struct slice rest)
+/* A header of "[('from', '\"Ann\" <ann@example.com>'), ('x-sbrs', '0.0')]", which the log is set to show. */
+static struct slice logged_header(struct slice rest, const char *name)
 {
-    static const char *const names[] = {"('from', ", "('From', ", "('FROM', "};
-    struct slice value = {0};
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        struct slice at = rest;
-        struct slice before;
-        if (scan_until(&at, names[i], &before)) {
-            bool is_double = slice_begins(at, "\"");
-            slice_skip(&at, is_double ? "\"" : "'");
-            return scan_until(&at, is_double ? "\")" : "')", &value) ? value : (struct slice){0};
+    struct slice value;
+    while (scan_until(&rest, "('", &value)) {
+        if (slice_skip_caseless(&rest, name) && slice_skip(&rest, "', ")) {
+            const bool is_double = slice_begins(rest, "\"");
+            slice_skip(&rest, is_double ? "\"" : "'");
+            return scan_until(&rest, is_double ? "\")" : "')", &value) ? value : (struct slice){0};
         }
     }
-    return value;
+    return (struct slice){0};
 }
 
 static bool parse_done(struct slice rest, struct mail_event *out)
@@ -280,7 +276,10 @@ static bool parse_done(struct slice rest, struct mail_event *out)
         out->fourth = out->flag && !slice_is(remark, "external quarantine") ? remark : out->fourth;
         scan_blanks(&rest);
     }
-    out->text = slice_begins(rest, "[(") ? logged_from(rest) : (struct slice){0};
+    if (slice_begins(rest, "[(")) {
+        out->text = logged_header(rest, "from");
+        out->third = logged_header(rest, "reply-to");
+    }
     return true;
 }
 

@@ -131,7 +131,8 @@ enum mail_event_kind {
     MAIL_DELIVERED,      /* dcid; number: how many; more: recipients; flag: to a quarantine on
                             another appliance, which `fourth` may name; text: the header's sender,
                             unquoted, if it is logged. Without `flag`, `fourth` is the protocol of
-                            its connection as in message_record.tls_out, if that is known. */
+                            its connection as in message_record.tls_out, if that is known.
+                            As parsed, `third` is the logged Reply-To. */
     MAIL_RESPONSE,       /* text, unquoted; more: recipients. */
     MAIL_BOUNCED,        /* dcid; number; text: why; more: recipients; fourth: address of one. */
     MAIL_DELAYED,        /* As MAIL_BOUNCED. */

@@ -21,10 +21,11 @@ static const char *const descriptions[RECORD_KEY_KIND_END] = {
         "`@example.com` or a subdomain. Words must all be in the name or before the `@`. If only a "
         "DMARC or Sender Domain Reputation (SDR) line names the domain, search for `@example.com`, "
         "and group by `from_domain`.",
-    [RECORD_KEY_REPLY_TO] = "Messages whose Reply-To has this address, or is at this domain or a "
-                            "subdomain. Mail logs give only the domain, in the SDR line. CEF logs "
-                            "give the address, but only one domain is kept of a header over 256 "
-                            "bytes. A top list shows addresses, domains and their parent domains.",
+    [RECORD_KEY_REPLY_TO] =
+        "Messages whose Reply-To has this address, or is at this domain or a "
+        "subdomain. The SDR line gives only the domain. CEF logs and logged headers "
+        "give the address, but only one domain is kept of a header over 256 "
+        "bytes. A top list shows addresses, domains and their parent domains.",
     [RECORD_KEY_MAILBOX] =
         "Messages with a sender or recipient whose address starts with these letters.",
     [RECORD_KEY_WORD] = "Messages with all these words in the subject or the sender's name. Single "
