@@ -10,7 +10,7 @@
  *
  * People paste subjects, too. So plain words that follow each other are one term, and "not", "or",
  * "-" and a key are plain words wherever they cannot be anything else. They paste
- * what a colleague has forwarded, so "FW:" before such words is left out, and so is the name in
+ * what a colleague has forwarded, so "FW:" or "[EXTERNAL]" before such words is left out, as is the name in
  * "Ann Lee <ann@example.com>". They paste lists, so values on lines of their own have an "or"
  * between them, and so have addresses, domains and the like with a comma or semicolon between them.
  *
@@ -475,27 +475,42 @@ static struct status add_values(struct search_term *term, const struct token *to
     return status;
 }
 
-/* What mail programs put before the subject of a reply or a forward. */
-static bool is_reply_mark(const struct token *token)
+/* Skip what a mail program puts before the subject of a reply or a forward, or a gateway's tag. A tag with a digit
+ * stays, because "[Ticket 4711]" tells one subject from another. */
+static bool skip_subject_mark(struct slice *subject)
 {
     static const char *const marks[] = {
         "re:", "fw:", "fwd:", "aw:", "wg:", "tr:", "転送:", "返信:"};
+    static const char *const brackets[][2] = {{"[", "]"}, {"【", "】"}, {"［", "］"}};
+    const char *end = (const char *)subject->data + subject->size;
+    const struct slice word = slice_between(subject->data, end_of_word(subject->data, end));
+    struct slice rest = slice_after(*subject, word.size);
     bool found = false;
-    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
-        found = found || is_word(token, marks[i]);
+    for (size_t i = 0; !found && i < sizeof marks / sizeof marks[0]; i++) {
+        found = slice_is_caseless(word, marks[i]);
     }
-    return found;
+    for (size_t i = 0; !found && i < sizeof brackets / sizeof brackets[0]; i++) {
+        if (slice_begins(*subject, brackets[i][0])) {
+            rest = *subject;
+            const struct slice tag = slice_take_until(&rest, brackets[i][1]);
+            found = slice_before_any(tag, "0123456789").size == tag.size;
+        }
+    }
+    rest = slice_strip(rest, ":", "");
+    if (!found || rest.size == 0) {
+        return false;
+    }
+    *subject = slice_between(after_blanks(rest.data, end), end);
+    return true;
 }
 
 static struct status read_subject(const struct token *tokens, size_t words, struct arena *arena,
                                   struct search_terms *terms, struct search_term *term)
 {
-    size_t first = 0;
-    while (first + 1 < words && is_reply_mark(&tokens[first])) {
-        first++;
-    }
-    struct token all = {.key = "subject", .value = span_of(&tokens[first], &tokens[words - 1])};
     *term = (struct search_term){.typed = span_of(tokens, &tokens[words - 1]), .is_guess = true};
+    struct token all = {.key = "subject", .value = term->typed};
+    while (skip_subject_mark(&all.value)) {
+    }
     /* Among other words, it may be the number of a ticket. */
     if (!terms->is_stored && is_md5_or_sha1(&tokens[words - 1]) &&
         (is_md5_or_sha1(tokens) || is_word(tokens, "md5:") || is_word(tokens, "sha1:"))) {
@@ -590,7 +605,9 @@ static struct status read_term(const struct token *tokens, size_t count, struct 
         return add_values(term, people.addresses, people.count, arena, terms);
     }
     *used = count_words(tokens, count, arena);
-    if (*used > 1) {
+    /* A Japanese subject has no blanks, even after its tag. */
+    struct slice word = tokens[0].typed;
+    if (*used > 1 || (*used == 1 && skip_subject_mark(&word))) {
         return read_subject(tokens, *used, arena, terms, term);
     }
     size_t last = first;

@@ -109,6 +109,12 @@ static const char *const understood[][2] = {
     /* Pasted subjects. */
     {"Re: Order 8841 - not paid, or", "word Order 8841 - not paid, or;"},
     {"FW: Re: 8841", "word 8841;"},
+    {"[EXTERNAL] Your invoice", "word Your invoice;"},
+    {"RE: [Suspected Spam]: FW: Your invoice", "word Your invoice;"},
+    {"【外部】請求書の件", "word 請求書の件;"},
+    {"[EXT] [Ticket 4711] Printer", "word [Ticket 4711] Printer;"},
+    {"[Suspected Spam]", "word [Suspected Spam];"},
+    {"subject:\"[EXTERNAL] Invoice\"", "word [EXTERNAL] Invoice;"},
     {"Fwd: ?", "word Fwd: ?;"},
     {"subject:\"Re: Order\"", "word Re: Order;"},
     {"Action required: confirm", "word Action required: confirm;"},
