@@ -82,6 +82,24 @@ struct status store_appliances(struct store *store, struct arena *arena, uint64_
     return status;
 }
 
+struct status store_misread_appliances(struct store *store, struct arena *arena,
+                                       struct codec_list *out)
+{
+    struct appliance_row *rows = arena_alloc(arena, STORE_APPLIANCES_MAX, sizeof *rows);
+    struct head head;
+    struct txn txn;
+    flushed_begin(&txn, store, arena, &head);
+    const size_t count = appliance_rows(&txn, rows);
+    struct appliance_view *views = arena_alloc(arena, count, sizeof *views);
+    *out = (struct codec_list){.items = views};
+    for (size_t i = 0; i < count && !failed(txn.status); i++) {
+        if (sum_from(rows[i].misread, 0, APPLIANCE_HOUR_MS) > 0) {
+            views[out->count++] = view_of(&rows[i], rows[i].last_arrival_ms);
+        }
+    }
+    return flushed_end(&txn, store);
+}
+
 struct status store_appliance(struct store *store, struct arena *arena, uint64_t now_ms,
                               struct slice serial, struct appliance_view *out)
 {

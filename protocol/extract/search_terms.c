@@ -7,8 +7,10 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "catalogue/requests.h"
 #include "catalogue/search_text.h"
+#include "record/unicode_fold.h"
 #include "search_pattern.h"
 #include "search_refusal.h"
 #include "search_value.h"
@@ -165,6 +167,33 @@ bool search_term_matches(const struct search_term *term, const struct message_re
         found = record_answers(message, term->choices[i].kind, term->choices[i].text);
     }
     return found != term->excludes;
+}
+
+static struct slice keep_letters(struct slice text, char buffer[RECORD_KEY_SIZE_MAX])
+{
+    size_t size = 0;
+    for (struct slice rest = unicode_fold(text, buffer, RECORD_KEY_SIZE_MAX); rest.size > 0;) {
+        enum unicode_class class = UNICODE_BREAK;
+        const struct slice run = unicode_next_run(&rest, &class);
+        if (class != UNICODE_BREAK) {
+            memmove(buffer + size, run.data, run.size);
+            size += run.size;
+        }
+    }
+    return (struct slice){buffer, size};
+}
+
+bool search_phrase_matches(const struct message_record *message, struct slice phrase)
+{
+    const struct slice texts[] = {message->subject, message->from, message->request.user,
+                                  message->request.url};
+    char buffers[2][RECORD_KEY_SIZE_MAX];
+    const struct slice letters = keep_letters(phrase, buffers[0]);
+    bool found = false;
+    for (size_t i = 0; !found && i < sizeof texts / sizeof texts[0]; i++) {
+        found = slice_contains(keep_letters(texts[i], buffers[1]), letters);
+    }
+    return found;
 }
 
 bool search_terms_exclude(const struct search_terms *terms, const struct message_record *message)

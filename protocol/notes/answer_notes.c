@@ -130,8 +130,12 @@ static void note_top(struct answer *answer)
 {
     const struct rpc_top_query *query = answer->params;
     const struct rpc_top *top = answer->result;
-    if (query->kind.size > 0 && key_row_find_ranked(query->kind) == key_row_get(RECORD_KEY_FROM)) {
+    const struct key_row *ranked = query->kind.size > 0 ? key_row_find_ranked(query->kind) : NULL;
+    if (ranked == key_row_get(RECORD_KEY_FROM)) {
         note_list_add(&answer->gaps.notes, answer->arena, CODED_FROM_HEADERS_ONLY());
+    }
+    if (ranked == key_row_get(RECORD_KEY_WORD) && top->values.count > 0) {
+        note_list_add(&answer->gaps.notes, answer->arena, CODED_RANKING_OF_WORDS());
     }
     /* These two gaps explain it better, and trying again does not help. */
     if (!top->exact && !answer->gaps.recipients_cut && !answer->gaps.reindexing) {

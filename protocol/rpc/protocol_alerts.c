@@ -63,6 +63,14 @@ static const struct codec_field add_fields[] = {
 };
 const struct codec rpc_watch_add_codec = CODEC(struct rpc_watch_add, "watch_add", add_fields);
 
+static const struct codec_field added_fields[] = {
+    CODEC_FIELD(struct rpc_watch_added, 1, message, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_watch_added, 2, freshness, CODEC_MESSAGE, 0,
+                          &rpc_freshness_codec),
+};
+const struct codec rpc_watch_added_codec =
+    CODEC(struct rpc_watch_added, "watch_added", added_fields);
+
 static const struct codec_field watch_fields[] = {
     CODEC_FIELD(struct rpc_watch, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_watch, 2, search, CODEC_TEXT, RPC_WATCH_SEARCH_SIZE_MAX),

@@ -26,6 +26,7 @@ static const struct codec_field row_fields[] = {
     CODEC_FIELD(struct rpc_indicator_row, 5, requests, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_indicator_row, 6, last_seen_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_indicator_row, 7, at_least, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_indicator_row, 8, connections, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_indicator_row_codec =
     CODEC(struct rpc_indicator_row, "indicator_row", row_fields);

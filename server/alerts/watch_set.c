@@ -10,6 +10,7 @@
 #include "catalogue/indicators.h"
 #include "protocol/header_address.h"
 #include "protocol/indicators.h"
+#include "protocol/link_visit.h"
 #include "protocol/observable_table.h"
 #include "protocol/search_results.h"
 #include "reports/public_suffix.h"
@@ -31,6 +32,8 @@ struct watch_entry {
     uint64_t added_ms;
     /* The choice is the domain of a watched Reply-To address. */
     bool is_guess;
+    /* If set, the entry is for the requests that belong to this link, and its key is the host. */
+    const struct link_parts *link;
 };
 
 /* ---- Mail of whose Reply-To only the domain is logged ---- */
@@ -69,46 +72,6 @@ static bool diverts_replies(const struct message_record *message, struct slice d
            slice_equal(logged, domain) && !is_from_site(message, public_suffix_site(domain));
 }
 
-/* Whether the message would match if it had one of the Reply-To addresses of the search. */
-static bool may_match(const struct search_terms *terms, const struct message_record *message)
-{
-    struct message_record completed = *message;
-    bool found = false;
-    for (size_t i = 0; i < terms->count; i++) {
-        for (size_t k = 0; !found && k < terms->items[i].count; k++) {
-            const struct search_choice choice = terms->items[i].choices[k];
-            completed.reply_to = choice.text;
-            found = diverts_replies(message, reply_domain_of(choice)) &&
-                    search_terms_match(terms, &completed);
-        }
-    }
-    return found;
-}
-
-static bool print_reply_domain(void *context, struct slice value, struct buffer *out)
-{
-    const struct slice domain = reply_domain_of((struct search_choice){RECORD_KEY_REPLY_TO, value});
-    (void)context;
-    if (domain.size > 0) {
-        search_value_quote(out, domain);
-    }
-    return domain.size > 0;
-}
-
-/* The search with domains in place of its Reply-To addresses. */
-static void print_guess(struct slice search, struct buffer *out)
-{
-    struct arena arena = {0};
-    struct search_terms terms = {0};
-    search = search_text_replace(search, "reply_to", &arena, NULL, print_reply_domain);
-    buffer_append(out, search.data, search.size);
-    /* The class needs the last place. */
-    if (!failed(search_terms_parse(search, &arena, &terms)) && terms.count + 1 < SEARCH_TERMS_MAX) {
-        buffer_print(out, DOMAIN_ONLY);
-    }
-    arena_release(&arena);
-}
-
 /* ---- The table ---- */
 
 static int compare_keys(const struct record_key *left, const struct record_key *right)
@@ -123,49 +86,54 @@ static int compare_entries(const void *left, const void *right)
                         &((const struct watch_entry *)right)->key);
 }
 
-static struct status add_entry(struct watch_set *set, struct watch_entry entry, struct arena *arena)
+static struct search_choice host_of(const struct link_parts *link)
 {
+    return (struct search_choice){link_host_key(link->host), link->host};
+}
+
+static void add_entry(struct watch_set *set, struct watch_entry entry, struct arena *arena)
+{
+    const struct search_choice asked = entry.link != NULL ? host_of(entry.link) : entry.choice;
     struct arena scratch = {0};
     struct record_key_list keys = {0};
-    record_question(entry.choice.kind, entry.choice.text, &scratch, &keys);
-    struct status status = OK;
+    record_question(asked.kind, asked.text, &scratch, &keys);
     if (keys.count > 0) {
         entry.key.kind = keys.items[0].kind;
         entry.key.value = arena_copy(arena, keys.items[0].value);
         set->entries[set->entry_count++] = entry;
     }
     arena_release(&scratch);
-    return status;
 }
 
-static struct status add_with_guess(struct watch_set *set, struct watch_entry entry,
-                                    struct arena *arena)
+static void add_choice(struct watch_set *set, struct watch_entry entry, struct arena *arena)
 {
-    const struct status status = add_entry(set, entry, arena);
-    entry.choice.text = reply_domain_of(entry.choice);
-    entry.is_guess = true;
-    if (failed(status) || entry.choice.text.size == 0) {
-        return status;
+    add_entry(set, entry, arena);
+    if (entry.choice.kind == RECORD_KEY_URL) {
+        struct link_parts *link = arena_alloc(arena, 1, sizeof *link);
+        *link = link_parts_of(entry.choice.text, arena);
+        entry.link = link;
+        add_entry(set, entry, arena);
+    } else if (reply_domain_of(entry.choice).size > 0) {
+        entry.choice.text = reply_domain_of(entry.choice);
+        entry.is_guess = true;
+        add_entry(set, entry, arena);
     }
-    return add_entry(set, entry, arena);
 }
 
-static struct status add_entries(struct watch_set *set, size_t watch, struct arena *arena)
+static void add_entries(struct watch_set *set, size_t watch, struct arena *arena)
 {
     const struct codec_list *list = &set->watches[watch].observables;
-    struct status status = OK;
-    for (size_t i = 0; !failed(status) && i < list->count; i++) {
+    for (size_t i = 0; i < list->count; i++) {
         const struct case_observable *one = (const struct case_observable *)list->items + i;
         struct watch_entry entry = {.watch = watch, .added_ms = one->at_ms};
         struct search_choice choices[OBSERVABLE_KEYS_MAX];
         const size_t count = observable_choices(one->observable.type, one->observable.value,
                                                 RECORD_KEYS_LEVEL_MAX, choices);
-        for (size_t k = 0; !failed(status) && k < count; k++) {
+        for (size_t k = 0; k < count; k++) {
             entry.choice = choices[k];
-            status = add_with_guess(set, entry, arena);
+            add_choice(set, entry, arena);
         }
     }
-    return status;
 }
 
 struct status watch_set_init(struct watch_set *set, struct codec_list watched, struct arena *arena)
@@ -183,13 +151,10 @@ struct status watch_set_init(struct watch_set *set, struct codec_list watched, s
     for (size_t i = 0; i < set->count; i++) {
         const struct slice search = set->watches[i].watch.search;
         set->terms[i].is_stored = true;
-        const struct status status = search.size > 0
-                                         ? search_terms_parse(search, arena, &set->terms[i])
-                                         : add_entries(set, i, arena);
-        if (status.code == STATUS_INVALID) {
+        if (search.size == 0) {
+            add_entries(set, i, arena);
+        } else if (failed(search_terms_parse(search, arena, &set->terms[i]))) {
             set->terms[i].count = 0;
-        } else if (failed(status)) {
-            return status;
         }
         search_classes_follow_direction(&set->terms[i], arena);
     }
@@ -212,10 +177,10 @@ static size_t rank_of(enum record_key_kind kind)
     return rank;
 }
 
-static bool is_better(const struct watch_entry *entry, const struct watch_hit *hit)
+static bool is_better(const struct watch_hit *other, const struct watch_hit *hit)
 {
-    const struct search_choice choice = entry->choice;
-    if (hit->matches && hit->is_guess != entry->is_guess) {
+    const struct search_choice choice = other->indicator;
+    if (hit->matches && hit->is_guess != other->is_guess) {
         return hit->is_guess;
     }
     if (!hit->matches || rank_of(choice.kind) != rank_of(hit->indicator.kind)) {
@@ -242,12 +207,35 @@ static size_t seek(const struct watch_set *set, const struct record_key *key)
     return begin;
 }
 
+static struct watch_hit match_link(const struct link_parts *link, struct search_choice indicator,
+                                   const struct link_request *request)
+{
+    const enum link_visit visit = link_visit_of(link, request);
+    return visit == LINK_VISIT_CONNECTION
+               ? (struct watch_hit){true, host_of(link), true}
+               : (struct watch_hit){visit == LINK_VISIT_PAGE, indicator, false};
+}
+
+static void match_entry(const struct watch_entry *entry, const struct link_request *request,
+                        struct watch_hit *best)
+{
+    const struct watch_hit hit = entry->link != NULL
+                                     ? match_link(entry->link, entry->choice, request)
+                                     : (struct watch_hit){true, entry->choice, entry->is_guess};
+    if (hit.matches && is_better(&hit, best) &&
+        (entry->link != NULL ||
+         record_answers(request->record, entry->choice.kind, entry->choice.text))) {
+        *best = hit;
+    }
+}
+
 static void match_key(const struct watch_set *set, const struct record_view *record,
-                      const struct message_record *message, struct record_key key,
+                      const struct link_request *request, struct record_key key,
                       struct watch_hit *hits)
 {
     const bool is_overflow = slice_equal(key.value, slice_of(RECORD_KEY_OVERFLOW));
-    const bool may_guess = key.kind == RECORD_KEY_REPLY_TO && diverts_replies(message, key.value);
+    const bool may_guess =
+        key.kind == RECORD_KEY_REPLY_TO && diverts_replies(request->record, key.value);
     if (is_overflow) {
         key.value.size = 0;
     }
@@ -261,22 +249,51 @@ static void match_key(const struct watch_set *set, const struct record_view *rec
             continue;
         }
         if (record->sequence > set->watches[entry->watch].watch.after &&
-            record->stored_at_ms >= entry->added_ms && is_better(entry, &hits[entry->watch]) &&
-            record_answers(message, entry->choice.kind, entry->choice.text)) {
-            hits[entry->watch] = (struct watch_hit){true, entry->choice, entry->is_guess};
+            record->stored_at_ms >= entry->added_ms) {
+            match_entry(entry, request, &hits[entry->watch]);
         }
     }
+}
+
+static bool matches_other_terms(struct search_terms terms, size_t index,
+                                const struct message_record *message)
+{
+    terms.items[index] = terms.items[--terms.count];
+    return search_terms_match(&terms, message);
+}
+
+static struct watch_hit match_links(const struct search_term *term,
+                                    const struct link_request *request, struct arena *arena)
+{
+    struct watch_hit hit = {0};
+    for (size_t i = 0; !hit.matches && !term->excludes && i < term->count; i++) {
+        if (term->choices[i].kind == RECORD_KEY_URL) {
+            const struct link_parts link = link_parts_of(term->choices[i].text, arena);
+            hit = match_link(&link, (struct search_choice){0}, request);
+        }
+    }
+    return hit;
+}
+
+static struct watch_hit match_search(const struct search_terms *terms,
+                                     const struct link_request *request, struct arena *arena)
+{
+    struct watch_hit hit = {.matches = search_terms_match(terms, request->record)};
+    for (size_t i = 0; !hit.matches && request->seen != LINK_VISIT_NONE && i < terms->count; i++) {
+        hit = match_links(&terms->items[i], request, arena);
+        hit.matches = hit.matches && matches_other_terms(*terms, i, request->record);
+    }
+    return hit;
 }
 
 struct status watch_set_match(const struct watch_set *set, const struct record_view *record,
                               const struct message_record *message, struct arena *arena,
                               struct watch_hit hits[STORE_WATCHES_MAX])
 {
+    const struct link_request request = link_request_of(message, arena);
     for (size_t i = 0; i < set->count; i++) {
         if (set->terms[i].count > 0 && record->sequence > set->watches[i].watch.after) {
-            const bool is_sure = search_terms_match(&set->terms[i], message);
-            hits[i].is_guess = !is_sure && may_match(&set->terms[i], message);
-            hits[i].matches = is_sure || hits[i].is_guess;
+            hits[i] = match_search(&set->terms[i], &request, arena);
         }
     }
     struct record_key_list keys = {0};
@@ -284,7 +301,7 @@ struct status watch_set_match(const struct watch_set *set, const struct record_v
         record_keys(message, arena, &keys);
     }
     for (size_t i = 0; i < keys.count; i++) {
-        match_key(set, record, message, keys.items[i], hits);
+        match_key(set, record, &request, keys.items[i], hits);
     }
     return OK;
 }
@@ -292,13 +309,11 @@ struct status watch_set_match(const struct watch_set *set, const struct record_v
 void watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
                      struct buffer *out)
 {
-    if (watch->search.size > 0 && hit->is_guess) {
-        print_guess(watch->search, out);
-    } else if (watch->search.size > 0) {
+    if (hit->indicator.text.size == 0) {
         buffer_append(out, watch->search.data, watch->search.size);
     } else {
         observable_search_print(&hit->indicator, 1, out);
-        buffer_print(out, "%s", hit->is_guess ? DOMAIN_ONLY : "");
+        buffer_print(out, "%s", hit->is_guess && !is_web ? DOMAIN_ONLY : "");
     }
     buffer_print(out, " class:%s", is_web ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL);
 }

@@ -2,7 +2,8 @@
  * The watches, in a form that messages are compared with.
  *
  * A search is compared term by term. Indicators are many, so the keys of the message are looked up in a
- * sorted table of them, and only what is found there is compared.
+ * sorted table of them, and only what is found there is compared. In both, a link also takes the web
+ * requests that belong to it (protocol/link_visit.h).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -26,9 +27,9 @@ struct watch_set {
 struct watch_hit {
     bool matches;
     /* Of several that match, the one that most messages of a wave share: a domain before a link. Its text
-     * is empty if the watch is a search. */
+     * is empty if a search matches. */
     struct search_choice indicator;
-    /* An address is watched, and the log has only the domain of the message's Reply-To. */
+    /* The log has only the domain of a listed Reply-To address, or the host of a link. That is the indicator. */
     bool is_guess;
 };
 

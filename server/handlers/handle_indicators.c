@@ -1,9 +1,11 @@
 /*
  * The handler of report.indicators. On a worker thread, each indicator becomes the text of a search, and that
- * search is counted. So a number opens as many records as it says.
+ * search is counted. A link also gets the other requests that belong to it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "catalogue/indicators.h"
@@ -13,6 +15,7 @@
 #include "protocol/answer_gaps.h"
 #include "protocol/indicators.h"
 #include "protocol/observable_table.h"
+#include "reports/link_requests.h"
 #include "reports/report_read.h"
 #include "reports/search_count.h"
 #include "reports/search_notes.h"
@@ -22,6 +25,9 @@
 /* No entry of the list is begun after so long, so that other reads get their turn. */
 #define PART_MS 2000
 #define COUNT_READING_MS 500
+
+/* So many requests to the host of a link are compared with the link. */
+#define HOST_REQUESTS_MAX 20000
 
 /* No entry is begun after so many rows, or bytes of them. */
 #define ROWS_FULL 1000
@@ -97,12 +103,16 @@ static void count_row(struct report *report, const struct search_plan *plan,
                                           ? search_count(report, plan, COUNT_READING_MS)
                                           : (struct search_count){0};
     row->messages = rpc_count_messages(found.count, found.requests, found.uncounted);
-    row->requests = found.requests;
-    row->at_least =
-        !found.is_exact || report->reach->missing.until_ms != 0 || failed(report->reach->status);
+    struct link_requests others = {.read_max = HOST_REQUESTS_MAX};
+    link_requests_find(report, plan, &others);
+    row->requests = found.requests + others.pages;
+    row->connections = others.connections;
+    row->at_least = !found.is_exact || others.is_partial || report->reach->missing.until_ms != 0 ||
+                    failed(report->reach->status);
     if (found.count > 0 && !failed(report->status)) {
         row->last_seen_ms = find_newest(report, plan);
     }
+    row->last_seen_ms = MAX(row->last_seen_ms, others.last_page_ms);
 }
 
 /* Notes depend on the value: only some files have a scan without its message, for example. But why a hash, a link or a
@@ -117,9 +127,11 @@ static void add_notes(struct indicator_job *job, const struct search_plan *plan,
     if (is_empty) {
         job->unseen_kinds |= bit;
     }
-    search_notes_add_to_report(
-        &job->report, (struct search_answer){
-                          .plan = plan, .is_empty = is_empty, .freshness = &job->hits.freshness});
+    search_notes_add_to_report(&job->report,
+                               (struct search_answer){.plan = plan,
+                                                      .is_empty = is_empty,
+                                                      .follows_links = true,
+                                                      .freshness = &job->hits.freshness});
 }
 
 static void look_up(struct indicator_job *job, const struct record_observable *indicator)

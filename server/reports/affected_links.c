@@ -44,9 +44,29 @@ struct affected_link *affected_links_add(struct affected_links *links, struct re
         links->is_full = true;
         return NULL;
     }
-    links->items[links->count] =
-        (struct affected_link){.value = arena_copy(&report->arena, value), .first_ms = at_ms};
-    return &links->items[links->count++];
+    struct affected_link *link = &links->items[links->count++];
+    *link = (struct affected_link){.value = arena_copy(&report->arena, value), .first_ms = at_ms};
+    if (kind == RECORD_KEY_URL) {
+        link->parts = link_parts_of(value, &report->arena);
+        /* Footers link to front pages, so a link in mail stands for its site only if that is new. */
+        link->parts.is_site = false;
+    }
+    return link;
+}
+
+struct affected_link *affected_links_find_page(const struct affected_links *urls,
+                                               const struct link_request *request,
+                                               uint64_t until_ms)
+{
+    struct affected_link *found = NULL;
+    for (size_t i = 0; request->seen == LINK_VISIT_PAGE && i < urls->count; i++) {
+        struct affected_link *url = &urls->items[i];
+        if (url->first_ms <= until_ms && link_visit_of(&url->parts, request) == LINK_VISIT_PAGE &&
+            (found == NULL || url->value.size > found->value.size)) {
+            found = url;
+        }
+    }
+    return found;
 }
 
 struct affected_link *affected_links_find_host(const struct affected_links *hosts, size_t count,
@@ -106,9 +126,7 @@ bool affected_is_own_domain(struct slice domain, const struct codec_list *recipi
 
 struct search_choice affected_host_choice(struct slice host)
 {
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice address;
-    const bool is_address = record_key_normalise(RECORD_KEY_IP, host, buffer, &address);
+    const bool is_address = link_host_key(host) == RECORD_KEY_IP;
     return (struct search_choice){is_address ? RECORD_KEY_IP : RECORD_KEY_PARENT_DOMAIN, host};
 }
 
@@ -259,6 +277,21 @@ enum familiarity affected_probe_choices(struct report *report, struct search_cho
     if (!failed(report->status)) {
         search_plan_branch(&plan, &arena);
     }
+    const enum familiarity found = affected_probe(report, &plan);
+    arena_release(&arena);
+    return found;
+}
+
+enum familiarity affected_probe_requests(struct report *report, struct slice host,
+                                         struct period period)
+{
+    struct arena arena = {0};
+    struct search_choice choices[] = {affected_host_choice(host),
+                                      {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)}};
+    struct search_plan plan = search_plan_all(period, "");
+    search_plan_add(&plan, (struct search_term){.choices = &choices[0], .count = 1});
+    search_plan_add(&plan, (struct search_term){.choices = &choices[1], .count = 1});
+    search_plan_branch(&plan, &arena);
     const enum familiarity found = affected_probe(report, &plan);
     arena_release(&arena);
     return found;

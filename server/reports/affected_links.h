@@ -8,6 +8,7 @@
 #define SERVER_AFFECTED_LINKS_H
 
 #include "protocol/affected.h"
+#include "protocol/link_visit.h"
 #include "report.h"
 #include "search/message_finder.h"
 #include "search_count.h"
@@ -35,6 +36,8 @@ enum familiarity {
 struct affected_link {
     /* In its one form. */
     struct slice value;
+    /* Only a URL has them. */
+    struct link_parts parts;
     /* Of the first message that has it. */
     uint64_t first_ms;
     enum familiarity familiarity;
@@ -72,6 +75,12 @@ struct affected_link *affected_links_add(struct affected_links *links, struct re
 struct affected_link *affected_links_find_host(const struct affected_links *hosts, size_t count,
                                                struct slice host);
 
+/* The URL that the request has opened, of those in mail up to `until_ms`; NULL if there is none. Of several, it is the
+ * longest, which says the most. */
+struct affected_link *affected_links_find_page(const struct affected_links *urls,
+                                               const struct link_request *request,
+                                               uint64_t until_ms);
+
 /* A link without its wrappers. It may lie in `buffer`. */
 struct slice affected_link_target(struct slice url, char buffer[RECORD_KEY_SIZE_MAX + 1]);
 
@@ -101,6 +110,10 @@ enum familiarity affected_probe(struct report *report, const struct search_plan 
 /* The same for any one of the choices. */
 enum familiarity affected_probe_choices(struct report *report, struct search_choice *choices,
                                         size_t count, struct period period);
+
+/* The same for web requests to a host or its subdomains. */
+enum familiarity affected_probe_requests(struct report *report, struct slice host,
+                                         struct period period);
 
 /* As search_count(), but not exact if it misses what a probe would find, or the archive may lack some. */
 struct search_count affected_count_earlier(struct report *report, const struct search_plan *plan,

@@ -5,6 +5,7 @@
  */
 #include "search_gaps.h"
 
+#include "affected_links.h"
 #include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/header_address.h"
@@ -13,11 +14,12 @@
 #include "search_count.h"
 #include "search_names.h"
 
-/* For reading messages whose keys do not decide. */
-#define READING_MS_MAX 50U
+/* So many messages whose keys do not decide are read. A limit of time would give a busy machine needless notes. */
+#define READS_MAX 5000U
 
 /* Every list waits for the count of lone scans. What that has examined is cached, so the next gets further. */
 #define SCANS_MS_MAX 1000U
+#define SCANS_READING_MS_MAX 50U
 
 /* A scanner's line often arrives before the mail log's. */
 #define SCAN_WAIT_MS UINT64_C(900000)
@@ -56,13 +58,14 @@ static bool has_candidate(struct report *report, const struct search_plan *plan)
     return found.count > 0;
 }
 
-static struct search_count count(struct report *report, struct search_plan *plan)
+static struct search_count count(struct report *report, struct search_plan *plan,
+                                 uint64_t reading_ms)
 {
     const bool has_any = !failed(report->status) && has_candidate(report, plan);
     if (has_any && !failed(report->status)) {
         search_plan_branch(plan, &report->arena);
     }
-    return has_any && !failed(report->status) ? search_count(report, plan, READING_MS_MAX)
+    return has_any && !failed(report->status) ? search_count(report, plan, reading_ms)
                                               : (struct search_count){.is_exact = true};
 }
 
@@ -73,11 +76,23 @@ static const enum record_key_kind facts[] = {RECORD_KEY_TLS_IN, RECORD_KEY_TLS_O
                                              RECORD_KEY_FROM_DOMAIN, RECORD_KEY_REPLY_TO};
 #define FACT_COUNT (sizeof facts / sizeof facts[0])
 
-/* True, too, if the time runs out. */
+static struct status stop_walk(void *context, const struct message_story *story)
+{
+    struct message_finder *finder = context;
+    (void)story;
+    finder->is_full = true;
+    return OK;
+}
+
+/* True, too, if more than READS_MAX would have to be read. */
 static bool may_exist(struct gap_search *search, struct search_plan *lacking)
 {
-    const struct search_count found = count(&search->report, lacking);
-    return found.count > 0 || !found.is_exact || search_archive_may_have(search->reach, lacking);
+    const struct search_count found = count(&search->report, lacking, 0);
+    struct message_finder finder = {
+        .revision_max = READS_MAX, .context = &finder, .visit = stop_walk};
+    return found.count > 0 ||
+           (!found.is_exact && !affected_walk(&search->report, lacking, &finder)) ||
+           search_archive_may_have(search->reach, lacking);
 }
 
 static bool has_kind(const struct search_term *term, enum record_key_kind kind)
@@ -101,7 +116,8 @@ static bool asks_for(const struct search_plan *plan, const struct key_row *ranke
 
 bool search_may_lack_facts(const struct search_plan *plan)
 {
-    bool found = asks_for(plan, NULL, RECORD_KEY_FROM) || asks_for(plan, NULL, RECORD_KEY_CLASS);
+    bool found = asks_for(plan, NULL, RECORD_KEY_FROM) || asks_for(plan, NULL, RECORD_KEY_CLASS) ||
+                 asks_for(plan, NULL, RECORD_KEY_URL);
     for (const struct key_row *row = key_rows; row < key_rows + KEY_ROW_COUNT; row++) {
         found = found || (search_names_covers(row) && asks_for(plan, NULL, row->kind));
     }
@@ -271,14 +287,16 @@ static bool adapt_to_scan(struct report *report, struct search_term *term)
 static uint64_t count_overdue(struct report *report, struct search_plan plan)
 {
     const uint64_t now_ms = clock_now_ms();
-    const uint64_t all = count(report, &plan).count;
+    const uint64_t all = count(report, &plan, SCANS_READING_MS_MAX).count;
     plan.period = period_before(plan.period, now_ms + SCAN_WAIT_MS);
     if (plan.period.from_ms + SCAN_WAIT_MS < now_ms) {
         plan.period.from_ms = now_ms - SCAN_WAIT_MS;
     }
-    const uint64_t recent =
-        all > 0 && plan.period.from_ms < plan.period.until_ms ? count(report, &plan).count : 0;
-    return all > recent ? all - recent : 0;
+    if (all == 0 || plan.period.from_ms >= plan.period.until_ms) {
+        return all;
+    }
+    const struct search_count recent = count(report, &plan, SCANS_READING_MS_MAX);
+    return recent.is_exact && all > recent.count ? all - recent.count : 0;
 }
 
 /* Those in the answer. If it asks for a file or a finding: all that have it, for their messages may fit the rest. */

@@ -9,12 +9,15 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/notes.h"
 #include "catalogue/search_notes.h"
+#include "link_requests.h"
 #include "message_sample.h"
-#include "protocol/header_address.h"
 #include "protocol/note_list.h"
+#include "protocol/observable_table.h"
 #include "search_gaps.h"
+#include "search_headers.h"
 #include "search_names.h"
 #include "search_refused.h"
 #include "search_reply_to.h"
@@ -24,144 +27,6 @@
 
 /* The answer waits so long for each look. If the time runs out, it gets no note. */
 #define LOOKING_MS_MAX 500U
-
-/* ---- Headers of which only the domain is stored ---- */
-
-static bool is_sender(enum record_key_kind kind)
-{
-    return kind == RECORD_KEY_SENDER;
-}
-
-/* Mail whose envelope sender is at `envelope_domain` does not count. That may be empty. */
-static bool lacks_from_address(const struct message_record *message, struct slice envelope_domain)
-{
-    return record_address_domain(header_address(message->from)).size == 0 &&
-           !record_answers(message, RECORD_KEY_SENDER_DOMAIN, envelope_domain);
-}
-
-/* Whether mail that has only this domain of a header fits all terms but the one at `index`. */
-static bool has_domain_only(struct report *report, struct search_plan plan, size_t index,
-                            struct search_choice domain)
-{
-    struct search_choice lacking = {RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_REPLY_ADDRESS)};
-    struct message_test test = {0};
-    if (domain.kind == RECORD_KEY_FROM_DOMAIN) {
-        test.fits = lacks_from_address;
-        /* For `from:bob@a.example`, mail that ann@a.example has sent is Ann's. */
-        if (search_term_asks_for(&plan.terms.items[index], is_sender)) {
-            test.value = domain.text;
-        }
-    } else {
-        search_plan_add(&plan, (struct search_term){.choices = &lacking, .count = 1});
-    }
-    plan.terms.items[index] = (struct search_term){.choices = &domain, .count = 1};
-    return message_sample_take(report, plan, test).is_found;
-}
-
-/* Empty unless the choice asks for a whole address under this key. */
-static struct slice domain_of(struct search_choice choice, enum record_key_kind kind)
-{
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice normal;
-    const struct slice address = header_in_brackets(choice.text);
-    const struct slice domain = record_address_domain(address);
-    return choice.kind == kind && domain.size + 1 < address.size &&
-                   record_key_normalise(RECORD_KEY_DOMAIN, domain, buffer, &normal)
-               ? domain
-               : (struct slice){0};
-}
-
-static bool is_recipient(enum record_key_kind kind)
-{
-    return kind == RECORD_KEY_RECIPIENT;
-}
-
-/* A look for mail that has, under the key `stored`, only the domain of an address that the plan has under `asked`. */
-struct domain_look {
-    const struct search_plan *plan;
-    enum record_key_kind asked;
-    enum record_key_kind stored;
-    struct slice tried[SEARCH_VALUES_MAX];
-    size_t tried_count;
-    struct buffer search;
-};
-
-static void try_choice(struct report *report, struct domain_look *look, size_t index,
-                       struct search_choice choice)
-{
-    const struct search_choice domain = {look->stored, domain_of(choice, look->asked)};
-    bool is_new = domain.text.size > 0 && look->tried_count < SEARCH_VALUES_MAX;
-    for (size_t i = 0; is_new && i < look->tried_count; i++) {
-        is_new = !slice_equal(look->tried[i], domain.text);
-    }
-    if (!is_new) {
-        return;
-    }
-    look->tried[look->tried_count++] = domain.text;
-    if (has_domain_only(report, *look->plan, index, domain)) {
-        buffer_print(&look->search, "%s", look->search.size > 0 ? " or " : "");
-        search_value_print(&look->search, slice_of(key_row_get(domain.kind)->text_name),
-                           domain.text);
-    }
-}
-
-/* The search for such mail; empty if there is none. */
-static struct slice search_for_domains(struct report *report, const struct search_plan *plan,
-                                       enum record_key_kind asked, enum record_key_kind stored)
-{
-    /* `address` asks for any party, and may mean Reply-To. `from` does not. */
-    const bool needs_any_party = asked == RECORD_KEY_FROM && stored == RECORD_KEY_REPLY_TO;
-    struct domain_look look = {.plan = plan, .asked = asked, .stored = stored};
-    for (size_t i = 0; i < plan->terms.count; i++) {
-        const struct search_term *term = &plan->terms.items[i];
-        if (term->excludes || (needs_any_party && !search_term_asks_for(term, is_recipient))) {
-            continue;
-        }
-        for (size_t k = 0; k < term->count; k++) {
-            try_choice(report, &look, i, term->choices[k]);
-        }
-    }
-    return report_keep_text(report, &look.search);
-}
-
-/* One note stands for both gaps of Reply-To. */
-static void note_reply_address(struct report *report, const struct search_answer *answer)
-{
-    const struct slice domains =
-        search_for_domains(report, answer->plan, RECORD_KEY_REPLY_TO, RECORD_KEY_REPLY_TO);
-    struct buffer search = {0};
-    if (domains.size > 0) {
-        buffer_print(&search, "%.*s%s", SLICE_ARG(domains),
-                     answer->freshness->lacks_reply_to ? " or not_stored:reply_to" : "");
-        note_list_add(&answer->freshness->notes, answer->arena,
-                      CODED_LACKS_REPLY_ADDRESS(buffer_slice(&search)));
-    }
-    buffer_release(&search);
-}
-
-static void note_domains(struct report *report, const struct search_answer *answer)
-{
-    struct codec_list *notes = &answer->freshness->notes;
-    if (store_key_level(report->store) < MESSAGE_ROUTE_LEVEL) {
-        return;
-    }
-    if (answer->freshness->lacks_reply_address) {
-        note_reply_address(report, answer);
-    } else if (answer->is_empty) {
-        const struct slice search =
-            search_for_domains(report, answer->plan, RECORD_KEY_FROM, RECORD_KEY_REPLY_TO);
-        if (search.size > 0) {
-            note_list_add(notes, answer->arena, CODED_REPLY_DOMAIN_ONLY(search));
-        }
-    }
-    if (answer->is_empty) {
-        const struct slice search =
-            search_for_domains(report, answer->plan, RECORD_KEY_FROM, RECORD_KEY_FROM_DOMAIN);
-        if (search.size > 0) {
-            note_list_add(notes, answer->arena, CODED_FROM_DOMAIN_ONLY(search));
-        }
-    }
-}
 
 /* ---- Connections that were rejected before they named a sender ---- */
 
@@ -193,7 +58,7 @@ static void note_connection(struct report *report, const struct search_answer *a
                                       {RECORD_KEY_REASON, slice_of("tls")},
                                       {RECORD_KEY_REASON, slice_of("login")},
                                       {RECORD_KEY_REASON, slice_of("limit")}};
-    if (!is_sender(asked.kind) ||
+    if (asked.kind != RECORD_KEY_SENDER ||
         !record_key_normalise(RECORD_KEY_DOMAIN, record_address_domain(asked.text), buffer,
                               &domain.text)) {
         return;
@@ -302,13 +167,74 @@ static void note_files(struct report *report, const struct search_answer *answer
     }
 }
 
+/* ---- Quoted words ---- */
+
+static bool lacks_phrase(const struct message_record *message, struct slice phrase)
+{
+    return !search_phrase_matches(message, phrase) &&
+           record_answers(message, RECORD_KEY_WORD, phrase);
+}
+
+static void note_phrase(struct report *report, const struct search_answer *answer,
+                        const struct search_term *term, size_t index)
+{
+    const struct slice words = term->values[index].value;
+    const struct message_test test = {lacks_phrase, words};
+    const bool is_quoted = term->spans[index].size > words.size;
+    if (is_quoted && slice_is(term->values[index].key, "subject") &&
+        (slice_has(words, " ") || slice_has(words, "\u3000")) &&
+        message_sample_take(report, *answer->plan, test).is_found) {
+        note_list_add(&answer->freshness->notes, answer->arena, CODED_WORDS_IN_ANY_ORDER());
+    }
+}
+
+static void note_phrases(struct report *report, const struct search_answer *answer)
+{
+    for (size_t i = 0; !answer->is_empty && i < answer->plan->terms.count; i++) {
+        const struct search_term *term = &answer->plan->terms.items[i];
+        for (size_t k = 0; !term->excludes && k < term->value_count; k++) {
+            note_phrase(report, answer, term, k);
+        }
+    }
+}
+
+/* ---- Links ---- */
+
+static void note_visits(struct report *report, const struct search_answer *answer)
+{
+    const struct search_plan *plan = answer->plan;
+    struct link_requests others = {.read_max = MESSAGE_SAMPLE_COUNT_MAX};
+    if (answer->follows_links || !search_answer_is_typed(answer) ||
+        (plan->counted.size > 0 && !search_plan_is_web(plan))) {
+        return;
+    }
+    link_requests_find(report, plan, &others);
+    if (others.pages + others.connections > 0) {
+        struct buffer search = {0};
+        observable_search_print(&others.host, 1, &search);
+        note_list_add(&answer->freshness->notes, answer->arena,
+                      CODED_LINK_HAS_OTHER_REQUESTS(buffer_slice(&search)));
+        buffer_release(&search);
+    }
+}
+
 /* ---- All notes ---- */
 
 /* Each gets a report on the cluster alone, and returns at once unless the question concerns it. */
 static void (*const looks[])(struct report *report, const struct search_answer *answer) = {
-    search_names_note,   search_reply_to_note, search_tls_note, search_tls_note_unused,
-    note_domains,        note_connections,     note_files,      search_unkeyed_note,
+    search_names_note,
+    search_reply_to_note,
+    search_tls_note,
+    search_tls_note_unused,
+    search_headers_note_domains,
+    search_headers_note_unlogged,
+    note_phrases,
+    note_visits,
+    note_connections,
+    note_files,
+    search_unkeyed_note,
     search_refused_note,
+    search_refused_note_misread,
 };
 
 struct status search_notes_add(const struct search_answer *answer)

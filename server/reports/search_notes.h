@@ -14,6 +14,10 @@ struct search_answer {
     const struct key_row *ranked;
     /* The plan is known to find nothing. */
     bool is_empty;
+    /* The answer has all requests that belong to the plan's links (link_requests.h). */
+    bool follows_links;
+    /* The plan becomes a watch, so the notes are also about mail that is still to come. */
+    bool is_watched;
     /* If not 0, the reader cannot search for rejected connections, and is told of those from this time on. */
     uint64_t connections_from_ms;
 
@@ -24,6 +28,12 @@ struct search_answer {
     struct rpc_freshness *freshness;
     struct arena *arena;
 };
+
+/* Whether the plan was read from a text, and not made for a case or a campaign. */
+static inline bool search_answer_is_typed(const struct search_answer *answer)
+{
+    return answer->plan->terms.plain.size > 0;
+}
 
 /* After the answer was read. */
 MUST_USE struct status search_notes_add(const struct search_answer *answer);

@@ -8,8 +8,10 @@
 #include <sys/param.h>
 
 #include "catalogue/imports.h"
+#include "catalogue/search_notes.h"
 #include "protocol/note_list.h"
 #include "search/search_archive.h"
+#include "store/appliance.h"
 #include "store/entry.h"
 
 static bool rules_out(const struct search_term *term, struct slice serial)
@@ -86,5 +88,35 @@ void search_refused_note(struct report *report, const struct search_answer *answ
     }
     if (scope != ARCHIVE_MAIL && !answer->plan->hides_requests && !failed(report->status)) {
         note_kind(report, answer, ARCHIVE_WEB);
+    }
+}
+
+static bool is_outcome(enum record_key_kind kind)
+{
+    return key_row_get(kind)->is_outcome || kind == RECORD_KEY_THREAT;
+}
+
+void search_refused_note_misread(struct report *report, const struct search_answer *answer)
+{
+    struct search_plan plan = *answer->plan;
+    bool is_asked = answer->ranked != NULL && is_outcome(answer->ranked->kind);
+    search_plan_show_requests(&plan);
+    for (size_t i = 0; i < plan.terms.count; i++) {
+        is_asked |= search_term_asks_for(&plan.terms.items[i], is_outcome);
+    }
+    if (!is_asked || search_archive_scope(&plan) == ARCHIVE_WEB) {
+        return;
+    }
+    struct codec_list list = {0};
+    report->status = store_misread_appliances(report->store, &report->arena, &list);
+    for (size_t i = 0; i < list.count; i++) {
+        const struct appliance_view *view = (const struct appliance_view *)list.items + i;
+        /* When the wording changed is not stored. */
+        const struct refused_period period = {.serial = view->serial,
+                                              .newest_ms = view->last_arrival_ms};
+        if (bears_on(&period, &plan)) {
+            note_list_add(&answer->freshness->notes, answer->arena,
+                          CODED_LOG_MISREAD(view->host.size > 0 ? view->host : view->serial));
+        }
     }
 }

@@ -17,4 +17,7 @@ MUST_USE struct status search_refused_sum(struct store *store, const struct sear
 
 void search_refused_note(struct report *report, const struct search_answer *answer);
 
+/* The note for a question about results or verdicts, if the log of one of its gateways is being misread. */
+void search_refused_note_misread(struct report *report, const struct search_answer *answer);
+
 #endif

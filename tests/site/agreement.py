@@ -44,6 +44,10 @@ WEB_GROUPS = {key: values_of(key) for key in WEB_TOPS}
 SHOULD_HAVE = {"tls_out": "result IN ('delivered', 'partial')", "from_domain": "message_id != ''"}
 LACKING_NOTE = re.compile(r'"NOTE: .* search for not_stored:(\w+).*\n')
 DIRECTION_NOTE = re.compile(r'"NOTE: .* its direction was not logged.*\n')
+# The notes that a search by such a field can have.
+FIELD_NOTES = {"header_from:": re.compile(r'"NOTE: .* From header.* logged.*\n'),
+               "subject:": re.compile(r'"NOTE: .* in another order.*\n'),
+               "url:": re.compile(r'"NOTE: other web requests have this link.*\n')}
 
 
 class Asked(Protocol):
@@ -178,6 +182,9 @@ class Round:
             if re.search("incoming|outgoing", self.text) and self.truth.execute(
                     f"SELECT 1 FROM records WHERE counts AND direction = '' AND {self.scope}").fetchone():
                 downloads[0] = DIRECTION_NOTE.sub("", downloads[0])
+            for field, pattern in FIELD_NOTES.items():
+                if field in self.text:
+                    downloads[0] = pattern.sub("", downloads[0])
             if key == "from":
                 downloads[0], _, note = downloads[0].rpartition('"NOTE: ')
                 check("only logged From headers" in note, note)
@@ -220,7 +227,10 @@ class Round:
             if not answer.get("limited"):
                 self.same("the messages of the affected", answer["messages"], total)
         expected = true_people(self.truth, self.where, True)
-        told, is_whole = wait_for(f"the recipients of {self.text} are listed", lambda: self.people(expected))
+        possible = true_people(self.truth, self.where, True, at_most=True)
+        told, is_whole = wait_for(f"the recipients of {self.text} are listed", lambda: self.people(possible))
+        for name in told.keys() & possible.keys():
+            expected[name] = expected.get(name, set()) | (told[name] & possible[name])
         if not is_whole:
             expected = {name: people for name, people in expected.items() if name in LISTS.values()}
             told = {name: people for name, people in told.items() if name in LISTS.values()}

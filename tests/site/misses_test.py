@@ -11,6 +11,7 @@ from answers import csv_cells
 from installation import Installation, World, check, wait_for
 from situations_test import ANN, BOB, CARLA, JUNE, Gateway, arrives, at, connects, held_as_spam, leaves, released_by
 from situations_test import request as web_request
+from true_answers import people_in_csv
 
 INBOUND = "matched all recipients for per-recipient policy DEFAULT in the inbound table"
 
@@ -61,14 +62,14 @@ def test_watched_reply_to(one: Gateway) -> None:
                 *mail(5, headers("www.swindle.test", "swindle.test"), sender="", to=BOB),
                 *mail(6, headers("partner.test", "swindle.test"), sender="gran@news.swindle.test", to=BOB),
                 *mail(3, headers("partner.test", "swindle.test"))))
-    wait_for("each watch has a possible match", lambda: sorted(
-        (alert["watch"], alert["people"], alert.get("guess")) for alert in node.call("alert.list").get("alerts", []))
-        == [("listed", [ANN], True), ("searched", [ANN], True)])
+    wait_for("the list has a possible match, and the search finds nothing", lambda: sorted(
+        (alert["watch"], alert["people"], alert.get("guess")) for alert in node.call("alert.list").get("alerts", [])
+        if alert["watch"] in ("listed", "searched")) == [("listed", [ANN], True)])
     answer = node.call("alert.list")
     one.same("the note", list(notes(answer)), ["alert_reply_domain_only"])
-    check("are possible matches" in notes(answer)["alert_reply_domain_only"], "the plural")
-    for alert in answer["alerts"]:
-        one.finds(alert["search"], 3, 5, 6)
+    check("is a possible match" in notes(answer)["alert_reply_domain_only"], "its words")
+    (search,) = (alert["search"] for alert in answer["alerts"] if alert["watch"] == "listed")
+    one.finds(search, 3, 5, 6)
 
 
 @pytest.mark.parametrize("name, good, bad", (
@@ -159,6 +160,73 @@ def test_header_domains(one: Gateway) -> None:
         {"type": "email", "value": value} for value in ("mia@partner.test", "pay@desk.test")]})["case"]["id"]
     one.same("the sender finds the mail, but the other address has a zero",
              list(notes(one.site.node.call("case.show", {"case": case}))), ["lacks_reply_address"])
+
+
+def test_unlogged_headers(one: Gateway) -> None:
+    """The second gateway logs From and Reply-To."""
+    forged = mail(1, headers("firm.test", "till.test"), sender="x@crook.test")
+    logging = Gateway(one.site, "logging")
+    logged = "to RID [0] [('From', 'Eva Klein <eva@firm.test>'), ('Reply-to', 'Eva <pay@till.test>')]"
+    logging.feed(at(0, *(line.replace("to RID [0]", logged) for line in forged)))
+    one.feed(at(0, *mail(2, headers("firm.test"), sender="eva@firm.test")))
+    for number, text in enumerate(("from:eva@firm.test", 'from:"Eva Klein"', "reply_to:pay@till.test")):
+        logging.finds(text, 1)
+        check_notes(logging, text)
+        for gateway in (one, logging):
+            code, _, said = one.site.world.muster(one.site.node, "watch", "add", f"{gateway.serial}{number}",
+                                                  f"{text} serial:{gateway.serial}")
+            gateway.same(f"{text}: {said}", (code, "is not logged" in said), (0, gateway is one))
+    check_notes(one, "from:eva@firm.test")
+    one.feed(at(9, *forged))
+    check_notes(one, "from:eva@firm.test", "from_domain_only")
+    check_notes(one, 'from:"Eva Klein"', "header_not_logged")
+    for text in ("from:eva", "from:firm.test", "from:eva@firm.test or x@crook.test"):
+        check_notes(one, text)
+
+
+def test_words(one: Gateway) -> None:
+    one.feed(at(0, *arrives(1, "Your PASSWORD: reset it", ANN), *leaves(1),
+                *arrives(2, "A reset keeps the password", BOB), *leaves(2)))
+    check_notes(one, 'subject:"password reset"', "words_in_any_order")
+    for text in ('subject:"password reset" to:ann', "password reset", "[EXTERNAL] password reset"):
+        check_notes(one, text)
+    one.same("a top list", list(notes(one.ranking("subject"))), ["ranking_of_words"])
+
+
+def test_requests_of_a_link(one: Gateway) -> None:
+    """Lists, watches and the report agree. Eva has used the host before, and Dirk opens another page."""
+    def tunnel(user: str, decision: str) -> str:
+        line = web_request(now, user, "tunnel://shared.test:443/")
+        return line.replace("GET", "CONNECT").replace("DEFAULT_CASE", decision)
+
+    def check_people(text: str) -> None:
+        told = people_in_csv(node.muster("report", "affected", text, "-o", "csv"))
+        told.pop("received", None)
+        one.same(text, told, {"clicked": {"CORP\\ann@AD", "CORP\\bob@AD"}, "same_host": {"CORP\\carla@AD"}})
+
+    node, link, now = one.site.node, "http://shared.test/pay", int(time.time() - JUNE - 60)
+    node.call("watch.add", {"name": "link-listed", "indicators": f"{link}#top"})
+    node.call("watch.add", {"name": "link-searched", "search": f"{link} not user:bob"})
+    one.feed([web_request(now - 7200, "eva", "https://shared.test/"), tunnel("dirk", "DECRYPT"),
+              web_request(now, "dirk", "https://shared.test/help"), web_request(now, "bob", link),
+              web_request(now, "ann", "https://shared.test/pay?lang=en"), tunnel("carla", "PASSTHRU")])
+    wait_for("connections have alerts of their own", lambda: sorted(
+        (alert["watch"], sorted(alert["people"]), "unknown page" in alert["what"])
+        for alert in node.call("alert.list").get("alerts", []) if alert["kind"] == "web")
+        == [("link-listed", ["ann", "bob"], False), ("link-listed", ["carla"], True),
+            ("link-searched", ["ann"], False), ("link-searched", ["carla"], True)])
+    listed = f"{link}\nhttps://shared.test/\nhttps://shared.test/never"
+    rows = csv_cells(node.muster("report", "indicators", "-", "-o", "csv", secret=listed))
+    one.same("the list", {row["value"]: (row["web requests"], row["connections"]) for row in rows},
+             dict(zip(listed.split(), (("2", "1"), ("4", "1"), ("0", "1")))))
+    seen, _, unsure = node.muster("report", "indicators", "-", secret=listed).partition("page unknown")
+    check("Seen: 2 of 3" in seen and "never" not in seen and "never" in unsure, seen + unsure)
+    answers = (one.call("records.search", link), one.call("records.search", f"{link} user:bob"), one.affected(link))
+    one.same("the notes", [list(notes(answer)) for answer in answers], [["link_has_other_requests"], [], []])
+    check_people(link)
+    one.feed(at(now - 60, *mail(1, f"URL {link} has reputation 0.0 matched Condition: URL Reputation Rule",
+                                sender="x@toll.test")))
+    check_people("sender:x@toll.test")
 
 
 def test_cut_lists(one: Gateway) -> None:

@@ -4,7 +4,9 @@ SPDX-License-Identifier: Apache-2.0
 """
 import csv
 import io
+import re
 import sqlite3
+import urllib.parse
 from typing import Any
 
 from expected import condition, terms_condition
@@ -16,6 +18,8 @@ TEXT_KEYS = {"from": "header_from", "domain": "exact_domain", "parent_domain": "
 LISTS = {"delivered": "received", "quarantined": "held", "pending": "waiting", "dropped": "stopped",
          "bounced": "stopped", "rejected": "stopped", "aborted": "stopped"}
 CLOCK_SLACK_MS = 900_000
+LEAD_MS = 86_400_000
+LINK_CONDITION = re.compile(re.escape(condition(Criterion("url", "LINK", "LINK"))).replace("LINK", "([^']*)"))
 UNKNOWN = 2 ** 64 - 1
 People = dict[str, set[str]]
 
@@ -83,7 +87,50 @@ def where_of(*pairs: tuple[str, str]) -> str:
     return " OR ".join(f"({condition(Criterion(key, value, value))})" for key, value in pairs)
 
 
-def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool) -> People:
+def requests_of(truth: sqlite3.Connection, link: str, from_ms: int = 0) -> set[int]:
+    """Those for the link's page, by any scheme and with any further parameters, and the connections to its host."""
+    wanted = urllib.parse.urlsplit(link)
+
+    def is_page(url: urllib.parse.SplitResult) -> bool:
+        return url.path == wanted.path and wanted.query in ("", url.query)
+    return {record for record, url in truth.execute("""
+        SELECT id, (SELECT value FROM facts AS own WHERE own.record = id AND +own.kind = 'url')
+        FROM facts CROSS JOIN records ON record = id
+        WHERE facts.kind = 'link_host' AND value = ? AND records.kind = 'request' AND at_ms >= ?""",
+                                                    (wanted.hostname, from_ms))
+            if not url or is_page(urllib.parse.urlsplit(url))}
+
+
+def among(records: set[int]) -> str:
+    return f"id IN ({', '.join(map(str, records))})"
+
+
+def true_requests(truth: sqlite3.Connection, where: str, at_most: bool) -> str:
+    """The condition for the requests that `where` asks for, and for those that the table `mail` leads to."""
+    def widened(match: re.Match[str]) -> str:
+        return f"({match[0]} OR {among(requests_of(truth, match[1]))})"
+
+    def firsts(kind: str) -> list[Any]:
+        return truth.execute("SELECT value, min(at_ms) FROM mail CROSS JOIN facts ON record = id "
+                             "WHERE +kind = ? GROUP BY value", (kind,)).fetchall()
+
+    asked = [where, *(where[:one.start()] + widened(one) + where[one.end():] for one in LINK_CONDITION.finditer(where))]
+    found = {one for link, first_ms in firsts("url") for one in requests_of(truth, link, first_ms - CLOCK_SLACK_MS)}
+    if at_most:
+        asked.append(LINK_CONDITION.sub(widened, where))
+        for host, first_ms in firsts("link_host"):
+            visits = truth.execute("""
+                SELECT id, at_ms FROM facts CROSS JOIN records ON record = id
+                WHERE facts.kind = 'link_host' AND value = ? AND records.kind = 'request' AND at_ms >= ?""",
+                                   (host, first_ms - LEAD_MS)).fetchall()
+            if all(at_ms >= first_ms - CLOCK_SLACK_MS for _, at_ms in visits):
+                found |= {record for record, _ in visits}
+    return " OR ".join(f"({one})" for one in (*asked, among(found)))
+
+
+def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool, at_most: bool = False) -> People:
+    """`at_most` adds the visitors of other pages on hosts that may be new. Like familiar links, those are judged by
+    a past that the truth does not model."""
     people: People = {}
     truth.executescript(f"""
         DROP TABLE IF EXISTS temp.mail;
@@ -93,23 +140,15 @@ def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool) -> 
                 JOIN family ON copy.serial = family.serial AND copy.origin = family.number
                     AND copy.at_ms = family.at_ms
                 WHERE (SELECT count(*) FROM recipients WHERE record = family.id AND result = 'split'))
-        SELECT * FROM family;
-        DROP TABLE IF EXISTS temp.clicks;
-        CREATE TEMP TABLE clicks AS SELECT record, kind FROM (
-            SELECT kind, value, min(at_ms) AS first_ms FROM mail CROSS JOIN facts ON record = id
-            WHERE +kind IN ('url', 'link_host') GROUP BY kind, value) CROSS JOIN facts USING (kind, value)
-        WHERE (SELECT at_ms FROM records WHERE id = record) >= first_ms - {CLOCK_SLACK_MS}""")
+        SELECT * FROM family""")
     for address, result in truth.execute("SELECT address, result FROM recipients JOIN mail ON record = id"):
         if result in LISTS:
             people.setdefault(LISTS[result], set()).add(address)
-
-    def shares(kind: str) -> str:
-        return f"id IN (SELECT record FROM clicks WHERE clicks.kind = '{kind}')"
     for person, result, has_url in truth.execute(f"""
             SELECT iif(user != '', user, ip), result,
                 id IN (SELECT record FROM facts WHERE kind = 'url') AS has_url FROM records
             WHERE kind = 'request' AND fate != 'web-login' AND
-                ({takes_requests} AND ({where}) OR {shares('url')} OR NOT has_url AND {shares('link_host')})"""):
+                ({true_requests(truth, where if takes_requests else '0', at_most)})"""):
         people.setdefault("blocked" if result != "delivered" else "clicked" if has_url else "same_host",
                           set()).add(person)
     return people

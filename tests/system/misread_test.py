@@ -151,6 +151,18 @@ def serials(node: Node, *search: str) -> set[str]:
     return {row["record"]["serial"] for row in rows}
 
 
+def test_a_search_by_result_has_a_note(node: Node) -> None:
+    def codes(text: str) -> list[str]:
+        answer = node.call("report.count", {"key": "query", "value": text})
+        return [note["code"] for note in answer["freshness"].get("notes", [])]
+
+    read(node, "sound", ARRIVES + LEAVES)
+    read(node, "reworded", delivered("MID 701 antivirus result: infected 'Troj/A'"))
+    wait_for("the note", lambda: codes("verdict:virus") == ["log_misread"])
+    for text in ("verdict:virus serial:sound", "mid:701", "class:web result:allowed"):
+        check_equal(text, codes(text), [])
+
+
 def test_rewordings(node: Node) -> None:
     rows = FACTS | VERDICTS
     known = {f"{name}-known": log for name, (log, _, _) in rows.items()}

@@ -590,9 +590,10 @@ def test_a_search_lists_who_is_affected(analyst: Analyst) -> None:
         return json.loads(node.muster("report", "affected", *words, "-o", "json"))
     answer = ask("sender:a@bulk.test")
     check_equal("a search", people(answer),
-                {"received": WAVE["received"], "clicked": {"ben", "cem"}, "blocked": {"ann"}, "familiar": {"zoe"}})
+                {"received": WAVE["received"], "clicked": WAVE["clicked"], "blocked": {"ann"}, "familiar": {"zoe"}})
     check_equal("its links", [(one["link"], one["familiar"], one["requests"]) for one in answer["links"]],
-                [(BAIT, False, 3), ("https://second.test/x", False, 1), (FOOTER, True, 1)])
+                [(BAIT, False, 3), ("https://second.test/x", False, 1), ("sso.wage-desk.test", False, 1),
+                 (FOOTER, True, 1)])
     told = people(ask(FOOTER, "--since", "3d"))
     check(told["clicked"] >= {"zoe"} and "familiar" not in told, f"a familiar link that is asked for: {told}")
     released = node.call("report.affected", {"search": {"key": "sender", "value": "a@bulk.test"}})

@@ -208,6 +208,29 @@ static void note_unread(struct cli *cli, const struct lookup *lookup)
     }
 }
 
+static int show_connections(struct cli *cli, struct codec_list all)
+{
+    static const struct column columns[] = {
+        {"LINK", "value", COLUMN_TEXT},
+        {"CONNECTIONS", "connections", COLUMN_COUNT},
+    };
+    const struct rpc_indicator_row *rows = all.items;
+    struct rpc_indicator_row *kept = arena_alloc(&cli->arena, all.count, sizeof *kept);
+    struct codec_list shown = {kept, 0};
+    for (size_t i = 0; i < all.count; i++) {
+        if (rows[i].connections > 0) {
+            kept[shown.count++] = rows[i];
+        }
+    }
+    if (shown.count == 0) {
+        return 0;
+    }
+    (void)printf(
+        "\nConnected to the host; page unknown. To see who: muster report affected LINK\n");
+    return output_list(cli, &rpc_indicator_row_codec, &shown, columns,
+                       sizeof columns / sizeof *columns, "");
+}
+
 /* A table has only what was seen, or may have been; CSV and JSON have all. */
 static int show(struct cli *cli, struct lookup *lookup)
 {
@@ -218,6 +241,7 @@ static int show(struct cli *cli, struct lookup *lookup)
         {"WEB REQUESTS", "requests", COLUMN_COUNT},
         {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
         {"MAY BE MORE", "at_least", COLUMN_YES_NO},
+        {"CONNECTIONS", "connections", COLUMN_COUNT},
     };
     struct rpc_indicator_row *rows = lookup->indicators.items;
     const size_t count = lookup->indicators.count;
@@ -238,8 +262,12 @@ static int show(struct cli *cli, struct lookup *lookup)
         (void)printf("Seen: %llu of %zu indicators.\n", (unsigned long long)lookup->hits, count);
     }
     if (shown.count > 0) {
-        exit_code = output_list(cli, &rpc_indicator_row_codec, &shown, columns,
-                                sizeof columns / sizeof *columns - (!is_unsure && !cli->csv), "");
+        exit_code =
+            output_list(cli, &rpc_indicator_row_codec, &shown, columns,
+                        sizeof columns / sizeof *columns - (cli->csv ? 0U : 1U + !is_unsure), "");
+    }
+    if (exit_code == 0 && !cli->csv) {
+        exit_code = show_connections(cli, lookup->indicators);
     }
     note_unread(cli, lookup);
     return exit_code;

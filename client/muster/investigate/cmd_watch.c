@@ -64,8 +64,15 @@ static int run_watch_add(struct cli *cli)
     }
     const struct status status =
         path != NULL ? read_indicators(path, &cli->arena, &params.indicators) : OK;
-    return failed(status) ? cli_explain_status(cli, status)
-                          : cli_call(cli, RPC_WATCH_ADD, &params, NULL);
+    if (failed(status)) {
+        return cli_explain_status(cli, status);
+    }
+    struct rpc_watch_added added = {0};
+    int exit_code = cli_call(cli, RPC_WATCH_ADD, &params, &added);
+    if (exit_code == 0 && !output_json(cli, &rpc_watch_added_codec, &added, &exit_code)) {
+        (void)printf("%s\n", output_safe(&cli->arena, added.message));
+    }
+    return exit_code;
 }
 
 static void print_offers(struct cli *cli, struct codec_list list)

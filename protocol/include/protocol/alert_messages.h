@@ -48,7 +48,7 @@ struct rpc_alert {
     struct codec_list people;
     bool more_people;
     bool reached;
-    /* The account was judged by a part of its earlier mail, or a watched Reply-To by its domain. */
+    /* The account was judged by a part of its earlier mail, a watched Reply-To by its domain, or a link by its host. */
     bool guess;
     struct slice watch;
     uint64_t case_id;
@@ -93,6 +93,14 @@ struct rpc_watch_add {
     uint64_t case_id;
 };
 extern const struct codec rpc_watch_add_codec;
+
+struct rpc_watch_added {
+    /* One sentence. */
+    struct slice message;
+    /* With the notes of the watch's search. A node before 0.6.0 leaves it out. */
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_watch_added_codec;
 
 struct rpc_watch {
     struct slice name;

@@ -52,6 +52,8 @@ struct rpc_indicator_row {
     /* Mail, and web requests. */
     uint64_t messages;
     uint64_t requests;
+    /* Connections to a link's host that were not decrypted. They are no hits. */
+    uint64_t connections;
     uint64_t last_seen_ms;
     /* The time ran out, or the archive did not answer: there may be more. */
     bool at_least;

@@ -106,6 +106,9 @@ bool search_term_asks_for(const struct search_term *term,
 /* One term against the whole message. For a search, see search_terms_match() in search_results.h. */
 bool search_term_matches(const struct search_term *term, const struct message_record *message);
 
+/* Whether the message has these words one after the other, whatever signs stand between them. */
+bool search_phrase_matches(const struct message_record *message, struct slice phrase);
+
 /* Whether the message has what one of the terms excludes. */
 bool search_terms_exclude(const struct search_terms *terms, const struct message_record *message);
 

@@ -43,6 +43,10 @@ struct appliance_view {
 MUST_USE struct status store_appliances(struct store *store, struct arena *arena, uint64_t now_ms,
                                         struct codec_list *out);
 
+/* Those with `misread`, without their sources. Of what was flushed last, from any thread. */
+MUST_USE struct status store_misread_appliances(struct store *store, struct arena *arena,
+                                                struct codec_list *out);
+
 /* STATUS_NOT_FOUND if there is none with this serial number. */
 MUST_USE struct status store_appliance(struct store *store, struct arena *arena, uint64_t now_ms,
                                        struct slice serial, struct appliance_view *out);

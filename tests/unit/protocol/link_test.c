@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "protocol/link_visit.h"
 #include "scratch.h"
 
 #define CISCO "https://secure-web.cisco.com/1aB-c_D/"
@@ -230,11 +231,50 @@ static void test_tagged_senders(void **state)
     }
 }
 
+static void test_visits(void **state)
+{
+    static const struct {
+        const char *link;
+        /* A URL, or the host of a tunnel. */
+        const char *requested;
+        enum link_visit visit;
+    } visits[] = {
+        {"http://A.test/pay#top", "https://a.test:443/pay/", LINK_VISIT_PAGE},
+        {"http://a.test/pay?a=1&amp;b=2", "http://a.test/pay?b=2&c=3&a=1", LINK_VISIT_PAGE},
+        {"http://a.test/pay", CISCO "https%3A%2F%2Fa.test%2Fpay%3Fb", LINK_VISIT_PAGE},
+        {"https://a.test", "https://a.test/any?b", LINK_VISIT_PAGE},
+        {"http://[2001:db8::1]:81/", "http://[2001:db8::1]:81/a", LINK_VISIT_PAGE},
+        {"https://a.test/pay", "a.test", LINK_VISIT_CONNECTION},
+        {"http://a.test/pay?a=1", "http://a.test/pay?a=12", LINK_VISIT_NONE},
+        {"http://a.test/pay?a=1", "http://a.test/pay", LINK_VISIT_NONE},
+        {"http://a.test/pay", "http://a.test/pay/other", LINK_VISIT_NONE},
+        {"http://a.test/pay", "http://a.test:8080/pay", LINK_VISIT_NONE},
+        {"https://a.test/#/login", "https://a.test/other", LINK_VISIT_NONE},
+        {"https://a.test/", "https://www.a.test/", LINK_VISIT_NONE},
+        {"https://a.test/", "www.a.test", LINK_VISIT_NONE},
+    };
+    struct arena arena = {0};
+    (void)state;
+    for (size_t i = 0; i < sizeof visits / sizeof visits[0]; i++) {
+        const char *type = strchr(visits[i].requested, '/') != NULL ? "url" : "domain";
+        struct record_observable seen = {.type = slice_of(type),
+                                         .value = slice_of(visits[i].requested)};
+        const struct message_record record = {
+            .icid = 1, .direction = slice_of(RECORD_DIRECTION_WEB), .observables = {{&seen, 1}}};
+        const struct link_parts link = link_parts_of(slice_of(visits[i].link), &arena);
+        const struct link_request request = link_request_of(&record, &arena);
+        check_row(visits[i].requested);
+        CHECK_U64(link_visit_of(&link, &request), visits[i].visit);
+    }
+    arena_release(&arena);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_rows),          cmocka_unit_test(test_limits),
         cmocka_unit_test(test_keys),          cmocka_unit_test(test_carried_links),
-        cmocka_unit_test(test_keys_by_level), cmocka_unit_test(test_tagged_senders)};
+        cmocka_unit_test(test_keys_by_level), cmocka_unit_test(test_tagged_senders),
+        cmocka_unit_test(test_visits)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

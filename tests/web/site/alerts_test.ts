@@ -35,6 +35,19 @@ test('alerts: one click watches for delivered phishing', async () => {
   });
 });
 
+test('alerts: a new watch shows the notes of its search', async () => {
+  await site.willChange();
+  await submitMail(1, { subject: 'No header is logged' });
+  await site.visit({ at: 'alerts' }, async page => {
+    const dialog = page.getByRole('dialog');
+    await page.getByRole('button', { name: 'Add a watch' }).click();
+    await dialog.getByLabel('Name').fill('Boss');
+    await dialog.getByRole('textbox').last().fill('from:boss@example.com');
+    await dialog.getByRole('button', { name: 'Add', exact: true }).click();
+    await page.getByText(/From header of some mail is not logged/).waitFor();
+  });
+});
+
 test('alerts: watches are added and removed, but not by a viewer', async () => {
   await askForReleases();
   await site.visit({ at: 'alerts' }, async page => {

@@ -112,9 +112,10 @@ async function lookUp(list: string, range: Range | undefined, show: (found: Look
 const isHit = (row: IndicatorRow) => row.messages + row.requests > 0;
 
 function Hits({ rows, range }: { rows: IndicatorRow[]; range: Range | undefined }) {
+  const period = { from: range?.from, until: range?.until };
   const count = ({ query, at_least }: IndicatorRow, n: number, direction: string) => (
     <td class="num" data-label={t(direction === 'web' ? 'requests' : 'messages')}>
-      <a href={address('messages', '', { q: query, direction, from: range?.from, until: range?.until })}>
+      <a href={address('messages', '', { q: query, direction, ...period })}>
         {number(n)}
         {at_least && '+'}
       </a>
@@ -135,6 +136,13 @@ function Hits({ rows, range }: { rows: IndicatorRow[]; range: Range | undefined 
           <tr key={row.query}>
             <td>
               <Foreign text={row.value} />
+              {!!row.connections && (
+                <div>
+                  <a href={address('messages', '', { q: row.query, view: 'affected', ...period })}>
+                    {t('indicators_connections', { n: row.connections })}
+                  </a>
+                </div>
+              )}
             </td>
             {count(row, row.messages, 'mail')}
             {count(row, row.requests, 'web')}
@@ -151,7 +159,7 @@ function Hits({ rows, range }: { rows: IndicatorRow[]; range: Range | undefined 
 function Found({ of: { rows, unread, unreadCount, isDone }, range }: { of: Lookup; range: Range | undefined }) {
   const [shownCount, setShownCount] = useState(SHOWN_MAX);
   const listed = rows
-    .filter(row => isHit(row) || row.at_least)
+    .filter(row => isHit(row) || row.at_least || row.connections)
     .sort((a, b) => (b.last_seen ?? '').localeCompare(a.last_seen ?? ''));
   const hits = listed.filter(isHit);
   const observables = hits.filter(one => one.type !== 'network');

@@ -1,0 +1,50 @@
+/*
+ * Whether a web request belongs to a link. Triage, report.affected, lists of indicators and watches all ask here.
+ *
+ * A browser does not request a link as it is written: it drops what follows "#", and tries HTTPS first. Mail programs
+ * add parameters, and servers a final slash. So a request opens a link if it has the link's host, port and path, and
+ * all of the link's parameters. Wrappers (link.h) are taken off both.
+ *
+ * A proxy that does not decrypt logs only the host. Such a connection is never a hit, because the host may be shared.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_LINK_VISIT_H
+#define PROTOCOL_LINK_VISIT_H
+
+#include "protocol/record.h"
+
+/* The more certain, the higher. */
+enum link_visit {
+    LINK_VISIT_NONE,
+    LINK_VISIT_CONNECTION,
+    LINK_VISIT_PAGE,
+};
+
+struct link_parts {
+    /* Empty if the text is no link. */
+    struct slice host;
+    struct slice port;
+    struct slice path;
+    struct slice query;
+    /* The link names only a site, as "https://example.com/" does, and so stands for all its pages. */
+    bool is_site;
+};
+
+struct link_request {
+    const struct message_record *record;
+    /* What the proxy saw. Nothing for mail, or for a decrypted tunnel, whose pages are logged one by one. */
+    enum link_visit seen;
+    struct link_parts page;
+};
+
+/* The parts lie in `arena`. */
+struct link_parts link_parts_of(struct slice link, struct arena *arena);
+struct link_request link_request_of(const struct message_record *record, struct arena *arena);
+
+enum link_visit link_visit_of(const struct link_parts *link, const struct link_request *request);
+
+/* The key under which all requests that belong to a link have its host. */
+enum record_key_kind link_host_key(struct slice host);
+
+#endif

@@ -1,0 +1,118 @@
+/*
+ * Comparing a web request with a link.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/link_visit.h"
+
+#include "base/text.h"
+#include "protocol/link.h"
+#include "protocol/record_outcome.h"
+
+struct link_parts link_parts_of(struct slice link, struct arena *arena)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice url;
+    if (!link_unwrap(link, buffer, &url) &&
+        !record_key_normalise(RECORD_KEY_URL, link, buffer, &url)) {
+        return (struct link_parts){0};
+    }
+    url = arena_copy(arena, url);
+    struct link_parts parts = {.host = record_url_host(url)};
+    struct slice rest = slice_between((const char *)parts.host.data + parts.host.size,
+                                      (const char *)url.data + url.size);
+    parts.host = slice_strip(parts.host, "[", "]");
+    parts.port = slice_before_any(rest, "/?#");
+    rest = slice_after(rest, parts.port.size);
+    parts.is_site = slice_is(rest, "/");
+    parts.query = slice_before_any(rest, "#");
+    parts.path = slice_strip(slice_take_until(&parts.query, "?"), "", "/");
+    return parts;
+}
+
+/* The first observable of this type; empty if there is none. */
+static struct slice find_observable(const struct message_record *record, const char *type)
+{
+    for (size_t i = 0; i < record->observables.count; i++) {
+        if (slice_is(record->observables.items[i].type, type)) {
+            return record->observables.items[i].value;
+        }
+    }
+    return (struct slice){0};
+}
+
+/* A tunnel that names only an IP address does not count, because its pages are not logged under that address. */
+static bool is_decrypted_tunnel(const struct message_record *record)
+{
+    return slice_begins(record->request.action, "DECRYPT") &&
+           message_disposition_is(record->disposition, MESSAGE_DELIVERED) &&
+           find_observable(record, "domain").size > 0;
+}
+
+struct link_request link_request_of(const struct message_record *record, struct arena *arena)
+{
+    struct link_request request = {.record = record};
+    if (record_form_of(record)->kind != RECORD_WEB) {
+        return request;
+    }
+    const struct slice url = find_observable(record, "url");
+    if (url.size > 0) {
+        request.seen = LINK_VISIT_PAGE;
+        request.page = link_parts_of(url, arena);
+    } else if (!is_decrypted_tunnel(record)) {
+        request.seen = LINK_VISIT_CONNECTION;
+    }
+    return request;
+}
+
+/* A gateway logs a link as the mail's HTML has it, with "&amp;". */
+static struct slice take_pair(struct slice *query)
+{
+    (void)slice_skip_caseless(query, "amp;");
+    return slice_take_until(query, "&");
+}
+
+static bool has_parameters(struct slice query, struct slice wanted)
+{
+    bool found = true;
+    while (found && wanted.size > 0) {
+        const struct slice pair = take_pair(&wanted);
+        found = pair.size == 0;
+        for (struct slice rest = query; !found && rest.size > 0;) {
+            found = slice_equal(take_pair(&rest), pair);
+        }
+    }
+    return found;
+}
+
+static bool is_page_of(const struct link_parts *link, const struct link_parts *page)
+{
+    return slice_equal(link->host, page->host) && slice_equal(link->port, page->port) &&
+           (link->is_site ||
+            (slice_equal(link->path, page->path) && has_parameters(page->query, link->query)));
+}
+
+/* A transparent proxy logs both the server's address and its name. */
+static bool connects_to(const struct message_record *record, struct slice host)
+{
+    bool found = false;
+    for (size_t i = 0; !found && i < record->observables.count; i++) {
+        found = slice_equal(record->observables.items[i].value, host);
+    }
+    return found && !slice_equal(record->sender_ip, host);
+}
+
+enum link_visit link_visit_of(const struct link_parts *link, const struct link_request *request)
+{
+    const bool belongs = request->seen == LINK_VISIT_PAGE
+                             ? is_page_of(link, &request->page)
+                             : connects_to(request->record, link->host);
+    return belongs && link->host.size > 0 ? request->seen : LINK_VISIT_NONE;
+}
+
+enum record_key_kind link_host_key(struct slice host)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    return record_key_normalise(RECORD_KEY_IP, host, buffer, &host) ? RECORD_KEY_IP
+                                                                    : RECORD_KEY_DOMAIN;
+}
