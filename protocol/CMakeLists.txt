@@ -4,6 +4,7 @@ add_room(protocol
         record/header_address.c
         record/key_table.c
         record/link.c
+        record/link_visit.c
         record/message_size.c
         record/network.c
         record/observables.c
@@ -119,6 +120,7 @@ add_room(protocol
         json_write.h
         key_table.h
         link.h
+        link_visit.h
         text_links.h
         mail_report.h
         markdown.h

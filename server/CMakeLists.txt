@@ -197,6 +197,7 @@ add_room(server
         reports/case_trend.c
         reports/copied_recipients.c
         reports/link_history.c
+        reports/link_requests.c
         reports/malware.c
         reports/message_sample.c
         reports/held_mail.c
@@ -214,6 +215,7 @@ add_room(server
         reports/row_tally.c
         reports/search_count.c
         reports/search_gaps.c
+        reports/search_headers.c
         reports/search_names.c
         reports/search_notes.c
         reports/search_offers.c
@@ -328,6 +330,7 @@ add_room(server
         handlers/handle_relay_show.c
         handlers/handle_report.c
         handlers/handle_triage.c
+        handlers/handle_watch.c
         handlers/contained.c
         handlers/handle_resume.c
         handlers/handle_retention.c

@@ -74,6 +74,12 @@ static void print_mail(struct buffer *out, const struct alert_finding *finding)
 static void print_web(struct buffer *out, const struct alert_finding *finding)
 {
     print_people(out, finding);
+    if (finding->is_guess) {
+        print_part(out, finding->has_reached ? " connected to " : " tried to connect to ",
+                   finding->value, "");
+        print_part(out, ", at an unknown page, which may match the watch \"", finding->watch, "\"");
+        return;
+    }
     print_part(out, finding->has_reached ? " opened " : " requested, but did not reach, ",
                finding->detail.size > 0 ? finding->detail : slice_of("a site"), "");
     print_part(out, ", which matches the watch \"", finding->watch, "\"");

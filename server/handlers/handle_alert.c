@@ -1,11 +1,10 @@
 /*
- * Handlers of alert.* and watch.*. How alerts are raised: alerts/alerter.h.
+ * Handlers of alert.*. How alerts are raised: alerts/alerter.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "alerts/alert_text.h"
 #include "alerts/alerter.h"
-#include "alerts/watch_set.h"
 #include "catalogue/alerts.h"
 #include "handlers.h"
 #include "merge/file_verdicts.h"
@@ -13,18 +12,13 @@
 #include "node/daemon.h"
 #include "node/view_text.h"
 #include "protocol/note_list.h"
-
-_Static_assert(RPC_WATCHES_MAX == STORE_WATCHES_MAX &&
-                   RPC_WATCH_SEARCH_SIZE_MAX == STORE_WATCH_SEARCH_SIZE_MAX,
-               "the state takes what a caller may give");
+#include "protocol/search_terms.h"
 
 /* Below their level, no alerts must not look like a quiet day. */
 static bool has_alerts(const struct call *call)
 {
     return store_takes(call->daemon->store, COMMAND_ALERTS_RAISE);
 }
-
-/* ---- Alerts ---- */
 
 /* The search of a malware alert begins with its file's digest, if the log has one. */
 static bool is_withdrawn(struct call *call, const struct alert_view *alert)
@@ -165,179 +159,4 @@ struct status handle_alert_done(struct call *call, const struct rpc_alert_number
     }
     struct command command = {.type = COMMAND_ALERT_CLOSE, .body.alert_close = {alert.number}};
     return call_change(call, &command, "alert %llu is done", number);
-}
-
-/* ---- Watches ---- */
-
-static bool has_watch(struct codec_list watches, struct slice name)
-{
-    for (size_t i = 0; i < watches.count; i++) {
-        if (slice_equal(((const struct watch_view *)watches.items)[i].name, name)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* STATUS_NOT_FOUND unless it is open. */
-static struct status check_case(struct store *store, uint64_t id)
-{
-    struct arena arena = {0};
-    struct case_view casebook;
-    const struct status status = store_case(store, &arena, id, &casebook);
-    arena_release(&arena);
-    if (status.code == STATUS_NOT_FOUND || (!failed(status) && casebook.closed_ms != 0)) {
-        return fail_as(STATUS_NOT_FOUND, CODED_ALERT_CASE_NOT_OPEN(id));
-    }
-    return status;
-}
-
-static struct status check_name(struct slice name)
-{
-    bool is_good = name.size > 0;
-    for (size_t at = 0; at < name.size && is_good; at++) {
-        unsigned code;
-        is_good = slice_control_at(name, at, &code) == 0;
-    }
-    return is_good ? OK : fail_as(STATUS_INVALID, CODED_WATCH_NAME_INVALID());
-}
-
-static struct status check_space(struct call *call, const struct watch_add *add)
-{
-    struct codec_list watches;
-    const struct status status = store_watches(call->daemon->store, &call->arena, &watches);
-    if (failed(status)) {
-        return status;
-    }
-    uint64_t count = add->indicators.count;
-    for (size_t i = 0; i < watches.count; i++) {
-        count += ((const struct watch_view *)watches.items)[i].indicator_count;
-    }
-    if (has_watch(watches, add->name)) {
-        return fail_as(STATUS_REFUSED, CODED_WATCH_EXISTS());
-    }
-    if (watches.count == STORE_WATCHES_MAX || count > STORE_INDICATORS_MAX) {
-        return fail_as(STATUS_REFUSED, CODED_WATCHES_FULL(STORE_WATCHES_MAX, STORE_INDICATORS_MAX));
-    }
-    return OK;
-}
-
-static struct status read_watch(struct call *call, const struct rpc_watch_add *params,
-                                struct watch_add *out, struct watch_skipped *skipped)
-{
-    *out = (struct watch_add){
-        .name = params->name, .search = params->search, .casebook = params->case_id};
-    if ((params->search.size > 0) + (params->indicators.size > 0) + (params->case_id != 0) != 1) {
-        return fail_as(STATUS_INVALID, CODED_WATCH_SUBJECT_NEEDED());
-    }
-    const struct status status = check_name(params->name);
-    if (failed(status)) {
-        return status;
-    }
-    if (params->search.size > 0) {
-        return watch_check_search(params->search, &call->arena);
-    }
-    return params->case_id != 0
-               ? check_case(call->daemon->store, params->case_id)
-               : watch_read_indicators(params->indicators, &call->arena, &out->indicators, skipped);
-}
-
-struct status handle_watch_add(struct call *call, const struct rpc_watch_add *in)
-{
-    struct command command = {.type = COMMAND_WATCH_ADD};
-    struct watch_skipped skipped = {0};
-    if (!has_alerts(call)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
-    struct status status = read_watch(call, in, &command.body.watch_add, &skipped);
-    if (!failed(status)) {
-        status = check_space(call, &command.body.watch_add);
-    }
-    if (failed(status)) {
-        return status;
-    }
-    const size_t count = command.body.watch_add.indicators.count;
-    struct slice message = slice_of("added; new mail and web requests that match raise an alert");
-    if (count > 0) {
-        message =
-            view_text(&call->arena, "added with %zu indicator%s", count, count == 1 ? "" : "s");
-    }
-    if (skipped.count > 0) {
-        message = view_text(&call->arena, "%.*s; %zu line%s cannot be watched, such as: %.*s",
-                            SLICE_ARG(message), skipped.count, skipped.count == 1 ? "" : "s",
-                            SLICE_ARG(skipped.first));
-    }
-    struct rpc_done *done = arena_alloc(&call->arena, 1, sizeof *done);
-    done->message = message;
-    return call_change_reply(call, &command, done);
-}
-
-/* Each is rare where the gateways and proxies work, and needs somebody to act. The web interface words them by name. */
-static const char *const offered[][2] = {
-    {"delivered-phishing", "verdict:phishing result:delivered"},
-    {"harmful-sites", "class:\"web threat\" result:allowed"},
-    {"outgoing-threats", "class:outgoing class:threat"},
-};
-#define OFFERED_COUNT (sizeof offered / sizeof offered[0])
-
-static struct codec_list list_offers(struct codec_list watches, struct arena *arena)
-{
-    struct rpc_watch_offer *offers = arena_alloc(arena, OFFERED_COUNT, sizeof *offers);
-    size_t count = 0;
-    for (size_t i = 0; i < OFFERED_COUNT; i++) {
-        if (!has_watch(watches, slice_of(offered[i][0]))) {
-            offers[count++] =
-                (struct rpc_watch_offer){slice_of(offered[i][0]), slice_of(offered[i][1])};
-        }
-    }
-    const bool has_own = watches.count + count > OFFERED_COUNT;
-    return (struct codec_list){offers, has_own ? 0 : count};
-}
-
-struct status handle_watch_list(struct call *call, const struct rpc_empty *in)
-{
-    (void)in;
-    struct rpc_watch rows[RPC_WATCHES_MAX];
-    struct codec_list watches;
-    if (!has_alerts(call)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
-    const struct status status = store_watches(call->daemon->store, &call->arena, &watches);
-    if (failed(status)) {
-        return status;
-    }
-    const struct watch_view *all = watches.items;
-    for (size_t i = 0; i < watches.count; i++) {
-        rows[i] = (struct rpc_watch){
-            .name = all[i].name,
-            .search = all[i].search,
-            .indicators = all[i].indicator_count,
-            .case_id = all[i].casebook,
-            .idle =
-                all[i].casebook != 0 && failed(check_case(call->daemon->store, all[i].casebook)),
-            .created_ms = all[i].created_ms,
-            .created_by = all[i].created_by,
-        };
-    }
-    const struct rpc_watches answer = {{rows, watches.count},
-                                       daemon_freshness(call->daemon, call->options.stale),
-                                       list_offers(watches, &call->arena)};
-    return call_reply(call, &answer);
-}
-
-struct status handle_watch_remove(struct call *call, const struct rpc_name *in)
-{
-    struct codec_list watches;
-    if (!has_alerts(call)) {
-        return call_refuse(call, REFUSAL_LEVEL);
-    }
-    struct status status = store_watches(call->daemon->store, &call->arena, &watches);
-    if (!failed(status) && !has_watch(watches, in->name)) {
-        status = fail_as(STATUS_NOT_FOUND, CODED_WATCH_UNKNOWN());
-    }
-    if (failed(status)) {
-        return status;
-    }
-    struct command command = {.type = COMMAND_WATCH_REMOVE, .body.watch_remove = {in->name}};
-    return call_change(call, &command, "removed; its alerts stay");
 }

@@ -60,9 +60,11 @@ static struct status run_job(struct read_job *read)
     job->report.status = OK;
     job->view = job->blank;
     job->run(job);
+    const bool is_affected = read->call->row == &rpc_methods[RPC_REPORT_AFFECTED];
     search_notes_add_to_report(&job->report, (struct search_answer){.plan = &job->plan,
                                                                     .ranked = job->ranking.key,
                                                                     .is_empty = job->is_empty,
+                                                                    .follows_links = is_affected,
                                                                     .freshness = job->freshness});
     if (job->ranking.key != NULL && job->freshness->recipients_cut) {
         job->view.top.exact = false;

@@ -13,6 +13,7 @@
 #include "base/number.h"
 #include "catalogue/notes.h"
 #include "link_history.h"
+#include "link_requests.h"
 #include "merge/message_inherit.h"
 #include "protocol/header_address.h"
 #include "protocol/link.h"
@@ -60,6 +61,7 @@ struct gathering {
     uint64_t first_ms;
     /* The one that is being looked up. */
     struct affected_link *link;
+    bool is_new_host;
     /* In the first walk: web requests that the search finds are clicks. */
     bool takes_requests;
     bool is_complete;
@@ -214,6 +216,19 @@ static bool has_telling_url(struct gathering *gathering, struct slice host)
     return found;
 }
 
+static bool is_visit_of(struct search_choice choice, const struct message_record *record)
+{
+    if (choice.kind != RECORD_KEY_URL) {
+        return false;
+    }
+    struct arena arena = {0};
+    const struct link_parts link = link_parts_of(choice.text, &arena);
+    const struct link_request request = link_request_of(record, &arena);
+    const bool belongs = link_visit_of(&link, &request) != LINK_VISIT_NONE;
+    arena_release(&arena);
+    return belongs;
+}
+
 /* A search for a link or its domain asks for its visitors, even if the link is familiar. */
 static bool is_asked_for(const struct gathering *gathering, const struct message_record *request)
 {
@@ -224,7 +239,8 @@ static bool is_asked_for(const struct gathering *gathering, const struct message
         for (size_t k = 0; k < term->count && !term->excludes && !found; k++) {
             const enum key_form form = key_row_get(term->choices[k].kind)->form;
             found = (form == FORM_URL || form == FORM_DOMAIN || form == FORM_IP) &&
-                    record_answers(request, term->choices[k].kind, term->choices[k].text);
+                    (record_answers(request, term->choices[k].kind, term->choices[k].text) ||
+                     is_visit_of(term->choices[k], request));
         }
     }
     return found;
@@ -232,34 +248,9 @@ static bool is_asked_for(const struct gathering *gathering, const struct message
 
 /* ---- Web requests ---- */
 
-/* The first observable of this type; empty if there is none. */
-static struct slice find_observable(const struct message_record *record, const char *type)
-{
-    const struct record_observable *observables = record->observables.items;
-    for (size_t i = 0; i < record->observables.count; i++) {
-        if (slice_equal(observables[i].type, slice_of(type))) {
-            return observables[i].value;
-        }
-    }
-    return (struct slice){0};
-}
-
-static bool has_url(const struct message_record *record)
-{
-    return find_observable(record, "url").size > 0;
-}
-
-/* Each page in it is logged as a request of its own, but not under an IP address that it names. */
-static bool is_decrypted_tunnel(const struct message_record *record)
-{
-    const struct slice decrypt = slice_of("DECRYPT");
-    return !has_url(record) && find_observable(record, "domain").size > 0 &&
-           slice_equal(slice_cut(record->request.action, decrypt.size), decrypt);
-}
-
 /* The proxy's demand for a password is no click: the request comes again, with its user. */
 static struct status add_request(struct gathering *gathering, const struct message_story *story,
-                                 enum affected_list list)
+                                 bool is_telling)
 {
     const struct message_record *record = &story->whole;
     char buffer[RECORD_KEY_SIZE_MAX + 1];
@@ -270,60 +261,82 @@ static struct status add_request(struct gathering *gathering, const struct messa
     }
     const struct slice host = record_url_host(url);
     const bool is_allowed = disposition_of(record->disposition) == MESSAGE_DELIVERED;
-    if (is_allowed && is_decrypted_tunnel(record)) {
-        return OK;
-    }
     struct arena arena = {0};
+    const enum link_visit seen = link_request_of(record, &arena).seen;
+    enum affected_list list = seen == LINK_VISIT_PAGE ? AFFECTED_CLICKED : AFFECTED_SAME_HOST;
+    if (!is_allowed) {
+        list = AFFECTED_BLOCKED;
+    }
     struct codec_list results;
     record_results(record, &arena, &results);
     const struct record_result *result = results.items;
-    if (!slice_equal(result->cause, slice_of("login"))) {
-        affected_tally_add(
-            &gathering->tally,
-            (struct meeting){
-                .list = is_allowed || list == AFFECTED_FAMILIAR ? list : AFFECTED_BLOCKED,
-                .person = record->request.user.size > 0 ? record->request.user : record->sender_ip,
-                .host = host.size > 0 ? host : url,
-                .is_wrapped = is_wrapped,
-                .sequence = story->newest.sequence,
-                .at_ms = record->start_ms,
-                .detail = url});
+    if (seen != LINK_VISIT_NONE && !slice_equal(result->cause, slice_of("login"))) {
+        affected_tally_add(&gathering->tally,
+                           (struct meeting){.list = is_telling ? list : AFFECTED_FAMILIAR,
+                                            .person = record->request.user.size > 0
+                                                          ? record->request.user
+                                                          : record->sender_ip,
+                                            .host = host.size > 0 ? host : url,
+                                            .is_wrapped = is_wrapped,
+                                            .sequence = story->newest.sequence,
+                                            .at_ms = record->start_ms,
+                                            .detail = url});
     }
     arena_release(&arena);
     gathering->finder.is_full = gathering->tally.is_full;
     return gathering->report->status;
 }
 
+static struct status add_click(struct gathering *gathering, const struct message_story *story,
+                               struct affected_link *url)
+{
+    const bool is_click = url_tells(gathering, url) || is_asked_for(gathering, &story->whole);
+    url->requests++;
+    return add_request(gathering, story, is_click);
+}
+
 static struct status visit_click(void *context, const struct message_story *story)
 {
     struct gathering *gathering = context;
-    const bool is_click =
-        url_tells(gathering, gathering->link) || is_asked_for(gathering, &story->whole);
-    gathering->link->requests++;
-    return add_request(gathering, story, is_click ? AFFECTED_CLICKED : AFFECTED_FAMILIAR);
+    return add_click(gathering, story, gathering->link);
 }
 
-static struct status visit_connection(void *context, const struct message_story *story)
+static struct status visit_asked(void *context, const struct message_story *story)
 {
-    struct gathering *gathering = context;
-    if (has_url(&story->whole)) {
-        return OK;
-    }
-    const bool may_be_click = has_telling_url(gathering, gathering->link->value) ||
-                              is_asked_for(gathering, &story->whole);
-    return add_request(gathering, story, may_be_click ? AFFECTED_SAME_HOST : AFFECTED_FAMILIAR);
+    return add_request(context, story, true);
 }
 
-static struct status visit_new_host(void *context, const struct message_story *story)
+/* A wave has no list of the visitors of familiar links. */
+static bool is_looked_up(struct gathering *gathering, struct affected_link *url)
+{
+    return gathering->wave == NULL || url_tells(gathering, url);
+}
+
+static struct status visit_host(void *context, const struct message_story *story)
 {
     struct gathering *gathering = context;
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    if (affected_is_picture(affected_link_target(story->whole.request.url, buffer))) {
+    const struct message_record *record = &story->whole;
+    struct arena arena = {0};
+    const struct link_request request = link_request_of(record, &arena);
+    const uint64_t until_ms =
+        gathering->wave != NULL ? UINT64_MAX : record->start_ms + CLOCK_SLACK_MS;
+    struct affected_link *url = affected_links_find_page(&gathering->urls, &request, until_ms);
+    const bool is_picture = affected_is_picture(request.page.path);
+    arena_release(&arena);
+    if (url != NULL && is_looked_up(gathering, url)) {
+        const bool was_visited = record_answers(record, RECORD_KEY_URL, url->value);
+        return was_visited ? OK : add_click(gathering, story, url);
+    }
+    if (gathering->is_new_host && request.seen != LINK_VISIT_NONE && !is_picture) {
+        gathering->link->requests++;
+        return add_request(gathering, story, true);
+    }
+    if (request.seen != LINK_VISIT_CONNECTION) {
         return OK;
     }
-    gathering->link->requests++;
     return add_request(gathering, story,
-                       has_url(&story->whole) ? AFFECTED_CLICKED : AFFECTED_SAME_HOST);
+                       has_telling_url(gathering, gathering->link->value) ||
+                           is_asked_for(gathering, record));
 }
 
 /* ---- Mail ---- */
@@ -347,8 +360,8 @@ static struct mention add_link(struct gathering *gathering, struct slice link, u
     }
     mention.host = add_host(gathering, url, at_ms);
     /* A host that may only redirect does not stand for its links. */
-    if (gathering->wave != NULL && mention.host != NULL &&
-        mention.host->familiarity == FAMILIARITY_UNKNOWN && affected_link_is_carrier(url)) {
+    if (mention.host != NULL && mention.host->familiarity == FAMILIARITY_UNKNOWN &&
+        affected_link_is_carrier(url)) {
         mention.host->familiarity = FAMILIARITY_KNOWN;
     }
     if (!is_covered_by(gathering, mention.host, url)) {
@@ -515,10 +528,7 @@ static struct status visit_found(void *context, const struct message_story *stor
 {
     struct gathering *gathering = context;
     if (is_web(&story->whole)) {
-        return gathering->takes_requests
-                   ? add_request(gathering, story,
-                                 has_url(&story->whole) ? AFFECTED_CLICKED : AFFECTED_SAME_HOST)
-                   : OK;
+        return gathering->takes_requests ? add_request(gathering, story, true) : OK;
     }
     struct message_family family = {.members = {story}, .count = 1};
     struct status status = OK;
@@ -614,25 +624,43 @@ static void walk_link(struct gathering *gathering, struct affected_link *link,
     arena_release(&arena);
 }
 
+/* A search can have thousands of hosts, so it judges only those that somebody went to. Where the logs begin, every host
+ * seems new, so it also asks who went there just before the mail. A wave's hosts are judged already. */
+static void walk_host(struct gathering *gathering, struct affected_link *host)
+{
+    struct report *report = gathering->report;
+    const bool is_search = gathering->wave == NULL;
+    const struct period after = {.from_ms = number_minus(host->first_ms, CLOCK_SLACK_MS)};
+    const struct period before = {number_minus(host->first_ms, AFFECTED_LEAD_MS), after.from_ms};
+    if (is_search && affected_probe_requests(report, host->value, after) == FAMILIARITY_NEW) {
+        return;
+    }
+    const bool was_in_use =
+        is_search && affected_probe_requests(report, host->value, before) == FAMILIARITY_KNOWN;
+    gathering->is_new_host = !was_in_use && tells(judge_host(gathering, host));
+    if (gathering->is_new_host) {
+        walk_link(gathering, host, affected_host_choice(host->value).kind, visit_host);
+    } else if (is_search || has_telling_url(gathering, host->value)) {
+        walk_link(gathering, host, link_host_key(host->value), visit_host);
+    }
+}
+
+/* Requests for a link as it is written come first, because a busy host can take all the time. */
 static void walk_requests(struct gathering *gathering)
 {
-    const bool is_wave = gathering->wave != NULL;
     for (size_t i = 0; i < gathering->urls.count; i++) {
         struct affected_link *url = &gathering->urls.items[i];
-        if (!is_wave || url_tells(gathering, url)) {
+        if (is_looked_up(gathering, url)) {
             walk_link(gathering, url, RECORD_KEY_URL, visit_click);
         }
     }
+    if (gathering->takes_requests) {
+        struct link_requests asked = {.context = gathering, .visit = visit_asked};
+        link_requests_find(gathering->report, gathering->plan, &asked);
+        gathering->is_complete &= !asked.is_partial && !gathering->tally.is_full;
+    }
     for (size_t i = 0; i < gathering->hosts.count; i++) {
-        struct affected_link *host = &gathering->hosts.items[i];
-        const struct search_choice choice = affected_host_choice(host->value);
-        if (is_wave && tells(judge_host(gathering, host))) {
-            walk_link(gathering, host, choice.kind, visit_new_host);
-        } else if (!is_wave || has_telling_url(gathering, host->value)) {
-            walk_link(gathering, host,
-                      choice.kind == RECORD_KEY_IP ? choice.kind : RECORD_KEY_DOMAIN,
-                      visit_connection);
-        }
+        walk_host(gathering, &gathering->hosts.items[i]);
     }
 }
 

@@ -5,10 +5,10 @@
  *    its links. A web request adds its user.
  * 2. For each link, the web requests for it since the first message that had it. Those for a
  *    familiar link go to a list of their own.
- * 3. For each host of a link, the connections to it in which the proxy saw no URL.
+ * 3. For each host of a link, the other requests that belong to its links (protocol/link_visit.h). Every
+ *    request to a new host is a click, unless it is for a picture.
  *
- * The wave of a reported mail differs in three ways. Every request to a new host is a click unless
- * it is for a picture, familiar links are not looked up, and a fourth walk finds the replies.
+ * For the wave of a reported mail, familiar links are not looked up, and a fourth walk finds the replies.
  *
  * In the total of messages, a split or rewritten original counts as one more if the search finds it but none of its
  * copies, and does not exclude those copies.

@@ -305,7 +305,7 @@
         rpc_alert_number, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
         "Mark an alert as done, in the caller's name. This declines a request for a release.")     \
     ROW(RPC_WATCH_ADD, watch_add, "watch.add",                                                     \
-        rpc_watch_add, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, WATCH,                    \
+        rpc_watch_add, rpc_watch_added, OPERATOR, LEADER, WEB, NO, NONE, NEVER, WATCH,             \
         "Raise alerts for what matches a search, a list of indicators or an open case.")           \
     ROW(RPC_WATCH_LIST, watch_list, "watch.list",                                                  \
         rpc_empty, rpc_watches, VIEWER, READ, WEB, NO, NONE, STALE, WATCHES,                       \

@@ -6,6 +6,7 @@
 import { Fragment } from 'preact';
 import { useId, useState } from 'preact/hooks';
 import { ActOnRecord, type RecordAct } from '../casebook/held_act';
+import { takeNotes } from '../live/notes';
 import { useReply } from '../live/reply';
 import { Button, Dialog, Field, Select } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -48,7 +49,8 @@ const offeredTitle = (name = '') => offered.get(name as 'delivered-phishing');
 export function What({ alert }: { alert: Alert }) {
   const { kind, count: n, watch, release, note } = alert;
   const known = alert.reached || watch === 'outgoing-threats' ? offeredTitle(watch) : undefined;
-  const title = known ?? sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : kind);
+  const reached = kind === 'web' && alert.guess ? 'connection' : kind;
+  const title = known ?? sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : reached);
   const value = kind === 'account' || alert.value === alert.detail ? '' : alert.value;
   const facts = [
     kind !== 'release' && t(kind === 'web' ? 'n_web_requests' : 'n_messages', { n }),
@@ -149,8 +151,9 @@ function AddWatch({ onClose }: { onClose: () => void }) {
   ];
   const add = async () => {
     const what = kind === 'search' ? { search } : kind === 'list' ? { indicators } : { case_id: Number(caseId) };
-    const { message } = await call('watch.add', { name: name.trim(), ...what });
-    tell({ text: t('watch_added'), ...(kind === 'list' ? { detail: message } : {}) });
+    const added = await call('watch.add', { name: name.trim(), ...what });
+    takeNotes('watch.add', added);
+    tell({ text: t('watch_added'), ...(kind === 'list' ? { detail: added.message } : {}) });
   };
   return (
     <Dialog
@@ -219,7 +222,7 @@ function Watched({ watch: { search, indicators = 0, case_id, idle } }: { watch: 
 function Offer({ of }: { of: WatchOffer }) {
   const title = offeredTitle(of.name);
   const add = async () => {
-    await call('watch.add', of);
+    takeNotes('watch.add', await call('watch.add', of));
     tell({ text: t('watch_added') });
   };
   return (

@@ -735,6 +735,7 @@ export interface Tables {
     requests: number;
     last_seen: Time;
     at_least: boolean;
+    connections: number;
   };
   flow_query: {
     from: Time;
@@ -915,6 +916,10 @@ export interface Tables {
     search?: string;
     indicators?: string;
     case_id?: number;
+  };
+  watch_added: {
+    message: string;
+    freshness: Freshness;
   };
   watches: {
     watches: Watch[];
@@ -2014,6 +2019,7 @@ export type Alert = Narrowed<'alert'>;
 export type Release = Narrowed<'release'>;
 export type AlertNumber = Narrowed<'alert_number'>;
 export type WatchAdd = Narrowed<'watch_add'>;
+export type WatchAdded = Narrowed<'watch_added'>;
 export type Watches = Narrowed<'watches'>;
 export type Watch = Narrowed<'watch'>;
 export type WatchOffer = Narrowed<'watch_offer'>;
@@ -2191,7 +2197,7 @@ export interface Methods {
   'alert.list': [AlertQuery, Alerts];
   'alert.show': [AlertNumber, Alerts];
   'alert.done': [AlertNumber, Done];
-  'watch.add': [WatchAdd, Done];
+  'watch.add': [WatchAdd, WatchAdded];
   'watch.list': [Empty, Watches];
   'watch.remove': [Name, Done];
   'api.token.create': [ApiTokenCreate, ApiToken];

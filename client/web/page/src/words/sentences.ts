@@ -361,6 +361,10 @@ export const sentences = {
   alert_mail: ['Watched mail was delivered', 'ウォッチ対象のメールが配信されました'],
   alert_mail_stopped: ['Watched mail arrived, not delivered so far', 'ウォッチ対象のメールを受信（現時点で未配信）'],
   alert_web: ['A watched site was opened', 'ウォッチ対象のサイトが開かれました'],
+  alert_connection: [
+    'A connection to the host of a watched link; page unknown',
+    'ウォッチ対象リンクのホストへの接続（ページは不明）',
+  ],
   alert_web_stopped: ['A watched site was requested, but not reached', 'ウォッチ対象のサイトへのリクエスト（未到達）'],
   watches: ['Watches', 'ウォッチ'],
   watches_about: [
@@ -1693,6 +1697,10 @@ export const sentences = {
   indicators_file: ['File of indicators', 'インジケーターのファイル'],
   indicators_ask: ['Look up', '照合'],
   indicators_busy: ['{n} looked up …', '{n} 件を照合済み…'],
+  indicators_connections: [
+    '{n} {n:connection|connections} to the host; page unknown',
+    'ホストへの接続 {n} 件（ページは不明）',
+  ],
   indicators_seen: ['Seen: {hits} of {n} {n:indicator|indicators}.', '{n} 件中 {hits} 件が見つかりました。'],
   indicators_unread: [
     'Not looked up: {n}. Only addresses, domains, URLs and SHA-256 that the list gives as indicators can be.',
