@@ -123,9 +123,10 @@ async function lookUp(list: string, range: Range | undefined, show: (found: Look
 const isHit = (row: IndicatorRow) => row.messages + row.requests > 0;
 
 function Hits({ rows, range }: { rows: IndicatorRow[]; range: Range | undefined }) {
+  const period = { from: range?.from, until: range?.until };
   const count = ({ query, at_least }: IndicatorRow, n: number, direction: string) => (
     <td class="num" data-label={t(direction === 'web' ? 'requests' : 'messages')}>
-      <a href={address('messages', '', { q: query, direction, from: range?.from, until: range?.until })}>
+      <a href={address('messages', '', { q: query, direction, ...period })}>
         {number(n)}
         {at_least && '+'}
       </a>
@@ -149,6 +150,13 @@ function Hits({ rows, range }: { rows: IndicatorRow[]; range: Range | undefined 
                 <div class="dim">{t(row.mark === 'expired' ? 'indicators_expired' : 'indicators_unflagged')}</div>
               )}
               <Foreign text={row.value} />
+              {!!row.connections && (
+                <div>
+                  <a href={address('messages', '', { q: row.query, view: 'affected', ...period })}>
+                    {t('indicators_connections', { n: row.connections })}
+                  </a>
+                </div>
+              )}
             </td>
             {count(row, row.messages, 'mail')}
             {count(row, row.requests, 'web')}
@@ -166,7 +174,7 @@ function Found({ of: { list, rows, unread, unreadCount, isDone }, range }: { of:
   const [shownCount, setShownCount] = useState(SHOWN_MAX);
   const [watching, setWatching] = useState(false);
   const listed = rows
-    .filter(row => isHit(row) || row.at_least)
+    .filter(row => isHit(row) || row.at_least || row.connections)
     .sort((a, b) => (b.last_seen ?? '').localeCompare(a.last_seen ?? ''));
   const hits = listed.filter(isHit);
   const observables = hits.filter(one => one.type !== 'network' && one.mark !== 'unflagged');
