@@ -73,6 +73,46 @@ static bool diverts_replies(const struct message_record *message, struct slice d
            slice_equal(logged, domain) && !is_from_site(message, public_suffix_site(domain));
 }
 
+/* Whether the message would match if it had one of the Reply-To addresses of the search. */
+static bool may_match(const struct search_terms *terms, const struct message_record *message)
+{
+    struct message_record completed = *message;
+    bool found = false;
+    for (size_t i = 0; i < terms->count; i++) {
+        for (size_t k = 0; !found && k < terms->items[i].count; k++) {
+            const struct search_choice choice = terms->items[i].choices[k];
+            completed.reply_to = choice.text;
+            found = diverts_replies(message, reply_domain_of(choice)) &&
+                    search_terms_match(terms, &completed);
+        }
+    }
+    return found;
+}
+
+static bool print_reply_domain(void *context, struct slice value, struct buffer *out)
+{
+    const struct slice domain = reply_domain_of((struct search_choice){RECORD_KEY_REPLY_TO, value});
+    (void)context;
+    if (domain.size > 0) {
+        search_value_quote(out, domain);
+    }
+    return domain.size > 0;
+}
+
+/* The search with domains in place of its Reply-To addresses. */
+static void print_guess(struct slice search, struct buffer *out)
+{
+    struct arena arena = {0};
+    struct search_terms terms = {0};
+    search = search_text_replace(search, "reply_to", &arena, NULL, print_reply_domain);
+    buffer_append(out, search.data, search.size);
+    /* The class needs the last place. */
+    if (!failed(search_terms_parse(search, &arena, &terms)) && terms.count + 1 < SEARCH_TERMS_MAX) {
+        buffer_print(out, DOMAIN_ONLY);
+    }
+    arena_release(&arena);
+}
+
 /* ---- The table ---- */
 
 static int compare_keys(const struct record_key *left, const struct record_key *right)
@@ -280,6 +320,9 @@ static struct watch_hit match_search(const struct search_terms *terms,
                                      const struct link_request *request, struct arena *arena)
 {
     struct watch_hit hit = {.matches = search_terms_match(terms, request->record)};
+    if (!hit.matches && may_match(terms, request->record)) {
+        return (struct watch_hit){.matches = true, .is_guess = true};
+    }
     for (size_t i = 0; !hit.matches && request->seen != LINK_VISIT_NONE && i < terms->count; i++) {
         hit = match_links(&terms->items[i], request, arena);
         hit.matches = hit.matches && matches_other_terms(*terms, i, request->record);
@@ -310,7 +353,9 @@ struct status watch_set_match(const struct watch_set *set, const struct record_v
 void watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
                      struct buffer *out)
 {
-    if (hit->indicator.text.size == 0) {
+    if (hit->indicator.text.size == 0 && hit->is_guess) {
+        print_guess(watch->search, out);
+    } else if (hit->indicator.text.size == 0) {
         buffer_append(out, watch->search.data, watch->search.size);
     } else {
         observable_search_print(&hit->indicator, 1, out);

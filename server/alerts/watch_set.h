@@ -29,7 +29,7 @@ struct watch_hit {
     /* Of several that match, the one that most messages of a wave share: a domain before a link. Its text
      * is empty if a search matches. */
     struct search_choice indicator;
-    /* The log has only the domain of a listed Reply-To address, or the host of a link. That is the indicator. */
+    /* The log has only the domain of a watched Reply-To address, or the host of a link. */
     bool is_guess;
 };
 

@@ -62,14 +62,14 @@ def test_watched_reply_to(one: Gateway) -> None:
                 *mail(5, headers("www.swindle.test", "swindle.test"), sender="", to=BOB),
                 *mail(6, headers("partner.test", "swindle.test"), sender="gran@news.swindle.test", to=BOB),
                 *mail(3, headers("partner.test", "swindle.test"))))
-    wait_for("the list has a possible match, and the search finds nothing", lambda: sorted(
-        (alert["watch"], alert["people"], alert.get("guess")) for alert in node.call("alert.list").get("alerts", [])
-        if alert["watch"] in ("listed", "searched")) == [("listed", [ANN], True)])
+    wait_for("each watch has a possible match", lambda: sorted(
+        (alert["watch"], alert["people"], alert.get("guess")) for alert in node.call("alert.list").get("alerts", []))
+        == [("listed", [ANN], True), ("searched", [ANN], True)])
     answer = node.call("alert.list")
     one.same("the note", list(notes(answer)), ["alert_reply_domain_only"])
-    check("is a possible match" in notes(answer)["alert_reply_domain_only"], "its words")
-    (search,) = (alert["search"] for alert in answer["alerts"] if alert["watch"] == "listed")
-    one.finds(search, 3, 5, 6)
+    check("are possible matches" in notes(answer)["alert_reply_domain_only"], "the plural")
+    for alert in answer["alerts"]:
+        one.finds(alert["search"], 3, 5, 6)
 
 
 @pytest.mark.parametrize("name, good, bad", (
