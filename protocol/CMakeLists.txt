@@ -1,6 +1,7 @@
 add_room(protocol
     SOURCES
         record/csv.c
+        record/delivery.c
         record/header_address.c
         record/key_table.c
         record/link.c
@@ -17,6 +18,7 @@ add_room(protocol
         record/record_outcome.c
         record/record_reason.c
         record/record_action.c
+        record/record_alias.c
         record/record_result.c
         record/record_tls.c
         record/record_verdict.c
@@ -127,6 +129,7 @@ add_room(protocol
         observables.h
         directory_messages.h
         deliveries.h
+        delivery.h
         delivery_query.h
         web_messages.h
         own_domains.h
@@ -143,6 +146,7 @@ add_room(protocol
         record.h
         record_names.h
         record_outcome.h
+        record_alias.h
         record_result.h
         recovery.h
         relay.h

@@ -19,6 +19,7 @@
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
 #include "protocol/observables.h"
+#include "protocol/record_alias.h"
 #include "protocol/record_outcome.h"
 
 static void add_recipient(struct mail_draft *draft, struct slice address)
@@ -177,6 +178,32 @@ static bool has_outcome(const struct mail_draft *draft, struct slice address)
     return false;
 }
 
+/* An address that is among its own members is a person's, whose mail is also forwarded. */
+static void keep_members(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    union message_alias_list *list =
+        fact->is_inherited ? &draft->inherited_aliases : &draft->record.aliases;
+    union codec_texts members = {0};
+    struct slice rest = fact->text;
+    draft->aliases_size += fact->fourth.size + fact->text.size;
+    if (fact->fourth.size == 0 || list->count == MESSAGE_ALIASES_MAX ||
+        draft->aliases_size > MAIL_ALIASES_SIZE_MAX) {
+        return;
+    }
+    members.items = arena_alloc(&draft->arena, MESSAGE_RECIPIENTS_MAX, sizeof *members.items);
+    while (members.count < MESSAGE_RECIPIENTS_MAX &&
+           next_address(&rest, &members.items[members.count])) {
+        members.count++;
+    }
+    if (members.count == 0 || slices_have_caseless(members.items, members.count, fact->fourth)) {
+        return;
+    }
+    if (list->items == NULL) {
+        list->items = arena_alloc(&draft->arena, MESSAGE_ALIASES_MAX, sizeof *list->items);
+    }
+    list->items[list->count++] = (struct message_alias){fact->fourth, members};
+}
+
 /* The log does not number the addresses. The first takes the alias's place, the others free ones. The
  * alias stays a recipient without an outcome, which tells a merge that it was replaced. */
 static void take_alias(struct mail_draft *draft, const struct mail_fact *fact)
@@ -186,6 +213,10 @@ static void take_alias(struct mail_draft *draft, const struct mail_fact *fact)
     struct message_outcome next = {.disposition = mail_outcome_word(MESSAGE_PENDING),
                                    .at_ms = fact->at_ms};
     uint64_t rid = 0;
+    keep_members(draft, fact);
+    if (fact->is_inherited) {
+        return;
+    }
     (void)scan_number(&number, RECORD_NUMBER_MAX, &rid);
     if (draft->named_count == 0 && fact->fourth.size > 0 && !has_address(draft, fact->fourth)) {
         add_recipient(draft, fact->fourth);
@@ -671,6 +702,10 @@ static void finish(struct mail_draft *draft, const struct mail_facts *facts)
     }
     record->recipient_count =
         recipient_count > record->recipients.count ? recipient_count : record->recipients.count;
+    /* A bounce or a notice is not addressed to the aliases of the mail that it is about. */
+    if (record->relations.count > 0 && !slice_is(draft->relations[0].relation, "generated_from")) {
+        message_aliases_inherit(record, draft->inherited_aliases, &draft->arena);
+    }
     record->complete = record->started && record->finished;
     record->quarantine_events.count = draft->lists_events ? record->quarantine_events.count : 0;
     message_record_settle(record);
@@ -694,6 +729,8 @@ void mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
     arena_release(&draft->arena);
     buffer_clear(&draft->noted);
     draft->is_large = facts->is_large;
+    draft->inherited_aliases = (union message_alias_list){0};
+    draft->aliases_size = 0;
     draft->quarantines = 0;
     draft->lists_events = false;
     draft->has_returned = false;

@@ -367,7 +367,7 @@ static bool is_of_content(enum mail_event_kind kind)
         [MAIL_SUBJECT] = true,  [MAIL_READY] = true,      [MAIL_POLICY] = true,
         [MAIL_VERDICT] = true,  [MAIL_ATTACHMENT] = true, [MAIL_FILE] = true,
         [MAIL_URL] = true,      [MAIL_DOMAINS] = true,    [MAIL_SUSPECTED] = true,
-        [MAIL_RELAYED] = true,  [MAIL_ICID_USER] = true,
+        [MAIL_RELAYED] = true,  [MAIL_ICID_USER] = true,  [MAIL_ALIAS] = true,
     };
     return rows[kind];
 }

@@ -20,6 +20,9 @@
 #define MAIL_OUTCOMES_SIZE_MAX ((size_t)14 << 10)
 #define MAIL_OUTCOME_COST 64
 
+/* Bytes of the lines whose aliases a record keeps with their members. */
+#define MAIL_ALIASES_SIZE_MAX ((size_t)3 << 10)
+
 /* Zero-initialised is empty. */
 struct mail_facts {
     struct buffer bytes;
@@ -108,6 +111,9 @@ struct mail_draft {
     struct text_decoder decoder;
     /* Of struct message_outcome, see mail_roster.h. */
     struct buffer noted;
+    /* The aliases of the original, and the bytes of all lines about aliases. */
+    union message_alias_list inherited_aliases;
+    size_t aliases_size;
     bool is_large;
     unsigned quarantines;    /* That hold the message. */
     bool lists_events;       /* It has left one of them, or been in several. */

@@ -432,6 +432,7 @@ static bool parse_ldap(struct slice rest, struct mail_event *out)
                scan_until(&rest, " to [", &before)) {
         out->kind = MAIL_ALIAS;
         out->text = rest;
+        out->fourth = slice_skip(&before, "address ") ? scan_trim(before) : (struct slice){0};
     }
     return true;
 }

@@ -55,6 +55,12 @@ static const struct codec_field outcome_fields[] = {
 };
 const struct codec message_outcome_codec = CODEC(struct message_outcome, "outcome", outcome_fields);
 
+static const struct codec_field alias_fields[] = {
+    CODEC_FIELD(struct message_alias, 1, address, CODEC_TEXT, MESSAGE_ADDRESS_SIZE_MAX),
+    CODEC_FIELD(struct message_alias, 2, members, CODEC_TEXTS, MESSAGE_RECIPIENTS_MAX),
+};
+static const struct codec alias_codec = CODEC(struct message_alias, "alias", alias_fields);
+
 static const struct codec_field quarantine_event_fields[] = {
     CODEC_FIELD(struct quarantine_event, 1, at_ms, CODEC_U64, RECORD_TIME_MAX_MS),
     CODEC_FIELD(struct quarantine_event, 2, action, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
@@ -76,6 +82,7 @@ static const struct codec_field action_fields[] = {
      .limit = RECORD_WORD_SIZE_MAX},
     CODEC_OPTIONAL(struct message_action, 6, recipients, CODEC_TEXTS, MESSAGE_RECIPIENTS_MAX),
     CODEC_OPTIONAL(struct message_action, 7, logged_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_OPTIONAL(struct message_action, 8, recipients_unknown, CODEC_BOOL, 1),
 };
 const struct codec message_action_codec =
     CODEC(struct message_action, "message_action", action_fields);
@@ -155,6 +162,7 @@ static const struct codec_field message_fields[] = {
     RECORD_OPTIONAL(47, any_zone, CODEC_BOOL, 1),
     RECORD_OPTIONAL(48, tls_absence, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
     RECORD_LIST(49, actions, MESSAGE_ACTIONS_MAX, &message_action_codec),
+    RECORD_LIST(50, aliases, MESSAGE_ALIASES_MAX, &alias_codec),
     CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
@@ -207,6 +215,12 @@ const char *message_record_id(const struct message_record *record, char out[RECO
 
 void message_record_reduce(struct message_record *record, uint64_t level)
 {
+    if (level < RECORD_DELIVERY_LEVEL) {
+        record->aliases = (union message_alias_list){0};
+        for (size_t i = 0; i < record->actions.count; i++) {
+            record->actions.items[i].recipients_unknown = false;
+        }
+    }
     if (level < RECORD_ANSWERS_LEVEL) {
         record->tls_absence = (struct slice){0};
         record->actions = (union message_action_list){0};

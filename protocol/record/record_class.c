@@ -6,6 +6,7 @@
 #include "protocol/record.h"
 
 #include "base/array.h"
+#include "protocol/delivery.h"
 #include "protocol/record_outcome.h"
 
 /* The worst stands last. */
@@ -58,6 +59,71 @@ const char *record_class(const struct message_record *record)
 bool record_is_threat(const struct message_record *record)
 {
     return record_class(record) == names[CLASS_THREAT];
+}
+
+/* "antivirus repaired 'A'", "anti-virus: REPAIRED", "Sophos REPAIRED" */
+bool record_is_repaired(const struct message_record *record)
+{
+    for (size_t i = 0; i < record->verdicts.count; i++) {
+        const struct slice *verdict = &record->verdicts.items[i];
+        if (slice_begins_caseless(slice_after_first(*verdict, ' '), "repaired") &&
+            record_verdicts_have(verdict, 1, "virus")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The link that a verdict is about; empty if it names none. */
+static struct slice link_of(struct slice verdict)
+{
+    if (slice_skip(&verdict, "Threat feeds source ")) {
+        (void)slice_take_until(&verdict, " detected malicious ");
+    }
+    const bool has_link = slice_skip(&verdict, "URL ") || slice_skip(&verdict, "URL: ");
+    return has_link ? slice_strip(slice_before_any(verdict, " "), "'", "'.,") : (struct slice){0};
+}
+
+/* The condition and the action may each have a line. Only the end of a line is surely the gateway's own. */
+static bool is_defanged(const struct message_record *record, struct slice link)
+{
+    for (size_t i = 0; link.size > 0 && i < record->verdicts.count; i++) {
+        const struct slice verdict = slice_strip(record->verdicts.items[i], "", ". ");
+        if ((slice_ends_caseless(verdict, "Action: URL defanged") ||
+             slice_ends(verdict, " url-reputation-defang-action")) &&
+            slice_equal(link_of(verdict), link)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *record_disarmed(const struct message_record *record)
+{
+    bool has_virus = false;
+    bool has_link = false;
+    for (size_t i = 0; i < record->verdicts.count; i++) {
+        const struct slice *verdict = &record->verdicts.items[i];
+        if (class_of_verdict(*verdict) != CLASS_THREAT) {
+            continue;
+        }
+        if (record_verdicts_have(verdict, 1, "virus") && record_is_repaired(record)) {
+            has_virus = true;
+        } else if (is_defanged(record, link_of(*verdict))) {
+            has_link = true;
+        } else {
+            return NULL;
+        }
+    }
+    if (has_virus) {
+        return has_link ? "virus_and_link" : "virus";
+    }
+    return has_link ? "link" : NULL;
+}
+
+bool record_is_harmful(const struct message_record *record)
+{
+    return record_is_threat(record) && record_disarmed(record) == NULL;
 }
 
 static bool gave_up_all_recipients(const struct message_record *record)

@@ -16,6 +16,7 @@
 #include "base/text.h"
 #include "message_size.h"
 #include "network.h"
+#include "protocol/delivery.h"
 #include "protocol/header_address.h"
 #include "protocol/link.h"
 #include "protocol/observables.h"
@@ -432,6 +433,27 @@ static void collect_results(struct collector *to, const struct message_record *r
     }
 }
 
+static void collect_deliveries(struct collector *to, const struct message_record *record)
+{
+    if (to->level < RECORD_DELIVERY_LEVEL || record->mid == 0 ||
+        (to->only_looks && to->list->items[0].kind != RECORD_KEY_DELIVERY)) {
+        return;
+    }
+    const union delivery_list deliveries = record_deliveries(record, 0, to->arena);
+    for (size_t i = 0; i < deliveries.count; i++) {
+        const char *terms[DELIVERY_TERMS_MAX];
+        const size_t count = delivery_terms(&deliveries.items[i], terms);
+        for (size_t k = 0; k < count; k++) {
+            collect(to, RECORD_KEY_DELIVERY, slice_of(terms[k]));
+        }
+    }
+    /* Most mail has no finding, and its verdicts are not read again. */
+    const bool may_have_finding = to->only_looks || (to->kinds >> RECORD_KEY_VERDICT & 1U) != 0;
+    if (may_have_finding && record_disarmed(record) != NULL) {
+        collect(to, RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_DISARMED));
+    }
+}
+
 /* The original message has a relation to this one only if the log says so there, too. */
 static void collect_origins(struct collector *to, const struct message_record *record)
 {
@@ -715,6 +737,7 @@ static void derive(struct collector *to, const struct message_record *stored,
     if (record_is_counted(record)) {
         collect_class(to, record); /* Reports count by these, so they come first. */
     }
+    collect_deliveries(to, stored);
     collect_name(to, RECORD_KEY_USER, record->request.user);
     collect_name(to, RECORD_KEY_CATEGORY, record->request.category);
     collect(to, RECORD_KEY_SERIAL, record->serial);

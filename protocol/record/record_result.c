@@ -6,12 +6,11 @@
 #include "protocol/record_result.h"
 
 #include <string.h>
-#include <strings.h>
 
-#include "base/text.h"
+#include "base/array.h"
+#include "base/clock.h"
 #include "protocol/record_action.h"
 #include "protocol/record_names.h"
-#include "protocol/record_outcome.h"
 #include "record_reason.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -32,6 +31,9 @@ static const struct codec_field result_fields[] = {
                           &message_action_codec),
     CODEC_OPTIONAL(struct record_result, 11, central, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct record_result, 12, reason, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct record_result, 13, state, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct record_result, 14, aliases, CODEC_TEXTS, MESSAGE_ALIASES_MAX),
+    CODEC_OPTIONAL(struct record_result, 15, disarmed, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
 };
 const struct codec record_result_codec = CODEC(struct record_result, "result", result_fields);
 
@@ -100,7 +102,6 @@ static const struct cause_row responses[] = {
     {"Message rejected by Sender Domain Reputation", "sender"},
     {"REJECT SG ", "sender_group"},
     {"TCPREFUSE SG ", "sender_group"},
-    {"deleted from quarantine", "deleted"},
 };
 
 /* What stands in brackets after the name of a quarantine. */
@@ -118,20 +119,11 @@ static struct slice hold_reason(struct slice response)
     return open == NULL ? (struct slice){0} : (struct slice){open + 3, (size_t)(end - open - 3)};
 }
 
-/* An external spam quarantine answers "ok: Message 7 accepted". */
-static bool is_central(struct slice response)
-{
-    return slice_begins_caseless(response, "enqueued for transfer to central") ||
-           slice_begins_caseless(response, "ok");
-}
-
 static void explain_stop(const struct message_record *record, struct record_result *result)
 {
     const struct message_record alone = {.disposition = result->disposition,
                                          .response = result->response};
     const bool is_held = slice_is(result->disposition, "quarantined");
-    result->central = is_held && is_central(result->response);
-    result->quarantine = first_name(&alone, RECORD_NAME_QUARANTINE);
     result->name = first_name(&alone, RECORD_NAME_FILTER);
     result->cause = find_cause(result->response, responses, COUNT(responses));
     if (result->cause.size == 0 && result->name.size > 0) {
@@ -146,100 +138,10 @@ static void explain_stop(const struct message_record *record, struct record_resu
     } else if (slice_is(result->cause, "sender_group")) {
         result->name = record->sender_group;
     }
-    /* These two have a score or a reason in their text. CEF says only "To POLICY". */
-    bool says_more = slice_is(result->cause, "sender_group") || slice_is(result->cause, "deleted");
-    if ((result->cause.size > 0 && !says_more) ||
+    /* A sender group has a score in its text. CEF says only "To POLICY". */
+    if ((result->cause.size > 0 && !slice_is(result->cause, "sender_group")) ||
         (is_held && slice_begins_caseless(result->response, "To "))) {
         result->response = (struct slice){0};
-    }
-}
-
-/* "deleted from all quarantines" names neither the quarantine nor the reason; the line before it does. */
-static void explain_deletion(const struct message_record *record, struct record_result *result)
-{
-    static const char expired[] = "(expired)";
-    const struct quarantine_event *events = record->quarantine_events.items;
-    const size_t count = record->quarantine_events.count;
-    if (count == 0 || !slice_is(events[count - 1].action, "deleted")) {
-        return;
-    }
-    const struct slice text = events[count - 1].text;
-    const bool has_expired =
-        text.size > 0 && memmem(text.data, text.size, expired, sizeof expired - 1) != NULL;
-    result->cause = slice_of(has_expired ? "expired" : "deleted");
-    result->quarantine =
-        first_name(&(struct message_record){.response = text}, RECORD_NAME_QUARANTINE);
-}
-
-static bool skip_past(struct slice *text, const char *words)
-{
-    const char *at = text->size == 0 ? NULL : memmem(text->data, text->size, words, strlen(words));
-    const size_t size = at == NULL ? 0 : (size_t)(at - (const char *)text->data) + strlen(words);
-    *text = (struct slice){(const char *)text->data + size, text->size - size};
-    return at != NULL;
-}
-
-/* Mailbox remediation: 'Delete' remedial action for recipient 'a@x' in batch 'b'. Remediation status: Remediated. */
-static bool says_removed(struct slice verdict, struct slice recipient)
-{
-    const struct slice done = slice_of("status: Remediated.");
-    struct slice action = verdict;
-    if (!slice_begins_caseless(verdict, "Mailbox remediation: '") ||
-        !skip_past(&verdict, "' remedial action for recipient '")) {
-        return false;
-    }
-    const char *rest = verdict.data;
-    action.size -= verdict.size;
-    return skip_past(&action, "Delete") && recipient.size > 0 &&
-           verdict.size > recipient.size + done.size && rest[recipient.size] == '\'' &&
-           strncasecmp(rest, recipient.data, recipient.size) == 0 &&
-           memcmp(rest + verdict.size - done.size, done.data, done.size) == 0;
-}
-
-static bool was_removed(const struct message_record *record, struct slice recipient)
-{
-    const struct slice *verdicts = record->verdicts.items;
-    bool found = false;
-    for (size_t i = 0; !found && i < record->verdicts.count; i++) {
-        found = says_removed(verdicts[i], recipient);
-    }
-    return found;
-}
-
-/* A full list of verdicts drops the later remediations. So does a feed without room, and says so. */
-static bool may_lack_removals(const struct message_record *record)
-{
-    const struct slice *verdicts = record->verdicts.items;
-    const bool is_full = record->verdicts.count == MESSAGE_VERDICTS_MAX;
-    bool found = false;
-    for (size_t i = 0; record->cut && !found && i < record->verdicts.count; i++) {
-        found = slice_begins_caseless(verdicts[i],
-                                      is_full ? "Mailbox remediation:" : MESSAGE_REMEDIATIONS_CUT);
-    }
-    return found;
-}
-
-static void explain_delivery(const struct message_record *record, struct slice recipient,
-                             struct record_result *result)
-{
-    const struct quarantine_event *events = record->quarantine_events.items;
-    const size_t count = record->quarantine_events.count;
-    const struct slice spam_quarantine = first_name(
-        &(struct message_record){.relations = record->relations}, RECORD_NAME_QUARANTINE);
-    /* The other side's "Ok" tells nothing, and differs for each recipient. */
-    result->response = (struct slice){0};
-    if (was_removed(record, recipient)) {
-        result->cause = slice_of("removed");
-    } else if (may_lack_removals(record)) {
-        result->cause = slice_of("maybe_removed");
-    } else if (count > 0 && slice_is(events[count - 1].action, "released") &&
-               events[count - 1].at_ms <= result->at_ms) {
-        const struct message_record alone = {.response = events[count - 1].text};
-        result->cause = slice_of("released");
-        result->quarantine = first_name(&alone, RECORD_NAME_QUARANTINE);
-    } else if (spam_quarantine.size > 0) {
-        result->cause = slice_of("released");
-        result->quarantine = spam_quarantine;
     }
 }
 
@@ -274,46 +176,63 @@ static struct slice remote_answer(struct slice response)
     return (struct slice){first + 5, (size_t)(quote - first - 5)};
 }
 
-static bool has_only_released_copies(const struct message_record *record)
+static void explain_passage(const struct delivery *delivery, struct record_result *result)
 {
-    const struct message_relation *relations = record->relations.items;
-    size_t copies = 0;
-    size_t released = 0;
-    for (size_t i = 0; i < record->relations.count; i++) {
-        if (message_relation_is_to_copy(&relations[i])) {
-            copies++;
-            released += slice_is(relations[i].reason, MESSAGE_SPAM_RELEASE);
-        }
+    if (delivery->state == DELIVERY_REMOVED || delivery->may_be_removed) {
+        result->cause = slice_of(delivery->may_be_removed ? "maybe_removed" : "removed");
+    } else if (delivery->release != DELIVERY_RELEASE_NONE) {
+        result->cause = slice_of(MESSAGE_RELEASED);
+        result->quarantine = delivery->quarantine;
     }
-    return copies > 0 && released == copies;
+    if (delivery_has_arrived(delivery)) {
+        result->disarmed = slice_of(record_disarmed(delivery->record));
+    }
+    /* The other side's "Ok" tells nothing, and differs for each recipient. */
+    result->response = (struct slice){0};
 }
 
-static struct record_result result_of(const struct message_record *record,
-                                      const struct message_outcome *outcome)
+static void explain_exit(const struct delivery *delivery, struct record_result *result)
 {
-    struct record_result result = {.disposition = outcome->disposition,
-                                   .at_ms = outcome->at_ms,
-                                   .response = outcome->response};
-    const struct message_action *action = message_action_behind(record, outcome);
-    if (action != NULL) {
-        result.action = *action;
+    result->quarantine = delivery->quarantine;
+    if (delivery->action != NULL) {
+        result->cause = delivery->action->action;
+        result->response = (struct slice){0};
+    } else if (delivery->state == DELIVERY_DELETED || delivery->state == DELIVERY_EXPIRED) {
+        result->cause = result->state;
+    }
+}
+
+struct record_result delivery_result(const struct delivery *delivery)
+{
+    if (record_form_of(delivery->record)->kind == RECORD_WEB) {
+        return result_of_request(delivery->record);
+    }
+    struct record_result result = {.disposition = delivery->outcome.disposition,
+                                   .state = slice_of(delivery_state_name(delivery->state)),
+                                   .at_ms = delivery->at_ms,
+                                   .central = delivery->is_central,
+                                   .response = delivery->outcome.response};
+    if (delivery->action != NULL) {
+        result.action = *delivery->action;
         result.action.recipients = (struct codec_list){0};
     }
-    if (action != NULL && message_outcome_repeats_action(record, outcome)) {
-        result.at_ms = action->at_ms;
-        result.cause = action->action;
-        result.quarantine = action->quarantine;
-        result.response = (struct slice){0};
-    } else if (slice_is(result.disposition, "delivered")) {
-        explain_delivery(record, outcome->recipient, &result);
-    } else if (slice_is(result.disposition, "split") && has_only_released_copies(record)) {
-        result.cause = slice_of("released");
-        result.quarantine = slice_of("Spam");
-    } else if (slice_begins_caseless(result.response, "deleted from all quarantines")) {
-        explain_deletion(record, &result);
-    } else if (!slice_is(result.disposition, "pending") &&
-               !slice_is(result.disposition, "finished")) {
-        explain_stop(record, &result);
+    switch (delivery->state) {
+    case DELIVERY_DELIVERED:
+    case DELIVERY_REMOVED:
+    case DELIVERY_CONTINUED:
+    case DELIVERY_HANDED_ON: explain_passage(delivery, &result); break;
+    case DELIVERY_HELD:
+    case DELIVERY_MAYBE_EXPIRED:
+        result.quarantine = delivery->quarantine;
+        explain_stop(delivery->record, &result);
+        break;
+    case DELIVERY_STOPPED: explain_stop(delivery->record, &result); break;
+    case DELIVERY_MAYBE_HELD:
+    case DELIVERY_RELEASED:
+    case DELIVERY_DELETED:
+    case DELIVERY_EXPIRED: explain_exit(delivery, &result); break;
+    case DELIVERY_WAITING:
+    case DELIVERY_UNKNOWN: break;
     }
     if (result.cause.size == 0) {
         result.reason = slice_of(record_reason_told(result.disposition, result.response));
@@ -325,51 +244,55 @@ static struct record_result result_of(const struct message_record *record,
 static bool is_same(const struct record_result *one, const struct record_result *other)
 {
     return slice_equal(one->disposition, other->disposition) &&
+           slice_equal(one->state, other->state) && slice_equal(one->disarmed, other->disarmed) &&
            slice_equal(one->quarantine, other->quarantine) &&
            slice_equal(one->cause, other->cause) && slice_equal(one->name, other->name) &&
            slice_equal(one->response, other->response) && one->action.at_ms == other->action.at_ms;
 }
 
-static void add_outcome(const struct message_record *record, const struct message_outcome *outcome,
-                        struct arena *arena, struct codec_list *list)
+static void add_addresses(struct record_result *result, const struct delivery *delivery,
+                          struct arena *arena)
 {
-    struct record_result *results = list->items;
-    const struct record_result result = result_of(record, outcome);
-    size_t at = 0;
-    while (at < list->count && !is_same(&results[at], &result)) {
-        at++;
+    union codec_texts *aliases = &result->aliases;
+    if (delivery->outcome.recipient.size > 0) {
+        ((struct slice *)result->recipients.items)[result->recipients.count++] =
+            delivery->outcome.recipient;
     }
-    struct codec_list *recipients = &results[at].recipients;
-    if (at == list->count) {
-        results[list->count++] = result;
-        recipients->items = arena_alloc(arena, record->outcomes.count, sizeof(struct slice));
+    for (size_t i = 0; i < delivery->aliases.count && aliases->count < MESSAGE_ALIASES_MAX; i++) {
+        if (aliases->items == NULL) {
+            aliases->items = arena_alloc(arena, MESSAGE_ALIASES_MAX, sizeof *aliases->items);
+        }
+        if (!slices_have(aliases->items, aliases->count, delivery->aliases.items[i])) {
+            aliases->items[aliases->count++] = delivery->aliases.items[i];
+        }
     }
-    results[at].at_ms = result.at_ms > results[at].at_ms ? result.at_ms : results[at].at_ms;
-    if (outcome->recipient.size > 0) {
-        ((struct slice *)recipients->items)[recipients->count++] = outcome->recipient;
+}
+
+struct codec_list delivery_results(union delivery_list deliveries, struct arena *arena)
+{
+    struct record_result *results = arena_alloc(arena, deliveries.count, sizeof *results);
+    size_t count = 0;
+    for (size_t i = 0; i < deliveries.count; i++) {
+        const struct record_result result = delivery_result(&deliveries.items[i]);
+        size_t at = 0;
+        while (at < count && !is_same(&results[at], &result)) {
+            at++;
+        }
+        if (at == count) {
+            results[count++] = result;
+            results[at].recipients.items =
+                arena_alloc(arena, deliveries.count - i, sizeof(struct slice));
+        }
+        results[at].at_ms = number_max(results[at].at_ms, result.at_ms);
+        add_addresses(&results[at], &deliveries.items[i], arena);
     }
+    return (struct codec_list){results, count};
 }
 
 void record_results(const struct message_record *record, struct arena *arena,
                     struct codec_list *out)
 {
-    const struct message_outcome *outcomes = record->outcomes.items;
-    struct record_result *results = arena_alloc(arena, record->outcomes.count + 1, sizeof *results);
-    *out = (struct codec_list){.items = results};
-    for (size_t i = 0; i < record->outcomes.count; i++) {
-        add_outcome(record, &outcomes[i], arena, out);
-    }
-    if (record_form_of(record)->kind == RECORD_WEB) {
-        results[0] = result_of_request(record);
-        out->count = 1;
-    } else if (out->count == 0) {
-        /* A rejected connection, or a record of release 0.1.0, which has one outcome for all. */
-        results[out->count++] =
-            result_of(record, &(struct message_outcome){.disposition = record->disposition,
-                                                        .response = record->response,
-                                                        .at_ms = record->last_ms});
-        results[0].recipients = record->recipients.any;
-    }
+    *out = delivery_results(record_deliveries(record, clock_now_ms(), arena), arena);
 }
 
 void record_findings(const struct message_record *record, struct arena *arena,

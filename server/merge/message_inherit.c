@@ -6,6 +6,7 @@
 #include "message_inherit.h"
 
 #include "message_merge.h"
+#include "protocol/record_alias.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_tls.h"
 #include "protocol/roster.h"
@@ -142,8 +143,8 @@ void message_inherit_rejections(struct message_record original, bool is_last_cop
         }
     }
     const bool takes_all =
-        remaining > 0 &&
-        (find_related(copy, replaces_original) == original.mid || own.recipient_count >= remaining);
+        remaining > 0 && (find_related(copy, replaces_original) == original.mid ||
+                          own.recipient_count >= remaining + own.aliases.count);
     /* Alone, they would say that the copy was rejected. */
     if (note.outcomes.count == 0 || own.outcomes.count == 0 || !(is_last_copy || takes_all)) {
         return;
@@ -185,6 +186,7 @@ void message_inherit(const struct message_record *copy, const struct message_rec
     }
     message_merge(&content, copy, arena, out);
     message_inherit_rejections(*original, false, arena, out);
+    message_aliases_inherit(out, original->aliases, arena);
 }
 
 void message_pass_on(const struct message_record *original, const struct message_record *earlier,

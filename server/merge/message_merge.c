@@ -394,6 +394,22 @@ static bool action_includes(const void *item, const void *less)
     return compare_actions(item, less) == 0;
 }
 
+static int compare_aliases(const void *left, const void *right)
+{
+    const struct message_alias *l = left;
+    const struct message_alias *r = right;
+    int order = slice_compare(l->address, r->address);
+    for (size_t i = 0; order == 0 && i < l->members.count && i < r->members.count; i++) {
+        order = slice_compare(l->members.items[i], r->members.items[i]);
+    }
+    return order != 0 ? order : number_compare(l->members.count, r->members.count);
+}
+
+static bool alias_includes(const void *item, const void *less)
+{
+    return compare_aliases(item, less) == 0;
+}
+
 static bool event_matters(const struct message_record *record, size_t at)
 {
     return at + 1 == record->quarantine_events.count;
@@ -432,6 +448,8 @@ static const struct item_rules event_rules = {sizeof(struct quarantine_event),
                                               event_includes, event_matters};
 static const struct item_rules action_rules = {sizeof(struct message_action), MESSAGE_ACTIONS_MAX,
                                                compare_actions, action_includes, NULL};
+static const struct item_rules alias_rules = {sizeof(struct message_alias), MESSAGE_ALIASES_MAX,
+                                              compare_aliases, alias_includes, NULL};
 static const struct item_rules recipient_rules = {sizeof(struct slice), MESSAGE_RECIPIENTS_MAX,
                                                   slices_order, text_includes, NULL};
 static const struct item_rules name_rules = {sizeof(struct slice), MESSAGE_ATTACHMENTS_MAX,
@@ -651,6 +669,7 @@ void message_merge(const struct message_record *one, const struct message_record
         struct codec_list *out;
     } lists[] = {
         {&recipient_rules, &one->recipients.any, &other->recipients.any, &out->recipients.any},
+        {&alias_rules, &one->aliases.any, &other->aliases.any, &out->aliases.any},
         {&verdict_rules, &one->verdicts.any, &other->verdicts.any, &out->verdicts.any},
         {&name_rules, &one->names_raw.any, &other->names_raw.any, &out->names_raw.any},
         {&name_rules, &one->passed_on.any, &other->passed_on.any, &out->passed_on.any},

@@ -97,6 +97,9 @@ enum key_form {
         "delivered, partial, pending, quarantined, dropped, bounced, rejected, aborted, allowed, " \
         "blocked or denied", .pair_alias = "result", .text_alias = "outcome", .is_broad = true,    \
         .may_change = true, .is_outcome = true)                                                    \
+    ROW(DELIVERY, 37, "delivery", "delivery", FORM_TERM, 6,                                        \
+        "released, partly_released, removed, disarmed or to_gateway", .is_mail = true,             \
+        .lists_terms = true, .may_change = true, .is_outcome = true)                               \
     ROW(REASON, 30, "reason", "reason", FORM_TERM, 4,                                              \
         "recipient, domain, full, size, expired, policy, sender, sender_group, filter, limit, "    \
         "tls, login or other", .is_mail = true, .lists_terms = true, .may_change = true,           \

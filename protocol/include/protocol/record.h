@@ -55,8 +55,11 @@ enum record_kind {
  * links, and TLS that was not logged is told from no TLS (record_tls.h). */
 #define RECORD_ANSWERS_LEVEL 5
 
+/* Of the cluster, from which on records keep the members of aliases, and have the key `delivery` (delivery.h). */
+#define RECORD_DELIVERY_LEVEL 6
+
 /* The highest level at which records got other keys. Raising it has the stored ones indexed again. */
-#define RECORD_KEYS_LEVEL_MAX 5
+#define RECORD_KEYS_LEVEL_MAX 6
 
 /* The class key of all mail. Web requests have neither this nor a class without their direction. */
 #define RECORD_CLASS_MAIL "mail"
@@ -231,6 +234,13 @@ struct message_relation {
     struct slice reason;   /* As logged; may be empty. */
 };
 
+/* An address that the gateway has replaced by others: see record_alias.h. */
+struct message_alias {
+    struct slice address;
+    union codec_texts members;
+};
+#define MESSAGE_ALIASES_MAX 32
+
 /* The message entered or left a quarantine. */
 struct quarantine_event {
     uint64_t at_ms;      /* UTC. */
@@ -254,6 +264,8 @@ struct message_action {
     struct codec_list recipients;
     /* Only in answers: the time of the quarantine event that confirms it, or 0. */
     uint64_t logged_ms;
+    /* Since level 6. The copy may have been for only some recipients, but the quarantine did not tell for which. */
+    bool recipients_unknown;
 };
 extern const struct codec message_action_codec;
 #define MESSAGE_ACTIONS_MAX MESSAGE_RECIPIENTS_MAX
@@ -278,6 +290,7 @@ CODEC_LIST_OF(message_relation_list, struct message_relation);
 CODEC_LIST_OF(record_observable_list, struct record_observable);
 CODEC_LIST_OF(message_outcome_list, struct message_outcome);
 CODEC_LIST_OF(quarantine_event_list, struct quarantine_event);
+CODEC_LIST_OF(message_alias_list, struct message_alias);
 CODEC_LIST_OF(message_action_list, struct message_action);
 
 /*
@@ -344,6 +357,8 @@ struct message_record {
     struct slice tls_absence;
     /* Since level 5. Oldest first. */
     union message_action_list actions;
+    /* Since level 6. */
+    union message_alias_list aliases;
     /* Since level 4. All recipients, if `outcomes` cannot list them: see roster.h. */
     struct slice roster;
     /* Since level 4, the leader sets it in each supplement: see message_scan_reach_ms(). Older ones were not merged

@@ -8,9 +8,9 @@
 #ifndef PROTOCOL_RECORD_RESULT_H
 #define PROTOCOL_RECORD_RESULT_H
 
-#include "protocol/record.h"
+#include "protocol/delivery.h"
 
-/* One outcome, and the recipients who share it. */
+/* The deliveries that read alike. */
 struct record_result {
     /* message_disposition_name() */
     struct slice disposition;
@@ -38,6 +38,12 @@ struct record_result {
     /* What `response` means, if there is no cause: a term of the key `reason`, or for a delay "deferred",
      * "unreachable" or "full". Empty if muster cannot tell. */
     struct slice reason;
+    /* delivery_state_name(). Empty for a web request, and from a node of an earlier release. */
+    struct slice state;
+    /* The aliases that lead to any of `recipients`. */
+    union codec_texts aliases;
+    /* Of mail that has arrived: record_disarmed(), or empty. */
+    struct slice disarmed;
 };
 extern const struct codec record_result_codec;
 
@@ -46,8 +52,13 @@ extern const struct codec record_result_codec;
     "released, deleted, expired, category, reputation, application, warning, rule, login, "        \
     "unopened, unreachable, removed, maybe_removed"
 
-/* A list of struct record_result, never empty, and at most one for each outcome. Texts borrow from the
- * record. */
+/* One delivery in words, without its addresses. Texts borrow from the record. */
+struct record_result delivery_result(const struct delivery *delivery);
+
+/* A list of struct record_result, with at most one for each delivery. */
+struct codec_list delivery_results(union delivery_list deliveries, struct arena *arena);
+
+/* The same for the deliveries of one record, as they are now. It is never empty. */
 void record_results(const struct message_record *record, struct arena *arena,
                     struct codec_list *out);
 

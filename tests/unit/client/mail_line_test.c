@@ -348,7 +348,7 @@ static const struct event_row event_rows[] = {
      {"LDAP: Drop query Corp.accept", "1", NULL, "b@corp.test"}},
     {"LDAP: Reroute query C.routing MID 9 RID 0 address a@x.test to [('b', 'c')]",
      {.kind = MAIL_ALIAS, .mid = 9, .has_mid = true, .number = 1},
-     {"('b', 'c')]", "0"}},
+     {"('b', 'c')]", "0", NULL, "a@x.test"}},
     {"SMTP Auth: (ICID 7) succeeded for user: ann using AUTH mechanism: LOGIN",
      {.kind = MAIL_ICID_USER, .icid = 7},
      {"ann"}},

@@ -1,0 +1,21 @@
+/*
+ * Aliases: the addresses that a gateway has replaced by others, by its alias table or by LDAP.
+ *
+ * An alias is among a record's `recipients`, but has no outcome. `aliases` names its members, which may be aliases
+ * in turn. A split or rewritten copy has those aliases of its original that lead to one of its own recipients.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_RECORD_ALIAS_H
+#define PROTOCOL_RECORD_ALIAS_H
+
+#include "protocol/record.h"
+
+/* A bit for each item of the list that leads to the address. */
+uint64_t message_aliases_reaching(union message_alias_list aliases, struct slice address);
+
+/* Give the copy those aliases of its original that lead to its recipients. New lists lie in `arena`. */
+void message_aliases_inherit(struct message_record *copy, union message_alias_list aliases,
+                             struct arena *arena);
+
+#endif

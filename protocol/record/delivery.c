@@ -1,0 +1,436 @@
+/*
+ * Deriving deliveries from records.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/delivery.h"
+
+#include "base/array.h"
+#include "protocol/record_action.h"
+#include "protocol/record_alias.h"
+#include "protocol/record_outcome.h"
+
+#define HOLD_MS (DELIVERY_HOLD_DAYS * UINT64_C(86400000))
+
+const char *delivery_state_name(enum delivery_state state)
+{
+    switch (state) {
+    case DELIVERY_WAITING: return "waiting";
+    case DELIVERY_DELIVERED: return "delivered";
+    case DELIVERY_REMOVED: return "removed";
+    case DELIVERY_STOPPED: return "stopped";
+    case DELIVERY_HELD: return "held";
+    case DELIVERY_MAYBE_HELD: return "maybe_held";
+    case DELIVERY_MAYBE_EXPIRED: return "maybe_expired";
+    case DELIVERY_RELEASED: return "released";
+    case DELIVERY_DELETED: return "deleted";
+    case DELIVERY_EXPIRED: return "expired";
+    case DELIVERY_CONTINUED: return "continued";
+    case DELIVERY_HANDED_ON: return "handed_on";
+    case DELIVERY_UNKNOWN: break;
+    }
+    return "unknown";
+}
+
+static bool is_rejected(const struct message_outcome *outcome)
+{
+    return message_disposition_is(outcome->disposition, MESSAGE_REJECTED);
+}
+
+/* ---- Mailboxes ---- */
+
+/* Mailbox remediation: 'Delete' remedial action for recipient 'a@x' in batch 'b'. Remediation status: Remediated. */
+static bool says_removed(struct slice verdict, struct slice recipient)
+{
+    return slice_skip(&verdict, "Mailbox remediation: '") &&
+           slice_has(slice_take_until(&verdict, "' remedial action for recipient '"), "Delete") &&
+           recipient.size > 0 && slice_begins(slice_after(verdict, recipient.size), "'") &&
+           slice_equal_caseless(slice_part(verdict, 0, recipient.size), recipient) &&
+           slice_ends(verdict, "status: Remediated.");
+}
+
+/* A full list of verdicts drops the later remediations. So does a feed without space, and says so. */
+static void read_arrival(struct delivery *delivery)
+{
+    const union codec_texts verdicts = delivery->record->verdicts;
+    const char *sign_of_loss =
+        verdicts.count == MESSAGE_VERDICTS_MAX ? "Mailbox remediation:" : MESSAGE_REMEDIATIONS_CUT;
+    bool has_loss = false;
+    for (size_t i = 0; i < verdicts.count; i++) {
+        if (says_removed(verdicts.items[i], delivery->outcome.recipient)) {
+            delivery->state = DELIVERY_REMOVED;
+            return;
+        }
+        has_loss |= delivery->record->cut && slice_begins(verdicts.items[i], sign_of_loss);
+    }
+    delivery->state = DELIVERY_DELIVERED;
+    delivery->may_be_removed = has_loss;
+}
+
+/* ---- Quarantines ---- */
+
+/* The record's last quarantine event, if it is of this action. */
+static const struct quarantine_event *find_exit(const struct message_record *record,
+                                                const char *action)
+{
+    const union quarantine_event_list events = record->quarantine_events;
+    return events.count > 0 && slice_is(events.items[events.count - 1].action, action)
+               ? &events.items[events.count - 1]
+               : NULL;
+}
+
+/* An external spam quarantine answers "ok: Message 7 accepted". */
+static void read_hold(struct delivery *delivery, uint64_t now_ms)
+{
+    const struct slice text = delivery->outcome.response;
+    const uint64_t since_ms = delivery->at_ms != 0 ? delivery->at_ms : delivery->record->last_ms;
+    delivery->quarantine = message_hold_name(text);
+    delivery->is_central = slice_begins_caseless(text, "enqueued for transfer to central") ||
+                           slice_begins_caseless(text, "ok");
+    const bool ends_unlogged =
+        delivery->is_central || slice_is(delivery->quarantine, MESSAGE_SPAM_QUARANTINE);
+    delivery->state =
+        ends_unlogged && now_ms > since_ms + HOLD_MS ? DELIVERY_MAYBE_EXPIRED : DELIVERY_HELD;
+}
+
+/* "deleted from all quarantines" names neither the quarantine nor the reason; the line before it does. */
+static void read_drop(struct delivery *delivery)
+{
+    const struct quarantine_event *event = find_exit(delivery->record, MESSAGE_DELETED);
+    const struct slice text = event != NULL ? event->text : delivery->outcome.response;
+    delivery->state = DELIVERY_STOPPED;
+    if (slice_begins(delivery->outcome.response, MESSAGE_DELETED " from ")) {
+        delivery->state = slice_has(text, "(expired)") ? DELIVERY_EXPIRED : DELIVERY_DELETED;
+        delivery->quarantine = message_hold_name(text);
+    }
+}
+
+/* The line that tells of a release on this recipient's way; empty if there is none. */
+static struct slice find_release(const struct delivery *delivery)
+{
+    const union message_relation_list relations = delivery->record->relations;
+    const struct quarantine_event *event = find_exit(delivery->record, MESSAGE_RELEASED);
+    /* A roster keeps no times. */
+    if (event != NULL && (event->at_ms <= delivery->at_ms || delivery->at_ms == 0)) {
+        return event->text;
+    }
+    struct slice of_copies = {0};
+    bool has_other_copy = false;
+    for (size_t i = 0; i < relations.count; i++) {
+        const bool is_release = slice_begins(relations.items[i].reason, MESSAGE_RELEASE);
+        if (message_relation_is_to_copy(&relations.items[i])) {
+            of_copies = relations.items[i].reason;
+            has_other_copy |= !is_release;
+        } else if (is_release) {
+            return relations.items[i].reason;
+        }
+    }
+    return delivery->state == DELIVERY_CONTINUED && !has_other_copy ? of_copies : (struct slice){0};
+}
+
+static void read_release(struct delivery *delivery)
+{
+    const struct slice text = find_release(delivery);
+    if (delivery->action != NULL) {
+        delivery->release = DELIVERY_RELEASE_BY_PERSON;
+        delivery->quarantine = delivery->action->quarantine;
+    } else if (text.size > 0) {
+        const bool is_manual = slice_is(text, MESSAGE_SPAM_RELEASE) || slice_has(text, "(manual)");
+        delivery->release = is_manual ? DELIVERY_RELEASE_BY_PERSON : DELIVERY_RELEASE_AUTOMATIC;
+        delivery->quarantine = message_hold_name(text);
+    }
+}
+
+/* The spam quarantine keeps a copy for each recipient, so an event without one may be anybody's. Rejected recipients
+ * stand last. */
+static bool has_ended_for_somebody(const struct delivery *delivery)
+{
+    const union message_outcome_list outcomes = delivery->record->outcomes;
+    if (delivery->action != NULL) {
+        return delivery->action->recipients_unknown;
+    }
+    return slice_is(delivery->outcome.response, MESSAGE_SPAM_RELEASE) && outcomes.count > 1 &&
+           !is_rejected(&outcomes.items[1]);
+}
+
+size_t delivery_holds(const struct delivery *delivery, struct delivery_hold out[DELIVERY_HOLDS_MAX])
+{
+    const union quarantine_event_list events = delivery->record->quarantine_events;
+    size_t count = 0;
+    if (!delivery_may_be_held(delivery)) {
+        return 0;
+    }
+    out[count++] = (struct delivery_hold){delivery->quarantine, delivery->outcome.response};
+    for (size_t i = 0; i < events.count; i++) {
+        const struct slice name = message_quarantine_name(events.items[i].text);
+        if (name.size > 0 && !slice_equal(name, delivery->quarantine) &&
+            message_event_holds(delivery->record, i)) {
+            out[count++] = (struct delivery_hold){name, events.items[i].text};
+        }
+    }
+    return count;
+}
+
+/* ---- The state ---- */
+
+static void read_outcome(struct delivery *delivery, uint64_t now_ms)
+{
+    const bool is_release = slice_begins(delivery->outcome.response, MESSAGE_RELEASE);
+    enum message_disposition disposition;
+    (void)message_disposition_parse(delivery->outcome.disposition, &disposition);
+    switch (disposition) {
+    case MESSAGE_DELIVERED: read_arrival(delivery); break;
+    case MESSAGE_QUARANTINED: read_hold(delivery, now_ms); break;
+    case MESSAGE_DROPPED: read_drop(delivery); break;
+    case MESSAGE_BOUNCED:
+    case MESSAGE_REJECTED:
+    case MESSAGE_ABORTED: delivery->state = DELIVERY_STOPPED; break;
+    case MESSAGE_SPLIT: delivery->state = DELIVERY_CONTINUED; break;
+    case MESSAGE_PENDING:
+        delivery->state = is_release ? DELIVERY_RELEASED : DELIVERY_WAITING;
+        break;
+    case MESSAGE_FINISHED:
+        delivery->state = is_release ? DELIVERY_RELEASED : DELIVERY_UNKNOWN;
+        break;
+    /* A record of release 0.1.0 does not say who got it. */
+    case MESSAGE_PARTIAL:
+    case MESSAGE_DISPOSITION_COUNT: delivery->state = DELIVERY_UNKNOWN; break;
+    }
+}
+
+static struct delivery derive(const struct message_record *record,
+                              const struct message_outcome *outcome, uint64_t now_ms)
+{
+    struct delivery delivery = {.record = record,
+                                .outcome = *outcome,
+                                .at_ms = outcome->at_ms,
+                                .action = message_action_behind(record, outcome)};
+    read_outcome(&delivery, now_ms);
+    const bool is_deleted =
+        delivery.state == DELIVERY_DELETED || delivery.state == DELIVERY_EXPIRED;
+    if (!is_deleted && !delivery_may_be_held(&delivery) && !is_rejected(outcome)) {
+        read_release(&delivery);
+    }
+    if (!is_deleted && delivery.state != DELIVERY_RELEASED) {
+        return delivery;
+    }
+    if (delivery.action != NULL) {
+        delivery.at_ms = delivery.action->at_ms;
+        delivery.quarantine = delivery.action->quarantine;
+    }
+    if (has_ended_for_somebody(&delivery)) {
+        delivery.state = DELIVERY_MAYBE_HELD;
+    }
+    return delivery;
+}
+
+/* ---- Addresses ---- */
+
+static union codec_texts aliases_of(const struct delivery *delivery, struct arena *arena)
+{
+    const union message_alias_list all = delivery->record->aliases;
+    const uint64_t reaching =
+        all.count > 0 ? message_aliases_reaching(all, delivery->outcome.recipient) : 0;
+    union codec_texts found = {0};
+    if (reaching != 0) {
+        found.items = arena_alloc(arena, all.count, sizeof *found.items);
+    }
+    for (size_t i = 0; reaching != 0 && i < all.count; i++) {
+        if ((reaching >> i & 1U) != 0) {
+            found.items[found.count++] = all.items[i].address;
+        }
+    }
+    return found;
+}
+
+bool delivery_is_for(const struct delivery *delivery, struct slice address)
+{
+    return slice_equal_caseless(delivery->outcome.recipient, address) ||
+           slices_have_caseless(delivery->aliases.items, delivery->aliases.count, address) ||
+           slices_have_caseless(delivery->possible_aliases.items, delivery->possible_aliases.count,
+                                address);
+}
+
+/* The listed recipients whom no delivery is for. Most stand at the same place in both lists. */
+static union codec_texts find_unexplained(union codec_texts listed, union delivery_list list,
+                                          struct arena *arena)
+{
+    union codec_texts found = {0};
+    for (size_t i = 0; i < listed.count; i++) {
+        bool is_known =
+            i < list.count && slice_equal(list.items[i].outcome.recipient, listed.items[i]);
+        for (size_t k = 0; !is_known && k < list.count; k++) {
+            is_known = delivery_is_for(&list.items[k], listed.items[i]);
+        }
+        if (is_known) {
+            continue;
+        }
+        if (found.items == NULL) {
+            found.items = arena_alloc(arena, listed.count, sizeof *found.items);
+        }
+        found.items[found.count++] = listed.items[i];
+    }
+    return found;
+}
+
+union delivery_list record_deliveries(const struct message_record *record, uint64_t now_ms,
+                                      struct arena *arena)
+{
+    const union message_outcome_list outcomes = record->outcomes;
+    struct message_outcome whole = {
+        .disposition = record->disposition, .response = record->response, .at_ms = record->last_ms};
+    union delivery_list list = {
+        .count = outcomes.count > 0 ? outcomes.count : number_max(record->recipients.count, 1)};
+    list.items = arena_reserve(arena, list.count, sizeof *list.items);
+    for (size_t i = 0; i < list.count; i++) {
+        if (i < record->recipients.count) {
+            whole.recipient = record->recipients.items[i];
+        }
+        list.items[i] = derive(record, outcomes.count > 0 ? &outcomes.items[i] : &whole, now_ms);
+        list.items[i].aliases = aliases_of(&list.items[i], arena);
+    }
+    const union codec_texts unexplained = find_unexplained(record->recipients, list, arena);
+    for (size_t i = 0; unexplained.count > 0 && i < list.count; i++) {
+        if (!is_rejected(&list.items[i].outcome) || is_rejected(&whole)) {
+            list.items[i].possible_aliases = unexplained;
+        }
+    }
+    return list;
+}
+
+/* ---- From one MID to the next ---- */
+
+uint64_t delivery_next_mid(const struct delivery *delivery)
+{
+    struct slice rest = delivery->outcome.response;
+    uint64_t mid = 0;
+    if (!delivery_has_arrived(delivery) || !slice_skip(&rest, "ok: ")) {
+        return 0;
+    }
+    rest = slice_strip(rest, " ", "");
+    const bool is_read = slice_skip(&rest, "Message ") && slice_ends(rest, " accepted") &&
+                         number_parse(slice_before_any(rest, " "), RECORD_NUMBER_MAX, &mid);
+    return is_read ? mid : 0;
+}
+
+bool delivery_is_taken_over(const struct delivery *delivery, const struct message_record *next)
+{
+    const struct message_record *record = delivery->record;
+    return next->mid != 0 && !slice_equal(next->serial, record->serial) &&
+           next->mid == delivery_next_mid(delivery) && record->message_id.size > 0 &&
+           slice_equal(next->message_id, record->message_id);
+}
+
+static bool goes_on_in(const struct delivery *delivery, const struct message_record *next)
+{
+    if (!slice_equal(next->serial, delivery->record->serial)) {
+        return delivery_is_taken_over(delivery, next);
+    }
+    /* A copy repeats the rejections of its original. */
+    return (delivery->state == DELIVERY_CONTINUED || is_rejected(&delivery->outcome)) &&
+           message_is_made_from(next, delivery->record);
+}
+
+static union codec_texts unite(union codec_texts one, union codec_texts other, struct arena *arena)
+{
+    if (one.count == 0 || other.count == 0) {
+        return one.count == 0 ? other : one;
+    }
+    union codec_texts both = {.items =
+                                  arena_alloc(arena, one.count + other.count, sizeof *both.items)};
+    for (size_t i = 0; i < one.count + other.count; i++) {
+        const struct slice text = i < one.count ? one.items[i] : other.items[i - one.count];
+        if (!slices_have(both.items, both.count, text)) {
+            both.items[both.count++] = text;
+        }
+    }
+    return both;
+}
+
+static void follow(struct delivery *next, const struct delivery *previous, struct arena *arena)
+{
+    next->previous = previous;
+    next->aliases = unite(previous->aliases, next->aliases, arena);
+    next->possible_aliases = unite(previous->possible_aliases, next->possible_aliases, arena);
+    const bool was_held_again = delivery_may_be_held(next) || next->state == DELIVERY_DELETED ||
+                                next->state == DELIVERY_EXPIRED;
+    if (previous->release != DELIVERY_RELEASE_NONE && !was_held_again && next->action == NULL) {
+        next->release = previous->release > next->release ? previous->release : next->release;
+        next->action = previous->action;
+        next->quarantine = previous->quarantine;
+    }
+}
+
+/* Whether deliveries of `next` follow this one. A rewrite leaves each recipient at its `index`, which spares a large
+ * mailing the search. */
+static bool link_to(const struct delivery *delivery, size_t index, union delivery_list next,
+                    struct arena *arena)
+{
+    const struct slice address = delivery->outcome.recipient;
+    bool is_linked = false;
+    if (!goes_on_in(delivery, next.items[0].record)) {
+        return false;
+    }
+    if (index < next.count && slice_equal(next.items[index].outcome.recipient, address)) {
+        follow(&next.items[index], delivery, arena);
+        return true;
+    }
+    for (size_t i = 0; i < next.count; i++) {
+        if (delivery_is_for(&next.items[i], address)) {
+            follow(&next.items[i], delivery, arena);
+            is_linked = true;
+        }
+    }
+    return is_linked;
+}
+
+union delivery_list mail_deliveries(const struct message_record *const *records, size_t count,
+                                    uint64_t now_ms, struct arena *arena)
+{
+    union delivery_list *lists = arena_alloc(arena, count, sizeof *lists);
+    size_t total = 0;
+    for (size_t i = 0; i < count; i++) {
+        lists[i] = record_deliveries(records[i], now_ms, arena);
+        total += lists[i].count;
+    }
+    union delivery_list last = {.items = arena_reserve(arena, total, sizeof *last.items)};
+    for (size_t i = 0; i < count; i++) {
+        for (size_t k = 0; k < lists[i].count; k++) {
+            struct delivery *delivery = &lists[i].items[k];
+            bool goes_on = false;
+            for (size_t later = i + 1; later < count; later++) {
+                goes_on |= link_to(delivery, k, lists[later], arena);
+            }
+            if (!goes_on) {
+                last.items[last.count++] = *delivery;
+            } else if (delivery_has_arrived(delivery)) {
+                delivery->state = DELIVERY_HANDED_ON;
+            }
+        }
+    }
+    return last;
+}
+
+/* ---- Keys ---- */
+
+size_t delivery_terms(const struct delivery *delivery, const char *out[DELIVERY_TERMS_MAX])
+{
+    size_t count = 0;
+    /* The copy that a release of spam has made is found in place of the original. */
+    const bool has_released_copy = delivery->state == DELIVERY_CONTINUED &&
+                                   slice_is(delivery->quarantine, MESSAGE_SPAM_QUARANTINE) &&
+                                   find_exit(delivery->record, MESSAGE_RELEASED) != NULL;
+    if (has_released_copy &&
+        !message_disposition_is(delivery->record->disposition, MESSAGE_SPLIT)) {
+        out[count++] = DELIVERY_TERM_PARTLY_RELEASED;
+    } else if (!has_released_copy && delivery->release != DELIVERY_RELEASE_NONE) {
+        out[count++] = DELIVERY_TERM_RELEASED;
+    }
+    if (delivery->state == DELIVERY_REMOVED) {
+        out[count++] = DELIVERY_TERM_REMOVED;
+    }
+    if (delivery_next_mid(delivery) != 0) {
+        out[count++] = DELIVERY_TERM_TO_GATEWAY;
+    }
+    return count;
+}

@@ -1,0 +1,60 @@
+/*
+ * Following aliases to their members.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/record_alias.h"
+
+#include "base/array.h"
+
+_Static_assert(MESSAGE_ALIASES_MAX <= 64, "a word has a bit for each alias");
+
+uint64_t message_aliases_reaching(union message_alias_list aliases, struct slice address)
+{
+    struct slice reached[MESSAGE_ALIASES_MAX + 1] = {address};
+    size_t count = 1;
+    uint64_t found = 0;
+    for (size_t at = 0; at < count; at++) {
+        for (size_t i = 0; i < aliases.count; i++) {
+            const union codec_texts members = aliases.items[i].members;
+            if ((found >> i & 1U) == 0 &&
+                slices_have_caseless(members.items, members.count, reached[at])) {
+                found |= UINT64_C(1) << i;
+                reached[count++] = aliases.items[i].address;
+            }
+        }
+    }
+    return found;
+}
+
+/* An address that the copy lists already has an outcome or members of its own. */
+void message_aliases_inherit(struct message_record *copy, union message_alias_list aliases,
+                             struct arena *arena)
+{
+    if (aliases.count == 0) {
+        return;
+    }
+    union codec_texts listed = {
+        .items = arena_alloc(arena, MESSAGE_RECIPIENTS_MAX, sizeof *listed.items)};
+    union message_alias_list kept = {
+        .items = arena_alloc(arena, MESSAGE_ALIASES_MAX, sizeof *kept.items)};
+    uint64_t reaching = 0;
+    for (size_t i = 0; i < copy->recipients.count; i++) {
+        listed.items[listed.count++] = copy->recipients.items[i];
+        reaching |= message_aliases_reaching(aliases, copy->recipients.items[i]);
+    }
+    for (size_t i = 0; i < copy->aliases.count; i++) {
+        kept.items[kept.count++] = copy->aliases.items[i];
+    }
+    for (size_t i = 0; i < aliases.count; i++) {
+        if ((reaching >> i & 1U) != 0 && listed.count < MESSAGE_RECIPIENTS_MAX &&
+            kept.count < MESSAGE_ALIASES_MAX &&
+            !slices_have(listed.items, listed.count, aliases.items[i].address)) {
+            listed.items[listed.count++] = aliases.items[i].address;
+            kept.items[kept.count++] = aliases.items[i];
+        }
+    }
+    copy->recipients = listed;
+    copy->recipient_count = number_max(copy->recipient_count, listed.count);
+    copy->aliases = kept;
+}
