@@ -73,6 +73,7 @@ nav:
           - The web interface: reference/web.md
       - Investigating:
           - Triage: reference/triage.md
+          - What became of a message: reference/deliveries.md
           - Affected people: reference/affected.md
           - Cases: reference/casebook.md
           - The pivot menu: reference/pivot.md

@@ -214,6 +214,7 @@ add_room(server
         reports/row_tally.c
         reports/search_count.c
         reports/search_gaps.c
+        reports/search_hand_over.c
         reports/search_names.c
         reports/search_notes.c
         reports/search_offers.c

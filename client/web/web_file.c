@@ -48,13 +48,14 @@ static struct rpc_options options_of(const struct web_request *request)
 
 static const char head[] =
     CSV_MARK "time,appliance,mid,from,to,recipients,subject,outcome,size,sender ip,message id,"
-             "user,verdicts,files,class,reason,header from,truncated\r\n";
+             "user,verdicts,files,class,reason,header from,truncated,deliveries\r\n";
 
 static bool print_list(struct buffer *out, const struct message_record *record,
-                       bool (*list)(struct buffer *out, const struct message_record *record))
+                       bool (*list)(struct buffer *out, const struct message_record *record),
+                       const char *end)
 {
     struct buffer cell = {0};
-    bool done = list(&cell, record) && csv_text(out, buffer_slice(&cell), ",");
+    bool done = list(&cell, record) && csv_text(out, buffer_slice(&cell), end);
     buffer_release(&cell);
     return done;
 }
@@ -67,16 +68,17 @@ static bool print_row(struct buffer *out, const struct rpc_record *row)
     return csv_text(out, slice_of(clock_format(record->start_ms, time)), ",") &&
            csv_text(out, record->serial, ",") &&
            buffer_try_print(out, "%llu,", (unsigned long long)record->mid) &&
-           csv_text(out, record->sender, ",") && print_list(out, record, csv_recipients) &&
+           csv_text(out, record->sender, ",") && print_list(out, record, csv_recipients, ",") &&
            buffer_try_print(out, "%llu,", (unsigned long long)record->recipient_count) &&
            csv_text(out, record->subject, ",") && csv_text(out, record->disposition, ",") &&
            buffer_try_print(out, "%llu,", (unsigned long long)record->size) &&
            csv_text(out, record->sender_ip, ",") && csv_text(out, record->message_id, ",") &&
-           csv_text(out, record->request.user, ",") && print_list(out, record, csv_verdicts) &&
-           print_list(out, record, csv_files) && csv_text(out, row->class, ",") &&
+           csv_text(out, record->request.user, ",") && print_list(out, record, csv_verdicts, ",") &&
+           print_list(out, record, csv_files, ",") && csv_text(out, row->class, ",") &&
            csv_text(out, is_web ? record->request.action : record->response, ",") &&
            csv_text(out, is_web ? slice_of("") : record->from, ",") &&
-           buffer_try_print(out, "%s\r\n", record->cut ? "yes" : "");
+           buffer_try_print(out, "%s,", record->cut ? "yes" : "") &&
+           print_list(out, record, csv_deliveries, "\r\n");
 }
 
 /* The file is made while it is sent, a page at a time. */

@@ -13,6 +13,7 @@
 
 #include "base/clock.h"
 #include "base/hex.h"
+#include "protocol/delivery.h"
 #include "protocol/json_write.h"
 #include "sighting_text.h"
 
@@ -391,7 +392,7 @@ static const char *severity_of(const struct message_record *record)
     /* A threat counts as stopped only where the record says so. */
     const char *resolution = resolution_of(record->disposition);
     bool is_stopped = resolution != NULL && strcmp(resolution, "allowed") != 0;
-    return is_stopped ? "Medium" : "High";
+    return is_stopped || !record_is_harmful(record) ? "Medium" : "High";
 }
 
 static void put_texts(struct json_writer *json, const struct mail *mail)

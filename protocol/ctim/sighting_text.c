@@ -9,6 +9,7 @@
 #include <inttypes.h>
 
 #include "base/clock.h"
+#include "protocol/delivery.h"
 #include "protocol/markdown.h"
 
 /* Bytes before the notes on cuts. The cloud allows 5000 UTF-16 units. */
@@ -108,6 +109,7 @@ void sighting_describe(const struct withheld *withheld, struct buffer *out)
 
     describe(&description, "appliance", record->serial);
     describe(&description, "disposition", sighting_state(record));
+    describe(&description, "disarmed", slice_of(record_disarmed(record)));
     describe(&description, "direction", record->direction);
     describe(&description, "policy", record->policy);
     describe(&description, "sender group", record->sender_group);

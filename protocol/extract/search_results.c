@@ -1,8 +1,8 @@
 /*
  * Comparing the results of single recipients with a search.
  *
- * A result is a word of bits: one for its disposition, and one for its reason. Each result term becomes the bits that
- * satisfy it, so a mailing costs one comparison of words for each recipient and term.
+ * A result is a word of bits: for a delivery's disposition, its reason and its delivery_terms(). Each result term
+ * becomes the bits that satisfy it, so a mailing costs one comparison of words for each recipient and term.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,10 +11,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protocol/delivery.h"
 #include "protocol/record_outcome.h"
 
 #define ANY_RESULT UINT64_MAX
 #define DISPOSITION_BIT(disposition) (UINT64_C(1) << (unsigned)(disposition))
+#define ANY_DISPOSITION (DISPOSITION_BIT(MESSAGE_DISPOSITION_COUNT) - 1)
 
 /* ---- Terms ---- */
 
@@ -73,10 +75,11 @@ static bool is_choice(const struct search_choice *choice, enum record_key_kind k
     return choice->kind == kind && slice_equal(choice->text, slice_of(text));
 }
 
-static bool is_split(const struct search_choice *choice)
+static bool asks_for(const struct search_choice *choice, enum message_disposition wanted)
 {
-    return is_choice(choice, RECORD_KEY_DISPOSITION, "split") ||
-           is_choice(choice, RECORD_KEY_DISPOSITION, "rewritten");
+    enum message_disposition disposition;
+    return choice->kind == RECORD_KEY_DISPOSITION &&
+           message_disposition_asked(choice->text, &disposition) && disposition == wanted;
 }
 
 /* The classes `mail` and `web` tell kinds of records apart, and say nothing of what became of one. */
@@ -101,9 +104,9 @@ struct result_rules search_results_rules(const struct search_terms *terms,
         for (size_t k = 0; k < term->count; k++) {
             const struct search_choice *choice = &term->choices[k];
             rules.names_reason |= choice->kind == RECORD_KEY_REASON;
-            rules.may_repeat_rejection |= is_choice(choice, RECORD_KEY_DISPOSITION, "rejected");
+            rules.may_repeat_rejection |= asks_for(choice, MESSAGE_REJECTED);
             rules.excludes_finding |= term->excludes && !is_result && is_outcome(choice);
-            wants_originals |= !term->excludes && is_split(choice);
+            wants_originals |= !term->excludes && asks_for(choice, MESSAGE_SPLIT);
         }
     }
     rules.may_repeat_rejection |= rules.names_reason || rules.excludes_result;
@@ -127,16 +130,32 @@ static uint64_t disposition_bit(struct slice name)
     return DISPOSITION_BIT(disposition);
 }
 
-static uint64_t reason_bit(struct slice reason)
+/* The bit of a value of the key `reason` or `delivery`; 0 for any other text. */
+static uint64_t term_bit(enum record_key_kind kind, struct slice value)
 {
     struct slice all[SEARCH_RESULT_VALUES_MAX];
-    const size_t count = reason.size > 0 ? search_results_values(RECORD_KEY_REASON, all) : 0;
+    const size_t count = value.size > 0 ? search_results_values(kind, all) : 0;
+    const size_t first =
+        MESSAGE_DISPOSITION_COUNT + (kind == RECORD_KEY_REASON ? 0 : SEARCH_RESULT_VALUES_MAX);
     for (size_t i = 0; i < count; i++) {
-        if (slice_equal(all[i], reason)) {
-            return UINT64_C(1) << (MESSAGE_DISPOSITION_COUNT + i);
+        if (slice_equal(all[i], value)) {
+            return UINT64_C(1) << (first + i);
         }
     }
     return 0;
+}
+
+static uint64_t bits_of_delivery(const struct delivery *delivery)
+{
+    const char *reason = message_outcome_reason(delivery->record, &delivery->outcome);
+    const char *terms[DELIVERY_TERMS_MAX];
+    const size_t count = delivery_terms(delivery, terms);
+    uint64_t bits = disposition_bit(delivery->outcome.disposition) |
+                    term_bit(RECORD_KEY_REASON, slice_of(reason));
+    for (size_t i = 0; i < count; i++) {
+        bits |= term_bit(RECORD_KEY_DELIVERY, slice_of(terms[i]));
+    }
+    return bits;
 }
 
 /* The results with which a recipient of this message answers the choice. */
@@ -151,26 +170,20 @@ static uint64_t bits_of_choice(const struct message_record *message,
         return ANY_RESULT;
     }
     if (choice->kind == RECORD_KEY_REASON) {
-        return reason_bit(choice->text);
+        return term_bit(RECORD_KEY_REASON, choice->text);
     }
     if (choice->kind == RECORD_KEY_TLS_OUT &&
         message_disposition_is(message->disposition, MESSAGE_PARTIAL)) {
         return DISPOSITION_BIT(MESSAGE_DELIVERED);
     }
-    if (is_split(choice)) {
-        return DISPOSITION_BIT(MESSAGE_SPLIT);
+    /* These are true of a whole message. */
+    if (choice->kind != RECORD_KEY_DISPOSITION || asks_for(choice, MESSAGE_PARTIAL) ||
+        is_choice(choice, RECORD_KEY_DISPOSITION, DELIVERY_TERM_DISARMED)) {
+        return ANY_RESULT;
     }
-    if (is_choice(choice, RECORD_KEY_DISPOSITION, "deleted")) {
-        return DISPOSITION_BIT(MESSAGE_DROPPED);
-    }
-    if (is_choice(choice, RECORD_KEY_DISPOSITION, "released")) {
-        return DISPOSITION_BIT(MESSAGE_FINISHED);
-    }
-    if (choice->kind == RECORD_KEY_DISPOSITION &&
-        message_disposition_parse(choice->text, &disposition) && disposition != MESSAGE_PARTIAL) {
-        return DISPOSITION_BIT(disposition);
-    }
-    return ANY_RESULT;
+    return message_disposition_asked(choice->text, &disposition)
+               ? DISPOSITION_BIT(disposition)
+               : term_bit(RECORD_KEY_DELIVERY, choice->text);
 }
 
 /* ---- One message ---- */
@@ -193,41 +206,31 @@ struct comparison {
     bool skips_split;
 };
 
-static bool has_outcome(const struct message_record *message, struct slice address)
-{
-    const struct message_outcome *outcomes = message->outcomes.items;
-    for (size_t i = 0; i < message->outcomes.count; i++) {
-        if (outcomes[i].recipient.size == address.size &&
-            slice_compare_caseless(outcomes[i].recipient, address) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* An address without an outcome, such as an alias, has the results of the accepted recipients. */
+/* Each delivery stands under each of its addresses. An alias of unknown members has all their possible results. */
 static void list_recipients(struct comparison *comparison, struct arena *arena)
 {
-    const struct message_record *message = comparison->message;
-    const struct message_outcome *outcomes = message->outcomes.items;
-    const struct slice *addresses = message->recipients.items;
-    struct recipient *all =
-        arena_alloc(arena, message->outcomes.count + message->recipients.count, sizeof *all);
-    const uint64_t whole = disposition_bit(message->disposition);
-    uint64_t shared = whole;
-    for (size_t i = 0; i < message->outcomes.count; i++) {
-        const uint64_t own = disposition_bit(outcomes[i].disposition);
-        const uint64_t result =
-            own | reason_bit(slice_of(message_outcome_reason(message, &outcomes[i])));
-        all[comparison->count++] = (struct recipient){outcomes[i].recipient, result};
-        if (own != DISPOSITION_BIT(MESSAGE_REJECTED) || own == whole) {
+    const union delivery_list list = record_deliveries(comparison->message, 0, arena);
+    size_t count_max = list.count + comparison->message->recipients.count;
+    for (size_t i = 0; i < list.count; i++) {
+        count_max += list.items[i].aliases.count;
+    }
+    struct recipient *all = arena_alloc(arena, count_max, sizeof *all);
+    union codec_texts possible = {0};
+    uint64_t shared = 0;
+    for (size_t i = 0; i < list.count; i++) {
+        const struct delivery *delivery = &list.items[i];
+        const uint64_t result = bits_of_delivery(delivery);
+        all[comparison->count++] = (struct recipient){delivery->outcome.recipient, result};
+        for (size_t k = 0; k < delivery->aliases.count; k++) {
+            all[comparison->count++] = (struct recipient){delivery->aliases.items[k], result};
+        }
+        if (delivery->possible_aliases.count > 0) {
+            possible = delivery->possible_aliases;
             shared |= result;
         }
     }
-    for (size_t i = 0; i < message->recipients.count; i++) {
-        if (!has_outcome(message, addresses[i])) {
-            all[comparison->count++] = (struct recipient){addresses[i], shared};
-        }
+    for (size_t i = 0; i < possible.count; i++) {
+        all[comparison->count++] = (struct recipient){possible.items[i], shared};
     }
     comparison->recipients = all;
 }
@@ -273,7 +276,8 @@ static bool passes(const struct comparison *comparison, uint64_t result)
         }
     }
     return (result & comparison->excluded) == 0 &&
-           !(comparison->skips_split && result == DISPOSITION_BIT(MESSAGE_SPLIT));
+           !(comparison->skips_split &&
+             (result & ANY_DISPOSITION) == DISPOSITION_BIT(MESSAGE_SPLIT));
 }
 
 static struct message_record without_recipients(struct message_record message)

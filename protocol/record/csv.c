@@ -8,7 +8,9 @@
 #include <string.h>
 
 #include "base/array.h"
+#include "base/clock.h"
 #include "base/text.h"
+#include "protocol/delivery.h"
 
 /* Signs of full width count as the others in Japanese spreadsheets. */
 static bool is_formula(struct slice text)
@@ -94,5 +96,28 @@ bool csv_files(struct buffer *out, const struct message_record *record)
             buffer_try_print(out, "%s%.*s%s%.*s%s", i > 0 ? " | " : "", SLICE_ARG(files[i].name),
                              has_both ? " (" : "", SLICE_ARG(files[i].sha256), has_both ? ")" : "");
     }
+    return done;
+}
+
+bool csv_deliveries(struct buffer *out, const struct message_record *record)
+{
+    struct arena arena = {0};
+    const union delivery_list list = record_deliveries(record, clock_now_ms(), &arena);
+    const char *disarmed = record_disarmed(record) != NULL ? ", disarmed" : "";
+    const char *separator = "";
+    bool done = true;
+    for (size_t i = 0; i < list.count && done; i++) {
+        const struct delivery *one = &list.items[i];
+        const struct slice state = one->state == DELIVERY_STOPPED
+                                       ? one->outcome.disposition
+                                       : slice_of(delivery_state_name(one->state));
+        if (one->outcome.recipient.size > 0) {
+            done = buffer_try_print(out, "%s%.*s: %.*s%s", separator,
+                                    SLICE_ARG(one->outcome.recipient), SLICE_ARG(state),
+                                    delivery_has_arrived(one) ? disarmed : "");
+            separator = " | ";
+        }
+    }
+    arena_release(&arena);
     return done;
 }

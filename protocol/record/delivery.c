@@ -206,8 +206,7 @@ static struct delivery derive(const struct message_record *record,
                                 .at_ms = outcome->at_ms,
                                 .action = message_action_behind(record, outcome)};
     read_outcome(&delivery, now_ms);
-    const bool is_deleted =
-        delivery.state == DELIVERY_DELETED || delivery.state == DELIVERY_EXPIRED;
+    const bool is_deleted = delivery_is_deleted(&delivery);
     if (!is_deleted && !delivery_may_be_held(&delivery) && !is_rejected(outcome)) {
         read_release(&delivery);
     }
@@ -352,8 +351,7 @@ static void follow(struct delivery *next, const struct delivery *previous, struc
     next->previous = previous;
     next->aliases = unite(previous->aliases, next->aliases, arena);
     next->possible_aliases = unite(previous->possible_aliases, next->possible_aliases, arena);
-    const bool was_held_again = delivery_may_be_held(next) || next->state == DELIVERY_DELETED ||
-                                next->state == DELIVERY_EXPIRED;
+    const bool was_held_again = delivery_may_be_held(next) || delivery_is_deleted(next);
     if (previous->release != DELIVERY_RELEASE_NONE && !was_held_again && next->action == NULL) {
         next->release = previous->release > next->release ? previous->release : next->release;
         next->action = previous->action;

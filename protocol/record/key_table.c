@@ -73,6 +73,11 @@ static bool is_listed(const char *list, struct slice value)
 
 unsigned key_row_level(const struct key_row *row, struct slice value)
 {
+    /* `result:released` is looked up as `delivery:released`. */
+    if (row->kind == RECORD_KEY_DISPOSITION &&
+        is_listed(by_number[RECORD_KEY_DELIVERY]->example, value)) {
+        row = by_number[RECORD_KEY_DELIVERY];
+    }
     return row->new_terms == NULL || is_listed(row->new_terms, value) ? row->level : row->level - 1;
 }
 

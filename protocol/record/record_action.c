@@ -161,27 +161,11 @@ static bool has_left_by(const struct message_outcome *outcome, struct slice word
                : slice_is(word, MESSAGE_RELEASED) && message_outcome_is_presumed(outcome);
 }
 
-static struct message_outcome outcome_of_whole(const struct message_record *record)
-{
-    return (struct message_outcome){.disposition = record->disposition,
-                                    .response = record->response};
-}
-
-bool message_has_left_by(const struct message_record *record, struct slice word)
-{
-    const struct message_outcome *outcomes = record->outcomes.items;
-    const struct message_outcome whole = outcome_of_whole(record);
-    bool found = has_left_by(&whole, word);
-    for (size_t i = 0; !found && i < record->outcomes.count; i++) {
-        found = has_left_by(&outcomes[i], word);
-    }
-    return found;
-}
-
 struct slice message_shown_result(const struct message_record *record)
 {
     const struct message_action *actions = record->actions.items;
-    const struct message_outcome whole = outcome_of_whole(record);
+    const struct message_outcome whole = {.disposition = record->disposition,
+                                          .response = record->response};
     for (size_t i = 0; i < record->actions.count; i++) {
         if (has_left_by(&whole, actions[i].action)) {
             return actions[i].action;

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "message_size.h"
 #include "network.h"
+#include "protocol/delivery.h"
 #include "protocol/header_address.h"
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
@@ -129,12 +130,26 @@ static bool is_whole_address(enum record_key_kind kind, struct slice text)
     return record_key_normalise(kind, text, room, &value);
 }
 
+static bool has_deletion(const struct message_record *record)
+{
+    struct arena arena = {0};
+    const union delivery_list list = record_deliveries(record, 0, &arena);
+    bool found = false;
+    for (size_t i = 0; i < list.count; i++) {
+        const struct delivery *one = &list.items[i];
+        /* A deletion for unknown recipients has hit somebody. */
+        found |= delivery_is_deleted(one) ||
+                 (one->state == DELIVERY_MAYBE_HELD && one->release == DELIVERY_RELEASE_NONE);
+    }
+    arena_release(&arena);
+    return found;
+}
+
 /* Some results that lists show share their key with others. */
 static bool answers_result(const struct message_record *record, struct slice text)
 {
-    if (slice_equal(text, slice_of(MESSAGE_DELETED)) ||
-        slice_equal(text, slice_of(MESSAGE_RELEASED))) {
-        return message_has_left_by(record, text);
+    if (slice_is(text, MESSAGE_DELETED)) {
+        return has_deletion(record);
     }
     return !slice_equal(text, slice_of("rewritten")) || message_was_rewritten(record);
 }

@@ -890,25 +890,14 @@ static void collect_reply_to_asked(struct collector *to, struct slice text)
 /* An outcome as it is stored, or as tables show it. */
 static void collect_outcome_asked(struct collector *to, struct slice text)
 {
-    static const struct {
-        const char *shown;
-        enum message_disposition stored;
-        bool is_web;
-    } rows[] = {
-        {"allowed", MESSAGE_DELIVERED, true},  {"blocked", MESSAGE_DROPPED, true},
-        {"denied", MESSAGE_REJECTED, true},    {"partly delivered", MESSAGE_PARTIAL, false},
-        {"rewritten", MESSAGE_SPLIT, false},   {"deleted", MESSAGE_DROPPED, false},
-        {"released", MESSAGE_FINISHED, false},
-    };
     enum message_disposition disposition;
-    if (message_disposition_parse(text, &disposition)) {
-        collect(to, RECORD_KEY_DISPOSITION, text);
+    if (key_row_takes(key_row_get(RECORD_KEY_DELIVERY), text)) {
+        collect(to, RECORD_KEY_DELIVERY, text);
+    } else if (message_disposition_asked(text, &disposition)) {
+        collect(to, RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(disposition)));
     }
-    for (size_t i = 0; i < COUNT(rows); i++) {
-        if (slice_equal(text, slice_of(rows[i].shown))) {
-            collect(to, RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(rows[i].stored)));
-            collect(to, RECORD_KEY_CLASS, slice_of(rows[i].is_web ? RECORD_DIRECTION_WEB : ""));
-        }
+    if (slice_is(text, MESSAGE_REJECTED_MAIL)) {
+        collect(to, RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL));
     }
 }
 

@@ -31,6 +31,26 @@ static const struct {
     [MESSAGE_PARTIAL] = {true, 9, 2},      [MESSAGE_DELIVERED] = {true, 10, 1},
 };
 
+bool message_disposition_asked(struct slice word, enum message_disposition *out)
+{
+    static const struct {
+        const char *shown;
+        enum message_disposition stored;
+    } rows[] = {
+        {"allowed", MESSAGE_DELIVERED}, {"partly delivered", MESSAGE_PARTIAL},
+        {"blocked", MESSAGE_DROPPED},   {MESSAGE_DELETED, MESSAGE_DROPPED},
+        {"denied", MESSAGE_REJECTED},   {MESSAGE_REJECTED_MAIL, MESSAGE_REJECTED},
+        {"rewritten", MESSAGE_SPLIT},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (slice_equal(word, slice_of(rows[i].shown))) {
+            *out = rows[i].stored;
+            return true;
+        }
+    }
+    return message_disposition_parse(word, out);
+}
+
 static enum message_disposition disposition_of(const struct message_outcome *outcome)
 {
     enum message_disposition disposition = MESSAGE_PENDING;

@@ -197,7 +197,7 @@ static void explain_exit(const struct delivery *delivery, struct record_result *
     if (delivery->action != NULL) {
         result->cause = delivery->action->action;
         result->response = (struct slice){0};
-    } else if (delivery->state == DELIVERY_DELETED || delivery->state == DELIVERY_EXPIRED) {
+    } else if (delivery_is_deleted(delivery)) {
         result->cause = result->state;
     }
 }

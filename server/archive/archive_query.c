@@ -267,17 +267,24 @@ struct status archive_query_complete(struct archive_link *link, struct archive_n
     return status;
 }
 
+static const char *field_of_level(uint64_t level)
+{
+    if (level >= RECORD_DELIVERY_LEVEL) {
+        return ARCHIVE_FIELD_KEY_LEVEL_6;
+    }
+    return level < RECORD_ANSWERS_LEVEL ? ARCHIVE_FIELD_KEY_LEVEL : ARCHIVE_FIELD_KEY_LEVEL_5;
+}
+
 struct status archive_query_unkeyed(struct archive_link *link, struct period period, uint64_t level,
                                     uint64_t *out_ms)
 {
     struct arena arena = {0};
     struct codec_list found = {0};
-    json_t *query = archive_query_all(json_pack(
-        "[o,{s:{s:[o,{s:{s:{s:I}}}]}}]",
-        archive_query_period(period.from_ms, period_last_ms(period)), "bool", "must_not",
-        archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)), "range",
-        level < RECORD_ANSWERS_LEVEL ? ARCHIVE_FIELD_KEY_LEVEL : ARCHIVE_FIELD_KEY_LEVEL_5, "gte",
-        (json_int_t)level));
+    json_t *query = archive_query_all(
+        json_pack("[o,{s:{s:[o,{s:{s:{s:I}}}]}}]",
+                  archive_query_period(period.from_ms, period_last_ms(period)), "bool", "must_not",
+                  archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)), "range",
+                  field_of_level(level), "gte", (json_int_t)level));
     const struct status status =
         archive_query_find(link, query, (struct record_position){0}, 1, &arena, &found);
     const struct archive_hit *hit = found.items;

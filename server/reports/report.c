@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "catalogue/requests.h"
 #include "merge/message_story.h"
+#include "protocol/delivery.h"
 #include "report_archive.h"
 #include "report_overlap.h"
 #include "search_select.h"
@@ -115,6 +116,40 @@ uint64_t *report_requests(struct selection *selection, const uint64_t *set)
     return report_class(selection, set, RECORD_DIRECTION_WEB);
 }
 
+uint64_t *report_take_apart(struct selection *selection, uint64_t *set, const char *delivery)
+{
+    uint64_t *taken = narrow(selection, set, RECORD_KEY_DELIVERY, slice_of(delivery));
+    for (size_t i = 0; !failed(selection->status) && i < selection->word_count; i++) {
+        set[i] &= ~taken[i];
+    }
+    return taken;
+}
+
+static bool tells_copies_apart(enum record_key_kind kind)
+{
+    return search_key_is_recipient(kind) || search_key_is_result(kind) || kind == RECORD_KEY_MID ||
+           kind == RECORD_KEY_DELIVERY;
+}
+
+bool report_has_released_copies(const struct search_plan *plan)
+{
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        if (search_term_asks_for(&plan->terms.items[i], tells_copies_apart)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void select_flow(struct report *report, const struct search_plan *plan,
+                        struct search_set *out)
+{
+    search_select(report, plan, out);
+    if (report_has_released_copies(plan)) {
+        (void)report_take_apart(&out->selection, out->messages, DELIVERY_TERM_PARTLY_RELEASED);
+    }
+}
+
 /* ---- Steps of time ---- */
 
 struct stepping {
@@ -125,7 +160,8 @@ struct stepping {
     const uint64_t *spam;
     const uint64_t *refused;
     const uint64_t *threat;
-    const uint64_t *threat_delivered;
+    uint64_t *threat_delivered;
+    const uint64_t *threat_disarmed;
 };
 
 /* Each message has one class. */
@@ -145,6 +181,7 @@ static void add_to_step(void *context, size_t word, uint64_t bits, uint64_t inde
     step->refused += word_count_bits(bits & stepping->refused[word]);
     step->threat += word_count_bits(bits & stepping->threat[word]);
     step->threat_delivered += word_count_bits(bits & stepping->threat_delivered[word]);
+    step->threat_disarmed += word_count_bits(bits & stepping->threat_disarmed[word]);
 }
 
 /* A web request has its class only together with its direction. */
@@ -169,6 +206,8 @@ static void count_steps(struct selection *selection, const struct search_plan *p
     stepping.threat = of_class(selection, plan, messages, "threat");
     stepping.threat_delivered = search_select_delivered(selection, plan, stepping.threat,
                                                         search_select_delivery_filter(plan));
+    stepping.threat_disarmed =
+        report_take_apart(selection, stepping.threat_delivered, DELIVERY_TERM_DISARMED);
     selection_steps(selection, messages, (struct selection_ruler){stepping.steps->at_ms, step_ms},
                     &stepping, add_to_step);
 }
@@ -177,7 +216,7 @@ void report_step(struct report *report, const struct search_plan *plan, struct r
 {
     struct search_set set;
     *step = (struct rpc_flow_step){.at_ms = plan->period.from_ms};
-    search_select(report, plan, &set);
+    select_flow(report, plan, &set);
     count_steps(&set.selection, plan, set.messages, (struct codec_list){step, 1},
                 plan->period.until_ms - plan->period.from_ms);
     report_selection_end(report, &set.selection);
@@ -303,7 +342,7 @@ static void add_cluster(struct report *report, const struct search_plan *plan,
                         struct slice direction, uint64_t step_ms, struct rpc_flow *out)
 {
     struct search_set set;
-    search_select(report, plan, &set);
+    select_flow(report, plan, &set);
     const uint64_t *messages =
         search_plan_is_web(plan) ? set.messages
                                  : split_by_direction(&set.selection, set.messages, direction, out);

@@ -57,6 +57,13 @@ uint64_t *report_disposition(struct selection *selection, const uint64_t *set,
 /* A new set of the web requests in `set`. */
 uint64_t *report_requests(struct selection *selection, const uint64_t *set);
 
+/* Move the messages with this value of the key `delivery` out of `set`, into a new set. */
+uint64_t *report_take_apart(struct selection *selection, uint64_t *set, const char *delivery);
+
+/* Whether the plan finds the released copy of any spam that it finds. The flow then counts the copy in place of the
+ * original, even while that is held for others. */
+bool report_has_released_copies(const struct search_plan *plan);
+
 /* Below, the plan has `counted`. */
 
 /* The messages of the plan by class, in the cluster alone. Its period has an end. */

@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "https/json_read.h"
+#include "protocol/delivery.h"
 #include "report_overlap.h"
 #include "search/message_copies.h"
 #include "search/search_archive.h"
@@ -327,7 +328,12 @@ static json_t *of_disposition(enum message_disposition disposition)
                              slice_of(message_disposition_name(disposition)));
 }
 
-/* A query for the delivered threats, as search_select_delivered() decides them. */
+static json_t *without_delivery(json_t *query, const char *term)
+{
+    return both(query, archive_query_not(archive_query_key(RECORD_KEY_DELIVERY, slice_of(term))));
+}
+
+/* A query for the delivered threats, disarmed or not, as search_select_delivered() decides them. */
 static json_t *select_delivered(struct report *report, const struct search_plan *plan,
                                 struct message_filter keeping)
 {
@@ -342,11 +348,12 @@ static json_t *select_delivered(struct report *report, const struct search_plan 
 static json_t *flow_aggregations(struct slice direction, uint64_t from_ms, uint64_t step_ms,
                                  json_t *delivered)
 {
-    json_t *classes =
-        json_pack("{s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "clean", filter(of_class("clean")), "unclear",
-                  filter(of_class("unclear")), "graymail", filter(of_class("graymail")), "spam",
-                  filter(of_class("spam")), "refused", filter(of_class("refused")), "threat",
-                  filter(of_class("threat")), "delivered", filter(delivered));
+    json_t *harmful = without_delivery(json_incref(delivered), DELIVERY_TERM_DISARMED);
+    json_t *classes = json_pack(
+        "{s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "clean", filter(of_class("clean")), "unclear",
+        filter(of_class("unclear")), "graymail", filter(of_class("graymail")), "spam",
+        filter(of_class("spam")), "refused", filter(of_class("refused")), "threat",
+        filter(of_class("threat")), "delivered", filter(delivered), "harmful", filter(harmful));
     json_t *inner =
         json_pack("{s:{s:o,s:o},s:{s:{s:s,s:i,s:{s:s}}}}", "steps", "date_histogram",
                   histogram(from_ms, step_ms), "aggs", classes, "serials", "terms", "field",
@@ -371,7 +378,9 @@ static void read_steps(const json_t *buckets, uint64_t step_ms, struct rpc_flow 
             steps[index].spam = count_in(bucket, "spam");
             steps[index].refused = count_in(bucket, "refused");
             steps[index].threat = count_in(bucket, "threat");
-            steps[index].threat_delivered = count_in(bucket, "delivered");
+            steps[index].threat_delivered = count_in(bucket, "harmful");
+            steps[index].threat_disarmed =
+                count_in(bucket, "delivered") - steps[index].threat_delivered;
         }
     }
 }
@@ -414,8 +423,12 @@ uint64_t report_archive_flow(struct report *report, const struct search_plan *pl
                   json_pack("{s:o,s:{s:o,s:{s:o}}}", "first", extreme_time("min"), "clean",
                             "filter", class_key("clean"), "aggs", "first", extreme_time("min")));
     json_t *delivered = select_delivered(report, &before, search_select_delivery_filter(plan));
-    json_t *answer = aggregate(report, select_exactly(report, &before, NULL),
-                               flow_aggregations(direction, from_ms, step_ms, delivered));
+    json_t *messages = select_exactly(report, &before, NULL);
+    if (report_has_released_copies(plan)) {
+        messages = without_delivery(messages, DELIVERY_TERM_PARTLY_RELEASED);
+    }
+    json_t *answer =
+        aggregate(report, messages, flow_aggregations(direction, from_ms, step_ms, delivered));
     const json_t *found = json_object_get(results_of(answer), "scope");
     if (answer != NULL) {
         read_steps(buckets_in(found, "steps"), step_ms, out);
@@ -477,10 +490,11 @@ struct ranked_values report_archive_rank(struct archive_ranking *ranking, size_t
 
 static json_t *column_aggregations(const struct key_row *key, json_t *delivered)
 {
-    json_t *columns = json_pack(
-        "{s:o,s:o,s:o,s:o}", "threats", filter(of_class("threat")), "delivered", filter(delivered),
-        "blocked", filter(both(class_key(RECORD_DIRECTION_WEB), of_disposition(MESSAGE_DROPPED))),
-        "last", extreme_time("max"));
+    json_t *columns =
+        json_pack("{s:o,s:o,s:o,s:o}", "threats", filter(of_class("threat")), "delivered",
+                  filter(without_delivery(delivered, DELIVERY_TERM_DISARMED)), "blocked",
+                  filter(both(class_key(RECORD_DIRECTION_WEB), of_disposition(MESSAGE_DROPPED))),
+                  "last", extreme_time("max"));
     if (key->has_labels &&
         json_object_set_new(columns, "newest",
                             json_pack("{s:o}", "top_hits", archive_query_newest(1))) != 0) {

@@ -10,6 +10,7 @@
 #include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "copied_recipients.h"
+#include "protocol/delivery.h"
 #include "protocol/record_names.h"
 #include "protocol/record_result.h"
 #include "ranked_values.h"
@@ -141,8 +142,10 @@ static struct columns select_columns(struct report *report, struct row_tally *ta
                               .messages = set->messages};
     columns.threats =
         report_class(selection, set->messages, is_web ? RECORD_DIRECTION_WEB " threat" : "threat");
-    columns.delivered = search_select_delivered(selection, &tally->plan, columns.threats,
-                                                row_tally_delivery_filter(tally));
+    uint64_t *delivered = search_select_delivered(selection, &tally->plan, columns.threats,
+                                                  row_tally_delivery_filter(tally));
+    (void)report_take_apart(selection, delivered, DELIVERY_TERM_DISARMED);
+    columns.delivered = delivered;
     if (is_web) {
         columns.blocked = report_disposition(selection, set->messages, MESSAGE_DROPPED);
     }

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "protocol/delivery.h"
 
 /* Values beyond the list's that the set ranks. The lower their last count, the fewer tallied values are looked up. */
 #define SPARE_COUNT 100U
@@ -16,7 +17,7 @@ struct entry {
     struct slice value;
     uint64_t at_ms;
     bool is_threat;
-    bool is_delivered;
+    bool is_delivered_threat;
 };
 
 /* ---- Tallying ---- */
@@ -53,9 +54,11 @@ static bool add_message(void *context, const struct search_plan *plan,
         search_results_rows(&plan->terms, message, tally->asked.key->kind, &arena);
     const struct result_row *rows = list.items;
     const bool is_threat = record_is_threat(message);
+    const bool is_harmful = record_is_harmful(message);
     for (size_t i = 0; i < list.count && !failed(tally->report->status); i++) {
         const struct entry entry = {arena_try_copy(&tally->values, rows[i].value),
-                                    message->start_ms, is_threat, rows[i].is_delivered};
+                                    message->start_ms, is_threat,
+                                    is_harmful && rows[i].is_delivered};
         if (entry_count(tally) == ROW_TALLY_COUNT_MAX) {
             tally->report->status = search_select_refuse();
         } else if (entry.value.data == NULL ||
@@ -126,7 +129,7 @@ void row_tally_add_to(const struct row_tally *tally, struct rpc_top_value *row)
     const struct entry *entries = (const void *)tally->entries.data;
     for (size_t i = seek(tally, row->value);
          i < entry_count(tally) && slice_equal(entries[i].value, row->value); i++) {
-        row->delivered += entries[i].is_threat && entries[i].is_delivered;
+        row->delivered += entries[i].is_delivered_threat;
         if (tally->plan.tallied != NULL) {
             row->messages++;
             row->threats += entries[i].is_threat;

@@ -15,6 +15,7 @@
 #include "protocol/header_address.h"
 #include "protocol/note_list.h"
 #include "search_gaps.h"
+#include "search_hand_over.h"
 #include "search_names.h"
 #include "search_refused.h"
 #include "search_reply_to.h"
@@ -306,9 +307,9 @@ static void note_files(struct report *report, const struct search_answer *answer
 
 /* Each gets a report on the cluster alone, and returns at once unless the question concerns it. */
 static void (*const looks[])(struct report *report, const struct search_answer *answer) = {
-    search_names_note,   search_reply_to_note, search_tls_note, search_tls_note_unused,
-    note_domains,        note_connections,     note_files,      search_unkeyed_note,
-    search_refused_note,
+    search_names_note,   search_reply_to_note,  search_tls_note, search_tls_note_unused,
+    note_domains,        note_connections,      note_files,      search_unkeyed_note,
+    search_refused_note, search_hand_over_note,
 };
 
 struct status search_notes_add(const struct search_answer *answer)

@@ -11,7 +11,6 @@
 #include "protocol/header_address.h"
 #include "protocol/note_list.h"
 #include "search/search_archive.h"
-#include "search/search_classes.h"
 #include "search_count.h"
 
 /* For reading messages whose keys do not decide. */
@@ -91,33 +90,6 @@ static void note_direction(struct report *report, const struct search_answer *an
     if (search_count(report, &missed, READING_MS_MAX).count > 0 ||
         search_archive_may_have(answer->reach, &missed)) {
         add_note(answer, CODED_DIRECTION_NOT_LOGGED());
-    }
-}
-
-static bool is_class(enum record_key_kind kind)
-{
-    return kind == RECORD_KEY_CLASS;
-}
-
-/* `user:ann class:threat` asks for mail, but may mean Ann's web requests. A report has its own direction. */
-static void note_requests(struct report *report, const struct search_answer *answer)
-{
-    struct search_plan missed = *answer->plan;
-    bool has_class = false;
-    for (size_t i = 0; i < missed.terms.count; i++) {
-        const struct search_term *term = &missed.terms.items[i];
-        has_class |= !term->excludes && search_term_asks_for(term, is_class);
-    }
-    if (!answer->is_empty || !has_class || missed.counted.size > 0) {
-        return;
-    }
-    search_classes_make_web(&missed.terms, &report->arena);
-    if (search_archive_scope(&missed) != ARCHIVE_WEB) {
-        return;
-    }
-    search_plan_branch(&missed, &report->arena);
-    if (search_count(report, &missed, READING_MS_MAX).requests > 0) {
-        add_note(answer, CODED_CLASS_OF_REQUESTS());
     }
 }
 
@@ -220,7 +192,6 @@ void search_unkeyed_note(struct report *report, const struct search_answer *answ
     if (search_archive_scope(plan) == ARCHIVE_WEB) {
         return;
     }
-    note_requests(report, answer);
     for (size_t i = 0; i < plan->terms.count; i++) {
         note_cut(report, answer, i);
         note_direction(report, answer, i);

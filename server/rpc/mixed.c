@@ -13,6 +13,7 @@
 #include "mixed.h"
 
 #include "appliance_names.h"
+#include "base/number.h"
 #include "catalogue/cluster.h"
 #include "catalogue/records.h"
 #include "node/daemon.h"
@@ -175,7 +176,7 @@ static bool needs_level_5(struct call *call, enum rpc_method method)
 static struct status check_watch(struct call *call)
 {
     uint64_t level;
-    if (failed(store_level(call->daemon->store, &level)) || level >= RECORD_ANSWERS_LEVEL ||
+    if (failed(store_level(call->daemon->store, &level)) || level >= RECORD_KEYS_LEVEL_MAX ||
         !knows_level(call)) {
         return OK;
     }
@@ -186,7 +187,8 @@ static struct status check_watch(struct call *call)
     const struct slice *text = search_params_copy(call->row->params, call->in, &call->arena).text;
     struct search_terms terms = {0};
     if (text != NULL && !failed(search_terms_parse(*text, &call->arena, &terms)) &&
-        (terms.has_pattern || search_terms_key_level(&terms) >= RECORD_ANSWERS_LEVEL)) {
+        ((terms.has_pattern && level < RECORD_ANSWERS_LEVEL) ||
+         search_terms_key_level(&terms) > number_max(level, MESSAGE_ROUTE_LEVEL))) {
         return call_refuse(call, REFUSAL_LEVEL);
     }
     return OK;

@@ -1,6 +1,8 @@
 /*
- * Classes in a question about web requests. A request has its class only together with its direction, so
- * `class:threat` alone finds mail. Where only requests are asked for, it is read as `class:"web threat"`.
+ * Words that mean the same for mail and web requests, although the two are stored with different keys.
+ *
+ *     class:threat      "threat" or "web threat": a request has its class only together with its direction
+ *     result:blocked    whatever was dropped, or mail that was rejected
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,11 +11,11 @@
 
 #include "protocol/search_terms.h"
 
-/* Give each class without a direction that of requests. The terms get new choices, which lie in
+/* Replace these words by the keys of requests. The terms get new choices, which lie in
  * `arena`, so the terms that they were copied from stay as they are. */
 void search_classes_make_web(struct search_terms *terms, struct arena *arena);
 
-/* The same, if one of the terms is `class:web`. */
+/* The same with the keys of both, or of the only one that the terms can find. */
 void search_classes_follow_direction(struct search_terms *terms, struct arena *arena);
 
 #endif

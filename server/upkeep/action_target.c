@@ -12,6 +12,7 @@
 #include "merge/message_story.h"
 #include "merge/record_revision.h"
 #include "node/view_text.h"
+#include "protocol/delivery.h"
 #include "protocol/header_address.h"
 #include "protocol/record_action.h"
 
@@ -209,20 +210,33 @@ static bool has_outcome_for(const struct message_record *message, struct slice r
     return false;
 }
 
-/* Texts: the recipients of the spam quarantine's copy. Empty if the copy stands for the whole message. */
-static struct codec_list recipients_of_copy(struct search *search)
+static size_t count_held(const struct message_record *message, struct arena *arena)
+{
+    const union delivery_list list = record_deliveries(message, 0, arena);
+    size_t count = 0;
+    for (size_t i = 0; i < list.count; i++) {
+        count += delivery_may_be_held(&list.items[i]);
+    }
+    return count;
+}
+
+/* Say for whom the spam quarantine's copy was: as the log has it, or else as the quarantine has shown it. */
+static void name_recipients(struct search *search, struct message_action *out)
 {
     const struct message_record *message = &search->best->whole;
     const struct codec_list logged = answered_with(search, search->best, search->acceptance);
-    if (logged.count > 0 || is_numbered_by_mid(search->action, message)) {
-        return logged;
+    const struct codec_list named = logged.count > 0 ? logged : search->action->held_for;
+    /* A roster keeps no responses. */
+    bool is_known = named.count > 0 && message->roster.size == 0;
+    for (size_t i = 0; is_known && i < named.count; i++) {
+        is_known = has_outcome_for(message, ((const struct slice *)named.items)[i]);
     }
-    const struct codec_list shown = search->action->held_for;
-    bool is_part = shown.count < message->outcomes.count;
-    for (size_t i = 0; is_part && i < shown.count; i++) {
-        is_part = has_outcome_for(message, ((const struct slice *)shown.items)[i]);
+    if (is_known && (logged.count > 0 || named.count < message->outcomes.count)) {
+        out->recipients = named;
     }
-    return is_part ? shown : (struct codec_list){0};
+    /* A containment does not ask for the recipients of a copy whose number is its MID. */
+    const bool is_whole = named.count == 0 && is_numbered_by_mid(search->action, message);
+    out->recipients_unknown = !is_known && !is_whole && count_held(message, &search->arena) > 1;
 }
 
 static struct message_action describe(struct search *search)
@@ -236,9 +250,8 @@ static struct message_action describe(struct search *search)
     if (action->casebook != 0) {
         out.casebook = view_text(&search->arena, "%llu", (unsigned long long)action->casebook);
     }
-    /* A roster keeps no responses. */
-    if (is_spam(action) && search->best->whole.roster.size == 0) {
-        out.recipients = recipients_of_copy(search);
+    if (is_spam(action)) {
+        name_recipients(search, &out);
     }
     return out;
 }

@@ -146,7 +146,7 @@ def check_mailings(cluster: Cluster, archive: Archive) -> None:
     check_notes("this release")
     for hit in archive.search({"terms": {"muster.keys.mid": ["3", "401", "403"]}}):
         own = hit["_source"]["muster"]
-        del own["key_level"], own["key_level_5"]
+        del own["key_level"], own["key_level_5"], own["key_level_6"]
         own["keys"].pop("recipient_domain", None)
         own["keys"]["mailbox"] = [one for one in own["keys"]["mailbox"] if "@" not in one]
         own["keys"]["recipient"] = [one for one in own["keys"].get("recipient", []) if "@" in one]

@@ -12,7 +12,7 @@ from typing import Protocol
 from answers import csv_cells, flow_rows, iso
 from true_answers import (LISTS, TEXT_KEYS, UNKNOWN, People, check_people, check_search, people_in_csv,
                           random_terms, text_and_condition, true_people, with_familiar)
-from expected import CLASSES, is_about_result, terms_condition, values_of
+from expected import CLASSES, HARMFUL, is_about_result, terms_condition, values_of
 from fates import DAY
 from installation import Browser, check, wait_for
 from testenv.cluster import Node
@@ -114,7 +114,7 @@ class Round:
     def flow(self) -> None:
         told = flow_rows(self.site.node.call("report.flow", {**self.params, "step": "day"}))
         expected = collections.Counter()
-        delivered = self.narrowed("result", "delivered")
+        delivered = f"{HARMFUL} AND {self.narrowed('result', 'delivered')}"
         for day, name, reached in self.truth.execute(
                 f"SELECT (at_ms - {self.from_ms}) / {DAY_MS}, class, {delivered} FROM records WHERE {self.counted}"):
             expected.update([(day, name)] + [(day, "threat_delivered")] * (name == "threat" and reached))

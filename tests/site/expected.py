@@ -24,6 +24,7 @@ Row = dict[str, Any]
 CLASSES = ("clean", "graymail", "spam", "refused", "threat")
 RELAY_ROWS_MAX = 100
 REACHED = "(result IN ('delivered', 'partial'))"
+HARMFUL = "(class = 'threat' AND id NOT IN (SELECT record FROM facts WHERE kind = 'disarmed'))"
 RECIPIENT_KEYS = ("recipient", "recipient_domain", "mailbox", "parent_domain")
 RESULT_KEYS = ("result", "reason", "tls_out")
 OUTCOME_KEYS = (*RESULT_KEYS, "verdict", "class", "quarantine")
@@ -138,8 +139,7 @@ def condition_without_addresses(criterion: Criterion) -> str:
         case "result":
             return f"result {equal} OR {has_recipient(f'recipients.result {equal}')}"
         case "class":
-            return (f"counts AND ({quote(text)} IN (direction, direction || ' ' || class) "
-                    f"OR kind != 'request' AND class {equal})")
+            return f"counts AND {quote(text)} IN (direction, direction || ' ' || class, class)"
         case "ip":
             return f"ip {equal} OR {has_fact(('server_ip',), f'value {equal}')}"
         case "network":
@@ -185,20 +185,8 @@ def is_about_result(term: Term) -> bool:
     return term.asks_for(RESULT_KEYS) and not term.asks_for(RECIPIENT_KEYS)
 
 
-def with_web_classes(terms: Sequence[Term]) -> Sequence[Term]:
-    """Beside class:web, a class without a direction is that of requests."""
-    def of_requests(one: Criterion) -> Criterion:
-        is_bare = one.key == "class" and one.value in CLASSES
-        return Criterion("class", f"web {one.value}", one.typed) if is_bare else one
-    if any(not term.excludes and {(one.key, one.value) for one in term.criteria} == {("class", "web")}
-           for term in terms):
-        return [Term(tuple(map(of_requests, term.criteria)), term.excludes) for term in terms]
-    return terms
-
-
 def terms_condition(terms: Sequence[Term]) -> str:
     """A result is that of each recipient who is named. An original has no outcome that could be excluded."""
-    terms = with_web_classes(terms)
     asked = {(term.excludes, one.key, one.value) for term in terms for one in term.criteria}
     hides_originals = (False, "result", "split") not in asked and any(
         excludes and key in OUTCOME_KEYS and (key, value) not in (("class", "mail"), ("class", "web"))
@@ -302,7 +290,7 @@ class Expected:
 
     def flow(self, question: Flow) -> list[Row]:
         counts = ", ".join(f"count(*) FILTER (WHERE class = '{name}') AS {name}" for name in CLASSES)
-        return [self.rows(f"SELECT {begin} AS at_ms, {counts}, count(*) FILTER (WHERE class = 'threat' AND {REACHED}) "
+        return [self.rows(f"SELECT {begin} AS at_ms, {counts}, count(*) FILTER (WHERE {HARMFUL} AND {REACHED}) "
                           "AS threat_delivered FROM records WHERE "
                           + report_condition(begin, end, question.direction, question.serial))[0]
                 for begin, end in itertools.pairwise(question.edges_ms())]
@@ -327,7 +315,7 @@ class Expected:
         return self.rows(f"""
             WITH named (record, value, label) AS ({values_of(question.kind)})
             SELECT value, label, count(*) AS messages, sum(class = 'threat') AS threats,
-                sum(class = 'threat' AND {reached}) AS delivered,
+                sum({HARMFUL} AND {reached}) AS delivered,
                 sum(kind = 'request' AND result = 'dropped') AS blocked, max(at_ms) AS last_seen_ms, 1 AS exact
             FROM records JOIN named ON record = id
             WHERE value != ''

@@ -106,12 +106,10 @@ def test_no_direction(one: Gateway) -> None:
 def test_class_of_requests(one: Gateway) -> None:
     one.feed(at(0, *mail(1, INBOUND)))
     one.feed([web_request(0, "ann", "http://news.test/")])
-    for text, codes in (("user:ann class:clean", ["class_of_requests"]), ("user:ann class:clean class:web", []),
-                        ("user:ann class:threat", []), ("user:bob class:clean", []), ("class:clean", []),
-                        ("user:ann class:clean class:mail", []), ('user:ann class:"incoming clean"', [])):
-        for method in ("records.search", "report.count"):
-            one.same(f"{method} {text}", list(notes(one.call(method, text))), codes)
-    one.same("the requests", len(one.rows("user:ann class:clean class:web")), 1)
+    for text, count in (("user:ann class:clean", 1), ("user:ann class:clean class:web", 1), ("class:clean", 2),
+                        ("user:ann class:threat", 0), ("user:ann not class:clean", 0), ("result:allowed", 2),
+                        ("user:ann class:clean class:mail", 0), ('user:ann class:"incoming clean"', 0)):
+        one.same(text, (len(one.rows(text)), notes(one.call("records.search", text))), (count, {}))
     one.same("a report on mail", notes(one.ranking("sender", "user:ann class:clean")), {})
 
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from answers import parse_ms
 from compare import Comparison
-from expected import CLASSES, REACHED, Expected, is_private, report_condition
+from expected import CLASSES, HARMFUL, REACHED, Expected, is_private, report_condition
 from fates import DAY, HOUR
 from installation import Installation, check, wait_for
 from make_site import UNTIL, moment
@@ -40,7 +40,7 @@ def true_rows(truth: sqlite3.Connection, tile: str, edges: list[int]) -> Rows:
                 for begin, end in zip(edges, edges[1:])]
     if tile == "mail-threats":
         return [("Messages", count("1")), ("Spam", count("class = 'spam'")), ("Threats", count("class = 'threat'")),
-                ("Threats delivered", count(f"class = 'threat' AND {REACHED}"))]
+                ("Threats delivered", count(f"{HARMFUL} AND {REACHED}"))]
     kind, by, direction = LISTS[tile]
     columns = ("messages", "blocked") if direction else ("messages", "threats", "delivered")
     return [("(withheld)" if is_private(row["value"]) else row["label"] or row["value"], *map(row.get, columns))

@@ -36,8 +36,8 @@ CREATE TABLE recipients (record INTEGER, address TEXT, result TEXT, reason TEXT)
 CREATE TABLE files (record INTEGER, name TEXT, sha256 TEXT);
 
 -- kind is one of: url, link_host, sender_domain, from_domain, sending_host, server_ip, verdict, threat, policy,
--- filter, quarantine, category, tls_in, tls_out, reason, account (a plain user name), and remark (words that its
--- history must have).
+-- filter, quarantine, category, tls_in, tls_out, reason, disarmed, account (a plain user name), and remark (words that
+-- its history must have).
 CREATE TABLE facts (record INTEGER, kind TEXT, value TEXT);
 CREATE TABLE convictions (sha256 TEXT, threat TEXT);
 """
@@ -56,6 +56,7 @@ ANALYZE;
 CREATE TEMP VIEW convicted AS SELECT DISTINCT record, threat FROM files JOIN convictions USING (sha256)
     WHERE name != '';
 UPDATE records SET class = 'threat' WHERE id IN (SELECT record FROM convicted);
+DELETE FROM facts WHERE kind = 'disarmed' AND record IN (SELECT record FROM convicted);
 INSERT INTO facts SELECT record, 'verdict', 'malware' FROM convicted
     UNION SELECT record, 'threat', threat FROM convicted;
 """
@@ -146,6 +147,8 @@ def content_facts(message: Message) -> Facts:
     facts = {("sender_domain", mail.sender.partition("@")[2]), ("sending_host", mail.host.name)}
     facts |= {("verdict", VERDICTS.get(finding, "")) for finding in message.findings}
     facts |= {("remark", REMARKS.get(finding, "")) for finding in message.findings}
+    if {Found.VIRUS_REPAIRED, Found.LISTED_LINK} & set(message.findings):
+        facts.add(("disarmed", "yes"))
     for link in mail.links if shows_content(message) else ():
         host_kind = "server_ip" if host_of(link).replace(".", "").isdigit() else "link_host"
         facts |= {(host_kind, host_of(link)), ("url", link if "://" in link else f"http://{link}")}

@@ -58,8 +58,12 @@ static const char *const descriptions[RECORD_KEY_KIND_END] = {
         "Messages with this outcome for [the recipient you "
         "name](search.md#recipients-and-results), or else for any recipient. `partial` means "
         "delivered to only some. Mail can also be `split` (or `rewritten`), `finished`, or "
-        "[`deleted` or `released` by muster](affected.md#what-muster-released-or-deleted). Web "
-        "requests are `allowed`, `blocked` or `denied`.",
+        "[`released`, `deleted` or `removed`](deliveries.md#states). `allowed` means delivered, "
+        "`denied` rejected, and `blocked` dropped or, for mail, rejected.",
+    [RECORD_KEY_DELIVERY] =
+        "Messages that were [released, removed from a mailbox or disarmed](deliveries.md), for any "
+        "recipient. `partly_released` is spam that only some have released. `to_gateway` went to "
+        "another Secure Email Gateway, yours or not.",
     [RECORD_KEY_REASON] =
         "Messages that bounced or were rejected for [this reason](search.md#reasons), for the "
         "recipient you name, or else for any recipient.",

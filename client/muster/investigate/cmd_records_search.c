@@ -61,6 +61,7 @@ struct found {
     struct slice class;
     struct slice from;
     bool cut;
+    struct slice deliveries;
 };
 
 static const struct codec_field found_fields[] = {
@@ -83,6 +84,7 @@ static const struct codec_field found_fields[] = {
     CODEC_FIELD(struct found, 17, class, CODEC_TEXT, 0),
     CODEC_FIELD(struct found, 18, from, CODEC_TEXT, 0),
     CODEC_FIELD(struct found, 19, cut, CODEC_BOOL, 0),
+    CODEC_FIELD(struct found, 20, deliveries, CODEC_TEXT, 0),
 };
 static const struct codec found_codec = CODEC(struct found, "found", found_fields);
 
@@ -107,6 +109,7 @@ static const struct column found_columns[] = {
     {"CLASS", "class", COLUMN_TEXT},
     {"HEADER FROM", "from", COLUMN_TEXT},
     {"TRUNCATED", "cut", COLUMN_YES_NO},
+    {"DELIVERIES", "deliveries", COLUMN_TEXT},
 };
 #define SCREEN_COLUMNS 9
 
@@ -308,7 +311,8 @@ static int list_messages(struct cli *cli, const struct codec_list *found, bool c
         fill_found(cli, row, &rows[i]);
         done = !cli->csv || (list_cell(cli, &row->record, &rows[i].recipient, csv_recipients) &&
                              list_cell(cli, &row->record, &rows[i].verdicts, csv_verdicts) &&
-                             list_cell(cli, &row->record, &rows[i].files, csv_files));
+                             list_cell(cli, &row->record, &rows[i].files, csv_files) &&
+                             list_cell(cli, &row->record, &rows[i].deliveries, csv_deliveries));
     }
     if (!done) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));

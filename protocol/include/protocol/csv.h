@@ -29,4 +29,7 @@ bool csv_recipients(struct buffer *out, const struct message_record *record);
 bool csv_verdicts(struct buffer *out, const struct message_record *record);
 bool csv_files(struct buffer *out, const struct message_record *record);
 
+/* The same for all deliveries: "a@x.test: removed | b@x.test: bounced". */
+bool csv_deliveries(struct buffer *out, const struct message_record *record);
+
 #endif

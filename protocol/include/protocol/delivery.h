@@ -116,6 +116,11 @@ static inline bool delivery_has_arrived(const struct delivery *delivery)
     return delivery->state == DELIVERY_DELIVERED || delivery->state == DELIVERY_REMOVED;
 }
 
+static inline bool delivery_is_deleted(const struct delivery *delivery)
+{
+    return delivery->state == DELIVERY_DELETED || delivery->state == DELIVERY_EXPIRED;
+}
+
 /* Whether it is worth asking the quarantine for it. */
 static inline bool delivery_may_be_held(const struct delivery *delivery)
 {

@@ -51,7 +51,9 @@ struct rpc_flow_step {
     uint64_t spam;
     uint64_t threat;
     uint64_t refused;
-    uint64_t threat_delivered; /* Of the threats. */
+    /* Of the threats: delivery_is_threat(), and those that were delivered after record_disarmed(). */
+    uint64_t threat_delivered;
+    uint64_t threat_disarmed;
     uint64_t unclear;
 };
 extern const struct codec rpc_flow_step_codec;

@@ -52,10 +52,6 @@ bool message_outcome_repeats_action(const struct message_record *record,
 uint64_t message_action_logged_ms(const struct message_record *record,
                                   const struct message_action *action);
 
-/* Whether a recipient's result is a deletion from a quarantine, by anybody; or a release by muster, of whose
- * delivery no log has told. `word` is MESSAGE_DELETED or MESSAGE_RELEASED. */
-bool message_has_left_by(const struct message_record *record, struct slice word);
-
 /* For lists: the word of an action if that is the last thing known of the message, or else its disposition. */
 struct slice message_shown_result(const struct message_record *record);
 

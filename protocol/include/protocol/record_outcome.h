@@ -13,6 +13,12 @@ static inline bool message_disposition_is(struct slice name, enum message_dispos
     return slice_equal(name, slice_of(message_disposition_name(disposition)));
 }
 
+/* In a search: rejected, and no web request. */
+#define MESSAGE_REJECTED_MAIL "rejected mail"
+
+/* The disposition that a result in a search is stored as: "dropped" for "deleted". False if there is none. */
+bool message_disposition_asked(struct slice word, enum message_disposition *out);
+
 /* Whether an account must give way to another of the same recipient, whichever was heard first. */
 bool message_outcome_yields(const struct message_outcome *known,
                             const struct message_outcome *other);

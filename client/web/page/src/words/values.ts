@@ -12,6 +12,7 @@ const prefixes = new Map(
     verdict: ['finding'],
     disposition: ['outcome'],
     class: ['class', 'direction'],
+    delivery: ['passage'],
     reason: ['reason'],
     tls_in: ['tls'],
     tls_out: ['tls'],

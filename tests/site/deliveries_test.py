@@ -1,0 +1,209 @@
+"""Mail takes random ways through aliases, splits, rewrites and quarantines. All answers agree on what became of it.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import collections
+import dataclasses
+import itertools
+import os
+import random
+import time
+
+import pytest
+
+from answers import csv_cells
+from installation import Installation, World, wait_for
+from situations_test import JUNE, Gateway, Row, arrives, at, envelope, finishes, held_as_spam, leaves, released_by
+from situations_test import rewritten
+
+SEED = int(os.environ.get("MUSTER_SEED", "1"))
+MAILS = 30
+START_S = round(time.time() - JUNE) - 6 * 3600
+LINK = "URL http://bad.test/%s has reputation -9.0 matched "
+# The lines of the scanners, and what the flow counts if such mail is delivered.
+FINDINGS = [([], ""), ([], ""), (["antivirus positive 'A'"], "threat_delivered"),
+            (["antivirus repaired 'A'"], "threat_disarmed"),
+            ([LINK % "a" + "Condition: URL Reputation Rule", LINK % "a" + "Action: URL defanged"], "threat_disarmed"),
+            ([LINK % "a" + "Action: URL defanged", LINK % "b" + "Condition: URL Reputation Rule"], "threat_delivered")]
+ARRIVED = {"delivered", "removed"}
+SEARCHES = {"result:delivered": ARRIVED, "result:removed": {"removed"}, "result:quarantined": {"held"},
+            "result:deleted": {"deleted", "expired"}, "not result:delivered": {"held", "stopped", "deleted", "expired"}}
+
+
+@dataclasses.dataclass
+class End:
+    mid: int
+    state: str
+
+
+class Mail:
+    """Writes the lines of one email, and notes the truth beside them."""
+
+    def __init__(self, number: int, chance: random.Random) -> None:
+        self.chance, self.sender = chance, f"mia@sender{number}.test"
+        self.mids = itertools.count(100 * number)
+        self.names = (f"p{number}x{index}@corp.example" for index in itertools.count())
+        self.steps: list[list[str]] = []
+        self.ends: dict[str, End] = {}
+        self.released: set[str] = set()
+        mid, people = next(self.mids), [next(self.names) for _ in range(chance.randint(1, 3))]
+        # For each final address, the aliases that lead to it.
+        self.aliases: dict[str, list[str]] = {person: [] for person in people}
+        lines = arrives(mid, f"Mail {number}", *people, sender=self.sender)
+        lines += [self.expand(mid, people) for _ in range(chance.randint(0, 3))]
+        findings, self.figure = chance.choice(FINDINGS)
+        self.steps.append(lines + [f"MID {mid} {one}" for one in findings])
+        self.pass_on(mid, people, 2)
+
+    def expand(self, mid: int, people: list[str]) -> str:
+        rid = self.chance.randrange(len(people))
+        alias, members = people[rid], [next(self.names) for _ in range(self.chance.randint(1, 2))]
+        self.aliases |= dict.fromkeys(members, [*self.aliases.pop(alias), alias])
+        people[rid] = members[0]
+        people += members[1:]
+        return self.chance.choice((
+            f"Alias match: MID {mid} RID {rid} recipient {alias} mapped to {members}",
+            f"LDAP: Reroute query q MID {mid} RID {rid} address {alias} to {[(one, '') for one in members]}"))
+
+    def pass_on(self, mid: int, people: list[str], depth: int) -> None:
+        way = self.chance.choice(["send", "hold", "spam"] + ["rewrite", "split"] * depth)
+        if way == "rewrite":
+            self.steps.append(rewritten(mid, copy := next(self.mids)))
+            self.pass_on(copy, people, depth - 1)
+        elif way == "split" and len(people) > 1:
+            parts = {next(self.mids): people[first::2] for first in (0, 1)}
+            self.steps.append([line for copy, part in parts.items() for line in (
+                f"MID {mid} was split creating MID {copy} due to a per-recipient policy Staff in the inbound table",
+                *envelope(copy, 0, self.sender, *part))] + [finishes(mid)])
+            for copy, part in parts.items():
+                self.pass_on(copy, part, depth - 1)
+        else:
+            {"hold": self.hold, "spam": self.hold_spam}.get(way, self.send)(mid, people)
+
+    def send(self, mid: int, people: list[str]) -> None:
+        lines, later = [], []
+        for rid, person in enumerate(people):
+            state = self.chance.choice(("delivered", "delivered", "stopped", "removed"))
+            self.ends[person] = End(mid, state)
+            lines.append(f"Message done DCID {mid} MID {mid} to RID [{rid}]" if state in ARRIVED else
+                         f"Bounced: DCID {mid} MID {mid} to RID {rid} - 5.1.0 - Unknown address error "
+                         "('550', ['5.1.1 User unknown']) []")
+            if state == "removed":
+                later.append(f"Message {mid} was processed with 'Delete' remedial action for recipient '{person}' "
+                             "in batch 'b'. Remediation status: Remediated.")
+        self.steps += [[*lines, finishes(mid)], later]
+
+    def hold(self, mid: int, people: list[str]) -> None:
+        state = self.chance.choice(("held", "released", "released", "deleted", "expired"))
+        self.steps.append([f'MID {mid} quarantined to "Policy" (content filter:Review)', finishes(mid)])
+        self.ends |= dict.fromkeys(people, End(mid, state))
+        if state != "held":
+            verb, why = ("deleted", "expired") if state == "expired" else (state, "manual")
+            self.steps.append([f'MID {mid} {verb} from quarantine "Policy" ({why}) t=9',
+                               f"MID {mid} {verb} from all quarantines"])
+        if state == "released":
+            self.released.update(people)
+            self.send(mid, people)
+
+    def hold_spam(self, mid: int, people: list[str]) -> None:
+        self.steps.append(held_as_spam(mid))
+        self.ends |= dict.fromkeys(people, End(mid, "held"))
+        for person in self.chance.sample(people, self.chance.randint(0, min(2, len(people)))):
+            copy = next(self.mids)
+            self.released.add(person)
+            self.steps.append(released_by(mid, copy, person)[:2] + envelope(copy, 0, self.sender, person))
+            self.send(copy, [person])
+
+    def behind(self, address: str) -> dict[str, End]:
+        return {person: end for person, end in self.ends.items() if address in (person, *self.aliases[person])}
+
+    def mids_in(self, states: set[str]) -> set[int]:
+        return {end.mid for end in self.ends.values() if end.state in states}
+
+
+@pytest.fixture(scope="module")
+def site(module_world: World) -> Installation:
+    site = Installation(module_world)
+    wait_for("new keys are in use", lambda: site.node.call(
+        "report.top", {"kind": "delivery", "from_ms": 1, "until_ms": 2}).get("exact"))
+    return site
+
+
+def query(text: str) -> Row:
+    return {"search": {"key": "query", "value": text}}
+
+
+def flow(gateway: Gateway) -> collections.Counter[str]:
+    told = gateway.site.node.call("report.flow", {"serial": gateway.serial, "step": "day",
+                                                  "from_ms": round(JUNE + START_S) * 1000,
+                                                  "until_ms": round(time.time()) * 1000})
+    return sum(map(collections.Counter, told["steps"]), collections.Counter())
+
+
+def check_address(gateway: Gateway, mail: Mail, address: str) -> None:
+    ends = mail.behind(address)
+    expected = {text: {end.mid for end in ends.values() if end.state in states} for text, states in SEARCHES.items()}
+    expected["result:released"] = {end.mid for person, end in ends.items() if person in mail.released}
+    for text, mids in expected.items():
+        found = gateway.rows(f"to:{address} {text}")
+        gateway.same(f"to:{address} {text}", sorted(row["record"]["mid"] for row in found), sorted(mids))
+    told = gateway.site.node.call("delivery.search", {"from": mail.sender, "to": address})
+    gateway.same(f"the help desk on {address}",
+                 sorted((person, result["state"]) for row in told["messages"] for result in row["results"]
+                        for person in result["recipients"] if person in ends),
+                 sorted((person, end.state) for person, end in ends.items()))
+
+
+def check_plan(gateway: Gateway, mail: Mail) -> None:
+    wave = gateway.site.node.call("case.plan", query(f"sender:{mail.sender}"))["wave"]
+    lists = {one["list"]: {row["person"] for row in one["rows"]} for one in wave["lists"]}
+    gateway.same(f"the plan for {mail.sender}", (wave.get("held_count", 0), lists.get("held", set())),
+                 (len(mail.mids_in({"held"})), {person for person, end in mail.ends.items() if end.state == "held"}))
+
+
+@pytest.mark.parametrize("feeds", (1, 3))
+def test_random_ways(site: Installation, feeds: int) -> None:
+    """With three feeds, none has read both an original and its copy, so the leader joins them."""
+    chance, gateway = random.Random(SEED * 10 + feeds), Gateway(site, f"seed{SEED}feeds{feeds}")
+    mails = [Mail(MAILS * feeds + number, chance) for number in range(MAILS)]
+    steps = [at(START_S + 5 * index, *sum(step, []))
+             for index, step in enumerate(itertools.zip_longest(*(mail.steps for mail in mails), fillvalue=[]))]
+    for lines in (*steps[:feeds - 1], sum(steps[feeds - 1:], [])):
+        gateway.feed(lines)
+    for mail in mails:
+        person = chance.choice(sorted(mail.ends))
+        for address in (person, *mail.aliases[person]):
+            check_address(gateway, mail, address)
+        check_plan(gateway, mail)
+    for figure, text in (("threat_delivered", "class:threat result:delivered not delivery:disarmed"),
+                         ("threat_disarmed", "delivery:disarmed result:delivered")):
+        count = sum(len(mail.mids_in(ARRIVED)) for mail in mails if mail.figure == figure)
+        gateway.same(figure, (flow(gateway)[figure], len(gateway.rows(text))), (count, count))
+    places = site.node.call("report.held", query(f"serial:{gateway.serial}"))["places"]
+    gateway.same("held mail", sum(place["messages"] for place in places if place["disposition"] == "quarantined"),
+                 sum(len(mail.mids_in({"held"})) for mail in mails))
+
+
+def test_holds_of_unknown_end(site: Installation) -> None:
+    gateway = Gateway(site, "unknown")
+    gateway.feed(at(0, *arrives(1, "Old", "ann@a.test"), *held_as_spam(1)) +
+                 at(START_S, *arrives(2, "Two", "ann@a.test", "bob@a.test"), *held_as_spam(2)) +
+                 at(START_S + 9, "ISQ: Released MID 2", *released_by(2, 3, "ann@a.test")))
+    file = site.run("muster", "records", "search", "serial:unknown", "-o", "csv")
+    gateway.same("the file", [row["deliveries"] for row in csv_cells(file)],
+                 ["ann@a.test: delivered", "ann@a.test: continued | bob@a.test: maybe_held",
+                  "ann@a.test: maybe_expired"])
+    gateway.same("spam that one of two has released", flow(gateway)["spam"], 1)
+
+
+def test_two_gateways(site: Installation) -> None:
+    """The second mail goes to a partner's gateway, which happens to answer with the same MID."""
+    outer, inner = Gateway(site, "outer"), Gateway(site, "inner")
+    for gateway, mid, name, answer in ((outer, 1, "own", "ok:  Message 7 accepted"), (inner, 7, "own", "ok"),
+                                       (outer, 2, "partner", "ok:  Message 7 accepted")):
+        gateway.feed(at(mid, *arrives(mid, name, "ann@b.test"), f"MID {mid} Message-ID '<{name}@b.test>'",
+                        *(line.replace("'ok'", repr(answer)) for line in leaves(mid))))
+    for gateway, text, codes in ((outer, "subject:own", ["passed_two_gateways"]), (outer, "subject:partner", []),
+                                 (inner, "subject:own", [])):
+        notes = gateway.call("report.count", text)["freshness"].get("notes", [])
+        gateway.same(text, [note["code"] for note in notes], codes)
