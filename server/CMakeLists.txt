@@ -184,6 +184,7 @@ add_room(server
         upkeep/action_target.c
         upkeep/rekeyer.c
         upkeep/upkeep.c
+        search/case_marks.c
         search/message_copies.c
         search/message_finder.c
         search/reads.c

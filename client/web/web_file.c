@@ -310,7 +310,6 @@ static struct status add_affected(struct web_node *node, const struct connection
 static struct status write_affected(struct web_node *node, const struct web_request *request,
                                     struct buffer *out, struct connection_error *error)
 {
-    static const char titles[] = CSV_MARK AFFECTED_CSV_TITLES;
     struct affected_file file = {0};
     const struct connection_request ask = {
         .method = RPC_REPORT_AFFECTED, .params = &file.query, .options = options_of(request)};
@@ -320,7 +319,7 @@ static struct status write_affected(struct web_node *node, const struct web_requ
         status = fail_as(STATUS_INVALID, CODED_WEB_LIST_MISSING());
     }
     if (!failed(status)) {
-        buffer_append(out, titles, sizeof titles - 1);
+        buffer_print(out, CSV_MARK "%s", affected_csv_titles(file.query.list));
     }
     for (bool more = !failed(status); more; more = !failed(status) && file.query.after.size > 0) {
         status = add_affected(node, &ask, &file, out, error);
@@ -374,17 +373,19 @@ static struct status add_triage_list(struct triage_file *file, struct rpc_triage
 static struct status write_triage(struct web_node *node, const struct web_request *request,
                                   struct buffer *out, struct connection_error *error)
 {
-    static const char titles[] = CSV_MARK AFFECTED_CSV_TITLES;
     const struct slice params =
         strcmp(request->verb, "POST") == 0 ? request->body : request->params;
     struct triage_file file = {.node = node, .options = options_of(request)};
     struct rpc_triage first = {0};
     struct status status = json_params(&rpc_triage_query_codec, params, &file.arena, &file.query);
-    file.query.list = file.query.after = (struct slice){0};
+    file.query.after = (struct slice){0};
+    if (!affected_is_copies(file.query.list)) {
+        file.query.list = (struct slice){0};
+    }
     if (!failed(status)) {
         status = ask_triage(&file, &first, error);
     }
-    buffer_append(out, titles, sizeof titles - 1);
+    buffer_print(out, CSV_MARK "%s", affected_csv_titles(file.query.list));
     for (size_t i = 0; i < first.lists.count && !failed(status); i++) {
         status = add_triage_list(&file, first, i, out, error);
     }

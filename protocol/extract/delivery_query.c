@@ -485,6 +485,20 @@ struct status delivery_query_read(const struct rpc_delivery_search *search, stru
     return out->word_count > 0 ? status : refuse_text();
 }
 
+struct slice delivery_query_recipient(const struct delivery_query *query)
+{
+    struct slice address = {0};
+    size_t count = 0;
+    for (size_t i = 0; i < query->word_count; i++) {
+        const struct delivery_word *word = &query->words[i];
+        if (slice_is(slice_of(word->key), "to")) {
+            address = word->name != NULL ? word->name->address : word->value;
+            count++;
+        }
+    }
+    return count == 1 ? address : (struct slice){0};
+}
+
 /* ---- 5. The query ---- */
 
 /* A quote in the value is doubled, so that no value can end its criterion and begin another. */

@@ -12,22 +12,45 @@
 const char *affected_list_name(enum affected_list list)
 {
     static const char *const names[AFFECTED_LIST_COUNT] = {
-        "received", "held",    "waiting",   "stopped",  "unknown",
-        "clicked",  "blocked", "same_host", "familiar", "replied"};
+        "received", "held",      "waiting",  "stopped", "unknown", "clicked",
+        "blocked",  "same_host", "familiar", "replied", "copies"};
     return names[list];
+}
+
+bool affected_is_copies(struct slice list)
+{
+    return slice_equal(list, slice_of(affected_list_name(AFFECTED_COPIES)));
+}
+
+const char *affected_csv_titles(struct slice list)
+{
+    return affected_is_copies(list)
+               ? "recipient,message id,sender,time\r\n"
+               : "list,person,count,first,last,subject or url,address,removed\r\n";
+}
+
+static bool print_row(struct buffer *out, struct slice list, const struct rpc_affected_row *row)
+{
+    char time[CLOCK_TEXT_SIZE];
+    if (affected_is_copies(list)) {
+        return csv_text(out, row->person, ",") && csv_text(out, row->message_id, ",") &&
+               csv_text(out, row->sender, ",") &&
+               csv_text(out, slice_of(clock_format(row->first_ms, time)), "\r\n");
+    }
+    return csv_text(out, list, ",") && csv_text(out, row->person, ",") &&
+           buffer_try_print(out, "%llu,", (unsigned long long)row->count) &&
+           csv_text(out, slice_of(clock_format(row->first_ms, time)), ",") &&
+           csv_text(out, slice_of(clock_format(row->last_ms, time)), ",") &&
+           csv_text(out, row->detail, ",") && csv_text(out, row->address, ",") &&
+           buffer_try_print(out, "%llu\r\n", (unsigned long long)row->removed);
 }
 
 bool affected_csv_rows(struct buffer *out, const struct rpc_affected_list *list)
 {
     const struct rpc_affected_row *rows = list->rows.items;
-    char time[CLOCK_TEXT_SIZE];
     bool done = true;
     for (size_t i = 0; i < list->rows.count && done; i++) {
-        done = csv_text(out, list->list, ",") && csv_text(out, rows[i].person, ",") &&
-               buffer_try_print(out, "%llu,", (unsigned long long)rows[i].count) &&
-               csv_text(out, slice_of(clock_format(rows[i].first_ms, time)), ",") &&
-               csv_text(out, slice_of(clock_format(rows[i].last_ms, time)), ",") &&
-               csv_text(out, rows[i].detail, "\r\n");
+        done = print_row(out, list->list, &rows[i]);
     }
     return done;
 }
@@ -51,6 +74,10 @@ static const struct codec_field row_fields[] = {
     CODEC_FIELD(struct rpc_affected_row, 5, detail, CODEC_TEXT, RPC_AFFECTED_DETAIL_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_affected_row, 6, recipient, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_affected_row, 7, wrapped, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_affected_row, 8, address, CODEC_TEXT, MESSAGE_ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_affected_row, 9, removed, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_affected_row, 10, message_id, CODEC_TEXT, MESSAGE_ID_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_affected_row, 11, sender, CODEC_TEXT, MESSAGE_ADDRESS_SIZE_MAX),
 };
 const struct codec rpc_affected_row_codec =
     CODEC(struct rpc_affected_row, "affected_row", row_fields);

@@ -57,6 +57,7 @@ static const struct codec_field delivery_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_delivery, 8, results, CODEC_LIST, MESSAGE_OUTCOMES_MAX,
                           &result_codec),
     CODEC_OPTIONAL(struct rpc_delivery, 9, findings, CODEC_TEXTS, RECORD_FINDINGS_MAX),
+    CASE_OPTIONAL(struct rpc_delivery, 10),
 };
 static const struct codec delivery_codec =
     CODEC(struct rpc_delivery, "mail_delivery", delivery_fields);
@@ -96,6 +97,7 @@ static const struct codec age_codec = CODEC(struct rpc_freshness, "delivery_fres
 static const struct codec_field person_fields[] = {
     CODEC_FIELD(struct rpc_person, 1, name, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_person, 2, recipients, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_person, 3, to, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
 };
 const struct codec rpc_person_codec = CODEC(struct rpc_person, "person_name", person_fields);
 
@@ -131,6 +133,7 @@ static const struct codec_field release_fields[] = {
     CODEC_OPTIONAL(struct rpc_release, 10, asked_by, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_release, 11, done_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_release, 12, done_by, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_release, 13, reason, CODEC_TEXT, RPC_RELEASE_NOTE_SIZE_MAX),
 };
 const struct codec rpc_release_codec = CODEC(struct rpc_release, "release", release_fields);
 

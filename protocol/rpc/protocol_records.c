@@ -4,6 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "protocol/cases.h"
 #include "protocol/import_messages.h"
 #include "protocol/protocol.h"
 #include "protocol/record_result.h"
@@ -84,6 +85,7 @@ static const struct codec_field record_fields[] = {
                           &record_result_codec),
     CODEC_OPTIONAL(struct rpc_record, 9, findings, CODEC_TEXTS, RECORD_FINDINGS_MAX),
     CODEC_OPTIONAL(struct rpc_record, 10, tls_in, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CASE_OPTIONAL(struct rpc_record, 11),
 };
 const struct codec rpc_record_codec = CODEC(struct rpc_record, "record", record_fields);
 

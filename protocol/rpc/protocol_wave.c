@@ -62,6 +62,8 @@ static const struct codec_field wave_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave, 15, malware, CODEC_TEXTS, TRIAGE_MALWARE_MAX),
     CODEC_SINCE(struct rpc_wave, 16, left, CODEC_TEXTS, WAVE_LEFT_MAX, WAVE_LEFT_LEVEL),
     CODEC_SINCE(struct rpc_wave, 17, has_left, CODEC_BOOL, 1, WAVE_LEFT_LEVEL),
+    CODEC_SINCE(struct rpc_wave, 18, harmful, CODEC_TEXTS, WAVE_MARKS_MAX, WAVE_LEFT_LEVEL),
+    CODEC_SINCE(struct rpc_wave, 19, harmless, CODEC_TEXTS, WAVE_MARKS_MAX, WAVE_LEFT_LEVEL),
 };
 const struct codec rpc_wave_codec = CODEC(struct rpc_wave, "wave", wave_fields);
 
@@ -110,6 +112,8 @@ static const struct codec_field query_fields[] = {
     CASE_OPTIONAL(struct rpc_wave_query, 7),
     CODEC_OPTIONAL(struct rpc_wave_query, 8, left, CODEC_TEXTS, WAVE_LEFT_MAX),
     CODEC_OPTIONAL(struct rpc_wave_query, 9, has_left, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave_query, 10, groups, CODEC_TEXTS, WAVE_GROUPS_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_query, 11, releases, CODEC_BOOL, 1),
 };
 const struct codec rpc_wave_query_codec = CODEC(struct rpc_wave_query, "wave_query", query_fields);
 

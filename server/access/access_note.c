@@ -369,6 +369,7 @@ static void describe_observable(struct note *note, const void *params)
 static void describe_person(struct note *note, const void *params)
 {
     add(note, slice_of("address"), ((const struct rpc_person *)params)->name);
+    add(note, slice_of("to"), ((const struct rpc_person *)params)->to);
 }
 
 static void describe_releases(struct note *note, const void *params)

@@ -5,10 +5,15 @@
  */
 #include "alert_text.h"
 
+#include "base/clock.h"
+#include "base/number.h"
+#include "base/text.h"
 #include "release_request.h"
 
 #define PART_SIZE_MAX 90U
 #define PEOPLE_SIZE_MAX 200U
+/* Copies of a campaign are held before its first delivery and after its last, too. */
+#define CAMPAIGN_MARGIN_MS UINT64_C(3600000)
 
 _Static_assert(RPC_ALERT_PEOPLE_MAX == STORE_ALERT_PEOPLE_MAX &&
                    RPC_ALERT_SEARCH_SIZE_MAX == STORE_ALERT_SEARCH_SIZE_MAX,
@@ -43,9 +48,33 @@ static void print_people(struct buffer *out, const struct alert_finding *finding
     }
 }
 
-static void print_count(struct buffer *out, const struct alert_finding *finding)
+/* Whether the search is a watch's that finds only delivered mail. `*out` gets its other words. */
+static bool omit_delivery(const struct alert_finding *finding, struct buffer *out)
+{
+    struct slice rest = finding->search;
+    struct slice before = {0};
+    bool found = false;
+    while (finding->kind == ALERT_MAIL && rest.size > 0) {
+        const struct slice word = slice_take_until(&rest, " ");
+        if (slice_is(word, "result:delivered") && !slice_is_caseless(before, "not") &&
+            !slice_is_caseless(before, "or") && !slice_begins_caseless(rest, "or ")) {
+            found = true;
+        } else {
+            buffer_print(out, "%.*s ", SLICE_ARG(word));
+        }
+        before = word;
+    }
+    return found;
+}
+
+static void print_count(struct buffer *out, const struct alert_finding *finding,
+                        bool needs_delivery)
 {
     const uint64_t count = finding->count;
+    if (finding->kind == ALERT_MAIL && finding->has_reached && count > 1 && !needs_delivery) {
+        buffer_print(out, " (%llu matching messages, delivered or not)", (unsigned long long)count);
+        return;
+    }
     buffer_print(out, " (%llu %s%s)", (unsigned long long)count,
                  finding->kind == ALERT_WEB ? "request" : "message", count == 1 ? "" : "s");
 }
@@ -117,6 +146,23 @@ static struct slice indicator_search_of(const struct alert_finding *finding)
                : (struct slice){0};
 }
 
+/* For a watch of delivered mail, the search that also finds the held copies; otherwise empty. */
+static struct slice widen_search(const struct alert_finding *finding, struct arena *arena)
+{
+    struct buffer text = {0};
+    struct slice search = {0};
+    char since[CLOCK_TEXT_SIZE];
+    char until[CLOCK_TEXT_SIZE];
+    if (omit_delivery(finding, &text)) {
+        buffer_print(&text, "since:%s until:%s",
+                     clock_format(number_minus(finding->first_ms, CAMPAIGN_MARGIN_MS), since),
+                     clock_format(finding->last_ms + CAMPAIGN_MARGIN_MS, until));
+        search = arena_copy(arena, slice_cut(buffer_slice(&text), RPC_ALERT_SEARCH_SIZE_MAX));
+    }
+    buffer_release(&text);
+    return search;
+}
+
 void alert_describe(const struct alert_view *alert, struct arena *arena, struct rpc_alert *out)
 {
     struct alert_finding finding = alert->finding;
@@ -129,12 +175,13 @@ void alert_describe(const struct alert_view *alert, struct arena *arena, struct 
         finding.count = 1;
     }
     kinds[finding.kind].print(&text, &finding);
+    const struct slice wider = widen_search(&finding, arena);
     struct rpc_release release = {0};
     if (finding.kind == ALERT_RELEASE) {
         release = release_request_describe(alert);
         print_part(&text, " (", release.state, ")");
     } else {
-        print_count(&text, &finding);
+        print_count(&text, &finding, wider.size > 0);
     }
     *out = (struct rpc_alert){
         .number = alert->number,
@@ -154,7 +201,7 @@ void alert_describe(const struct alert_view *alert, struct arena *arena, struct 
         .search = finding.search,
         .since_ms = finding.first_ms,
         .until_ms = finding.last_ms,
-        .indicator_search = indicator_search_of(&finding),
+        .indicator_search = wider.size > 0 ? wider : indicator_search_of(&finding),
         .done_ms = alert->done_ms,
         .done_by = alert->done_by,
         .done_note = alert->done_note,

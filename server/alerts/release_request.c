@@ -76,6 +76,7 @@ struct rpc_release release_request_describe(const struct alert_view *alert)
         .asked_by = release->asked_by,
         .done_ms = alert->done_ms,
         .done_by = alert->done_by,
+        .reason = release->outcome == RELEASE_HELD ? alert->done_note : (struct slice){0},
     };
 }
 

@@ -17,6 +17,7 @@
 #include "node/view_text.h"
 #include "protocol/search_results.h"
 #include "reports/affected_links.h"
+#include "search/case_marks.h"
 
 /* A triage may have used up the report's time, so the cases have their own. */
 #define FINDING_MS 2000
@@ -192,6 +193,34 @@ void wave_case_mark_blocks(struct report *report, uint64_t id, struct codec_list
     }
 }
 
+/* ---- What a containment is about ---- */
+
+struct codec_list wave_case_list_chosen(struct arena *arena, const struct wave_reading *reading,
+                                        struct codec_list groups,
+                                        const struct rpc_wave_query *query)
+{
+    const size_t count = reading->member_count + reading->nearby_count;
+    struct slice *keys = arena_alloc(arena, count, sizeof *keys);
+    struct codec_list set = {.items = keys};
+    bool takes_all = groups.count == 1 && !((const struct rpc_wave_group *)groups.items)->reported;
+    for (size_t i = 0; i < count; i++) {
+        const struct wave_member *one = &reading->members[i];
+        takes_all = takes_all && one->holds.count == 0 && !one->is_released && !one->is_indirect;
+    }
+    for (size_t i = 0; i < count && set.count < WAVE_MARKS_MAX; i++) {
+        const struct wave_member *one = &reading->members[i];
+        const bool is_left =
+            one->holds.count > 0 && slices_have(query->left.items, query->left.count, one->key);
+        if (takes_all ||
+            (!is_left && slices_have(query->groups.items, query->groups.count, one->group))) {
+            keys[set.count++] =
+                case_marks_key(arena, one->message.serial, one->message.mid, one->message.sender);
+        }
+    }
+    wave_set_sort(&set);
+    return set;
+}
+
 /* ---- Merging ---- */
 
 struct list_kind {
@@ -332,9 +361,28 @@ static void merge_messages(struct arena *arena, struct rpc_wave *kept, const str
     kept->held_count = number_max(number_max(kept->held_count, later->held_count), held_count);
 }
 
+/* A later decision about a message replaces an earlier one. */
+static void merge_marks(struct arena *arena, struct codec_list *kept, struct codec_list added,
+                        struct codec_list withdrawn)
+{
+    struct slice *keys = kept->items;
+    size_t count = 0;
+    for (size_t i = 0; i < kept->count; i++) {
+        if (!wave_set_has(withdrawn, keys[i])) {
+            keys[count++] = keys[i];
+        }
+    }
+    kept->count = count;
+    (void)unite(arena, kept, added,
+                (struct list_kind){sizeof(struct slice), WAVE_MARKS_MAX, slices_order});
+    wave_set_sort(kept);
+}
+
 void wave_case_merge(struct arena *arena, struct rpc_wave *kept, const struct rpc_wave *later)
 {
     merge_messages(arena, kept, later);
+    merge_marks(arena, &kept->harmful, later->harmful, later->harmless);
+    merge_marks(arena, &kept->harmless, later->harmless, later->harmful);
     merge_lists(arena, &kept->lists, omit_deleted(arena, kept->lists, later->lists));
     (void)unite(arena, &kept->malware, later->malware,
                 (struct list_kind){sizeof(struct slice), TRIAGE_MALWARE_MAX, slices_order});

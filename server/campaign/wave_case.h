@@ -24,6 +24,12 @@ void wave_case_mark(struct report *report, struct wave_reading *reading);
 /* Set `key` of each struct rpc_wave_block, and untick those that the case `id`, if not 0, has left. Likewise. */
 void wave_case_mark_blocks(struct report *report, uint64_t id, struct codec_list blocks);
 
+/* The sorted case_marks_key() of the messages that a containment is about: those of its ticked groups that were not
+ * left. A search that finds one group, and nothing held or released, has nothing to tick, and is about all of it. */
+struct codec_list wave_case_list_chosen(struct arena *arena, const struct wave_reading *reading,
+                                        struct codec_list groups,
+                                        const struct rpc_wave_query *query);
+
 /* Add the messages and people of `later` that `kept` lacks. Nothing is taken out, since retention may have
  * deleted the records meanwhile. The result borrows from both. */
 void wave_case_merge(struct arena *arena, struct rpc_wave *kept, const struct rpc_wave *later);

@@ -199,6 +199,7 @@ static struct status read_case(struct call *call, struct slice name, uint64_t *i
     }
     if (!failed(status) && stored.size > 0) {
         status = codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &call->arena, &out->wave);
+        out->wave.harmful = out->wave.harmless = (struct codec_list){0};
     }
     if (!failed(status)) {
         status = list_actions(call, name, *id, out);

@@ -69,6 +69,8 @@ struct wave_job {
     struct rpc_freshness freshness;
     struct codec_list groups;
     struct wave_blocks offer;
+    /* For case.contain: wave_case_list_chosen(). */
+    struct codec_list chosen;
     /* That the campaign has already, or 0. */
     uint64_t casebook;
 };
@@ -266,7 +268,7 @@ static struct status add_to_case(struct call *call, const struct rpc_wave *wave)
     return status;
 }
 
-static struct status open_case(struct call *call, struct rpc_wave *wave)
+static struct status open_case(struct call *call, struct rpc_wave *wave, struct codec_list chosen)
 {
     const struct containing *containing = call->state;
     struct rpc_case_new opening = containing->opening;
@@ -275,6 +277,7 @@ static struct status open_case(struct call *call, struct rpc_wave *wave)
     if (visits_have_level(call->daemon, WAVE_LEFT_LEVEL)) {
         wave->left = containing->query.left;
         wave->has_left = containing->query.has_left;
+        *(containing->query.releases ? &wave->harmless : &wave->harmful) = chosen;
     }
     if (!visits_have_level(call->daemon, CODED_FIELD_LEVEL)) {
         /* Older members decode the stored wave strictly. */
@@ -628,10 +631,15 @@ static void work_out_plan(struct wave_job *job)
                                                                : job->reading.wave.first_ms,
                                .is_of_search = !is_triaged(containing),
                                .is_partly_logged = is_partly_logged(&containing->query)};
-    job->casebook = wave_case_find(&job->report, message);
     wave_read_nearby(&job->report, message->nearby, period, &job->reading);
     wave_case_mark(&job->report, &job->reading);
     job->groups = wave_groups_make(&job->report, &job->reading, message, &model);
+    if (!job->is_plan) {
+        job->chosen = wave_case_list_chosen(&job->report.arena, &job->reading, job->groups,
+                                            &containing->query);
+        return;
+    }
+    job->casebook = wave_case_find(&job->report, message);
     job->offer = wave_blocks(&job->report, &job->reading, &model);
     wave_case_mark_blocks(&job->report, job->casebook, job->offer.blocks);
 }
@@ -652,7 +660,8 @@ static struct status run_job(struct read_job *read)
         job->report.status = search_note_gaps(&read->reach, &containing->search, NULL,
                                               job->report.store, &job->freshness);
     }
-    if (job->is_plan && job->reading.member_count > 0 && !failed(job->report.status)) {
+    if ((job->is_plan || containing->query.has_left) && job->reading.member_count > 0 &&
+        !failed(job->report.status)) {
         work_out_plan(job);
     }
     return job->report.status;
@@ -695,7 +704,7 @@ static struct status use_wave(struct read_job *read)
     if (job->is_plan) {
         return make_plan(call, job);
     }
-    return open_case(call, wave);
+    return open_case(call, wave, job->chosen);
 }
 
 static struct status begin(struct call *call, const struct rpc_wave_query *in, bool is_plan)

@@ -11,6 +11,7 @@
 
 #include "alerts/release_request.h"
 #include "base/text.h"
+#include "case_view.h"
 #include "catalogue/helpdesk.h"
 #include "catalogue/imports.h"
 #include "catalogue/notes.h"
@@ -164,6 +165,7 @@ static void copy_message(const struct rpc_record *row, struct arena *arena,
         .serial = record->serial,
         .mid = record->mid,
         .findings = row->findings,
+        .casebook = row->casebook,
     };
     copy_results(row->results, arena, &out->results);
 }
@@ -222,6 +224,7 @@ struct question {
     struct codec_list also;
     struct slice serial;
     bool recipients;
+    struct slice to;
 };
 static const struct codec_field question_fields[] = {
     CODEC_OPTIONAL(struct question, 1, key, CODEC_TEXT, RPC_WORD_SIZE_MAX),
@@ -239,6 +242,7 @@ static const struct codec_field question_fields[] = {
     CODEC_NESTED_OPTIONAL(struct question, 13, also, CODEC_LIST, 1, &rpc_search_key_codec),
     CODEC_OPTIONAL(struct question, 14, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
     CODEC_OPTIONAL(struct question, 15, recipients, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct question, 16, to, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
 };
 static const struct codec question_codec = CODEC(struct question, "search", question_fields);
 
@@ -373,9 +377,9 @@ static void decide_name(struct call *call, struct delivery_name *name,
     struct inquiry *inquiry = call->state;
     const struct rpc_delivery_search *in = call->in;
     const size_t count = found->addresses.count;
-    /* With From or To, the user chooses the address. Programs that send only `text` expect mail. */
+    /* With From or To, the user chooses an unsure address. Programs that send only `text` expect mail. */
     const bool may_guess = in->from.size == 0 && in->to.size == 0;
-    if (may_guess && found->sure && count == 1) {
+    if (found->sure && count == 1) {
         name->address = *(const struct slice *)found->addresses.items;
         return;
     }
@@ -394,24 +398,35 @@ static void decide_name(struct call *call, struct delivery_name *name,
     }
 }
 
-static struct question question_of_name(const struct rpc_delivery_search *in,
-                                        const struct delivery_name *name)
+/* The last name is looked up first, because To narrows down what From can mean. */
+static size_t next_name(const struct inquiry *inquiry)
 {
-    return (struct question){.name = name->text,
-                             .recipients = in->to.size > 0 && slice_is(slice_of(name->key), "to")};
+    return inquiry->query.name_count - inquiry->name_count - 1;
+}
+
+static struct question question_of_name(const struct call *call)
+{
+    const struct rpc_delivery_search *in = call->in;
+    const struct inquiry *inquiry = call->state;
+    const struct delivery_name *name = &inquiry->query.names[next_name(inquiry)];
+    struct question question = {
+        .name = name->text, .recipients = in->to.size > 0 && slice_is(slice_of(name->key), "to")};
+    if (slice_is(slice_of(name->key), "from")) {
+        question.to = delivery_query_recipient(&inquiry->query);
+    }
+    return question;
 }
 
 static struct status take_addresses(struct call *call, const void *result)
 {
     const struct rpc_person_addresses *found = result;
     struct inquiry *inquiry = call->state;
-    struct delivery_name *name = &inquiry->query.names[inquiry->name_count];
+    struct delivery_name *name = &inquiry->query.names[next_name(inquiry)];
     decide_name(call, name, found);
-    inquiry->names[inquiry->name_count++] =
+    inquiry->names[next_name(inquiry)] =
         (struct rpc_delivery_name){slice_of(name->key), found->addresses, name->address.size > 0};
-    if (inquiry->name_count < inquiry->query.name_count) {
-        return ask(call, RPC_DELIVERY_ADDRESSES, question_of_name(call->in, &name[1]),
-                   take_addresses);
+    if (++inquiry->name_count < inquiry->query.name_count) {
+        return ask(call, RPC_DELIVERY_ADDRESSES, question_of_name(call), take_addresses);
     }
     note_addresses(call, true);
     note_addresses(call, false);
@@ -433,11 +448,19 @@ struct status handle_delivery_search(struct call *call, const struct rpc_deliver
     if (inquiry->query.name_count == 0) {
         return search(call);
     }
-    return ask(call, RPC_DELIVERY_ADDRESSES, question_of_name(in, &inquiry->query.names[0]),
-               take_addresses);
+    return ask(call, RPC_DELIVERY_ADDRESSES, question_of_name(call), take_addresses);
 }
 
 /* ---- release.* ---- */
+
+/* The audit log puts "operator" before every user's name, which would read as the role here. */
+static struct rpc_release describe_request(const struct alert_view *alert)
+{
+    struct rpc_release request = release_request_describe(alert);
+    request.asked_by = case_view_name(request.asked_by);
+    request.done_by = case_view_name(request.done_by);
+    return request;
+}
 
 static struct status reply_request(struct call *call)
 {
@@ -451,7 +474,7 @@ static struct status reply_request(struct call *call)
     if (alert == NULL) {
         return fail_as(STATUS_REFUSED, CODED_RELEASE_NOT_HELD());
     }
-    const struct rpc_release answer = release_request_describe(alert);
+    const struct rpc_release answer = describe_request(alert);
     return call_reply(call, &answer);
 }
 
@@ -543,7 +566,7 @@ struct status handle_release_list(struct call *call, const struct rpc_empty *in)
         const struct alert_view *alert = (const struct alert_view *)alerts.items + at;
         if (alert->finding.kind == ALERT_RELEASE &&
             (alert->done_ms == 0 || count < RPC_RELEASES_MAX - STORE_RELEASES_MAX)) {
-            rows[count++] = release_request_describe(alert);
+            rows[count++] = describe_request(alert);
         }
     }
     const struct rpc_releases answer = {{rows, count},

@@ -62,6 +62,7 @@ struct gathering {
     struct affected_link *link;
     /* In the first walk: web requests that the search finds are clicks. */
     bool takes_requests;
+    bool takes_copies;
     bool is_complete;
 };
 
@@ -684,7 +685,9 @@ static void make_answer(struct gathering *gathering, const struct rpc_affected_q
 {
     struct arena *arena = &gathering->report->arena;
     enum affected_list last = AFFECTED_SAME_HOST;
-    if (gathering->wave != NULL) {
+    if (gathering->takes_copies) {
+        last = AFFECTED_COPIES;
+    } else if (gathering->wave != NULL) {
         last = AFFECTED_REPLIED;
     } else if (asked->familiar ||
                slice_equal(asked->list, slice_of(affected_list_name(AFFECTED_FAMILIAR)))) {
@@ -706,6 +709,7 @@ static void gather(struct gathering *gathering, const struct rpc_affected_query 
 {
     struct report *report = gathering->report;
     gathering->is_complete = true;
+    gathering->takes_copies = affected_is_copies(asked->list);
     gathering->first_ms = UINT64_MAX;
     walk(gathering, gathering->plan, report->end_at_ms - LINKS_MS, visit_found);
     if (gathering->wave == NULL || gathering->first_ms != UINT64_MAX) {

@@ -7,9 +7,9 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #include "base/number.h"
+#include "base/text.h"
 
 /* Stands between a person and a host in `next`. No name has it, and it sorts before all they have. */
 #define PLACE_SEPARATOR "\t"
@@ -54,7 +54,10 @@ void affected_tally_add(struct affected_tally *tally, struct meeting meeting)
     meeting.detail = last != NULL && last->sequence == meeting.sequence
                          ? last->detail
                          : keep(&tally->texts, meeting.detail, RPC_AFFECTED_DETAIL_SIZE_MAX);
-    if (meeting.person.data == NULL || meeting.host.data == NULL || meeting.detail.data == NULL ||
+    meeting.message_id = arena_try_copy(&tally->texts, meeting.message_id);
+    meeting.sender = arena_try_copy(&tally->texts, meeting.sender);
+    if (meeting.message_id.data == NULL || meeting.sender.data == NULL ||
+        meeting.person.data == NULL || meeting.host.data == NULL || meeting.detail.data == NULL ||
         !buffer_try_append(&tally->meetings, &meeting, sizeof meeting)) {
         tally->is_full = true;
     }
@@ -134,25 +137,31 @@ static struct slice name_of(struct slice person)
 
 static int compare_names(const void *left, const void *right)
 {
-    const struct slice *l = left;
-    const struct slice *r = right;
-    const int order = number_compare(l->size, r->size);
-    return order != 0 ? order : strncasecmp(l->data, r->data, l->size);
+    return slice_compare_caseless(name_of(*(const struct slice *)left),
+                                  name_of(*(const struct slice *)right));
 }
 
-/* The names of all recipients, sorted. */
+/* An address for each name among the recipients, sorted by compare_names(). If several have a name, it stands alone. */
 static struct codec_list list_names(struct affected_tally *tally, size_t count)
 {
     const struct meeting *meetings = meetings_of(tally);
     struct slice *names = arena_alloc(&tally->texts, count, sizeof *names);
     size_t name_count = 0;
+    size_t kept = 0;
     for (size_t i = 0; i < count; i++) {
         if (meetings[i].list < AFFECTED_CLICKED) {
-            names[name_count++] = name_of(meetings[i].person);
+            names[name_count++] = meetings[i].person;
         }
     }
     qsort(names, name_count, sizeof *names, compare_names);
-    return (struct codec_list){names, name_count};
+    for (size_t i = 0; i < name_count; i++) {
+        if (kept == 0 || compare_names(&names[kept - 1], &names[i]) != 0) {
+            names[kept++] = names[i];
+        } else if (!slice_equal(names[kept - 1], names[i])) {
+            names[kept - 1] = name_of(names[i]);
+        }
+    }
+    return (struct codec_list){names, kept};
 }
 
 /* ---- Totals ---- */
@@ -210,11 +219,18 @@ static struct rpc_affected_row row_of(const struct meeting *meetings, size_t cou
     struct rpc_affected_row row = {.person = arena_copy(arena, meetings[0].person),
                                    .first_ms = meetings[0].at_ms,
                                    .last_ms = meetings[count - 1].at_ms,
-                                   .detail = arena_copy(arena, meetings[count - 1].detail),
+                                   .message_id = arena_copy(arena, meetings[0].message_id),
+                                   .sender = arena_copy(arena, meetings[0].sender),
                                    .wrapped = true};
+    if (meetings->list != AFFECTED_COPIES) {
+        row.detail = arena_copy(arena, meetings[count - 1].detail);
+    }
     for (size_t i = 0; i < count; i++) {
         row.wrapped = row.wrapped && meetings[i].is_wrapped;
-        row.count += i == 0 || meetings[i].sequence != meetings[i - 1].sequence;
+        if (i == 0 || meetings[i].sequence != meetings[i - 1].sequence) {
+            row.count++;
+            row.removed += meetings[i].is_removed;
+        }
     }
     return row;
 }
@@ -235,10 +251,9 @@ static void add_row(struct listing *listing, const struct meeting *meetings, siz
 {
     struct rpc_affected_list *list = listing->list;
     char place[PLACE_SIZE];
-    const struct slice name = name_of(meetings->person);
-    const bool is_recipient = affected_list_is_web(meetings->list) &&
-                              bsearch(&name, listing->names.items, listing->names.count,
-                                      sizeof name, compare_names) != NULL;
+    const struct slice *address = bsearch(&meetings->person, listing->names.items,
+                                          listing->names.count, sizeof *address, compare_names);
+    const bool is_recipient = affected_list_is_web(meetings->list) && address != NULL;
     if (listing->previous == NULL || !slice_equal(listing->previous->person, meetings->person)) {
         list->people++;
         list->recipients += is_recipient;
@@ -254,6 +269,9 @@ static void add_row(struct listing *listing, const struct meeting *meetings, siz
     }
     struct rpc_affected_row row = row_of(meetings, count, arena);
     row.recipient = is_recipient;
+    if (is_recipient && slice_has(*address, "@")) {
+        row.address = arena_copy(arena, *address);
+    }
     ((struct rpc_affected_row *)list->rows.items)[list->rows.count++] = row;
     listing->added = meetings;
 }
@@ -265,8 +283,10 @@ static void begin_lists(const struct rpc_affected_query *asked, struct codec_lis
     struct rpc_affected_list *lists = arena_alloc(arena, AFFECTED_LIST_COUNT, sizeof *lists);
     for (size_t i = 0; i < AFFECTED_LIST_COUNT; i++) {
         lists[i].list = slice_of(affected_list_name((enum affected_list)i));
+        const size_t page_max =
+            i == AFFECTED_COPIES ? RPC_AFFECTED_COPIES_MAX : RPC_AFFECTED_ROWS_MAX;
         const size_t row_max = asked->list.size == 0                     ? RPC_AFFECTED_ROWS_FIRST
-                               : slice_equal(asked->list, lists[i].list) ? RPC_AFFECTED_ROWS_MAX
+                               : slice_equal(asked->list, lists[i].list) ? page_max
                                                                          : 0;
         listings[i] = (struct listing){
             .list = &lists[i], .row_max = row_max, .after = asked->after, .names = names};

@@ -17,7 +17,7 @@ struct meeting {
     /* Empty: `unnamed` recipients without an address. */
     struct slice person;
     uint64_t unnamed;
-    /* Of a request. */
+    /* Tells the rows of one person apart: the host of a request, or the name of a copy. */
     struct slice host;
     /* The request was for a wrapper, and `host` is that of its target. */
     bool is_wrapped;
@@ -25,6 +25,10 @@ struct meeting {
     uint64_t sequence;
     uint64_t at_ms;
     struct slice detail;
+    bool is_removed;
+    /* Only for AFFECTED_COPIES. */
+    struct slice message_id;
+    struct slice sender;
 };
 
 /* Begins as zero. */

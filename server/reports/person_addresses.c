@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "message_sample.h"
 #include "search_similar.h"
 
@@ -55,11 +56,11 @@ static struct slice spell(struct report *report, struct slice name, enum spellin
     return report_keep_text(report, &text);
 }
 
-/* Whether the part before the "@" has each word of the name. One word is too few: people share it. */
+/* Whether a domain, or the part of an address before the "@", has each word of the name. For an address one word is
+ * too few: people share it. */
 static bool spells_out(struct slice address, struct slice name)
 {
-    const char *sign = memrchr(address.data, '@', address.size);
-    const struct slice mailbox = {address.data, (size_t)(sign - (const char *)address.data)};
+    const struct slice mailbox = slice_before_any(address, "@");
     char words[RECORD_KEY_SIZE_MAX + 1] = "";
     char *rest = NULL;
     size_t count = 0;
@@ -71,7 +72,7 @@ static bool spells_out(struct slice address, struct slice name)
         }
         count++;
     }
-    return count > 1;
+    return count > 1 || !slice_has(address, "@");
 }
 
 static struct rpc_search all_mail(void)
@@ -113,6 +114,34 @@ static bool is_wanted(struct report *report, const struct rpc_person *person, st
            (!person->recipients || is_recipient(report, value));
 }
 
+static bool is_new_spelling(const struct slice spellings[SPELLING_COUNT], enum spelling at)
+{
+    return at == SPELLING_TYPED || !slice_equal(spellings[at], spellings[at - 1]);
+}
+
+/* Returns whether the whole name has exactly one address. */
+static bool find_anywhere(struct report *report, const struct slice spellings[SPELLING_COUNT],
+                          struct similar_values *out)
+{
+    const struct rpc_search mail = all_mail();
+    const bool is_word = !slice_has(spellings[SPELLING_TYPED], " ");
+    for (enum spelling at = SPELLING_TYPED; at < SPELLING_COUNT; at++) {
+        if (!is_new_spelling(spellings, at)) {
+            continue;
+        }
+        search_similar_to_name(report, &(struct rpc_search){0}, spellings[at], out);
+        /* The index has only the beginnings of recipients, so a surname is looked for in the newest mail. */
+        if (is_word) {
+            search_similar_to_word(report, &mail, spellings[at], out);
+        }
+    }
+    const bool is_only = out->count == 1;
+    if (out->count == 0 || is_word) {
+        find_parts(report, spellings[SPELLING_PLAIN], out);
+    }
+    return is_only;
+}
+
 struct rpc_person_addresses person_addresses_find(struct report *report,
                                                   const struct rpc_person *person)
 {
@@ -123,28 +152,21 @@ struct rpc_person_addresses person_addresses_find(struct report *report,
     if (!record_key_normalise(RECORD_KEY_USER, person->name, room, &folded)) {
         return (struct rpc_person_addresses){0};
     }
-    const struct rpc_search mail = all_mail();
-    const bool is_word = memchr(folded.data, ' ', folded.size) == NULL;
+    const struct rpc_search own_mail = {.key = slice_of(record_key_kind_name(RECORD_KEY_RECIPIENT)),
+                                        .value = person->to};
     for (enum spelling at = SPELLING_TYPED; at < SPELLING_COUNT; at++) {
         spellings[at] = spell(report, folded, at);
-        if (at != SPELLING_TYPED && slice_equal(spellings[at], spellings[at - 1])) {
-            continue;
-        }
-        search_similar_to_name(report, &(struct rpc_search){0}, spellings[at], &found);
-        /* The index has only the beginnings of recipients, so a surname is looked for in the newest mail. */
-        if (is_word) {
-            search_similar_to_word(report, &mail, spellings[at], &found);
+        if (person->to.size > 0 && is_new_spelling(spellings, at)) {
+            search_similar_to_sender(report, &own_mail, spellings[at], &found);
         }
     }
-    const bool is_only = found.count == 1;
-    if (found.count == 0 || is_word) {
-        find_parts(report, spellings[SPELLING_PLAIN], &found);
-    }
+    const bool has_written = found.count > 0;
+    const bool is_only = has_written || find_anywhere(report, spellings, &found);
     struct slice *addresses = arena_alloc(&report->arena, found.count, sizeof *addresses);
     struct rpc_person_addresses answer = {.addresses.items = addresses};
     for (size_t i = 0; i < found.count; i++) {
         const struct slice value = found.items[i].value;
-        if (is_wanted(report, person, value)) {
+        if (has_written || is_wanted(report, person, value)) {
             addresses[answer.addresses.count++] = value;
         }
     }

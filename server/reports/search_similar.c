@@ -33,6 +33,7 @@ struct comparing {
     void (*compare)(struct comparing *comparing, struct slice address, struct slice name);
     /* Gets a From domain that was logged without its address. May be NULL. */
     void (*compare_domain)(struct comparing *comparing, struct slice domain);
+    bool skips_recipients;
 };
 
 /* Of the last such byte; the text's size if it has none. */
@@ -106,6 +107,9 @@ static struct status visit(void *context, const struct message_story *story)
     const struct slice no_name = {0};
     compare_address(context, sender_strip_batv(record->sender), no_name);
     compare_from(context, record);
+    if (((const struct comparing *)context)->skips_recipients) {
+        return OK;
+    }
     for (size_t i = 0; i < (has_outcomes ? record->outcomes.count : record->recipients.count);
          i++) {
         compare_address(context, has_outcomes ? outcomes[i].recipient : recipients[i], no_name);
@@ -252,6 +256,65 @@ void search_similar_to_word(struct report *report, const struct rpc_search *wide
 {
     struct comparing comparing = {.report = report, .found = out, .compare = compare_name};
     if (split_name(word, &comparing)) {
+        walk(&comparing, wider);
+    }
+}
+
+/* ---- Companies ---- */
+
+/* "kite energy ltd" is named by "kite", "kiteenergy" and "kite-energy", and by any label with all its words. */
+static bool is_named_by(const struct comparing *comparing, struct slice label)
+{
+    struct slice rest = label;
+    for (size_t i = 0; i < comparing->word_count; i++) {
+        const struct slice word = comparing->words[i];
+        if (!slice_equal(slice_cut(rest, word.size), word)) {
+            break;
+        }
+        rest = slice_strip(slice_after(rest, word.size), "-", "");
+    }
+    return (label.size > 0 && rest.size == 0) || has_all_words(comparing, label);
+}
+
+/* The domain from the label on that names the company; empty if none does. */
+static struct slice find_company(const struct comparing *comparing, struct slice domain)
+{
+    for (; slice_has(domain, "."); domain = slice_after_first(domain, '.')) {
+        if (is_named_by(comparing, slice_before_any(domain, "."))) {
+            return domain;
+        }
+    }
+    return (struct slice){0};
+}
+
+static void compare_company(struct comparing *comparing, struct slice domain)
+{
+    const struct slice company = find_company(comparing, domain);
+    if (company.size > 0) {
+        add_value(comparing, company);
+    }
+}
+
+static void compare_sender(struct comparing *comparing, struct slice address, struct slice name)
+{
+    const struct slice company = find_company(comparing, record_address_domain(address));
+    if (company.size > 0) {
+        add_value(comparing, company);
+    } else {
+        compare_name(comparing, address, name);
+    }
+}
+
+void search_similar_to_sender(struct report *report, const struct rpc_search *wider,
+                              struct slice name, struct similar_values *out)
+{
+    struct comparing comparing = {.report = report,
+                                  .found = out,
+                                  .compare = compare_sender,
+                                  .compare_domain = compare_company,
+                                  .skips_recipients = true};
+    /* The first words of a longer name are enough. */
+    if (split_name(name, &comparing) || comparing.word_count > 0) {
         walk(&comparing, wider);
     }
 }

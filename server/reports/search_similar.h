@@ -36,6 +36,11 @@ void search_similar_to_name(struct report *report, const struct rpc_search *aske
 void search_similar_to_word(struct report *report, const struct rpc_search *wider,
                             struct slice word, struct similar_values *out);
 
+/* The senders, in the messages of `wider`, that a folded name may stand for. A company's name gives its domain:
+ * "kite energy" gives "kite-energy.example" for bounce@mailer.kite-energy.example. */
+void search_similar_to_sender(struct report *report, const struct rpc_search *wider,
+                              struct slice name, struct similar_values *out);
+
 /* Add the addresses and domains, in the messages of `wider`, that begin with the value, contain it,
  * or differ from it by a slip of the pen. */
 void search_similar_to_value(struct report *report, const struct rpc_search *wider,

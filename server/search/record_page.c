@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/skim.h"
+#include "case_marks.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
 #include "protocol/record_action.h"
@@ -19,6 +20,10 @@
 /* What stands in an answer beside the rows. */
 #define PAGE_SIZE_MAX RPC_FORWARD_SIZE_MAX
 #define PAGE_VALUES_MAX (RPC_VALUES_MAX - 100)
+
+/* A row gets the name and value of `case` after it was measured. */
+#define CASE_SIZE 16U
+#define CASE_VALUE_COUNT 2U
 
 /* Recipients of a large mailing that a row shows because the search names them. */
 #define ASKED_MAX 20U
@@ -124,8 +129,8 @@ static bool has_room(struct record_page *page)
         page->size + size > PAGE_SIZE_MAX || page->value_count + skim.steps > PAGE_VALUES_MAX) {
         return false;
     }
-    page->size += size;
-    page->value_count += skim.steps;
+    page->size += size + CASE_SIZE;
+    page->value_count += skim.steps + CASE_VALUE_COUNT;
     return true;
 }
 
@@ -203,7 +208,8 @@ static struct status run(struct read_job *job)
     struct record_page *page = (struct record_page *)job;
     page->view = (struct rpc_records){.records.items = page->view.records.items};
     page->size = page->value_count = 0;
-    return page->read(page);
+    const struct status status = page->read(page);
+    return failed(status) ? status : case_marks_set(job->store, job->arena, page->view.records);
 }
 
 static struct status reply(struct read_job *job)

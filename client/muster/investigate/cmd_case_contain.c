@@ -239,6 +239,18 @@ static int run_batch(struct cli *cli, struct contain_choice *choice,
     return is_refused ? CLI_EXIT_ERROR : CLI_EXIT_UNKNOWN;
 }
 
+static struct codec_list list_ticked_groups(struct cli *cli, const struct contain_choice *choice)
+{
+    struct slice *ids = arena_alloc(&cli->arena, choice->plan.groups.count, sizeof *ids);
+    size_t count = 0;
+    for (size_t i = 0; i < choice->plan.groups.count; i++) {
+        if (choice->is_group_ticked[i]) {
+            ids[count++] = ((const struct rpc_wave_group *)choice->plan.groups.items)[i].id;
+        }
+    }
+    return (struct codec_list){ids, count};
+}
+
 static int submit_choice(struct cli *cli, struct contain_choice *choice,
                          struct rpc_wave_query query)
 {
@@ -257,6 +269,8 @@ static int submit_choice(struct cli *cli, struct contain_choice *choice,
     query.casebook = choice->casebook;
     query.left = contain_choice_list_left(cli, choice);
     query.has_left = true;
+    query.groups = list_ticked_groups(cli, choice);
+    query.releases = choice->held == CONTAIN_RELEASE;
     if (exit_code == 0) {
         exit_code = cli_call(cli, RPC_CASE_CONTAIN, &query, &change);
     }

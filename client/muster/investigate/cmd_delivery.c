@@ -9,6 +9,7 @@
 #include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "cmd_records_search.h"
 #include "protocol/deliveries.h"
 #include "result_text.h"
 
@@ -41,9 +42,13 @@ static struct shown_result describe_result(struct cli *cli, const struct rpc_del
                                          .action = one->action,
                                          .central = one->central,
                                          .reason = one->reason};
-    return (struct shown_result){
-        message->at_ms, message->serial, message->mid, message->sender,
-        result_text(cli, &(struct message_record){.mid = message->mid}, &result)};
+    struct slice what = result_text(cli, &(struct message_record){.mid = message->mid}, &result);
+    if (message->casebook.size > 0) {
+        const struct slice warning = result_contained_text(cli, message->casebook);
+        what = record_text(cli, "%.*s %.*s", SLICE_ARG(warning), SLICE_ARG(what));
+    }
+    return (struct shown_result){message->at_ms, message->serial, message->mid, message->sender,
+                                 what};
 }
 
 static int show_deliveries(struct cli *cli, const struct rpc_deliveries *found,
@@ -88,7 +93,10 @@ static int run_delivery_search(struct cli *cli)
     }
     cli_notes_take(cli, &(struct rpc_freshness){.notes = found.notes});
     if (!output_json(cli, &rpc_deliveries_codec, &found, &exit_code)) {
-        const bool needs_address = search.text.size == 0 && found.names.count > 0;
+        bool needs_address = false;
+        for (size_t i = 0; search.text.size == 0 && i < found.names.count; i++) {
+            needs_address |= !((const struct rpc_delivery_name *)found.names.items)[i].sure;
+        }
         exit_code =
             show_deliveries(cli, &found,
                             needs_address ? "Give an address in place of the name to see its mail."
@@ -106,7 +114,7 @@ static int show_requests(struct cli *cli, const struct codec_list *requests)
         {"ALERT", "alert", COLUMN_TEXT},  {"ASKED", "asked_ms", COLUMN_TIME},
         {"MID", "mid", COLUMN_TEXT},      {"FROM", "sender", COLUMN_TEXT},
         {"TO", "recipient", COLUMN_TEXT}, {"STATE", "state", COLUMN_TEXT},
-        {"BY", "done_by", COLUMN_TEXT},
+        {"BY", "done_by", COLUMN_TEXT},   {"REASON", "reason", COLUMN_TEXT},
     };
     return output_list(cli, &rpc_release_codec, requests, columns,
                        sizeof columns / sizeof columns[0], "Nobody has asked for a release.");
@@ -146,10 +154,10 @@ const struct cli_command delivery_commands[] = {
         .arguments = {"[ADDRESS|MESSAGE-ID]", 0, 1},
         .summary = "Show what happened to mail, and nothing of its content",
         .example = "muster delivery search --from example.org --to ann@example.com",
-        .options =
-            CLI_OPTIONS(CLI_OPTION("--from", "TEXT", "The sender's name, address or domain"),
-                        CLI_OPTION("--to", "TEXT", "The recipient's name, address or domain"),
-                        CLI_OPTION_SINCE, CLI_OPTION_UNTIL),
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--from", "TEXT", "The sender's name, company, address or domain"),
+            CLI_OPTION("--to", "TEXT", "The recipient's name, address or domain"), CLI_OPTION_SINCE,
+            CLI_OPTION_UNTIL),
         .run = run_delivery_search,
     },
     {

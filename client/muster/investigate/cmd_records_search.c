@@ -291,7 +291,12 @@ static int list_for_people(struct cli *cli, const struct codec_list *found, stru
 {
     struct codec_list list = {.items = rows};
     for (size_t i = 0; i < found->count; i++) {
-        if (!is_folded(found, &((const struct rpc_record *)found->items)[i].record)) {
+        const struct rpc_record *row = (const struct rpc_record *)found->items + i;
+        if (row->casebook.size > 0) {
+            rows[i].disposition = record_text(
+                cli, "%.*s (case %.*s)", SLICE_ARG(rows[i].disposition), SLICE_ARG(row->casebook));
+        }
+        if (!is_folded(found, &row->record)) {
             rows[list.count++] = rows[i];
         }
     }

@@ -368,6 +368,9 @@ static void print_message(struct cli *cli, const struct rpc_record *row)
                  output_safe(&cli->arena, record_name(cli, record)),
                  output_safe(&cli->arena, appliance_label(cli, record->serial)),
                  output_safe(&cli->arena, terms_result(cli, record)), output_plain(cli));
+    if (row->casebook.size > 0) {
+        (void)printf("  %s\n", output_safe(&cli->arena, result_contained_text(cli, row->casebook)));
+    }
     for (size_t i = 0; i < row->results.count && !record_is_file_verdict(record); i++) {
         const struct record_result *result = (const struct record_result *)row->results.items + i;
         (void)printf("  %s\n", output_safe(&cli->arena, result_text(cli, record, result)));

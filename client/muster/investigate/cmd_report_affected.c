@@ -58,6 +58,11 @@ static int print_rows(struct cli *cli, const struct rpc_affected_list *list, boo
             shown[count].detail =
                 record_text(cli, "only the wrapper of %.*s", SLICE_ARG(rows[i].detail));
         }
+        if (rows[i].removed > 0) {
+            shown[count].detail =
+                record_text(cli, "(%llu removed from the mailbox) %.*s",
+                            (unsigned long long)rows[i].removed, SLICE_ARG(rows[i].detail));
+        }
         count += rows[i].recipient == of_recipients;
     }
     return count == 0
@@ -136,6 +141,9 @@ static int print_csv_rows(struct cli *cli, const struct rpc_affected_list *list)
     for (size_t i = 0; i < list->rows.count; i++) {
         rows[i].person = slice_of(output_safe(&cli->arena, rows[i].person));
         rows[i].detail = slice_of(output_safe(&cli->arena, rows[i].detail));
+        rows[i].address = slice_of(output_safe(&cli->arena, rows[i].address));
+        rows[i].message_id = slice_of(output_safe(&cli->arena, rows[i].message_id));
+        rows[i].sender = slice_of(output_safe(&cli->arena, rows[i].sender));
     }
     const bool done = affected_csv_rows(&text, list);
     if (done && text.size > 0) {
@@ -167,11 +175,20 @@ static int print_csv_list(struct cli *cli, const struct rpc_affected *first, siz
     return exit_code;
 }
 
+struct slice cmd_affected_read_list(struct cli *cli)
+{
+    if (!cli_has(cli, "--copies")) {
+        return (struct slice){0};
+    }
+    cli->csv = !cli->json;
+    return slice_of(affected_list_name(AFFECTED_COPIES));
+}
+
 static int print_csv(struct cli *cli, const struct rpc_affected *first, void *query,
                      affected_pager ask)
 {
     int exit_code = 0;
-    (void)fputs(AFFECTED_CSV_TITLES, stdout);
+    (void)fputs(affected_csv_titles(cmd_affected_read_list(cli)), stdout);
     for (size_t i = 0; i < first->lists.count && exit_code == 0; i++) {
         exit_code = print_csv_list(cli, first, i, query, ask);
     }
@@ -200,6 +217,7 @@ static int show_affected(struct cli *cli, struct rpc_affected_query *query)
 {
     struct rpc_affected affected = {0};
     query->familiar = true;
+    query->list = cmd_affected_read_list(cli);
     int exit_code = cli_call(cli, RPC_REPORT_AFFECTED, query, &affected);
     if (exit_code != 0 || output_json(cli, &rpc_affected_codec, &affected, &exit_code)) {
         return exit_code;
@@ -286,7 +304,7 @@ const struct cli_command affected_commands[] = {
         .arguments = {"[CASE]", 0, 1},
         .summary = "List who received mail with the observables of a case, and who clicked",
         .example = "muster case affected 7 -o csv",
-        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS),
+        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS, CMD_COPIES_OPTION),
         .run = run_case_affected,
     },
     {
@@ -295,7 +313,7 @@ const struct cli_command affected_commands[] = {
         .summary = "List who received the mail of a search, for whom it is held, and who clicked "
                    "its links",
         .example = "muster report affected class:threat --since 7d",
-        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS),
+        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS, CMD_COPIES_OPTION),
         .run = run_report_affected,
     },
     {

@@ -342,7 +342,7 @@ static int run_triage(struct cli *cli)
 {
     struct slice use[TRIAGE_FEATURES_MAX];
     struct slice ignore[TRIAGE_FEATURES_MAX];
-    struct rpc_triage_query query = {0};
+    struct rpc_triage_query query = {.list = cmd_affected_read_list(cli)};
     struct rpc_triage_query read = {0};
     struct buffer file = {0};
     if (!split(cli_text(cli, "--use"), use, &query.use) ||
@@ -377,6 +377,7 @@ const struct cli_command triage_commands[] = {
                         CLI_OPTION("--since", "TIME",
                                    "When the campaign began: 2026-01-31, or 2h for two hours ago "
                                    "(default: a day before the email)"),
+                        CMD_COPIES_OPTION,
                         CLI_FLAG("--contain", "Then contain the campaign, after one confirmation"),
                         CMD_CONTAIN_OPTIONS),
         .run = run_triage,

@@ -132,6 +132,11 @@ static struct slice draft_text(struct cli *cli, const struct coded_draft *draft)
     return coded_word(&cli->arena, &coded, &cli_notes_style).what;
 }
 
+struct slice result_contained_text(struct cli *cli, struct slice casebook)
+{
+    return draft_text(cli, CODED_MESSAGE_CONTAINED(casebook));
+}
+
 static struct slice outcome_text(struct cli *cli, const struct message_record *record,
                                  const struct record_result *result)
 {

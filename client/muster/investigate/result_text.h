@@ -16,4 +16,7 @@ struct slice result_cause_text(struct cli *cli, struct slice cause, struct slice
 struct slice result_text(struct cli *cli, const struct message_record *record,
                          const struct record_result *result);
 
+/* The warning about a message that this case has contained. */
+struct slice result_contained_text(struct cli *cli, struct slice casebook);
+
 #endif

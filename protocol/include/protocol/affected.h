@@ -27,6 +27,8 @@ enum affected_list {
     AFFECTED_FAMILIAR,
     /* Of report.triage: senders of later mail to the wave's addresses. */
     AFFECTED_REPLIED,
+    /* Only if it is asked for: a row for each message that a recipient may still have in the mailbox. */
+    AFFECTED_COPIES,
     AFFECTED_LIST_COUNT,
 };
 
@@ -35,12 +37,14 @@ static inline bool affected_list_is_web(enum affected_list list)
     return list >= AFFECTED_CLICKED && list <= AFFECTED_FAMILIAR;
 }
 
-/* "received", "held", ... "replied". */
+/* "received", "held", ... "copies". */
 const char *affected_list_name(enum affected_list list);
 
 /* Rows of each list in an answer with all lists, and in an answer with one. */
 #define RPC_AFFECTED_ROWS_FIRST 100
 #define RPC_AFFECTED_ROWS_MAX 1000
+/* Rows of AFFECTED_COPIES can be twice as long. */
+#define RPC_AFFECTED_COPIES_MAX 500
 #define RPC_AFFECTED_DETAIL_SIZE_MAX 400
 /* Of `next`: a person, a blank and a host. */
 #define RPC_AFFECTED_PLACE_SIZE_MAX 1024
@@ -72,6 +76,13 @@ struct rpc_affected_row {
     bool recipient;
     /* The proxy saw only the wrapper of the link, which may have shown a warning. */
     bool wrapped;
+    /* With `recipient`: that address, unless several have the name. */
+    struct slice address;
+    /* The gateway has removed so many of the messages from the mailbox. */
+    uint64_t removed;
+    /* Only in AFFECTED_COPIES. */
+    struct slice message_id;
+    struct slice sender;
 };
 extern const struct codec rpc_affected_row_codec;
 
@@ -114,9 +125,12 @@ struct rpc_affected {
 };
 extern const struct codec rpc_affected_codec;
 
-/* The first line of a CSV file of affected people, and the lines of one list. False when memory
- * runs out. */
-#define AFFECTED_CSV_TITLES "list,person,count,first,last,subject or url\r\n"
+bool affected_is_copies(struct slice list);
+
+/* The first line of a CSV file of this list, or of all. */
+const char *affected_csv_titles(struct slice list);
+
+/* The lines of one list. False when memory runs out. */
 bool affected_csv_rows(struct buffer *out, const struct rpc_affected_list *list);
 
 /* ---- report.held, of a search ---- */

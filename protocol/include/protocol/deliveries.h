@@ -60,6 +60,8 @@ struct rpc_delivery {
     uint64_t mid;
     struct codec_list results;  /* rpc_delivery_result */
     struct codec_list findings; /* Texts: record_findings(). */
+    /* As in struct rpc_record. The title of the case stays hidden, because it may quote the subject. */
+    struct slice casebook;
 };
 
 /* A name in the question. */
@@ -89,6 +91,8 @@ struct rpc_person {
     struct slice name;
     /* Only addresses to which mail was sent. */
     bool recipients;
+    /* Look first among those who wrote to this recipient. The name may then be a company's, and give its domain. */
+    struct slice to;
 };
 extern const struct codec rpc_person_codec;
 
@@ -111,7 +115,7 @@ struct rpc_release_ask {
 };
 extern const struct codec rpc_release_ask_codec;
 
-/* A request for a release. It has no free text, because whoever wrote that may know the message. */
+/* A request for a release. Its own note is left out, because whoever wrote that may know the message. */
 struct rpc_release {
     uint64_t alert;
     /* "waiting", "declined", "released", "deleted", "expired", or "unknown" if the message is no longer stored. */
@@ -127,6 +131,8 @@ struct rpc_release {
     uint64_t done_ms;
     /* Empty if only a log has told of it. */
     struct slice done_by;
+    /* What the operator who declined it wrote for the help desk. */
+    struct slice reason;
 };
 extern const struct codec rpc_release_codec;
 

@@ -42,6 +42,9 @@ struct delivery_query {
 MUST_USE struct status delivery_query_read(const struct rpc_delivery_search *search,
                                            struct arena *arena, struct delivery_query *out);
 
+/* What To asks for. Empty if it has several values, or a name without an address. */
+struct slice delivery_query_recipient(const struct delivery_query *query);
+
 /* Writes a text for search_terms_parse() into the empty `out`. */
 void delivery_query_print(const struct delivery_query *query, struct buffer *out);
 

@@ -790,6 +790,8 @@ struct rpc_record {
     /* Of record_results() and record_findings(). */
     struct codec_list results;
     struct codec_list findings;
+    /* `case` on the wire: the case that has contained the message's campaign, or empty. */
+    struct slice casebook;
 };
 extern const struct codec rpc_record_codec;
 

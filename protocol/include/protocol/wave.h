@@ -25,6 +25,7 @@
 #define WAVE_SEARCH_SIZE_MAX 16384
 #define WAVE_LEFT_MAX 4000
 #define WAVE_LEFT_LEVEL 6
+#define WAVE_MARKS_MAX 4000
 
 /* Of one plan. */
 #define WAVE_COPIES_MAX 500
@@ -104,6 +105,9 @@ struct rpc_wave {
     /* Since WAVE_LEFT_LEVEL: the `left` of all its containments, and whether each of them gave one. */
     struct codec_list left;
     bool has_left;
+    /* Since that level too, and only as stored. Sorted texts: see server/search/case_marks.h. */
+    struct codec_list harmful;
+    struct codec_list harmless;
 };
 extern const struct codec rpc_wave_codec;
 
@@ -133,6 +137,9 @@ struct rpc_wave_query {
      * these. Without `has_left`, the caller does not say, and anything in the case may have been left. */
     struct codec_list left;
     bool has_left;
+    /* With `has_left`, texts: the `id` of each ticked group; and whether the ticks are for a release. */
+    struct codec_list groups;
+    bool releases;
 };
 extern const struct codec rpc_wave_query_codec;
 

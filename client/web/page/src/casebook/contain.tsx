@@ -334,7 +334,7 @@ function useContainment({ search, since, until, message, guesses, observables }:
   }, []);
   /* One case, and one batch for the same ticks, however often they are confirmed. */
   const [caseRequest] = useState(randomId);
-  const sentLeft = useRef<string[]>([]);
+  const sentTicks = useRef('');
   const batchRequest = useMemo(randomId, [choice]);
   const items = useMemo(() => (choice ? itemsOf(choice) : []), [choice]);
   const confirm = async (chosen: Choice) => {
@@ -344,14 +344,16 @@ function useContainment({ search, since, until, message, guesses, observables }:
     }
     /* Only a title that the analyst wrote may go to the cloud. */
     const title = filing.title === plan.title ? {} : { title: filing.title };
-    const query = { ...queryUntil(plan.until), left: leftKeys(chosen), has_left: true };
+    const groups = [...chosen.groups].map(one => one.id);
+    const ticks = { left: leftKeys(chosen), has_left: true, groups, releases: chosen.held === 'release' };
+    const query = { ...queryUntil(plan.until), ...ticks };
     const place = filing.isNew ? title : { case: plan.contained?.case };
     /* The ticks may have changed since a first try, and the case must know what is left now. */
-    if (filed && query.left.some(key => !sentLeft.current.includes(key))) {
+    if (filed && JSON.stringify(ticks) !== sentTicks.current) {
       await call('case.contain', { ...query, case: filed.id });
     }
     const made = filed ?? took(await call('case.contain', { ...query, ...place }, { request_id: caseRequest }));
-    sentLeft.current = query.left;
+    sentTicks.current = JSON.stringify(ticks);
     setFiled(made);
     setBatch(items.length > 0 ? await start({ items, case: made.id, reason: filing.reason }, batchRequest) : null);
   };

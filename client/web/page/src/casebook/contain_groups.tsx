@@ -143,7 +143,7 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
             <input
               type="checkbox"
               aria-describedby={id}
-              disabled={located === 0 && !of.ticked}
+              disabled={located === 0 && !of.ticked && !of.delivered}
               checked={isOn}
               indeterminate={isOn && ticked < located}
               onChange={toggle}

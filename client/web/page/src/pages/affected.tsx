@@ -20,6 +20,7 @@ type Name = AffectedList['list'];
 /* Where the rest of a long list comes from: the file of a query, or further answers. */
 interface Source {
   query?: AffectedQuery;
+  saveCopies?: () => Promise<void>;
   readOn?: (list: Name, after: string) => Promise<AffectedList[] | undefined>;
 }
 
@@ -80,6 +81,8 @@ export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: b
   const headline: Name[] = ['received', 'held', 'clicked', listOf('replied') && source.readOn ? 'replied' : 'blocked'];
   const familiar = listOf('familiar');
   const filled = lists.filter(one => one.people > 0);
+  const { query, saveCopies = query && (() => download(affectedFile({ ...query, list: 'copies' }), 'copies.csv')) } =
+    source;
   const limited = of.freshness?.notes?.some(note => note.code === 'search_limited');
   return (
     <>
@@ -106,7 +109,12 @@ export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: b
           <h2>{t('affected_people')}</h2>
           <span class="dim">{clickSummary(lists, hasWeb)}</span>
           <span class="sp" />
-          {source.query && filled.length > 0 && <Export lists={filled} query={source.query} />}
+          {saveCopies && filled.some(one => ['received', 'waiting', 'unknown'].includes(one.list)) && (
+            <Button kind="quiet" onPress={saveCopies}>
+              {t('affected_copies')} (CSV)
+            </Button>
+          )}
+          {query && filled.length > 0 && <Export lists={filled} query={query} />}
         </header>
         <PagedTable lists={filled.filter(one => one !== familiar)} all={of} {...source} />
       </section>

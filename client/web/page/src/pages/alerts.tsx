@@ -47,11 +47,12 @@ const offeredTitle = (name = '') => offered.get(name as 'delivered-phishing');
 
 export function What({ alert }: { alert: Alert }) {
   const { kind, count: n, watch, release, note } = alert;
+  const mayBeHeld = kind === 'mail' && alert.reached && n > 1 && !alert.indicator_search;
   const known = alert.reached || watch === 'outgoing-threats' ? offeredTitle(watch) : undefined;
   const title = known ?? sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : kind);
   const value = kind === 'account' || alert.value === alert.detail ? '' : alert.value;
   const facts = [
-    kind !== 'release' && t(kind === 'web' ? 'n_web_requests' : 'n_messages', { n }),
+    kind !== 'release' && t(kind === 'web' ? 'n_web_requests' : mayBeHeld ? 'n_matching' : 'n_messages', { n }),
     alert.guess && t(kind === 'account' ? 'alert_short_history' : 'alert_possible'),
     value && <Foreign text={value} short />,
     alert.detail && <Foreign text={alert.detail} />,

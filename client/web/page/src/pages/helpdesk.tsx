@@ -19,7 +19,7 @@ import { NoticeLine, Person } from './frame';
 import { Failed } from './freshness';
 import { Addresses, noQuestion, type Question, QuestionForm, searchOf } from './helpdesk_form';
 import { AskButton, RequestState, RequestStep } from './release_request';
-import { sentenceOf, whyOf } from './result_text';
+import { Contained, sentenceOf, whyOf } from './result_text';
 import { PasswordDialog } from './sign_in';
 
 /* The help desk gets no events, so the page asks again while a request waits. It stops when nobody uses it, so that
@@ -35,6 +35,17 @@ function reasonOf({ cause, name, quarantine, reason = '', code }: DeliveryResult
     return why;
   }
   return why ? t('why_named', { why, name: code }) : t('desk_code', { code });
+}
+
+function Reason({ of: { reason } }: { of: Release }) {
+  return reason ? (
+    <>
+      <br />
+      <q>
+        <Foreign text={reason} max={256} />
+      </q>
+    </>
+  ) : null;
 }
 
 function Message({ message, requests, wanted }: { message: MailDelivery; requests: Release[]; wanted: string }) {
@@ -55,6 +66,7 @@ function Message({ message, requests, wanted }: { message: MailDelivery; request
         <Foreign text={message.recipients.join(', ')} />{' '}
         {message.findings.map(one => [<span class="tag">{word('finding', one)}</span>, ' '])}
       </p>
+      <Contained id={message.case} />
       <div class="answer">
         {message.results.map(result => (
           <p>{sentenceOf(result, reasonOf(result), result.recipients.length)}</p>
@@ -62,10 +74,11 @@ function Message({ message, requests, wanted }: { message: MailDelivery; request
         {standing.map(one => (
           <p role="status">
             <RequestState of={one} /> {held.length > 1 && <Foreign text={one.recipient} />} <RequestStep of={one} />
+            <Reason of={one} />
           </p>
         ))}
       </div>
-      <AskButton message={message} recipients={unasked} wanted={wanted} />
+      {!message.case && <AskButton message={message} recipients={unasked} wanted={wanted} />}
       <p class="dim">
         <Foreign
           text={[message.from, message.message_id, message.serial, message.mid && `MID ${message.mid}`]
@@ -90,6 +103,8 @@ function Found({ found, asked, requests, ask, choose }: FoundProps) {
   const { names = [], notes = [], messages } = found;
   const older = { ...asked, before_sequence: found.next ?? 0, before_time: found.next_time ?? null };
   const wanted = asked.to?.trim() ?? '';
+  /* Companies send from other addresses than the one that people know. */
+  const domain = messages.length === 0 && asked.from?.match(/^[^@]+@([^@\s>]+)>?\s*$/)?.[1];
   return (
     <>
       {names.map(({ field, addresses = [], sure }) => {
@@ -115,6 +130,7 @@ function Found({ found, asked, requests, ask, choose }: FoundProps) {
         ))}
       </ul>
       {messages.length === 0 && !notes.some(note => note.incomplete) && <p class="none">{t('desk_none')}</p>}
+      {domain && <Button onPress={() => choose('from', domain)}>{t('desk_domain', { name: plain(domain) })}</Button>}
       {found.more && <Button onPress={() => ask(older)}>{t('desk_older')}</Button>}
     </>
   );
@@ -136,6 +152,7 @@ function Requests({ of }: { of: Release[] }) {
               </td>
               <td>
                 <span class="dim">{t('from')}</span> {one.sender ? <Foreign text={one.sender} /> : t('desk_no_sender')}
+                <Reason of={one} />
               </td>
               <td class="trail">
                 <RequestState of={one} />

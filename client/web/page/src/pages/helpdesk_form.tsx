@@ -95,6 +95,7 @@ interface FormProps {
 export function QuestionForm({ question, asked, change, submit, choose }: FormProps) {
   const dayId = useId();
   const isEmpty = !`${question.from}${question.to}${question.id}`.trim();
+  const to = question.to.match(/[^\s<]+@[^\s>]+/)?.[0];
   const person = (field: 'from' | 'to') => {
     const name = question[field].trim();
     return (
@@ -110,8 +111,8 @@ export function QuestionForm({ question, asked, change, submit, choose }: FormPr
         />
         {/^[^@*]{2,}$/.test(name) && asked?.[field] !== question[field] && (
           <Suggested
-            key={name}
-            person={{ name, recipients: field === 'to' }}
+            key={`${name} ${to}`}
+            person={{ name, recipients: field === 'to', to: field === 'from' ? (to ?? '') : '' }}
             choose={address => choose(field, address)}
           />
         )}

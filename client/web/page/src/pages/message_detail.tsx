@@ -21,7 +21,7 @@ import type { MessageRecord, StoredRecord } from '../wire/types';
 import { storedText } from '../words/stored';
 import { sentenceFor, t, word } from '../words/words';
 import { isWeb, otherRecipients, outcomeOf, recipientsOf, related, senderOf, sizeText } from './message_facts';
-import { actedWord, actionText, Results } from './result_text';
+import { actedWord, actionText, Contained, Results } from './result_text';
 
 /* A recipient that was delayed, and whose end the log does not name, was pending at the time of the delay. */
 const stepOf = (of: MessageRecord, disposition: string, response?: string) =>
@@ -189,6 +189,9 @@ export function Message({ of, onClose }: { of: StoredRecord; onClose: () => void
         <Button kind="quiet" icon="x" label={t('close')} onPress={onClose} />
       </header>
       <div class="body grid">
+        <Contained id={of.case}>
+          <a href={address('cases', of.case)}>{t('contained_see')}</a>
+        </Contained>
         <Results of={of}>{holdsOf(of).length > 0 && <HeldActions of={of} />}</Results>
         <dl class="kv tight">
           {rows.map(([name, value]) => [<dt>{name}</dt>, <dd>{value}</dd>])}

@@ -5,7 +5,7 @@
  */
 import type { ComponentChildren } from 'preact';
 import { FieldValue } from '../casebook/observable';
-import { Foreign } from '../show/foreign';
+import { Foreign, plain } from '../show/foreign';
 import { clock, fullDay, Moment } from '../show/time';
 import type { AffectedRow, WavePerson } from '../wire/types';
 import { t, word } from '../words/words';
@@ -23,7 +23,8 @@ const isWholeLink = (detail = '') => /^https?:/.test(detail) && new Blob([detail
 /* Paper knows no "today". */
 export const dated = (at: string | null | undefined) => (at ? `${fullDay(at)} ${clock(at)}` : '');
 
-type Row = AffectedRow | WavePerson;
+/* A case keeps neither of the two. */
+type Row = WavePerson & Partial<Pick<AffectedRow, 'address' | 'removed'>>;
 
 interface List {
   list: string;
@@ -38,7 +39,12 @@ interface Look {
 
 function Person({ of, list, knowsRecipients, isReport }: Look & { of: Row; list: string }) {
   const web = isWeb(list);
+  const address = web ? of.address : of.person;
+  const { removed = 0 } = of;
+  const isRemoved = !web && removed === of.count;
   const remarks = [
+    web && address && plain(of.person, 320),
+    removed > 0 && !isRemoved && t('affected_some_removed', { n: removed }),
     of.count > 1 && t(web ? 'n_web_requests' : 'n_messages', { n: of.count }),
     web && knowsRecipients && !of.recipient && t('affected_other'),
     of.wrapped && t('affected_wrapped'),
@@ -46,10 +52,10 @@ function Person({ of, list, knowsRecipients, isReport }: Look & { of: Row; list:
   return (
     <tr>
       <td>
-        {web || isReport ? <Foreign text={of.person} max={320} /> : <FieldValue field="recipient" value={of.person} />}
+        {address && !isReport ? <FieldValue field="recipient" value={address} /> : <Foreign text={of.person} max={320} />}
       </td>
       <td>
-        <span class={tags[list] && `tag prose ${tags[list]}`}>{word('affected', list)}</span>
+        <span class={tags[list] && `tag prose ${tags[list]}`}>{word('affected', isRemoved ? 'removed' : list)}</span>
       </td>
       <td class="dim nowrap">{isReport ? dated(of.last) : <Moment at={of.last} />}</td>
       <td class="dim">
@@ -85,8 +91,13 @@ export function PeopleTable<L extends List>({
   const subjects = new Set(
     filled.flatMap(({ list, rows = [] }) => (isPassive(list) ? rows.map(one => one.detail) : [])),
   );
+  /* Whoever received the mail and clicked stands once, among the clicks. */
+  const clickers = new Set(filled.flatMap(({ rows = [] }) => rows.map(one => one.address)));
+  const removals = new Map(filled.find(one => one.list === 'received')?.rows?.map(one => [one.person, one.removed]));
   const rowsOf = ({ list, rows = [] }: L) =>
     rows
+      .filter(row => list !== 'received' || !clickers.has(row.person))
+      .map(row => (row.address ? { ...row, removed: removals.get(row.address) ?? 0 } : row))
       .map(row => (isPassive(list) && subjects.size === 1 ? { ...row, detail: '' } : row))
       .sort((a, b) => Number(!a.recipient) - Number(!b.recipient));
   return filled.length === 0 ? null : (

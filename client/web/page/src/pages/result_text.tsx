@@ -147,6 +147,18 @@ function scanText(verdicts: string[], findings: string[], files: number): string
     .join(' ');
 }
 
+/* The warning about a message that this case has contained. */
+export function Contained({ id, children }: { id: string | undefined; children?: preact.ComponentChildren }) {
+  return id ? (
+    <p class="note bad">
+      <Icon name="warn" />
+      <span>
+        <b>{codedText({ code: 'message_contained', values: [{ name: 'case', text: id }] })}</b> {children}
+      </span>
+    </p>
+  ) : null;
+}
+
 export function Results({ of, children }: { of: StoredRecord; children?: preact.ComponentChildren }) {
   const { record, results = [], findings = [] } = of;
   const scanned = scanText(record.verdicts ?? [], findings, record.attachments?.length ?? 0);
@@ -188,8 +200,15 @@ export function HeldFindings({ findings = [], quarantine }: { findings: string[]
   );
 }
 
-/* The worst that the scanners found. More would leave no room for the subject beside it. */
-export function Findings({ of: { findings = [] } }: { of: StoredRecord }) {
+/* Its case, or the worst that the scanners found. More would leave no room for the subject beside it. */
+export function Findings({ of: { findings = [], case: id } }: { of: StoredRecord }) {
+  if (id) {
+    return (
+      <>
+        <span class="tag bad">{`${t('case')} ${id}`}</span>{' '}
+      </>
+    );
+  }
   const worst = [...threats, 'spam', 'suspect', ...findings].find(one => findings.includes(one));
   return worst ? (
     <>

@@ -216,6 +216,8 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
   const readOn = async (list: string, after: string) =>
     (await read('report.triage', { ...questionOf(first as Triage, choices), list, after })).lists;
   const save = async () => saveFile('triage.csv', await triageLists(questionOf(first as Triage, choices)));
+  const saveCopies = async () =>
+    saveFile('copies.csv', await triageLists({ ...questionOf(first as Triage, choices), list: 'copies' }));
   return (
     <>
       <div class="head">

@@ -21,7 +21,7 @@ type FieldOf<M> = M extends keyof Tables ? keyof Tables[M] : never;
 
 type Unions = OfTables<{
   action_outcome: { state: ActionState };
-  affected_list: { list: 'received' | 'held' | 'waiting' | 'stopped' | 'unknown' | 'replied' | WebList };
+  affected_list: { list: 'received' | 'held' | 'waiting' | 'stopped' | 'unknown' | 'replied' | 'copies' | WebList };
   appliance: { state: 'active' | 'silent' | 'learning'; last_arrival: string };
   case: { cloud: '' | 'waiting' | 'saved' | 'deleted' | 'foreign' | 'failed' };
   case_observable: { messages: number | null };

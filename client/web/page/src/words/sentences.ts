@@ -528,6 +528,7 @@ export const sentences = {
     'muster no longer stores this message. Look for it under Quarantines.',
     'このメッセージは muster に保存されていません。「隔離」ページで検索してください。',
   ],
+  desk_domain: ['Search all senders at {name}', '{name} のすべての送信者を検索'],
   desk_older: ['Older messages', 'さらに古いメッセージ'],
   desk_no_sender: ['no sender', '送信者なし'],
   desk_code: ['the server answered {code}', 'サーバの応答は {code}'],
@@ -1139,6 +1140,7 @@ export const sentences = {
   as_chart: ['Show as chart', 'グラフで表示'],
   begins: ['Data available since {time}.', '{time} から集計しています。'],
   n_messages: ['{n} {n:message|messages}', 'メッセージ {n} 件'],
+  n_matching: ['{n} matching messages, delivered or not', '一致したメッセージ {n} 件（未配信を含む）'],
   on_machine: ['On {name}', '{name}'],
   no_mail_then: ['No mail in this period.', 'この期間にメールはありません。'],
   no_feed: [
@@ -1323,6 +1325,7 @@ export const sentences = {
   ],
 
   /* What happened, and why */
+  contained_see: ['See the case', 'ケースを表示'],
   result_why: ['{what}: {why}.', '{what}。理由: {why}。'],
   result_alone: ['{what}.', '{what}。'],
   result_delivered: ['Delivered to {who}', '{who} に配信されました'],
@@ -1415,6 +1418,9 @@ export const sentences = {
   affected_unknown: ['Outcome not logged', '結果がログにない'],
   affected_clicked: ['Clicked, and reached the site', 'クリックし、サイトに到達'],
   affected_blocked: ['Clicked, and did not get through', 'クリックしたが、到達せず'],
+  affected_copies: ['Who still has it', 'メールが残っている受信者'],
+  affected_removed: ['Removed from the mailbox', 'メールボックスから削除済み'],
+  affected_some_removed: ['{n} removed from the mailbox', '{n} 通はメールボックスから削除済み'],
   affected_replied: ['Replied', '返信済み'],
   affected_familiar: ['Visited a link seen before', '既知のリンクを閲覧'],
   affected_familiar_help: [

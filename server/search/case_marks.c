@@ -1,0 +1,79 @@
+/*
+ * Looking a page of messages up in the waves of the cases.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "case_marks.h"
+
+#include <openssl/sha.h>
+#include <stdlib.h>
+
+#include "base/array.h"
+#include "base/hex.h"
+#include "base/number.h"
+#include "node/view_text.h"
+
+/* Bytes of a digest in a key. */
+#define KEY_SIZE 7
+/* A log that is read in a wrong zone can date a message after its case. */
+#define CLOCK_SLACK_MS UINT64_C(86400000)
+
+struct slice case_marks_key(struct arena *arena, struct slice serial, uint64_t mid,
+                            struct slice sender)
+{
+    const struct slice name = view_text(arena, "%llu %.*s %.*s", (unsigned long long)mid,
+                                        SLICE_ARG(serial), SLICE_ARG(sender));
+    uint8_t digest[SHA256_DIGEST_LENGTH];
+    char key[2 * KEY_SIZE + 1] = "";
+    if (SHA256(name.data, name.size, digest) != NULL) {
+        hex_encode((struct slice){digest, KEY_SIZE}, key);
+    }
+    return arena_copy(arena, slice_of(key));
+}
+
+static bool has_key(struct codec_list keys, struct slice key)
+{
+    return key.size > 0 && keys.count > 0 &&
+           bsearch(&key, keys.items, keys.count, sizeof key, slices_order) != NULL;
+}
+
+static void mark_rows(struct arena *arena, uint64_t id, const struct rpc_wave *wave,
+                      const struct slice *keys, struct codec_list rows)
+{
+    struct rpc_record *all = rows.items;
+    for (size_t i = 0; i < rows.count; i++) {
+        if (has_key(wave->harmful, keys[i])) {
+            all[i].casebook = view_text(arena, "%llu", (unsigned long long)id);
+        } else if (has_key(wave->harmless, keys[i])) {
+            all[i].casebook = (struct slice){0};
+        }
+    }
+}
+
+struct status case_marks_set(struct store *store, struct arena *arena, struct codec_list rows)
+{
+    struct slice *keys = arena_alloc(arena, rows.count, sizeof *keys);
+    uint64_t since_ms = UINT64_MAX;
+    for (size_t i = 0; i < rows.count; i++) {
+        const struct message_record *record = &((const struct rpc_record *)rows.items)[i].record;
+        if (record->mid != 0) {
+            keys[i] = case_marks_key(arena, record->serial, record->mid, record->sender);
+            since_ms = number_min(since_ms, number_minus(record->start_ms, CLOCK_SLACK_MS));
+        }
+    }
+    struct status status = OK;
+    uint64_t id = 0;
+    for (bool has_more = since_ms != UINT64_MAX; has_more;) {
+        struct arena scratch = {0};
+        struct slice stored;
+        struct rpc_wave wave;
+        status = store_case_wave_next(store, &scratch, since_ms, &id, &stored);
+        has_more = !failed(status) && id != 0;
+        if (has_more &&
+            !failed(codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &scratch, &wave))) {
+            mark_rows(arena, id, &wave, keys, rows);
+        }
+        arena_release(&scratch);
+    }
+    return status;
+}

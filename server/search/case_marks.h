@@ -1,0 +1,24 @@
+/*
+ * Which case has contained a message. From any thread.
+ *
+ * A containment stores a key for each message of the groups that were ticked: in the wave's `harmless` if they were
+ * released, and otherwise in `harmful`. The newest case that has a message's key decides. Records are not changed, so
+ * the mark also holds for archived mail, and ends when its case is deleted.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_CASE_MARKS_H
+#define SERVER_CASE_MARKS_H
+
+#include "protocol/wave.h"
+#include "store/store.h"
+
+/* The sender is part of the key, because a gateway may use a MID again. */
+struct slice case_marks_key(struct arena *arena, struct slice serial, uint64_t mid,
+                            struct slice sender);
+
+/* Set `casebook` in a list of struct rpc_record. */
+MUST_USE struct status case_marks_set(struct store *store, struct arena *arena,
+                                      struct codec_list rows);
+
+#endif
