@@ -67,7 +67,8 @@ struct rpc_alert {
     struct slice search;
     uint64_t since_ms;
     uint64_t until_ms;
-    /* For requests of an indicator: a search that also finds the mail that led there, at any time. */
+    /* For requests of an indicator: a search that also finds the mail that led there, at any time. For a watch of
+     * delivered mail: one that also finds the held copies, and names its own period. */
     struct slice indicator_search;
     uint64_t done_ms;
     struct slice done_by;

@@ -263,6 +263,7 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
             of={triage}
             hasWeb={!triage.guesses?.some(one => one.code === 'no_web')}
             readOn={readOn}
+            saveCopies={saveCopies}
           />
           <Wave of={triage} />
         </>
