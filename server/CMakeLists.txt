@@ -185,6 +185,7 @@ add_room(server
         upkeep/rekeyer.c
         upkeep/upkeep.c
         search/case_marks.c
+        search/mail_rows.c
         search/message_copies.c
         search/message_finder.c
         search/reads.c

@@ -42,6 +42,9 @@ static const struct codec_field result_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_delivery_result, 9, action, CODEC_MESSAGE, 0, &action_codec),
     CODEC_OPTIONAL(struct rpc_delivery_result, 10, central, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_delivery_result, 11, reason, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_delivery_result, 12, state, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_delivery_result, 13, aliases, CODEC_TEXTS, MESSAGE_ALIASES_MAX),
+    CODEC_OPTIONAL(struct rpc_delivery_result, 14, disarmed, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
 };
 static const struct codec result_codec =
     CODEC(struct rpc_delivery_result, "delivery_result", result_fields);

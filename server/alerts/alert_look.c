@@ -13,7 +13,7 @@
 #include "merge/message_inherit.h"
 #include "merge/message_story.h"
 #include "protocol/alert_messages.h"
-#include "protocol/record_action.h"
+#include "protocol/delivery.h"
 #include "protocol/record_outcome.h"
 #include "reports/malware.h"
 #include "watch_set.h"
@@ -60,35 +60,25 @@ static bool is_web(const struct message_record *message)
     return slice_equal(message->direction, slice_of(RECORD_DIRECTION_WEB));
 }
 
-/* A message that ended with an unknown result may have arrived. One that muster has released is scanned again first,
- * and its log will tell. */
-static bool may_have_arrived(const struct message_record *message,
-                             const struct message_outcome *outcome)
+/* A message that ended with an unknown result may have arrived. A scanner's log alone does not know of any end. */
+static bool may_have_arrived(const struct delivery *delivery)
 {
-    return message_disposition_is(outcome->disposition, MESSAGE_DELIVERED) ||
-           message_disposition_is(outcome->disposition, MESSAGE_PARTIAL) ||
-           (message_disposition_is(outcome->disposition, MESSAGE_FINISHED) &&
-            !message_outcome_repeats_action(message, outcome));
+    return delivery_has_arrived(delivery) ||
+           (delivery->state == DELIVERY_UNKNOWN && !delivery->record->supplement &&
+            !is_web(delivery->record));
 }
 
-/* To how many recipients it went; 1 if it went to all, or if a web request got through. */
+/* To how many recipients it went; 1 if a web request got through. */
 static size_t count_reached(const struct message_record *message)
 {
-    if (is_web(message)) {
-        return record_answers(message, RECORD_KEY_DISPOSITION, slice_of("allowed"));
-    }
-    const struct message_outcome *outcomes = message->outcomes.items;
+    struct arena arena = {0};
+    const union delivery_list deliveries = record_deliveries(message, 0, &arena);
     size_t count = 0;
-    for (size_t i = 0; i < message->outcomes.count; i++) {
-        count += may_have_arrived(message, &outcomes[i]);
+    for (size_t i = 0; i < deliveries.count; i++) {
+        count += may_have_arrived(&deliveries.items[i]);
     }
-    const struct message_outcome whole = {.disposition = message->disposition,
-                                          .response = message->response,
-                                          .at_ms = message->last_ms};
-    /* A scanner's log does not know what became of the message. */
-    const bool reached_all =
-        message->outcomes.count == 0 && !message->supplement && may_have_arrived(message, &whole);
-    return reached_all ? 1 : count;
+    arena_release(&arena);
+    return count;
 }
 
 static void add_person(struct alert_finding *finding, struct slice person)
@@ -101,9 +91,9 @@ static void add_person(struct alert_finding *finding, struct slice person)
     }
 }
 
-static void add_people(struct alert_finding *finding, const struct message_record *message)
+static void add_people(struct alert_finding *finding, const struct message_record *message,
+                       struct arena *arena)
 {
-    const struct message_outcome *outcomes = message->outcomes.items;
     finding->has_reached = count_reached(message) > 0;
     if (is_web(message)) {
         const struct slice user = alert_user_name(message->request.user);
@@ -111,15 +101,16 @@ static void add_people(struct alert_finding *finding, const struct message_recor
         return;
     }
     finding->has_more_people = message->recipient_count > message->recipients.count;
-    if (!finding->has_reached || message->outcomes.count == 0) {
+    if (!finding->has_reached) {
         for (size_t i = 0; i < message->recipients.count; i++) {
             add_person(finding, ((const struct slice *)message->recipients.items)[i]);
         }
         return;
     }
-    for (size_t i = 0; i < message->outcomes.count; i++) {
-        if (may_have_arrived(message, &outcomes[i])) {
-            add_person(finding, outcomes[i].recipient);
+    const union delivery_list deliveries = record_deliveries(message, 0, arena);
+    for (size_t i = 0; i < deliveries.count; i++) {
+        if (may_have_arrived(&deliveries.items[i])) {
+            add_person(finding, deliveries.items[i].outcome.recipient);
         }
     }
 }
@@ -192,7 +183,7 @@ static struct status add_message(struct looker *looker, struct alert_finding fin
     finding.count = !was_found || !has_counted(looker, &finding, change->before_sequence);
     finding.sequence = change->view->sequence;
     finding.people.items = people;
-    add_people(&finding, change->after);
+    add_people(&finding, change->after, change->scratch);
     return add_finding(looker->look, &finding);
 }
 
@@ -452,8 +443,10 @@ static struct status read_held(struct store *store, struct change *change, uint6
 static struct status read_held_original(struct store *store, struct change *change)
 {
     struct status status = OK;
-    const bool is_delivered = change->after != NULL && count_reached(change->after) > 0;
-    uint64_t mid = is_delivered ? message_original(change->after) : 0;
+    uint64_t mid = change->after != NULL ? message_original(change->after) : 0;
+    if (mid == 0 || count_reached(change->after) == 0) {
+        return OK;
+    }
     for (int i = 0; i < REWRITES_MAX && mid != 0 && change->before == NULL && !failed(status);
          i++) {
         status = read_held(store, change, &mid);

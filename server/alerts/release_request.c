@@ -6,10 +6,9 @@
 #include "release_request.h"
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "merge/message_story.h"
 #include "node/daemon.h"
-#include "protocol/record_action.h"
-#include "protocol/record_outcome.h"
 
 /* The rest after a turn grows with the messages that it has read. */
 #define PAUSE_MS 500U
@@ -19,26 +18,15 @@
 #define RECHECK_MS 10000U
 #define ARCHIVE_MS 3000U
 
-static bool has_recipient(const struct record_result *result, struct slice recipient)
+const struct delivery *release_request_find(const struct message_record *record,
+                                            struct slice recipient, struct arena *arena)
 {
-    const struct slice *all = result->recipients.items;
-    for (size_t i = 0; i < result->recipients.count; i++) {
-        if (slice_compare_caseless(all[i], recipient) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-const struct record_result *release_request_find_result(struct codec_list results,
-                                                        struct slice recipient)
-{
-    const struct record_result *all = results.items;
-    const struct record_result *found = NULL;
-    for (size_t i = 0; i < results.count; i++) {
-        if (has_recipient(&all[i], recipient) &&
-            (found == NULL || message_disposition_is(all[i].disposition, MESSAGE_QUARANTINED))) {
-            found = &all[i];
+    const union delivery_list all = record_deliveries(record, clock_now_ms(), arena);
+    const struct delivery *found = NULL;
+    for (size_t i = 0; recipient.size > 0 && i < all.count; i++) {
+        if (slice_equal_caseless(all.items[i].outcome.recipient, recipient) &&
+            (found == NULL || delivery_may_be_held(&all.items[i]))) {
+            found = &all.items[i];
         }
     }
     return found;
@@ -82,36 +70,35 @@ struct rpc_release release_request_describe(const struct alert_view *alert)
 
 /* ---- On the worker thread ---- */
 
-static enum release_outcome outcome_of(const struct record_result *result)
+static enum release_outcome outcome_of(const struct delivery *delivery)
 {
-    if (result == NULL || message_disposition_is(result->disposition, MESSAGE_QUARANTINED)) {
+    if (delivery == NULL || delivery_may_be_held(delivery)) {
         return RELEASE_HELD;
     }
-    if (!message_disposition_is(result->disposition, MESSAGE_DROPPED) ||
-        slice_equal(result->action.action, slice_of(MESSAGE_RELEASED))) {
-        return RELEASE_RELEASED;
+    if (delivery->state == DELIVERY_EXPIRED) {
+        return RELEASE_EXPIRED;
     }
-    return slice_equal(result->cause, slice_of("expired")) ? RELEASE_EXPIRED : RELEASE_DELETED;
+    const bool is_lost =
+        delivery->state == DELIVERY_STOPPED && delivery->release == DELIVERY_RELEASE_NONE;
+    return delivery->state == DELIVERY_DELETED || is_lost ? RELEASE_DELETED : RELEASE_RELEASED;
 }
 
-static const struct record_result *
-find_in_stories(struct codec_list stories, const struct alert_view *alert, struct arena *arena)
+static const struct delivery *find_in_stories(struct codec_list stories,
+                                              const struct alert_view *alert, struct arena *arena)
 {
     for (size_t i = 0; i < stories.count; i++) {
         const struct message_record *message =
             &((const struct message_story *)stories.items)[i].whole;
         if (message->start_ms <= alert->finding.first_ms &&
             alert->finding.first_ms <= message->last_ms) {
-            struct codec_list results;
-            record_results(message, arena, &results);
-            return release_request_find_result(results, alert->release.recipient);
+            return release_request_find(message, alert->release.recipient, arena);
         }
     }
     return NULL;
 }
 
 static struct status read_result(struct release_settler *settler, const struct alert_view *alert,
-                                 struct arena *arena, const struct record_result **out)
+                                 struct arena *arena, const struct delivery **out)
 {
     struct store *store = settler->chore.daemon->store;
     const struct message_record message = {.mid = alert->release.mid};
@@ -148,11 +135,13 @@ static struct status find_outcome(struct chore *chore)
             continue;
         }
         struct arena scratch = {0};
-        const struct record_result *result = NULL;
+        const struct delivery *result = NULL;
         settler->unsettled_count++;
         status = read_result(settler, alert, &scratch, &result);
         if (outcome_of(result) != RELEASE_HELD) {
-            const struct slice by = slice_cut(result->action.by, RPC_ACTOR_SIZE_MAX);
+            const struct slice by = result->action != NULL
+                                        ? slice_cut(result->action->by, RPC_ACTOR_SIZE_MAX)
+                                        : slice_of("");
             settler->settle = (struct release_settle){alert->number, outcome_of(result),
                                                       arena_copy(&chore->arena, by)};
         } else if (result == NULL && alert->done_ms == 0 && !failed(settler->reach.status)) {

@@ -17,12 +17,12 @@
 #include "archive/archive_reach.h"
 #include "node/chore.h"
 #include "protocol/deliveries.h"
-#include "protocol/record_result.h"
+#include "protocol/delivery.h"
 #include "store/alerts.h"
 
-/* In a list of struct record_result: the one of this recipient, a hold before any other. NULL if there is none. */
-const struct record_result *release_request_find_result(struct codec_list results,
-                                                        struct slice recipient);
+/* The delivery to this final address, a hold before any other. NULL if there is none. */
+const struct delivery *release_request_find(const struct message_record *record,
+                                            struct slice recipient, struct arena *arena);
 
 /* Of an ALERT_RELEASE, whose texts are borrowed. */
 struct rpc_release release_request_describe(const struct alert_view *alert);

@@ -15,7 +15,6 @@
 #include "merge/message_inherit.h"
 #include "protocol/header_address.h"
 #include "protocol/record_action.h"
-#include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "reports/affected_people.h"
 #include "reports/malware.h"
@@ -220,52 +219,53 @@ static void read_files(struct walk *walk, const struct message_record *record,
     wave_set_sort(&out->files);
 }
 
-/* A result that has a cause leaves the response out. */
-static struct slice logged_response(const struct message_record *record,
-                                    const struct record_result *result)
+/* Those who share a quarantine and the gateway's line about it share a hold. `room` is how many may do so. */
+static void add_hold(struct walk *walk, struct buffer *holds, struct delivery_hold hold,
+                     const struct delivery *delivery, size_t room)
 {
-    const struct message_outcome *outcomes = record->outcomes.items;
-    const struct slice *recipients = result->recipients.items;
-    for (size_t i = 0; result->recipients.count > 0 && i < record->outcomes.count; i++) {
-        if (slice_equal(outcomes[i].recipient, recipients[0]) && outcomes[i].response.size > 0) {
-            return outcomes[i].response;
-        }
+    struct record_result one = {.quarantine = slice_cut(hold.quarantine, RPC_NAME_SIZE_MAX),
+                                .response = slice_cut(hold.text, RPC_NAME_SIZE_MAX)};
+    struct record_result *all = (struct record_result *)(void *)holds->data;
+    const size_t count = holds->size / sizeof one;
+    size_t at = 0;
+    while (at < count && !(slice_equal(all[at].quarantine, one.quarantine) &&
+                           slice_equal(all[at].response, one.response))) {
+        at++;
     }
-    return record->response;
+    if (at == count) {
+        one.quarantine = keep(walk, one.quarantine, SIZE_MAX);
+        one.response = keep(walk, one.response, SIZE_MAX);
+        one.recipients.items = arena_alloc(&walk->report->arena, room, sizeof(struct slice));
+        buffer_append(holds, &one, sizeof one);
+        all = (struct record_result *)(void *)holds->data;
+    }
+    struct codec_list *names = &all[at].recipients;
+    if (delivery->outcome.recipient.size > 0 && names->count < room) {
+        ((struct slice *)names->items)[names->count++] =
+            keep(walk, delivery->outcome.recipient, WAVE_TEXT_SIZE_MAX);
+    }
 }
 
-static struct codec_list holds_of(struct walk *walk, const struct message_record *record,
+static struct codec_list holds_of(struct walk *walk, union delivery_list deliveries,
                                   bool *is_delivered)
 {
-    struct arena arena = {0};
-    struct codec_list results = {0};
-    record_results(record, &arena, &results);
-    const struct record_result *all = results.items;
-    struct record_result *holds = arena_alloc(
-        &walk->report->arena, results.count + record->quarantine_events.count, sizeof *holds);
-    size_t count = 0;
-    for (size_t i = 0; i < results.count; i++) {
-        *is_delivered |= slice_equal(all[i].disposition, slice_of("delivered"));
-        if (slice_equal(all[i].disposition, slice_of("quarantined"))) {
-            holds[count++] = (struct record_result){
-                .quarantine = keep(walk, all[i].quarantine, RPC_NAME_SIZE_MAX),
-                .response = keep(walk, logged_response(record, &all[i]), RPC_NAME_SIZE_MAX),
-                .recipients = keep_addresses(walk, all[i].recipients, MESSAGE_RECIPIENTS_MAX)};
+    struct buffer holds = {0};
+    for (size_t i = 0; i < deliveries.count; i++) {
+        struct delivery_hold own[DELIVERY_HOLDS_MAX];
+        const size_t count = delivery_holds(&deliveries.items[i], own);
+        *is_delivered |= delivery_has_arrived(&deliveries.items[i]);
+        for (size_t k = 0; k < count; k++) {
+            add_hold(walk, &holds, own[k], &deliveries.items[i],
+                     number_min(deliveries.count, MESSAGE_RECIPIENTS_MAX));
         }
     }
-    /* A result names only the last of the quarantines that hold the message. */
-    const struct quarantine_event *events = record->quarantine_events.items;
-    for (size_t i = 0; count > 0 && i < record->quarantine_events.count; i++) {
-        const struct slice name = message_quarantine_name(events[i].text);
-        if (name.size > 0 && message_event_holds(record, i)) {
-            holds[count++] =
-                (struct record_result){.quarantine = keep(walk, name, RPC_NAME_SIZE_MAX),
-                                       .response = keep(walk, events[i].text, RPC_NAME_SIZE_MAX),
-                                       .recipients = holds[0].recipients};
-        }
+    struct codec_list kept = {.count = holds.size / sizeof(struct record_result)};
+    if (kept.count > 0) {
+        kept.items = arena_alloc(&walk->report->arena, kept.count, sizeof(struct record_result));
+        memcpy(kept.items, holds.data, holds.size);
     }
-    arena_release(&arena);
-    return (struct codec_list){holds, count};
+    buffer_release(&holds);
+    return kept;
 }
 
 static uint64_t count_quarantines(struct codec_list holds)
@@ -284,13 +284,14 @@ static uint64_t count_quarantines(struct codec_list holds)
     return count > 0 ? count : holds.count > 0;
 }
 
-static void add_member(struct walk *walk, const struct message_story *story)
+static void add_member(struct walk *walk, const struct message_story *story,
+                       union delivery_list deliveries)
 {
     const struct message_record *record = &story->whole;
     const struct slice serial = keep(walk, record->serial, RECORD_SERIAL_SIZE_MAX);
     const struct slice subject = keep(walk, record->subject, MESSAGE_SUBJECT_SIZE_MAX);
     bool is_delivered = false;
-    const struct codec_list holds = holds_of(walk, record, &is_delivered);
+    const struct codec_list holds = holds_of(walk, deliveries, &is_delivered);
     struct wave_member member = {
         .message = {.appliance = serial,
                     .serial = serial,
@@ -341,25 +342,13 @@ static bool belongs(const struct search_terms *terms, const struct message_recor
     return true;
 }
 
-/* Add the message to the wave, unless its copies stand for it; and those to the family. */
-static struct status add_with_copies(struct walk *walk, const struct message_story *story,
-                                     struct message_family *family)
+/* Add a member of the family to the wave, unless its copies stand for it. */
+static void add_relative(struct walk *walk, const struct message_family *family, size_t index)
 {
-    const struct message_relation *relations = story->whole.relations.items;
-    struct status status = OK;
+    const struct message_story *story = family->members[index];
     bool has_copy = false;
-    for (size_t i = 0; i < story->whole.relations.count && !failed(status); i++) {
-        const struct message_story *copy = NULL;
-        if (message_relation_is_to_copy(&relations[i])) {
-            status = message_copies_find(walk->finder.store, walk->finder.reach, story,
-                                         relations[i].mid, &family->arena, &copy);
-        }
-        has_copy |= copy != NULL;
-        if (copy != NULL && family->count == MESSAGE_FAMILY_MAX) {
-            walk->is_complete = false;
-        } else if (copy != NULL && belongs(&walk->plan->terms, &copy->whole)) {
-            family->members[family->count++] = copy;
-        }
+    for (size_t i = index + 1; i < family->count; i++) {
+        has_copy |= family->origins[i] == index;
     }
     malware_names_add(&walk->malware, walk->report, &story->whole);
     if (walk->is_told) {
@@ -367,16 +356,13 @@ static struct status add_with_copies(struct walk *walk, const struct message_sto
     }
     const bool is_read = walk->wave != NULL && wave_member_find(walk->wave, &story->whole) != NULL;
     if (!is_read && (!has_copy || !record_is_replaced(&story->whole))) {
-        add_member(walk, story);
+        add_member(walk, story, family->deliveries[index]);
     }
-    return status;
 }
 
 static struct status visit_message(void *context, const struct message_story *story)
 {
     struct walk *walk = context;
-    struct message_family family = {.members = {story}, .count = 1};
-    struct status status = OK;
     if (record_form_of(&story->whole)->kind != RECORD_MESSAGE || story->whole.mid == 0) {
         return OK;
     }
@@ -385,8 +371,20 @@ static struct status visit_message(void *context, const struct message_story *st
         return OK;
     }
     walk->is_indirect = wave_match_is_indirect(&walk->plan->terms, &story->whole);
+    struct message_family family;
+    const struct status status =
+        message_copies_follow(walk->finder.store, walk->finder.reach, story, &family);
+    bool is_taken[MESSAGE_FAMILY_MAX] = {0};
+    walk->is_complete &= !family.is_cut;
     for (size_t i = 0; i < family.count && !failed(status); i++) {
-        status = add_with_copies(walk, family.members[i], &family);
+        const struct message_record *copy = &family.members[i]->whole;
+        /* A plan acts at the next gateway only if the search finds the mail there, too. */
+        is_taken[i] = i == 0 || (is_taken[family.origins[i]] &&
+                                 slice_equal(copy->serial, story->whole.serial) &&
+                                 belongs(&walk->plan->terms, copy));
+        if (is_taken[i]) {
+            add_relative(walk, &family, i);
+        }
     }
     arena_release(&family.arena);
     return status;
@@ -606,26 +604,15 @@ void wave_read_nearby(struct report *report, struct codec_list searches, struct 
 
 /* ---- Released mail ---- */
 
-/* A gateway gives its reason as in `released from quarantine "Policy" (manual)`, and then sums up without one. */
-static bool may_be_manual(struct slice text)
-{
-    return !slice_begins(text, MESSAGE_RELEASE "all ") &&
-           (slice_has(text, "(manual)") || !slice_has(text, "\" ("));
-}
-
 bool wave_record_is_released(const struct message_record *record)
 {
+    struct arena arena = {0};
+    const union delivery_list deliveries = record_deliveries(record, 0, &arena);
     bool found = false;
-    for (size_t i = 0; i < record->actions.count; i++) {
-        found |= slice_is(record->actions.items[i].action, MESSAGE_RELEASED);
+    for (size_t i = 0; i < deliveries.count; i++) {
+        found |= deliveries.items[i].release == DELIVERY_RELEASE_BY_PERSON;
     }
-    for (size_t i = 0; i < record->quarantine_events.count; i++) {
-        const struct quarantine_event *event = &record->quarantine_events.items[i];
-        found |= slice_is(event->action, MESSAGE_RELEASED) && may_be_manual(event->text);
-    }
-    for (size_t i = 0; i < record->relations.count; i++) {
-        found |= slice_begins(record->relations.items[i].reason, MESSAGE_RELEASE);
-    }
+    arena_release(&arena);
     return found;
 }
 
@@ -633,7 +620,7 @@ static struct status visit_released(void *context, const struct message_story *s
 {
     struct walk *walk = context;
     if (wave_record_is_released(&story->whole)) {
-        add_member(walk, story);
+        add_member(walk, story, (union delivery_list){0});
     }
     walk->finder.is_full |= walk->members.size >= WAVE_MEMBERS_MAX * sizeof(struct wave_member);
     return OK;

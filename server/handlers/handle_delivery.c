@@ -14,6 +14,7 @@
 #include "case_view.h"
 #include "catalogue/helpdesk.h"
 #include "catalogue/imports.h"
+#include "catalogue/message_actions.h"
 #include "catalogue/notes.h"
 #include "catalogue/records.h"
 #include "catalogue/search_notes.h"
@@ -23,7 +24,6 @@
 #include "protocol/deliveries.h"
 #include "protocol/delivery_query.h"
 #include "protocol/note_list.h"
-#include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "protocol/rpc_frame.h"
 #include "protocol/search_terms.h"
@@ -89,6 +89,11 @@ static struct slice code_of(struct slice response)
     return (struct slice){0};
 }
 
+static bool has_state(const struct record_result *result, enum delivery_state state)
+{
+    return slice_is(result->state, delivery_state_name(state));
+}
+
 static struct rpc_delivery_result result_of(const struct record_result *result)
 {
     const bool is_named =
@@ -105,12 +110,19 @@ static struct rpc_delivery_result result_of(const struct record_result *result)
         .action = result->action,
         .central = result->central,
         .reason = result->reason,
+        /* The copy is not stored, or a filter has sent it to somebody else. */
+        .state = has_state(result, DELIVERY_CONTINUED)
+                     ? slice_of(delivery_state_name(DELIVERY_UNKNOWN))
+                     : result->state,
+        .aliases = result->aliases,
+        .disarmed = result->disarmed,
     };
 }
 
 static bool is_same(const struct rpc_delivery_result *one, const struct rpc_delivery_result *other)
 {
     return slice_equal(one->disposition, other->disposition) &&
+           slice_equal(one->state, other->state) &&
            slice_equal(one->quarantine, other->quarantine) &&
            slice_equal(one->cause, other->cause) && slice_equal(one->name, other->name) &&
            slice_equal(one->code, other->code) && slice_equal(one->reason, other->reason) &&
@@ -170,6 +182,20 @@ static void copy_message(const struct rpc_record *row, struct arena *arena,
     copy_results(row->results, arena, &out->results);
 }
 
+/* Programs of earlier releases read only the disposition, which then says too much. */
+static void note_unsure_holds(struct codec_list results, struct arena *arena,
+                              struct codec_list *notes)
+{
+    for (size_t i = 0; i < results.count; i++) {
+        const struct record_result *result = (const struct record_result *)results.items + i;
+        if (has_state(result, DELIVERY_MAYBE_EXPIRED)) {
+            note_list_add(notes, arena, CODED_HOLDS_MAYBE_EXPIRED(DELIVERY_HOLD_DAYS));
+        } else if (has_state(result, DELIVERY_MAYBE_HELD)) {
+            note_list_add(notes, arena, CODED_HOLDS_UNSURE());
+        }
+    }
+}
+
 static struct status reply(struct call *call, const void *result)
 {
     struct inquiry *inquiry = call->state;
@@ -192,6 +218,7 @@ static struct status reply(struct call *call, const void *result)
     for (size_t i = 0; i < found->records.count; i++) {
         if (record_form_of(&rows[i].record)->direction == NULL) {
             copy_message(&rows[i], &call->arena, &shown[view.messages.count++]);
+            note_unsure_holds(rows[i].results, &call->arena, &view.notes);
         }
     }
     /* Other notes may tell of links, files or Reply-To. */
@@ -508,12 +535,16 @@ static struct status take_held(struct call *call, const void *result)
     const struct rpc_records *found = result;
     const struct rpc_record *rows = found->records.items;
     for (size_t i = 0; i < found->records.count; i++) {
-        const struct record_result *own =
-            release_request_find_result(rows[i].results, in->recipient);
-        if (own != NULL && message_disposition_is(own->disposition, MESSAGE_QUARANTINED) &&
-            (in->at_ms == 0 || in->at_ms == rows[i].record.start_ms)) {
-            return propose_request(call, &rows[i].record, own->quarantine);
+        const struct delivery *own =
+            release_request_find(&rows[i].record, in->recipient, &call->arena);
+        if (own == NULL || !delivery_may_be_held(own) ||
+            (in->at_ms != 0 && in->at_ms != rows[i].record.start_ms)) {
+            continue;
         }
+        if (own->state == DELIVERY_MAYBE_EXPIRED) {
+            return fail_as(STATUS_REFUSED, CODED_RELEASE_TOO_OLD(DELIVERY_HOLD_DAYS));
+        }
+        return propose_request(call, &rows[i].record, own->quarantine);
     }
     if (found->freshness.missing.until_ms != 0) {
         return fail_as(STATUS_BUSY, CODED_DELIVERIES_MISSING());

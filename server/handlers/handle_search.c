@@ -7,6 +7,7 @@
 #include "handlers.h"
 #include "reports/search_gaps.h"
 #include "reports/search_notes.h"
+#include "search/mail_rows.h"
 #include "search/message_finder.h"
 #include "search/record_page.h"
 
@@ -37,12 +38,15 @@ struct search {
     /* The finder as it begins. */
     struct message_finder start;
     struct paging paging;
+    /* Only for the help desk. */
+    struct mail_rows mails;
 };
 
 static struct status add_message(void *context, const struct message_story *story)
 {
     struct search *search = context;
-    struct status status = record_page_add(&search->page, story);
+    struct status status = search->mails.page != NULL ? mail_rows_add(&search->mails, story)
+                                                      : record_page_add(&search->page, story);
     search->finder.is_full = search->page.view.more;
     return status;
 }
@@ -170,6 +174,9 @@ static struct status find_messages(struct record_page *page)
     struct record_position *position = &search->finder.position;
     struct status status = OK;
     search->finder = search->start;
+    if (search->paging.ends_at_match && page->limit <= RPC_DELIVERIES_MAX) {
+        search->mails = (struct mail_rows){.page = page, .plan = &search->plan, .start = *position};
+    }
     if (!search->finder.each_revision && position->sequence != 0 && position->time_ms == 0) {
         status = complete_position(page, position);
     }

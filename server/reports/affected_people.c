@@ -11,14 +11,12 @@
 #include "affected_tally.h"
 #include "base/clock.h"
 #include "base/number.h"
+#include "catalogue/message_actions.h"
 #include "catalogue/notes.h"
 #include "link_history.h"
-#include "merge/message_inherit.h"
 #include "protocol/header_address.h"
 #include "protocol/link.h"
 #include "protocol/note_list.h"
-#include "protocol/record_action.h"
-#include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "protocol/sender_tag.h"
 #include "search/message_copies.h"
@@ -63,6 +61,7 @@ struct gathering {
     /* In the first walk: web requests that the search finds are clicks. */
     bool takes_requests;
     bool takes_copies;
+    bool has_aged_holds;
     bool is_complete;
 };
 
@@ -75,13 +74,6 @@ static uint64_t start_of_wave(const struct gathering *gathering)
 static bool is_web(const struct message_record *record)
 {
     return record_form_of(record)->kind == RECORD_WEB;
-}
-
-static enum message_disposition disposition_of(struct slice name)
-{
-    enum message_disposition disposition = MESSAGE_FINISHED;
-    (void)message_disposition_parse(name, &disposition);
-    return disposition;
 }
 
 /* ---- Familiar links ---- */
@@ -270,7 +262,7 @@ static struct status add_request(struct gathering *gathering, const struct messa
         url = record->request.url;
     }
     const struct slice host = record_url_host(url);
-    const bool is_allowed = disposition_of(record->disposition) == MESSAGE_DELIVERED;
+    const bool is_allowed = record_answers(record, RECORD_KEY_DISPOSITION, slice_of("allowed"));
     if (is_allowed && is_decrypted_tunnel(record)) {
         return OK;
     }
@@ -403,90 +395,74 @@ static void add_member(struct gathering *gathering, const struct message_record 
                                 !gathering->wave->on_member(gathering->wave->context, record);
 }
 
-static enum affected_list list_of(enum message_disposition disposition)
+static enum affected_list list_of(enum delivery_state state)
 {
-    switch (disposition) {
-    case MESSAGE_DELIVERED: return AFFECTED_RECEIVED;
-    case MESSAGE_QUARANTINED: return AFFECTED_HELD;
-    case MESSAGE_PENDING: return AFFECTED_WAITING;
-    case MESSAGE_DROPPED:
-    case MESSAGE_BOUNCED:
-    case MESSAGE_REJECTED:
-    case MESSAGE_ABORTED: return AFFECTED_STOPPED;
-    case MESSAGE_PARTIAL:
-    case MESSAGE_SPLIT:
-    case MESSAGE_FINISHED:
-    case MESSAGE_DISPOSITION_COUNT: break;
+    switch (state) {
+    case DELIVERY_DELIVERED:
+    case DELIVERY_REMOVED: return AFFECTED_RECEIVED;
+    case DELIVERY_HELD:
+    case DELIVERY_MAYBE_EXPIRED: return AFFECTED_HELD;
+    case DELIVERY_WAITING:
+    case DELIVERY_RELEASED: return AFFECTED_WAITING;
+    case DELIVERY_STOPPED:
+    case DELIVERY_DELETED:
+    case DELIVERY_EXPIRED: return AFFECTED_STOPPED;
+    case DELIVERY_MAYBE_HELD:
+    case DELIVERY_CONTINUED:
+    case DELIVERY_HANDED_ON:
+    case DELIVERY_UNKNOWN: break;
     }
     return AFFECTED_UNKNOWN;
 }
 
-static void add_recipient(struct gathering *gathering, struct meeting meeting,
-                          const struct message_record *record,
-                          const struct message_outcome *outcome)
+static void add_delivery(struct gathering *gathering, struct meeting meeting,
+                         const struct delivery *delivery)
 {
-    const enum message_disposition disposition = disposition_of(outcome->disposition);
-    const bool is_released =
-        disposition == MESSAGE_FINISHED && message_outcome_repeats_action(record, outcome);
     char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice normal;
-    meeting.list = is_released ? AFFECTED_WAITING : list_of(disposition);
-    if (record_key_normalise(RECORD_KEY_RECIPIENT, meeting.person, buffer, &normal)) {
-        meeting.person = normal;
+    char number[RECORD_ID_SIZE];
+    meeting.list = list_of(delivery->state);
+    meeting.is_removed = delivery->state == DELIVERY_REMOVED;
+    if (!record_key_normalise(RECORD_KEY_RECIPIENT, delivery->outcome.recipient, buffer,
+                              &meeting.person)) {
+        meeting.person = delivery->outcome.recipient;
     }
-    /* The copy says what became of a recipient who was split off. */
-    if (disposition != MESSAGE_SPLIT) {
+    affected_tally_add(&gathering->tally, meeting);
+    gathering->has_aged_holds |= delivery->state == DELIVERY_MAYBE_EXPIRED;
+    /* Mail that is on its way may have arrived by the time the list is used. */
+    if (gathering->takes_copies && !meeting.is_removed && meeting.list != AFFECTED_HELD &&
+        meeting.list != AFFECTED_STOPPED) {
+        meeting.list = AFFECTED_COPIES;
+        meeting.host =
+            slice_of(message_record_id(&(struct message_record){.mid = meeting.sequence}, number));
+        meeting.message_id = delivery->record->message_id;
+        meeting.sender = delivery->record->sender;
         affected_tally_add(&gathering->tally, meeting);
     }
 }
 
-static void add_message(struct gathering *gathering, const struct message_story *story,
-                        const struct message_story *counted)
+static void add_message(struct gathering *gathering, const struct message_record *record,
+                        union delivery_list deliveries, const struct message_story *counted)
 {
-    const struct message_record *record = &story->whole;
-    const struct message_outcome *outcomes = record->outcomes.items;
-    const struct slice *recipients = record->recipients.items;
-    /* A record of release 0.1.0 has one outcome for all. */
-    const struct message_outcome whole = {
-        .disposition = record->disposition, .response = record->response, .at_ms = record->last_ms};
-    const size_t count = outcomes != NULL ? record->outcomes.count : record->recipients.count;
-    struct meeting meeting = {.sequence = counted->newest.sequence,
+    const size_t count =
+        record->outcomes.count > 0 ? record->outcomes.count : record->recipients.count;
+    struct meeting meeting = {.list = AFFECTED_UNKNOWN,
+                              .sequence = counted->newest.sequence,
                               .at_ms = counted->whole.start_ms,
                               .detail = counted->whole.subject};
-    uint64_t unnamed =
-        record->cut && record->recipient_count > count ? record->recipient_count - count : 0;
-    for (size_t i = 0; i < count; i++) {
-        meeting.person = outcomes != NULL ? outcomes[i].recipient : recipients[i];
-        unnamed += meeting.person.size == 0;
-        add_recipient(gathering, meeting, record, outcomes != NULL ? &outcomes[i] : &whole);
+    uint64_t unnamed = record->cut ? number_minus(record->recipient_count, count) : 0;
+    bool has_ended_here = false;
+    for (size_t i = 0; count + unnamed > 0 && i < deliveries.count; i++) {
+        if (deliveries.items[i].state != DELIVERY_CONTINUED) {
+            unnamed += count > 0 && deliveries.items[i].outcome.recipient.size == 0;
+            has_ended_here = true;
+            add_delivery(gathering, meeting, &deliveries.items[i]);
+        }
     }
-    if (unnamed > 0) {
-        meeting.person = (struct slice){0};
+    if (unnamed > 0 && has_ended_here && !record_is_replaced(record)) {
         meeting.unnamed = unnamed;
-        add_recipient(gathering, meeting, record, &whole);
+        affected_tally_add(&gathering->tally, meeting);
     }
     add_links(gathering, record);
-}
-
-static struct status add_copies(struct gathering *gathering, const struct message_story *story,
-                                struct message_family *family)
-{
-    const struct message_relation *relations = story->whole.relations.items;
-    struct status status = OK;
-    for (size_t i = 0; i < story->whole.relations.count && !failed(status); i++) {
-        const struct message_story *copy = NULL;
-        if (!message_relation_is_to_copy(&relations[i])) {
-            continue;
-        }
-        status = message_copies_find(gathering->finder.store, gathering->finder.reach, story,
-                                     relations[i].mid, &family->arena, &copy);
-        if (copy != NULL && family->count == MESSAGE_FAMILY_MAX) {
-            gathering->is_complete = false;
-        } else if (copy != NULL && !search_terms_exclude(&gathering->plan->terms, &copy->whole)) {
-            family->members[family->count++] = copy;
-        }
-    }
-    return status;
 }
 
 /* The member itself, or the last copy if copies have replaced it. Copies follow their originals. */
@@ -494,7 +470,7 @@ static const struct message_story *counted_for(const struct message_family *fami
 {
     size_t other = family->count;
     while (--other > index && record_is_replaced(&family->members[index]->whole)) {
-        if (message_original(&family->members[other]->whole) == family->members[index]->whole.mid) {
+        if (family->origins[other] == index) {
             index = other;
             other = family->count;
         }
@@ -521,17 +497,22 @@ static struct status visit_found(void *context, const struct message_story *stor
                                  has_url(&story->whole) ? AFFECTED_CLICKED : AFFECTED_SAME_HOST)
                    : OK;
     }
-    struct message_family family = {.members = {story}, .count = 1};
-    struct status status = OK;
+    struct message_family family;
+    const struct status status =
+        message_copies_follow(gathering->finder.store, gathering->finder.reach, story, &family);
+    bool is_excluded[MESSAGE_FAMILY_MAX] = {0};
+    gathering->is_complete &= !family.is_cut;
     if (gathering->wave != NULL) {
         add_member(gathering, &story->whole);
     }
-    for (size_t i = 0; i < family.count && !failed(status); i++) {
-        status = add_copies(gathering, family.members[i], &family);
-    }
     const size_t size_before = gathering->tally.meetings.size;
     for (size_t i = 0; i < family.count && !failed(status); i++) {
-        add_message(gathering, family.members[i], counted_for(&family, i));
+        const struct message_record *record = &family.members[i]->whole;
+        is_excluded[i] = i > 0 && (is_excluded[family.origins[i]] ||
+                                   search_terms_exclude(&gathering->plan->terms, record));
+        if (!is_excluded[i]) {
+            add_message(gathering, record, family.deliveries[i], counted_for(&family, i));
+        }
     }
     const bool has_people = gathering->tally.meetings.size > size_before;
     gathering->counted_count +=
@@ -702,6 +683,9 @@ static void make_answer(struct gathering *gathering, const struct rpc_affected_q
         out->links.count = RPC_AFFECTED_LINKS_MAX;
     }
     affected_tally_lists(&gathering->tally, asked, last, arena, out);
+    if (gathering->has_aged_holds && !gathering->takes_copies) {
+        note_list_add(&out->freshness.notes, arena, CODED_HOLDS_MAYBE_EXPIRED(DELIVERY_HOLD_DAYS));
+    }
 }
 
 static void gather(struct gathering *gathering, const struct rpc_affected_query *asked,

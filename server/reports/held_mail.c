@@ -10,6 +10,8 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "catalogue/message_actions.h"
+#include "protocol/note_list.h"
 #include "protocol/record_result.h"
 #include "search/message_finder.h"
 
@@ -23,6 +25,8 @@ struct holding {
     struct slice disposition;
     /* For each place, the last message that was counted there. */
     uint64_t counted[RPC_HELD_PLACES_MAX];
+    /* Messages that have probably expired. */
+    uint64_t aged_count;
 };
 
 static struct slice keep(struct holding *holding, struct slice text)
@@ -129,23 +133,20 @@ static struct status visit(void *context, const struct message_story *story)
 {
     struct holding *holding = context;
     struct arena arena = {0};
-    struct codec_list list = {0};
+    const union delivery_list list = record_deliveries(&story->whole, clock_now_ms(), &arena);
     bool is_central = false;
-    record_results(&story->whole, &arena, &list);
+    bool has_aged = false;
     for (size_t i = 0; i < list.count; i++) {
-        const struct record_result *result = (const struct record_result *)list.items + i;
-        const struct slice *recipients = result->recipients.items;
-        if (!slice_equal(result->disposition, holding->disposition)) {
-            continue;
-        }
-        is_central |= result->central;
-        if (result->recipients.count == 0) {
-            add_recipient(holding, story, result, (struct slice){0});
-        }
-        for (size_t k = 0; k < result->recipients.count; k++) {
-            add_recipient(holding, story, result, recipients[k]);
+        const struct delivery *delivery = &list.items[i];
+        /* A place counts what its search finds. */
+        if (slice_equal(delivery->outcome.disposition, holding->disposition)) {
+            const struct record_result result = delivery_result(delivery);
+            add_recipient(holding, story, &result, delivery->outcome.recipient);
+            is_central |= delivery->is_central;
+            has_aged |= delivery->state == DELIVERY_MAYBE_EXPIRED;
         }
     }
+    holding->aged_count += has_aged;
     holding->out->central += is_central;
     arena_release(&arena);
     return OK;
@@ -216,6 +217,10 @@ void held_mail(struct report *report, const struct search_plan *plan, struct rpc
     walk(&holding, *plan, REPORT_MS_MAX * 2 / 3);
     holding.disposition = slice_of(message_disposition_name(MESSAGE_PENDING));
     walk(&holding, *plan, REPORT_MS_MAX / 3);
+    if (holding.aged_count > 0) {
+        note_list_add(&out->freshness.notes, &report->arena,
+                      CODED_HELD_MAYBE_EXPIRED(holding.aged_count, DELIVERY_HOLD_DAYS));
+    }
     qsort(places, out->places.count, sizeof *places, compare_places);
     for (size_t i = 0; i < out->places.count; i++) {
         finish_place(&holding, &places[i]);

@@ -5,12 +5,17 @@
  */
 #include "message_copies.h"
 
+#include "base/clock.h"
 #include "merge/message_inherit.h"
 #include "protocol/record_outcome.h"
 
-struct status message_copies_find(struct store *store, struct archive_reach *reach,
-                                  const struct message_story *original, uint64_t mid,
-                                  struct arena *arena, const struct message_story **out)
+/* Records of all appliances that have one MID. */
+#define NAMESAKES_MAX 64
+
+/* `*out` is NULL if the copy is not stored. */
+static struct status find_copy(struct store *store, struct archive_reach *reach,
+                               const struct message_story *original, uint64_t mid,
+                               struct arena *arena, const struct message_story **out)
 {
     char id[RECORD_ID_SIZE];
     const struct story_query query = {
@@ -29,6 +34,122 @@ struct status message_copies_find(struct store *store, struct archive_reach *rea
     return status;
 }
 
+/* The message at the site's next gateway. Recipients who went there together share one look-up. */
+struct takeover {
+    uint64_t mid;
+    const struct message_story *story;
+};
+
+static struct status find_takeover(struct store *store, const struct delivery *delivery,
+                                   struct arena *arena, struct takeover *last)
+{
+    const struct message_record next = {.mid = delivery_next_mid(delivery)};
+    if (next.mid == last->mid) {
+        return OK;
+    }
+    *last = (struct takeover){.mid = next.mid};
+    char id[RECORD_ID_SIZE];
+    struct record_query query = {
+        .keys = {{.kind = RECORD_KEY_MID, .value = slice_of(message_record_id(&next, id))}},
+        .key_count = 1};
+    struct codec_list found = {0};
+    struct status status = next.mid == 0 ? OK
+                                         : store_find(store, arena, &query, NAMESAKES_MAX, &found,
+                                                      &query.before_sequence);
+    for (size_t i = 0; i < found.count && !failed(status) && last->story == NULL; i++) {
+        const struct record_view *view = (const struct record_view *)found.items + i;
+        const struct story_query uses = {
+            .kind = view->kind, .serial = view->serial, .id = view->id};
+        struct codec_list list = {0};
+        status = message_stories(store, arena, &uses, &list);
+        const struct message_story *stories = list.items;
+        for (size_t k = 0; !failed(status) && k < list.count; k++) {
+            if (delivery_is_taken_over(delivery, &stories[k].whole)) {
+                last->story = &stories[k];
+            }
+        }
+    }
+    return status;
+}
+
+struct status message_copies_deliveries(struct store *store, const struct message_record *record,
+                                        struct arena *arena, union delivery_list *out)
+{
+    struct takeover next = {0};
+    struct status status = OK;
+    *out = record_deliveries(record, clock_now_ms(), arena);
+    for (size_t i = 0; i < out->count && !failed(status); i++) {
+        status = find_takeover(store, &out->items[i], arena, &next);
+        if (next.story != NULL && out->items[i].state == DELIVERY_DELIVERED) {
+            out->items[i].state = DELIVERY_HANDED_ON;
+        }
+    }
+    return status;
+}
+
+/* Takes NULL. */
+static void add_member(struct message_family *family, size_t origin,
+                       const struct message_story *story)
+{
+    bool is_new = story != NULL;
+    for (size_t i = 0; is_new && i < family->count; i++) {
+        is_new = family->members[i]->whole.mid != story->whole.mid ||
+                 !slice_equal(family->members[i]->whole.serial, story->whole.serial);
+    }
+    if (is_new && family->count == MESSAGE_FAMILY_MAX) {
+        family->is_cut = true;
+    } else if (is_new) {
+        family->origins[family->count] = origin;
+        family->members[family->count++] = story;
+    }
+}
+
+static struct status add_successors(struct store *store, struct archive_reach *reach,
+                                    struct message_family *family, size_t index)
+{
+    const struct message_story *story = family->members[index];
+    const union message_relation_list relations = story->whole.relations;
+    const union delivery_list deliveries = record_deliveries(&story->whole, 0, &family->arena);
+    struct takeover next = {0};
+    struct status status = OK;
+    for (size_t i = 0; i < relations.count && !failed(status); i++) {
+        const struct message_story *copy = NULL;
+        if (message_relation_is_to_copy(&relations.items[i])) {
+            status = find_copy(store, reach, story, relations.items[i].mid, &family->arena, &copy);
+        }
+        add_member(family, index, copy);
+    }
+    for (size_t i = 0; i < deliveries.count && !failed(status); i++) {
+        status = find_takeover(store, &deliveries.items[i], &family->arena, &next);
+        add_member(family, index, next.story);
+    }
+    return status;
+}
+
+struct status message_copies_follow(struct store *store, struct archive_reach *reach,
+                                    const struct message_story *story, struct message_family *out)
+{
+    const struct message_record *records[MESSAGE_FAMILY_MAX];
+    *out = (struct message_family){.members = {story}, .count = 1};
+    for (size_t i = 0; i < out->count; i++) {
+        const struct status status = add_successors(store, reach, out, i);
+        if (failed(status)) {
+            return status;
+        }
+        records[i] = &out->members[i]->whole;
+    }
+    /* They come in the order of their records. */
+    const union delivery_list all =
+        mail_deliveries(records, out->count, clock_now_ms(), &out->arena);
+    for (size_t i = 0, at = 0; i < out->count; i++) {
+        out->deliveries[i].items = &all.items[at];
+        for (; at < all.count && all.items[at].record == &out->members[i]->whole; at++) {
+            out->deliveries[i].count++;
+        }
+    }
+    return OK;
+}
+
 struct status message_copies_repeat(struct store *store, struct archive_reach *reach,
                                     const struct search_plan *plan,
                                     const struct message_story *story, bool *out)
@@ -42,7 +163,7 @@ struct status message_copies_repeat(struct store *store, struct archive_reach *r
     }
     struct arena arena = {0};
     const struct message_story *copy = NULL;
-    const struct status status = message_copies_find(store, reach, story, last->mid, &arena, &copy);
+    const struct status status = find_copy(store, reach, story, last->mid, &arena, &copy);
     *out = copy != NULL && message_has_disposition(&copy->whole, MESSAGE_REJECTED) &&
            search_terms_match(&plan->terms, &copy->whole);
     arena_release(&arena);

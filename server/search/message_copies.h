@@ -1,6 +1,6 @@
 /*
- * Following a split or rewritten message to its copies, in the cluster and in the archive. From any
- * thread.
+ * Following a split or rewritten message to its copies, in the cluster and in the archive, and a delivered one to the
+ * site's next gateway, in the cluster. From any thread.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,22 +8,34 @@
 #define SERVER_MESSAGE_COPIES_H
 
 #include "archive/archive_reach.h"
+#include "protocol/delivery.h"
 #include "search_plan.h"
 
 #define MESSAGE_FAMILY_MAX 64
 
-/* A message, and then those of its copies and their copies that were followed. */
+/* A message, and then the MIDs that it went on as. Zero-initialised is empty. */
 struct message_family {
     const struct message_story *members[MESSAGE_FAMILY_MAX];
+    /* For each member but the first, the index of the one that it came from. */
+    size_t origins[MESSAGE_FAMILY_MAX];
     size_t count;
-    /* Holds the copies. */
+    /* It has further members. */
+    bool is_cut;
+    /* For each member, those of mail_deliveries() that end there. */
+    union delivery_list deliveries[MESSAGE_FAMILY_MAX];
+    /* Holds all but the first member. The caller releases it. */
     struct arena arena;
 };
 
-/* The copy with this MID, from the store or the archive. `reach` may be NULL. `*out` is NULL if it is not stored. */
-MUST_USE struct status message_copies_find(struct store *store, struct archive_reach *reach,
-                                           const struct message_story *original, uint64_t mid,
-                                           struct arena *arena, const struct message_story **out);
+/* `reach` may be NULL. */
+MUST_USE struct status message_copies_follow(struct store *store, struct archive_reach *reach,
+                                             const struct message_story *story,
+                                             struct message_family *out);
+
+/* The record_deliveries() of one MID as they are now, with DELIVERY_HANDED_ON. */
+MUST_USE struct status message_copies_deliveries(struct store *store,
+                                                 const struct message_record *record,
+                                                 struct arena *arena, union delivery_list *out);
 
 /* Whether the plan asks for rejections, and finds those of this original in its last copy too. Only that copy is an
  * answer then. The original stays one if the copy is not stored, has another subject, or was read by 0.3.0. */

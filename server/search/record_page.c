@@ -9,6 +9,7 @@
 
 #include "base/skim.h"
 #include "case_marks.h"
+#include "message_copies.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
 #include "protocol/record_action.h"
@@ -47,17 +48,15 @@ static bool is_asked_for(const struct search_terms *terms, const struct message_
     return found;
 }
 
-/* Copy the outcomes, those that the search asks for first. Returns how many those are. */
-static size_t put_asked_first(const struct search_terms *terms,
-                              const union message_outcome_list *list, struct message_outcome *out)
+/* Move the deliveries that the search asks for to the front. Returns how many those are. */
+static size_t put_asked_first(const struct search_terms *terms, union delivery_list list)
 {
-    const struct message_outcome *outcomes = list->items;
     size_t asked = 0;
-    for (size_t i = 0; i < list->count; i++) {
-        out[i] = outcomes[i];
-        if (asked < ASKED_MAX && is_asked_for(terms, &outcomes[i])) {
-            memmove(&out[asked + 1], &out[asked], (i - asked) * sizeof *out);
-            out[asked++] = outcomes[i];
+    for (size_t i = 0; i < list.count && asked < ASKED_MAX; i++) {
+        const struct delivery one = list.items[i];
+        if (is_asked_for(terms, &one.outcome)) {
+            memmove(&list.items[asked + 1], &list.items[asked], (i - asked) * sizeof one);
+            list.items[asked++] = one;
         }
     }
     return asked;
@@ -81,15 +80,19 @@ static void cut_results(struct codec_list *list)
 
 /* A row has no roster. Its results count all recipients, and its lists begin with those that were
  * asked for. */
-static void shorten(const struct search_terms *terms, struct rpc_record *row, struct arena *arena)
+static void shorten(const struct search_terms *terms, struct rpc_record *row,
+                    union delivery_list deliveries, struct arena *arena)
 {
     struct message_record *record = &row->record;
-    struct message_outcome *outcomes = arena_alloc(arena, record->outcomes.count, sizeof *outcomes);
+    struct message_outcome *outcomes = arena_alloc(arena, deliveries.count, sizeof *outcomes);
     struct slice *recipients = arena_alloc(arena, MESSAGE_RECIPIENTS_MAX, sizeof *recipients);
-    const size_t asked = put_asked_first(terms, &record->outcomes, outcomes);
-    record->outcomes.items = outcomes;
+    const size_t asked = put_asked_first(terms, deliveries);
+    for (size_t i = 0; i < deliveries.count; i++) {
+        outcomes[i] = deliveries.items[i].outcome;
+    }
+    record->outcomes = (union message_outcome_list){{outcomes, deliveries.count}};
     record->roster = (struct slice){0};
-    record_results(record, arena, &row->results);
+    row->results = delivery_results(deliveries, arena);
     cut_results(&row->results);
     (void)message_outcomes_cut_after(record, asked);
     record->recipients = (union codec_texts){.items = recipients};
@@ -118,13 +121,13 @@ static const char *fate_name(const struct message_story *story)
 }
 
 /* False if an answer with this row, too, would be too large for a message. */
-static bool has_room(struct record_page *page)
+static bool has_room(struct record_page *page, size_t index)
 {
     static const struct skim_limits limits = {
         .size_max = PAGE_SIZE_MAX, .depth_max = RPC_DEPTH_MAX, .values_max = PAGE_VALUES_MAX};
     struct skim skim = {0};
     size_t size = 0;
-    if (page->view.records.count == page->limit ||
+    if (index == page->limit ||
         skim_continue(&skim, buffer_slice(&page->scratch), &limits, &size) != SKIM_COMPLETE ||
         page->size + size > PAGE_SIZE_MAX || page->value_count + skim.steps > PAGE_VALUES_MAX) {
         return false;
@@ -146,16 +149,16 @@ static void confirm_actions(struct message_record *record, struct arena *arena)
 }
 
 /* Complete the row, and write it to `page->scratch`. */
-static struct status encode_row(struct record_page *page, struct rpc_record *row)
+static struct status encode_row(struct record_page *page, struct rpc_record *row,
+                                union delivery_list deliveries)
 {
     struct arena arena = {0};
     confirm_actions(&row->record, &arena);
     if (row->record.roster.size > 0) {
-        shorten(page->terms, row, &arena);
+        shorten(page->terms, row, deliveries, &arena);
     } else {
-        record_results(&row->record, &arena, &row->results);
+        row->results = delivery_results(deliveries, &arena);
     }
-    record_findings(&row->record, &arena, &row->findings);
     record_add_caption(&row->record, &arena);
     buffer_clear(&page->scratch);
     const struct status status = codec_encode(&rpc_record_codec, CODEC_NAMES, row, &page->scratch);
@@ -163,7 +166,8 @@ static struct status encode_row(struct record_page *page, struct rpc_record *row
     return status;
 }
 
-struct status record_page_add(struct record_page *page, const struct message_story *story)
+struct status record_page_put(struct record_page *page, size_t index,
+                              const struct message_story *story, struct row_facts facts)
 {
     char external_id[SIGHTING_ID_SIZE];
     struct rpc_records *view = &page->view;
@@ -183,22 +187,38 @@ struct status record_page_add(struct record_page *page, const struct message_sto
         .external_id = slice_of(external_id),
         .stored_at_ms = newest->stored_at_ms,
         .record = story->whole,
+        .findings = facts.findings,
         .class = slice_of(record_class(&story->whole)),
         .tls_in = slice_of(record_tls_in(&story->whole)),
         .history = page->tells_history ? story->history : (struct codec_list){0},
     };
-    struct status status = encode_row(page, &row);
+    struct status status = encode_row(page, &row, facts.deliveries);
     if (failed(status)) {
         return status;
     }
-    if (!has_room(page)) {
+    if (!has_room(page, index)) {
         view->more = true;
         view->next = view->records.count > 0 ? rows[view->records.count - 1].sequence : 0;
         return OK;
     }
     struct slice kept = arena_copy(page->job.arena, buffer_slice(&page->scratch));
-    return codec_decode(&rpc_record_codec, CODEC_NAMES, kept, page->job.arena,
-                        &rows[view->records.count++]);
+    view->records.count += index == view->records.count;
+    rows[index] = (struct rpc_record){0};
+    return codec_decode(&rpc_record_codec, CODEC_NAMES, kept, page->job.arena, &rows[index]);
+}
+
+struct status record_page_add(struct record_page *page, const struct message_story *story)
+{
+    struct arena arena = {0};
+    struct row_facts facts;
+    record_findings(&story->whole, &arena, &facts.findings);
+    struct status status =
+        message_copies_deliveries(page->job.store, &story->whole, &arena, &facts.deliveries);
+    if (!failed(status)) {
+        status = record_page_put(page, page->view.records.count, story, facts);
+    }
+    arena_release(&arena);
+    return status;
 }
 
 /* ---- The worker thread, and back ---- */

@@ -9,6 +9,7 @@
 
 #include "merge/message_story.h"
 #include "node/call.h"
+#include "protocol/delivery.h"
 #include "protocol/search_terms.h"
 #include "reads.h"
 
@@ -39,5 +40,16 @@ void *record_page_create(struct call *call, size_t size, size_t limit, record_pa
 
 /* Add a copy of the message. If there is no room for it, the page says that there are more. */
 MUST_USE struct status record_page_add(struct record_page *page, const struct message_story *story);
+
+/* What a row says of a message, beside its record. */
+struct row_facts {
+    union delivery_list deliveries;
+    /* As from record_findings(). */
+    struct codec_list findings;
+};
+
+/* The same with the caller's facts. The row replaces the one at `index`, unless that is the page's end. */
+MUST_USE struct status record_page_put(struct record_page *page, size_t index,
+                                       const struct message_story *story, struct row_facts facts);
 
 #endif

@@ -41,7 +41,10 @@ static struct shown_result describe_result(struct cli *cli, const struct rpc_del
                                          .unlisted = one->unlisted,
                                          .action = one->action,
                                          .central = one->central,
-                                         .reason = one->reason};
+                                         .reason = one->reason,
+                                         .state = one->state,
+                                         .aliases = one->aliases,
+                                         .disarmed = one->disarmed};
     struct slice what = result_text(cli, &(struct message_record){.mid = message->mid}, &result);
     if (message->casebook.size > 0) {
         const struct slice warning = result_contained_text(cli, message->casebook);

@@ -17,6 +17,7 @@
 #include "protocol/mail_report.h"
 #include "protocol/record_outcome.h"
 #include "protocol/search_terms.h"
+#include "result_text.h"
 
 #define SEARCH_ROWS_DEFAULT 100
 #define SEARCH_ROWS_MAX 10000
@@ -181,7 +182,7 @@ static void fill_found(struct cli *cli, const struct rpc_record *row, struct fou
         .sender = record->sender.size > 0 ? record->sender : record->request.user,
         .recipient = recipients_of(cli, record),
         .subject = record->subject,
-        .disposition = terms_result(cli, record),
+        .disposition = result_word(cli, row),
         .fate = row->fate,
         .response = record->response,
         .sender_ip = record->sender_ip,

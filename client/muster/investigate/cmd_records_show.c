@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "appliance_label.h"
 #include "base/clock.h"
@@ -173,29 +172,21 @@ static void add_outcomes(struct steps *steps, const struct message_record *recor
     }
 }
 
-static bool has_outcome(const struct message_record *record, struct slice recipient)
-{
-    const struct message_outcome *outcomes = record->outcomes.items;
-    for (size_t i = 0; i < record->outcomes.count && recipient.size > 0; i++) {
-        if (outcomes[i].recipient.size == recipient.size &&
-            strncasecmp(outcomes[i].recipient.data, recipient.data, recipient.size) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Those that no outcome names: version 0.1.0 recorded one outcome for the whole message. */
+/* Aliases, and the recipients of a record of 0.1.0, which has one outcome for the whole message. */
 static void add_recipients(struct steps *steps, const struct message_record *record)
 {
-    const struct slice *recipients = record->recipients.items;
-    struct step step = {.what = slice_of("addressed"),
-                        .why = slice_of("individual outcome not recorded")};
-    for (size_t i = 0; i < record->recipients.count; i++) {
-        if (!has_outcome(record, recipients[i])) {
-            step.who = recipients[i];
-            add_step(steps, record, record->start_ms, step);
-        }
+    const union delivery_list deliveries = record_deliveries(record, 0, &steps->cli->arena);
+    const union codec_texts unexplained =
+        record->outcomes.count > 0 ? deliveries.items->possible_aliases : record->recipients;
+    struct step step = {.what = slice_of("addressed"), .why = slice_of("an alias")};
+    for (size_t i = 0; i < record->aliases.count; i++) {
+        step.who = record->aliases.items[i].address;
+        add_step(steps, record, record->start_ms, step);
+    }
+    step.why = slice_of("individual outcome not recorded");
+    for (size_t i = 0; i < unexplained.count; i++) {
+        step.who = unexplained.items[i];
+        add_step(steps, record, record->start_ms, step);
     }
     if (record->outcomes.count == 0 && record->recipient_count > record->recipients.count) {
         unsigned long long more = record->recipient_count - record->recipients.count;
@@ -321,7 +312,7 @@ static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t cou
     size_t most = 0;
     for (size_t i = 0; i < count; i++) {
         const struct message_record *record = &rows[i].record;
-        most += 3 + record->recipients.count + record->relations.count +
+        most += 3 + record->aliases.count + record->recipients.count + record->relations.count +
                 2 * record->outcomes.count + record->quarantine_events.count +
                 record->actions.count + rows[i].history.count;
     }
@@ -367,7 +358,7 @@ static void print_message(struct cli *cli, const struct rpc_record *row)
     (void)printf("%s%s of %s: %s%s\n", output_colour(cli, COLOUR_BOLD),
                  output_safe(&cli->arena, record_name(cli, record)),
                  output_safe(&cli->arena, appliance_label(cli, record->serial)),
-                 output_safe(&cli->arena, terms_result(cli, record)), output_plain(cli));
+                 output_safe(&cli->arena, result_word(cli, row)), output_plain(cli));
     if (row->casebook.size > 0) {
         (void)printf("  %s\n", output_safe(&cli->arena, result_contained_text(cli, row->casebook)));
     }

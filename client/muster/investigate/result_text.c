@@ -5,6 +5,7 @@
  */
 #include "result_text.h"
 
+#include "base/text.h"
 #include "catalogue/message_actions.h"
 #include "catalogue/undelivered.h"
 #include "cli/cli_notes.h"
@@ -76,6 +77,27 @@ static bool is_told_by_action(const struct record_result *result)
     return result->action.at_ms != 0 && slice_equal(result->cause, result->action.action);
 }
 
+/* The words of a state that the disposition would misname; otherwise empty. */
+static struct slice state_text(struct cli *cli, const struct record_result *result)
+{
+    static const struct {
+        enum delivery_state state;
+        const char *before;
+        const char *after;
+    } rows[] = {
+        {DELIVERY_MAYBE_HELD, "Possibly still held", ""},
+        {DELIVERY_MAYBE_EXPIRED, "Was held", ", and has probably expired"},
+        {DELIVERY_HANDED_ON, "Passed to your next gateway", ""},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        if (slice_is(result->state, delivery_state_name(rows[i].state))) {
+            const struct slice whom = recipients_text(cli, " for", result);
+            return record_text(cli, "%s%.*s%s.", rows[i].before, SLICE_ARG(whom), rows[i].after);
+        }
+    }
+    return (struct slice){0};
+}
+
 static struct slice what_text(struct cli *cli, const struct message_record *record,
                               const struct record_result *result)
 {
@@ -96,7 +118,10 @@ static struct slice what_text(struct cli *cli, const struct message_record *reco
         [MESSAGE_FINISHED] = {"The log names no outcome", " for", "Finished"},
     };
     enum message_disposition disposition = MESSAGE_FINISHED;
-    (void)message_disposition_parse(result->disposition, &disposition);
+    if (slice_is(result->disposition, "partial") ||
+        !slice_is(result->state, delivery_state_name(DELIVERY_UNKNOWN))) {
+        (void)message_disposition_parse(result->disposition, &disposition);
+    }
     if (record_form_of(record)->kind == RECORD_WEB) {
         return slice_of(rows[disposition].web);
     }
@@ -130,6 +155,26 @@ static struct slice draft_text(struct cli *cli, const struct coded_draft *draft)
 {
     const struct coded coded = coded_make(&cli->arena, draft);
     return coded_word(&cli->arena, &coded, &cli_notes_style).what;
+}
+
+struct slice result_word(const struct cli *cli, const struct rpc_record *row)
+{
+    static const char *const words[][2] = {{"removed", "removed later"},
+                                           {"handed_on", "passed on"},
+                                           {"maybe_held", "possibly held"},
+                                           {"maybe_expired", "probably expired"}};
+    const struct record_result *results = row->results.items;
+    /* Scripts may count on the words of what is piped. */
+    for (size_t i = 0; cli->terminal && !cli->csv && i < COUNT(words); i++) {
+        size_t count = 0;
+        while (count < row->results.count && slice_is(results[count].state, words[i][0])) {
+            count++;
+        }
+        if (count > 0 && count == row->results.count) {
+            return slice_of(words[i][1]);
+        }
+    }
+    return terms_result(cli, &row->record);
 }
 
 struct slice result_contained_text(struct cli *cli, struct slice casebook)
@@ -174,8 +219,21 @@ struct slice result_text(struct cli *cli, const struct message_record *record,
 {
     const struct message_action *action = &result->action;
     const struct slice by = terms_on_screen("by", action->by);
-    struct slice text = outcome_text(cli, record, result);
-    if (action->casebook.size > 0) {
+    struct slice text = state_text(cli, result);
+    if (text.size == 0) {
+        text = outcome_text(cli, record, result);
+    }
+    if (result->disarmed.size > 0) {
+        text = add_sentence(cli, text, CODED_MESSAGE_DISARMED(result->disarmed));
+    }
+    if (result->aliases.count > 0) {
+        const struct slice list =
+            recipients_text(cli, "", &(struct record_result){.recipients = result->aliases.any});
+        text = add_sentence(cli, text, CODED_MESSAGE_ALIASES(slice_after(list, 1)));
+    }
+    if (slice_is(result->state, delivery_state_name(DELIVERY_MAYBE_HELD))) {
+        text = add_sentence(cli, text, CODED_MESSAGE_MAYBE_HELD());
+    } else if (action->casebook.size > 0) {
         text = add_sentence(cli, text,
                             CODED_MESSAGE_ACTED_IN_CASE(action->action, action->quarantine, by,
                                                         action->at_ms, action->casebook));

@@ -16,6 +16,9 @@ struct slice result_cause_text(struct cli *cli, struct slice cause, struct slice
 struct slice result_text(struct cli *cli, const struct message_record *record,
                          const struct record_result *result);
 
+/* What became of the whole message, for a list or a heading. */
+struct slice result_word(const struct cli *cli, const struct rpc_record *row);
+
 /* The warning about a message that this case has contained. */
 struct slice result_contained_text(struct cli *cli, struct slice casebook);
 

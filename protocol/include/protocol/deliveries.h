@@ -48,6 +48,10 @@ struct rpc_delivery_result {
     struct message_action action;
     bool central;
     struct slice reason; /* One of muster's own words. */
+    /* Never "continued" or "handed_on": the result is that of the last MID. */
+    struct slice state;
+    union codec_texts aliases;
+    struct slice disarmed;
 };
 
 struct rpc_delivery {

@@ -27,7 +27,7 @@ function nameOf(logged: string, { quarantine_events = [] }: MessageRecord): stri
 
 export function holdsOf({ record, results = [] }: StoredRecord): Hold[] {
   const holds = results
-    .filter(one => one.disposition === 'quarantined')
+    .filter(one => one.disposition === 'quarantined' || one.state === 'maybe_held')
     .map(({ quarantine = '', recipients = [] }) => ({
       quarantine: nameOf(quarantine, record),
       recipient: recipients[0] ?? '',

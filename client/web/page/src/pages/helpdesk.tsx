@@ -37,6 +37,13 @@ function reasonOf({ cause, name, quarantine, reason = '', code }: DeliveryResult
   return why ? t('why_named', { why, name: code }) : t('desk_code', { code });
 }
 
+/* A node of an earlier release gives no state. */
+const mayBeReleased = ({ state, disposition }: DeliveryResult) =>
+  ['held', 'maybe_held', 'quarantined'].includes(state || disposition);
+
+/* The page says these in their places. */
+const toldNotes = ['person_unsure', 'person_unknown', 'holds_maybe_expired', 'holds_unsure'];
+
 function Reason({ of: { reason } }: { of: Release }) {
   return reason ? (
     <>
@@ -49,7 +56,7 @@ function Reason({ of: { reason } }: { of: Release }) {
 }
 
 function Message({ message, requests, wanted }: { message: MailDelivery; requests: Release[]; wanted: string }) {
-  const held = message.results.flatMap(one => (one.disposition === 'quarantined' ? one.recipients : []));
+  const held = message.results.flatMap(one => (mayBeReleased(one) ? one.recipients : []));
   const standing = requests.filter(
     ({ serial, mid, at, state = '' }) =>
       serial === message.serial && mid === message.mid && at === message.at && ['waiting', 'declined'].includes(state),
@@ -118,7 +125,7 @@ function Found({ found, asked, requests, ask, choose }: FoundProps) {
           )
         );
       })}
-      <NoteList notes={notes.filter(note => !['person_unsure', 'person_unknown'].includes(note.code))} />
+      <NoteList notes={notes.filter(note => !toldNotes.includes(note.code))} />
       <ul>
         {messages.map(message => (
           <Message

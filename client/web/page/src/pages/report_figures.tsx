@@ -12,7 +12,9 @@ import { classesIn } from './charts';
 import { type Comparison, useEarlier } from './comparison';
 import { type Counted, deliveredOf, messages, readFlow, totalOf } from './report_view';
 
-export const deliveredThreats = { class: 'threat', disposition: 'delivered' };
+/* The searches of protocol/delivery.h. */
+export const deliveredThreats = { class: 'threat', disposition: 'delivered', q: 'not delivery:disarmed' };
+const disarmedThreats = { delivery: 'disarmed', disposition: 'delivered' };
 
 /* Threats that were delivered are the only figure that is `bad`. */
 export function Count({ count, to, bad }: { count: number; to: string; bad?: boolean }) {
@@ -54,6 +56,8 @@ interface Figure {
   isTotal?: boolean;
 }
 
+const disarmedOf = ({ steps }: Pick<Flow, 'steps'>) => steps.reduce((sum, step) => sum + (step.threat_disarmed ?? 0), 0);
+
 const mailFigures = ({ steps }: Flow): Figure[] => [
   { name: t('messages'), count: totalOf, query: {}, isTotal: true },
   ...classesIn(steps).map(name => ({
@@ -63,6 +67,7 @@ const mailFigures = ({ steps }: Flow): Figure[] => [
     swatch: name,
   })),
   { name: t('threats_delivered'), count: deliveredOf, query: deliveredThreats },
+  ...(disarmedOf({ steps }) > 0 ? [{ name: t('threats_disarmed'), count: disarmedOf, query: disarmedThreats }] : []),
 ];
 
 function applianceFigures(flows: Flow[]): Figure[] {

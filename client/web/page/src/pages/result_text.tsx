@@ -40,6 +40,9 @@ type Told = Pick<RecordResult, 'disposition' | 'recipients' | 'unlisted' | 'caus
   action?: DeliveryAction | null;
   central?: boolean;
   reason?: string;
+  state?: string;
+  aliases?: string[];
+  disarmed?: string;
 };
 
 /* Who has released or deleted the message with muster, and when. */
@@ -81,11 +84,22 @@ const told = [
   'finished',
 ] as const;
 
+/* The states that the disposition would misname. */
+const ownStates = ['maybe_held', 'maybe_expired', 'handed_on'] as const;
+export const ownState = ({ state }: Told) => ownStates.find(one => one === state);
+
+const said = (code: string, name: string, text: string) => codedText({ code, values: [{ name, text }] });
+
 /* It names up to `max` recipients. What happened later belongs into the sentence itself, in place of `why`. */
 function outcomeSentence(result: Told, why: string, max: number, kind: 'web' | 'outcome') {
-  const { disposition, cause, recipients = [] } = result;
+  const { cause, recipients = [] } = result;
+  const disposition = result.state === 'unknown' && result.disposition === 'split' ? 'finished' : result.disposition;
+  const state = ownState(result);
   const quarantine = plain(result.quarantine ?? '', 80);
   const who = recipients.length > 0 && <Who result={result} max={max} />;
+  if (state) {
+    return parts('result_alone', { what: who ? parts(`result_${state}`, { who }) : t(`outcome_${state}`) });
+  }
   if (who && cause === 'removed') {
     return parts('result_alone', { what: parts('result_removed', { who }) });
   }
@@ -107,7 +121,11 @@ export function sentenceOf(result: Told, why: string, max: number, kind: 'web' |
   return (
     <>
       {outcomeSentence(result, isCausedByAction(result) ? '' : why, max, kind)}
-      {result.action?.at && ` ${actionText(result.action)}`}
+      {result.disarmed && ` ${said('message_disarmed', 'what', result.disarmed)}`}
+      {result.aliases?.[0] && ` ${said('message_aliases', 'addresses', plain(result.aliases.join(', '), 600))}`}
+      {result.state === 'maybe_held'
+        ? ` ${codedText({ code: 'message_maybe_held' })}`
+        : result.action?.at && ` ${actionText(result.action)}`}
       {result.central && <span class="dim"> {codedText({ code: 'message_held_centrally' })}</span>}
     </>
   );
@@ -153,7 +171,7 @@ export function Contained({ id, children }: { id: string | undefined; children?:
     <p class="note bad">
       <Icon name="warn" />
       <span>
-        <b>{codedText({ code: 'message_contained', values: [{ name: 'case', text: id }] })}</b> {children}
+        <b>{said('message_contained', 'case', id)}</b> {children}
       </span>
     </p>
   ) : null;

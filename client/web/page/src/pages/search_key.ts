@@ -63,7 +63,8 @@ export function narrowed(query: Query, more: Query): Query {
   const both = { ...query };
   for (const [name, value] of Object.entries(more)) {
     if (both[name] && both[name] !== value) {
-      both.q = [criterion(keyTable[nodeKey(name) as Key]?.text ?? name, value), both.q].filter(Boolean).join(' ');
+      const text = name === 'q' ? value : criterion(keyTable[nodeKey(name) as Key]?.text ?? name, value);
+      both.q = [text, both.q].filter(Boolean).join(' ');
     } else {
       both[name] = value;
     }

@@ -1,0 +1,115 @@
+/*
+ * From a message's family to the help desk's rows.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mail_rows.h"
+
+#include "base/array.h"
+#include "message_copies.h"
+#include "protocol/record_result.h"
+
+/* Whether the search would find the message if it had only these recipients. */
+static bool matches_with(const struct search_terms *terms, const struct message_record *found,
+                         union codec_texts recipients)
+{
+    struct message_record alone = *found;
+    alone.recipients = recipients;
+    alone.outcomes = (union message_outcome_list){0};
+    alone.aliases = (union message_alias_list){0};
+    alone.roster = (struct slice){0};
+    return recipients.count > 0 && search_terms_match(terms, &alone);
+}
+
+static bool is_asked_for(const struct search_terms *terms, const struct message_record *found,
+                         union delivery_list deliveries)
+{
+    for (size_t i = 0; i < deliveries.count; i++) {
+        struct delivery *one = &deliveries.items[i];
+        if (matches_with(terms, found, (union codec_texts){{&one->outcome.recipient, 1}}) ||
+            matches_with(terms, found, one->aliases) ||
+            matches_with(terms, found, one->possible_aliases)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_on_earlier_page(const struct mail_rows *rows, const struct message_story *story)
+{
+    const uint64_t at_ms = story->whole.start_ms;
+    const uint64_t until_ms = rows->plan->period.until_ms;
+    const bool is_newer = at_ms > rows->start.time_ms ||
+                          (at_ms == rows->start.time_ms && story->place >= rows->start.sequence);
+    return rows->start.sequence != 0 && is_newer && (until_ms == 0 || at_ms < until_ms) &&
+           search_terms_match(&rows->plan->terms, &story->whole);
+}
+
+static void add_findings(const struct message_record *record, struct arena *arena,
+                         struct codec_list *all)
+{
+    struct codec_list own;
+    record_findings(record, arena, &own);
+    for (size_t i = 0; i < own.count && all->count < RECORD_FINDINGS_MAX; i++) {
+        const struct slice finding = ((const struct slice *)own.items)[i];
+        if (!slices_have(all->items, all->count, finding)) {
+            ((struct slice *)all->items)[all->count++] = finding;
+        }
+    }
+}
+
+static struct status put_member(struct mail_rows *rows, struct message_family *family,
+                                size_t member)
+{
+    const struct message_story *story = family->members[member];
+    const struct rpc_record *shown = rows->page->view.records.items;
+    const size_t count = rows->page->view.records.count;
+    struct slice findings[RECORD_FINDINGS_MAX];
+    struct row_facts facts = {family->deliveries[member], {.items = findings}};
+    size_t length = 1;
+    size_t index = 0;
+    add_findings(&story->whole, &family->arena, &facts.findings);
+    for (; member > 0; member = family->origins[member], length++) {
+        add_findings(&family->members[family->origins[member]]->whole, &family->arena,
+                     &facts.findings);
+    }
+    while (index < count &&
+           (shown[index].record.mid != story->whole.mid || shown[index].sequence != story->place)) {
+        index++;
+    }
+    if (index < count && rows->lengths[index] >= length) {
+        return OK;
+    }
+    if (index < RPC_DELIVERIES_MAX) {
+        rows->lengths[index] = length;
+    }
+    return record_page_put(rows->page, index, story, facts);
+}
+
+struct status mail_rows_add(struct mail_rows *rows, const struct message_story *story)
+{
+    struct record_page *page = rows->page;
+    const size_t count_before = page->view.records.count;
+    struct message_family family;
+    struct status status = message_copies_follow(page->job.store, &page->job.reach, story, &family);
+    bool is_asked[MESSAGE_FAMILY_MAX] = {0};
+    /* A search for two recipients at once matches no single delivery. */
+    bool takes_all = true;
+    for (size_t i = 0; family.count > 1 && i < family.count; i++) {
+        is_asked[i] = is_asked_for(&rows->plan->terms, &story->whole, family.deliveries[i]);
+        takes_all = takes_all && !is_asked[i];
+    }
+    for (size_t i = 0; i < family.count && !failed(status) && !page->view.more; i++) {
+        if ((takes_all || is_asked[i]) && family.deliveries[i].count > 0 &&
+            (i == 0 || !is_on_earlier_page(rows, family.members[i]))) {
+            status = put_member(rows, &family, i);
+        }
+    }
+    /* The next page begins with this message again, unless it alone fills a page. */
+    page->view.more = page->view.more && count_before > 0;
+    if (page->view.more) {
+        page->view.records.count = count_before;
+    }
+    arena_release(&family.arena);
+    return status;
+}
