@@ -217,6 +217,7 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     search_notes_add_to_report(report,
                                (struct search_answer){.plan = &plan, .freshness = &out->freshness});
     triage->has_hidden_link = wave.has_hidden_link;
+    note_list_merge(&out->freshness.notes, &report->arena, people.freshness.notes);
     out->lists = people.lists;
     out->links = people.links;
     out->messages = people.messages;

@@ -204,7 +204,7 @@ def check_search(cluster: Cluster) -> None:
     submit(cluster, [released])
     check_equal("a release", sentences(cluster),
                 ['mail such as "Bonus", which matches the watch "evil", '
-                 'was delivered to p7@example.com (40 messages)'])
+                 'was delivered to p7@example.com (40 matching messages, delivered or not)'])
     close_all(cluster)
     submit(cluster, [*held, {**released, "revision": NOW_MS + 5000, "last_ms": NOW_MS + 5000, "size": 9}])
     check_equal("the same log again, and a detail", sentences(cluster), [])

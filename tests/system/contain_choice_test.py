@@ -90,6 +90,24 @@ def test_options_choose(campaign: Campaign) -> None:
     check_equal("deleted", campaign.deleted(), [])
 
 
+def test_contained_mail_names_its_case(campaign: Campaign) -> None:
+    node = campaign.node
+
+    def marks() -> dict[int, str]:
+        return {row["record"]["mid"]: row["case"] for row in node.call("records.search")["records"] if row.get("case")}
+    campaign.contain("--yes", "--leave", "mx1:12", expect=EXIT_LEFT)
+    check_equal("the ticked group, without the left copy", marks(), {10: "1", 11: "1", 13: "1"})
+    contains(node.muster("records", "show", "10"), "Known phishing: do not open (case 1).")
+    contains(node.muster("delivery", "search", "--to", "ann@corp.example"), "Known phishing: do not open")
+    check(BAIT not in str(node.call("delivery.search", {"to": "ann@corp.example"})), "the title is hidden")
+    node.muster("case", "contain", f'subject:"{HONEST}"', "--held", "release", "--reason", "Honest", "--yes")
+    node.muster("case", "contain", "sender:a@old.example", "--block", "none", "--reason", "Fraud", "--yes")
+    check_equal("released mail, and a search with nothing held", marks(), {1: "3", 10: "1", 11: "1", 13: "1"})
+    node.muster("case", "contain", "sender:a@old.example", "--held", "release", "--reason", "Honest", "--yes")
+    check_equal("a later decision", marks(), {10: "1", 11: "1", 13: "1"})
+    contains(node.muster("triage", str(campaign.mail), "--in-mailboxes"), '"ann@corp.example","<10@evil.example>"')
+
+
 def test_a_no_break_space_makes_no_other_subject(campaign: Campaign) -> None:
     held = campaign.gateway.state()["quarantined"]
     campaign.gateway.state(quarantined=[{**one, "subject": one["subject"].replace(" ", "\u00a0")} for one in held])

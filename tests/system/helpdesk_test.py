@@ -16,7 +16,7 @@ from testenv.page import Browser, begin, download, new_script, password_of
 from testenv.rpc import RpcError
 from testenv.wait import Failure, check, check_equal, wait_for
 
-SHOWN = {"at", "sender", "from", "recipients", "message_id", "serial", "mid", "results", "findings"}
+SHOWN = {"at", "sender", "from", "recipients", "message_id", "serial", "mid", "results", "findings", "case"}
 OWN_METHODS = {"delivery.search", "delivery.addresses", "release.ask", "release.list"}
 KEYS = ("subject", "word", "file", "url", "domain", "sha256", "threat", "policy", "user", "category", "class",
         "verdict", "ip", "mid", "filter", "address", "query")
@@ -111,6 +111,7 @@ def test_no_guess_tells_the_sites_apart(cloud: Cloud, site: Site) -> None:
     questions = [(method, {field: value}) for value in (*values, "Ann Lee", f"{MARK} salaries", f'x" subject:"{MARK}')
                  for method, field in (("delivery.search", "from"), ("delivery.search", "to"),
                                        ("delivery.addresses", "name"))]
+    questions += [("delivery.search", {"from": name, "to": "bob@example.com"}) for name in (MARK, "salaries")]
     for question in questions:
         check_equal(f"the two sites on {question}", marked.call(*question), plain.call(*question))
 
@@ -128,14 +129,14 @@ def test_a_name_finds_one_persons_mail(node: Node) -> None:
     sofia, carlas = ["sofia.novak@b.test"], ["c.r@c.test", "carla.rossi@corp.test"]
     for question, mids, addresses in (
             ({"text": "Sofia Novak"}, [3, 2], sofia), ({"text": "sofia novak"}, [3, 2], sofia),
-            ({"text": 'to:"Sofia Novak"'}, [3], sofia), ({"from": "Novak, Sofia"}, [], sofia),
-            ({"from": "From: Sofia Novak"}, [], sofia), ({"from": "corp.test", "to": "SOFIA NOVÁK"}, [], sofia),
+            ({"text": 'to:"Sofia Novak"'}, [3], sofia), ({"from": "Novak, Sofia"}, [2], sofia),
+            ({"from": "From: Sofia Novak"}, [2], sofia), ({"from": "corp.test", "to": "SOFIA NOVÁK"}, [3], sofia),
             ({"from": "Sofia Novak", "since_ms": AT_MS + 3}, [], sofia),
             ({"text": "Carla Rossi"}, [], carlas), ({"from": "Carla"}, [], carlas),
             ({"to": "Carla"}, [], ["carla.rossi@corp.test"]), ({"to": "Petr Novak"}, [], []),
             ({"text": "Petr Sofia"}, [], []), ({"from": "petr sofia"}, [], []),
             ({"text": "Ida Holm"}, [6], ["noreply@share.test"]), ({"to": "Sofia Weber"}, [], ["s.weber@corp.test"]),
-            ({"to": "Jörg O'Neil"}, [], ["joerg.oneil@corp.test"]), ({"to": "Berg"}, [], ["sofia.berg@corp.test"]),
+            ({"to": "Jörg O'Neil"}, [8], ["joerg.oneil@corp.test"]), ({"to": "Berg"}, [], ["sofia.berg@corp.test"]),
             ({"to": "Sofia Be"}, [], ["sofia.berg@corp.test"]), ({"from": "山田　太郎"}, [], ["u17@d.test"])):
         answer = node.call("delivery.search", question)
         check_equal(f"the mail of {question}", [one["mid"] for one in answer.get("messages", [])], mids)
@@ -144,6 +145,21 @@ def test_a_name_finds_one_persons_mail(node: Node) -> None:
         check(all(one in str(answer["notes"]) for one in addresses), f"the notes of {question} lack an address")
     notes = str(node.call("delivery.search", {"text": "from:Petr Novak to:Sofia Berg"})["notes"])
     check("petr.novak@a.test, sofia.berg@corp.test" in notes, notes)
+
+
+def test_a_companys_name_finds_one_persons_mail(node: Node) -> None:
+    people = [("b-7@mailer.kite-energy.test", "samir.garcia"), ("info@kite-energy.test", "ben"),
+              ("a@birchlegal.test", "samir.garcia"), ("a@oak.test", "samir.garcia"), ("a@oak-pay.test", "samir.garcia")]
+    node.call("records.submit", {"feed": "test", "records": [
+        {**mail(mid, "plain", "3", [(f"{to}@corp.test", "delivered", "")]), "sender": sender, "from": ""}
+        for mid, (sender, to) in enumerate(people, 1)]})
+    for company, mids, offers in (("Kite Energy", [1], ["kite-energy.test"]), ("Birch Legal", [3], ["birchlegal.test"]),
+                                  ("Kite Energy UK Ltd", [], ["kite-energy.test"]),
+                                  ("Oak", [], ["oak-pay.test", "oak.test"])):
+        for to in ("samir.garcia@corp.test", "Samir Garcia"):
+            answer = node.call("delivery.search", {"from": company, "to": to})
+            check_equal(f"{company} to {to}", [one["mid"] for one in answer.get("messages", [])], mids)
+            check_equal(f"the offers for {company}", sorted(answer["names"][0]["addresses"]), offers)
 
 
 def test_one_word_suggests_each_address_that_has_it(node: Node) -> None:
@@ -155,7 +171,7 @@ def test_one_word_suggests_each_address_that_has_it(node: Node) -> None:
         answer = node.call("delivery.search", {"to": name})
         check_equal(name, (answer.get("messages", []), sorted(answer["names"][0]["addresses"])),
                     ([], [f"{box}@corp.test" for box in boxes]))
-    check("No matching" not in node.muster("delivery", "search", "--to", "Amy Brown"), "nothing was searched")
+    check("No matching" not in node.muster("delivery", "search", "--to", "Brown"), "nothing was searched")
 
 
 def test_pages_have_each_message_once(site: Site) -> None:

@@ -62,12 +62,14 @@ def test_an_operator_decides(world: World, node: Node, feed: Feed) -> None:
     contains(node.muster("alert", "show", "1"), MARK, "hana", "ticket 815", "muster alert release 1")
 
     node.muster("alert", "release", "1", "--reason", MARK, "--yes")
-    node.muster("alert", "done", "2")
+    node.muster("alert", "done", "2", "--note", "Forged sender")
     node.muster("quarantine", "delete", "Policy", "mx", "3", "--reason", MARK, "--yes")
     wait_for_states(node, "released", "declined", "deleted")
     assert (gateway.state()["released"], ask(node, 2, "ben")["state"], alerts(node)) == ([1], "declined", [])
     for command in (("requests",), ("search", SENDER)):
         assert MARK not in node.muster(*hana, "-o", "json", "delivery", *command)
+    assert [(one["asked_by"], one.get("reason", "")) for one in node.call("release.list")["requests"]] == [
+        ("hana", ""), ("hana", "Forged sender"), ("hana", "")]
     audit = node.muster("audit", "list")
     assert audit.count("asked for a release to ann@corp.example (MX, MID 1)") == 1
     contains(audit, "declined the release of alert 2")

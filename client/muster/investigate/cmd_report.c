@@ -102,6 +102,7 @@ static void add_to_rows(struct codec_list *rows, const struct codec_list *steps)
         row->refused += step[i].refused;
         row->threat += step[i].threat;
         row->threat_delivered += step[i].threat_delivered;
+        row->threat_disarmed += step[i].threat_disarmed;
     }
 }
 
@@ -240,14 +241,34 @@ static bool has_mail(const struct rpc_flow *flow)
     return sum > 0;
 }
 
-static bool has_unclear(const struct rpc_flow *flow)
+/* The last two columns appear only if they have something to show. */
+static int print_steps(struct cli *cli, const struct rpc_flow *flow)
 {
+    struct column columns[] = {
+        {"FROM", "at_ms", COLUMN_TIME},
+        {"CLEAN", "clean", COLUMN_COUNT},
+        {"GRAYMAIL", "graymail", COLUMN_COUNT},
+        {"SPAM", "spam", COLUMN_COUNT},
+        {"REJECTED", "refused", COLUMN_COUNT},
+        {"THREATS", "threat", COLUMN_COUNT},
+        {"THREATS DELIVERED", "threat_delivered", COLUMN_COUNT},
+        {"UNCLEAR", "unclear", COLUMN_COUNT},
+        {"DISARMED", "threat_disarmed", COLUMN_COUNT},
+    };
     const struct rpc_flow_step *steps = flow->steps.items;
-    uint64_t sum = 0;
+    size_t count = sizeof columns / sizeof columns[0];
+    bool has_unclear = false;
+    bool has_disarmed = false;
     for (size_t i = 0; i < flow->steps.count; i++) {
-        sum += steps[i].unclear;
+        has_unclear |= steps[i].unclear > 0;
+        has_disarmed |= steps[i].threat_disarmed > 0;
     }
-    return sum > 0;
+    if (!has_unclear) {
+        count--;
+        columns[count - 1] = columns[count];
+    }
+    return output_list(cli, &rpc_flow_step_codec, &flow->steps, columns, count - !has_disarmed,
+                       "No mail in this period.");
 }
 
 /* The same search has no default period. With only --until, users expect all earlier mail, so piped output gets this
@@ -266,16 +287,6 @@ static void name_default_period(const struct cli *cli, uint64_t from_ms)
 
 static int run_report_flow(struct cli *cli)
 {
-    static const struct column columns[] = {
-        {"FROM", "at_ms", COLUMN_TIME},
-        {"CLEAN", "clean", COLUMN_COUNT},
-        {"GRAYMAIL", "graymail", COLUMN_COUNT},
-        {"SPAM", "spam", COLUMN_COUNT},
-        {"REJECTED", "refused", COLUMN_COUNT},
-        {"THREATS", "threat", COLUMN_COUNT},
-        {"THREATS DELIVERED", "threat_delivered", COLUMN_COUNT},
-        {"UNCLEAR", "unclear", COLUMN_COUNT},
-    };
     struct rpc_flow_query query = {.step = slice_of("hour"), .serial = cli_value(cli, "--serial")};
     struct rpc_flow flow = {0};
     if (!read_search(cli, &query.search, &query.from_ms, &query.until_ms)) {
@@ -285,9 +296,7 @@ static int run_report_flow(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_flow_codec, &flow, &exit_code)) {
         return exit_code;
     }
-    exit_code = output_list(cli, &rpc_flow_step_codec, &flow.steps, columns,
-                            sizeof columns / sizeof columns[0] - !has_unclear(&flow),
-                            "No mail in this period.");
+    exit_code = print_steps(cli, &flow);
     if (exit_code == 0 && !cli->csv) {
         print_shares(cli, &flow);
     }

@@ -177,7 +177,7 @@ static int print_csv_list(struct cli *cli, const struct rpc_affected *first, siz
 
 struct slice cmd_affected_read_list(struct cli *cli)
 {
-    if (!cli_has(cli, "--copies")) {
+    if (!cli_has(cli, "--in-mailboxes")) {
         return (struct slice){0};
     }
     cli->csv = !cli->json;
@@ -304,7 +304,7 @@ const struct cli_command affected_commands[] = {
         .arguments = {"[CASE]", 0, 1},
         .summary = "List who received mail with the observables of a case, and who clicked",
         .example = "muster case affected 7 -o csv",
-        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS, CMD_COPIES_OPTION),
+        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS, CMD_IN_MAILBOXES_OPTION),
         .run = run_case_affected,
     },
     {
@@ -313,7 +313,7 @@ const struct cli_command affected_commands[] = {
         .summary = "List who received the mail of a search, for whom it is held, and who clicked "
                    "its links",
         .example = "muster report affected class:threat --since 7d",
-        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS, CMD_COPIES_OPTION),
+        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS, CMD_IN_MAILBOXES_OPTION),
         .run = run_report_affected,
     },
     {

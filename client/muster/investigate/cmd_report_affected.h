@@ -17,11 +17,11 @@ typedef int (*affected_pager)(struct cli *cli, void *query, const struct rpc_aff
 int cmd_affected_print(struct cli *cli, const struct rpc_affected *first, void *query,
                        affected_pager ask);
 
-#define CMD_COPIES_OPTION                                                                          \
-    CLI_FLAG("--copies",                                                                           \
+#define CMD_IN_MAILBOXES_OPTION                                                                    \
+    CLI_FLAG("--in-mailboxes",                                                                     \
              "Write a CSV of who still has the mail: recipient, Message-ID, sender and time")
 
-/* The list that CMD_COPIES_OPTION asks for, or empty. With that option, CSV takes the place of tables. */
+/* The list that CMD_IN_MAILBOXES_OPTION asks for, or empty. With that option, CSV takes the place of tables. */
 struct slice cmd_affected_read_list(struct cli *cli);
 
 #endif

@@ -377,7 +377,7 @@ const struct cli_command triage_commands[] = {
                         CLI_OPTION("--since", "TIME",
                                    "When the campaign began: 2026-01-31, or 2h for two hours ago "
                                    "(default: a day before the email)"),
-                        CMD_COPIES_OPTION,
+                        CMD_IN_MAILBOXES_OPTION,
                         CLI_FLAG("--contain", "Then contain the campaign, after one confirmation"),
                         CMD_CONTAIN_OPTIONS),
         .run = run_triage,

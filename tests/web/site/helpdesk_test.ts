@@ -63,13 +63,14 @@ test('help desk: each outcome has its sentence', async () => {
     await page.keyboard.press('Enter');
     const text = await page.locator('.desk-message').innerText();
     assert.match(text, /u0@example.com: the mailbox is full/);
-    assert.match(text, /Continued as another message for u1@example.com/);
+    assert.match(text, /The log names no outcome for u1@example.com/);
     assert.match(text, /The log names no outcome for u2@example.com/);
     await page.getByLabel('Message-ID').fill('');
     await page.getByLabel('From', exact).fill('pay-roll.example');
     await page.keyboard.press('Enter');
     const deleted = await page.locator('.desk-message', { hasText: held.recipient }).innerText();
     assert.match(deleted, /Deleted for \S+ .+ deleted it from the quarantine \w+ \(.+, case 1\)/);
+    assert.match(deleted, /Known phishing: do not open \(case 1\)/);
     assert.doesNotMatch(deleted, /Dropped/);
   });
 });

@@ -1,0 +1,89 @@
+"""The help desk, reports and alerts tell what became of an email in the end, and say when the logs do not tell.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import csv
+import io
+import time
+
+import pytest
+
+from testenv.cluster import PASSING, Node
+from testenv.feed import Feed
+from testenv.log_lines import DELIVERED, HELD, LINK, SENDER, START_S, lines, request
+from testenv.rpc import RpcError
+from testenv.stored import alerts
+from testenv.wait import contains, wait_for
+
+NAMED = "MID {mid} Message-ID '<1@evil.example>'\n"
+
+
+@pytest.fixture(autouse=True)
+def level(node: Node) -> None:
+    wait_for("the cluster has its level", lambda: node.status()["level"] >= 6, 30, PASSING)
+
+
+def told(node: Node, to: str) -> list[tuple[int, str]]:
+    """The MID and state of each result on all of the help desk's pages."""
+    results, position = [], {}
+    while True:
+        page = node.call("delivery.search", {"to": f"{to}@corp.example", **position})
+        results += [(one["mid"], result["state"]) for one in page.get("messages", []) for result in one["results"]]
+        if not page["more"]:
+            return results
+        position = {"before_sequence": page["next"], "before_time_ms": page["next_time_ms"]}
+
+
+def affected(node: Node, *words: str) -> list[dict[str, str]]:
+    rows = csv.DictReader(io.StringIO(node.muster("report", "affected", *words, "-o", "csv")))
+    return [row for row in rows if None not in row.values()]  # A note has one cell.
+
+
+def test_rewritten_mail_has_one_row(node: Node, feed: Feed) -> None:
+    copies = range(2, 250, 2)
+    feed.mail("MX", "".join(lines(mid - 1, "ann", f"MID {mid - 1} rewritten to MID {mid} by add-heading filter 'f'")
+                            + f"{DELIVERED.format(mid=mid)}\nMessage finished MID {mid} done\n" for mid in copies))
+    assert sorted(told(node, "ann")) == [(mid, "delivered") for mid in copies]
+
+
+def test_the_next_gateway_has_the_result(node: Node, feed: Feed) -> None:
+    feed.mail("OUT", lines(1, "ann", NAMED + "MID 1 antivirus positive 'Worm'\n" + DELIVERED
+                           + "\nMID 1 RID [0] Response 'ok:  Message 7 accepted'"))
+    assert told(node, "ann") == [(1, "delivered")]
+    feed.mail("IN", lines(7, "ann", NAMED + HELD), START_S + 2)
+    assert told(node, "ann") == [(7, "held")]
+    assert node.call("delivery.search", {"text": SENDER})["messages"][0]["findings"] == ["virus"]
+    assert [row["list"] for row in affected(node, "verdict:virus")] == ["held"]
+    contains(node.muster("records", "show", "1"), "Passed to your next gateway for ann@corp.example.")
+
+
+def test_old_spam_cannot_be_asked_for(node: Node, feed: Feed) -> None:
+    feed.mail("MX", lines(1, "ann", "ISQ: Quarantined MID 1"), START_S - 35 * 86400)
+    feed.mail("MX", lines(2, "ann", "ISQ: Quarantined MID 2"))
+    assert told(node, "ann") == [(2, "held"), (1, "maybe_expired")]
+    contains(str(node.call("report.held")["freshness"]["notes"]), "1 of these messages was held more than 14 days ago")
+    with pytest.raises(RpcError, match="has probably expired"):
+        node.call("release.ask", {"serial": "MX", "mid": 1, "recipient": "ann@corp.example"})
+
+
+def test_who_still_has_it(node: Node, feed: Feed) -> None:
+    kept = range(10, 520)
+    feed.mail("MX", lines(1, "ann", NAMED + DELIVERED) + lines(2, "ben", HELD)
+              + "".join(lines(mid, "cat", "MID {mid} Message-ID '<{mid}@x>'\n" + DELIVERED) for mid in kept))
+    feed.mail("MX", "Message 1 was processed with 'Delete' remedial action for recipient 'ann@corp.example' in batch "
+                    "'b'. Remediation status: Remediated.", START_S + 600)
+    feed.web("WSA", request(LINK, "cat"))
+    assert [(row["list"], row["person"], row["address"], row["removed"]) for row in affected(node, SENDER)] == [
+        ("received", "ann@corp.example", "", "1"), ("received", "cat@corp.example", "", "0"),
+        ("held", "ben@corp.example", "", "0"), ("clicked", "CORP\\cat@AD", "cat@corp.example", "0")]
+    rows = affected(node, SENDER, "--in-mailboxes")
+    assert sorted(row["message id"] for row in rows) == sorted(f"<{mid}@x>" for mid in kept)
+    assert {(row["recipient"], row["sender"]) for row in rows} == {("cat@corp.example", SENDER)}
+
+
+def test_an_alert_of_delivered_mail_leads_to_the_held_copies(node: Node, feed: Feed) -> None:
+    node.muster("watch", "add", "evil", f"sender:{SENDER} result:delivered")
+    feed.mail("MX", lines(1, "ann", DELIVERED), time.time() - 900)
+    feed.mail("MX", lines(2, "ben", HELD), time.time())
+    (alert,) = alerts(node)
+    assert [row["list"] for row in affected(node, alert["indicator_search"])] == ["received", "held"]
