@@ -11,8 +11,10 @@
 
 #include "alerts/release_request.h"
 #include "base/text.h"
+#include "case_view.h"
 #include "catalogue/helpdesk.h"
 #include "catalogue/imports.h"
+#include "catalogue/message_actions.h"
 #include "catalogue/notes.h"
 #include "catalogue/records.h"
 #include "catalogue/search_notes.h"
@@ -22,7 +24,6 @@
 #include "protocol/deliveries.h"
 #include "protocol/delivery_query.h"
 #include "protocol/note_list.h"
-#include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
 #include "protocol/rpc_frame.h"
 #include "protocol/search_terms.h"
@@ -88,6 +89,11 @@ static struct slice code_of(struct slice response)
     return (struct slice){0};
 }
 
+static bool has_state(const struct record_result *result, enum delivery_state state)
+{
+    return slice_is(result->state, delivery_state_name(state));
+}
+
 static struct rpc_delivery_result result_of(const struct record_result *result)
 {
     const bool is_named =
@@ -104,12 +110,19 @@ static struct rpc_delivery_result result_of(const struct record_result *result)
         .action = result->action,
         .central = result->central,
         .reason = result->reason,
+        /* The copy is not stored, or a filter has sent it to somebody else. */
+        .state = has_state(result, DELIVERY_CONTINUED)
+                     ? slice_of(delivery_state_name(DELIVERY_UNKNOWN))
+                     : result->state,
+        .aliases = result->aliases,
+        .disarmed = result->disarmed,
     };
 }
 
 static bool is_same(const struct rpc_delivery_result *one, const struct rpc_delivery_result *other)
 {
     return slice_equal(one->disposition, other->disposition) &&
+           slice_equal(one->state, other->state) &&
            slice_equal(one->quarantine, other->quarantine) &&
            slice_equal(one->cause, other->cause) && slice_equal(one->name, other->name) &&
            slice_equal(one->code, other->code) && slice_equal(one->reason, other->reason) &&
@@ -164,8 +177,23 @@ static void copy_message(const struct rpc_record *row, struct arena *arena,
         .serial = record->serial,
         .mid = record->mid,
         .findings = row->findings,
+        .casebook = row->casebook,
     };
     copy_results(row->results, arena, &out->results);
+}
+
+/* Programs of earlier releases read only the disposition, which then says too much. */
+static void note_unsure_holds(struct codec_list results, struct arena *arena,
+                              struct codec_list *notes)
+{
+    for (size_t i = 0; i < results.count; i++) {
+        const struct record_result *result = (const struct record_result *)results.items + i;
+        if (has_state(result, DELIVERY_MAYBE_EXPIRED)) {
+            note_list_add(notes, arena, CODED_HOLDS_MAYBE_EXPIRED(DELIVERY_HOLD_DAYS));
+        } else if (has_state(result, DELIVERY_MAYBE_HELD)) {
+            note_list_add(notes, arena, CODED_HOLDS_UNSURE());
+        }
+    }
 }
 
 static struct status reply(struct call *call, const void *result)
@@ -190,6 +218,7 @@ static struct status reply(struct call *call, const void *result)
     for (size_t i = 0; i < found->records.count; i++) {
         if (record_form_of(&rows[i].record)->direction == NULL) {
             copy_message(&rows[i], &call->arena, &shown[view.messages.count++]);
+            note_unsure_holds(rows[i].results, &call->arena, &view.notes);
         }
     }
     /* Other notes may tell of links, files or Reply-To. */
@@ -222,6 +251,7 @@ struct question {
     struct codec_list also;
     struct slice serial;
     bool recipients;
+    struct slice to;
 };
 static const struct codec_field question_fields[] = {
     CODEC_OPTIONAL(struct question, 1, key, CODEC_TEXT, RPC_WORD_SIZE_MAX),
@@ -239,6 +269,7 @@ static const struct codec_field question_fields[] = {
     CODEC_NESTED_OPTIONAL(struct question, 13, also, CODEC_LIST, 1, &rpc_search_key_codec),
     CODEC_OPTIONAL(struct question, 14, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
     CODEC_OPTIONAL(struct question, 15, recipients, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct question, 16, to, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
 };
 static const struct codec question_codec = CODEC(struct question, "search", question_fields);
 
@@ -373,9 +404,9 @@ static void decide_name(struct call *call, struct delivery_name *name,
     struct inquiry *inquiry = call->state;
     const struct rpc_delivery_search *in = call->in;
     const size_t count = found->addresses.count;
-    /* With From or To, the user chooses the address. Programs that send only `text` expect mail. */
+    /* With From or To, the user chooses an unsure address. Programs that send only `text` expect mail. */
     const bool may_guess = in->from.size == 0 && in->to.size == 0;
-    if (may_guess && found->sure && count == 1) {
+    if (found->sure && count == 1) {
         name->address = *(const struct slice *)found->addresses.items;
         return;
     }
@@ -394,24 +425,35 @@ static void decide_name(struct call *call, struct delivery_name *name,
     }
 }
 
-static struct question question_of_name(const struct rpc_delivery_search *in,
-                                        const struct delivery_name *name)
+/* The last name is looked up first, because To narrows down what From can mean. */
+static size_t next_name(const struct inquiry *inquiry)
 {
-    return (struct question){.name = name->text,
-                             .recipients = in->to.size > 0 && slice_is(slice_of(name->key), "to")};
+    return inquiry->query.name_count - inquiry->name_count - 1;
+}
+
+static struct question question_of_name(const struct call *call)
+{
+    const struct rpc_delivery_search *in = call->in;
+    const struct inquiry *inquiry = call->state;
+    const struct delivery_name *name = &inquiry->query.names[next_name(inquiry)];
+    struct question question = {
+        .name = name->text, .recipients = in->to.size > 0 && slice_is(slice_of(name->key), "to")};
+    if (slice_is(slice_of(name->key), "from")) {
+        question.to = delivery_query_recipient(&inquiry->query);
+    }
+    return question;
 }
 
 static struct status take_addresses(struct call *call, const void *result)
 {
     const struct rpc_person_addresses *found = result;
     struct inquiry *inquiry = call->state;
-    struct delivery_name *name = &inquiry->query.names[inquiry->name_count];
+    struct delivery_name *name = &inquiry->query.names[next_name(inquiry)];
     decide_name(call, name, found);
-    inquiry->names[inquiry->name_count++] =
+    inquiry->names[next_name(inquiry)] =
         (struct rpc_delivery_name){slice_of(name->key), found->addresses, name->address.size > 0};
-    if (inquiry->name_count < inquiry->query.name_count) {
-        return ask(call, RPC_DELIVERY_ADDRESSES, question_of_name(call->in, &name[1]),
-                   take_addresses);
+    if (++inquiry->name_count < inquiry->query.name_count) {
+        return ask(call, RPC_DELIVERY_ADDRESSES, question_of_name(call), take_addresses);
     }
     note_addresses(call, true);
     note_addresses(call, false);
@@ -433,11 +475,19 @@ struct status handle_delivery_search(struct call *call, const struct rpc_deliver
     if (inquiry->query.name_count == 0) {
         return search(call);
     }
-    return ask(call, RPC_DELIVERY_ADDRESSES, question_of_name(in, &inquiry->query.names[0]),
-               take_addresses);
+    return ask(call, RPC_DELIVERY_ADDRESSES, question_of_name(call), take_addresses);
 }
 
 /* ---- release.* ---- */
+
+/* The audit log puts "operator" before every user's name, which would read as the role here. */
+static struct rpc_release describe_request(const struct alert_view *alert)
+{
+    struct rpc_release request = release_request_describe(alert);
+    request.asked_by = case_view_name(request.asked_by);
+    request.done_by = case_view_name(request.done_by);
+    return request;
+}
 
 static struct status reply_request(struct call *call)
 {
@@ -451,7 +501,7 @@ static struct status reply_request(struct call *call)
     if (alert == NULL) {
         return fail_as(STATUS_REFUSED, CODED_RELEASE_NOT_HELD());
     }
-    const struct rpc_release answer = release_request_describe(alert);
+    const struct rpc_release answer = describe_request(alert);
     return call_reply(call, &answer);
 }
 
@@ -485,12 +535,16 @@ static struct status take_held(struct call *call, const void *result)
     const struct rpc_records *found = result;
     const struct rpc_record *rows = found->records.items;
     for (size_t i = 0; i < found->records.count; i++) {
-        const struct record_result *own =
-            release_request_find_result(rows[i].results, in->recipient);
-        if (own != NULL && message_disposition_is(own->disposition, MESSAGE_QUARANTINED) &&
-            (in->at_ms == 0 || in->at_ms == rows[i].record.start_ms)) {
-            return propose_request(call, &rows[i].record, own->quarantine);
+        const struct delivery *own =
+            release_request_find(&rows[i].record, in->recipient, &call->arena);
+        if (own == NULL || !delivery_may_be_held(own) ||
+            (in->at_ms != 0 && in->at_ms != rows[i].record.start_ms)) {
+            continue;
         }
+        if (own->state == DELIVERY_MAYBE_EXPIRED) {
+            return fail_as(STATUS_REFUSED, CODED_RELEASE_TOO_OLD(DELIVERY_HOLD_DAYS));
+        }
+        return propose_request(call, &rows[i].record, own->quarantine);
     }
     if (found->freshness.missing.until_ms != 0) {
         return fail_as(STATUS_BUSY, CODED_DELIVERIES_MISSING());
@@ -543,7 +597,7 @@ struct status handle_release_list(struct call *call, const struct rpc_empty *in)
         const struct alert_view *alert = (const struct alert_view *)alerts.items + at;
         if (alert->finding.kind == ALERT_RELEASE &&
             (alert->done_ms == 0 || count < RPC_RELEASES_MAX - STORE_RELEASES_MAX)) {
-            rows[count++] = release_request_describe(alert);
+            rows[count++] = describe_request(alert);
         }
     }
     const struct rpc_releases answer = {{rows, count},

@@ -17,6 +17,7 @@
 #include "protocol/mail_report.h"
 #include "protocol/record_outcome.h"
 #include "protocol/search_terms.h"
+#include "result_text.h"
 
 #define SEARCH_ROWS_DEFAULT 100
 #define SEARCH_ROWS_MAX 10000
@@ -184,7 +185,7 @@ static void fill_found(struct cli *cli, const struct rpc_record *row, struct fou
         .sender = record->sender.size > 0 ? record->sender : record->request.user,
         .recipient = recipients_of(cli, record),
         .subject = record->subject,
-        .disposition = terms_result(cli, record),
+        .disposition = result_word(cli, row),
         .fate = row->fate,
         .response = record->response,
         .sender_ip = record->sender_ip,
@@ -294,7 +295,12 @@ static int list_for_people(struct cli *cli, const struct codec_list *found, stru
 {
     struct codec_list list = {.items = rows};
     for (size_t i = 0; i < found->count; i++) {
-        if (!is_folded(found, &((const struct rpc_record *)found->items)[i].record)) {
+        const struct rpc_record *row = (const struct rpc_record *)found->items + i;
+        if (row->casebook.size > 0) {
+            rows[i].disposition = record_text(
+                cli, "%.*s (case %.*s)", SLICE_ARG(rows[i].disposition), SLICE_ARG(row->casebook));
+        }
+        if (!is_folded(found, &row->record)) {
             rows[list.count++] = rows[i];
         }
     }

@@ -34,6 +34,13 @@ struct rpc_alert_number {
 };
 extern const struct codec rpc_alert_number_codec;
 
+struct rpc_alert_done {
+    uint64_t number;
+    /* For the next shift. The help desk reads the note of a declined request. */
+    struct slice note;
+};
+extern const struct codec rpc_alert_done_codec;
+
 struct rpc_alert {
     uint64_t number;
     /* "malware", "mail" or "web" (of a watch), "account" or "release". */
@@ -60,10 +67,12 @@ struct rpc_alert {
     struct slice search;
     uint64_t since_ms;
     uint64_t until_ms;
-    /* For requests of an indicator: a search that also finds the mail that led there, at any time. */
+    /* For requests of an indicator: a search that also finds the mail that led there, at any time. For a watch of
+     * delivered mail: one that also finds the held copies, and names its own period. */
     struct slice indicator_search;
     uint64_t done_ms;
     struct slice done_by;
+    struct slice done_note;
     /* Only of the kind "release". */
     struct rpc_release release;
     struct slice note;

@@ -19,7 +19,7 @@ import { NoticeLine, Person } from './frame';
 import { Failed } from './freshness';
 import { Addresses, noQuestion, type Question, QuestionForm, searchOf } from './helpdesk_form';
 import { AskButton, RequestState, RequestStep } from './release_request';
-import { sentenceOf, whyOf } from './result_text';
+import { Contained, sentenceOf, whyOf } from './result_text';
 import { PasswordDialog } from './sign_in';
 
 /* The help desk gets no events, so the page asks again while a request waits. It stops when nobody uses it, so that
@@ -37,8 +37,26 @@ function reasonOf({ cause, name, quarantine, reason = '', code }: DeliveryResult
   return why ? t('why_named', { why, name: code }) : t('desk_code', { code });
 }
 
+/* A node of an earlier release gives no state. */
+const mayBeReleased = ({ state, disposition }: DeliveryResult) =>
+  ['held', 'maybe_held', 'quarantined'].includes(state || disposition);
+
+/* The page says these in their places. */
+const toldNotes = ['person_unsure', 'person_unknown', 'holds_maybe_expired', 'holds_unsure'];
+
+function Reason({ of: { reason } }: { of: Release }) {
+  return reason ? (
+    <>
+      <br />
+      <q>
+        <Foreign text={reason} max={256} />
+      </q>
+    </>
+  ) : null;
+}
+
 function Message({ message, requests, wanted }: { message: MailDelivery; requests: Release[]; wanted: string }) {
-  const held = message.results.flatMap(one => (one.disposition === 'quarantined' ? one.recipients : []));
+  const held = message.results.flatMap(one => (mayBeReleased(one) ? one.recipients : []));
   const standing = requests.filter(
     ({ serial, mid, at, state = '' }) =>
       serial === message.serial && mid === message.mid && at === message.at && ['waiting', 'declined'].includes(state),
@@ -55,6 +73,7 @@ function Message({ message, requests, wanted }: { message: MailDelivery; request
         <Foreign text={message.recipients.join(', ')} />{' '}
         {message.findings.map(one => [<span class="tag">{word('finding', one)}</span>, ' '])}
       </p>
+      <Contained id={message.case} />
       <div class="answer">
         {message.results.map(result => (
           <p>{sentenceOf(result, reasonOf(result), result.recipients.length)}</p>
@@ -62,10 +81,11 @@ function Message({ message, requests, wanted }: { message: MailDelivery; request
         {standing.map(one => (
           <p role="status">
             <RequestState of={one} /> {held.length > 1 && <Foreign text={one.recipient} />} <RequestStep of={one} />
+            <Reason of={one} />
           </p>
         ))}
       </div>
-      <AskButton message={message} recipients={unasked} wanted={wanted} />
+      {!message.case && <AskButton message={message} recipients={unasked} wanted={wanted} />}
       <p class="dim">
         <Foreign
           text={[message.from, message.message_id, message.serial, message.mid && `MID ${message.mid}`]
@@ -90,6 +110,8 @@ function Found({ found, asked, requests, ask, choose }: FoundProps) {
   const { names = [], notes = [], messages } = found;
   const older = { ...asked, before_sequence: found.next ?? 0, before_time: found.next_time ?? null };
   const wanted = asked.to?.trim() ?? '';
+  /* Companies send from other addresses than the one that people know. */
+  const domain = messages.length === 0 && asked.from?.match(/^[^@]+@([^@\s>]+)>?\s*$/)?.[1];
   return (
     <>
       {names.map(({ field, addresses = [], sure }) => {
@@ -103,7 +125,7 @@ function Found({ found, asked, requests, ask, choose }: FoundProps) {
           )
         );
       })}
-      <NoteList notes={notes.filter(note => !['person_unsure', 'person_unknown'].includes(note.code))} />
+      <NoteList notes={notes.filter(note => !toldNotes.includes(note.code))} />
       <ul>
         {messages.map(message => (
           <Message
@@ -115,6 +137,7 @@ function Found({ found, asked, requests, ask, choose }: FoundProps) {
         ))}
       </ul>
       {messages.length === 0 && !notes.some(note => note.incomplete) && <p class="none">{t('desk_none')}</p>}
+      {domain && <Button onPress={() => choose('from', domain)}>{t('desk_domain', { name: plain(domain) })}</Button>}
       {found.more && <Button onPress={() => ask(older)}>{t('desk_older')}</Button>}
     </>
   );
@@ -136,6 +159,7 @@ function Requests({ of }: { of: Release[] }) {
               </td>
               <td>
                 <span class="dim">{t('from')}</span> {one.sender ? <Foreign text={one.sender} /> : t('desk_no_sender')}
+                <Reason of={one} />
               </td>
               <td class="trail">
                 <RequestState of={one} />

@@ -216,6 +216,8 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
   const readOn = async (list: string, after: string) =>
     (await read('report.triage', { ...questionOf(first as Triage, choices), list, after })).lists;
   const save = async () => saveFile('triage.csv', await triageLists(questionOf(first as Triage, choices)));
+  const saveCopies = async () =>
+    saveFile('copies.csv', await triageLists({ ...questionOf(first as Triage, choices), list: 'copies' }));
   return (
     <>
       <div class="head">
@@ -261,6 +263,7 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
             of={triage}
             hasWeb={!triage.guesses?.some(one => one.code === 'no_web')}
             readOn={readOn}
+            saveCopies={saveCopies}
           />
           <Wave of={triage} />
         </>
