@@ -29,6 +29,9 @@ static const struct codec_field person_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_person, 4, detail, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_wave_person, 5, recipient, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_wave_person, 6, wrapped, CODEC_BOOL, 1),
+    CODEC_SINCE(struct rpc_wave_person, 7, address, CODEC_TEXT, WAVE_TEXT_SIZE_MAX,
+                WAVE_LEFT_LEVEL),
+    CODEC_SINCE(struct rpc_wave_person, 8, removed, CODEC_U64, UINT64_MAX, WAVE_LEFT_LEVEL),
 };
 static const struct codec person_codec =
     CODEC(struct rpc_wave_person, "wave_person", person_fields);

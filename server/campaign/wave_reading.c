@@ -494,6 +494,8 @@ static struct rpc_wave_list keep_list(struct walk *walk, const struct rpc_affect
             .detail = slice_cut(rows[i].detail, is_web ? WAVE_TEXT_SIZE_MAX : 0),
             .recipient = rows[i].recipient,
             .wrapped = rows[i].wrapped,
+            .address = rows[i].address,
+            .removed = rows[i].removed,
         };
     }
     return (struct rpc_wave_list){.list = list->list,

@@ -268,6 +268,19 @@ static struct status add_to_case(struct call *call, const struct rpc_wave *wave)
     return status;
 }
 
+/* Take off what members below WAVE_LEFT_LEVEL cannot read. */
+static void reduce_people(struct rpc_wave *wave)
+{
+    for (size_t i = 0; i < wave->lists.count; i++) {
+        const struct codec_list rows = ((struct rpc_wave_list *)wave->lists.items)[i].rows;
+        for (size_t k = 0; k < rows.count; k++) {
+            struct rpc_wave_person *person = (struct rpc_wave_person *)rows.items + k;
+            person->address = (struct slice){0};
+            person->removed = 0;
+        }
+    }
+}
+
 static struct status open_case(struct call *call, struct rpc_wave *wave, struct codec_list chosen)
 {
     const struct containing *containing = call->state;
@@ -278,6 +291,8 @@ static struct status open_case(struct call *call, struct rpc_wave *wave, struct 
         wave->left = containing->query.left;
         wave->has_left = containing->query.has_left;
         *(containing->query.releases ? &wave->harmless : &wave->harmful) = chosen;
+    } else {
+        reduce_people(wave);
     }
     if (!visits_have_level(call->daemon, CODED_FIELD_LEVEL)) {
         /* Older members decode the stored wave strictly. */

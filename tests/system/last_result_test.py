@@ -72,7 +72,7 @@ def test_who_still_has_it(node: Node, feed: Feed) -> None:
               + "".join(lines(mid, "cat", "MID {mid} Message-ID '<{mid}@x>'\n" + DELIVERED) for mid in kept))
     feed.mail("MX", "Message 1 was processed with 'Delete' remedial action for recipient 'ann@corp.example' in batch "
                     "'b'. Remediation status: Remediated.", START_S + 600)
-    feed.web("WSA", request(LINK, "cat"))
+    feed.read("WSA", request(LINK, "cat"))
     assert [(row["list"], row["person"], row["address"], row["removed"]) for row in affected(node, SENDER)] == [
         ("received", "ann@corp.example", "", "1"), ("received", "cat@corp.example", "", "0"),
         ("held", "ben@corp.example", "", "0"), ("clicked", "CORP\\cat@AD", "cat@corp.example", "0")]

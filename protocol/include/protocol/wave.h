@@ -68,6 +68,9 @@ struct rpc_wave_person {
     struct slice detail;
     bool recipient;
     bool wrapped;
+    /* Since WAVE_LEFT_LEVEL. */
+    struct slice address;
+    uint64_t removed;
 };
 
 /* As struct rpc_affected_list. */

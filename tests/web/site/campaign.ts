@@ -56,10 +56,16 @@ export async function truePeople(): Promise<string[][]> {
     WHERE sender = '${SENDER}' AND recipients.result = ? ORDER BY 1`;
   const rows = async (query: string, result: string, said: string) =>
     (await site.truth<{ who: string }>(query, result)).map(({ who }) => [who, said]);
-  return [
-    ...(await rows(users, 'delivered', 'Clicked, and reached the site')),
-    ...(await rows(users, 'dropped', 'Clicked, and did not get through')),
+  const mail = [
     ...(await rows(recipients, 'delivered', 'Received it')),
     ...(await rows(recipients, 'quarantined', 'Held in quarantine')),
+  ];
+  /* A recipient who clicked stands once, by address. */
+  const addressOf = (user: string) => mail.find(([to = '']) => user.includes(`\\${to.split('@')[0]}@`))?.[0] ?? user;
+  const clicks = [
+    ...(await rows(users, 'delivered', 'Clicked, and reached the site')),
+    ...(await rows(users, 'dropped', 'Clicked, and did not get through')),
+  ].map(([user = '', said = '']) => [addressOf(user), said]);
+  return [...clicks, ...mail.filter(([to, said]) => said !== 'Received it' || !clicks.some(([who]) => who === to))
   ];
 }

@@ -23,8 +23,7 @@ const isWholeLink = (detail = '') => /^https?:/.test(detail) && new Blob([detail
 /* Paper knows no "today". */
 export const dated = (at: string | null | undefined) => (at ? `${fullDay(at)} ${clock(at)}` : '');
 
-/* A case keeps neither of the two. */
-type Row = WavePerson & Partial<Pick<AffectedRow, 'address' | 'removed'>>;
+type Row = AffectedRow | WavePerson;
 
 interface List {
   list: string;
@@ -52,7 +51,7 @@ function Person({ of, list, knowsRecipients, isReport }: Look & { of: Row; list:
   return (
     <tr>
       <td>
-        {address && !isReport ? <FieldValue field="recipient" value={address} /> : <Foreign text={of.person} max={320} />}
+        {address && !isReport ? <FieldValue field="recipient" value={address} /> : <Foreign text={address || of.person} max={320} />}
       </td>
       <td>
         <span class={tags[list] && `tag prose ${tags[list]}`}>{word('affected', isRemoved ? 'removed' : list)}</span>
