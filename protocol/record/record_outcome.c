@@ -237,7 +237,10 @@ static void share(const struct message_record *record, struct message_outcome *o
         outcome->at_ms = overall->at_ms;
     }
     if (record->finished && disposition_of(outcome) == MESSAGE_PENDING) {
-        enum message_disposition end = went_on_as_others(record) ? MESSAGE_SPLIT : MESSAGE_FINISHED;
+        /* A copy of released spam takes only the recipients that it names. */
+        const bool went_on = went_on_as_others(record) &&
+                             !slice_equal(outcome->response, slice_of(MESSAGE_SPAM_RELEASE));
+        enum message_disposition end = went_on ? MESSAGE_SPLIT : MESSAGE_FINISHED;
         outcome->disposition = slice_of(message_disposition_name(end));
     }
 }
