@@ -161,6 +161,29 @@ static bool has_left_by(const struct message_outcome *outcome, struct slice word
                : slice_is(word, MESSAGE_RELEASED) && message_outcome_is_presumed(outcome);
 }
 
+/* A gateway gives its reason as in `released from quarantine "Policy" (manual)`, and then sums up without one. */
+static bool may_be_manual(struct slice text)
+{
+    return !slice_begins(text, MESSAGE_RELEASE "all ") &&
+           (slice_has(text, "(manual)") || !slice_has(text, "\" ("));
+}
+
+bool message_was_released_by_person(const struct message_record *record)
+{
+    bool found = false;
+    for (size_t i = 0; i < record->actions.count; i++) {
+        found |= slice_is(record->actions.items[i].action, MESSAGE_RELEASED);
+    }
+    for (size_t i = 0; i < record->quarantine_events.count; i++) {
+        const struct quarantine_event *event = &record->quarantine_events.items[i];
+        found |= slice_is(event->action, MESSAGE_RELEASED) && may_be_manual(event->text);
+    }
+    for (size_t i = 0; i < record->relations.count; i++) {
+        found |= slice_begins(record->relations.items[i].reason, MESSAGE_RELEASE);
+    }
+    return found;
+}
+
 struct slice message_shown_result(const struct message_record *record)
 {
     const struct message_action *actions = record->actions.items;

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "catalogue/groups.h"
+#include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/sender_tag.h"
 #include "wave_past.h"
@@ -171,7 +172,7 @@ static struct status stop_at_unticked(void *context, const struct message_story 
         wave_match_is_indirect(&checking->finder.plan->terms, record)) {
         return OK;
     }
-    checking->has_released |= wave_record_is_released(record);
+    checking->has_released |= message_was_released_by_person(record);
     checking->finder.is_full |= checking->has_released;
     /* Its copies stand for a message that was split or rewritten. */
     const struct wave_member *member = wave_member_find(checking->reading, record);

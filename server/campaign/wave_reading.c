@@ -315,7 +315,7 @@ static void add_member(struct walk *walk, const struct message_story *story,
         .is_crowded = record->cut || record->observables.count > TRIAGE_CONTENT_MIN,
         .holds = holds,
         .is_indirect = walk->is_indirect,
-        .is_released = wave_record_is_released(record),
+        .is_released = message_was_released_by_person(record),
         .has_malware =
             malware_finding_of(record) != NULL ||
             record_verdicts_have(record->verdicts.items, record->verdicts.count, "unclear"),
@@ -606,22 +606,10 @@ void wave_read_nearby(struct report *report, struct codec_list searches, struct 
 
 /* ---- Released mail ---- */
 
-bool wave_record_is_released(const struct message_record *record)
-{
-    struct arena arena = {0};
-    const union delivery_list deliveries = record_deliveries(record, 0, &arena);
-    bool found = false;
-    for (size_t i = 0; i < deliveries.count; i++) {
-        found |= deliveries.items[i].release == DELIVERY_RELEASE_BY_PERSON;
-    }
-    arena_release(&arena);
-    return found;
-}
-
 static struct status visit_released(void *context, const struct message_story *story)
 {
     struct walk *walk = context;
-    if (wave_record_is_released(&story->whole)) {
+    if (message_was_released_by_person(&story->whole)) {
         add_member(walk, story, (union delivery_list){0});
     }
     walk->finder.is_full |= walk->members.size >= WAVE_MEMBERS_MAX * sizeof(struct wave_member);

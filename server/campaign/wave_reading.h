@@ -42,7 +42,7 @@ struct wave_member {
     bool is_outgoing;
     /* To at least one recipient. */
     bool is_delivered;
-    /* See wave_record_is_released(), malware_finding_of() and record_findings(). */
+    /* See message_was_released_by_person(), malware_finding_of() and record_findings(). */
     bool is_released;
     bool has_malware;
     struct codec_list findings;
@@ -107,8 +107,5 @@ bool wave_match_is_indirect(const struct search_terms *terms, const struct messa
 
 /* Encode it for a case. Rows are left out at the end of its lists until it has at most `size_max` bytes. */
 MUST_USE struct status wave_encode(struct rpc_wave *wave, size_t size_max, struct buffer *out);
-
-/* Whether a person may have released it, through muster or at an appliance. An expiry is no decision. */
-bool wave_record_is_released(const struct message_record *record);
 
 #endif

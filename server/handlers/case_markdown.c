@@ -319,6 +319,9 @@ static void put_list(struct writer *writer, const struct rpc_wave_list *list)
         put_number(writer, " | ", rows[i].count);
         put_time(writer, " | ", rows[i].last_ms);
         put_cell(writer, " | ", rows[i].detail);
+        if (rows[i].removed > 0) {
+            say(writer, " ", CODED_CASE_MD_REMOVED(rows[i].removed), "");
+        }
         if (rows[i].wrapped) {
             say(writer, " ", CODED_CASE_MD_WRAPPED(), "");
         }

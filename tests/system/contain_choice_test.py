@@ -100,7 +100,7 @@ def test_contained_mail_names_its_case(campaign: Campaign) -> None:
     contains(node.muster("records", "show", "10"), "Known phishing: do not open (case 1).")
     contains(node.muster("delivery", "search", "--to", "ann@corp.example"), "Known phishing: do not open")
     check(BAIT not in str(node.call("delivery.search", {"to": "ann@corp.example"})), "the title is hidden")
-    node.muster("case", "contain", f'subject:"{HONEST}"', "--held", "release", "--reason", "Honest", "--yes")
+    node.muster("case", "contain", f'subject:"{HONEST}"', "--guessed", "--held=release", "--reason=Honest", "--yes")
     node.muster("case", "contain", "sender:a@old.example", "--block", "none", "--reason", "Fraud", "--yes")
     check_equal("released mail, and a search with nothing held", marks(), {1: "3", 10: "1", 11: "1", 13: "1"})
     node.muster("case", "contain", "sender:a@old.example", "--held", "release", "--reason", "Honest", "--yes")

@@ -135,7 +135,7 @@ def test_cef_spam_and_a_large_mailing(node: Node, feed: Feed, gateway: Appliance
     assert told(node, "ann") == [("delivered", "released", ACTOR)]
     feed.mail("MX", "ISQ: Reinjected MID 2 as MID 5\nMID 5 ICID 0 RID 0 To: <ben@corp.example>\n"
               + (DELIVERED + FINISH).format(mid=5), time.time())
-    assert ("split", "released", ACTOR) in told(node, "ben")
+    assert ("delivered", "released", ACTOR) in told(node, "ben")
     assert (found(node, "to:ben result:delivered"), steps(node, 2).count("released")) == ([5], 1)
 
 

@@ -52,6 +52,10 @@ bool message_outcome_repeats_action(const struct message_record *record,
 uint64_t message_action_logged_ms(const struct message_record *record,
                                   const struct message_action *action);
 
+/* Whether a person may have released it at any time, through muster or at an appliance. A delivery tells only of the
+ * last quarantine, but a decision also stands if another one still holds the message. An expiry is no decision. */
+bool message_was_released_by_person(const struct message_record *record);
+
 /* For lists: the word of an action if that is the last thing known of the message, or else its disposition. */
 struct slice message_shown_result(const struct message_record *record);
 

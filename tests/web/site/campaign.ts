@@ -50,7 +50,8 @@ export const peopleOn = (page: Page) =>
     .locator('tbody tr')
     .evaluateAll(rows => rows.map(row => [...row.children].slice(0, 2).map(cell => cell.textContent?.trim())));
 
-export async function truePeople(): Promise<string[][]> {
+/* A file has each list in full. */
+export async function truePeople(place: 'page' | 'file' = 'page'): Promise<string[][]> {
   const users = "SELECT user AS who FROM records WHERE url LIKE '%pay-roll.example%' AND result = ? ORDER BY 1";
   const recipients = `SELECT DISTINCT address AS who FROM records JOIN recipients ON record = id
     WHERE sender = '${SENDER}' AND recipients.result = ? ORDER BY 1`;
@@ -62,10 +63,13 @@ export async function truePeople(): Promise<string[][]> {
   ];
   /* A recipient who clicked stands once, by address. */
   const addressOf = (user: string) => mail.find(([to = '']) => user.includes(`\\${to.split('@')[0]}@`))?.[0] ?? user;
-  const clicks = [
+  const requests = [
     ...(await rows(users, 'delivered', 'Clicked, and reached the site')),
     ...(await rows(users, 'dropped', 'Clicked, and did not get through')),
-  ].map(([user = '', said = '']) => [addressOf(user), said]);
-  return [...clicks, ...mail.filter(([to, said]) => said !== 'Received it' || !clicks.some(([who]) => who === to))
   ];
+  if (place === 'file') {
+    return [...requests, ...mail];
+  }
+  const clicks = requests.map(([user = '', said = '']) => [addressOf(user), said]);
+  return [...clicks, ...mail.filter(([to, said]) => said !== 'Received it' || !clicks.some(([who]) => who === to))];
 }

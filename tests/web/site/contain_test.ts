@@ -73,7 +73,7 @@ for (const { name: by, press } of hands) {
       const markdown = readFileSync(await (await download).path(), 'utf8');
       assert.deepEqual(
         [...markdown.matchAll(/^\| `(\S+)` \| (.+?) \|/gm)].map(row => row.slice(1)),
-        people,
+        await truePeople('file'),
       );
       assert.doesNotMatch(markdown, /serial number/);
     });

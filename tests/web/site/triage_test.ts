@@ -127,7 +127,7 @@ test('triage: the lists are saved as CSV, with the analyst’s choices', async (
     assert.equal((await download).suggestedFilename(), 'triage.csv');
     const file = readFileSync(await (await download).path(), 'utf8');
     assert.deepEqual(
-      (await truePeople()).filter(([who = '']) => !file.includes(who)),
+      (await truePeople('file')).filter(([who = '']) => !file.includes(who)),
       [],
     );
   });

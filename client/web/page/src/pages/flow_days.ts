@@ -34,7 +34,16 @@ export function dayRuns(from: number, until: number): [number, number][] {
   return runs;
 }
 
-const counts = ['clean', 'graymail', 'spam', 'threat', 'refused', 'unclear', 'threat_delivered', 'threat_disarmed'] as const;
+const counts = [
+  'clean',
+  'graymail',
+  'spam',
+  'threat',
+  'refused',
+  'unclear',
+  'threat_delivered',
+  'threat_disarmed',
+] as const;
 const dateOf = (at: string | null) => new Date(at ?? '').toDateString();
 
 /* The answers for the parts as one. The 25th hour of a day comes as a step of its own, and is added to that day. */

@@ -51,7 +51,11 @@ function Person({ of, list, knowsRecipients, isReport }: Look & { of: Row; list:
   return (
     <tr>
       <td>
-        {address && !isReport ? <FieldValue field="recipient" value={address} /> : <Foreign text={address || of.person} max={320} />}
+        {address && !isReport ? (
+          <FieldValue field="recipient" value={address} />
+        ) : (
+          <Foreign text={address || of.person} max={320} />
+        )}
       </td>
       <td>
         <span class={tags[list] && `tag prose ${tags[list]}`}>{word('affected', isRemoved ? 'removed' : list)}</span>

@@ -56,7 +56,8 @@ interface Figure {
   isTotal?: boolean;
 }
 
-const disarmedOf = ({ steps }: Pick<Flow, 'steps'>) => steps.reduce((sum, step) => sum + (step.threat_disarmed ?? 0), 0);
+const disarmedOf = ({ steps }: Pick<Flow, 'steps'>) =>
+  steps.reduce((sum, step) => sum + (step.threat_disarmed ?? 0), 0);
 
 const mailFigures = ({ steps }: Flow): Figure[] => [
   { name: t('messages'), count: totalOf, query: {}, isTotal: true },

@@ -401,6 +401,7 @@ export interface Tables {
     results: RecordResult[];
     findings: string[];
     tls_in: string;
+    case: string;
   };
   message_record: {
     serial: string;
@@ -451,6 +452,7 @@ export interface Tables {
     any_zone: boolean;
     tls_absence: string;
     actions: MessageAction[];
+    aliases: Alias[];
     request: WebRequest;
   };
   attachment: {
@@ -493,6 +495,11 @@ export interface Tables {
     case: string;
     recipients: string[];
     logged: Time;
+    recipients_unknown: boolean;
+  };
+  alias: {
+    address: string;
+    members: string[];
   };
   web_request: {
     user: string;
@@ -519,6 +526,9 @@ export interface Tables {
     action: MessageAction;
     central: boolean;
     reason: string;
+    state: string;
+    aliases: string[];
+    disarmed: string;
   };
   explanation: {
     terms: Term[];
@@ -583,6 +593,10 @@ export interface Tables {
     detail: string;
     recipient: boolean;
     wrapped: boolean;
+    address: string;
+    removed: number;
+    message_id: string;
+    sender: string;
   };
   affected_link: {
     link: string;
@@ -765,6 +779,7 @@ export interface Tables {
     refused: number;
     threat_delivered: number;
     unclear: number;
+    threat_disarmed: number;
   };
   flow_appliance: {
     serial: string;
@@ -892,6 +907,7 @@ export interface Tables {
     indicator_search: string;
     release: Release;
     note: string;
+    done_note: string;
   };
   release: {
     alert: number;
@@ -906,9 +922,14 @@ export interface Tables {
     asked_by: string;
     done: Time;
     done_by: string;
+    reason: string;
   };
   alert_number: {
     number: number;
+  };
+  alert_done: {
+    number: number;
+    note?: string;
   };
   watch_add: {
     name: string;
@@ -984,6 +1005,7 @@ export interface Tables {
     mid: number;
     results: DeliveryResult[];
     findings: string[];
+    case: string;
   };
   delivery_result: {
     disposition: string;
@@ -997,6 +1019,9 @@ export interface Tables {
     action: DeliveryAction;
     central: boolean;
     reason: string;
+    state: string;
+    aliases: string[];
+    disarmed: string;
   };
   delivery_action: {
     at: Time;
@@ -1013,6 +1038,7 @@ export interface Tables {
   person_name: {
     name: string;
     recipients?: boolean;
+    to?: string;
   };
   person_addresses: {
     addresses: string[];
@@ -1363,6 +1389,8 @@ export interface Tables {
     case?: string;
     left?: string[];
     has_left?: boolean;
+    groups?: string[];
+    releases?: boolean;
   };
   wave_plan: {
     wave: Wave;
@@ -1400,6 +1428,8 @@ export interface Tables {
     malware: string[];
     left: string[];
     has_left: boolean;
+    harmful: string[];
+    harmless: string[];
   };
   wave_message: {
     appliance: string;
@@ -1428,6 +1458,8 @@ export interface Tables {
     detail: string;
     recipient: boolean;
     wrapped: boolean;
+    address: string;
+    removed: number;
   };
   held_copy: {
     state: string;
@@ -1962,6 +1994,7 @@ export type Observable = Narrowed<'observable'>;
 export type Outcome = Narrowed<'outcome'>;
 export type QuarantineEvent = Narrowed<'quarantine_event'>;
 export type MessageAction = Narrowed<'message_action'>;
+export type Alias = Narrowed<'alias'>;
 export type WebRequest = Narrowed<'web_request'>;
 export type RecordResult = Narrowed<'result'>;
 export type Explanation = Narrowed<'explanation'>;
@@ -2013,6 +2046,7 @@ export type Alerts = Narrowed<'alerts'>;
 export type Alert = Narrowed<'alert'>;
 export type Release = Narrowed<'release'>;
 export type AlertNumber = Narrowed<'alert_number'>;
+export type AlertDone = Narrowed<'alert_done'>;
 export type WatchAdd = Narrowed<'watch_add'>;
 export type Watches = Narrowed<'watches'>;
 export type Watch = Narrowed<'watch'>;
@@ -2190,7 +2224,8 @@ export interface Methods {
   'operator.password': [OperatorPassword, Done];
   'alert.list': [AlertQuery, Alerts];
   'alert.show': [AlertNumber, Alerts];
-  'alert.done': [AlertNumber, Done];
+  'alert.done': [AlertDone, Done];
+  'alert.reopen': [AlertNumber, Done];
   'watch.add': [WatchAdd, Done];
   'watch.list': [Empty, Watches];
   'watch.remove': [Name, Done];
@@ -2296,6 +2331,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'operator.add': 'admin',
   'operator.remove': 'admin',
   'alert.done': 'operator',
+  'alert.reopen': 'operator',
   'watch.add': 'operator',
   'watch.remove': 'operator',
   'api.token.create': 'admin',
@@ -2470,6 +2506,12 @@ export const keyTable = {
     isRanked: true,
     isMail: false,
     terms: 'delivered partial pending quarantined dropped bounced rejected aborted allowed blocked denied',
+  },
+  delivery: {
+    text: 'delivery',
+    isRanked: true,
+    isMail: true,
+    terms: 'released partly_released removed disarmed to_gateway',
   },
   reason: {
     text: 'reason',

@@ -1359,7 +1359,10 @@ export const sentences = {
     'Was held for {who}, and has probably expired',
     '{who} 宛てのメッセージは隔離され、期限切れで削除された可能性があります',
   ],
-  result_handed_on: ['Passed to your next gateway for {who}', '{who} 宛てのメッセージは組織内の次のゲートウェイに渡されました'],
+  result_handed_on: [
+    'Passed to your next gateway for {who}',
+    '{who} 宛てのメッセージは組織内の次のゲートウェイに渡されました',
+  ],
   result_pending: ['Not yet delivered to {who}', '{who} にはまだ配信されていません'],
   result_delayed: ['Delayed for {who}', '{who} への配信は遅れています'],
   result_dropped: ['Dropped for {who}', '{who} 宛てのメッセージは破棄されました'],
