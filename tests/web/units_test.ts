@@ -35,6 +35,7 @@ function flowOf([from, until]: [number, number]): Flow {
       threat: 0,
       refused: 0,
       threat_delivered: 0,
+      threat_disarmed: 0,
     });
   }
   return sketch({ steps, appliances: [], freshness: {} as Flow['freshness'] });

@@ -157,6 +157,7 @@ function flow(world: World, params: Params<'report.flow'>): Result<'report.flow'
       unclear: 0,
       at: new Date(at).toISOString(),
       threat_delivered: delivered(within),
+      threat_disarmed: 0,
     });
   }
   const appliances = world.status.members.map(({ serial, name }) => ({

@@ -8,7 +8,8 @@ import type { Locator } from 'playwright-core';
 import { atRest } from '../hands';
 import { site } from './site';
 
-export const DELIVERED = "class = 'threat' AND id IN (SELECT record FROM recipients WHERE result = 'delivered')";
+export const DELIVERED = `class = 'threat' AND id IN (SELECT record FROM recipients WHERE result = 'delivered')
+  AND id NOT IN (SELECT record FROM facts WHERE kind = 'disarmed')`;
 
 /* A day of 2026 in Berlin's winter: "12-16". */
 export const start = (day: string) => Date.parse(`2026-${day}T00:00+01:00`);
