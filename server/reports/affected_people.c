@@ -683,7 +683,9 @@ static void make_answer(struct gathering *gathering, const struct rpc_affected_q
         out->links.count = RPC_AFFECTED_LINKS_MAX;
     }
     affected_tally_lists(&gathering->tally, asked, last, arena, out);
-    if (gathering->has_aged_holds && !gathering->takes_copies) {
+    const bool shows_held = asked->list.size == 0 ||
+                            slice_equal(asked->list, slice_of(affected_list_name(AFFECTED_HELD)));
+    if (gathering->has_aged_holds && shows_held) {
         note_list_add(&out->freshness.notes, arena, CODED_HOLDS_MAYBE_EXPIRED(DELIVERY_HOLD_DAYS));
     }
 }
