@@ -132,11 +132,10 @@ static void read_release(struct delivery *delivery)
 {
     const struct slice text = find_release(delivery);
     if (delivery->action != NULL) {
-        delivery->release = DELIVERY_RELEASE_BY_PERSON;
+        delivery->was_released = true;
         delivery->quarantine = delivery->action->quarantine;
     } else if (text.size > 0) {
-        const bool is_manual = slice_is(text, MESSAGE_SPAM_RELEASE) || slice_has(text, "(manual)");
-        delivery->release = is_manual ? DELIVERY_RELEASE_BY_PERSON : DELIVERY_RELEASE_AUTOMATIC;
+        delivery->was_released = true;
         delivery->quarantine = message_hold_name(text);
     }
 }
@@ -352,8 +351,8 @@ static void follow(struct delivery *next, const struct delivery *previous, struc
     next->aliases = unite(previous->aliases, next->aliases, arena);
     next->possible_aliases = unite(previous->possible_aliases, next->possible_aliases, arena);
     const bool was_held_again = delivery_may_be_held(next) || delivery_is_deleted(next);
-    if (previous->release != DELIVERY_RELEASE_NONE && !was_held_again && next->action == NULL) {
-        next->release = previous->release > next->release ? previous->release : next->release;
+    if (previous->was_released && !was_held_again && next->action == NULL) {
+        next->was_released = true;
         next->action = previous->action;
         next->quarantine = previous->quarantine;
     }
@@ -421,7 +420,7 @@ size_t delivery_terms(const struct delivery *delivery, const char *out[DELIVERY_
     if (has_released_copy &&
         !message_disposition_is(delivery->record->disposition, MESSAGE_SPLIT)) {
         out[count++] = DELIVERY_TERM_PARTLY_RELEASED;
-    } else if (!has_released_copy && delivery->release != DELIVERY_RELEASE_NONE) {
+    } else if (!has_released_copy && delivery->was_released) {
         out[count++] = DELIVERY_TERM_RELEASED;
     }
     if (delivery->state == DELIVERY_REMOVED) {

@@ -138,8 +138,8 @@ static bool has_deletion(const struct message_record *record)
     for (size_t i = 0; i < list.count; i++) {
         const struct delivery *one = &list.items[i];
         /* A deletion for unknown recipients has hit somebody. */
-        found |= delivery_is_deleted(one) ||
-                 (one->state == DELIVERY_MAYBE_HELD && one->release == DELIVERY_RELEASE_NONE);
+        found |=
+            delivery_is_deleted(one) || (one->state == DELIVERY_MAYBE_HELD && !one->was_released);
     }
     arena_release(&arena);
     return found;

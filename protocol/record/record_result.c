@@ -180,7 +180,7 @@ static void explain_passage(const struct delivery *delivery, struct record_resul
 {
     if (delivery->state == DELIVERY_REMOVED || delivery->may_be_removed) {
         result->cause = slice_of(delivery->may_be_removed ? "maybe_removed" : "removed");
-    } else if (delivery->release != DELIVERY_RELEASE_NONE) {
+    } else if (delivery->was_released) {
         result->cause = slice_of(MESSAGE_RELEASED);
         result->quarantine = delivery->quarantine;
     }

@@ -78,8 +78,7 @@ static enum release_outcome outcome_of(const struct delivery *delivery)
     if (delivery->state == DELIVERY_EXPIRED) {
         return RELEASE_EXPIRED;
     }
-    const bool is_lost =
-        delivery->state == DELIVERY_STOPPED && delivery->release == DELIVERY_RELEASE_NONE;
+    const bool is_lost = delivery->state == DELIVERY_STOPPED && !delivery->was_released;
     return delivery->state == DELIVERY_DELETED || is_lost ? RELEASE_DELETED : RELEASE_RELEASED;
 }
 

@@ -508,10 +508,15 @@ static struct status visit_found(void *context, const struct message_story *stor
     const size_t size_before = gathering->tally.meetings.size;
     for (size_t i = 0; i < family.count && !failed(status); i++) {
         const struct message_record *record = &family.members[i]->whole;
+        const struct message_record *original = &family.members[family.origins[i]]->whole;
         is_excluded[i] = i > 0 && (is_excluded[family.origins[i]] ||
                                    search_terms_exclude(&gathering->plan->terms, record));
         if (!is_excluded[i]) {
             add_message(gathering, record, family.deliveries[i], counted_for(&family, i));
+        } else if (!is_excluded[family.origins[i]] && record_is_replaced(original)) {
+            /* The excluded copy would have told of the recipients whom the original rejected. */
+            add_message(gathering, original, record_deliveries(original, 0, &family.arena),
+                        counted_for(&family, family.origins[i]));
         }
     }
     const bool has_people = gathering->tally.meetings.size > size_before;

@@ -156,9 +156,11 @@ def check_address(gateway: Gateway, mail: Mail, address: str) -> None:
 
 def check_plan(gateway: Gateway, mail: Mail) -> None:
     wave = gateway.site.node.call("case.plan", query(f"sender:{mail.sender}"))["wave"]
-    lists = {one["list"]: {row["person"] for row in one["rows"]} for one in wave["lists"]}
-    gateway.same(f"the plan for {mail.sender}", (wave.get("held_count", 0), lists.get("held", set())),
-                 (len(mail.mids_in({"held"})), {person for person, end in mail.ends.items() if end.state == "held"}))
+    lists = {one["list"]: one["people"] for one in wave["lists"]}
+    states = collections.Counter(end.state for end in mail.ends.values())
+    gateway.same(f"the plan for {mail.sender}",
+                 (wave.get("held_count", 0), lists.get("held", 0), lists.get("received", 0)),
+                 (len(mail.mids_in({"held"})), states["held"], states["delivered"] + states["removed"]))
 
 
 @pytest.mark.parametrize("feeds", (1, 3))
@@ -179,7 +181,7 @@ def test_random_ways(site: Installation, feeds: int) -> None:
                          ("threat_disarmed", "delivery:disarmed result:delivered")):
         count = sum(len(mail.mids_in(ARRIVED)) for mail in mails if mail.figure == figure)
         gateway.same(figure, (flow(gateway)[figure], len(gateway.rows(text))), (count, count))
-    places = site.node.call("report.held", query(f"serial:{gateway.serial}"))["places"]
+    places = gateway.call("report.held", f"serial:{gateway.serial}")["places"]
     gateway.same("held mail", sum(place["messages"] for place in places if place["disposition"] == "quarantined"),
                  sum(len(mail.mids_in({"held"})) for mail in mails))
 

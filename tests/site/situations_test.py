@@ -1373,8 +1373,8 @@ def test_not_delivered(one: Gateway) -> None:
                        ("-quarantine:Spam", (3, 7)), ("-class:mail", (1, 2, 4, 6)), ("-to:bob", (1, 2, 3, 7)),
                        ("result:split -verdict:virus", (1, 2, 4, 6))):
         one.finds(text, *mids)
-    one.same("what became of it", f"Held for {BOB}" in one.on_terminal("records", "show", "4"), True)
-    one.same("not of its sibling", f"Held for {BOB}" in one.on_terminal("records", "show", "7"), False)
+    one.same("what became of it", f"Was held for {BOB}" in one.on_terminal("records", "show", "4"), True)
+    one.same("not of its sibling", f"Was held for {BOB}" in one.on_terminal("records", "show", "7"), False)
 
 
 def test_rewritten_campaign(one: Gateway) -> None:

@@ -63,14 +63,6 @@ enum delivery_state {
 /* "waiting", "maybe_held", "handed_on". Never NULL. */
 const char *delivery_state_name(enum delivery_state state);
 
-enum delivery_release {
-    DELIVERY_RELEASE_NONE,
-    /* The quarantine's time was up, or a new scan found nothing. */
-    DELIVERY_RELEASE_AUTOMATIC,
-    /* In muster, at an appliance, or by the recipient. */
-    DELIVERY_RELEASE_BY_PERSON,
-};
-
 /* It borrows from its record. */
 struct delivery {
     const struct message_record *record;
@@ -86,8 +78,8 @@ struct delivery {
     uint64_t at_ms;
     /* muster's own release or deletion that has led to the state, or NULL. It names the user and the case. */
     const struct message_action *action;
-    /* Whether it has left its last quarantine by a release. */
-    enum delivery_release release;
+    /* Whether it has left its last quarantine by a release, whoever made that. */
+    bool was_released;
     /* The quarantine that holds it, or that released or deleted it. Empty if none is named. */
     struct slice quarantine;
     /* It is held on another appliance. */

@@ -278,7 +278,7 @@ static void test_shown_words(void **state)
         {"web", "delivered", "", RECORD_KEY_DISPOSITION, "allowed", true},
         {"web", "rejected", "", RECORD_KEY_DISPOSITION, "denied", true},
         {"web", "dropped", "", RECORD_KEY_DISPOSITION, "allowed", false},
-        {"incoming", "dropped", "", RECORD_KEY_DISPOSITION, "blocked", false},
+        {"incoming", "dropped", "", RECORD_KEY_DISPOSITION, "blocked", true},
         {"incoming", "split", "rewritten_as", RECORD_KEY_DISPOSITION, "rewritten", true},
         {"incoming", "split", "rewritten_as", RECORD_KEY_DISPOSITION, "split", true},
         {"incoming", "split", "split_into", RECORD_KEY_DISPOSITION, "rewritten", false},
