@@ -488,6 +488,24 @@ static bool stands_for_copies(const struct search_terms *terms, const struct mes
     return stands;
 }
 
+static void add_family(struct gathering *gathering, struct message_family *family)
+{
+    bool is_excluded[MESSAGE_FAMILY_MAX] = {0};
+    for (size_t i = 0; i < family->count; i++) {
+        const struct message_record *record = &family->members[i]->whole;
+        const struct message_record *original = &family->members[family->origins[i]]->whole;
+        is_excluded[i] = i > 0 && (is_excluded[family->origins[i]] ||
+                                   search_terms_exclude(&gathering->plan->terms, record));
+        if (!is_excluded[i]) {
+            add_message(gathering, record, family->deliveries[i], counted_for(family, i));
+        } else if (!is_excluded[family->origins[i]] && record_is_replaced(original)) {
+            /* The excluded copy would have told of the recipients whom the original rejected. */
+            add_message(gathering, original, record_deliveries(original, 0, &family->arena),
+                        counted_for(family, family->origins[i]));
+        }
+    }
+}
+
 static struct status visit_found(void *context, const struct message_story *story)
 {
     struct gathering *gathering = context;
@@ -500,24 +518,13 @@ static struct status visit_found(void *context, const struct message_story *stor
     struct message_family family;
     const struct status status =
         message_copies_follow(gathering->finder.store, gathering->finder.reach, story, &family);
-    bool is_excluded[MESSAGE_FAMILY_MAX] = {0};
     gathering->is_complete &= !family.is_cut;
     if (gathering->wave != NULL) {
         add_member(gathering, &story->whole);
     }
     const size_t size_before = gathering->tally.meetings.size;
-    for (size_t i = 0; i < family.count && !failed(status); i++) {
-        const struct message_record *record = &family.members[i]->whole;
-        const struct message_record *original = &family.members[family.origins[i]]->whole;
-        is_excluded[i] = i > 0 && (is_excluded[family.origins[i]] ||
-                                   search_terms_exclude(&gathering->plan->terms, record));
-        if (!is_excluded[i]) {
-            add_message(gathering, record, family.deliveries[i], counted_for(&family, i));
-        } else if (!is_excluded[family.origins[i]] && record_is_replaced(original)) {
-            /* The excluded copy would have told of the recipients whom the original rejected. */
-            add_message(gathering, original, record_deliveries(original, 0, &family.arena),
-                        counted_for(&family, family.origins[i]));
-        }
+    if (!failed(status)) {
+        add_family(gathering, &family);
     }
     const bool has_people = gathering->tally.meetings.size > size_before;
     gathering->counted_count +=

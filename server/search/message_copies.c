@@ -63,10 +63,8 @@ static struct status find_takeover(struct store *store, const struct delivery *d
         struct codec_list list = {0};
         status = message_stories(store, arena, &uses, &list);
         const struct message_story *stories = list.items;
-        for (size_t k = 0; !failed(status) && k < list.count; k++) {
-            if (delivery_is_taken_over(delivery, &stories[k].whole)) {
-                last->story = &stories[k];
-            }
+        for (size_t k = 0; !failed(status) && k < list.count && last->story == NULL; k++) {
+            last->story = delivery_is_taken_over(delivery, &stories[k].whole) ? &stories[k] : NULL;
         }
     }
     return status;

@@ -98,6 +98,15 @@ static struct slice state_text(struct cli *cli, const struct record_result *resu
     return (struct slice){0};
 }
 
+/* For the help desk, a message whose copy is not stored has no known end. */
+static enum message_disposition disposition_of(const struct record_result *result)
+{
+    enum message_disposition disposition = MESSAGE_FINISHED;
+    (void)message_disposition_parse(result->disposition, &disposition);
+    const bool is_unknown = slice_is(result->state, delivery_state_name(DELIVERY_UNKNOWN));
+    return is_unknown && disposition == MESSAGE_SPLIT ? MESSAGE_FINISHED : disposition;
+}
+
 static struct slice what_text(struct cli *cli, const struct message_record *record,
                               const struct record_result *result)
 {
@@ -117,11 +126,7 @@ static struct slice what_text(struct cli *cli, const struct message_record *reco
         [MESSAGE_SPLIT] = {"Continued as another message", " for", "Split"},
         [MESSAGE_FINISHED] = {"The log names no outcome", " for", "Finished"},
     };
-    enum message_disposition disposition = MESSAGE_FINISHED;
-    if (slice_is(result->disposition, "partial") ||
-        !slice_is(result->state, delivery_state_name(DELIVERY_UNKNOWN))) {
-        (void)message_disposition_parse(result->disposition, &disposition);
-    }
+    const enum message_disposition disposition = disposition_of(result);
     if (record_form_of(record)->kind == RECORD_WEB) {
         return slice_of(rows[disposition].web);
     }
