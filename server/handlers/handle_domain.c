@@ -12,7 +12,6 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "protocol/delivery.h"
 #include "protocol/own_domains.h"
 #include "search/message_finder.h"
 #include "search/reads.h"
@@ -75,15 +74,14 @@ static void count_recipient(struct listing *listing, struct slice address)
 static struct status visit(void *context, const struct message_story *story)
 {
     struct listing *listing = context;
-    struct arena arena = {0};
-    const union delivery_list deliveries = record_deliveries(&story->whole, 0, &arena);
+    const struct message_outcome *outcomes = story->whole.outcomes.items;
     listing->view.sampled++;
-    for (size_t i = 0; i < deliveries.count; i++) {
-        if (delivery_has_arrived(&deliveries.items[i])) {
-            count_recipient(listing, deliveries.items[i].outcome.recipient);
+    for (size_t i = 0; i < story->whole.outcomes.count; i++) {
+        if (slice_equal(outcomes[i].disposition,
+                        slice_of(message_disposition_name(MESSAGE_DELIVERED)))) {
+            count_recipient(listing, outcomes[i].recipient);
         }
     }
-    arena_release(&arena);
     listing->finder.is_full = listing->view.sampled >= SAMPLE_COUNT;
     return OK;
 }
