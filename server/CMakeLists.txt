@@ -184,6 +184,8 @@ add_room(server
         upkeep/action_target.c
         upkeep/rekeyer.c
         upkeep/upkeep.c
+        search/case_marks.c
+        search/mail_rows.c
         search/message_copies.c
         search/message_finder.c
         search/reads.c
@@ -216,6 +218,7 @@ add_room(server
         reports/search_count.c
         reports/search_gaps.c
         reports/search_headers.c
+        reports/search_hand_over.c
         reports/search_names.c
         reports/search_notes.c
         reports/search_offers.c

@@ -48,13 +48,14 @@ static struct rpc_options options_of(const struct web_request *request)
 
 static const char head[] =
     CSV_MARK "time,appliance,mid,from,to,recipients,subject,outcome,size,sender ip,message id,"
-             "user,verdicts,files,class,reason,header from,truncated\r\n";
+             "user,verdicts,files,class,reason,header from,truncated,deliveries\r\n";
 
 static bool print_list(struct buffer *out, const struct message_record *record,
-                       bool (*list)(struct buffer *out, const struct message_record *record))
+                       bool (*list)(struct buffer *out, const struct message_record *record),
+                       const char *end)
 {
     struct buffer cell = {0};
-    bool done = list(&cell, record) && csv_text(out, buffer_slice(&cell), ",");
+    bool done = list(&cell, record) && csv_text(out, buffer_slice(&cell), end);
     buffer_release(&cell);
     return done;
 }
@@ -67,16 +68,17 @@ static bool print_row(struct buffer *out, const struct rpc_record *row)
     return csv_text(out, slice_of(clock_format(record->start_ms, time)), ",") &&
            csv_text(out, record->serial, ",") &&
            buffer_try_print(out, "%llu,", (unsigned long long)record->mid) &&
-           csv_text(out, record->sender, ",") && print_list(out, record, csv_recipients) &&
+           csv_text(out, record->sender, ",") && print_list(out, record, csv_recipients, ",") &&
            buffer_try_print(out, "%llu,", (unsigned long long)record->recipient_count) &&
            csv_text(out, record->subject, ",") && csv_text(out, record->disposition, ",") &&
            buffer_try_print(out, "%llu,", (unsigned long long)record->size) &&
            csv_text(out, record->sender_ip, ",") && csv_text(out, record->message_id, ",") &&
-           csv_text(out, record->request.user, ",") && print_list(out, record, csv_verdicts) &&
-           print_list(out, record, csv_files) && csv_text(out, row->class, ",") &&
+           csv_text(out, record->request.user, ",") && print_list(out, record, csv_verdicts, ",") &&
+           print_list(out, record, csv_files, ",") && csv_text(out, row->class, ",") &&
            csv_text(out, is_web ? record->request.action : record->response, ",") &&
            csv_text(out, is_web ? slice_of("") : record->from, ",") &&
-           buffer_try_print(out, "%s\r\n", record->cut ? "yes" : "");
+           buffer_try_print(out, "%s,", record->cut ? "yes" : "") &&
+           print_list(out, record, csv_deliveries, "\r\n");
 }
 
 /* The file is made while it is sent, a page at a time. */
@@ -310,7 +312,6 @@ static struct status add_affected(struct web_node *node, const struct connection
 static struct status write_affected(struct web_node *node, const struct web_request *request,
                                     struct buffer *out, struct connection_error *error)
 {
-    static const char titles[] = CSV_MARK AFFECTED_CSV_TITLES;
     struct affected_file file = {0};
     const struct connection_request ask = {
         .method = RPC_REPORT_AFFECTED, .params = &file.query, .options = options_of(request)};
@@ -320,7 +321,7 @@ static struct status write_affected(struct web_node *node, const struct web_requ
         status = fail_as(STATUS_INVALID, CODED_WEB_LIST_MISSING());
     }
     if (!failed(status)) {
-        buffer_append(out, titles, sizeof titles - 1);
+        buffer_print(out, CSV_MARK "%s", affected_csv_titles(file.query.list));
     }
     for (bool more = !failed(status); more; more = !failed(status) && file.query.after.size > 0) {
         status = add_affected(node, &ask, &file, out, error);
@@ -374,17 +375,19 @@ static struct status add_triage_list(struct triage_file *file, struct rpc_triage
 static struct status write_triage(struct web_node *node, const struct web_request *request,
                                   struct buffer *out, struct connection_error *error)
 {
-    static const char titles[] = CSV_MARK AFFECTED_CSV_TITLES;
     const struct slice params =
         strcmp(request->verb, "POST") == 0 ? request->body : request->params;
     struct triage_file file = {.node = node, .options = options_of(request)};
     struct rpc_triage first = {0};
     struct status status = json_params(&rpc_triage_query_codec, params, &file.arena, &file.query);
-    file.query.list = file.query.after = (struct slice){0};
+    file.query.after = (struct slice){0};
+    if (!affected_is_copies(file.query.list)) {
+        file.query.list = (struct slice){0};
+    }
     if (!failed(status)) {
         status = ask_triage(&file, &first, error);
     }
-    buffer_append(out, titles, sizeof titles - 1);
+    buffer_print(out, CSV_MARK "%s", affected_csv_titles(file.query.list));
     for (size_t i = 0; i < first.lists.count && !failed(status); i++) {
         status = add_triage_list(&file, first, i, out, error);
     }

@@ -31,6 +31,26 @@ static const struct {
     [MESSAGE_PARTIAL] = {true, 9, 2},      [MESSAGE_DELIVERED] = {true, 10, 1},
 };
 
+bool message_disposition_asked(struct slice word, enum message_disposition *out)
+{
+    static const struct {
+        const char *shown;
+        enum message_disposition stored;
+    } rows[] = {
+        {"allowed", MESSAGE_DELIVERED}, {"partly delivered", MESSAGE_PARTIAL},
+        {"blocked", MESSAGE_DROPPED},   {MESSAGE_DELETED, MESSAGE_DROPPED},
+        {"denied", MESSAGE_REJECTED},   {MESSAGE_REJECTED_MAIL, MESSAGE_REJECTED},
+        {"rewritten", MESSAGE_SPLIT},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (slice_equal(word, slice_of(rows[i].shown))) {
+            *out = rows[i].stored;
+            return true;
+        }
+    }
+    return message_disposition_parse(word, out);
+}
+
 static enum message_disposition disposition_of(const struct message_outcome *outcome)
 {
     enum message_disposition disposition = MESSAGE_PENDING;
@@ -217,7 +237,10 @@ static void share(const struct message_record *record, struct message_outcome *o
         outcome->at_ms = overall->at_ms;
     }
     if (record->finished && disposition_of(outcome) == MESSAGE_PENDING) {
-        enum message_disposition end = went_on_as_others(record) ? MESSAGE_SPLIT : MESSAGE_FINISHED;
+        /* A copy of released spam takes only the recipients that it names. */
+        const bool went_on = went_on_as_others(record) &&
+                             !slice_equal(outcome->response, slice_of(MESSAGE_SPAM_RELEASE));
+        enum message_disposition end = went_on ? MESSAGE_SPLIT : MESSAGE_FINISHED;
         outcome->disposition = slice_of(message_disposition_name(end));
     }
 }

@@ -29,6 +29,9 @@ static const struct codec_field person_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave_person, 4, detail, CODEC_TEXT, WAVE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_wave_person, 5, recipient, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_wave_person, 6, wrapped, CODEC_BOOL, 1),
+    CODEC_SINCE(struct rpc_wave_person, 7, address, CODEC_TEXT, WAVE_TEXT_SIZE_MAX,
+                WAVE_LEFT_LEVEL),
+    CODEC_SINCE(struct rpc_wave_person, 8, removed, CODEC_U64, UINT64_MAX, WAVE_LEFT_LEVEL),
 };
 static const struct codec person_codec =
     CODEC(struct rpc_wave_person, "wave_person", person_fields);
@@ -62,6 +65,8 @@ static const struct codec_field wave_fields[] = {
     CODEC_OPTIONAL(struct rpc_wave, 15, malware, CODEC_TEXTS, TRIAGE_MALWARE_MAX),
     CODEC_SINCE(struct rpc_wave, 16, left, CODEC_TEXTS, WAVE_LEFT_MAX, WAVE_LEFT_LEVEL),
     CODEC_SINCE(struct rpc_wave, 17, has_left, CODEC_BOOL, 1, WAVE_LEFT_LEVEL),
+    CODEC_SINCE(struct rpc_wave, 18, harmful, CODEC_TEXTS, WAVE_MARKS_MAX, WAVE_LEFT_LEVEL),
+    CODEC_SINCE(struct rpc_wave, 19, harmless, CODEC_TEXTS, WAVE_MARKS_MAX, WAVE_LEFT_LEVEL),
 };
 const struct codec rpc_wave_codec = CODEC(struct rpc_wave, "wave", wave_fields);
 
@@ -110,6 +115,8 @@ static const struct codec_field query_fields[] = {
     CASE_OPTIONAL(struct rpc_wave_query, 7),
     CODEC_OPTIONAL(struct rpc_wave_query, 8, left, CODEC_TEXTS, WAVE_LEFT_MAX),
     CODEC_OPTIONAL(struct rpc_wave_query, 9, has_left, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave_query, 10, groups, CODEC_TEXTS, WAVE_GROUPS_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_query, 11, releases, CODEC_BOOL, 1),
 };
 const struct codec rpc_wave_query_codec = CODEC(struct rpc_wave_query, "wave_query", query_fields);
 

@@ -18,6 +18,7 @@
 #include "protocol/observable_table.h"
 #include "search_gaps.h"
 #include "search_headers.h"
+#include "search_hand_over.h"
 #include "search_names.h"
 #include "search_refused.h"
 #include "search_reply_to.h"
@@ -235,6 +236,7 @@ static void (*const looks[])(struct report *report, const struct search_answer *
     search_unkeyed_note,
     search_refused_note,
     search_refused_note_misread,
+    search_hand_over_note,
 };
 
 struct status search_notes_add(const struct search_answer *answer)

@@ -67,6 +67,7 @@ static const struct {
     {"operator_role", "*", "changed the role of *"},
     {"operator_remove", "*", "removed the user *"},
     {"alert_close", "alert *", "closed alert *"},
+    {"alert_reopen", "alert *", "reopened alert *"},
     {"release_ask", "*", "asked for a release to *"},
     {"release_decline", "alert *", "declined the release of alert *"},
     {"watch_add", "*", "added the watch *"},

@@ -17,6 +17,7 @@
 #include "protocol/mail_report.h"
 #include "protocol/record_outcome.h"
 #include "protocol/search_terms.h"
+#include "result_text.h"
 
 #define SEARCH_ROWS_DEFAULT 100
 #define SEARCH_ROWS_MAX 10000
@@ -61,6 +62,7 @@ struct found {
     struct slice class;
     struct slice from;
     bool cut;
+    struct slice deliveries;
 };
 
 static const struct codec_field found_fields[] = {
@@ -83,6 +85,7 @@ static const struct codec_field found_fields[] = {
     CODEC_FIELD(struct found, 17, class, CODEC_TEXT, 0),
     CODEC_FIELD(struct found, 18, from, CODEC_TEXT, 0),
     CODEC_FIELD(struct found, 19, cut, CODEC_BOOL, 0),
+    CODEC_FIELD(struct found, 20, deliveries, CODEC_TEXT, 0),
 };
 static const struct codec found_codec = CODEC(struct found, "found", found_fields);
 
@@ -107,6 +110,7 @@ static const struct column found_columns[] = {
     {"CLASS", "class", COLUMN_TEXT},
     {"HEADER FROM", "from", COLUMN_TEXT},
     {"TRUNCATED", "cut", COLUMN_YES_NO},
+    {"DELIVERIES", "deliveries", COLUMN_TEXT},
 };
 #define SCREEN_COLUMNS 9
 
@@ -181,7 +185,7 @@ static void fill_found(struct cli *cli, const struct rpc_record *row, struct fou
         .sender = record->sender.size > 0 ? record->sender : record->request.user,
         .recipient = recipients_of(cli, record),
         .subject = record->subject,
-        .disposition = terms_result(cli, record),
+        .disposition = result_word(cli, row),
         .fate = row->fate,
         .response = record->response,
         .sender_ip = record->sender_ip,
@@ -291,7 +295,12 @@ static int list_for_people(struct cli *cli, const struct codec_list *found, stru
 {
     struct codec_list list = {.items = rows};
     for (size_t i = 0; i < found->count; i++) {
-        if (!is_folded(found, &((const struct rpc_record *)found->items)[i].record)) {
+        const struct rpc_record *row = (const struct rpc_record *)found->items + i;
+        if (row->casebook.size > 0) {
+            rows[i].disposition = record_text(
+                cli, "%.*s (case %.*s)", SLICE_ARG(rows[i].disposition), SLICE_ARG(row->casebook));
+        }
+        if (!is_folded(found, &row->record)) {
             rows[list.count++] = rows[i];
         }
     }
@@ -308,7 +317,8 @@ static int list_messages(struct cli *cli, const struct codec_list *found, bool c
         fill_found(cli, row, &rows[i]);
         done = !cli->csv || (list_cell(cli, &row->record, &rows[i].recipient, csv_recipients) &&
                              list_cell(cli, &row->record, &rows[i].verdicts, csv_verdicts) &&
-                             list_cell(cli, &row->record, &rows[i].files, csv_files));
+                             list_cell(cli, &row->record, &rows[i].files, csv_files) &&
+                             list_cell(cli, &row->record, &rows[i].deliveries, csv_deliveries));
     }
     if (!done) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));

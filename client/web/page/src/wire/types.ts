@@ -401,6 +401,7 @@ export interface Tables {
     results: RecordResult[];
     findings: string[];
     tls_in: string;
+    case: string;
   };
   message_record: {
     serial: string;
@@ -451,6 +452,7 @@ export interface Tables {
     any_zone: boolean;
     tls_absence: string;
     actions: MessageAction[];
+    aliases: Alias[];
     request: WebRequest;
   };
   attachment: {
@@ -493,6 +495,11 @@ export interface Tables {
     case: string;
     recipients: string[];
     logged: Time;
+    recipients_unknown: boolean;
+  };
+  alias: {
+    address: string;
+    members: string[];
   };
   web_request: {
     user: string;
@@ -519,6 +526,9 @@ export interface Tables {
     action: MessageAction;
     central: boolean;
     reason: string;
+    state: string;
+    aliases: string[];
+    disarmed: string;
   };
   explanation: {
     terms: Term[];
@@ -583,6 +593,10 @@ export interface Tables {
     detail: string;
     recipient: boolean;
     wrapped: boolean;
+    address: string;
+    removed: number;
+    message_id: string;
+    sender: string;
   };
   affected_link: {
     link: string;
@@ -767,6 +781,7 @@ export interface Tables {
     refused: number;
     threat_delivered: number;
     unclear: number;
+    threat_disarmed: number;
   };
   flow_appliance: {
     serial: string;
@@ -898,6 +913,7 @@ export interface Tables {
     indicator_search: string;
     release: Release;
     note: string;
+    done_note: string;
   };
   release: {
     alert: number;
@@ -912,9 +928,14 @@ export interface Tables {
     asked_by: string;
     done: Time;
     done_by: string;
+    reason: string;
   };
   alert_number: {
     number: number;
+  };
+  alert_done: {
+    number: number;
+    note?: string;
   };
   watch_add: {
     name: string;
@@ -994,6 +1015,7 @@ export interface Tables {
     mid: number;
     results: DeliveryResult[];
     findings: string[];
+    case: string;
   };
   delivery_result: {
     disposition: string;
@@ -1007,6 +1029,9 @@ export interface Tables {
     action: DeliveryAction;
     central: boolean;
     reason: string;
+    state: string;
+    aliases: string[];
+    disarmed: string;
   };
   delivery_action: {
     at: Time;
@@ -1023,6 +1048,7 @@ export interface Tables {
   person_name: {
     name: string;
     recipients?: boolean;
+    to?: string;
   };
   person_addresses: {
     addresses: string[];
@@ -1373,6 +1399,8 @@ export interface Tables {
     case?: string;
     left?: string[];
     has_left?: boolean;
+    groups?: string[];
+    releases?: boolean;
   };
   wave_plan: {
     wave: Wave;
@@ -1410,6 +1438,8 @@ export interface Tables {
     malware: string[];
     left: string[];
     has_left: boolean;
+    harmful: string[];
+    harmless: string[];
   };
   wave_message: {
     appliance: string;
@@ -1438,6 +1468,8 @@ export interface Tables {
     detail: string;
     recipient: boolean;
     wrapped: boolean;
+    address: string;
+    removed: number;
   };
   held_copy: {
     state: string;
@@ -1977,6 +2009,7 @@ export type Observable = Narrowed<'observable'>;
 export type Outcome = Narrowed<'outcome'>;
 export type QuarantineEvent = Narrowed<'quarantine_event'>;
 export type MessageAction = Narrowed<'message_action'>;
+export type Alias = Narrowed<'alias'>;
 export type WebRequest = Narrowed<'web_request'>;
 export type RecordResult = Narrowed<'result'>;
 export type Explanation = Narrowed<'explanation'>;
@@ -2029,6 +2062,7 @@ export type Alerts = Narrowed<'alerts'>;
 export type Alert = Narrowed<'alert'>;
 export type Release = Narrowed<'release'>;
 export type AlertNumber = Narrowed<'alert_number'>;
+export type AlertDone = Narrowed<'alert_done'>;
 export type WatchAdd = Narrowed<'watch_add'>;
 export type WatchAdded = Narrowed<'watch_added'>;
 export type Watches = Narrowed<'watches'>;
@@ -2210,6 +2244,9 @@ export interface Methods {
   'alert.show': [AlertNumber, Alerts];
   'alert.done': [AlertNumber, Done];
   'watch.add': [WatchAdd, WatchAdded];
+  'alert.done': [AlertDone, Done];
+  'alert.reopen': [AlertNumber, Done];
+  'watch.add': [WatchAdd, Done];
   'watch.list': [Empty, Watches];
   'watch.remove': [Name, Done];
   'api.token.create': [ApiTokenCreate, ApiToken];
@@ -2315,6 +2352,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'operator.remove': 'admin',
   'operator.role': 'admin',
   'alert.done': 'operator',
+  'alert.reopen': 'operator',
   'watch.add': 'operator',
   'watch.remove': 'operator',
   'api.token.create': 'admin',
@@ -2489,6 +2527,12 @@ export const keyTable = {
     isRanked: true,
     isMail: false,
     terms: 'delivered partial pending quarantined dropped bounced rejected aborted allowed blocked denied',
+  },
+  delivery: {
+    text: 'delivery',
+    isRanked: true,
+    isMail: true,
+    terms: 'released partly_released removed disarmed to_gateway',
   },
   reason: {
     text: 'reason',
