@@ -381,6 +381,24 @@ static bool link_to(const struct delivery *delivery, size_t index, union deliver
     return is_linked;
 }
 
+/* Add to `last` the deliveries of the first list that go on in none of the others. */
+static void keep_last(const union delivery_list *lists, size_t count, struct arena *arena,
+                      union delivery_list *last)
+{
+    for (size_t i = 0; i < lists[0].count; i++) {
+        struct delivery *delivery = &lists[0].items[i];
+        bool goes_on = false;
+        for (size_t later = 1; later < count; later++) {
+            goes_on |= link_to(delivery, i, lists[later], arena);
+        }
+        if (!goes_on) {
+            last->items[last->count++] = *delivery;
+        } else if (delivery_has_arrived(delivery)) {
+            delivery->state = DELIVERY_HANDED_ON;
+        }
+    }
+}
+
 union delivery_list mail_deliveries(const struct message_record *const *records, size_t count,
                                     uint64_t now_ms, struct arena *arena)
 {
@@ -392,18 +410,7 @@ union delivery_list mail_deliveries(const struct message_record *const *records,
     }
     union delivery_list last = {.items = arena_reserve(arena, total, sizeof *last.items)};
     for (size_t i = 0; i < count; i++) {
-        for (size_t k = 0; k < lists[i].count; k++) {
-            struct delivery *delivery = &lists[i].items[k];
-            bool goes_on = false;
-            for (size_t later = i + 1; later < count; later++) {
-                goes_on |= link_to(delivery, k, lists[later], arena);
-            }
-            if (!goes_on) {
-                last.items[last.count++] = *delivery;
-            } else if (delivery_has_arrived(delivery)) {
-                delivery->state = DELIVERY_HANDED_ON;
-            }
-        }
+        keep_last(&lists[i], count - i, arena, &last);
     }
     return last;
 }

@@ -9,20 +9,25 @@
 
 _Static_assert(MESSAGE_ALIASES_MAX <= 64, "a word has a bit for each alias");
 
+static uint64_t with_member(union message_alias_list aliases, struct slice address)
+{
+    uint64_t found = 0;
+    for (size_t i = 0; i < aliases.count; i++) {
+        const union codec_texts members = aliases.items[i].members;
+        if (slices_have_caseless(members.items, members.count, address)) {
+            found |= UINT64_C(1) << i;
+        }
+    }
+    return found;
+}
+
 uint64_t message_aliases_reaching(union message_alias_list aliases, struct slice address)
 {
-    struct slice reached[MESSAGE_ALIASES_MAX + 1] = {address};
-    size_t count = 1;
-    uint64_t found = 0;
-    for (size_t at = 0; at < count; at++) {
-        for (size_t i = 0; i < aliases.count; i++) {
-            const union codec_texts members = aliases.items[i].members;
-            if ((found >> i & 1U) == 0 &&
-                slices_have_caseless(members.items, members.count, reached[at])) {
-                found |= UINT64_C(1) << i;
-                reached[count++] = aliases.items[i].address;
-            }
-        }
+    uint64_t found = with_member(aliases, address);
+    for (uint64_t followed = 0; followed != found;) {
+        const unsigned next = (unsigned)__builtin_ctzll(found & ~followed);
+        followed |= UINT64_C(1) << next;
+        found |= with_member(aliases, aliases.items[next].address);
     }
     return found;
 }

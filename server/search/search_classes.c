@@ -41,6 +41,18 @@ static void add_blocked(struct search_term *term, enum side side)
     }
 }
 
+static void add_choice(struct search_term *term, struct search_choice choice, enum side side,
+                       struct arena *arena)
+{
+    if (choice.kind == RECORD_KEY_CLASS) {
+        add_class(term, choice.text, side, arena);
+    } else if (choice.kind == RECORD_KEY_DISPOSITION && slice_is(choice.text, "blocked")) {
+        add_blocked(term, side);
+    } else {
+        term->choices[term->count++] = choice;
+    }
+}
+
 static void translate(struct search_terms *terms, enum side side, struct arena *arena)
 {
     for (size_t i = 0; i < terms->count; i++) {
@@ -49,14 +61,7 @@ static void translate(struct search_terms *terms, enum side side, struct arena *
         term->choices = arena_alloc(arena, 2 * typed.count, sizeof *term->choices);
         term->count = 0;
         for (size_t k = 0; k < typed.count; k++) {
-            const struct search_choice choice = typed.choices[k];
-            if (choice.kind == RECORD_KEY_CLASS) {
-                add_class(term, choice.text, side, arena);
-            } else if (choice.kind == RECORD_KEY_DISPOSITION && slice_is(choice.text, "blocked")) {
-                add_blocked(term, side);
-            } else {
-                term->choices[term->count++] = choice;
-            }
+            add_choice(term, typed.choices[k], side, arena);
         }
     }
 }
