@@ -537,12 +537,32 @@ static void add_parents(struct record_key_list *parents, struct slice domain, st
     }
 }
 
+/* Whether it is empty or gives a key that reads the same, unlike "postmaster". */
+static bool is_keyed_address(struct slice address)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice key;
+    (void)record_key_as_logged(RECORD_KEY_RECIPIENT, address, room, &key);
+    return key.size == address.size;
+}
+
+static bool has_keyed_addresses(const struct message_record *record)
+{
+    bool has = is_keyed_address(record->sender);
+    for (size_t i = 0; has && i < record->recipients.count; i++) {
+        has = is_keyed_address(record->recipients.items[i]);
+    }
+    for (size_t i = 0; has && i < record->outcomes.count; i++) {
+        has = is_keyed_address(record->outcomes.items[i].recipient);
+    }
+    return has;
+}
+
 /* For the domains that the list has so far. Those of a roster come later. */
-static void add_parent_keys(const struct key_adder *adder, bool has_roster)
+static void add_parent_keys(const struct key_adder *adder, bool is_complete)
 {
     struct record_key_list *list = adder->list;
     struct record_key_list parents = {.items = list->items + list->count};
-    bool is_complete = !has_roster;
     for (size_t i = 0; is_complete && i < list->count; i++) {
         const struct record_key *key = &list->items[i];
         if (key->kind != RECORD_KEY_SENDER_DOMAIN && key->kind != RECORD_KEY_RECIPIENT_DOMAIN) {
@@ -601,7 +621,7 @@ void record_keys_at_level(const struct message_record *record, uint64_t level, s
     add_keys(&adder, &whole, has_roster);
     record_derived_keys(&whole, &targets, level, arena, out);
     if (level >= MESSAGE_ROUTE_LEVEL) {
-        add_parent_keys(&adder, has_roster);
+        add_parent_keys(&adder, !has_roster && has_keyed_addresses(&whole));
     }
     add_target_keys(&adder, &targets);
     if (has_roster) {

@@ -12,6 +12,7 @@
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/sender_tag.h"
+#include "protocol/value_question.h"
 #include "record_derived.h"
 #include "unicode_fold.h"
 
@@ -127,6 +128,46 @@ static bool is_whole_address(enum record_key_kind kind, struct slice text)
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice value;
     return record_key_normalise(kind, text, room, &value);
+}
+
+static bool may_begin_tag(struct slice text)
+{
+    bool may = false;
+    for (size_t i = 0; i < SENDER_BATV_FORM_COUNT; i++) {
+        const struct slice tag = sender_batv_prefix(i);
+        may |= begins_mailbox(tag, text) || begins_mailbox(text, tag);
+    }
+    return may;
+}
+
+struct value_question value_question_of(enum record_key_kind kind, struct slice text)
+{
+    struct value_question question = {.text = text};
+    struct network network;
+    if (kind == RECORD_KEY_NETWORK && network_parse(text, &network)) {
+        const bool is_small = network.bits > network_sizes(network.family)[0];
+        question.kinds = 1U << (is_small ? RECORD_KEY_IP : RECORD_KEY_NETWORK);
+        question.incomplete =
+            (struct record_key){.kind = kind, .value = slice_of(RECORD_KEY_OVERFLOW)};
+    } else if (kind == RECORD_KEY_MAILBOX ||
+               (record_key_is_person(kind) && !is_whole_address(kind, text))) {
+        question.kinds = kind == RECORD_KEY_MAILBOX
+                             ? 1U << RECORD_KEY_SENDER | 1U << RECORD_KEY_RECIPIENT
+                             : 1U << kind;
+        question.incomplete =
+            (struct record_key){.kind = RECORD_KEY_MAILBOX, .value = slice_of("@")};
+        question.needs_unranked = kind != RECORD_KEY_RECIPIENT && may_begin_tag(text);
+    }
+    return question;
+}
+
+bool value_question_admits(const struct value_question *question, struct slice value)
+{
+    struct network network;
+    if (question->incomplete.kind == RECORD_KEY_NETWORK) {
+        return network_parse(question->text, &network) && network_has(value, &network);
+    }
+    return answers_address(value, question->text);
 }
 
 /* Some results that lists show share their key with others. */
