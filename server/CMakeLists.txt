@@ -190,6 +190,8 @@ add_room(server
         search/record_page.c
         search/search_archive.c
         search/search_classes.c
+        search/search_hits.c
+        search/search_match.c
         search/search_plan.c
         reports/affected_links.c
         reports/affected_people.c

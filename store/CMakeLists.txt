@@ -129,10 +129,12 @@ add_room(store
         selection.c
         selection_current.c
         selection_hashed.c
+        selection_part.c
         selection_save.c
         selection_summarised.c
         selection_time.c
         selection_top.c
+        selection_values.c
         store.c
         unflushed.c
         verify.c

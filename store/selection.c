@@ -7,6 +7,7 @@
 #include "store/selection.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "query_records.h"
 #include "search/index_excerpt.h"
@@ -65,8 +66,10 @@ static void list_segments(const struct selection *selection, struct txn *txn, st
 {
     struct search_time time = {
         .txn = txn, .since_ms = selection->since_ms, .until_ms = selection->until_ms};
-    uint64_t next = skip_trimmed(txn, 1);
-    while (next <= selection->last && !failed(txn->status)) {
+    const struct sequence_range within = selection->segments_within;
+    const uint64_t last = within.last == 0 ? selection->last : MIN(within.last, selection->last);
+    uint64_t next = skip_trimmed(txn, MAX(within.first, 1));
+    while (next <= last && !failed(txn->status)) {
         struct segment segment = {.first = (next - 1) / SEGMENT_SIZE * SEGMENT_SIZE + 1,
                                   .highest_ms = UINT64_MAX};
         struct time_pair pair;
@@ -75,10 +78,7 @@ static void list_segments(const struct selection *selection, struct txn *txn, st
             segment.lowest_ms = pair.lowest_ms;
             segment.highest_ms = pair.highest_ms;
         }
-        const struct sequence_range within = selection->segments_within;
-        const bool is_within =
-            within.last == 0 || (segment.first >= within.first && segment.first <= within.last);
-        if (is_within && search_time_touches(&time, segment.lowest_ms, segment.highest_ms) &&
+        if (search_time_touches(&time, segment.lowest_ms, segment.highest_ms) &&
             !buffer_try_append(out, &segment, sizeof segment)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "count messages"));
         }
@@ -122,6 +122,58 @@ uint64_t *selection_new_set(struct selection *selection)
     return selection_alloc(selection, selection->word_count, sizeof(uint64_t));
 }
 
+/* After a failure, sets may be NULL. */
+static size_t count_words(const struct selection *selection)
+{
+    return failed(selection->status) ? 0 : selection->word_count;
+}
+
+void selection_clear(const struct selection *selection, uint64_t *set)
+{
+    if (count_words(selection) > 0) {
+        memset(set, 0, selection->word_count * sizeof *set);
+    }
+}
+
+void selection_copy(const struct selection *selection, uint64_t *set, const uint64_t *other)
+{
+    if (count_words(selection) > 0) {
+        memcpy(set, other, selection->word_count * sizeof *set);
+    }
+}
+
+void selection_unite(const struct selection *selection, uint64_t *set, const uint64_t *other)
+{
+    for (size_t i = 0, count = count_words(selection); i < count; i++) {
+        set[i] |= other[i];
+    }
+}
+
+void selection_intersect(const struct selection *selection, uint64_t *set, const uint64_t *other)
+{
+    for (size_t i = 0, count = count_words(selection); i < count; i++) {
+        set[i] &= other[i];
+    }
+}
+
+void selection_subtract(const struct selection *selection, uint64_t *set, const uint64_t *other)
+{
+    for (size_t i = 0, count = count_words(selection); i < count; i++) {
+        set[i] &= ~other[i];
+    }
+}
+
+bool selection_has(const struct selection *selection, const uint64_t *set, uint64_t sequence)
+{
+    for (size_t i = 0; i < selection->segment_count && !failed(selection->status); i++) {
+        const uint64_t bit = sequence - selection->segments[i].first;
+        if (bit < SEGMENT_SIZE) {
+            return (set[i * SEGMENT_WORDS + bit / 64] >> bit % 64 & 1U) != 0;
+        }
+    }
+    return false;
+}
+
 uint64_t selection_count(const struct selection *selection, const uint64_t *set)
 {
     return failed(selection->status) ? 0 : bits_count(set, selection->word_count);
@@ -153,8 +205,11 @@ bool selection_each(const struct selection *selection, const uint64_t *set, void
 
 static void mark_all(struct bit_range range, uint64_t first, uint64_t last)
 {
-    for (uint64_t sequence = first; sequence <= last; sequence++) {
-        bit_set(range.words, sequence - range.first);
+    while (first <= last) {
+        const uint64_t bit = first - range.first;
+        const uint64_t count = MIN(64 - bit % 64, last - first + 1);
+        range.words[bit / 64] |= UINT64_MAX >> (64 - count) << bit % 64;
+        first += count;
     }
 }
 
@@ -179,6 +234,7 @@ static void mark_by_reading(struct selection *selection, struct txn *txn,
                               .context = &range,
                               .visit = mark_found};
     if (key != NULL) {
+        query.loose[0] = key->kind == SEARCH_KEY_BARE.kind;
         query.keys[query.key_count++] = *key;
     }
     if (part.first <= part.last) {
@@ -244,13 +300,15 @@ static size_t count_adjacent(const struct selection *selection, size_t index)
     return count;
 }
 
-static void mark_stored(struct selection *selection, const struct index_key *key, uint64_t *out)
+uint64_t *selection_records(struct selection *selection, const struct index_key *key)
 {
+    uint64_t *out = selection_new_set(selection);
     for (size_t index = 0; index < selection->segment_count && !failed(selection->status);) {
         const size_t count = count_adjacent(selection, index);
         selection_mark_segments(selection, key, true, index, count, out + index * SEGMENT_WORDS);
         index += count;
     }
+    return out;
 }
 
 /* Segments without members at either end are not looked up. */
@@ -286,32 +344,18 @@ uint64_t selection_narrow(struct selection *selection, const uint64_t *set,
     return failed(selection->status) ? 0 : members;
 }
 
-/* A message that expired while the set was made may be in it with all its revisions. */
-static void drop_newly_expired(struct selection *selection, uint64_t *set)
+uint64_t *selection_bare(struct selection *selection, const uint64_t *set)
 {
-    struct selection_read read;
-    bool has_changed = true;
-    for (size_t i = 0; has_changed && i < selection->segment_count; i++) {
-        const uint64_t first = selection->segments[i].first;
-        if (!selection_read_begin(selection, &read)) {
-            return;
-        }
-        has_changed = read.head.export.expired != selection->expired;
-        if (has_changed) {
-            inventory_mask(
-                &read.txn,
-                (struct bit_range){set + i * SEGMENT_WORDS, first, first + SEGMENT_SIZE - 1}, true);
-        }
-        selection_read_end(selection, &read);
-    }
+    uint64_t *bare = selection_new_set(selection);
+    (void)selection_narrow(selection, set, &SEARCH_KEY_BARE, bare);
+    return bare;
 }
 
 uint64_t *selection_messages(struct selection *selection, const struct index_key *keys,
                              size_t key_count)
 {
-    uint64_t *set = selection_new_set(selection);
+    uint64_t *set = selection_records(selection, key_count > 0 ? keys : NULL);
     uint64_t *other = key_count > 1 ? selection_new_set(selection) : NULL;
-    mark_stored(selection, key_count > 0 ? keys : NULL, set);
     for (size_t i = 1; i < key_count; i++) {
         uint64_t *narrowed = other;
         (void)selection_narrow(selection, set, &keys[i], narrowed);
@@ -320,7 +364,6 @@ uint64_t *selection_messages(struct selection *selection, const struct index_key
     }
     selection_keep_window(selection, set);
     selection_keep_current(selection, set, keys, key_count);
-    drop_newly_expired(selection, set);
     return failed(selection->status) ? NULL : set;
 }
 

@@ -16,6 +16,7 @@
 
 #include "base/array.h"
 #include "query_records.h"
+#include "search/inventory.h"
 #include "search/search_time.h"
 #include "selection_private.h"
 #include "store_state.h"
@@ -452,6 +453,26 @@ static size_t count_trimmed_words(const struct selection *selection)
     return count;
 }
 
+/* A message that expired while the set was made may be in it with all its revisions. */
+static void drop_newly_expired(struct selection *selection, uint64_t *set)
+{
+    struct selection_read read;
+    bool has_changed = true;
+    for (size_t i = 0; has_changed && i < selection->segment_count; i++) {
+        const uint64_t first = selection->segments[i].first;
+        if (!selection_read_begin(selection, &read)) {
+            return;
+        }
+        has_changed = read.head.export.expired != selection->expired;
+        if (has_changed) {
+            inventory_mask(
+                &read.txn,
+                (struct bit_range){set + i * SEGMENT_WORDS, first, first + SEGMENT_SIZE - 1}, true);
+        }
+        selection_read_end(selection, &read);
+    }
+}
+
 void selection_keep_current(struct selection *selection, uint64_t *set,
                             const struct index_key *keys, size_t key_count)
 {
@@ -464,10 +485,32 @@ void selection_keep_current(struct selection *selection, uint64_t *set,
     if (selection_count(selection, set) <= FEW_MAX ||
         selection->last >= selection->unindexed + UNINDEXED_MAX) {
         examine_each(&pruning, set, selection->word_count, &query);
+    } else {
+        examine_each(&pruning, set, count_trimmed_words(selection), &query);
+        examine_successors(&pruning, key_count > 0 ? keys : NULL);
+        examine_retried(&pruning, &query);
+        buffer_release(&pruning.retried_ms);
+    }
+    drop_newly_expired(selection, set);
+}
+
+void selection_drop_replaced(struct selection *selection, uint64_t *set)
+{
+    struct pruning pruning = {.selection = selection, .set = set};
+    struct summary summary = {.kind = SUMMARY_KIND_REVISIONS};
+    struct selection_read read;
+    if (selection_count(selection, set) <= FEW_MAX) {
         return;
     }
-    examine_each(&pruning, set, count_trimmed_words(selection), &query);
-    examine_successors(&pruning, key_count > 0 ? keys : NULL);
-    examine_retried(&pruning, &query);
-    buffer_release(&pruning.retried_ms);
+    for (size_t i = 0; i < selection->segment_count && selection_read_begin(selection, &read);
+         i++) {
+        summary.first = selection->segments[i].first;
+        selection_load(selection, &read.txn, &summary);
+        if (summary_cache_get(&selection->store->summaries, &summary) &&
+            !is_ahead(selection, &summary)) {
+            apply_summary(&pruning, &summary);
+        }
+        selection_read_end(selection, &read);
+    }
+    buffer_release(&summary.content);
 }

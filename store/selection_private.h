@@ -11,6 +11,9 @@
 #include "search/value_table.h"
 #include "store/selection.h"
 
+/* Fewer records of a segment are read as fast as its column. */
+#define COLUMN_RECORDS_MIN 8U
+
 /* One of the selection's transactions. */
 struct selection_read {
     struct txn txn;
@@ -84,13 +87,5 @@ typedef void (*selection_times_visit)(void *context, size_t word, const uint64_t
 /* In selection_time.c. */
 void selection_times(struct selection *selection, const uint64_t *set, void *context,
                      selection_times_visit visit);
-
-/* In selection_time.c. Take the records outside the window out of the set. */
-void selection_keep_window(struct selection *selection, uint64_t *set);
-
-/* In selection_current.c. Take the records that are not current, or gone, out of a set whose
- * records all have these keys. */
-void selection_keep_current(struct selection *selection, uint64_t *set,
-                            const struct index_key *keys, size_t key_count);
 
 #endif

@@ -20,9 +20,6 @@ _Static_assert(SAVED_SETS_MAX + 2 <= SUMMARY_FILE_COVERS_MAX &&
                        SUMMARY_FILE_ENTRIES_MAX,
                "the columns and the summary of revisions fit, too");
 
-/* Fewer records of a segment are read as fast as its column. */
-#define COLUMN_RECORDS_MIN 8U
-
 /* Kinds that share a draft. The index of each is its bit in a tag. */
 struct kind_group {
     unsigned kinds[COLUMN_TAG_BITS];
@@ -114,11 +111,12 @@ static bool draft_summary(struct saving *saving, const struct summary *column, c
 static bool draft_section(struct saving *saving, const struct kind_group *group, unsigned tag)
 {
     struct buffer *section = &saving->section.content;
+    const bool is_whole =
+        group->count > 1 || (saving->lists.tested_kinds >> group->kinds[0] & 1U) != 0;
     uint64_t kinds = 0;
     buffer_clear(&saving->abridged);
-    bool is_done =
-        column_draft_write(&group->draft, tag, false, section) &&
-        (group->count > 1 || column_draft_write(&group->draft, tag, true, &saving->abridged));
+    bool is_done = column_draft_write(&group->draft, tag, false, section) &&
+                   (is_whole || column_draft_write(&group->draft, tag, true, &saving->abridged));
     for (uint64_t left = tag; is_done && left != 0;) {
         const unsigned member = bit_take(&left);
         kinds |= UINT64_C(1) << group->kinds[member];

@@ -41,7 +41,7 @@ static void read_times(struct search_time *time, uint64_t first, const uint64_t 
     }
 }
 
-/* `words` are those of this segment alone. */
+/* `words` are those of this segment alone. The last is visited first. */
 static void visit_segment(struct selection *selection, size_t index, const uint64_t *words,
                           void *context, selection_times_visit visit)
 {
@@ -51,9 +51,11 @@ static void visit_segment(struct selection *selection, size_t index, const uint6
         return;
     }
     struct search_time time = {.txn = &read.txn};
-    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
-        if (word % BLOCK_WORDS == 0 && !bits_are_empty(&words[word], BLOCK_WORDS)) {
-            read_times(&time, selection->segments[index].first + word * 64, &words[word], times_ms);
+    for (size_t word = SEGMENT_WORDS; word-- > 0;) {
+        const size_t block = word / BLOCK_WORDS * BLOCK_WORDS;
+        if (word == block + BLOCK_WORDS - 1 && !bits_are_empty(&words[block], BLOCK_WORDS)) {
+            read_times(&time, selection->segments[index].first + block * 64, &words[block],
+                       times_ms);
         }
         if (words[word] != 0) {
             visit(context, index * SEGMENT_WORDS + word, &times_ms[word % BLOCK_WORDS * 64]);
@@ -227,64 +229,108 @@ void selection_steps(struct selection *selection, const uint64_t *set, struct se
     buffer_release(&stepping.pieces.excerpt.content);
 }
 
-/* ---- The newest and the oldest ---- */
+/* ---- The newest ---- */
 
-struct extremes {
+struct paging {
     const struct selection *selection;
-    /* Of the segment that is visited. */
-    const uint64_t *words;
-    struct record_position newest;
-    uint64_t oldest_ms;
+    struct position_page *page;
+    struct pieces pieces;
 };
 
-static void note_extremes(void *context, size_t word, const uint64_t times_ms[64])
+/* No older record can enter the page. */
+static uint64_t lowest_wanted_ms(const struct position_page *page)
 {
-    struct extremes *extremes = context;
-    const struct search_time window = window_of(extremes->selection);
-    for (uint64_t left = extremes->words[word % SEGMENT_WORDS]; left != 0;) {
-        unsigned bit = bit_take(&left);
-        const struct record_position at = {.time_ms = times_ms[bit],
-                                           .sequence =
-                                               selection_sequence(extremes->selection, word, bit)};
-        if (record_position_is_before(extremes->newest, at)) {
-            extremes->newest = at;
+    if (page->count == page->count_max || (page->adds_only_ties && page->count > 0)) {
+        return page->items[page->count - 1].time_ms;
+    }
+    return page->adds_only_ties ? page->before.time_ms : 0;
+}
+
+static void add_position(struct position_page *page, struct record_position position)
+{
+    struct record_position *items = page->items;
+    size_t at = 0;
+    for (size_t end = page->count; at < end;) {
+        const size_t middle = (at + end) / 2;
+        if (record_position_is_before(position, items[middle])) {
+            at = middle + 1;
+        } else {
+            end = middle;
         }
-        if (at.time_ms < extremes->oldest_ms &&
-            search_time_touches(&window, at.time_ms, at.time_ms)) {
-            extremes->oldest_ms = at.time_ms;
+    }
+    const bool is_tie = position.time_ms == (at > 0 ? items[at - 1] : page->before).time_ms ||
+                        (at < page->count && position.time_ms == items[at].time_ms);
+    if (at < page->count_max && (is_tie || !page->adds_only_ties)) {
+        page->count += page->count < page->count_max;
+        memmove(&items[at + 1], &items[at], (page->count - 1 - at) * sizeof *items);
+        items[at] = position;
+    }
+}
+
+static void add_word(void *context, size_t word, const uint64_t times_ms[64])
+{
+    struct paging *paging = context;
+    const uint64_t first = selection_sequence(paging->selection, word, 0);
+    const uint64_t lowest_ms = lowest_wanted_ms(paging->page);
+    for (uint64_t left = paging->pieces.open[word % SEGMENT_WORDS]; left != 0;) {
+        const unsigned bit = bit_take(&left);
+        const struct record_position at = {times_ms[bit], first + bit};
+        if (at.time_ms >= lowest_ms && record_position_is_before(at, paging->page->before)) {
+            add_position(paging->page, at);
         }
     }
 }
 
-/* Only a piece that ends after all others began can have the newest member. */
-static void close_older_pieces(struct pieces *pieces, uint64_t newest_ms)
+static void close_older_pieces(struct pieces *pieces, uint64_t lowest_ms)
 {
     for (size_t i = 0; i < pieces->count; i++) {
-        const struct time_piece *piece = &pieces->items[i];
-        if ((pieces->open[piece->word] & piece->bits) != 0 && piece->lowest_ms > newest_ms) {
-            newest_ms = piece->lowest_ms;
-        }
-    }
-    for (size_t i = 0; i < pieces->count; i++) {
-        if (pieces->items[i].highest_ms < newest_ms) {
+        if (pieces->items[i].highest_ms < lowest_ms) {
             pieces->open[pieces->items[i].word] &= ~pieces->items[i].bits;
         }
     }
 }
 
-struct record_position selection_newest(struct selection *selection, const uint64_t *set)
+void selection_fill_page(struct selection *selection, const uint64_t *set,
+                         struct position_page *page)
 {
-    struct pieces pieces = {0};
-    struct extremes extremes = {.selection = selection, .words = pieces.open};
+    struct paging paging = {.selection = selection, .page = page};
     for (size_t i = selection->segment_count; i-- > 0 && !failed(selection->status);) {
-        if (selection->segments[i].highest_ms >= extremes.newest.time_ms) {
-            find_pieces(selection, i, set + i * SEGMENT_WORDS, &pieces);
-            close_older_pieces(&pieces, extremes.newest.time_ms);
-            visit_segment(selection, i, pieces.open, &extremes, note_extremes);
+        if (selection->segments[i].highest_ms >= lowest_wanted_ms(page)) {
+            find_pieces(selection, i, set + i * SEGMENT_WORDS, &paging.pieces);
+            close_older_pieces(&paging.pieces, lowest_wanted_ms(page));
+            visit_segment(selection, i, paging.pieces.open, &paging, add_word);
         }
     }
-    buffer_release(&pieces.excerpt.content);
-    return extremes.newest;
+    buffer_release(&paging.pieces.excerpt.content);
+}
+
+struct record_position selection_newest(struct selection *selection, const uint64_t *set)
+{
+    struct record_position newest = {0};
+    struct position_page page = {
+        .before = {UINT64_MAX, UINT64_MAX}, .items = &newest, .count_max = 1};
+    selection_fill_page(selection, set, &page);
+    return newest;
+}
+
+/* ---- The oldest ---- */
+
+struct oldest {
+    struct search_time window;
+    /* Of the segment that is visited. */
+    const uint64_t *words;
+    uint64_t time_ms;
+};
+
+static void note_oldest(void *context, size_t word, const uint64_t times_ms[64])
+{
+    struct oldest *oldest = context;
+    for (uint64_t left = oldest->words[word % SEGMENT_WORDS]; left != 0;) {
+        const uint64_t time_ms = times_ms[bit_take(&left)];
+        if (time_ms < oldest->time_ms && search_time_touches(&oldest->window, time_ms, time_ms)) {
+            oldest->time_ms = time_ms;
+        }
+    }
 }
 
 static void close_newer_pieces(struct pieces *pieces, uint64_t oldest_ms)
@@ -300,16 +346,15 @@ uint64_t selection_oldest_ms(struct selection *selection, const struct index_key
 {
     uint64_t words[SEGMENT_WORDS];
     struct pieces pieces = {0};
-    struct extremes extremes = {
-        .selection = selection, .words = pieces.open, .oldest_ms = UINT64_MAX};
+    struct oldest oldest = {window_of(selection), pieces.open, UINT64_MAX};
     for (size_t i = 0; i < selection->segment_count && !failed(selection->status); i++) {
-        if (selection->segments[i].lowest_ms < extremes.oldest_ms) {
+        if (selection->segments[i].lowest_ms < oldest.time_ms) {
             selection_mark_segments(selection, key, true, i, 1, words);
             find_pieces(selection, i, words, &pieces);
-            close_newer_pieces(&pieces, extremes.oldest_ms);
-            visit_segment(selection, i, pieces.open, &extremes, note_extremes);
+            close_newer_pieces(&pieces, oldest.time_ms);
+            visit_segment(selection, i, pieces.open, &oldest, note_oldest);
         }
     }
     buffer_release(&pieces.excerpt.content);
-    return extremes.oldest_ms == UINT64_MAX ? 0 : extremes.oldest_ms;
+    return oldest.time_ms == UINT64_MAX ? 0 : oldest.time_ms;
 }

@@ -12,8 +12,7 @@
 
 #define SEARCH_LIMIT_DEFAULT 100
 
-/* Times that a search goes on by itself when it has found nothing for all it looked at, each of some
- * milliseconds on a worker: enough to find one record among 20 million in blocks of the released format. */
+/* Steps of one search, if the messages that it reads do not match; then the page is short. */
 #define SEARCH_ROUNDS_MAX 50
 
 /* Revisions that one search puts together, some hundred milliseconds; then the page is short. */
@@ -31,7 +30,7 @@ static const struct codec paging_codec = CODEC(struct paging, "paging", paging_f
 struct search {
     struct record_page page; /* First. */
     struct search_plan plan;
-    /* Of a plan with one branch. */
+    /* Every answer fits it: see find_query(). */
     struct record_query query;
     struct message_finder finder;
     /* The finder as it begins. */
@@ -185,6 +184,19 @@ static struct status find_messages(struct record_page *page)
     return failed(status) ? status : add_notes(search);
 }
 
+/* The keys of the first term that is one rare choice. Records without them need no flush before the search. */
+static struct record_query find_query(const struct search_plan *plan, struct arena *arena)
+{
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        const struct search_term *term = &plan->terms.items[i];
+        if (!term->excludes && term->count == 1 && !key_row_get(term->choices->kind)->is_broad) {
+            const struct record_query keys = search_choice_query(term->choices, arena);
+            return search_plan_query(plan, &keys);
+        }
+    }
+    return search_plan_query(plan, NULL);
+}
+
 struct status handle_records_search(struct call *call, const struct rpc_search *in)
 {
     size_t limit = in->limit == 0 ? SEARCH_LIMIT_DEFAULT : (size_t)in->limit;
@@ -206,9 +218,8 @@ struct status handle_records_search(struct call *call, const struct rpc_search *
         status = codec_decode(&paging_codec, CODEC_NAMES, buffer_slice(&call->params), &call->arena,
                               &search->paging);
     }
-    if (!failed(status) && search->plan.branch_count == 1 &&
-        !search_may_lack_facts(&search->plan)) {
-        search->query = search_plan_query(&search->plan, search->plan.branches);
+    if (!failed(status) && !search_may_lack_facts(&search->plan)) {
+        search->query = find_query(&search->plan, search->page.job.arena);
         search->page.job.query = &search->query;
     }
     return reads_begin(&search->page.job, status);

@@ -10,6 +10,15 @@
 #include "report_overlap.h"
 #include "search_select.h"
 
+static bool only_excludes(const struct search_terms *terms)
+{
+    bool only = true;
+    for (size_t i = 0; i < terms->count; i++) {
+        only &= terms->items[i].excludes;
+    }
+    return only;
+}
+
 static struct search_count count_in_cluster(struct report *report, const struct search_plan *plan,
                                             uint64_t reading_ms)
 {
@@ -17,8 +26,7 @@ static struct search_count count_in_cluster(struct report *report, const struct 
     const uint64_t end_at_ms = report->end_at_ms;
     const uint64_t reading_end_ms = clock_monotonic_ms() + reading_ms;
     /* Without a key, the index has to read records, too. */
-    if (plan->branches[0].keys.key_count == 0 && plan->serial.size == 0 &&
-        reading_end_ms < end_at_ms) {
+    if (only_excludes(&plan->terms) && plan->serial.size == 0 && reading_end_ms < end_at_ms) {
         report->end_at_ms = reading_end_ms;
     }
     search_select_until(report, plan, reading_end_ms, &set);

@@ -10,6 +10,7 @@
 #include "protocol/header_address.h"
 #include "protocol/record_tls.h"
 #include "search/search_archive.h"
+#include "search/search_match.h"
 #include "search_count.h"
 #include "search_names.h"
 
@@ -316,7 +317,7 @@ struct status search_note_gaps(struct archive_reach *reach, const struct search_
                                const struct key_row *ranked, struct store *store,
                                struct rpc_freshness *freshness)
 {
-    const struct status status = search_plan_note_gaps(plan, ranked, store, freshness);
+    const struct status status = search_match_note_gaps(plan, ranked, store, freshness);
     if (failed(status) || search_plan_is_web(plan)) {
         return status;
     }

@@ -1,11 +1,12 @@
 /*
- * Sorting the candidates of a plan into sure and doubtful ones, and reading the doubtful.
+ * Reading the doubtful messages of a plan, and leaving out those that the archive counts.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "search_select.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "archive/archive_reach.h"
 #include "base/array.h"
@@ -23,363 +24,8 @@ struct selecting {
     struct selection *selection;
     uint64_t end_at_ms;
     uint64_t reads;
-    /* Of store_key_level(). */
-    uint64_t key_level;
-    /* Records of release 0.1.0 have no key for their appliance. */
-    bool lacks_serials;
     uint64_t *sure;
-    /* NULL until there are some. */
-    uint64_t *doubtful;
 };
-
-/* ---- Records that lack a key ---- */
-
-/* What a record that matches may have in place of a key. */
-struct stand_in {
-    enum { STAND_IN_NONE, STAND_IN_KEY, STAND_IN_ANYTHING } kind;
-    struct index_key key;
-};
-
-/* Whether a record has an overflow in place of this key of the query, or is bare. */
-static bool finds_overflow(const struct selecting *selecting, struct record_query query,
-                           size_t index)
-{
-    struct selection *selection = selecting->selection;
-    struct arena arena = {0};
-    struct codec_list found = {0};
-    query.keys[index].value = slice_of(RECORD_KEY_OVERFLOW);
-    query.older[index] = (struct slice){0};
-    query.narrow[index] = NULL;
-    for (bool more = true; more && found.count == 0 && !failed(selection->status);) {
-        selection->status =
-            report_goes_on(selecting->report)
-                ? store_find(selection->store, &arena, &query, 1, &found, &query.before_sequence)
-                : selecting->report->status;
-        more = query.before_sequence != 0;
-    }
-    arena_release(&arena);
-    return found.count > 0;
-}
-
-/* The keys of kind class come first in a record, so only a bare one fits in place of their overflow. */
-static bool finds_bare(const struct selecting *selecting, struct record_query query, size_t index)
-{
-    query.keys[index].kind = RECORD_KEY_CLASS;
-    return finds_overflow(selecting, query, index);
-}
-
-/* An older record that is current need not have the keys of its whole message, in any form. */
-static struct stand_in find_stand_in(const struct selecting *selecting,
-                                     const struct record_query *query, size_t index)
-{
-    if (query->older[index].size > 0 &&
-        (selecting->key_level == 0 || selecting->key_level < query->levels[index])) {
-        return (struct stand_in){.kind = STAND_IN_ANYTHING};
-    }
-    if (!query->loose[index] || !finds_overflow(selecting, *query, index)) {
-        return (struct stand_in){.kind = STAND_IN_NONE};
-    }
-    if (finds_bare(selecting, *query, index)) {
-        return (struct stand_in){.kind = STAND_IN_ANYTHING};
-    }
-    return (struct stand_in){
-        STAND_IN_KEY, {.kind = query->keys[index].kind, .value = slice_of(RECORD_KEY_OVERFLOW)}};
-}
-
-/* ---- Sets ---- */
-
-static void unite(const struct selection *selection, uint64_t *set, const uint64_t *other)
-{
-    for (size_t i = 0; !failed(selection->status) && i < selection->word_count; i++) {
-        set[i] |= other[i];
-    }
-}
-
-/* `*set` may be NULL, and then becomes `other` itself. */
-static void add_set(const struct selection *selection, uint64_t **set, uint64_t *other)
-{
-    if (*set == NULL) {
-        *set = other;
-    } else {
-        unite(selection, *set, other);
-    }
-}
-
-/* A new set of the plan's candidates that have these keys. */
-static uint64_t *find_messages(const struct selecting *selecting, const struct index_key *keys,
-                               size_t count)
-{
-    const struct search_plan *plan = selecting->plan;
-    struct index_key all[STORE_QUERY_KEYS_MAX + 2];
-    for (size_t i = 0; i < count; i++) {
-        all[i] = keys[i];
-    }
-    if (plan->counted.size > 0) {
-        all[count++] = (struct index_key){.kind = RECORD_KEY_CLASS, .value = plan->counted};
-    }
-    if (plan->serial.size > 0 && !selecting->lacks_serials) {
-        all[count++] = (struct index_key){.kind = RECORD_KEY_SERIAL, .value = plan->serial};
-    }
-    return selection_messages(selecting->selection, all, count);
-}
-
-/* A key that proves a choice although not every match has it: "@example.com" also means subdomains. */
-static bool find_proof(const struct selecting *selecting, const struct search_choice *choice,
-                       struct index_key *out)
-{
-    const bool is_sender = choice->kind == RECORD_KEY_SENDER;
-    const enum record_key_kind kind =
-        is_sender ? RECORD_KEY_SENDER_DOMAIN : RECORD_KEY_RECIPIENT_DOMAIN;
-    struct record_key_list keys = {0};
-    if ((!is_sender && choice->kind != RECORD_KEY_RECIPIENT) ||
-        selecting->key_level < key_row_get(kind)->level) {
-        return false;
-    }
-    record_question(choice->kind, choice->text, selecting->selection->arena, &keys);
-    if (keys.count != 1 || keys.items[0].kind != RECORD_KEY_PARENT_DOMAIN) {
-        return false;
-    }
-    *out = (struct index_key){.kind = kind, .value = keys.items[0].value};
-    return true;
-}
-
-/* ---- Branches ---- */
-
-/* Those of the branch's candidates that surely match: `found` itself, a new set, or NULL for none. */
-static uint64_t *find_sure(const struct selecting *selecting, const struct search_branch *branch,
-                           uint64_t *found)
-{
-    for (size_t i = 0; i < selecting->plan->terms.count; i++) {
-        struct index_key proof;
-        if (branch->chosen[i] == NULL || branch->is_sure[i]) {
-            continue;
-        }
-        if (!find_proof(selecting, branch->chosen[i], &proof)) {
-            return NULL;
-        }
-        uint64_t *proven = selection_new_set(selecting->selection);
-        (void)selection_narrow(selecting->selection, found, &proof, proven);
-        found = proven;
-    }
-    return selecting->lacks_serials ? NULL : found;
-}
-
-/* Keep those with one of the narrow keys, so that mail which only links to a domain is not read. */
-static void keep_narrow(struct selection *selection, const struct index_key *narrow, uint64_t *set)
-{
-    uint64_t *with_any = selection_new_set(selection);
-    uint64_t *with_one = selection_new_set(selection);
-    for (size_t i = 0; i < STORE_NARROW_KEY_COUNT; i++) {
-        (void)selection_narrow(selection, set, &narrow[i], with_one);
-        unite(selection, with_any, with_one);
-    }
-    for (size_t i = 0; !failed(selection->status) && i < selection->word_count; i++) {
-        set[i] = with_any[i];
-    }
-}
-
-static void add_candidates(struct selecting *selecting, const struct search_branch *branch,
-                           uint64_t *found)
-{
-    const struct selection *selection = selecting->selection;
-    uint64_t *sure = find_sure(selecting, branch, found);
-    if (sure != found) {
-        for (size_t i = 0; sure != NULL && !failed(selection->status) && i < selection->word_count;
-             i++) {
-            found[i] &= ~sure[i];
-        }
-        add_set(selection, &selecting->doubtful, found);
-    }
-    if (sure != NULL) {
-        add_set(selection, &selecting->sure, sure);
-    }
-}
-
-/* The messages with all its keys; and those that have a stand-in, and the keys that none lacks. */
-static void add_branch(struct selecting *selecting, const struct search_branch *branch)
-{
-    const struct selection *selection = selecting->selection;
-    const struct record_query query = search_plan_query(selecting->plan, branch);
-    struct stand_in stand_ins[STORE_QUERY_KEYS_MAX];
-    /* A stand-in, and then the firm keys. */
-    struct index_key keys[1 + STORE_QUERY_KEYS_MAX];
-    size_t firm_count = 0;
-    bool takes_anything = false;
-    for (size_t i = 0; i < query.key_count; i++) {
-        stand_ins[i] = find_stand_in(selecting, &query, i);
-        takes_anything = takes_anything || stand_ins[i].kind == STAND_IN_ANYTHING;
-        if (stand_ins[i].kind == STAND_IN_NONE) {
-            keys[1 + firm_count++] = query.keys[i];
-        }
-    }
-    /* While such a key is replaced, the index does not even know which of its records are current. */
-    if (takes_anything) {
-        add_set(selection, &selecting->doubtful, find_messages(selecting, keys + 1, firm_count));
-        return;
-    }
-    uint64_t *found = find_messages(selecting, query.keys, query.key_count);
-    for (size_t i = 0; selecting->key_level >= STORE_NARROW_KEY_LEVEL && i < query.key_count; i++) {
-        if (query.narrow[i] != NULL) {
-            keep_narrow(selecting->selection, query.narrow[i], found);
-        }
-    }
-    add_candidates(selecting, branch, found);
-    for (size_t i = 0; i < query.key_count; i++) {
-        if (stand_ins[i].kind == STAND_IN_KEY) {
-            keys[0] = stand_ins[i].key;
-            add_set(selection, &selecting->doubtful,
-                    find_messages(selecting, keys, 1 + firm_count));
-        }
-    }
-}
-
-/* ---- Terms that no branch looks up ---- */
-
-/* Of the sure messages: those that match a choice of the term, and those that might. */
-struct term_sets {
-    uint64_t *matching;
-    uint64_t *possible;
-    uint64_t *scratch[2];
-};
-
-static void compare_choice(const struct selecting *selecting, const struct search_choice *choice,
-                           struct term_sets *sets)
-{
-    struct selection *selection = selecting->selection;
-    struct record_query query = search_plan_query(selecting->plan, NULL);
-    struct record_key_list keys = {0};
-    if (!failed(selection->status)) {
-        record_question(choice->kind, choice->text, selection->arena, &keys);
-    }
-    for (size_t i = 0; i < keys.count; i++) {
-        search_query_add_key(&query, &keys.items[i]);
-    }
-    const uint64_t *with_keys = selecting->sure;
-    for (size_t i = 0; i < query.key_count; i++) {
-        uint64_t *found = sets->scratch[i % 2];
-        const struct stand_in stand_in = find_stand_in(selecting, &query, i);
-        if (stand_in.kind == STAND_IN_KEY) {
-            (void)selection_narrow(selection, selecting->sure, &stand_in.key, found);
-            unite(selection, sets->possible, found);
-        } else if (stand_in.kind == STAND_IN_ANYTHING) {
-            /* An older record may also have the key wrongly. */
-            unite(selection, sets->possible, selecting->sure);
-            return;
-        }
-        (void)selection_narrow(selection, with_keys, &query.keys[i], found);
-        with_keys = found;
-    }
-    unite(selection, search_choice_is_key(choice) ? sets->matching : sets->possible, with_keys);
-    struct index_key proof;
-    if (find_proof(selecting, choice, &proof)) {
-        (void)selection_narrow(selection, selecting->sure, &proof, sets->scratch[0]);
-        unite(selection, sets->matching, sets->scratch[0]);
-    }
-}
-
-/* Keep the sure messages that surely pass the term. Those that only might become doubtful. */
-static void apply_term(struct selecting *selecting, const struct search_term *term)
-{
-    struct selection *selection = selecting->selection;
-    struct term_sets sets = {selection_new_set(selection),
-                             selection_new_set(selection),
-                             {selection_new_set(selection), selection_new_set(selection)}};
-    for (size_t i = 0; i < term->count; i++) {
-        compare_choice(selecting, &term->choices[i], &sets);
-    }
-    for (size_t i = 0; !failed(selection->status) && i < selection->word_count; i++) {
-        sets.possible[i] &= ~sets.matching[i];
-        selecting->sure[i] &=
-            term->excludes ? ~(sets.matching[i] | sets.possible[i]) : sets.matching[i];
-    }
-    add_set(selection, &selecting->doubtful, sets.possible);
-}
-
-/* ---- Recipients and originals: see protocol/search_results.h ---- */
-
-static void subtract(const struct selection *selection, uint64_t *set, const uint64_t *other)
-{
-    for (size_t i = 0; !failed(selection->status) && i < selection->word_count; i++) {
-        set[i] &= ~other[i];
-    }
-}
-
-static void make_doubtful(struct selecting *selecting, uint64_t *set)
-{
-    subtract(selecting->selection, selecting->sure, set);
-    add_set(selecting->selection, &selecting->doubtful, set);
-}
-
-uint64_t *search_select_mixed(struct selection *selection, const uint64_t *set,
-                              enum record_key_kind kind)
-{
-    struct slice values[1 + SEARCH_RESULT_VALUES_MAX] = {slice_of(RECORD_KEY_OVERFLOW)};
-    const size_t count = 1 + search_results_values(kind, values + 1);
-    uint64_t *mixed = selection_new_set(selection);
-    uint64_t *seen = selection_new_set(selection);
-    uint64_t *found = selection_new_set(selection);
-    for (size_t value = 0; value < count; value++) {
-        const struct index_key key = {.kind = kind, .value = values[value]};
-        const bool has_any = selection_narrow(selection, set, &key, found) > 0;
-        for (size_t i = 0; has_any && i < selection->word_count; i++) {
-            mixed[i] |= seen[i] & found[i];
-            seen[i] |= found[i];
-        }
-    }
-    return mixed;
-}
-
-/* Most originals have left everything to their copies. Those that count or have a rejected recipient are read. */
-static void apply_to_originals(struct selecting *selecting, struct result_rules rules)
-{
-    struct selection *selection = selecting->selection;
-    uint64_t *split = report_disposition(selection, selecting->sure, MESSAGE_SPLIT);
-    if (selection_count(selection, split) == 0) {
-        return;
-    }
-    if (rules.may_repeat_rejection) {
-        make_doubtful(selecting, report_disposition(selection, split, MESSAGE_REJECTED));
-    }
-    if (rules.excludes_result || rules.excludes_finding) {
-        uint64_t *counted = report_class(selection, split, RECORD_CLASS_MAIL);
-        subtract(selection, split, counted);
-        subtract(selection, selecting->sure, split);
-        if (rules.excludes_result) {
-            make_doubtful(selecting, counted);
-        }
-    }
-}
-
-static void apply_terms(struct selecting *selecting, bool excluding_results)
-{
-    const struct search_plan *plan = selecting->plan;
-    for (size_t i = 0; i < plan->terms.count; i++) {
-        if (plan->branches[0].chosen[i] == NULL &&
-            search_term_excludes_result(&plan->terms.items[i]) == excluding_results) {
-            apply_term(selecting, &plan->terms.items[i]);
-        }
-    }
-}
-
-/* Mixed messages are set aside before an excluded result can remove them: it may be another recipient's. */
-static void apply_terms_and_rules(struct selecting *selecting)
-{
-    struct selection *selection = selecting->selection;
-    const struct result_rules rules = search_plan_rules(selecting->plan);
-    apply_terms(selecting, false);
-    if (rules.names_recipient && rules.names_result) {
-        make_doubtful(selecting,
-                      search_select_mixed(selection, selecting->sure, RECORD_KEY_DISPOSITION));
-        if (rules.names_reason) {
-            make_doubtful(selecting,
-                          search_select_mixed(selection, selecting->sure, RECORD_KEY_REASON));
-        }
-    }
-    apply_terms(selecting, true);
-    if (rules.may_repeat_rejection || rules.excludes_finding) {
-        apply_to_originals(selecting, rules);
-    }
-}
 
 /* ---- Reading ---- */
 
@@ -424,9 +70,6 @@ static bool decide(void *context, size_t word, uint64_t bit, uint64_t sequence)
 {
     struct selecting *selecting = context;
     struct arena arena = {0};
-    if ((selecting->sure[word] & bit) != 0) {
-        return true;
-    }
     const uint64_t end_at_ms =
         selecting->reads++ < READS_MIN ? selecting->report->end_at_ms : selecting->end_at_ms;
     if (clock_monotonic_ms() > end_at_ms) {
@@ -440,15 +83,6 @@ static bool decide(void *context, size_t word, uint64_t bit, uint64_t sequence)
 }
 
 /* ---- All together ---- */
-
-/* A report counts by class, which a bare record lacks as well. */
-static bool lacks_serials(const struct selecting *selecting)
-{
-    const struct search_plan *plan = selecting->plan;
-    struct record_query query = search_plan_query(plan, NULL);
-    search_query_add_key(&query, &(struct record_key){.kind = RECORD_KEY_SERIAL});
-    return plan->serial.size > 0 && plan->counted.size == 0 && finds_bare(selecting, query, 0);
-}
 
 struct removing {
     uint64_t *set;
@@ -521,35 +155,45 @@ static void remove_delegated(const struct selecting *selecting, uint64_t *set)
     }
 }
 
+static bool has_reading_time(void *context)
+{
+    const struct selecting *selecting = context;
+    return clock_monotonic_ms() <= MIN(selecting->end_at_ms, selecting->report->end_at_ms);
+}
+
+static void match_values(struct selecting *selecting, struct search_match *match)
+{
+    struct selection *selection = selecting->selection;
+    const struct selection of_report = *selection;
+    selection->has_time = has_reading_time;
+    selection->context = selecting;
+    search_match_values(match, true);
+    selection->has_time = of_report.has_time;
+    selection->context = of_report.context;
+}
+
 void search_select_until(struct report *report, const struct search_plan *plan, uint64_t end_at_ms,
                          struct search_set *out)
 {
     *out = (struct search_set){0};
     out->selection = report_selection_begin(report, &out->arena, plan->period);
+    struct search_match match = search_match_keys(&out->selection, plan);
     struct selecting selecting = {.report = report,
                                   .plan = plan,
                                   .selection = &out->selection,
                                   .end_at_ms = end_at_ms,
-                                  .key_level = store_key_level(report->store)};
-    selecting.lacks_serials = lacks_serials(&selecting);
-    for (size_t i = 0; i < plan->branch_count; i++) {
-        add_branch(&selecting, &plan->branches[i]);
+                                  .sure = match.possible};
+    search_match_keep_current(&match);
+    remove_delegated(&selecting, match.possible);
+    match_values(&selecting, &match);
+    out->messages = match.possible;
+    if (plan->tallied != NULL) {
+        out->unread = match.doubtful;
+        out->is_exact = !failed(out->selection.status);
+    } else {
+        selection_subtract(&out->selection, out->messages, match.doubtful);
+        out->is_exact = selection_each(&out->selection, match.doubtful, &selecting, decide);
     }
-    if (selecting.sure == NULL) {
-        selecting.sure = selection_new_set(&out->selection);
-    }
-    apply_terms_and_rules(&selecting);
-    remove_delegated(&selecting, selecting.sure);
-    remove_delegated(&selecting, selecting.doubtful);
-    out->messages = selecting.sure;
-    if (plan->tallied != NULL && selecting.doubtful != NULL) {
-        subtract(&out->selection, selecting.doubtful, selecting.sure);
-        unite(&out->selection, selecting.sure, selecting.doubtful);
-        out->unread = selecting.doubtful;
-    }
-    out->is_exact = selecting.doubtful == NULL
-                        ? !failed(out->selection.status)
-                        : selection_each(&out->selection, selecting.doubtful, &selecting, decide);
     if (plan->period.from_ms < archive_reach_cut_ms(report->reach, ARCHIVE_MAIL)) {
         remove_partial(report->reach, out);
     }

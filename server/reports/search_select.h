@@ -2,8 +2,7 @@
  * The messages of a plan in the cluster, as a set (store/selection.h). Every count, flow and top list
  * begins here.
  *
- * The index gives two sets: messages that surely match, and doubtful ones, whose keys do not tell.
- * Only the doubtful ones are read.
+ * Only the messages that search/search_match.h leaves doubtful are read.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,6 +10,7 @@
 #define SERVER_SEARCH_SELECT_H
 
 #include "report.h"
+#include "search/search_match.h"
 
 struct search_set {
     /* Of the plan's period. Further sets may be made in it. */
@@ -32,10 +32,6 @@ void search_select_until(struct report *report, const struct search_plan *plan, 
 
 /* The same with all of the report's time. A set that is not exact is a failure. */
 void search_select(struct report *report, const struct search_plan *plan, struct search_set *out);
-
-/* A new set of those in `set` that have several values of a key of results. */
-uint64_t *search_select_mixed(struct selection *selection, const uint64_t *set,
-                              enum record_key_kind kind);
 
 /* Decides about messages that keys cannot. Zero keeps all without reading them. */
 struct message_filter {

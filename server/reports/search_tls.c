@@ -41,7 +41,7 @@ static struct status find_in_cluster(struct store *store, struct search_plan pla
     struct search_set set;
     plan.tallied = key_row_get(RECORD_KEY_TLS_OUT);
     search_select(&report, &plan, &set);
-    uint64_t *mixed = search_select_mixed(&set.selection, set.messages, RECORD_KEY_TLS_OUT);
+    uint64_t *mixed = search_match_mixed(&set.selection, set.messages, RECORD_KEY_TLS_OUT);
     if (set.unread != NULL) {
         search_select_filter(&set.selection, &plan, mixed, set.unread,
                              (struct message_filter){.keeps = keeps_match});

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "node/daemon.h"
+#include "protocol/value_question.h"
 #include "ranked_values.h"
 #include "report.h"
 
@@ -47,6 +48,7 @@ enum { SET_MAIL, SET_THREATS, SET_OUTGOING, SET_REQUESTS, SET_BLOCKED, SET_COUNT
 static struct saved_lists find_sets(struct selection *selection)
 {
     struct saved_lists lists = {.set_count = SET_COUNT,
+                                .tested_kinds = VALUE_QUESTION_KINDS,
                                 .overlapping_kinds = 1U << RECORD_KEY_DOMAIN |
                                                      1U << RECORD_KEY_PARENT_DOMAIN |
                                                      1U << RECORD_KEY_SENDER_DOMAIN};

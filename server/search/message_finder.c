@@ -1,5 +1,5 @@
 /*
- * Merging the records of a search's branches, and giving each message one place.
+ * Merging a search's hits with the archive's documents, and giving each message one place.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,83 +9,99 @@
 
 #include "base/clock.h"
 #include "message_copies.h"
+#include "search_hits.h"
 
-/* Records of all branches together in one step of message_finder_run(), and at least of each. */
+/* Records in one step of message_finder_run(). */
 #define RUN_STEP_COUNT 1000
-#define RUN_BRANCH_COUNT_MIN 20
 
 /* A request to the archive costs more than the documents in it. */
 #define ARCHIVE_STEP_COUNT_MIN 50
 
 struct hit {
     struct record_position at;
-    size_t branch;
     /* One of these is NULL. */
     const struct record_view *record;
     const struct archive_hit *document;
 };
 
+/* The newest first. */
+static int compare_positions(const void *left, const void *right)
+{
+    const struct hit *l = left;
+    const struct hit *r = right;
+    return record_position_is_before(l->at, r->at) - record_position_is_before(r->at, l->at);
+}
+
 /* ---- One record ---- */
 
-/* Give the place of this record to the message that it belongs to, and to no other. */
-static void place_at(const struct record_view *found, struct codec_list *list)
+/* The message of a record, or NULL if it is gone. `*revisions` gets the message's own struct record_view. */
+static struct status read_story(struct store *store, const struct record_view *record,
+                                struct arena *arena, struct codec_list *revisions,
+                                struct message_story **out)
 {
-    struct message_story *stories = list->items;
-    for (size_t i = 0; i < list->count; i++) {
-        if (stories[i].newest.revision >= found->revision) {
-            stories[i].place = found->sequence;
-            stories[i].newest = *found;
-            return;
-        }
+    const struct story_query query = {.kind = record->kind,
+                                      .serial = record->serial,
+                                      .id = record->id,
+                                      .below = UINT64_MAX,
+                                      .time_ms = record->observed_at_ms};
+    struct codec_list list = {0};
+    struct status status = store_story(store, arena, &query, STORY_REVISIONS_MAX, revisions);
+    if (!failed(status)) {
+        status = message_stories_group(revisions, arena, &list);
     }
-}
-
-static struct story_query story_query_of(const struct record_view *record,
-                                         const struct record_query *fits)
-{
-    return (struct story_query){.kind = record->kind,
-                                .serial = record->serial,
-                                .id = record->id,
-                                .fits = fits,
-                                .time_ms = record->observed_at_ms};
-}
-
-/* Whether a revision of the same message fits the query. */
-static struct status find_fit(struct store *store, const struct message_story *story,
-                              const struct record_query *fits, struct arena *arena, bool *found)
-{
-    const struct story_query query = story_query_of(&story->newest, fits);
-    struct codec_list list;
-    struct status status = message_stories(store, arena, &query, &list);
-    const struct message_story *stories = list.items;
-    for (size_t i = 0; !failed(status) && i < list.count; i++) {
-        *found =
-            *found || (stories[i].place != 0 && stories[i].whole.start_ms == story->whole.start_ms);
+    struct message_story *stories = list.items;
+    struct record_view *views = revisions->items;
+    *out = NULL;
+    for (size_t i = 0; !failed(status) && i < list.count; views += stories[i++].revision_count) {
+        if (stories[i].newest.revision >= record->revision) {
+            *revisions = (struct codec_list){views, stories[i].revision_count};
+            *out = &stories[i];
+            break;
+        }
     }
     return status;
 }
 
-/* A message belongs to the time of its start, even if a later part of it was stored first. It is
- * visited at the time of that part only if the same search would not find it at its start. */
-static struct status find_other_place(const struct message_finder *finder, size_t branch,
-                                      const struct message_story *story, struct arena *arena,
-                                      bool *found)
+/* Whether a revision that is older than the present hit is a hit, too. The step's hits tell as far as they reach. */
+static struct status find_older_hit(const struct message_finder *finder,
+                                    const struct codec_list *list, struct record_position at,
+                                    bool *out)
 {
-    const struct search_plan *plan = finder->plan;
+    const struct hit *hits = list->items;
+    const struct hit *found =
+        bsearch(&(struct hit){.at = at}, hits, list->count, sizeof *hits, compare_positions);
+    if (record_position_is_before(at, hits[list->count - 1].at) ||
+        (found != NULL && found->record == NULL)) {
+        return search_hits_has(finder->store, finder->plan, at.sequence, out);
+    }
+    *out = found != NULL;
+    return OK;
+}
+
+/* The story's place is its oldest revision. Move it to the oldest hit, even if that lies before the plan's period: a
+ * message belongs to the time of its start. */
+static struct status find_place(const struct message_finder *finder, const struct codec_list *hits,
+                                const struct hit *hit, struct codec_list revisions,
+                                struct arena *arena, struct message_story *story)
+{
+    struct record_view *views = revisions.items;
+    struct codec_list list;
     struct status status = OK;
-    if (finder->each_revision) {
-        return OK;
-    }
-    if (story->whole.start_ms < plan->period.from_ms) {
-        struct record_query at_start = search_plan_query(plan, &plan->branches[branch]);
-        at_start.since_ms = at_start.until_ms = story->whole.start_ms;
-        status = find_fit(finder->store, story, &at_start, arena, found);
-    }
-    for (size_t i = 0; i < branch && !*found && !failed(status); i++) {
-        if (search_plan_answers(plan, &plan->branches[i], story, false)) {
-            const struct record_query query = search_plan_query(plan, &plan->branches[i]);
-            status = find_fit(finder->store, story, &query, arena, found);
+    for (size_t i = 0; i < revisions.count && !failed(status); i++) {
+        const struct record_position at = {views[i].observed_at_ms, views[i].sequence};
+        views[i].fits = at.sequence == hit->at.sequence;
+        if (record_position_is_before(at, hit->at)) {
+            status = find_older_hit(finder, hits, at, &views[i].fits);
         }
+        if (views[i].fits && at.sequence == story->place) {
+            return status;
+        }
+    }
+    if (!failed(status)) {
+        status = message_stories_group(&revisions, arena, &list);
+    }
+    if (!failed(status)) {
+        *story = *(const struct message_story *)list.items;
     }
     return status;
 }
@@ -147,54 +163,52 @@ static struct status consider_document(struct message_finder *finder,
     return status;
 }
 
-/* Visit the message of a record if this is its place. */
-static struct status consider(struct message_finder *finder, const struct hit *hit, bool *visited)
+static bool matches(const struct search_plan *plan, const struct message_story *story)
 {
-    const struct search_branch *branch = &finder->plan->branches[hit->branch];
-    const struct record_query fits = search_plan_query(finder->plan, branch);
-    const struct story_query query = story_query_of(hit->record, &fits);
-    struct arena arena = {0};
-    struct codec_list list;
-    struct status status = message_stories(finder->store, &arena, &query, &list);
-    const struct message_story *stories = list.items;
-    /* The record has just been deleted, and its document was not asked for. */
-    if (list.count == 0 && hit->at.time_ms < finder->cut_ms &&
-        !archive_reach_is_delegated(finder->reach, hit->record->kind == RECORD_WEB,
-                                    hit->at.time_ms)) {
-        finder->reach->has_moved = true;
-    }
-    if (!failed(status) && finder->each_revision) {
-        place_at(hit->record, &list);
-    }
-    for (size_t i = 0; !failed(status) && i < list.count; i++) {
-        bool is_elsewhere =
-            stories[i].place != hit->record->sequence ||
-            !search_plan_answers(finder->plan, branch, &stories[i], hit->record->fits);
-        finder->revision_count += stories[i].revision_count;
-        if (!is_elsewhere) {
-            status = find_other_place(finder, hit->branch, &stories[i], &arena, &is_elsewhere);
-        }
-        if (!is_elsewhere && !failed(status)) {
-            status = find_archived(finder, &stories[i], &is_elsewhere);
-        }
-        if (!is_elsewhere && !failed(status)) {
-            status = visit_unless_repeated(finder, &stories[i], visited);
-        }
-    }
-    arena_release(&arena);
-    return status;
+    return (plan->serial.size == 0 || slice_equal(plan->serial, story->newest.serial)) &&
+           search_terms_match(&plan->terms, &story->whole);
 }
 
-/* ---- The records of all branches ---- */
+/* Visit the message of one of the step's hits if this is its place. */
+static struct status consider(struct message_finder *finder, const struct codec_list *hits,
+                              const struct hit *hit, struct arena *arena, bool *visited)
+{
+    struct codec_list revisions = {0};
+    struct message_story *story = NULL;
+    bool is_archived = false;
+    struct status status = read_story(finder->store, hit->record, arena, &revisions, &story);
+    if (story == NULL) {
+        /* The record has just been deleted, and its document was not asked for. */
+        if (hit->at.time_ms < finder->cut_ms &&
+            !archive_reach_is_delegated(finder->reach, hit->record->kind == RECORD_WEB,
+                                        hit->at.time_ms)) {
+            finder->reach->has_moved = true;
+        }
+        return status;
+    }
+    finder->revision_count += story->revision_count;
+    if (finder->each_revision) {
+        story->place = hit->at.sequence;
+        story->newest = *hit->record;
+    } else {
+        status = find_place(finder, hits, hit, revisions, arena, story);
+    }
+    if (failed(status) || story->place != hit->at.sequence || !matches(finder->plan, story)) {
+        return status;
+    }
+    status = find_archived(finder, story, &is_archived);
+    return failed(status) || is_archived ? status : visit_unless_repeated(finder, story, visited);
+}
 
+/* ---- The cluster's hits ---- */
+
+/* At one position, the record comes before the documents. */
 static int compare_hits(const void *left, const void *right)
 {
     const struct hit *l = left;
     const struct hit *r = right;
-    if (l->at.sequence == r->at.sequence && l->at.time_ms == r->at.time_ms) {
-        return (l->branch > r->branch) - (l->branch < r->branch);
-    }
-    return record_position_is_before(l->at, r->at) ? 1 : -1;
+    const int order = compare_positions(l, r);
+    return order != 0 ? order : (l->record == NULL) - (r->record == NULL);
 }
 
 /* The newest first, down to `last`. */
@@ -221,47 +235,28 @@ static bool is_past_cut(const struct message_finder *finder)
             !record_position_is_before(cut_of(finder), finder->position));
 }
 
-/* `*next` gets the position after which this branch would continue. */
-static struct status look_up(const struct message_finder *finder, size_t branch, size_t count_max,
-                             struct arena *arena, struct codec_list *out,
-                             struct record_position *next)
-{
-    struct record_query query = search_plan_query(finder->plan, &finder->plan->branches[branch]);
-    if (!finder->each_revision) {
-        if (query.since_ms < finder->cut_ms && !is_past_cut(finder)) {
-            query.since_ms = finder->cut_ms;
-        }
-        *next = finder->position;
-        return store_find_newest(finder->store, arena, &query, count_max, out, next);
-    }
-    query.before_sequence = finder->position.sequence;
-    *next = (struct record_position){0};
-    return store_find(finder->store, arena, &query, count_max, out, &next->sequence);
-}
-
-/* The hits down to `*next`, the newest position at which a branch has stopped. */
+/* `*next` gets the position after which the cluster would continue. */
 static struct status find_hits(const struct message_finder *finder, size_t count_max,
                                struct arena *arena, struct codec_list *out,
                                struct record_position *next)
 {
-    struct hit *hits = arena_alloc(arena, finder->plan->branch_count * count_max, sizeof *hits);
-    size_t count = 0;
-    for (size_t branch = 0; branch < finder->plan->branch_count; branch++) {
-        struct codec_list found = {0};
-        struct record_position stop;
-        struct status status = look_up(finder, branch, count_max, arena, &found, &stop);
-        if (failed(status)) {
-            return status;
-        }
-        *next = record_position_is_before(*next, stop) ? stop : *next;
-        for (size_t i = 0; i < found.count; i++) {
-            const struct record_view *record = (const struct record_view *)found.items + i;
-            const uint64_t time_ms = finder->each_revision ? 0 : record->observed_at_ms;
-            hits[count++] = (struct hit){{time_ms, record->sequence}, branch, record, NULL};
-        }
+    struct search_plan plan = *finder->plan;
+    const struct hit_query query = {finder->store, &plan, finder->each_revision, count_max,
+                                    finder->end_at_ms};
+    struct codec_list found;
+    if (!is_past_cut(finder)) {
+        plan.period = period_from(plan.period, finder->cut_ms);
     }
-    *out = sort_hits(hits, count, *next);
-    return OK;
+    *next = finder->position;
+    const struct status status = search_hits_find(&query, arena, &found, next);
+    struct hit *hits = arena_alloc(arena, found.count, sizeof *hits);
+    for (size_t i = 0; i < found.count; i++) {
+        const struct record_view *record = (const struct record_view *)found.items + i;
+        const uint64_t time_ms = finder->each_revision ? 0 : record->observed_at_ms;
+        hits[i] = (struct hit){{time_ms, record->sequence}, record, NULL};
+    }
+    *out = (struct codec_list){hits, found.count};
+    return status;
 }
 
 /* On a slow disk the time is over first: a short page in time is better than none. */
@@ -271,8 +266,8 @@ bool message_finder_is_spent(const struct message_finder *finder)
            clock_monotonic_ms() >= finder->end_at_ms;
 }
 
-/* Consider the hits of one position, from `*index` on, and move past them. A record is visited for one branch only. A
- * document of an adopted archive can have the position of another message. */
+/* Consider the hits of one position, from `*index` on, and move past them. A document
+ * of an adopted archive can have the position of another message. */
 static struct status consider_position(struct message_finder *finder, const struct codec_list *list,
                                        size_t *index)
 {
@@ -285,8 +280,10 @@ static struct status consider_position(struct message_finder *finder, const stru
          (*index)++) {
         if (hits[*index].document != NULL) {
             status = consider_document(finder, hits[*index].document, &visited);
-        } else if (!visited) {
-            status = consider(finder, &hits[*index], &visited);
+        } else {
+            struct arena arena = {0};
+            status = consider(finder, list, &hits[*index], &arena, &visited);
+            arena_release(&arena);
         }
     }
     finder->last_visited = visited && !finder->is_full ? at : finder->last_visited;
@@ -329,7 +326,7 @@ static struct status find_documents(const struct message_finder *finder, size_t 
     return failed(status) ? status : archive_overlap_add_hits(&reach->overlap, out);
 }
 
-/* Merge documents into the cluster's hits, as find_hits() does for a branch. After a failure both stay as they are. */
+/* Merge documents into the cluster's hits. After a failure both stay as they are. */
 static struct status add_documents(const struct message_finder *finder, size_t count_max,
                                    struct arena *arena, struct codec_list *list,
                                    struct record_position *next)
@@ -348,7 +345,7 @@ static struct status add_documents(const struct message_finder *finder, size_t c
         hits[i] = ((const struct hit *)list->items)[i];
     }
     for (size_t i = 0; i < found.count; i++) {
-        hits[list->count + i] = (struct hit){documents[i].position, SIZE_MAX, NULL, &documents[i]};
+        hits[list->count + i] = (struct hit){documents[i].position, NULL, &documents[i]};
         if (i + 1 == count_max && record_position_is_before(*next, documents[i].position)) {
             *next = documents[i].position;
         }
@@ -441,12 +438,10 @@ struct status message_finder_step(struct message_finder *finder, size_t count_ma
 
 struct status message_finder_run(struct message_finder *finder, bool *is_complete)
 {
-    const size_t share = RUN_STEP_COUNT / finder->plan->branch_count;
     struct status status = OK;
     size_t found_count = 0;
     do {
-        status = message_finder_step(
-            finder, share > RUN_BRANCH_COUNT_MIN ? share : RUN_BRANCH_COUNT_MIN, &found_count);
+        status = message_finder_step(finder, RUN_STEP_COUNT, &found_count);
         *is_complete = !failed(status) && !finder->is_full && finder->position.sequence == 0;
     } while (!failed(status) && !*is_complete && !finder->is_full &&
              !message_finder_is_spent(finder));

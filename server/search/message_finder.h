@@ -2,10 +2,9 @@
  * Walks through the messages of a search, the newest first, in whatever order they were stored. From
  * any thread, of what was flushed last.
  *
- * The index finds records, each a revision of a message. A message is visited once, whole, where the
- * oldest revision that fits is found. That place stays as it is when more becomes known of the
- * message, so whoever pages on meets each message once. A message that several branches find belongs
- * to the first of them.
+ * The hits (search_hits.h) are records, each a revision of a message. A message is visited once, whole, at its
+ * oldest hit. That place stays as it is when more becomes known of the message, so whoever pages on meets
+ * each message once. Since it is read anyway, it is also compared, which rules out colliding hashes.
  *
  * Before the cut (archive/archive_reach.h), the archive's documents are merged into the same order.
  *
@@ -48,7 +47,7 @@ struct message_finder {
     uint64_t cut_ms;
 };
 
-/* One look at the index, for up to `count_max` records of each branch. `*found_count` gets the
+/* One look at the index, for up to `count_max` records. `*found_count` gets the
  * number of records that it brought. */
 MUST_USE struct status message_finder_step(struct message_finder *finder, size_t count_max,
                                            size_t *found_count);

@@ -383,7 +383,8 @@ static uint32_t count_bitmap(struct column_reader *reader)
     return (uint32_t)bits_count_both(bitmap, reader->wanted, SEGMENT_WORDS);
 }
 
-static inline uint32_t count_gaps(struct column_reader *reader, uint32_t left)
+/* `places` gets the bit of each record, unless it is NULL. */
+static inline uint32_t count_gaps(struct column_reader *reader, uint32_t left, uint64_t *places)
 {
     const struct part *gaps = &reader->parts[COLUMN_GAPS];
     const unsigned low_bits = low_bits_of(left);
@@ -401,6 +402,9 @@ static inline uint32_t count_gaps(struct column_reader *reader, uint32_t left)
         const unsigned zeros = (unsigned)__builtin_ctzll(bits);
         place += zeros << low_bits | (bits >> (zeros + 1) & ((1U << low_bits) - 1));
         at += zeros + 1 + low_bits;
+        if (places != NULL) {
+            bit_set(places, place % SEGMENT_SIZE);
+        }
         total += count_place(reader, place++);
         left--;
     }
@@ -490,7 +494,7 @@ static uint32_t next_value(struct column_reader *reader)
         } else if (count >= BITMAP_COUNT_MIN) {
             total = count_bitmap(reader);
         } else {
-            total = count_gaps(reader, count);
+            total = count_gaps(reader, count, NULL);
         }
     }
     return total;
@@ -515,6 +519,53 @@ bool value_column_tally(const struct summary *column, uint64_t wanted[SEGMENT_WO
         }
     }
     return end_column(&reader, column, wanted);
+}
+
+/* ---- Testing ---- */
+
+/* Pass the `count` places of the present value. Mark them if one is wanted, and the filter admits the value. */
+static void test_value(struct column_reader *reader, uint32_t count, struct value_filter filter,
+                       uint64_t *places)
+{
+    const struct slice value = {reader->value, reader->value_size};
+    const uint8_t *bitmap = reader->parts[COLUMN_BITMAPS].at;
+    const size_t bit_count = reader->bit_count;
+    if (count == 1) {
+        if (count_step(reader) > 0 && value_filter_admits(filter, value)) {
+            bit_set(places, reader->stepped_place);
+        }
+    } else if (count < BITMAP_COUNT_MIN) {
+        if (count_gaps(reader, count, NULL) > 0 && value_filter_admits(filter, value)) {
+            reader->bit_count = bit_count;
+            (void)count_gaps(reader, count, places);
+        }
+    } else if (count_bitmap(reader) > 0 && value_filter_admits(filter, value)) {
+        for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+            uint64_t bits;
+            memcpy(&bits, bitmap + word * sizeof bits, sizeof bits);
+            places[word] |= bits;
+        }
+    }
+}
+
+void value_column_test(const struct summary *column, uint64_t wanted[SEGMENT_WORDS],
+                       struct value_filter filter, uint64_t passed[SEGMENT_WORDS])
+{
+    struct column_reader reader = begin_column(column, wanted);
+    uint64_t places[SEGMENT_WORDS] = {0};
+    while (next_section(&reader)) {
+        while (!reader.has_failed && size_left(&reader.parts[COLUMN_COUNTS]) > 0) {
+            const uint32_t count = take_number(&reader.parts[COLUMN_COUNTS]);
+            if (count == 0 || !take_value(&reader)) {
+                return;
+            }
+            test_value(&reader, count, filter, places);
+        }
+    }
+    for (size_t word = 0; !reader.has_failed && word < SEGMENT_WORDS; word++) {
+        passed[word] |= places[word] & wanted[word];
+    }
+    (void)end_column(&reader, column, wanted);
 }
 
 /* ---- Listing ---- */

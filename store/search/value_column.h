@@ -91,6 +91,11 @@ bool value_column_tally(const struct summary *column, uint64_t wanted[SEGMENT_WO
 bool value_column_list(const struct summary *column, uint64_t wanted[SEGMENT_WORDS], uint64_t seed,
                        struct buffer *listing);
 
+/* Take the `wanted` records that an unabridged column covers out of `wanted`, and add those with a value that the filter
+ * admits to `passed`. Both stay as they are if the column does not parse. */
+void value_column_test(const struct summary *column, uint64_t wanted[SEGMENT_WORDS],
+                       struct value_filter filter, uint64_t passed[SEGMENT_WORDS]);
+
 struct listed_head {
     uint64_t hash;
     uint32_t count;

@@ -1,9 +1,9 @@
 /*
- * Sets of messages in a window of time, for counts and reports (docs/developers/adr/0011-search-index.md).
+ * Sets of messages in a window of time, for lists, counts and reports (docs/developers/adr/0011-search-index.md).
  *
  * A set is an array of `word_count` words, with one bit for each sequence in the selection's
  * segments. Sets are filled from the search index and combined word by word, so few records are
- * read. A set has one record of each message: its current one.
+ * read. A set of messages has one record of each: its current one.
  *
  * A selection reads what was flushed when it began, from any thread, in many short transactions.
  * It remembers its first failure and ignores all calls after it. Check `status` once, at the end.
@@ -29,7 +29,7 @@ struct selection {
     /* On observed_at_ms, both included; 0 is no bound. */
     uint64_t since_ms;
     uint64_t until_ms;
-    /* If set, only the segments that begin within it. */
+    /* If set, only the segments that overlap it. */
     struct sequence_range segments_within;
     /* Of the records with one serial and id (struct record_view with only a body, in the order of their
      * revisions), set `begins[i]` for each that begins another message. Asked only if their times
@@ -59,8 +59,44 @@ struct selection {
 
 void selection_begin(struct selection *selection);
 
+/* These three leave segments out, before any set is made. The first keeps the last `count`, and returns their first
+ * sequence. The second moves the window's beginning up until at most `count` segments end within the window, and returns
+ * that beginning. Both return 0 if they keep all. */
+uint64_t selection_keep_last(struct selection *selection, size_t count);
+uint64_t selection_keep_newest(struct selection *selection, size_t count);
+
+/* Keep the segments that may have a record for one of the queries. The others cost nearly nothing. */
+void selection_keep_fitting(struct selection *selection, const struct record_query *queries,
+                            size_t count);
+
 /* An empty set; NULL after a failure. All functions below accept that NULL. */
 uint64_t *selection_new_set(struct selection *selection);
+
+/* Each changes `set`, which is another set than `other`. */
+void selection_clear(const struct selection *selection, uint64_t *set);
+void selection_copy(const struct selection *selection, uint64_t *set, const uint64_t *other);
+void selection_unite(const struct selection *selection, uint64_t *set, const uint64_t *other);
+void selection_intersect(const struct selection *selection, uint64_t *set, const uint64_t *other);
+void selection_subtract(const struct selection *selection, uint64_t *set, const uint64_t *other);
+
+bool selection_has(const struct selection *selection, const uint64_t *set, uint64_t sequence);
+
+/* A new set of the segments' records that have the key, or of all with NULL. It includes replaced records, those outside
+ * the window, and a few that are gone. */
+uint64_t *selection_records(struct selection *selection, const struct index_key *key);
+
+/* A new set of the members that have no derived keys: see STORE_KEY_KIND_BARE_MAX. */
+uint64_t *selection_bare(struct selection *selection, const uint64_t *set);
+
+/* Take the records outside the window out of the set. */
+void selection_keep_window(struct selection *selection, uint64_t *set);
+
+/* Take the records that are not current, or gone, out of a set whose records all have these keys. */
+void selection_keep_current(struct selection *selection, uint64_t *set,
+                            const struct index_key *keys, size_t key_count);
+
+/* Take out only those that the segments' summaries know to be replaced. This reads no record. */
+void selection_drop_replaced(struct selection *selection, uint64_t *set);
 
 /* A new set of the messages in the window that have all these keys. No keys: all messages. */
 uint64_t *selection_messages(struct selection *selection, const struct index_key *keys,
@@ -98,6 +134,20 @@ bool selection_each(const struct selection *selection, const uint64_t *set, void
 /* The newest message of a set, by time and then by sequence. Zero if the set is empty. */
 struct record_position selection_newest(struct selection *selection, const uint64_t *set);
 
+/* The newest `count_max` records before a position, the newest first. */
+struct position_page {
+    struct record_position before;
+    struct record_position *items;
+    size_t count;
+    size_t count_max;
+    /* A record is added only if it has the time of an item, or that of `before`. */
+    bool adds_only_ties;
+};
+
+/* Merge the members into the page, which has none of them yet. */
+void selection_fill_page(struct selection *selection, const uint64_t *set,
+                         struct position_page *page);
+
 /* The time of the oldest record in the window that has the key; 0 if there is none. */
 uint64_t selection_oldest_ms(struct selection *selection, const struct index_key *key);
 
@@ -126,6 +176,19 @@ static inline bool value_filter_admits(struct value_filter filter, struct slice 
 {
     return filter.admits == NULL || filter.admits(filter.context, value);
 }
+
+/* A record passes if the filter admits one of its values of this kind of key. */
+struct value_test {
+    uint64_t kind;
+    struct value_filter filter;
+    /* Columns have only what selection_save() was given. */
+    bool reads_columns;
+    bool reads_records;
+};
+
+/* Take the members that can be tested in time out of `open`, and add those that pass to `passed`. */
+void selection_test_values(struct selection *selection, struct value_test test, uint64_t *open,
+                           uint64_t *passed);
 
 /* For the `limit` values of one kind of key that most messages of the set have; `limit` is not 0. */
 struct top_question {
@@ -157,6 +220,8 @@ struct saved_lists {
     uint64_t kinds;
     /* Up to three of those, which mostly have the same values in a record. Such a value is saved once. */
     uint64_t overlapping_kinds;
+    /* Those for selection_test_values(), whose columns are never abridged. */
+    uint64_t tested_kinds;
     /* By kind. Other values are not saved, so every question needs the same filter. Overlapping kinds keep all. */
     struct value_filter filters[SAVED_KIND_END];
     /* The bytes that the files may take for a thousand stored records. */

@@ -76,12 +76,12 @@ add_unit_test(server certificates_test run ci NEEDS daemon_harness)
 target_link_options(certificates_test PRIVATE LINKER:--wrap=clock_now_ms)
 add_unit_test(server impostor_test run ci NEEDS daemon_harness store_fixture)
 add_unit_test(server old_records_test run ci NEEDS daemon_harness)
-target_link_options(old_records_test PRIVATE LINKER:--wrap=store_find LINKER:--wrap=store_find_newest
+target_link_options(old_records_test PRIVATE LINKER:--wrap=store_find
                     LINKER:--wrap=record_derived_keys LINKER:--wrap=rekeyer_next)
 add_unit_test(server work_test run ci NEEDS daemon_harness OpenSSL::SSL PkgConfig::LMDB)
 target_link_options(work_test PRIVATE LINKER:--wrap=skim_continue LINKER:--wrap=PEM_read_bio_X509_REQ
                     LINKER:--wrap=PEM_read_bio_PUBKEY LINKER:--wrap=X509_REQ_verify LINKER:--wrap=txn_unseal
-                    LINKER:--wrap=store_find_newest LINKER:--wrap=stream_close_because
+                    LINKER:--wrap=search_hits_find LINKER:--wrap=stream_close_because
                     LINKER:--wrap=stream_unsent_size)
 add_unit_test(server cluster_daemons_test run all COST 30 NEEDS daemon_harness)
 add_unit_test(server exporter_torture_test - ci NEEDS outbox_rows PkgConfig::CURL)

@@ -18,7 +18,6 @@ static bool gives_new_keys;
 /* The linker's names. NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming) */
 
 __typeof__(store_find) __real_store_find, __wrap_store_find;
-__typeof__(store_find_newest) __real_store_find_newest, __wrap_store_find_newest;
 bool __wrap_record_derived_keys(const struct message_record *record,
                                 const struct codec_list *targets, uint64_t level,
                                 struct arena *arena, struct record_key_list *out);
@@ -52,18 +51,6 @@ struct status __wrap_store_find(struct store *store, struct arena *arena,
     }
     *out = (struct codec_list){0};
     *next = RECORD_COUNT + 1;
-    return OK;
-}
-
-struct status __wrap_store_find_newest(struct store *store, struct arena *arena,
-                                       const struct record_query *query, size_t count_max,
-                                       struct codec_list *out, struct record_position *position)
-{
-    if (position->sequence != 0) {
-        return __real_store_find_newest(store, arena, query, count_max, out, position);
-    }
-    *out = (struct codec_list){0};
-    *position = (struct record_position){RECORD_TIME_MAX_MS, RECORD_COUNT + 1};
     return OK;
 }
 

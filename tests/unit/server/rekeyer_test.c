@@ -176,7 +176,8 @@ static void check_questions(bool is_done)
         CHECK_U64(count, questions[i].count);
         CHECK_U64(search_count(&report, &plan, UINT32_MAX).count, questions[i].count);
         if (is_done && key_row_get(choice.kind)->level <= store_key_level(fixture.store)) {
-            CHECK_U64(count_by_key(&plan.branches[0].keys.keys[0]), questions[i].count);
+            const struct record_query query = search_choice_query(&choice, &arena);
+            CHECK_U64(count_by_key(&query.keys[0]), questions[i].count);
         }
         arena_release(&arena);
     }

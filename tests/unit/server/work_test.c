@@ -24,6 +24,7 @@
 #include "daemon_harness.h"
 #include "protocol/mail_report.h"
 #include "protocol/rpc_frame.h"
+#include "search/search_hits.h"
 #include "store/store.h"
 
 #define LOOP_ROWS_MAX 80 /* For one search or report; most read more than that on their worker. */
@@ -58,12 +59,7 @@ int __wrap_X509_REQ_verify(X509_REQ *request, EVP_PKEY *key);
 struct txn;
 bool __real_txn_unseal(struct txn *txn, unsigned table, struct slice key, struct slice *value);
 bool __wrap_txn_unseal(struct txn *txn, unsigned table, struct slice key, struct slice *value);
-struct status __real_store_find_newest(struct store *store, struct arena *arena,
-                                       const struct record_query *query, size_t count_max,
-                                       struct codec_list *out, struct record_position *next);
-struct status __wrap_store_find_newest(struct store *store, struct arena *arena,
-                                       const struct record_query *query, size_t count_max,
-                                       struct codec_list *out, struct record_position *next);
+__typeof__(search_hits_find) __real_search_hits_find, __wrap_search_hits_find;
 
 void __real_stream_close_because(struct stream *stream, struct status reason);
 void __wrap_stream_close_because(struct stream *stream, struct status reason);
@@ -89,12 +85,11 @@ bool __wrap_txn_unseal(struct txn *txn, unsigned table, struct slice key, struct
     return __real_txn_unseal(txn, table, key, value);
 }
 
-struct status __wrap_store_find_newest(struct store *store, struct arena *arena,
-                                       const struct record_query *query, size_t count_max,
-                                       struct codec_list *out, struct record_position *next)
+struct status __wrap_search_hits_find(const struct hit_query *query, struct arena *arena,
+                                      struct codec_list *out, struct record_position *position)
 {
     (void)atomic_fetch_add(&work->finds, 1);
-    return __real_store_find_newest(store, arena, query, count_max, out, next);
+    return __real_search_hits_find(query, arena, out, position);
 }
 
 enum skim_result __wrap_skim_continue(struct skim *skim, struct slice bytes,
