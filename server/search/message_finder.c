@@ -163,10 +163,56 @@ static struct status consider_document(struct message_finder *finder,
     return status;
 }
 
-static bool matches(const struct search_plan *plan, const struct message_story *story)
+/* Whether the record has a key that says all of one of the term's choices. */
+static struct status find_key(struct store *store, const struct search_term *term,
+                              const struct record_view *record, bool has_revisions,
+                              struct arena *arena, bool *out)
 {
-    return (plan->serial.size == 0 || slice_equal(plan->serial, story->newest.serial)) &&
-           search_terms_match(&plan->terms, &story->whole);
+    struct status status = OK;
+    *out = false;
+    for (size_t i = 0; i < term->count && !*out && !failed(status); i++) {
+        const struct search_choice *choice = &term->choices[i];
+        if (!search_choice_is_key(choice) ||
+            (has_revisions && key_row_get(choice->kind)->may_change)) {
+            continue;
+        }
+        const struct record_query key = {.keys = {search_choice_query(choice, arena).keys[0]},
+                                         .key_count = 1};
+        const struct story_query query = {.kind = record->kind,
+                                          .serial = record->serial,
+                                          .id = record->id,
+                                          .from_revision = record->revision,
+                                          .fits = &key,
+                                          .time_ms = record->observed_at_ms};
+        struct codec_list found = {0};
+        status = store_story(store, arena, &query, 1, &found);
+        *out = found.count > 0 && ((const struct record_view *)found.items)->fits;
+    }
+    return status;
+}
+
+/* A key counts, as it does in a report, even if an earlier release has not stored the field that gave it. */
+static struct status compare(const struct message_finder *finder, const struct record_view *record,
+                             const struct message_story *story, struct arena *arena, bool *out)
+{
+    const struct search_plan *plan = finder->plan;
+    struct search_terms rest = plan->terms;
+    struct status status = OK;
+    *out = plan->serial.size == 0 || slice_equal(plan->serial, record->serial);
+    if (!*out || search_terms_match(&plan->terms, &story->whole)) {
+        return OK;
+    }
+    rest.count = 0;
+    for (size_t i = 0; i < plan->terms.count && *out && !failed(status); i++) {
+        const struct search_term *term = &plan->terms.items[i];
+        if (term->excludes || search_term_matches(term, &story->whole)) {
+            rest.items[rest.count++] = *term;
+        } else {
+            status = find_key(finder->store, term, record, story->revision_count > 1, arena, out);
+        }
+    }
+    *out = *out && rest.count < plan->terms.count && search_terms_match(&rest, &story->whole);
+    return status;
 }
 
 /* Visit the message of one of the step's hits if this is its place. */
@@ -175,6 +221,7 @@ static struct status consider(struct message_finder *finder, const struct codec_
 {
     struct codec_list revisions = {0};
     struct message_story *story = NULL;
+    bool matches = false;
     bool is_archived = false;
     struct status status = read_story(finder->store, hit->record, arena, &revisions, &story);
     if (story == NULL) {
@@ -193,7 +240,10 @@ static struct status consider(struct message_finder *finder, const struct codec_
     } else {
         status = find_place(finder, hits, hit, revisions, arena, story);
     }
-    if (failed(status) || story->place != hit->at.sequence || !matches(finder->plan, story)) {
+    if (!failed(status) && story->place == hit->at.sequence) {
+        status = compare(finder, hit->record, story, arena, &matches);
+    }
+    if (failed(status) || !matches) {
         return status;
     }
     status = find_archived(finder, story, &is_archived);

@@ -18,7 +18,7 @@
 struct value_question {
     /* A record answers if one of its keys of these kinds does. 0 if values do not decide the question. */
     uint64_t kinds;
-    /* A record with this key lacks some values, and must be compared whole. */
+    /* A record with this key lacks some values, and must be compared whole. An address such as "postmaster" gives no key. */
     struct record_key incomplete;
     /* A value that top lists leave out may be the only one that answers, as a BATV tag answers "prvs". */
     bool needs_unranked;

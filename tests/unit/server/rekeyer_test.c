@@ -23,6 +23,8 @@
 #define WRAPPED_MID 1001U
 /* Its current record has the key of an earlier result. */
 #define STALE_MID 2000U
+/* It has the key of a field that its body lacks. */
+#define UNSTORED_MID 2001U
 #define START_MS UINT64_C(1700000000000)
 
 static struct fixture fixture;
@@ -57,6 +59,9 @@ static void put(const struct message_record *record)
         if (record->mid > BARE_MESSAGES || keys.items[i].kind <= STORE_KEY_KIND_BARE_MAX) {
             stored[count++] = (struct index_key){keys.items[i].kind, keys.items[i].value};
         }
+    }
+    if (record->mid == UNSTORED_MID) {
+        stored[count++] = (struct index_key){RECORD_KEY_RECIPIENT, slice_of("eve@corp.test")};
     }
     struct record_put one = {.kind = RECORD_MESSAGE,
                              .serial = record->serial,
@@ -128,6 +133,7 @@ static const struct {
     {RECORD_KEY_EXTENSION, "pdf", MESSAGES / 10},
     {RECORD_KEY_CLASS, "clean", MESSAGES},
     {RECORD_KEY_MID, "10", 1},
+    {RECORD_KEY_RECIPIENT, "eve@corp.test", 1},
     {RECORD_KEY_TLS_IN, "1.2", MESSAGES / 4},
 };
 
