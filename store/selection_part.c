@@ -77,6 +77,18 @@ static uint64_t probe(struct selection *selection, struct record_query query, si
     return MAX(finding.next, finding.found);
 }
 
+static void mark_fitting(struct selection *selection, const struct record_query *query, bool *fits)
+{
+    uint64_t highest = UINT64_MAX;
+    for (size_t i = selection->segment_count; i-- > 0;) {
+        const uint64_t first = selection->segments[i].first;
+        if (!fits[i] && highest >= first + SEGMENT_SIZE) {
+            highest = probe(selection, *query, i);
+        }
+        fits[i] |= highest >= first;
+    }
+}
+
 void selection_keep_fitting(struct selection *selection, const struct record_query *queries,
                             size_t count)
 {
@@ -85,14 +97,7 @@ void selection_keep_fitting(struct selection *selection, const struct record_que
         return;
     }
     for (size_t query = 0; query < count; query++) {
-        uint64_t highest = UINT64_MAX;
-        for (size_t i = selection->segment_count; i-- > 0;) {
-            const uint64_t first = selection->segments[i].first;
-            if (!fits[i] && highest >= first + SEGMENT_SIZE) {
-                highest = probe(selection, queries[query], i);
-            }
-            fits[i] |= highest >= first;
-        }
+        mark_fitting(selection, &queries[query], fits);
     }
     size_t kept = 0;
     for (size_t i = 0; i < selection->segment_count; i++) {

@@ -488,7 +488,7 @@ struct status message_finder_step(struct message_finder *finder, size_t count_ma
 
 struct status message_finder_run(struct message_finder *finder, bool *is_complete)
 {
-    struct status status = OK;
+    struct status status;
     size_t found_count = 0;
     do {
         status = message_finder_step(finder, RUN_STEP_COUNT, &found_count);

@@ -523,10 +523,14 @@ bool value_column_tally(const struct summary *column, uint64_t wanted[SEGMENT_WO
 
 /* ---- Testing ---- */
 
-/* Pass the `count` places of the present value. Mark them if one is wanted, and the filter admits the value. */
-static void test_value(struct column_reader *reader, uint32_t count, struct value_filter filter,
-                       uint64_t *places)
+/* Pass the next value. Mark its places if one is wanted, and the filter admits the value. */
+static void test_value(struct column_reader *reader, struct value_filter filter, uint64_t *places)
 {
+    const uint32_t count = take_number(&reader->parts[COLUMN_COUNTS]);
+    if (count == 0 || !take_value(reader)) {
+        reader->has_failed = true;
+        return;
+    }
     const struct slice value = {reader->value, reader->value_size};
     const uint8_t *bitmap = reader->parts[COLUMN_BITMAPS].at;
     const size_t bit_count = reader->bit_count;
@@ -555,11 +559,7 @@ void value_column_test(const struct summary *column, uint64_t wanted[SEGMENT_WOR
     uint64_t places[SEGMENT_WORDS] = {0};
     while (next_section(&reader)) {
         while (!reader.has_failed && size_left(&reader.parts[COLUMN_COUNTS]) > 0) {
-            const uint32_t count = take_number(&reader.parts[COLUMN_COUNTS]);
-            if (count == 0 || !take_value(&reader)) {
-                return;
-            }
-            test_value(&reader, count, filter, places);
+            test_value(&reader, filter, places);
         }
     }
     for (size_t word = 0; !reader.has_failed && word < SEGMENT_WORDS; word++) {

@@ -205,19 +205,22 @@ static struct message_record tail_of(struct message_record message)
     return message;
 }
 
+static struct message_record part_of(uint64_t mid, bool is_first)
+{
+    return is_first == (mid % 10 == 9) ? tail_of(messages[mid]) : head_of(messages[mid]);
+}
+
 /* Of ten messages, three arrive head first, and one tail first. The other part follows 50 messages later. */
 static void store_messages(void)
 {
     const uint64_t delay = 50;
     for (uint64_t mid = 1; mid <= MESSAGES + delay; mid++) {
-        struct message_record (*first)(struct message_record) = mid % 10 == 9 ? tail_of : head_of;
-        struct message_record (*second)(struct message_record) = mid % 10 == 9 ? head_of : tail_of;
         const bool has_parts = mid % 10 >= 6;
         if (mid <= MESSAGES) {
-            put(has_parts ? first(messages[mid]) : messages[mid]);
+            put(has_parts ? part_of(mid, true) : messages[mid]);
         }
         if (mid > delay && has_parts) {
-            put(second(messages[mid - delay]));
+            put(part_of(mid - delay, false));
         }
         if (mid == MESSAGES / 3 || mid == 2 * MESSAGES / 3) {
             fill_segment();
