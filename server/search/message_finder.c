@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "message_copies.h"
 #include "search_hits.h"
+#include "search_match.h"
 
 /* Records in one step of message_finder_run(). */
 #define RUN_STEP_COUNT 1000
@@ -172,12 +173,13 @@ static struct status find_key(struct store *store, const struct search_term *ter
     *out = false;
     for (size_t i = 0; i < term->count && !*out && !failed(status); i++) {
         const struct search_choice *choice = &term->choices[i];
+        const struct record_query asked = search_choice_query(choice, arena);
         if (!search_choice_is_key(choice) ||
+            search_match_is_outdated(store_key_level(store), &asked, 0) ||
             (has_revisions && key_row_get(choice->kind)->may_change)) {
             continue;
         }
-        const struct record_query key = {.keys = {search_choice_query(choice, arena).keys[0]},
-                                         .key_count = 1};
+        const struct record_query key = {.keys = {asked.keys[0]}, .key_count = 1};
         const struct story_query query = {.kind = record->kind,
                                           .serial = record->serial,
                                           .id = record->id,

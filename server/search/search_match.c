@@ -38,12 +38,9 @@ static const uint64_t *find_bare(struct search_match *match)
     return match->bare;
 }
 
-/* An older record may lack the key or have it wrongly. The index does not even know which of those are current. */
-static bool is_outdated(const struct search_match *match, const struct record_query *query,
-                        size_t index)
+bool search_match_is_outdated(uint64_t key_level, const struct record_query *query, size_t index)
 {
-    return query->older[index].size > 0 &&
-           (match->key_level == 0 || match->key_level < query->levels[index]);
+    return query->older[index].size > 0 && (key_level == 0 || key_level < query->levels[index]);
 }
 
 static void apply_key(struct search_match *match, const struct record_query *query, size_t index)
@@ -51,7 +48,7 @@ static void apply_key(struct search_match *match, const struct record_query *que
     struct selection *selection = match->selection;
     const struct index_key *key = &query->keys[index];
     uint64_t *found = match->scratch[0];
-    if (is_outdated(match, query, index)) {
+    if (search_match_is_outdated(match->key_level, query, index)) {
         match->has_outdated = true;
         selection_clear(selection, match->choice_sure);
         return;
@@ -343,7 +340,7 @@ void search_match_keep_current(struct search_match *match)
     selection_clear(selection, match->possible);
     for (size_t i = 0; term != NULL && i < term->count; i++) {
         const struct record_query query = search_choice_query(&term->choices[i], selection->arena);
-        if (query.key_count > 0 && !is_outdated(match, &query, 0)) {
+        if (query.key_count > 0 && !search_match_is_outdated(match->key_level, &query, 0)) {
             keep_current_by(match, rest, &query.keys[0]);
         }
     }

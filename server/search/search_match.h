@@ -57,6 +57,10 @@ void search_match_keep_current(struct search_match *match);
 /* Stage 2. Records that no column covers stay doubtful, unless it `reads_records`. */
 void search_match_values(struct search_match *match, bool reads_records);
 
+/* Whether, at this store_key_level(), older records may lack a key of the query or have it wrongly. The index then does
+ * not even know which of the key's records are current. */
+bool search_match_is_outdated(uint64_t key_level, const struct record_query *query, size_t index);
+
 /* A new set of those in `set` that have several values of a key of results. */
 uint64_t *search_match_mixed(struct selection *selection, const uint64_t *set,
                              enum record_key_kind kind);
