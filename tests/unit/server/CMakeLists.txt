@@ -42,6 +42,7 @@ add_unit_test(server quarantine_test run ci)
 add_unit_test(server inspector_test run ci NEEDS store_fixture PkgConfig::LMDB)
 target_include_directories(inspector_test PRIVATE $<TARGET_PROPERTY:store,ROOM_FOLDERS>)
 target_link_options(inspector_test PRIVATE LINKER:--wrap=setpriority)
+add_unit_test(server search_agreement_test run ci NEEDS store_fixture)
 add_unit_test(server views_test run ci NEEDS store_fixture)
 add_unit_test(server chore_test run ci NEEDS PkgConfig::UV)
 target_link_options(chore_test PRIVATE LINKER:--wrap=daemon_propose LINKER:--wrap=store_flush
@@ -76,12 +77,12 @@ add_unit_test(server certificates_test run ci NEEDS daemon_harness)
 target_link_options(certificates_test PRIVATE LINKER:--wrap=clock_now_ms)
 add_unit_test(server impostor_test run ci NEEDS daemon_harness store_fixture)
 add_unit_test(server old_records_test run ci NEEDS daemon_harness)
-target_link_options(old_records_test PRIVATE LINKER:--wrap=store_find LINKER:--wrap=store_find_newest
+target_link_options(old_records_test PRIVATE LINKER:--wrap=store_find
                     LINKER:--wrap=record_derived_keys LINKER:--wrap=rekeyer_next)
 add_unit_test(server work_test run ci NEEDS daemon_harness OpenSSL::SSL PkgConfig::LMDB)
 target_link_options(work_test PRIVATE LINKER:--wrap=skim_continue LINKER:--wrap=PEM_read_bio_X509_REQ
                     LINKER:--wrap=PEM_read_bio_PUBKEY LINKER:--wrap=X509_REQ_verify LINKER:--wrap=txn_unseal
-                    LINKER:--wrap=store_find_newest LINKER:--wrap=stream_close_because
+                    LINKER:--wrap=search_hits_find LINKER:--wrap=stream_close_because
                     LINKER:--wrap=stream_unsent_size)
 add_unit_test(server cluster_daemons_test run all COST 30 NEEDS daemon_harness)
 add_unit_test(server exporter_torture_test - ci NEEDS outbox_rows PkgConfig::CURL)
