@@ -18,6 +18,12 @@ static const struct codec_field number_fields[] = {
 const struct codec rpc_alert_number_codec =
     CODEC(struct rpc_alert_number, "alert_number", number_fields);
 
+static const struct codec_field done_fields[] = {
+    CODEC_FIELD(struct rpc_alert_done, 1, number, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_alert_done, 2, note, CODEC_TEXT, RPC_RELEASE_NOTE_SIZE_MAX),
+};
+const struct codec rpc_alert_done_codec = CODEC(struct rpc_alert_done, "alert_done", done_fields);
+
 static const struct codec_field alert_fields[] = {
     CODEC_FIELD(struct rpc_alert, 1, number, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_alert, 2, kind, CODEC_TEXT, RPC_WORD_SIZE_MAX),
@@ -41,6 +47,7 @@ static const struct codec_field alert_fields[] = {
     CODEC_OPTIONAL(struct rpc_alert, 20, indicator_search, CODEC_TEXT, RPC_ALERT_SEARCH_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_alert, 21, release, CODEC_MESSAGE, 0, &rpc_release_codec),
     CODEC_OPTIONAL(struct rpc_alert, 22, note, CODEC_TEXT, RPC_RELEASE_NOTE_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_alert, 23, done_note, CODEC_TEXT, RPC_RELEASE_NOTE_SIZE_MAX),
 };
 const struct codec rpc_alert_codec = CODEC(struct rpc_alert, "alert", alert_fields);
 

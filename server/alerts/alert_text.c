@@ -157,6 +157,7 @@ void alert_describe(const struct alert_view *alert, struct arena *arena, struct 
         .indicator_search = indicator_search_of(&finding),
         .done_ms = alert->done_ms,
         .done_by = alert->done_by,
+        .done_note = alert->done_note,
         .release = release,
         .note = alert->release.note,
     };

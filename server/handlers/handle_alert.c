@@ -146,12 +146,15 @@ struct status handle_alert_show(struct call *call, const struct rpc_alert_number
     return failed(status) ? status : reply_alerts(call, &(const struct alert_view *){&alert}, 1, 0);
 }
 
-struct status handle_alert_done(struct call *call, const struct rpc_alert_number *in)
+struct status handle_alert_done(struct call *call, const struct rpc_alert_done *in)
 {
     struct alert_view alert = {0};
     const struct status status = find_alert(call, in->number, &alert);
     if (failed(status)) {
         return status;
+    }
+    if (in->note.size > 0 && !store_takes(call->daemon->store, COMMAND_ALERT_REOPEN)) {
+        return call_refuse(call, REFUSAL_LEVEL);
     }
     const unsigned long long number = alert.number;
     if (alert.done_ms != 0) {
@@ -160,11 +163,26 @@ struct status handle_alert_done(struct call *call, const struct rpc_alert_number
     }
     if (alert.finding.kind == ALERT_RELEASE) {
         struct command decline = {.type = COMMAND_RELEASE_DECLINE,
-                                  .body.release_decline = {alert.number}};
+                                  .body.release_decline = {alert.number, in->note}};
         return call_change(call, &decline, "alert %llu is done: the release is declined", number);
     }
-    struct command command = {.type = COMMAND_ALERT_CLOSE, .body.alert_close = {alert.number}};
+    struct command command = {.type = COMMAND_ALERT_CLOSE,
+                              .body.alert_close = {alert.number, in->note}};
     return call_change(call, &command, "alert %llu is done", number);
+}
+
+struct status handle_alert_reopen(struct call *call, const struct rpc_alert_number *in)
+{
+    struct alert_view alert = {0};
+    const struct status status = find_alert(call, in->number, &alert);
+    if (failed(status)) {
+        return status;
+    }
+    if (alert.done_ms != 0 && alert_release_has_ended(&alert)) {
+        return fail_as(STATUS_REFUSED, CODED_ALERT_REQUEST_ENDED(in->number));
+    }
+    struct command command = {.type = COMMAND_ALERT_REOPEN, .body.alert_reopen = {in->number}};
+    return call_change(call, &command, "alert %llu is open", (unsigned long long)in->number);
 }
 
 /* ---- Watches ---- */

@@ -110,7 +110,8 @@ enum refusal apply_alerts_raise(struct apply *apply, const struct alerts_raise *
     return REFUSAL_NONE;
 }
 
-static void close_alert(struct apply *apply, struct alert_view *alert, struct slice by)
+static void close_alert(struct apply *apply, struct alert_view *alert, struct slice by,
+                        struct slice note)
 {
     struct alert_counters counters;
     alert_counters_get(apply->txn, &counters);
@@ -120,12 +121,14 @@ static void close_alert(struct apply *apply, struct alert_view *alert, struct sl
     counters.changes++;
     alert->done_ms = apply->stamp->at_ms > 0 ? apply->stamp->at_ms : 1;
     alert->done_by = by;
+    alert->done_note = note;
     alert_row_put(apply->txn, alert);
     alert_counters_put(apply->txn, &counters);
 }
 
 static const struct codec_field alert_close_fields[] = {
     CODEC_FIELD(struct alert_close, 1, alert, CODEC_U64, UINT64_MAX),
+    CODEC_SINCE(struct alert_close, 2, note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX, 6),
 };
 COMMAND_CODEC(alert_close);
 
@@ -139,7 +142,37 @@ enum refusal apply_alert_close(struct apply *apply, const struct alert_close *cl
         apply->is_repetition = true;
         return REFUSAL_NONE;
     }
-    close_alert(apply, &alert, apply->stamp->actor);
+    close_alert(apply, &alert, apply->stamp->actor, close->note);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field alert_reopen_fields[] = {
+    CODEC_FIELD(struct alert_reopen, 1, alert, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(alert_reopen);
+
+enum refusal apply_alert_reopen(struct apply *apply, const struct alert_reopen *reopen)
+{
+    struct alert_view alert;
+    struct alert_counters counters;
+    if (!alert_row_get(apply->txn, reopen->alert, &alert)) {
+        return REFUSAL_FIELD;
+    }
+    if (alert.done_ms == 0) {
+        apply->is_repetition = true;
+        return REFUSAL_NONE;
+    }
+    if (alert_release_has_ended(&alert) || (alert.finding.kind == ALERT_RELEASE &&
+                                            alert_releases_are_full(alert_rows_all(apply->txn)))) {
+        return REFUSAL_FIELD;
+    }
+    alert_counters_get(apply->txn, &counters);
+    counters.open++;
+    counters.changes++;
+    alert.done_ms = 0;
+    alert.done_by = alert.done_note = (struct slice){0};
+    alert_row_put(apply->txn, &alert);
+    alert_counters_put(apply->txn, &counters);
     return REFUSAL_NONE;
 }
 
@@ -193,12 +226,13 @@ enum refusal apply_release_ask(struct apply *apply, const struct release_ask *as
 
 static const struct codec_field release_decline_fields[] = {
     CODEC_FIELD(struct release_decline, 1, alert, CODEC_U64, UINT64_MAX),
+    CODEC_SINCE(struct release_decline, 2, note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX, 6),
 };
 COMMAND_CODEC(release_decline);
 
 enum refusal apply_release_decline(struct apply *apply, const struct release_decline *decline)
 {
-    return apply_alert_close(apply, &(struct alert_close){decline->alert});
+    return apply_alert_close(apply, &(struct alert_close){decline->alert, decline->note});
 }
 
 static const struct codec_field release_settle_fields[] = {
@@ -218,7 +252,7 @@ enum refusal apply_release_settle(struct apply *apply, const struct release_sett
     if (alert.release.outcome == RELEASE_HELD &&
         (settle->outcome != RELEASE_HELD || alert.done_ms == 0)) {
         alert.release.outcome = settle->outcome;
-        close_alert(apply, &alert, settle->by);
+        close_alert(apply, &alert, settle->by, (struct slice){0});
     }
     return REFUSAL_NONE;
 }

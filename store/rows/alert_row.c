@@ -130,6 +130,12 @@ bool alert_releases_are_full(struct codec_list alerts)
     return count >= STORE_RELEASES_MAX;
 }
 
+bool alert_release_has_ended(const struct alert_view *alert)
+{
+    return alert->finding.kind == ALERT_RELEASE &&
+           (alert->release.outcome != RELEASE_HELD || alert->done_by.size == 0);
+}
+
 /* ---- Alerts ---- */
 
 static const struct codec_field counters_fields[] = {
@@ -166,6 +172,7 @@ static const struct codec_field alert_fields[] = {
     CODEC_OPTIONAL(struct alert_view, 5, done_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct alert_view, 6, done_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct alert_view, 7, release, CODEC_MESSAGE, 0, &release_codec),
+    CODEC_OPTIONAL(struct alert_view, 8, done_note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
 };
 static const struct codec alert_codec = CODEC(struct alert_view, "alert", alert_fields);
 

@@ -66,6 +66,7 @@ static const struct {
     {"operator_password", "*", "set the password for *"},
     {"operator_remove", "*", "removed the user *"},
     {"alert_close", "alert *", "closed alert *"},
+    {"alert_reopen", "alert *", "reopened alert *"},
     {"release_ask", "*", "asked for a release to *"},
     {"release_decline", "alert *", "declined the release of alert *"},
     {"watch_add", "*", "added the watch *"},

@@ -45,7 +45,7 @@ static int run_alert_list(struct cli *cli)
     static const struct column columns[] = {
         {"ALERT", "number", COLUMN_TEXT}, {"RAISED", "raised_ms", COLUMN_TIME},
         {"WHAT", "what", COLUMN_TEXT},    {"DONE", "done_ms", COLUMN_TIME},
-        {"BY", "done_by", COLUMN_TEXT},
+        {"BY", "done_by", COLUMN_TEXT},   {"NOTE", "done_note", COLUMN_TEXT},
     };
     const bool is_done = cli_has(cli, "--done");
     struct rpc_alerts alerts;
@@ -54,7 +54,7 @@ static int run_alert_list(struct cli *cli)
         return exit_code;
     }
     exit_code =
-        output_list(cli, &rpc_alert_codec, &alerts.alerts, columns, is_done ? 5 : 3,
+        output_list(cli, &rpc_alert_codec, &alerts.alerts, columns, is_done ? 6 : 3,
                     is_done ? "No alert was done in the last 30 days." : "No alert is open.");
     if (alerts.dropped > 0) {
         (void)fprintf(stderr, "note: %llu open alerts were deleted because there were too many\n",
@@ -114,6 +114,9 @@ static void print_alert(struct cli *cli, const struct rpc_alert *alert)
                      alert->done_by.size > 0 ? ", by " : "",
                      output_safe(&cli->arena, terms_on_screen("done_by", alert->done_by)));
     }
+    if (alert->done_note.size > 0) {
+        (void)printf("          %s\n", output_safe(&cli->arena, alert->done_note));
+    }
     for (size_t i = 0; i < alert->people.count; i++) {
         (void)printf("%-10s%s\n", i == 0 ? "people" : "",
                      output_safe(&cli->arena, ((const struct slice *)alert->people.items)[i]));
@@ -150,7 +153,7 @@ static int run_alert_show(struct cli *cli)
 
 static int run_alert_done(struct cli *cli)
 {
-    struct rpc_alert_number params[CLI_ARGUMENTS_MAX];
+    struct rpc_alert_done params[CLI_ARGUMENTS_MAX];
     int exit_code = 0;
     for (size_t i = 0; i < cli->argument_count; i++) {
         if (!cli_listed_number(cli, cli->arguments[i], "alert", &params[i].number)) {
@@ -158,9 +161,19 @@ static int run_alert_done(struct cli *cli)
         }
     }
     for (size_t i = 0; i < cli->argument_count && exit_code == 0; i++) {
+        params[i].note = cli_value(cli, "--note");
         exit_code = cli_call(cli, RPC_ALERT_DONE, &params[i], NULL);
     }
     return exit_code;
+}
+
+static int run_alert_reopen(struct cli *cli)
+{
+    struct rpc_alert_number params;
+    if (!cli_listed_number(cli, cli->arguments[0], "alert", &params.number)) {
+        return CLI_EXIT_USAGE;
+    }
+    return cli_call(cli, RPC_ALERT_REOPEN, &params, NULL);
 }
 
 /* The copy as its appliance shows it, if it is for this recipient; else `*out` stays. The exit code. */
@@ -305,7 +318,16 @@ const struct cli_command alert_commands[] = {
         .arguments = {"ALERT...", 1, CLI_ARGUMENTS_MAX},
         .summary = "Mark alerts as done; this declines a request for a release",
         .example = "muster alert done 2 3",
+        .options = CLI_OPTIONS(CLI_OPTION(
+            "--note", "TEXT", "Say why; the help desk reads the note of a declined request")),
         .run = run_alert_done,
+    },
+    {
+        .words = "alert reopen",
+        .arguments = {"ALERT", 1, 1},
+        .summary = "Open an alert again that was marked as done",
+        .example = "muster alert reopen 2",
+        .run = run_alert_reopen,
     },
     {
         .words = "alert release",

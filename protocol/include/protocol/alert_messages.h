@@ -34,6 +34,13 @@ struct rpc_alert_number {
 };
 extern const struct codec rpc_alert_number_codec;
 
+struct rpc_alert_done {
+    uint64_t number;
+    /* For the next shift. The help desk reads the note of a declined request. */
+    struct slice note;
+};
+extern const struct codec rpc_alert_done_codec;
+
 struct rpc_alert {
     uint64_t number;
     /* "malware", "mail" or "web" (of a watch), "account" or "release". */
@@ -64,6 +71,7 @@ struct rpc_alert {
     struct slice indicator_search;
     uint64_t done_ms;
     struct slice done_by;
+    struct slice done_note;
     /* Only of the kind "release". */
     struct rpc_release release;
     struct slice note;

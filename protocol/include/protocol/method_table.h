@@ -302,8 +302,11 @@
         rpc_alert_number, rpc_alerts, VIEWER, READ, WEB, NO, NONE, STALE, ALERT,                   \
         "One alert.")                                                                              \
     ROW(RPC_ALERT_DONE, alert_done, "alert.done",                                                  \
-        rpc_alert_number, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
+        rpc_alert_done, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                \
         "Mark an alert as done, in the caller's name. This declines a request for a release.")     \
+    ROW(RPC_ALERT_REOPEN, alert_reopen, "alert.reopen",                                            \
+        rpc_alert_number, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
+        "Open an alert again that was marked as done, or a request that was declined.")            \
     ROW(RPC_WATCH_ADD, watch_add, "watch.add",                                                     \
         rpc_watch_add, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, WATCH,                    \
         "Raise alerts for what matches a search, a list of indicators or an open case.")           \

@@ -83,6 +83,13 @@ struct alerts_raise {
 /* Changes nothing if the alert is done already. */
 struct alert_close {
     uint64_t alert;
+    /* From level 6 on. */
+    struct slice note;
+};
+
+/* Changes nothing if the alert is open. Refused for a request, unless it was declined and there is room for it. */
+struct alert_reopen {
+    uint64_t alert;
 };
 
 /* Stored: never renumbered. */
@@ -113,6 +120,8 @@ struct release_ask {
 /* As alert_close, under its own name in the audit. */
 struct release_decline {
     uint64_t alert;
+    /* The help desk reads it. */
+    struct slice note;
 };
 
 /* The message of a request has left the quarantine. This also overrules a refusal to release it. */

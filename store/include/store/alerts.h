@@ -30,6 +30,8 @@ struct alert_view {
     /* 0: it is open. */
     uint64_t done_ms;
     struct slice done_by;
+    /* What `done_by` wrote when closing it. */
+    struct slice done_note;
     struct release_view release;
 };
 
@@ -72,6 +74,9 @@ const struct alert_view *alert_release_find(struct codec_list alerts,
 
 /* Whether STORE_RELEASES_MAX of them are open requests. */
 bool alert_releases_are_full(struct codec_list alerts);
+
+/* Whether a done alert is a request whose message has left the quarantine or is no longer stored. */
+bool alert_release_has_ended(const struct alert_view *alert);
 
 MUST_USE struct status store_alert_counters(struct store *store, struct alert_counters *out);
 

@@ -128,6 +128,7 @@
     /* 190 to 199: alerts and watches. */                                                          \
     ROW(COMMAND_ALERTS_RAISE,             190, alerts_raise,            4, NONE,   -)              \
     ROW(COMMAND_ALERT_CLOSE,              191, alert_close,             4, NUMBER, alert)          \
+    ROW(COMMAND_ALERT_REOPEN,             197, alert_reopen,            6, NUMBER, alert)          \
     ROW(COMMAND_WATCH_ADD,                192, watch_add,               4, TEXT,   name)           \
     ROW(COMMAND_WATCH_REMOVE,             193, watch_remove,            4, TEXT,   name)           \
     ROW(COMMAND_RELEASE_ASK,              194, release_ask,             5, OWN,    -)              \

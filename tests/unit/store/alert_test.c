@@ -63,7 +63,7 @@ static void test_life(void **state)
 {
     const uint64_t done_ms = START_MS + 2 * ALERT_GROWS_MS;
     const struct command close = {
-        .type = COMMAND_ALERT_CLOSE, .stamp.at_ms = done_ms, .body.alert_close = {2}};
+        .type = COMMAND_ALERT_CLOSE, .stamp.at_ms = done_ms, .body.alert_close.alert = 2};
     struct fixture fixture;
     (void)state;
     begin(&fixture, STORE_LEVEL);

@@ -646,9 +646,10 @@ static void live_outside(struct life *life)
     STEP(life, WATCH_REMOVE, .watch_remove = {slice_of("w")});
     struct alert_finding finding = {.kind = ALERT_MALWARE, .search = slice_of("verdict:malware")};
     STEP(life, ALERTS_RAISE, .alerts_raise = {0, 1, {&finding, 1}});
-    STEP(life, ALERT_CLOSE, .alert_close = {1});
+    STEP(life, ALERT_CLOSE, .alert_close = {1, slice_of("note")});
+    STEP(life, ALERT_REOPEN, .alert_reopen = {1});
     STEP(life, RELEASE_ASK, .release_ask = {.serial = slice_of("S"), .mid = 1});
-    STEP(life, RELEASE_DECLINE, .release_decline = {2});
+    STEP(life, RELEASE_DECLINE, .release_decline = {2, slice_of("note")});
     STEP(life, RELEASE_SETTLE, .release_settle = {.alert = 2, .outcome = RELEASE_RELEASED});
     STEP(life, PROXY_ENABLE,
          .proxy_enable = {.hash = slice_of("0123456789abcdef0123456789abcdef")});

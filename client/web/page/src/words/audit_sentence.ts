@@ -21,7 +21,7 @@ const variants: [string, RegExp, string][] = [
 
 /* Commands whose target is a labelled number, such as "casebook 3"; their sentences have the label. */
 const numbered =
-  /^(alert_close|case_(add|drop|edit|note|remove|close|reopen|assign)|dead_letter_.*|key_(rotate|reseal)|level_raise|pending_discard|recovery_key_take|release_decline|settings_set)$/;
+  /^(alert_(close|reopen)|case_(add|drop|edit|note|remove|close|reopen|assign)|dead_letter_.*|key_(rotate|reseal)|level_raise|pending_discard|recovery_key_take|release_decline|settings_set)$/;
 
 /* By bit, from the lowest. */
 const omissions = ['subjects', 'recipients', 'internal', 'web-urls'];

@@ -654,6 +654,7 @@ export const sentences = {
   did_operator_password: ['set the password for {target}', '{target} のパスワードを設定'],
   did_operator_remove: ['removed the user {target}', 'ユーザー {target} を削除'],
   did_alert_close: ['closed alert {target}', 'アラート {target} を対応済みに変更'],
+  did_alert_reopen: ['reopened alert {target}', 'アラート {target} を再オープン'],
   did_release_ask: ['asked for a release to {target}', '{target} 宛てのメッセージの解放を依頼'],
   did_release_decline: ['declined the release of alert {target}', 'アラート {target} の解放依頼を却下'],
   did_watch_add: ['added the watch {target}', 'ウォッチ {target} を追加'],
