@@ -27,8 +27,8 @@
 
 struct status program_find(const char *name, char out[PATH_MAX])
 {
-    /* The last place is that of musterd in a build folder. */
-    static const char *const places[] = {"", "../libexec/muster/", "../server/"};
+    /* The last two places are those of a build folder. */
+    static const char *const places[] = {"", "../libexec/muster/", "../server/", "../client/"};
     char self[PATH_MAX] = "";
     if (readlink("/proc/self/exe", self, sizeof self - 1) < 0) {
         return fail_errno(errno, "find %s", name);

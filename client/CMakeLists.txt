@@ -4,7 +4,6 @@ add_room(client
         connection/json_params.c
         connection/json_view.c
         connection/known_nodes.c
-        connection/mail_reader.c
         connection/reply.c
         connection/rpc_request.c
         connection/transport.c
@@ -75,7 +74,7 @@ add_room(client
         feed/feed_batch.c
         feed/feed_link.c
         feed/feed_old.c
-    DOOR connection.h json_params.h json_view.h mail_reader.h
+    DOOR connection.h json_params.h json_view.h
     USES base protocol
     NEEDS OpenSSL::SSL PkgConfig::ARCHIVE PkgConfig::JANSSON PkgConfig::ZLIB PkgConfig::LZMA PkgConfig::ZSTD BZip2::BZip2)
 

@@ -26,6 +26,7 @@ add_room(protocol
         record/unicode_repertoire.c
         record/web_category.c
         rpc/answer_gaps.c
+        rpc/mail_reader.c
         rpc/note_list.c
         rpc/join_proof.c
         rpc/join_token.c
@@ -120,6 +121,7 @@ add_room(protocol
         key_table.h
         link.h
         text_links.h
+        mail_reader.h
         mail_report.h
         markdown.h
         method_table.h

@@ -199,6 +199,7 @@ add_room(server
         reports/link_history.c
         reports/malware.c
         reports/message_sample.c
+        reports/domain_listing.c
         reports/held_mail.c
         reports/ranked_values.c
         reports/person_addresses.c

@@ -1,6 +1,6 @@
 /*
  * muster-mime reads a reported mail on its standard input. `muster` and `muster-web` start it
- * (client/mail_reader.h), so that a hostile mail can hurt only this process.
+ * (protocol/mail_reader.h), so that a hostile mail can hurt only this process.
  *
  * It exits with 0 after writing a struct rpc_triage_query with the mails, in CODEC_NAMES, or with
  * MAIL_READER_EXIT_REFUSED after writing why not: the name of the failure on one line, then its message.
@@ -10,9 +10,9 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "client/mail_reader.h"
 #include "mime_mail.h"
 #include "mime_sandbox.h"
+#include "protocol/mail_reader.h"
 
 #define BLOCK_SIZE 65536
 

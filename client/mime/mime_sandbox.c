@@ -23,7 +23,7 @@
 #include <unistd.h>
 
 #include "catalogue/safeguards.h"
-#include "client/mail_reader.h"
+#include "protocol/mail_reader.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define NOBODY 65534

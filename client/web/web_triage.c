@@ -7,7 +7,7 @@
 
 #include "catalogue/mail.h"
 #include "catalogue/web.h"
-#include "client/mail_reader.h"
+#include "protocol/mail_reader.h"
 #include "web_params.h"
 
 struct status web_triage_call(struct web_triage *triage, struct web_node *node,

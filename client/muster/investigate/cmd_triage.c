@@ -12,10 +12,10 @@
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
 #include "cli/cmd.h"
-#include "client/mail_reader.h"
 #include "cmd_case_contain.h"
 #include "cmd_records_search.h"
 #include "cmd_report_affected.h"
+#include "protocol/mail_reader.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 

@@ -5,8 +5,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#ifndef CLIENT_MAIL_READER_H
-#define CLIENT_MAIL_READER_H
+#ifndef PROTOCOL_MAIL_READER_H
+#define PROTOCOL_MAIL_READER_H
 
 #include "protocol/triage.h"
 

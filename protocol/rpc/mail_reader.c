@@ -3,7 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "client/mail_reader.h"
+#include "protocol/mail_reader.h"
 
 #include <limits.h>
 #include <string.h>
@@ -56,7 +56,8 @@ static struct status read_answer(struct slice answer, int exit_code, struct aren
     }
     answer = arena_try_copy(arena, answer);
     if (exit_code != 0 || answer.data == NULL ||
-        failed(codec_decode(&rpc_triage_query_codec, CODEC_NAMES, answer, arena, &read))) {
+        failed(codec_decode(&rpc_triage_query_codec, CODEC_NAMES, answer, arena, &read)) ||
+        read.mails.count == 0) {
         return fail_as(STATUS_INVALID, CODED_MAIL_DAMAGED());
     }
     *out = (struct rpc_triage_query){.mails = read.mails};
