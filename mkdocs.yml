@@ -34,6 +34,7 @@ nav:
           - Investigate phishing: guides/investigate-phishing.md
           - Contain a campaign: guides/contain-campaign.md
           - Block a sender: guides/block-sender.md
+          - Collect reported mail: guides/mailbox.md
           - Handle alerts: guides/alerts.md
       - "For administrators: connect":
           - Connect a gateway (ESA): guides/connect-esa.md

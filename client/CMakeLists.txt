@@ -133,6 +133,7 @@ add_library(tool STATIC
     muster/investigate/remedy_progress.c
     muster/investigate/cmd_case_report.c
     muster/investigate/cmd_dictionary.c
+    muster/investigate/cmd_mailbox.c
     muster/investigate/cmd_pivot.c
     muster/investigate/cmd_quarantine.c
     muster/investigate/cmd_records_follow.c

@@ -51,6 +51,7 @@ add_room(protocol
         rpc/protocol_remedy_batch.c
         rpc/protocol_wave.c
         rpc/protocol_indicators.c
+        rpc/protocol_mailbox.c
         rpc/protocol_pivot.c
         rpc/protocol_probe.c
         rpc/protocol_records.c
@@ -123,6 +124,7 @@ add_room(protocol
         text_links.h
         mail_reader.h
         mail_report.h
+        mailbox_messages.h
         markdown.h
         method_table.h
         observable_table.h

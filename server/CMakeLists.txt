@@ -248,6 +248,11 @@ add_room(server
         alerts/convicted_files.c
         alerts/release_request.c
         alerts/watch_set.c
+
+        mailbox/collector.c
+        mailbox/imap_link.c
+        mailbox/imap_text.c
+        mailbox/report_sorter.c
         health/appliance_list.c
         health/arrivals.c
         health/checks.c
@@ -316,6 +321,7 @@ add_room(server
         handlers/handle_indicators.c
         handlers/handle_export.c
         handlers/handle_key.c
+        handlers/handle_mailbox.c
         handlers/handle_node.c
         handlers/handle_operators.c
         handlers/handle_pivot.c

@@ -34,6 +34,7 @@ add_room(store
         rows/record_row.c
         rows/record_store.c
         rows/leftover_row.c
+        rows/mailbox_row.c
         rows/registered_machine.c
         rows/registration_method.c
         rows/retention_row.c
@@ -80,6 +81,7 @@ add_room(store
         apply/apply_entry.c
         apply/apply_export.c
         apply/apply_key.c
+        apply/apply_mailbox.c
         apply/apply_member.c
         apply/apply_outbox.c
         apply/apply_own_domains.c
@@ -114,6 +116,7 @@ add_room(store
         query_casebook.c
         query_cluster.c
         query_leftover.c
+        query_mailbox.c
         query_compress.c
         query_newest.c
         query_own_domains.c
@@ -137,7 +140,7 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    alert_commands.h alerts.h block_expiry.h
+    DOOR    alert_commands.h alerts.h block_expiry.h mailbox.h mailbox_commands.h
             appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
             deletion_view.h directory.h domain_list.h entry.h habit.h imports.h retention_view.h
             retention_class.h seal.h selection.h setup_view.h store.h web_access.h widening.h

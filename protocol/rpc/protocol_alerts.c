@@ -24,6 +24,18 @@ static const struct codec_field done_fields[] = {
 };
 const struct codec rpc_alert_done_codec = CODEC(struct rpc_alert_done, "alert_done", done_fields);
 
+static const struct codec_field reports_fields[] = {
+    CODEC_OPTIONAL(struct rpc_alert_reports, 1, count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_alert_reports, 2, reporters, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_alert_reports, 3, delivered, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_alert_reports, 4, clicked, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_alert_reports, 5, at_least, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_alert_reports, 6, cause, CODEC_MESSAGE, 0, &coded_codec),
+    CODEC_OPTIONAL(struct rpc_alert_reports, 7, has_mail, CODEC_BOOL, 1),
+};
+static const struct codec reports_codec =
+    CODEC(struct rpc_alert_reports, "alert_reports", reports_fields);
+
 static const struct codec_field alert_fields[] = {
     CODEC_FIELD(struct rpc_alert, 1, number, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_alert, 2, kind, CODEC_TEXT, RPC_WORD_SIZE_MAX),
@@ -48,6 +60,7 @@ static const struct codec_field alert_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_alert, 21, release, CODEC_MESSAGE, 0, &rpc_release_codec),
     CODEC_OPTIONAL(struct rpc_alert, 22, note, CODEC_TEXT, RPC_RELEASE_NOTE_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_alert, 23, done_note, CODEC_TEXT, RPC_RELEASE_NOTE_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_alert, 24, reports, CODEC_MESSAGE, 0, &reports_codec),
 };
 const struct codec rpc_alert_codec = CODEC(struct rpc_alert, "alert", alert_fields);
 

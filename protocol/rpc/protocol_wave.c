@@ -215,6 +215,7 @@ static const struct codec_field case_wave_fields[] = {
     CODEC_OPTIONAL(struct rpc_case_wave, 5, left_count, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_case_wave, 6, summary, CODEC_LIST, CASE_SUMMARY_MAX,
                           &coded_codec),
+    CODEC_OPTIONAL(struct rpc_case_wave, 7, reporters, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_case_wave_codec = CODEC(struct rpc_case_wave, "case_wave", case_wave_fields);
 

@@ -3,9 +3,12 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <stdlib.h>
+
 #include "alerts/alert_text.h"
 #include "alerts/alerter.h"
 #include "alerts/watch_set.h"
+#include "base/number.h"
 #include "catalogue/alerts.h"
 #include "handlers.h"
 #include "merge/file_verdicts.h"
@@ -100,6 +103,16 @@ static struct status reply_alerts(struct call *call, const struct alert_view *co
     return call_reply(call, &answer);
 }
 
+/* Anybody can write to the mailbox, so its alerts follow the others, and those that were set aside come last. */
+static int compare_alerts(const void *left, const void *right)
+{
+    const struct alert_view *one = left;
+    const struct alert_view *other = right;
+    const int order = number_compare(alert_is_from_mailbox(one) ? one->finding.kind : 0,
+                                     alert_is_from_mailbox(other) ? other->finding.kind : 0);
+    return order != 0 ? order : number_compare(other->number, one->number);
+}
+
 struct status handle_alert_list(struct call *call, const struct rpc_alert_query *in)
 {
     struct codec_list all;
@@ -110,18 +123,26 @@ struct status handle_alert_list(struct call *call, const struct rpc_alert_query 
     if (failed(status)) {
         return status;
     }
+    struct alert_view *rows = all.items;
+    /* If the last alert of the page before is gone, the list may repeat reported mail, but omits nothing. */
+    struct alert_view last = {.number = in->before != 0 ? in->before : UINT64_MAX};
+    for (size_t i = 0; i < all.count; i++) {
+        if (rows[i].number == in->before) {
+            last = rows[i];
+        }
+    }
+    qsort(rows, all.count, sizeof *rows, compare_alerts);
     const struct alert_view *chosen[RPC_ALERTS_MAX];
     size_t count = 0;
     uint64_t next = 0;
-    for (size_t at = all.count; at-- > 0 && next == 0;) {
-        const struct alert_view *alert = (const struct alert_view *)all.items + at;
-        if ((alert->done_ms != 0) != in->done || (in->before != 0 && alert->number >= in->before)) {
+    for (size_t i = 0; i < all.count && next == 0; i++) {
+        if ((rows[i].done_ms != 0) != in->done || compare_alerts(&rows[i], &last) <= 0) {
             continue;
         }
         if (count == RPC_ALERTS_MAX) {
             next = chosen[count - 1]->number;
         } else {
-            chosen[count++] = alert;
+            chosen[count++] = &rows[i];
         }
     }
     return reply_alerts(call, chosen, count, next);

@@ -10,6 +10,7 @@
 #include "catalogue/requests.h"
 #include "contained.h"
 #include "handlers.h"
+#include "mailbox/report_sorter.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
@@ -19,7 +20,7 @@
 struct triage_job {
     struct read_job read; /* First. */
     struct report report;
-    const struct rpc_triage_query *asked;
+    struct rpc_triage_query asked;
     struct rpc_own_domains own;
     struct rpc_triage view;
     uint64_t casebook;
@@ -30,7 +31,14 @@ static struct status run(struct read_job *read)
     struct triage_job *job = (struct triage_job *)read;
     job->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
     job->report.status = OK;
-    triage_mail(&job->report, job->asked, &job->own, &job->view);
+    if (job->asked.alert != 0) {
+        const struct status status =
+            report_sorter_load(&job->report, job->asked.alert, &job->asked.mails);
+        if (failed(status)) {
+            return status;
+        }
+    }
+    triage_mail(&job->report, &job->asked, &job->own, &job->view);
     job->casebook = wave_case_find(&job->report, &job->view.message);
     return job->report.status;
 }
@@ -61,7 +69,9 @@ static struct status check_query(const struct rpc_triage_query *asked)
     if (!is_known) {
         return fail_as(STATUS_INVALID, CODED_TRIAGE_LIST_INVALID());
     }
-    return asked->mails.count > 0 ? OK : fail_as(STATUS_INVALID, CODED_TRIAGE_MAILS_EMPTY());
+    return asked->mails.count > 0 || asked->alert != 0
+               ? OK
+               : fail_as(STATUS_INVALID, CODED_TRIAGE_MAILS_EMPTY());
 }
 
 static struct status begin_triage(struct call *call, const struct rpc_own_domains *own)
@@ -70,7 +80,7 @@ static struct status begin_triage(struct call *call, const struct rpc_own_domain
     struct triage_job *job = reads_create(call, &kind, sizeof *job);
     size_t size = 0;
     report_read_init(&job->report, &job->read);
-    job->asked = call->in;
+    job->asked = *(const struct rpc_triage_query *)call->in;
     job->own.domains = own->domains;
     return reads_begin(&job->read,
                        codec_keep(&rpc_own_domains_codec, &job->own, &job->report.arena, &size));

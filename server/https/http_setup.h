@@ -1,5 +1,6 @@
 /*
- * The options of one HTTPS call, as libcurl takes them. Private to http_client.c.
+ * The options of one HTTPS call, as libcurl takes them. For http_client.c, and for the blocking calls of
+ * mailbox/imap_link.c.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

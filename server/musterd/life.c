@@ -291,6 +291,7 @@ static void close_parts(struct life *life)
     access_reviews_step(&life->access_log, UINT64_MAX);
     directory_jobs_step(&life->directory.jobs, UINT64_MAX);
     archiver_stop(&life->archiver);
+    life->collector.is_stopping = true;
     remedies_stop(daemon);
     visits_stop(daemon);
     membership_stop(daemon->membership);
@@ -427,6 +428,7 @@ static void release(struct life *life)
         }
     }
     archiver_release(daemon->archiver);
+    collector_release(daemon->collector);
     access_log_release(daemon->access_log);
     membership_destroy(daemon->membership);
     joiner_destroy(daemon->joiner);
@@ -522,6 +524,7 @@ static void init_chores(struct life *life)
     action_recorder_init(&life->action_recorder, runner);
     alerter_init(&life->alerter, runner);
     release_settler_init(&life->release_settler, runner);
+    collector_init(&life->collector, runner);
     reporter_init(&life->reporter, runner);
     scrubber_init(&life->scrubber, runner);
     filter_maker_init(&life->filter_maker, runner);
@@ -549,6 +552,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->visits = &life->visits;
     daemon->remedies = &life->remedies;
     daemon->alerter = &life->alerter;
+    daemon->collector = &life->collector;
     daemon->ingests = &life->ingests;
     daemon->arrivals = &life->arrivals;
     daemon->duties = &life->duties;

@@ -19,6 +19,7 @@
 #include "handlers/session.h"
 #include "health/arrivals.h"
 #include "health/host_duties.h"
+#include "mailbox/collector.h"
 #include "merge/file_verdicts.h"
 #include "merge/ingest.h"
 #include "node/chore.h"
@@ -48,6 +49,7 @@ struct life {
     struct upkeep upkeep;
     struct action_recorder action_recorder;
     struct alerter alerter;
+    struct collector collector;
     struct release_settler release_settler;
     struct audit_journal audit_journal;
     struct renewal renewal;

@@ -118,6 +118,7 @@ void process_harden(void)
 #endif
     (void)umask(077);
     (void)signal(SIGPIPE, SIG_IGN);
+    (void)signal(SIGCHLD, SIG_DFL); /* See base/program.h. */
     look_at_locking();
     prepare_last_words();
 }

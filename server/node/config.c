@@ -86,8 +86,8 @@ const struct config_row config_rows[] = {
     TEXT(cloud_ca_file, CONFIG_PATH, "",
          "File with CA certificates (PEM) to verify Cisco XDR with. Default: those of the system."),
     TEXT(cloud_proxy, CONFIG_PROXY, "",
-         "HTTP proxy for all calls to Cisco XDR: http://host:port. It must support CONNECT. The "
-         "proxy variables of the environment are ignored."),
+         "HTTP proxy for all calls to Cisco XDR and to the mailbox: http://host:port. It must "
+         "support CONNECT. The proxy variables of the environment are ignored."),
     TEXT(cloud_proxy_login_file, CONFIG_PATH, "",
          "File with the user for that proxy in its first line, and the password in its second. "
          "Only musterd should be able to read it."),

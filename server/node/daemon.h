@@ -32,6 +32,7 @@ struct arrivals;
 struct call;
 struct caller;
 struct checkup;
+struct collector;
 struct comparer;
 struct daemon;
 struct damage;
@@ -144,6 +145,7 @@ struct daemon {
     struct host_duties *duties;    /* Never NULL. */
     struct archiver *archiver;     /* Never NULL. */
     struct alerter *alerter;       /* Never NULL. */
+    struct collector *collector;   /* Never NULL. */
     struct deleter *deleter;       /* Never NULL. */
     struct write_gate *write_gate; /* Never NULL. */
     struct visits *visits;         /* To appliances. Never NULL. */

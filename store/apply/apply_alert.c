@@ -11,27 +11,15 @@
 struct alerts {
     struct apply *apply;
     struct alert_counters counters;
-    struct alert_view *all;
-    size_t count;
+    struct codec_list rows; /* struct alert_view */
 };
-
-static void delete_alert(struct alerts *alerts, size_t at)
-{
-    if (alerts->all[at].done_ms == 0) {
-        alerts->counters.open--;
-        alerts->counters.dropped++;
-    }
-    alert_row_delete(alerts->apply->txn, alerts->all[at].number);
-    alerts->count--;
-    memmove(&alerts->all[at], &alerts->all[at + 1], (alerts->count - at) * sizeof *alerts->all);
-}
 
 static void delete_expired(struct alerts *alerts)
 {
-    for (size_t at = alerts->count; at-- > 0;) {
-        const uint64_t done_ms = alerts->all[at].done_ms;
+    for (size_t at = alerts->rows.count; at-- > 0;) {
+        const uint64_t done_ms = ((const struct alert_view *)alerts->rows.items)[at].done_ms;
         if (done_ms != 0 && done_ms + ALERT_KEPT_MS <= alerts->apply->stamp->at_ms) {
-            delete_alert(alerts, at);
+            alert_rows_remove(alerts->apply->txn, &alerts->rows, &alerts->counters, at);
         }
     }
 }
@@ -40,28 +28,17 @@ static void raise_alert(struct alerts *alerts, const struct alert_finding *findi
                         struct release_view release)
 {
     const uint64_t now_ms = alerts->apply->stamp->at_ms;
-    if (alerts->count == STORE_ALERTS_MAX) {
-        size_t at = 0;
-        while (at < alerts->count && alerts->all[at].done_ms == 0) {
-            at++;
-        }
-        delete_alert(alerts, at < alerts->count ? at : 0);
-    }
-    alerts->counters.open++;
-    alerts->all[alerts->count] = (struct alert_view){.number = ++alerts->counters.last_number,
-                                                     .finding = *finding,
-                                                     .raised_ms = now_ms,
-                                                     .changed_ms = now_ms,
-                                                     .release = release};
-    alert_row_put(alerts->apply->txn, &alerts->all[alerts->count++]);
+    struct alert_view alert = {
+        .finding = *finding, .raised_ms = now_ms, .changed_ms = now_ms, .release = release};
+    alert_rows_add(alerts->apply->txn, &alerts->rows, &alerts->counters, &alert);
 }
 
 static void enter_finding(struct alerts *alerts, const struct alert_finding *finding)
 {
     struct txn *txn = alerts->apply->txn;
     const uint64_t now_ms = alerts->apply->stamp->at_ms;
-    for (size_t at = alerts->count; at-- > 0;) {
-        struct alert_view *alert = &alerts->all[at];
+    for (size_t at = alerts->rows.count; at-- > 0;) {
+        struct alert_view *alert = (struct alert_view *)alerts->rows.items + at;
         if (!alert_grows(alert, now_ms) || !alert_finding_is_same(&alert->finding, finding)) {
             continue;
         }
@@ -98,8 +75,7 @@ enum refusal apply_alerts_raise(struct apply *apply, const struct alerts_raise *
     if (rows.items == NULL) {
         return REFUSAL_NONE;
     }
-    alerts.all = rows.items;
-    alerts.count = rows.count;
+    alerts.rows = rows;
     delete_expired(&alerts);
     for (size_t i = 0; i < raise->findings.count; i++) {
         enter_finding(&alerts, (const struct alert_finding *)raise->findings.items + i);
@@ -216,7 +192,7 @@ enum refusal apply_release_ask(struct apply *apply, const struct release_ask *as
                                          .quarantine = ask->quarantine,
                                          .note = ask->note,
                                          .asked_by = apply->stamp->actor};
-    struct alerts alerts = {.apply = apply, .all = rows.items, .count = rows.count};
+    struct alerts alerts = {.apply = apply, .rows = rows};
     alert_counters_get(apply->txn, &alerts.counters);
     raise_alert(&alerts, &finding, release);
     alerts.counters.changes++;

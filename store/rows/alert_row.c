@@ -164,6 +164,14 @@ void alert_counters_begin(struct txn *txn)
     alert_counters_put(txn, &(struct alert_counters){.mark = txn->head->export.last_sequence});
 }
 
+static const struct codec_field facts_fields[] = {
+    CODEC_OPTIONAL(struct report_facts, 1, delivered, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct report_facts, 2, clicked, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct report_facts, 3, is_partial, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct report_facts, 4, cause, CODEC_MESSAGE, 0, &coded_codec),
+};
+const struct codec report_facts_codec = CODEC(struct report_facts, "report_facts", facts_fields);
+
 static const struct codec_field alert_fields[] = {
     CODEC_FIELD(struct alert_view, 1, number, CODEC_U64, UINT64_MAX),
     CODEC_NESTED(struct alert_view, 2, finding, CODEC_MESSAGE, 0, &alert_finding_codec),
@@ -173,10 +181,17 @@ static const struct codec_field alert_fields[] = {
     CODEC_OPTIONAL(struct alert_view, 6, done_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct alert_view, 7, release, CODEC_MESSAGE, 0, &release_codec),
     CODEC_OPTIONAL(struct alert_view, 8, done_note, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct alert_view, 9, reports, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_view, 10, reporters, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct alert_view, 11, facts, CODEC_MESSAGE, 0, &report_facts_codec),
+    CODEC_OPTIONAL(struct alert_view, 12, has_mails, CODEC_BOOL, 1),
 };
 static const struct codec alert_codec = CODEC(struct alert_view, "alert", alert_fields);
 
+#define ROWS_MAX (STORE_ALERTS_MAX + STORE_ALERTS_REPORTED_MAX + STORE_ALERTS_SET_ASIDE_MAX)
+
 #define ALERT_PREFIX "alert/"
+#define MAILS_PREFIX "mails/"
 #define WATCH_PREFIX "watch/"
 #define PREFIX_SIZE (sizeof ALERT_PREFIX - 1)
 #define KEY_SIZE (PREFIX_SIZE + STORE_NAME_SIZE_MAX)
@@ -188,33 +203,92 @@ static struct slice key_of(const char *prefix, struct slice rest, char room[KEY_
     return (struct slice){room, PREFIX_SIZE + rest.size};
 }
 
-static struct slice alert_key(uint64_t number, char room[KEY_SIZE])
+static struct slice alert_key(const char *prefix, uint64_t number, char room[KEY_SIZE])
 {
     const uint64_t digits = htobe64(number);
-    return key_of(ALERT_PREFIX, (struct slice){&digits, sizeof digits}, room);
+    return key_of(prefix, (struct slice){&digits, sizeof digits}, room);
 }
 
 bool alert_row_get(struct txn *txn, uint64_t number, struct alert_view *out)
 {
     char room[KEY_SIZE];
-    return row_get(txn, TABLE_META, alert_key(number, room), &alert_codec, out);
+    return row_get(txn, TABLE_META, alert_key(ALERT_PREFIX, number, room), &alert_codec, out);
 }
 
 void alert_row_put(struct txn *txn, const struct alert_view *alert)
 {
     char room[KEY_SIZE];
-    row_put(txn, TABLE_META, alert_key(alert->number, room), &alert_codec, alert);
+    row_put(txn, TABLE_META, alert_key(ALERT_PREFIX, alert->number, room), &alert_codec, alert);
 }
 
-void alert_row_delete(struct txn *txn, uint64_t number)
+struct slice alert_mails_get(struct txn *txn, uint64_t number)
 {
     char room[KEY_SIZE];
-    txn_delete(txn, TABLE_META, alert_key(number, room));
+    struct slice mails;
+    return txn_get(txn, TABLE_META, alert_key(MAILS_PREFIX, number, room), &mails)
+               ? mails
+               : (struct slice){0};
+}
+
+void alert_mails_put(struct txn *txn, uint64_t number, struct slice mails)
+{
+    char room[KEY_SIZE];
+    txn_put(txn, TABLE_META, alert_key(MAILS_PREFIX, number, room), mails);
+}
+
+void alert_rows_remove(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
+                       size_t at)
+{
+    char room[KEY_SIZE];
+    struct alert_view *alert = (struct alert_view *)all->items + at;
+    if (alert->done_ms == 0) {
+        counters->open--;
+        counters->dropped++;
+    }
+    txn_delete(txn, TABLE_META, alert_key(ALERT_PREFIX, alert->number, room));
+    if (alert->has_mails) {
+        txn_delete(txn, TABLE_META, alert_key(MAILS_PREFIX, alert->number, room));
+    }
+    all->count--;
+    memmove(alert, alert + 1, (all->count - at) * sizeof *alert);
+}
+
+/* Alerts that have the same limit share it. */
+static size_t limit_of(const struct alert_view *alert)
+{
+    if (alert->finding.kind == ALERT_REPORTED) {
+        return STORE_ALERTS_REPORTED_MAX;
+    }
+    return alert->finding.kind == ALERT_SET_ASIDE ? STORE_ALERTS_SET_ASIDE_MAX : STORE_ALERTS_MAX;
+}
+
+void alert_rows_add(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
+                    struct alert_view *alert)
+{
+    struct alert_view *rows = all->items;
+    size_t count = 0;
+    size_t oldest = 0;
+    for (size_t at = 0; at < all->count; at++) {
+        if (limit_of(&rows[at]) != limit_of(alert)) {
+            continue;
+        }
+        if (count == 0 || (rows[oldest].done_ms == 0 && rows[at].done_ms != 0)) {
+            oldest = at;
+        }
+        count++;
+    }
+    if (count >= limit_of(alert) || all->count == ROWS_MAX) {
+        alert_rows_remove(txn, all, counters, oldest);
+    }
+    counters->open += alert->done_ms == 0;
+    alert->number = ++counters->last_number;
+    rows[all->count++] = *alert;
+    alert_row_put(txn, alert);
 }
 
 struct codec_list alert_rows_all(struct txn *txn)
 {
-    struct alert_view *all = arena_try_alloc(txn->arena, STORE_ALERTS_MAX, sizeof *all);
+    struct alert_view *all = arena_try_alloc(txn->arena, ROWS_MAX, sizeof *all);
     size_t count = 0;
     struct scan scan;
     if (all == NULL) {
@@ -222,7 +296,7 @@ struct codec_list alert_rows_all(struct txn *txn)
     }
     scan_open(&scan, txn, TABLE_META);
     for (bool more = scan_seek(&scan, slice_of(ALERT_PREFIX));
-         more && count < STORE_ALERTS_MAX && scan.key.size > PREFIX_SIZE &&
+         more && count < ROWS_MAX && scan.key.size > PREFIX_SIZE &&
          memcmp(scan.key.data, ALERT_PREFIX, PREFIX_SIZE) == 0;
          more = scan_next(&scan)) {
         row_decode(txn, scan.value, &alert_codec, &all[count++]);

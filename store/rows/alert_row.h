@@ -3,6 +3,7 @@
  *
  *     alerts          struct alert_counters
  *     alert/NUMBER    struct alert_view
+ *     mails/NUMBER    what the triage of a reported mail needs, if the alert `has_mails`
  *     watches         all struct watch_view
  *     watch/NAME      the indicators of a watch that has any
  *
@@ -15,6 +16,7 @@
 #include "store/alerts.h"
 
 extern const struct codec alert_finding_codec;
+extern const struct codec report_facts_codec;
 
 /* Zero before it was ever put. */
 void alert_counters_get(struct txn *txn, struct alert_counters *out);
@@ -25,9 +27,17 @@ void alert_counters_begin(struct txn *txn);
 
 bool alert_row_get(struct txn *txn, uint64_t number, struct alert_view *out);
 void alert_row_put(struct txn *txn, const struct alert_view *alert);
-void alert_row_delete(struct txn *txn, uint64_t number);
 
-/* The oldest first, with space for STORE_ALERTS_MAX. */
+struct slice alert_mails_get(struct txn *txn, uint64_t number);
+void alert_mails_put(struct txn *txn, uint64_t number, struct slice mails);
+
+/* Give the alert its number and store it. `all`, from alert_rows_all(), loses another if the limit is reached. */
+void alert_rows_add(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
+                    struct alert_view *alert);
+void alert_rows_remove(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
+                       size_t at);
+
+/* The oldest first, with space for as many as there can be. */
 struct codec_list alert_rows_all(struct txn *txn);
 
 struct codec_list watch_rows_get(struct txn *txn);

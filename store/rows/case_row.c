@@ -208,6 +208,27 @@ void case_wave_put(struct txn *txn, uint64_t id, struct slice wave)
     txn_put(txn, TABLE_META, key_slice(&key), wave);
 }
 
+uint64_t case_reporters_get(struct txn *txn, uint64_t id)
+{
+    const struct key key = key_of_id('v', id);
+    struct slice value;
+    uint64_t count = 0;
+    if (txn_get(txn, TABLE_META, key_slice(&key), &value) && value.size == sizeof count) {
+        memcpy(&count, value.data, sizeof count);
+    }
+    return be64toh(count);
+}
+
+void case_reporters_put(struct txn *txn, uint64_t id, uint64_t count)
+{
+    const struct key key = key_of_id('v', id);
+    struct slice wave;
+    uint64_t storage;
+    if (case_wave_get(txn, id, &wave) && count > case_reporters_get(txn, id)) {
+        txn_put(txn, TABLE_META, key_slice(&key), u64_key(count, &storage));
+    }
+}
+
 static struct key action_key(uint64_t id, uint64_t number)
 {
     const uint64_t both[] = {htobe64(id), htobe64(number)};
@@ -281,6 +302,10 @@ static void delete_evidence(struct txn *txn, uint64_t id)
     const size_t count = find_actions(txn, id, numbers);
     const struct key wave = key_of_id('m', id);
     txn_delete(txn, TABLE_META, key_slice(&wave));
+    if (case_reporters_get(txn, id) > 0) {
+        const struct key reporters = key_of_id('v', id);
+        txn_delete(txn, TABLE_META, key_slice(&reporters));
+    }
     for (size_t i = 0; i < count; i++) {
         const struct key key = action_key(id, numbers[i]);
         txn_delete(txn, TABLE_META, key_slice(&key));

@@ -7,6 +7,7 @@
  *   case/b ID           struct case_content: the base, what the cloud had at the last look
  *   case/s ID           struct case_step: the write that is under way, or may be
  *   case/m ID           its wave of mail, as case_contain gave it
+ *   case/v ID           how many people have reported that wave
  *   case/a ID NUMBER    struct action_view: a copy of a remedy, which outlives the list of all actions
  *   case/x CLOUD_ID     the case that mirrors this casebook
  *   case/w ID           it waits for the leader to write it to the cloud, or to remove it there
@@ -54,6 +55,10 @@ void case_row_delete(struct txn *txn, const struct case_view *row);
 
 bool case_wave_get(struct txn *txn, uint64_t id, struct slice *out);
 void case_wave_put(struct txn *txn, uint64_t id, struct slice wave);
+
+uint64_t case_reporters_get(struct txn *txn, uint64_t id);
+/* The number only rises, and only a case with a wave has one. */
+void case_reporters_put(struct txn *txn, uint64_t id, uint64_t count);
 
 /* Nothing happens if the action names no case, or one that is gone. */
 void case_action_put(struct txn *txn, const struct action_view *action);

@@ -1,6 +1,6 @@
 /*
  * Sealed secrets: the CA's key, the token and the device keys of the registration, the archive's
- * password, the key for appliances, the directory's password, the appliances' passwords, the client
+ * password, the key for appliances, the directory's and the mailbox's password, the appliances' passwords, the client
  * passwords, in this order; appliances and credentials by name.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -14,6 +14,7 @@
 #include "archive_row.h"
 #include "directory_row.h"
 #include "entry_row.h"
+#include "mailbox_row.h"
 #include "rows.h"
 
 /* The fields of all rows that hold them. */
@@ -23,6 +24,7 @@ struct sealed_rows {
     struct archive_view archive;
     struct entries_view entries;
     struct directory_view directory;
+    struct mailbox_view mailbox;
     struct codec_list credentials; /* struct credential_view */
 };
 
@@ -33,6 +35,7 @@ static bool read_rows(struct txn *txn, struct sealed_rows *rows)
     (void)archive_row_get(txn, &rows->archive);
     (void)entry_row_get(txn, &rows->entries);
     (void)directory_row_get(txn, &rows->directory);
+    mailbox_row_get(txn, &rows->mailbox);
     rows->credentials = rows_all(txn, TABLE_CREDENTIAL, &credential_row_codec);
     return found && !failed(txn->status);
 }
@@ -44,7 +47,7 @@ static size_t list_fields(struct sealed_rows *rows, struct slice *out[STORE_SEAL
         &rows->cluster.sealed_ca_key,           &rows->registration.sealed_token,
         &rows->registration.sealed_key,         &rows->registration.sealed_renewal_key,
         &rows->archive.place.sealed_password,   &rows->entries.key.sealed,
-        &rows->directory.place.sealed_password,
+        &rows->directory.place.sealed_password, &rows->mailbox.place.sealed_password,
     };
     struct credential_view *credentials = rows->credentials.items;
     size_t count = 0;
@@ -86,6 +89,9 @@ static struct seal_purpose purpose_of(const struct sealed_rows *rows, const stru
     }
     if (field == &rows->directory.place.sealed_password) {
         return directory_seal_purpose();
+    }
+    if (field == &rows->mailbox.place.sealed_password) {
+        return mailbox_seal_purpose();
     }
     const struct appliance_entry *entries = rows->entries.entries.items;
     for (size_t i = 0; i < rows->entries.entries.count; i++) {
@@ -172,6 +178,9 @@ void sealed_rows_replace(struct txn *txn, const struct codec_list *values, uint6
     }
     if (rows.directory.place.sealed_password.size > 0) {
         directory_row_put(txn, &rows.directory);
+    }
+    if (rows.mailbox.place.sealed_password.size > 0) {
+        mailbox_row_put(txn, &rows.mailbox);
     }
     rows.cluster.key_epoch = key_epoch;
     cluster_row_put(txn, &rows.cluster);

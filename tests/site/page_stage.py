@@ -19,6 +19,7 @@ from company import DOMAINS, GATEWAYS
 from fates import DAY
 from installation import Clock
 from make_site import moment, write_site
+from testenv import dovecot
 from testenv.appliance import PASSWORD as APPLIANCE_PASSWORD
 from testenv.appliance import Appliance
 from testenv.cloud import Cloud
@@ -163,6 +164,13 @@ class Stage:
         slapd.start()
         self.muster(["directory", "enable", "--url", slapd.url, "--directory-ca", slapd.ca, "--user", READER,
                      "--base", BASE, "--viewers", group, "--password-file", "-"], READER_PASSWORD)
+
+    def start_mailbox(self, emails: list[str]) -> dict[str, str]:
+        box = dovecot.Dovecot(self.world)
+        for number, email in enumerate(emails):
+            box.deliver(dovecot.report(f"reporter{number}", email), NOW - DAY)
+        return {"url": box.url, "user": dovecot.USER, "password": dovecot.PASSWORD,
+                "ca": pathlib.Path(box.ca).read_text()}
 
     def truth(self, query: str, *values: object) -> list[dict[str, Any]]:
         return [dict(row) for row in self.database.execute(query, values)]

@@ -1,7 +1,8 @@
-"""Cisco XDR behind a proxy that asks for a password: Debian's Squid, and the login that `muster setup` writes.
+"""Cisco XDR and the mailbox behind a proxy with a password: Debian's Squid, and the login that `muster setup` writes.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import contextlib
 import os
 import pathlib
 import socket
@@ -14,10 +15,11 @@ import pytest
 from testenv.canary import Search, search_memory
 from testenv.cloud import Cloud
 from testenv.cluster import Cluster, Node, World
+from testenv.dovecot import SECRET, TOKEN, Dovecot, collect, logged, original, report
 from testenv.hosts import Host
 from testenv.ledger import Ledger, wait_delivered
 from testenv.network import Network
-from testenv.wait import check, check_equal, contains, wait_for
+from testenv.wait import Failure, check, check_equal, contains, wait_for
 
 FAILURE, USAGE, REFUSED, WARNED, BAD_CONFIGURATION = 1, 2, 3, 7, 78
 USER, PASSWORD = "svc@corp.example", 'p@ss: 100%41 "#$合言葉'
@@ -44,24 +46,30 @@ http_access deny all
 """
 
 
-@pytest.fixture
-def squid(world: World, cloud: Cloud) -> Iterator[str]:
-    """The URL of a Squid that connects USER to the simulated cloud, and nobody to anything else."""
-    port, urls = world.free_port(), cloud.endpoints["regions"]["nam"]
+@contextlib.contextmanager
+def squid_to(world: World, *ports: object) -> Iterator[str]:
+    """The URL of a Squid that connects USER to these ports on loopback, and nobody to anything else."""
+    port = world.free_port()
     hashed = subprocess.check_output(["openssl", "passwd", "-apr1", "-stdin"], input=PASSWORD.encode())
     # Squid gives up root, and cannot enter the world's folder then.
     with tempfile.NamedTemporaryFile(dir="/tmp", buffering=0) as users:
         users.write(USER.encode() + b":" + hashed)
         os.chmod(users.name, 0o644)
         config = pathlib.Path(world.directory, "squid.conf")
-        config.write_text(SQUID.format(port=port, users=users.name, ports=" ".join(
-            urls[name].rpartition(":")[2] for name in ("visibility", "private_intel", "sse"))))
+        config.write_text(SQUID.format(port=port, users=users.name, ports=" ".join(map(str, ports))))
         process = world.spawn(["/usr/sbin/squid", "-N", "-d1", "-n", f"muster{os.getpid()}", "-f", config],
                               config.with_suffix(".log"))
         wait_for("Squid listens", lambda: socket.create_connection(("127.0.0.1", port), 5),
                  ignore=(ConnectionError,)).close()
         yield f"http://127.0.0.1:{port}"
         process.terminate()
+
+
+@pytest.fixture
+def squid(world: World, cloud: Cloud) -> Iterator[str]:
+    urls = cloud.endpoints["regions"]["nam"]
+    with squid_to(world, *(urls[name].rpartition(":")[2] for name in ("visibility", "private_intel", "sse"))) as url:
+        yield url
 
 
 def write_login(world: World, text: str, mode: int = 0o600) -> pathlib.Path:
@@ -99,6 +107,25 @@ def test_export_through_squid(world: World, cloud: Cloud, squid: str) -> None:
     shown = node.muster("status", "-o", "json")
     shown += "".join(out + err for _, out, err in world.cli_outputs)
     check_equal("the password was found", search.of(shown.encode()) + search.of_tree(node.directory), [])
+
+
+def test_mailbox_through_squid(world: World) -> None:
+    box, barred = Dovecot(world), Dovecot(world)
+    login = write_login(world, f"{USER}\n{PASSWORD}\n")
+    with squid_to(world, box.port, box.token_port, barred.token_port) as url:
+        cluster = Cluster(world, 1, cloud_proxy=url, cloud_proxy_login_file=login)
+        cluster.form()
+        node, enable = cluster.nodes[0], ("mailbox", "enable", *barred.options, *barred.oauth)
+        contains(node.muster(*enable, secret=SECRET, expect=REFUSED), "proxy has refused the connection (HTTP 403)")
+        node.muster(*enable, "--no-proxy", secret=SECRET)
+        cluster.call("records.submit", {"records": [logged("pay", 1)]})
+        box.deliver(report("ann", original("pay", 1)))
+        node.muster("mailbox", "enable", *box.options, *box.oauth, secret=SECRET)
+        check_equal("collected", (collect(cluster)["matched"], box.counts()), (1, [0, 1, 0]))
+    search = Search()
+    search.plant("the client's secret", SECRET.encode())
+    search.plant("the token", TOKEN[:40].encode())
+    wait_for("no secret is left in memory", lambda: search_memory(cluster, search) or True, ignore=(Failure,))
 
 
 def test_a_bare_403_blames_no_scope(world: World, cloud: Cloud) -> None:

@@ -58,9 +58,9 @@ DEEDS = {
 }
 # Truncating a log wants leaders that disagree, and removing a segment wants more spares than a small
 # log makes: wal_crash_test and the simulation come by these. Damage, rebuilding, the
-# cluster key and response actions have tests of their own.
+# cluster key, the mailbox and response actions have tests of their own.
 NOT_HERE = ("wal.truncate", "wal.unlink", "store.diverge")
-NOT_HERE_PREFIXES = ("rebuild.", "succession.", "key.", "saved.", "action.")
+NOT_HERE_PREFIXES = ("rebuild.", "succession.", "key.", "saved.", "action.", "mailbox.")
 
 REPETITIONS_MAX = 6  # Of a deed in vain, until its points count as not met.
 FEEDS_MAX = 12  # Until a follower has taken two snapshots, whoever dies meanwhile.

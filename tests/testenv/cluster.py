@@ -175,7 +175,8 @@ class World(Share):
 
     def logs(self):
         for folder, _, names in os.walk(self.directory):
-            yield from (os.path.join(folder, name) for name in names if name.endswith(".log"))
+            yield from (os.path.join(folder, name) for name in names if name.endswith(".log")
+                        and not name.startswith("dovecot."))  # Dovecot names its binary indexes so.
 
     def print_logs(self):
         paths = sorted(self.logs())

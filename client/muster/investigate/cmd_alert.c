@@ -103,6 +103,40 @@ static void print_request(struct cli *cli, const struct rpc_alert *alert)
     }
 }
 
+static void print_reports(struct cli *cli, const struct rpc_alert *alert)
+{
+    (void)printf("reports   %llu\n", (unsigned long long)alert->reports.count);
+    if (alert->value.size + alert->detail.size > 0) {
+        (void)printf("sender    %s\nsubject   %s\n", output_safe(&cli->arena, alert->value),
+                     output_safe(&cli->arena, alert->detail));
+    }
+    if (alert->reports.has_mail) {
+        (void)printf("triage    muster triage --alert %llu\n", (unsigned long long)alert->number);
+    }
+}
+
+static void print_searches(struct cli *cli, const struct rpc_alert *alert)
+{
+    const struct rpc_alert wide = {.search = alert->indicator_search};
+    print_command(cli, "messages", "records search", alert);
+    if (alert->release.alert != 0) {
+        print_request(cli, alert);
+    } else {
+        print_command(cli, "affected", "report affected", wide.search.size > 0 ? &wide : alert);
+    }
+}
+
+static void print_people(struct cli *cli, const char *title, const struct rpc_alert *alert)
+{
+    for (size_t i = 0; i < alert->people.count; i++) {
+        (void)printf("%-10s%s\n", i == 0 ? title : "",
+                     output_safe(&cli->arena, ((const struct slice *)alert->people.items)[i]));
+    }
+    if (alert->more_people) {
+        (void)printf("%-10sand others\n", alert->people.count == 0 ? title : "");
+    }
+}
+
 static void print_alert(struct cli *cli, const struct rpc_alert *alert)
 {
     char time[OUTPUT_TEXT_SIZE];
@@ -115,22 +149,15 @@ static void print_alert(struct cli *cli, const struct rpc_alert *alert)
                      output_safe(&cli->arena, terms_on_screen("done_by", alert->done_by)));
     }
     if (alert->done_note.size > 0) {
-        (void)printf("          %s\n", output_safe(&cli->arena, alert->done_note));
+        (void)printf("done note %s\n", output_safe(&cli->arena, alert->done_note));
     }
-    for (size_t i = 0; i < alert->people.count; i++) {
-        (void)printf("%-10s%s\n", i == 0 ? "people" : "",
-                     output_safe(&cli->arena, ((const struct slice *)alert->people.items)[i]));
+    if (alert->reports.count > 0) {
+        print_people(cli, "reporters", alert);
+        print_reports(cli, alert);
+    } else {
+        print_people(cli, "people", alert);
+        print_searches(cli, alert);
     }
-    if (alert->more_people) {
-        (void)printf("%-10sand others\n", alert->people.count == 0 ? "people" : "");
-    }
-    const struct rpc_alert wide = {.search = alert->indicator_search};
-    print_command(cli, "messages", "records search", alert);
-    if (alert->release.alert != 0) {
-        print_request(cli, alert);
-        return;
-    }
-    print_command(cli, "affected", "report affected", wide.search.size > 0 ? &wide : alert);
     if (alert->case_id != 0) {
         (void)printf("case      muster case show %llu\n", (unsigned long long)alert->case_id);
     }
@@ -299,8 +326,7 @@ static int run_alert_release(struct cli *cli)
 const struct cli_command alert_commands[] = {
     {
         .words = "alert list",
-        .summary =
-            "List the open alerts: delivered malware, unusual sending, and what matches a watch",
+        .summary = "List the open alerts: malware, unusual sending, watches and reported mail",
         .example = "muster alert list --done",
         .options =
             CLI_OPTIONS(CLI_FLAG("--done", "List the alerts that are done, not the open ones")),

@@ -352,6 +352,14 @@ static int run_triage(struct cli *cli)
     if (check_options(cli) != 0 || !cli_time_ms(cli, "--since", &query.since_ms)) {
         return CLI_EXIT_USAGE;
     }
+    if (cli_has(cli, "--alert") == (cli->argument_count > 0)) {
+        return cli_usage(cli, "give either FILE or --alert");
+    }
+    if (cli->argument_count == 0) {
+        return cli_listed_number(cli, cli_text(cli, "--alert"), "alert", &query.alert)
+                   ? answer(cli, &query)
+                   : CLI_EXIT_USAGE;
+    }
     struct status status = cmd_read_input(cli->arguments[0], TRIAGE_FILE_SIZE_MAX, &file);
     if (!failed(status)) {
         status = mail_reader_read(buffer_slice(&file), &cli->arena, &read);
@@ -367,18 +375,19 @@ static int run_triage(struct cli *cli)
 const struct cli_command triage_commands[] = {
     {
         .words = "triage",
-        .arguments = {"FILE", 1, 1},
+        .arguments = {"[FILE]", 0, 1},
         .summary = "Find a reported email and its campaign: who received it, clicked and replied",
         .example = "muster triage reported.eml --contain --reason 'Payroll phishing'",
-        .options =
-            CLI_OPTIONS(CLI_OPTION("--use", "INDICATORS",
-                                   "Also use these indicators, each by its value or its kind"),
-                        CLI_OPTION("--ignore", "INDICATORS", "Do not use these indicators"),
-                        CLI_OPTION("--since", "TIME",
-                                   "When the campaign began: 2026-01-31, or 2h for two hours ago "
-                                   "(default: a day before the email)"),
-                        CLI_FLAG("--contain", "Then contain the campaign, after one confirmation"),
-                        CMD_CONTAIN_OPTIONS),
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--alert", "ALERT", "Take the email from this alert of the mailbox"),
+            CLI_OPTION("--use", "INDICATORS",
+                       "Also use these indicators, each by its value or its kind"),
+            CLI_OPTION("--ignore", "INDICATORS", "Do not use these indicators"),
+            CLI_OPTION("--since", "TIME",
+                       "When the campaign began: 2026-01-31, or 2h for two hours ago "
+                       "(default: a day before the email)"),
+            CLI_FLAG("--contain", "Then contain the campaign, after one confirmation"),
+            CMD_CONTAIN_OPTIONS),
         .run = run_triage,
     },
     {0},

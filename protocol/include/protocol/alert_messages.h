@@ -41,9 +41,23 @@ struct rpc_alert_done {
 };
 extern const struct codec rpc_alert_done_codec;
 
+/* What only an alert from the mailbox has. Its `people` are the reporters, and its `value` is the sender. */
+struct rpc_alert_reports {
+    uint64_t count;
+    uint64_t reporters;
+    /* The people of the campaign. With `at_least` there may be more. */
+    uint64_t delivered;
+    uint64_t clicked;
+    bool at_least;
+    /* Why the reports were set aside. */
+    struct coded cause;
+    /* report.triage takes this alert's number. */
+    bool has_mail;
+};
+
 struct rpc_alert {
     uint64_t number;
-    /* "malware", "mail" or "web" (of a watch), "account" or "release". */
+    /* "malware", "mail" or "web" (of a watch), "account", "release", "reported" or "set_aside". */
     struct slice kind;
     /* One sentence, made of the fields below. */
     struct slice what;
@@ -75,11 +89,12 @@ struct rpc_alert {
     /* Only of the kind "release". */
     struct rpc_release release;
     struct slice note;
+    struct rpc_alert_reports reports;
 };
 extern const struct codec rpc_alert_codec;
 
 struct rpc_alerts {
-    /* Of struct rpc_alert, the newest first. */
+    /* Of struct rpc_alert, the newest first. Those from the mailbox follow all others. */
     struct codec_list alerts;
     /* 0: there are no more. */
     uint64_t next;

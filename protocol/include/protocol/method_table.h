@@ -297,7 +297,7 @@
         "Set a user's password for the web page; users may set their own.")               \
     ROW(RPC_ALERT_LIST, alert_list, "alert.list",                                                  \
         rpc_alert_query, rpc_alerts, VIEWER, READ, WEB, NO, NONE, STALE, ALERTS,                   \
-        "The open alerts, or those that are done, the newest first.")                              \
+        "The open alerts, or those that are done, the newest first. Reported mail comes last.")    \
     ROW(RPC_ALERT_SHOW, alert_show, "alert.show",                                                  \
         rpc_alert_number, rpc_alerts, VIEWER, READ, WEB, NO, NONE, STALE, ALERT,                   \
         "One alert.")                                                                              \
@@ -609,6 +609,18 @@
     ROW(RPC_ARCHIVE_FORGET, archive_forget, "archive.forget",                                      \
         rpc_archive_forget, rpc_done, ADMIN, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                \
         "Give up the documents that the archive has lost.")                                        \
+    ROW(RPC_MAILBOX_ENABLE, mailbox_enable, "mailbox.enable",                                      \
+        rpc_mailbox_enable, rpc_done, ADMIN, LEADER, WEB, PASSWORD, PARAMS, NEVER, UNLOGGED,       \
+        "Try the login to an IMAP mailbox, and collect the mail that people report to it.")        \
+    ROW(RPC_MAILBOX_STATUS, mailbox_status, "mailbox.status",                                      \
+        rpc_empty, rpc_mailbox, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                      \
+        "The mailbox's settings, the numbers of its reports, and its last check.")                 \
+    ROW(RPC_MAILBOX_COLLECT, mailbox_collect, "mailbox.collect",                                   \
+        rpc_empty, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                     \
+        "Begin the next check of the mailbox now. Follow it with `mailbox.status`.")               \
+    ROW(RPC_MAILBOX_DISABLE, mailbox_disable, "mailbox.disable",                                   \
+        rpc_empty, rpc_done, ADMIN, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,                  \
+        "Stop collecting the mailbox, and discard its password. The alerts stay.")                 \
     ROW(RPC_DIRECTORY_ENABLE, directory_enable, "directory.enable",                                \
         rpc_directory_enable, rpc_done, ADMIN, LEADER, NO, NO, PARAMS, NEVER, UNLOGGED,            \
         "Try an LDAP directory, and let the members of its groups sign in to the web page.")       \

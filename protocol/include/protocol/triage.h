@@ -1,7 +1,7 @@
 /*
  * Messages of report.triage: from a reported mail to its wave and its people (docs/reference/triage.md).
  *
- * A node never sees the mail. muster-mime reads it, and the node gets what it found.
+ * A node never parses the mail. muster-mime reads it, and the node gets what it found.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -86,6 +86,8 @@ extern const struct codec rpc_reported_mail_codec;
 struct rpc_triage_query {
     /* Of struct rpc_reported_mail: the file's own mail, then those inside it. */
     struct codec_list mails;
+    /* In place of `mails`: an alert from the mailbox, which has stored them. */
+    uint64_t alert;
     /* Texts: features to switch on and off, each by its `query`, its `value` or its `kind`. */
     struct codec_list use;
     struct codec_list ignore;

@@ -284,6 +284,8 @@ struct rpc_case_wave {
     uint64_t left_count;
     /* Of struct coded: a line for each kind of `actions`. */
     struct codec_list summary;
+    /* So many people have reported the wave to the mailbox. */
+    uint64_t reporters;
     struct rpc_freshness freshness;
 };
 extern const struct codec rpc_case_wave_codec;

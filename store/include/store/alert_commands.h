@@ -10,8 +10,11 @@
 
 #include "base/codec.h"
 
-/* Beyond it the oldest alert that is done is deleted, or else the oldest of all. */
+/* Beyond a limit the oldest alert that is done is deleted, or else the oldest. Anybody can cause the two kinds that
+ * come from the mailbox, so each has a limit of its own. */
 #define STORE_ALERTS_MAX 1000
+#define STORE_ALERTS_REPORTED_MAX 300
+#define STORE_ALERTS_SET_ASIDE_MAX 100
 /* Of one alerts_raise. */
 #define STORE_FINDINGS_MAX 200
 #define STORE_ALERT_PEOPLE_MAX 20
@@ -43,6 +46,9 @@ enum alert_kind {
     ALERT_ACCOUNT = 4,
     /* A request for a release, from level 5 on: server/alerts/release_request.h. */
     ALERT_RELEASE = 5,
+    /* From level 6 on: reports of one campaign, and reports that need a person (server/mailbox/collector.h). */
+    ALERT_REPORTED = 6,
+    ALERT_SET_ASIDE = 7,
 };
 
 /* Messages that belong to one thing that happened. `kind`, `watch` and `search` say to which. */

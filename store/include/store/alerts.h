@@ -33,6 +33,11 @@ struct alert_view {
     /* What `done_by` wrote when closing it. */
     struct slice done_note;
     struct release_view release;
+    /* Only an alert from the mailbox has these. Its finding's people are the first reporters. */
+    uint64_t reports;
+    uint64_t reporters;
+    struct report_facts facts;
+    bool has_mails;
 };
 
 struct alert_counters {
@@ -58,6 +63,11 @@ struct watch_view {
     uint64_t created_ms;
     struct slice created_by;
 };
+
+static inline bool alert_is_from_mailbox(const struct alert_view *alert)
+{
+    return alert->finding.kind == ALERT_REPORTED || alert->finding.kind == ALERT_SET_ASIDE;
+}
 
 bool alert_finding_is_same(const struct alert_finding *one, const struct alert_finding *other);
 

@@ -33,6 +33,7 @@
 #include "store/compress.h"
 #include "store/deletion.h"
 #include "store/entry.h"
+#include "store/mailbox_commands.h"
 
 /* Limits, in bytes unless a name says otherwise. */
 #define STORE_NAME_SIZE_MAX 64   /* Node, operator, credential and cluster names. */
@@ -321,7 +322,7 @@ struct key_reseal {
 };
 
 /* Sealed secrets of a state. */
-#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + STORE_ENTRIES_MAX + 7)
+#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + STORE_ENTRIES_MAX + 8)
 
 /* Somebody is given a sealed snapshot of a node's state: written down, changes nothing else. */
 struct snapshot_take {

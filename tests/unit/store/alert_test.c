@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "store/alerts.h"
+#include "store/mailbox.h"
 #include "store_fixture.h"
 
 #define START_MS UINT64_C(1000000)
@@ -97,11 +98,89 @@ static void test_the_upgrade_passes_what_is_stored(void **state)
     fixture_close(&fixture);
 }
 
+static void take(struct fixture *fixture, uint64_t report, uint64_t kind)
+{
+    const uint64_t digest[STORE_HASH_SIZE / sizeof report] = {report};
+    const struct command command = {.type = COMMAND_MAILBOX_TAKE,
+                                    .body.mailbox_take = {.digest = {digest, sizeof digest},
+                                                          .finding.kind = kind,
+                                                          .mails = slice_of("mails"),
+                                                          .opens = true}};
+    CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
+}
+
+static void test_reports_displace_only_their_own_kind(void **state)
+{
+    struct fixture fixture;
+    struct alert_view alert;
+    struct slice mails;
+    (void)state;
+    begin(&fixture, STORE_LEVEL);
+    CHECK_U64(raise_after(&fixture, 0, START_MS, false), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, (struct command){.type = COMMAND_ALERT_CLOSE,
+                                                       .body.alert_close.alert = 1}),
+              REFUSAL_NONE);
+    take(&fixture, 0, ALERT_REPORTED);
+    for (uint64_t report = 1; report <= STORE_ALERTS_SET_ASIDE_MAX + 1; report++) {
+        take(&fixture, report, ALERT_SET_ASIDE);
+    }
+    CHECK_OK(store_flush(fixture.store));
+    for (uint64_t number = 1; number <= 4; number++) {
+        CHECK(failed(store_alert(fixture.store, &fixture.arena, number, &alert)) == (number == 3));
+        CHECK_OK(store_alert_mails(fixture.store, &fixture.arena, number, &mails));
+        CHECK((mails.size > 0) == (number == 2 || number == 4));
+    }
+    fixture_close(&fixture);
+}
+
+static void test_only_the_oldest_report_is_forgotten(void **state)
+{
+    struct fixture fixture;
+    struct mailbox_view view;
+    (void)state;
+    begin(&fixture, STORE_LEVEL);
+    for (uint64_t report = 0; report <= STORE_MAILBOX_SEEN_MAX; report++) {
+        take(&fixture, report, 0);
+    }
+    take(&fixture, 1, 0);
+    take(&fixture, 0, 0);
+    CHECK_OK(store_mailbox(fixture.store, &fixture.arena, &view));
+    CHECK_U64(view.not_junk, STORE_MAILBOX_SEEN_MAX + 2);
+    fixture_close(&fixture);
+}
+
+static void test_only_a_declined_request_is_reopened(void **state)
+{
+    const struct command reopen = {.type = COMMAND_ALERT_REOPEN, .body.alert_reopen = {1}};
+    const struct command steps[] = {
+        {.type = COMMAND_RELEASE_ASK, .body.release_ask.mid = 1},
+        {.type = COMMAND_RELEASE_DECLINE,
+         .stamp.actor = slice_of("ann"),
+         .body.release_decline.alert = 1},
+        reopen,
+        reopen,
+        {.type = COMMAND_RELEASE_SETTLE,
+         .body.release_settle = {1, RELEASE_RELEASED, slice_of("ann")}},
+    };
+    struct fixture fixture;
+    (void)state;
+    begin(&fixture, STORE_LEVEL);
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+        CHECK_U64(fixture_apply(&fixture, steps[i]), REFUSAL_NONE);
+        check_counts(&fixture, "1", "10110"[i] == '1');
+    }
+    CHECK_U64(fixture_apply(&fixture, reopen), REFUSAL_FIELD);
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_two_leaders_raise_once),
         cmocka_unit_test(test_life),
+        cmocka_unit_test(test_reports_displace_only_their_own_kind),
+        cmocka_unit_test(test_only_the_oldest_report_is_forgotten),
+        cmocka_unit_test(test_only_a_declined_request_is_reopened),
         cmocka_unit_test(test_the_upgrade_passes_what_is_stored),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

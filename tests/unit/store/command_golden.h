@@ -363,6 +363,18 @@
     "01c384010102a26d6503a56c6f63616c04a377687982010702a16e"},
 {{.type = COMMAND_RELEASE_SETTLE, .body.release_settle = {7, 1, TEXT("b")}},
     "01c484010102a26d6503a56c6f63616c04a3776879830107020103a162"},
+{{.type = COMMAND_MAILBOX_ENABLE,
+  .body.mailbox_enable = {{TEXT("a"), TEXT("b"), true, TEXT("c"), TEXT("d"), TEXT("e"), TEXT("f"), TEXT("g"), TEXT("h"),
+                           TEXT("i"), TEXT("j")}, 2}},
+    "01dc84010102a26d6503a56c6f63616c04a377687982018b01a16102a16203c304a16305c4016406a16507a16608a16709a168"
+    "0aa1690ba16a0202"},
+{{.type = COMMAND_MAILBOX_DISABLE, .body.mailbox_disable = {3}},
+    "01dd84010102a26d6503a56c6f63616c04a3776879810103"},
+{{.type = COMMAND_MAILBOX_TAKE,
+  .body.mailbox_take = {TEXT("d"), TEXT("r"), 3, {.kind = 6, .search = TEXT("s")}, {1, 2, true, {.code = TEXT("c")}},
+                        TEXT("m"), true}},
+    "01de84010102a26d6503a56c6f63616c04a37768798701c4016402a17203030482010603a17305840101020203c3048101a163"
+    "06c4016d07c3"},
 {{.type = COMMAND_WATCH_ADD,
   .body.watch_add = {TEXT("n"), TEXT("s"), {(struct observable[]){{TEXT("t"), TEXT("v")}}, 1}, 2}},
     "01c084010102a26d6503a56c6f63616c04a37768798401a16e02a17303918201a17402a1760402"},

@@ -61,6 +61,8 @@ static const char *const plain_fields[] = {
     "records_compress.blocks.frame",
     "records_delete.blocks.frame",
     "records_undo.deletion.blocks.frame",
+    "mailbox_take.digest",
+    "mailbox_take.mails",
     "case_new.request",
     "case_new.key",
     "case_contain.opening.request",
@@ -662,6 +664,21 @@ static void live_outside(struct life *life)
     STEP(life, RECOVERY_KEY_TAKE, .recovery_key_take = {life->epoch});
 }
 
+static void live_mailbox(struct life *life)
+{
+    STEP(life, MAILBOX_DISABLE, .mailbox_disable = {0});
+    STEP(life, MAILBOX_ENABLE,
+         .mailbox_enable = {{.url = slice_of("imaps://mail.example"),
+                             .sealed_password = seal(life, "mailbox_password", 0)},
+                            life->epoch});
+    STEP(life, MAILBOX_TAKE,
+         .mailbox_take = {.digest = slice_of("0123456789abcdef0123456789abcdef"),
+                          .reporter = slice_of("ann@example.com"),
+                          .finding.kind = ALERT_REPORTED,
+                          .mails = slice_of("mails"),
+                          .opens = true});
+}
+
 /* Somebody is admitted while a rotation is under way; and one goes. */
 static void live_rotation(struct life *life)
 {
@@ -758,6 +775,7 @@ static void live(struct life *life, FILE *entries)
     live_records(life);
     live_actions(life);
     live_outside(life);
+    live_mailbox(life);
     live_rotation(life);
     live_cases(life);
     live_recovery(life);

@@ -69,5 +69,6 @@ export function alertMethods() {
   return {
     'alert.list': ({ done }: Params<'alert.list'>) => ({ alerts: done ? [] : alerts, open: alerts.length }),
     'watch.list': () => ({ watches }),
+    'mailbox.status': () => ({ enabled: false, matched: 0, not_junk: 0, set_aside: 0, waiting: 0 }),
   };
 }

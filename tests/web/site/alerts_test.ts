@@ -17,11 +17,21 @@ test('alerts: a row leads to its people, and is marked as done with a name', asy
     await page.waitForURL(/view=affected/);
     assert.match(new URLSearchParams(page.url().split('?')[1]).get('q') ?? '', /W32.TermsDropper/);
     await page.goBack();
-    await row.getByRole('button', { name: 'Done' }).click();
-    await row.waitFor({ state: 'detached' });
+    const close = async (note: string) => {
+      await row.getByRole('button', { name: 'Done' }).click();
+      await page.getByLabel('Note (optional)').fill(note);
+      await page.keyboard.press('Enter');
+      await row.waitFor({ state: 'detached' });
+    };
+    await close('');
+    await page.getByRole('button', { name: 'Undo' }).click();
+    await close('Removed from all mailboxes');
     await page.getByRole('button', { name: `Open ${open - 1}` }).waitFor();
     await page.getByRole('button', { name: 'Done', pressed: false }).first().click();
     await row.getByText('admin', { exact: true }).waitFor();
+    await row.getByText('Removed from all mailboxes').waitFor();
+    await row.getByRole('button', { name: 'Reopen' }).click();
+    await page.getByRole('button', { name: `Open ${open}` }).waitFor();
   });
 });
 

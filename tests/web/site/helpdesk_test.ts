@@ -91,6 +91,7 @@ test('help desk: an operator releases one request and declines another', async (
       const row = (hasText: string) =>
         page.getByRole('row', { name: /asked by helpdesk.*Ticket 815/ }).filter({ hasText });
       await row(second.recipient).getByRole('button', { name: 'Decline' }).click();
+      await page.getByRole('dialog').getByRole('button', { name: 'Decline' }).click();
       await row(second.recipient).waitFor({ state: 'detached' });
       await row(first.recipient).getByRole('button', { name: 'Release' }).click();
       await page.getByRole('dialog').getByRole('button', { name: 'Release' }).click();

@@ -1,5 +1,5 @@
 /*
- * Alerts: one row for each thing that happened. Below them, the watches that raise some of them.
+ * Alerts: one row for each thing that happened. Below them, the mailbox and the watches that raise some of them.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -14,11 +14,13 @@ import { address, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
-import type { Alert, Watch, WatchOffer } from '../wire/types';
+import type { Alert, AlertReports, Watch, WatchOffer } from '../wire/types';
 import { actorName } from '../words/audit_text';
+import { codedText } from '../words/coded';
 import { number, parts, sentenceFor, t } from '../words/words';
 import { Failed, Freshness } from './freshness';
-import { ReleaseButton, RequestState, RequestStep } from './release_request';
+import { MailboxPanel } from './mailbox';
+import { NOTE_LENGTH_MAX, ReleaseButton, RequestState, RequestStep } from './release_request';
 
 const PEOPLE_SHOWN = 3;
 const MINUTE_MS = 60_000;
@@ -45,7 +47,40 @@ const offered = new Map([
 ] as const);
 const offeredTitle = (name = '') => offered.get(name as 'delivered-phishing');
 
-export function What({ alert }: { alert: Alert }) {
+const isReport = ({ kind }: Alert) => kind === 'reported' || kind === 'set_aside';
+
+const reportOf = (alert: Alert, plan?: '1') => address('triage', '', { alert: `${alert.number}`, plan });
+
+/* No click may also mean that there are no web logs, so it is not mentioned. */
+function reportedTitle({ reporters = 0, delivered = 0, clicked, at_least }: Partial<AlertReports>): string {
+  const figure = (n: number) => ({ n: number(n) + (at_least ? '+' : '') });
+  const clicks = clicked ? t('reported_clicked', figure(clicked)) : '';
+  return t('reported_by', { n: reporters }) + t('reported_delivered', figure(delivered)) + clicks;
+}
+
+function WhatReported({ alert }: { alert: Alert }) {
+  const { detail, value } = alert;
+  const reports: Partial<AlertReports> = alert.reports ?? {};
+  const cause = alert.kind === 'set_aside' && reports.cause;
+  const title = cause ? t('alert_set_aside') : reportedTitle(reports);
+  const facts = [
+    cause && codedText(cause),
+    cause && t('reported_times', { n: reports.count ?? 0 }),
+    detail && <Foreign text={detail} />,
+    value && <Foreign text={value} />,
+  ].filter(Boolean);
+  return (
+    <td class="lead alert-what">
+      {reports.has_mail ? <a href={reportOf(alert)}>{title}</a> : <span>{title}</span>}
+      <div class="dim request">{facts.map((fact, at) => [at > 0 && ' · ', fact])}</div>
+    </td>
+  );
+}
+
+export const What = ({ alert }: { alert: Alert }) =>
+  isReport(alert) ? <WhatReported alert={alert} /> : <WhatFound alert={alert} />;
+
+function WhatFound({ alert }: { alert: Alert }) {
   const { kind, count: n, watch, release, note } = alert;
   const known = alert.reached || watch === 'outgoing-threats' ? offeredTitle(watch) : undefined;
   const title = known ?? sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : kind);
@@ -75,8 +110,11 @@ export function What({ alert }: { alert: Alert }) {
 function Links({ alert }: { alert: Alert }) {
   return (
     <>
-      {alert.kind !== 'release' && <a href={affectedOf(alert)}>{t('who_affected')}</a>}{' '}
-      {alert.kind !== 'web' && alert.kind !== 'account' && <a href={triageOf(alert)}>{t('triage_this')}</a>}{' '}
+      {alert.kind === 'reported' && mayCall('case.plan') && <a href={reportOf(alert, '1')}>{t('contain')}</a>}
+      {alert.kind !== 'release' && !isReport(alert) && <a href={affectedOf(alert)}>{t('who_affected')}</a>}{' '}
+      {alert.kind !== 'web' && alert.kind !== 'account' && !isReport(alert) && (
+        <a href={triageOf(alert)}>{t('triage_this')}</a>
+      )}{' '}
       {alert.case_id ? <a href={address('cases', `${alert.case_id}`)}>{`${t('case')} ${alert.case_id}`}</a> : null}
     </>
   );
@@ -94,13 +132,31 @@ function Done({ alert }: { alert: Alert }) {
   );
 }
 
-function AlertRow({ alert, confirm }: { alert: Alert; confirm: (act: RecordAct) => void }) {
+async function reopen({ number }: Alert): Promise<void> {
+  await call('alert.reopen', { number });
+  tell({ text: t('alert_reopened') });
+}
+
+function Close({ alert, onClose }: { alert: Alert; onClose: () => void }) {
+  const [note, setNote] = useState(alert.done_note ?? '');
+  const [title, about, ok, done] =
+    alert.kind === 'release'
+      ? (['alert_decline_title', 'alert_decline_about', 'request_decline', 'request_declined'] as const)
+      : (['alert_close_title', 'alert_note_about', 'alert_mark', 'alert_marked'] as const);
+  const close = async () => {
+    await call('alert.done', { number: alert.number, note: note.trim() });
+    tell({ text: t(done), undo: () => reopen(alert) });
+  };
+  return (
+    <Dialog title={t(title)} about={t(about)} ok={t(ok)} does="alert.done" onOk={close} onClose={onClose}>
+      <Field name={t('alert_note')} value={note} onValue={setNote} maxLength={NOTE_LENGTH_MAX} autofocus />
+    </Dialog>
+  );
+}
+
+function AlertRow({ alert, confirm, close }: { alert: Alert; confirm: (act: RecordAct) => void; close: () => void }) {
   const people = alert.people ?? [];
   const isRequest = alert.kind === 'release';
-  const markDone = async () => {
-    await call('alert.done', { number: alert.number });
-    tell({ text: t(isRequest ? 'request_declined' : 'alert_marked') });
-  };
   return (
     <tr>
       <td class="dim nowrap">
@@ -108,6 +164,7 @@ function AlertRow({ alert, confirm }: { alert: Alert; confirm: (act: RecordAct) 
       </td>
       <What alert={alert} />
       <td class="alert-people">
+        {isReport(alert) && people.length > 0 && <span class="dim">{t('reported_from')} </span>}
         {people.slice(0, PEOPLE_SHOWN).map((person, at) => (
           <Fragment key={person}>
             {at > 0 && ', '}
@@ -121,11 +178,21 @@ function AlertRow({ alert, confirm }: { alert: Alert; confirm: (act: RecordAct) 
       </td>
       <td class={alert.done ? 'num' : 'num nowrap trail'}>
         {alert.done && <Done alert={alert} />}{' '}
+        {alert.done && alert.done_note && (
+          <q>
+            <Foreign text={alert.done_note} max={256} />
+          </q>
+        )}{' '}
         {['waiting', 'declined'].includes(alert.release?.state ?? '') && (
           <ReleaseButton alert={alert} confirm={confirm} />
         )}{' '}
+        {alert.done && (!isRequest || alert.release?.state === 'declined') && (
+          <Button does="alert.reopen" onPress={() => reopen(alert)}>
+            {t('reopen_case')}
+          </Button>
+        )}
         {!alert.done && (
-          <Button does="alert.done" onPress={markDone}>
+          <Button does="alert.done" onPress={close}>
             {t(isRequest ? 'request_decline' : 'alert_mark')}
           </Button>
         )}
@@ -307,6 +374,7 @@ export function Alerts() {
   const done = query.state === 'done';
   const reply = useReply('alert.list', { done, before: Number(query.before) || 0 }, ['cases']);
   const [act, confirm] = useState<RecordAct | null>(null);
+  const [closing, setClosing] = useState<Alert | null>(null);
   const { alerts = [], next, open = 0, dropped } = reply.value ?? {};
   return (
     <>
@@ -345,7 +413,7 @@ export function Alerts() {
                 </thead>
                 <tbody>
                   {alerts.map(alert => (
-                    <AlertRow key={alert.number} alert={alert} confirm={confirm} />
+                    <AlertRow key={alert.number} alert={alert} confirm={confirm} close={() => setClosing(alert)} />
                   ))}
                 </tbody>
               </table>
@@ -355,7 +423,9 @@ export function Alerts() {
               </p>
             )}
           </div>
+          <MailboxPanel />
           <Watches />
+          {closing && <Close alert={closing} onClose={() => setClosing(null)} />}
           {act && <ActOnRecord of={act} onClose={() => confirm(null)} />}
         </>
       )}

@@ -596,6 +596,7 @@ export interface Tables {
     since?: Time;
     list?: string;
     after?: string;
+    alert?: number;
   };
   reported_mail: {
     form?: string;
@@ -892,6 +893,8 @@ export interface Tables {
     indicator_search: string;
     release: Release;
     note: string;
+    done_note: string;
+    reports: AlertReports;
   };
   release: {
     alert: number;
@@ -907,8 +910,21 @@ export interface Tables {
     done: Time;
     done_by: string;
   };
+  alert_reports: {
+    count: number;
+    reporters: number;
+    delivered: number;
+    clicked: number;
+    at_least: boolean;
+    cause: Coded;
+    has_mail: boolean;
+  };
   alert_number: {
     number: number;
+  };
+  alert_done: {
+    number: number;
+    note?: string;
   };
   watch_add: {
     name: string;
@@ -1505,6 +1521,7 @@ export interface Tables {
     freshness: Freshness;
     left_count: number;
     summary: Coded[];
+    reporters: number;
   };
   case_report_query: {
     case?: string;
@@ -1852,6 +1869,34 @@ export interface Tables {
     unfetched: number;
     unfetched_since: Time;
   };
+  mailbox_enable: {
+    settings: MailboxSettings;
+    tenant?: string;
+    password: string;
+  };
+  mailbox_settings: {
+    url?: string;
+    user?: string;
+    client_id?: string;
+    token_url?: string;
+    scope?: string;
+    folder?: string;
+    done_folder?: string;
+    aside_folder?: string;
+    no_proxy?: boolean;
+    ca?: string;
+  };
+  mailbox: {
+    enabled: boolean;
+    settings: MailboxSettings;
+    matched: number;
+    not_junk: number;
+    set_aside: number;
+    checked: Time;
+    waiting: number;
+    failure: Coded;
+    freshness: Freshness;
+  };
   directory: {
     enabled: boolean;
     settings: DirectorySettings;
@@ -2012,7 +2057,9 @@ export type AlertQuery = Narrowed<'alert_query'>;
 export type Alerts = Narrowed<'alerts'>;
 export type Alert = Narrowed<'alert'>;
 export type Release = Narrowed<'release'>;
+export type AlertReports = Narrowed<'alert_reports'>;
 export type AlertNumber = Narrowed<'alert_number'>;
+export type AlertDone = Narrowed<'alert_done'>;
 export type WatchAdd = Narrowed<'watch_add'>;
 export type Watches = Narrowed<'watches'>;
 export type Watch = Narrowed<'watch'>;
@@ -2132,6 +2179,9 @@ export type RemedyItem = Narrowed<'remedy_item'>;
 export type RemedyProgress = Narrowed<'remedy_progress'>;
 export type RemedyQuery = Narrowed<'remedy_query'>;
 export type Archive = Narrowed<'archive'>;
+export type MailboxEnable = Narrowed<'mailbox_enable'>;
+export type MailboxSettings = Narrowed<'mailbox_settings'>;
+export type Mailbox = Narrowed<'mailbox'>;
 export type Directory = Narrowed<'directory'>;
 export type DirectorySettings = Narrowed<'directory_settings'>;
 export type AccessQuery = Narrowed<'access_query'>;
@@ -2190,7 +2240,8 @@ export interface Methods {
   'operator.password': [OperatorPassword, Done];
   'alert.list': [AlertQuery, Alerts];
   'alert.show': [AlertNumber, Alerts];
-  'alert.done': [AlertNumber, Done];
+  'alert.done': [AlertDone, Done];
+  'alert.reopen': [AlertNumber, Done];
   'watch.add': [WatchAdd, Done];
   'watch.list': [Empty, Watches];
   'watch.remove': [Name, Done];
@@ -2259,6 +2310,10 @@ export interface Methods {
   'remedy.delete': [RemedyBatch, RemedyProgress];
   'remedy.progress': [RemedyQuery, RemedyProgress];
   'archive.status': [Empty, Archive];
+  'mailbox.enable': [MailboxEnable, Done];
+  'mailbox.status': [Empty, Mailbox];
+  'mailbox.collect': [Empty, Done];
+  'mailbox.disable': [Empty, Done];
   'directory.status': [Empty, Directory];
   'access.list': [AccessQuery, Accesses];
 }
@@ -2296,6 +2351,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'operator.add': 'admin',
   'operator.remove': 'admin',
   'alert.done': 'operator',
+  'alert.reopen': 'operator',
   'watch.add': 'operator',
   'watch.remove': 'operator',
   'api.token.create': 'admin',
@@ -2336,6 +2392,9 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'quarantine.delete': 'operator',
   'remedy.start': 'operator',
   'remedy.delete': 'operator',
+  'mailbox.enable': 'admin',
+  'mailbox.collect': 'operator',
+  'mailbox.disable': 'admin',
   'directory.status': 'admin',
   'access.list': 'admin',
 };

@@ -1,0 +1,215 @@
+/*
+ * Handlers of mailbox.*. The login is tried before the settings are stored. The overview is in mailbox/collector.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "base/number.h"
+#include "base/text.h"
+#include "catalogue/mailbox.h"
+#include "handlers.h"
+#include "mailbox/collector.h"
+#include "mailbox/imap_text.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "node/view_text.h"
+#include "protocol/mailbox_messages.h"
+#include "search/reads.h"
+
+/* The link needs up to a second to notice its deadline. */
+#define DEADLINE_LEAD_MS 1000U
+
+_Static_assert(RPC_MAILBOX_CA_SIZE_MAX <= STORE_PEM_SIZE_MAX &&
+                   RPC_TEXT_SIZE_MAX <= STORE_MAILBOX_TEXT_SIZE_MAX,
+               "the state takes what a caller may give");
+
+struct status handle_mailbox_status(struct call *call, const struct rpc_empty *in)
+{
+    (void)in;
+    const struct collector *collector = call->daemon->collector;
+    struct mailbox_view view;
+    const struct status status = store_mailbox(call->daemon->store, &call->arena, &view);
+    if (failed(status)) {
+        return status;
+    }
+    const struct mailbox_place *place = &view.place;
+    struct rpc_mailbox answer = {
+        .enabled = place->url.size > 0,
+        .settings = {.url = place->url,
+                     .user = place->user,
+                     .client_id = place->client_id,
+                     .token_url = place->token_url,
+                     .scope = place->scope,
+                     .folder = place->folder,
+                     .done_folder = place->done_folder,
+                     .aside_folder = place->aside_folder,
+                     .no_proxy = place->no_proxy,
+                     .ca = place->ca_pem},
+        .matched = view.matched,
+        .not_junk = view.not_junk,
+        .set_aside = view.set_aside,
+        .freshness = daemon_freshness(call->daemon, call->options.stale),
+    };
+    if (collector->generation == view.generation) {
+        answer.checked_ms = collector->checked_ms;
+        answer.waiting = collector->waiting;
+        answer.failure = coded_of_status(&call->arena, &collector->failure);
+    }
+    return call_reply(call, &answer);
+}
+
+struct status handle_mailbox_collect(struct call *call, const struct rpc_empty *in)
+{
+    (void)in;
+    struct mailbox_view view;
+    const struct status status = store_mailbox(call->daemon->store, &call->arena, &view);
+    if (failed(status)) {
+        return status;
+    }
+    if (view.place.url.size == 0) {
+        return fail_as(STATUS_REFUSED, CODED_MAILBOX_DISABLED());
+    }
+    call->daemon->collector->is_wanted = true;
+    return call_done(call, "the check begins; `muster mailbox status` shows its result");
+}
+
+struct status handle_mailbox_disable(struct call *call, const struct rpc_empty *in)
+{
+    (void)in;
+    struct mailbox_view view;
+    const struct status status = store_mailbox(call->daemon->store, &call->arena, &view);
+    if (failed(status)) {
+        return status;
+    }
+    if (view.place.url.size == 0) {
+        return call_done(call, "no mailbox is enabled");
+    }
+    struct command command = {.type = COMMAND_MAILBOX_DISABLE,
+                              .body.mailbox_disable = {view.generation}};
+    return call_change(call, &command, "disabled; the alerts stay");
+}
+
+/* ---- Enabling ---- */
+
+static struct slice given_or(struct slice given, const char *otherwise)
+{
+    return given.size > 0 ? given : slice_of(otherwise);
+}
+
+static struct mailbox_place place_of(const struct rpc_mailbox_enable *in, struct arena *arena)
+{
+    const struct rpc_mailbox_settings *settings = &in->settings;
+    struct mailbox_place place = {.url = slice_strip(settings->url, "", "/"),
+                                  .ca_pem = settings->ca,
+                                  .no_proxy = settings->no_proxy,
+                                  .user = settings->user,
+                                  .token_url = settings->token_url,
+                                  .client_id = settings->client_id,
+                                  .scope = settings->scope,
+                                  .folder = given_or(settings->folder, "INBOX"),
+                                  .done_folder = given_or(settings->done_folder, "Collected"),
+                                  .aside_folder = given_or(settings->aside_folder, "Set aside")};
+    /* INFERRED: these three have not been tried against Microsoft 365. */
+    if (in->tenant.size > 0) {
+        place.url = given_or(place.url, "outlook.office365.com");
+        place.scope = given_or(place.scope, "https://outlook.office365.com/.default");
+        place.token_url =
+            given_or(place.token_url,
+                     view_text(arena, "https://login.microsoftonline.com/%.*s/oauth2/v2.0/token",
+                               SLICE_ARG(in->tenant))
+                         .data);
+    }
+    if (place.url.size > 0 && !slice_has(place.url, "://")) {
+        place.url = view_text(arena, "imaps://%.*s", SLICE_ARG(place.url));
+    }
+    return place;
+}
+
+static bool is_url(struct slice url, const char *scheme, const char *barred)
+{
+    return slice_skip(&url, scheme) && url.size > 0 && imap_text_is_plain(url) &&
+           slice_before_any(url, barred).size == url.size;
+}
+
+/* No failure repeats a URL, which may have a password in it. */
+static struct status check_place(const struct mailbox_place *place, struct slice password)
+{
+    if (!is_url(place->url, "imaps://", " /@?#;")) {
+        return fail_as(STATUS_INVALID, CODED_MAILBOX_URL_INVALID());
+    }
+    if (place->user.size == 0 || password.size == 0 ||
+        slice_before_any(place->user, "\r\n\1").size < place->user.size ||
+        slice_before_any(password, "\r\n").size < password.size) {
+        return fail_as(STATUS_INVALID, CODED_MAILBOX_LOGIN_INVALID());
+    }
+    if (place->client_id.size + place->token_url.size + place->scope.size > 0 &&
+        (place->client_id.size == 0 || !is_url(place->token_url, "https://", " @?#"))) {
+        return fail_as(STATUS_INVALID, CODED_MAILBOX_CLIENT_INVALID());
+    }
+    if (!imap_text_is_plain(place->folder) || !imap_text_is_plain(place->done_folder) ||
+        !imap_text_is_plain(place->aside_folder)) {
+        return fail_as(STATUS_INVALID, CODED_MAILBOX_FOLDER_INVALID());
+    }
+    return OK;
+}
+
+struct trial {
+    struct read_job read; /* First. */
+    struct imap_link link;
+    uint64_t count;
+};
+
+static struct status try_login(struct read_job *read)
+{
+    struct trial *trial = (struct trial *)read;
+    const struct status status = imap_link_open(&trial->link, &trial->count);
+    imap_link_close(&trial->link);
+    return failed(status) ? fail_as(STATUS_REFUSED, CODED_MAILBOX_UNUSABLE(&status)) : OK;
+}
+
+static struct status store_place(struct read_job *read)
+{
+    struct trial *trial = (struct trial *)read;
+    struct call *call = read->call;
+    struct buffer sealed = {0};
+    struct status status =
+        call_seal(call, mailbox_seal_purpose(), secret_slice(&trial->link.password), &sealed);
+    struct command command = {
+        .type = COMMAND_MAILBOX_ENABLE,
+        .body.mailbox_enable = {trial->link.place, call->daemon->identity.keys.epoch}};
+    command.body.mailbox_enable.place.sealed_password = buffer_slice(&sealed);
+    if (!failed(status)) {
+        status =
+            call_change(call, &command,
+                        "enabled; the login works, and the folder has %llu message%s to collect",
+                        (unsigned long long)trial->count, trial->count == 1 ? "" : "s");
+    }
+    buffer_release(&sealed);
+    return status;
+}
+
+static void release_trial(struct read_job *read)
+{
+    imap_link_release(&((struct trial *)read)->link);
+}
+
+struct status handle_mailbox_enable(struct call *call, const struct rpc_mailbox_enable *in)
+{
+    /* Like a question to the archive, the trial waits for another server, and must not hold up searches. */
+    static const struct read_kind kind = {
+        .run = try_login, .done = store_place, .release = release_trial, .asks_archive = true};
+    if (!store_takes(call->daemon->store, COMMAND_MAILBOX_ENABLE)) {
+        return call_refuse(call, REFUSAL_LEVEL);
+    }
+    const struct mailbox_place place = place_of(in, &call->arena);
+    const struct status status = check_place(&place, in->password);
+    if (failed(status)) {
+        return status;
+    }
+    struct trial *trial = reads_create(call, &kind, sizeof *trial);
+    trial->link =
+        (struct imap_link){.place = place,
+                           .proxy = call->daemon->config.proxy,
+                           .is_stopping = &call->daemon->collector->is_stopping,
+                           .end_at_ms = number_minus(reads_end_at_ms(call), DEADLINE_LEAD_MS)};
+    return reads_begin(&trial->read, secret_copy(&trial->link.password, in->password));
+}

@@ -1,0 +1,288 @@
+/*
+ * The turns of a check of the mailbox. collector.h has the overview.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "collector.h"
+
+#include "base/clock.h"
+#include "base/fault.h"
+#include "base/log.h"
+#include "base/number.h"
+#include "catalogue/mailbox.h"
+#include "node/daemon.h"
+#include "store/appliance.h"
+
+#define PAUSE_MS 30000U
+/* A directory locks an account after a few wrong passwords in a short time. */
+#define LOGIN_PAUSE_MS 600000U
+#define ARCHIVE_MS 10000U
+/* In one check. */
+#define RETRIES_MAX 10U
+#define RECOUNT_MS_MAX 1000U
+
+/* ---- On the worker thread ---- */
+
+static void leave_waiting(struct mailbox_check *check, uint64_t uid)
+{
+    check->waiting++;
+    check->waiting_uid = number_max(check->waiting_uid, uid);
+}
+
+static struct status read_report(struct collector *collector, uint64_t uid)
+{
+    struct mailbox_check *check = &collector->check;
+    struct imap_message message;
+    struct status status = imap_link_fetch(&collector->link, uid, &message);
+    if (failed(status)) {
+        return status.code == STATUS_NOT_FOUND ? OK : status;
+    }
+    fault_step(FAULT_MAILBOX_FETCHED);
+    archive_reach_set_deadline(&collector->reach, clock_monotonic_ms() + ARCHIVE_MS);
+    status = report_sorter_sort(&collector->sorter, &message);
+    if (collector->sorter.has_command) {
+        check->taken_uid = uid;
+        return status;
+    }
+    leave_waiting(check, uid);
+    if (uid <= collector->waiting_uid) {
+        check->retry_count++;
+        collector->retried_uid = uid;
+    }
+    return status;
+}
+
+static bool is_due(const struct collector *collector, uint64_t uid)
+{
+    return uid > collector->waiting_uid ||
+           (collector->check.retry_count < RETRIES_MAX &&
+            (collector->retried_uid == 0 || uid < collector->retried_uid));
+}
+
+/* A message that is moved changes only the positions after its own, and those have been listed. */
+static struct status read_next(struct collector *collector)
+{
+    struct mailbox_check *check = &collector->check;
+    while (check->uid_count > 0) {
+        const uint64_t uid = check->uids[--check->uid_count];
+        if (is_due(collector, uid)) {
+            return read_report(collector, uid);
+        }
+        leave_waiting(check, uid);
+    }
+    const uint64_t last = check->unlisted;
+    if (last > 0) {
+        check->unlisted = number_minus(last, IMAP_WINDOW_MAX);
+        return imap_link_list(&collector->link, last, check->uids, &check->uid_count);
+    }
+    collector->waiting_uid = check->waiting_uid;
+    if (check->retry_count < RETRIES_MAX) {
+        collector->retried_uid = 0;
+    }
+    imap_link_close(&collector->link);
+    check->stage = CHECK_RECOUNTING;
+    return OK;
+}
+
+static struct status recount_next(struct collector *collector)
+{
+    struct mailbox_check *check = &collector->check;
+    const uint64_t began_ms = clock_monotonic_ms();
+    if (check->recount_ms > RECOUNT_MS_MAX) {
+        check->stage = CHECK_OVER;
+        return OK;
+    }
+    const struct status status = report_sorter_recount(&collector->sorter, &collector->recounted);
+    /* The next turn waits for a tick. */
+    check->recount_ms += number_max(clock_monotonic_ms() - began_ms, DAEMON_TICK_MS);
+    if (collector->recounted == 0) {
+        check->stage = CHECK_OVER;
+    }
+    return status;
+}
+
+static struct status work(struct chore *chore)
+{
+    struct collector *collector = chore->owner;
+    struct mailbox_check *check = &collector->check;
+    struct status status = OK;
+    if (check->stage == CHECK_RECOUNTING) {
+        return recount_next(collector);
+    }
+    if (check->stage == CHECK_OPENING) {
+        check->stage = CHECK_READING;
+        status = imap_link_open(&collector->link, &check->unlisted);
+    } else if (check->taken_uid != 0) {
+        fault_step(FAULT_MAILBOX_MOVE);
+        status = imap_link_move(&collector->link, check->taken_uid, check->is_set_aside);
+        fault_step(FAULT_MAILBOX_MOVED);
+        check->taken_uid = 0;
+    }
+    return failed(status) ? status : read_next(collector);
+}
+
+/* ---- On the loop ---- */
+
+static void drop_check(struct collector *collector)
+{
+    imap_link_close(&collector->link);
+    secret_release(&collector->link.password);
+    arena_release(&collector->check.arena);
+    collector->check = (struct mailbox_check){0};
+}
+
+static void end_check(struct collector *collector, struct status status)
+{
+    if (!failed(status)) {
+        collector->checked_ms = collector->check.began_ms;
+        collector->waiting = collector->check.waiting;
+    } else if (!failed(collector->failure)) {
+        log_event(LOG_LEVEL_WARNING, "reported mail cannot be collected",
+                  log_text("error", status.message));
+    }
+    collector->failure = status;
+    collector->chore.next_at_ms =
+        clock_monotonic_ms() + (status.code == STATUS_UNAUTHORIZED ? LOGIN_PAUSE_MS : PAUSE_MS);
+    drop_check(collector);
+}
+
+void collector_release(struct collector *collector)
+{
+    drop_check(collector);
+    imap_link_release(&collector->link);
+}
+
+static void refresh(struct chore *chore, uint64_t now_ms)
+{
+    struct collector *collector = chore->owner;
+    struct daemon *daemon = chore->daemon;
+    struct mailbox_view view = {0};
+    struct arena arena = {0};
+    const bool collects = daemon_leads(daemon) &&
+                          !failed(store_mailbox(daemon->store, &arena, &view)) &&
+                          view.place.url.size > 0;
+    const uint64_t generation = collects ? view.generation : 0;
+    arena_release(&arena);
+    if (collector->term != daemon->event.term || collector->generation != generation) {
+        collector_release(collector);
+        collector->term = daemon->event.term;
+        collector->generation = generation;
+        collector->failure = OK;
+        collector->checked_ms = collector->waiting = collector->waiting_uid = 0;
+        collector->is_wanted = true;
+    }
+    if (collector->is_wanted) {
+        chore->next_at_ms = now_ms;
+    }
+}
+
+static struct status begin_check(struct collector *collector, struct daemon *daemon)
+{
+    struct mailbox_check *check = &collector->check;
+    const struct seal_purpose purpose = mailbox_seal_purpose();
+    struct mailbox_view view;
+    collector->is_wanted = false;
+    check->stage = CHECK_OPENING;
+    check->began_ms = clock_now_ms();
+    struct status status = store_mailbox(daemon->store, &check->arena, &view);
+    if (!failed(status)) {
+        status = store_appliances(daemon->store, &check->arena, check->began_ms,
+                                  &check->site.appliances);
+    }
+    if (!failed(status)) {
+        status = domain_listing_begin(daemon->store, &check->arena, &check->site.listing);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    collector->link.place = view.place;
+    collector->link.proxy = daemon->config.proxy;
+    collector->link.gate = daemon->write_gate;
+    if (failed(keyring_open(&daemon->identity.keys, &purpose, view.place.sealed_password,
+                            &collector->link.password))) {
+        return fail_as(STATUS_IO, CODED_MAILBOX_PASSWORD_SEALED());
+    }
+    return OK;
+}
+
+static struct status begin(struct chore *chore, uint64_t now_ms)
+{
+    struct collector *collector = chore->owner;
+    if (collector->generation == 0) {
+        return OK;
+    }
+    /* A turn may have ended before its command was applied. That report must not be moved. */
+    if (!collector->check.is_stored) {
+        collector->check.taken_uid = 0;
+    }
+    collector->check.is_stored = false;
+    const struct status status =
+        collector->check.stage == CHECK_NONE ? begin_check(collector, chore->daemon) : OK;
+    if (failed(status)) {
+        end_check(collector, status);
+        return status;
+    }
+    collector->sorter = (struct report_sorter){
+        .report = {.store = chore->daemon->store, .reach = &collector->reach},
+        .site = &collector->check.site};
+    collector->reach = (struct archive_reach){0};
+    archive_reach_begin(&collector->reach, chore->daemon, now_ms + ARCHIVE_MS);
+    collector->reach.may_wait = true;
+    return chore_work(chore);
+}
+
+static struct status on_worked(struct chore *chore, struct status status)
+{
+    struct collector *collector = chore->owner;
+    if (chore->daemon->event.term != collector->term) {
+        return OK;
+    }
+    if (!failed(status) && collector->sorter.has_command) {
+        const struct command command = {.type = COMMAND_MAILBOX_TAKE,
+                                        .body.mailbox_take = collector->sorter.take};
+        fault_step(FAULT_MAILBOX_PROPOSE);
+        status = chore_propose(chore, &command);
+    }
+    if (failed(status) || collector->check.stage == CHECK_OVER) {
+        end_check(collector, status);
+    }
+    return OK;
+}
+
+static void release_turn(struct chore *chore)
+{
+    struct collector *collector = chore->owner;
+    archive_reach_end(&collector->reach);
+    arena_release(&collector->sorter.report.arena);
+}
+
+static struct status on_answer(struct chore *chore, struct status status,
+                               struct apply_outcome outcome)
+{
+    struct collector *collector = chore->owner;
+    if (failed(status)) {
+        end_check(collector, status);
+        return OK;
+    }
+    collector->check.is_stored = true;
+    collector->check.is_set_aside = outcome.value != 0;
+    chore_step(chore, clock_monotonic_ms());
+    return OK;
+}
+
+void collector_init(struct collector *collector, struct chore_runner *runner)
+{
+    static const struct chore_row row = {.name = "reported mail",
+                                         .needs_leader = true,
+                                         .needs_resume = true,
+                                         .needs_flush = true,
+                                         .retry_ms = PAUSE_MS,
+                                         .refresh = refresh,
+                                         .begin = begin,
+                                         .work = work,
+                                         .on_worked = on_worked,
+                                         .release = release_turn,
+                                         .on_answer = on_answer};
+    *collector = (struct collector){.link.is_stopping = &collector->is_stopping};
+    chore_init(&collector->chore, &row, collector, runner);
+}

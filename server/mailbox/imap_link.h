@@ -1,0 +1,75 @@
+/*
+ * A connection to the mailbox, by libcurl. The calls block, so they are for a worker thread, unless they say otherwise.
+ *
+ * The rules of https/http_client.h hold for TLS and the proxy. Each command that changes a folder first passes the write
+ * gate. No failure quotes the server, whose words could repeat the password. A refused login is STATUS_UNAUTHORIZED.
+ *
+ * libcurl connects again when it finds the connection closed. Each command therefore names the folder's UIDVALIDITY, and
+ * fails if a UID may have come to mean another message.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_IMAP_LINK_H
+#define SERVER_IMAP_LINK_H
+
+#include <stdatomic.h>
+
+#include "base/secret.h"
+#include "https/http_client.h"
+#include "store/mailbox.h"
+
+/* Messages in one search. libcurl 7.88 silently cuts a long line of a response. */
+#define IMAP_WINDOW_MAX 100
+
+/* The caller zeroes it and fills in the first part, which is borrowed, but for the password. */
+struct imap_link {
+    struct mailbox_place place;
+    struct secret password;
+    const struct http_proxy *proxy;
+    struct write_gate *gate;
+    /* A call ends within a second of this flag, or of the monotonic `end_at_ms` unless that is 0. */
+    const atomic_bool *is_stopping;
+    uint64_t end_at_ms;
+
+    /* Private to imap_link.c. */
+    CURL *easy;
+    struct http_call call;
+    struct buffer responses;
+    struct secret token;
+    uint64_t token_until_ms;
+    struct arena arena;
+    const char *server_url;
+    const char *folder_url;
+    const char *done_folder;
+    const char *aside_folder;
+    bool has_move;
+    bool has_uidplus;
+};
+
+struct imap_message {
+    uint64_t arrived_ms;
+    /* Valid until the link's next call. With a `flaw` they are only a header, or a text that names the message. */
+    struct slice bytes;
+    /* The message is too large, or the server does not hand it out. */
+    struct status flaw;
+};
+
+/* Log in and select the folder, which has `*count` messages. */
+MUST_USE struct status imap_link_open(struct imap_link *link, uint64_t *count);
+
+/* The UIDs, in ascending order, of up to IMAP_WINDOW_MAX messages that end with the one at position `last`. */
+MUST_USE struct status imap_link_list(struct imap_link *link, uint64_t last,
+                                      uint64_t uids[IMAP_WINDOW_MAX], size_t *count);
+
+/* STATUS_NOT_FOUND if somebody has taken the message away. */
+MUST_USE struct status imap_link_fetch(struct imap_link *link, uint64_t uid,
+                                       struct imap_message *out);
+
+/* A missing folder is created. */
+MUST_USE struct status imap_link_move(struct imap_link *link, uint64_t uid, bool is_set_aside);
+
+/* These two do not block. A link that is only closed keeps its token, and can be opened again. */
+void imap_link_close(struct imap_link *link);
+void imap_link_release(struct imap_link *link);
+
+#endif

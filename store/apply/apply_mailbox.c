@@ -1,0 +1,176 @@
+/*
+ * The mailbox for reported mail: enabling and disabling it, and counting each report once.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <openssl/evp.h>
+
+#include "apply.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "rows/alert_row.h"
+#include "rows/case_row.h"
+#include "rows/mailbox_row.h"
+
+static const struct codec_field mailbox_enable_fields[] = {
+    CODEC_NESTED(struct mailbox_enable, 1, place, CODEC_MESSAGE, 0, &mailbox_place_codec),
+    CODEC_FIELD(struct mailbox_enable, 2, key_epoch, CODEC_U64, UINT32_MAX),
+};
+COMMAND_CODEC(mailbox_enable);
+
+enum refusal apply_mailbox_enable(struct apply *apply, const struct mailbox_enable *enable)
+{
+    struct mailbox_view row;
+    if (!key_is_present(apply, enable->key_epoch)) {
+        return REFUSAL_KEY_CHANGED;
+    }
+    mailbox_row_get(apply->txn, &row);
+    row.place = enable->place;
+    row.generation++;
+    mailbox_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field mailbox_disable_fields[] = {
+    CODEC_FIELD(struct mailbox_disable, 1, generation, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(mailbox_disable);
+
+enum refusal apply_mailbox_disable(struct apply *apply, const struct mailbox_disable *disable)
+{
+    struct mailbox_view row;
+    mailbox_row_get(apply->txn, &row);
+    if (row.generation != disable->generation) {
+        return REFUSAL_CREDENTIAL_CHANGED;
+    }
+    row.place = (struct mailbox_place){0};
+    row.generation++;
+    mailbox_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
+
+/* ---- Reports ---- */
+
+static void count_reporter(struct txn *txn, struct mailbox_view *row, struct alert_view *alert,
+                           struct slice reporter)
+{
+    char text[sizeof alert->number + STORE_RELEASE_ADDRESS_SIZE_MAX];
+    uint8_t digest[STORE_HASH_SIZE] = {0};
+    uint64_t storage;
+    memcpy(text, u64_key(alert->number, &storage).data, sizeof storage);
+    for (size_t i = 0; i < reporter.size; i++) {
+        text[sizeof storage + i] = byte_lower(((const char *)reporter.data)[i]);
+    }
+    const struct alert_finding person = {.first_ms = UINT64_MAX,
+                                         .people = {&reporter, reporter.size > 0}};
+    if (EVP_Digest(text, sizeof storage + reporter.size, digest, NULL, EVP_sha256(), NULL) != 1 ||
+        !alert_finding_add(&alert->finding, &person, txn->arena)) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "count a reporter"));
+    }
+    alert->reports++;
+    alert->reporters += mailbox_seen_get(txn, digest) == MAILBOX_UNSEEN;
+    mailbox_seen_put(txn, row, digest, MAILBOX_COUNTED);
+}
+
+/* The figures never fall, because retention may have deleted some of the records. */
+static void update_alert(struct txn *txn, struct alert_view *alert, const struct mailbox_take *take)
+{
+    struct alert_finding *finding = &alert->finding;
+    finding->count = number_max(finding->count, take->finding.count);
+    finding->first_ms = number_min(finding->first_ms, take->finding.first_ms);
+    finding->last_ms = number_max(finding->last_ms, take->finding.last_ms);
+    finding->casebook = take->finding.casebook;
+    alert->facts.delivered = number_max(alert->facts.delivered, take->facts.delivered);
+    alert->facts.clicked = number_max(alert->facts.clicked, take->facts.clicked);
+    alert->facts.is_partial = take->facts.is_partial;
+    if (take->mails.size > 0) {
+        alert->has_mails = true;
+        finding->search = take->finding.search;
+        alert_mails_put(txn, alert->number, take->mails);
+    }
+}
+
+/* `alert` is the one that the command names, if it names one. */
+static void enter_report(struct apply *apply, struct mailbox_view *row, struct alert_view alert,
+                         const struct mailbox_take *take)
+{
+    struct txn *txn = apply->txn;
+    struct alert_counters counters;
+    alert_counters_get(txn, &counters);
+    if (take->alert == 0) {
+        struct codec_list all = alert_rows_all(txn);
+        if (all.items == NULL) {
+            return;
+        }
+        alert = (struct alert_view){.finding = take->finding,
+                                    .facts = take->facts,
+                                    .raised_ms = apply->stamp->at_ms,
+                                    .done_ms = number_max(apply->stamp->at_ms, 1),
+                                    .done_by = apply->stamp->actor};
+        alert_rows_add(txn, &all, &counters, &alert);
+    }
+    if (take->opens && alert.done_ms != 0) {
+        counters.open++;
+        alert.done_ms = 0;
+        alert.done_by = (struct slice){0};
+    }
+    update_alert(txn, &alert, take);
+    if (take->digest.size > 0) {
+        count_reporter(txn, row, &alert, take->reporter);
+    }
+    case_reporters_put(txn, alert.finding.casebook, alert.reporters);
+    alert.changed_ms = apply->stamp->at_ms;
+    alert_row_put(txn, &alert);
+    counters.changes++;
+    alert_counters_put(txn, &counters);
+}
+
+/* False if the report has been counted before. */
+static bool count_report(struct apply *apply, struct mailbox_view *row,
+                         const struct mailbox_take *take)
+{
+    const enum mailbox_seen before = mailbox_seen_get(apply->txn, take->digest.data);
+    const enum mailbox_seen now =
+        take->finding.kind == ALERT_SET_ASIDE ? MAILBOX_SET_ASIDE : MAILBOX_COUNTED;
+    apply->value = before != MAILBOX_COUNTED && now == MAILBOX_SET_ASIDE;
+    if (before == MAILBOX_COUNTED || before == now) {
+        return false;
+    }
+    row->set_aside -= before == MAILBOX_SET_ASIDE;
+    row->set_aside += now == MAILBOX_SET_ASIDE;
+    row->matched += take->finding.kind == ALERT_REPORTED;
+    row->not_junk += take->finding.kind == 0;
+    mailbox_seen_put(apply->txn, row, take->digest.data, now);
+    return true;
+}
+
+static const struct codec_field mailbox_take_fields[] = {
+    CODEC_OPTIONAL(struct mailbox_take, 1, digest, CODEC_BYTES, STORE_HASH_SIZE),
+    CODEC_OPTIONAL(struct mailbox_take, 2, reporter, CODEC_TEXT, STORE_RELEASE_ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct mailbox_take, 3, alert, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct mailbox_take, 4, finding, CODEC_MESSAGE, 0, &alert_finding_codec),
+    CODEC_NESTED_OPTIONAL(struct mailbox_take, 5, facts, CODEC_MESSAGE, 0, &report_facts_codec),
+    CODEC_OPTIONAL(struct mailbox_take, 6, mails, CODEC_BYTES, STORE_MAILS_SIZE_MAX),
+    CODEC_OPTIONAL(struct mailbox_take, 7, opens, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(mailbox_take);
+
+enum refusal apply_mailbox_take(struct apply *apply, const struct mailbox_take *take)
+{
+    struct alert_view alert = {.finding = take->finding};
+    struct mailbox_view row;
+    if ((take->alert != 0 && !alert_row_get(apply->txn, take->alert, &alert)) ||
+        (take->finding.kind != 0 && !alert_is_from_mailbox(&alert)) ||
+        (take->digest.size != 0 && take->digest.size != STORE_HASH_SIZE)) {
+        return REFUSAL_FIELD;
+    }
+    mailbox_row_get(apply->txn, &row);
+    if (take->digest.size > 0 && !count_report(apply, &row, take)) {
+        return REFUSAL_NONE;
+    }
+    if (take->finding.kind != 0) {
+        enter_report(apply, &row, alert, take);
+    }
+    mailbox_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}

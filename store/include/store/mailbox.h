@@ -1,0 +1,38 @@
+/*
+ * What the state knows of the mailbox for reported mail. The reports themselves are alerts (alerts.h).
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_MAILBOX_H
+#define STORE_MAILBOX_H
+
+#include "store/seal.h"
+#include "store/store.h"
+
+struct mailbox_view {
+    /* The URL is empty while no mailbox is enabled. */
+    struct mailbox_place place;
+    /* Rises with each change of the place. */
+    uint64_t generation;
+    /* All reports so far, by what became of them. */
+    uint64_t matched;
+    uint64_t not_junk;
+    uint64_t set_aside;
+    /* The digests that were ever remembered. */
+    uint64_t seen;
+};
+
+struct seal_purpose mailbox_seal_purpose(void);
+
+MUST_USE struct status store_mailbox(struct store *store, struct arena *arena,
+                                     struct mailbox_view *out);
+
+/* The `mails` of an alert, or nothing. Of what was flushed last, from any thread. */
+MUST_USE struct status store_alert_mails(struct store *store, struct arena *arena, uint64_t number,
+                                         struct slice *out);
+
+/* How many people have reported the campaign of a case. The number outlasts the alert. */
+MUST_USE struct status store_case_reporters(struct store *store, struct arena *arena, uint64_t id,
+                                            uint64_t *out);
+
+#endif

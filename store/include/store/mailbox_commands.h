@@ -1,0 +1,72 @@
+/*
+ * The commands on the mailbox for reported mail, from level 6 on. The overview is in server/mailbox/collector.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_MAILBOX_COMMANDS_H
+#define STORE_MAILBOX_COMMANDS_H
+
+#include "base/coded.h"
+#include "store/alert_commands.h"
+
+#define STORE_MAILBOX_TEXT_SIZE_MAX 512
+/* What muster-mime has found in one report. The usual size is a few KB. */
+#define STORE_MAILS_SIZE_MAX (256U << 10U)
+/* The state recognises so many of the newest reports and reporters, counted together. */
+#define STORE_MAILBOX_SEEN_MAX 50000
+
+struct mailbox_place {
+    /* imaps://HOST[:PORT] */
+    struct slice url;
+    struct slice ca_pem;
+    bool no_proxy;
+    struct slice user;
+    /* The user's password, or with `token_url` the secret of the OAuth client. */
+    struct slice sealed_password;
+    struct slice token_url;
+    struct slice client_id;
+    struct slice scope;
+    /* The names are in UTF-8. */
+    struct slice folder;
+    struct slice done_folder;
+    struct slice aside_folder;
+};
+
+struct mailbox_enable {
+    struct mailbox_place place;
+    uint64_t key_epoch;
+};
+
+struct mailbox_disable {
+    uint64_t generation;
+};
+
+/* What the leader has found out about a report, beside the alert's finding. */
+struct report_facts {
+    /* The people of the campaign. With `is_partial` there may be more. */
+    uint64_t delivered;
+    uint64_t clicked;
+    bool is_partial;
+    /* Why the report was set aside. */
+    struct coded cause;
+};
+
+/* Counts a report, unless it has been counted. One that was set aside counts again once it has a campaign.
+ * The outcome's value is 1 if the report is set aside. Refused if `alert` is gone. */
+struct mailbox_take {
+    /* The SHA-256 of the report. Without it, the command only updates `alert`. */
+    struct slice digest;
+    /* Empty if the report does not say. */
+    struct slice reporter;
+    /* The alert that the report joins; 0 raises one. */
+    uint64_t alert;
+    /* The kind is 0 for a report that says "not junk". An existing alert takes the count, the times and the case. */
+    struct alert_finding finding;
+    struct report_facts facts;
+    /* What triage needs; opaque here. It replaces the alert's, together with the search. */
+    struct slice mails;
+    /* Otherwise a new alert is done at once, and one that is done stays so. */
+    bool opens;
+};
+
+#endif
