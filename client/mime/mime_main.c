@@ -1,5 +1,5 @@
 /*
- * muster-mime reads a reported mail on its standard input. `muster` and `muster-web` start it
+ * muster-mime reads a reported mail on its standard input. `muster`, `muster-web` and `musterd` start it
  * (protocol/mail_reader.h), so that a hostile mail can hurt only this process.
  *
  * It exits with 0 after writing a struct rpc_triage_query with the mails, in CODEC_NAMES, or with

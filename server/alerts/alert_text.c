@@ -97,6 +97,39 @@ static void print_release(struct buffer *out, const struct alert_finding *findin
     print_people(out, finding);
 }
 
+static void print_reported(struct buffer *out, const struct alert_finding *finding)
+{
+    buffer_print(out, "mail");
+    print_part(out, " \"", finding->detail, "\"");
+    buffer_print(out, " was reported");
+}
+
+/* The sentence goes into notices, so it quotes nothing that only the report says. */
+static void print_set_aside(struct buffer *out, const struct alert_finding *finding)
+{
+    (void)finding;
+    buffer_print(out, "reported mail was set aside");
+}
+
+/* No click may also mean that there are no web logs, so it is not mentioned. */
+static void print_reports(struct buffer *out, const struct alert_view *alert)
+{
+    const struct report_facts *facts = &alert->facts;
+    const char *bound = facts->is_partial ? "at least " : "";
+    if (alert->finding.kind == ALERT_SET_ASIDE) {
+        print_part(out, ": ", facts->cause.text, "");
+        buffer_print(out, " (%llu report%s)", (unsigned long long)alert->reports,
+                     alert->reports == 1 ? "" : "s");
+        return;
+    }
+    buffer_print(out, " by %llu %s; delivered to %s%llu", (unsigned long long)alert->reporters,
+                 alert->reporters == 1 ? "person" : "people", bound,
+                 (unsigned long long)facts->delivered);
+    if (facts->clicked > 0) {
+        buffer_print(out, "; %s%llu clicked", bound, (unsigned long long)facts->clicked);
+    }
+}
+
 static const struct {
     const char *name;
     void (*print)(struct buffer *out, const struct alert_finding *finding);
@@ -106,6 +139,8 @@ static const struct {
     [ALERT_WEB] = {"web", print_web},
     [ALERT_ACCOUNT] = {"account", print_account},
     [ALERT_RELEASE] = {"release", print_release},
+    [ALERT_REPORTED] = {"reported", print_reported},
+    [ALERT_SET_ASIDE] = {"set_aside", print_set_aside},
 };
 
 /* watch_hit_print() ends a search with its class. */
@@ -121,7 +156,7 @@ void alert_describe(const struct alert_view *alert, struct arena *arena, struct 
 {
     struct alert_finding finding = alert->finding;
     struct buffer text = {0};
-    if (finding.kind < ALERT_MALWARE || finding.kind > ALERT_RELEASE) {
+    if (finding.kind < ALERT_MALWARE || finding.kind > ALERT_SET_ASIDE) {
         finding.kind = ALERT_MAIL;
     }
     /* It was raised by a known message that has reached more people. */
@@ -133,6 +168,8 @@ void alert_describe(const struct alert_view *alert, struct arena *arena, struct 
     if (finding.kind == ALERT_RELEASE) {
         release = release_request_describe(alert);
         print_part(&text, " (", release.state, ")");
+    } else if (alert_is_from_mailbox(alert)) {
+        print_reports(&text, alert);
     } else {
         print_count(&text, &finding);
     }
@@ -160,6 +197,13 @@ void alert_describe(const struct alert_view *alert, struct arena *arena, struct 
         .done_note = alert->done_note,
         .release = release,
         .note = alert->release.note,
+        .reports = {.count = alert->reports,
+                    .reporters = alert->reporters,
+                    .delivered = alert->facts.delivered,
+                    .clicked = alert->facts.clicked,
+                    .at_least = alert->facts.is_partial,
+                    .cause = alert->facts.cause,
+                    .has_mail = alert->has_mails},
     };
     buffer_release(&text);
 }

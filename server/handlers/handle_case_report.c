@@ -16,6 +16,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/record_action.h"
+#include "store/mailbox.h"
 
 _Static_assert(STORE_CASE_ACTIONS_MAX + PIVOT_ROWS_MAX <= WAVE_ACTIONS_MAX, "an answer has all");
 
@@ -196,6 +197,9 @@ static struct status read_case(struct call *call, struct slice name, uint64_t *i
     struct status status = case_find(call, name, id);
     if (!failed(status)) {
         status = store_case_wave(call->daemon->store, &call->arena, *id, &stored);
+    }
+    if (!failed(status)) {
+        status = store_case_reporters(call->daemon->store, &call->arena, *id, &out->reporters);
     }
     if (!failed(status) && stored.size > 0) {
         status = codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &call->arena, &out->wave);

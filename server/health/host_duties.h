@@ -1,7 +1,7 @@
 /*
  * The duties of this node's host: its services, settings, backups and notices.
  *
- * musterd is confined, and starts no programs, so two others tell it:
+ * musterd is confined, and starts none of the host's programs, so two others tell it:
  *
  *     muster-duties ── node.report ───┐            node.status
  *                                     ├─► musterd ─────────────► every member ─► problems_hosts.c

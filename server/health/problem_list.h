@@ -93,6 +93,7 @@ void problems_left(const struct daemon *daemon, struct problem_list *list,
 /* Also fills in the counts of alerts and cases. */
 void problems_mail(struct daemon *daemon, struct problem_list *list,
                    struct rpc_cluster_status *view);
+void problems_mailbox(struct daemon *daemon, struct problem_list *list);
 void problems_registration(struct daemon *daemon, struct problem_list *list,
                            const struct rpc_registration *view);
 void problems_upgrade(struct daemon *daemon, struct problem_list *list,

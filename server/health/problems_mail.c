@@ -1,16 +1,26 @@
 /*
  * Problems of the mail itself: malware that was delivered before its verdict came. From level 4 on it is an
- * alert, too, and people are shown only that (rpc_problem_is_alert()).
+ * alert, too, and people are shown only that (rpc_problem_is_alert()). And reported mail that cannot be collected.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "archive/archiver.h"
 #include "base/clock.h"
+#include "mailbox/collector.h"
 #include "merge/file_verdicts.h"
 #include "problem_list.h"
 #include "store/alerts.h"
 
 #define LISTED_MAX 20U
+
+void problems_mailbox(struct daemon *daemon, struct problem_list *list)
+{
+    if (failed(daemon->collector->failure)) {
+        topic(list, "mailbox");
+        add(list, CODE_PROBLEM_MAILBOX_FAILS,
+            VALUES(.cause = coded_of_status(list->arena, &daemon->collector->failure)));
+    }
+}
 
 void problems_mail(struct daemon *daemon, struct problem_list *list,
                    struct rpc_cluster_status *view)

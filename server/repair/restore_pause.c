@@ -15,13 +15,15 @@
 #include "store/alerts.h"
 #include "store/archive.h"
 #include "store/entry.h"
+#include "store/mailbox.h"
 #include "store/retention_view.h"
 #include "store/web_access.h"
 
 static const enum rpc_method refused_methods[] = {
-    RPC_EXPORT_RESUME,  RPC_RELAY_ASK,         RPC_RELAY_TILE,        RPC_ARCHIVE_VERIFY,
-    RPC_DICTIONARY_ADD, RPC_DICTIONARY_REMOVE, RPC_QUARANTINE_DELETE, RPC_QUARANTINE_RELEASE,
-    RPC_PIVOT_ACT,      RPC_REMEDY_START,      RPC_REMEDY_DELETE,     RPC_CLOUD_CHECK,
+    RPC_EXPORT_RESUME,   RPC_RELAY_ASK,         RPC_RELAY_TILE,        RPC_ARCHIVE_VERIFY,
+    RPC_DICTIONARY_ADD,  RPC_DICTIONARY_REMOVE, RPC_QUARANTINE_DELETE, RPC_QUARANTINE_RELEASE,
+    RPC_PIVOT_ACT,       RPC_REMEDY_START,      RPC_REMEDY_DELETE,     RPC_CLOUD_CHECK,
+    RPC_MAILBOX_COLLECT,
 };
 
 struct status restore_pause_check(struct store *store, enum rpc_method method)
@@ -172,6 +174,17 @@ static struct status add_watches(struct settings *settings)
     return status;
 }
 
+/* A restored copy would take the reports away from a cluster that still runs. */
+static struct status add_mailbox(struct settings *settings)
+{
+    struct mailbox_view view = {0};
+    const struct status status = store_mailbox(settings->store, settings->arena, &view);
+    if (view.place.url.size > 0) {
+        add(settings, "mailbox", view.place.user);
+    }
+    return status;
+}
+
 /* Resuming completes one that is under way, and writes a relay's URL into its module. */
 static struct status add_registration(struct settings *settings)
 {
@@ -216,7 +229,7 @@ struct status restore_pause_settings(struct store *store, struct arena *arena,
 {
     static struct status (*const parts[])(struct settings *) = {
         add_registration, add_client, add_export,  add_archive, add_retention,
-        add_access,       add_tokens, add_watches, add_keys};
+        add_access,       add_tokens, add_watches, add_mailbox, add_keys};
     struct settings settings = {.store = store, .arena = arena};
     settings.items = arena_alloc(arena, RPC_RESUMED_SETTINGS_MAX, sizeof *settings.items);
     struct status status = OK;

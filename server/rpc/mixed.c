@@ -17,6 +17,7 @@
 #include "catalogue/records.h"
 #include "node/daemon.h"
 #include "protocol/affected.h"
+#include "protocol/alert_messages.h"
 #include "protocol/mail_report.h"
 #include "protocol/rpc_level.h"
 #include "protocol/search_params.h"
@@ -205,6 +206,19 @@ static struct status check_registrant(struct call *call)
     return call_refuse(call, REFUSAL_LEVEL);
 }
 
+/* A leader of 0.5.0 would close the alert, and lose the note. */
+static struct status check_alert_note(struct call *call)
+{
+    if (store_takes(call->daemon->store, COMMAND_ALERT_REOPEN) || !knows_level(call)) {
+        return OK;
+    }
+    const struct status status = call_decode(call);
+    if (failed(status) || ((const struct rpc_alert_done *)call->in)->note.size == 0) {
+        return status;
+    }
+    return call_refuse(call, REFUSAL_LEVEL);
+}
+
 static struct status check_at_level_4(struct call *call, enum rpc_method method)
 {
     if (!search_params_exist(call->row->params) || !has_older_leader(call, RECORD_ANSWERS_LEVEL) ||
@@ -267,6 +281,9 @@ struct status mixed_check_call(struct call *call)
     }
     if (!failed(status) && method == RPC_REGISTRATION_REGISTER) {
         status = check_registrant(call);
+    }
+    if (!failed(status) && method == RPC_ALERT_DONE) {
+        status = check_alert_note(call);
     }
     if (!failed(status) && method == RPC_WATCH_ADD) {
         status = check_watch(call);

@@ -69,6 +69,8 @@ static const struct {
     {"alert_reopen", "alert *", "reopened alert *"},
     {"release_ask", "*", "asked for a release to *"},
     {"release_decline", "alert *", "declined the release of alert *"},
+    {"mailbox_enable", "*", "enabled the mailbox at *"},
+    {"mailbox_disable", "*", "disabled the mailbox"},
     {"watch_add", "*", "added the watch *"},
     {"watch_remove", "*", "removed the watch *"},
     {"api_token_create", "*", "created the API token *"},

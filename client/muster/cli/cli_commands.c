@@ -39,6 +39,7 @@ static const struct cli_command *const tables[] = {
     describe_commands,     digest_commands,
     completion_commands,   cloudserviceconfig_commands,
     api_token_commands,    proxy_commands,
+    mailbox_commands,
 };
 
 const struct cli_command *cli_command_at(size_t index)

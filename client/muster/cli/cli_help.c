@@ -51,6 +51,7 @@ static const struct group {
     {INVESTIGATE, "delivery", "For the help desk: find mail, and ask for its release"},
     {INVESTIGATE, "alert", NULL},
     {INVESTIGATE, "watch", NULL},
+    {INVESTIGATE, "mailbox", "Collect the mail that people report as phishing"},
     {INVESTIGATE, "quarantine", "Search, release and delete mail that the gateways hold"},
     {INVESTIGATE, "dictionary", "Block and unblock senders and URLs on the gateways"},
     {CONFIGURE, "appliance", "The appliances whose logs arrive, and muster's logins to them"},

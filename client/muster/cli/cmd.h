@@ -43,6 +43,7 @@ extern const struct cli_command indicator_commands[];
 extern const struct cli_command join_commands[];
 extern const struct cli_command key_commands[];
 extern const struct cli_command members_commands[];
+extern const struct cli_command mailbox_commands[];
 extern const struct cli_command node_commands[];
 extern const struct cli_command node_report_commands[];
 extern const struct cli_command notify_commands[];

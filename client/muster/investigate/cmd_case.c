@@ -246,6 +246,10 @@ static void show_actions(struct cli *cli, struct slice id)
                               &history, &error))) {
         return;
     }
+    if (kept.reporters > 0 && !cli->csv) {
+        (void)printf("\nReported by %llu %s\n", (unsigned long long)kept.reporters,
+                     kept.reporters == 1 ? "person" : "people");
+    }
     const struct coded *lines = kept.summary.items;
     for (size_t i = 0; i < kept.summary.count && !cli->csv; i++) {
         (void)printf("%s  %s\n", i == 0 ? "\nWhat was done\n" : "",

@@ -1,6 +1,6 @@
 /*
  * `muster notify`: tells people of the problems that `muster status` lists, and of alerts. It runs beside the daemon, so that
- * the daemon starts no programs and its own death is reported, too.
+ * the daemon starts no sendmail or shell, and its own death is reported, too.
  *
  * Each channel has its own books (notices.h): one that fails is tried again without repeating the others.
  * Between two looks the books are JSON, in memory and in the state file.
@@ -273,6 +273,36 @@ static void ask_for_alerts(struct notifier *notifier, const struct rpc_cluster_s
     notifier->alert_changes = status->alert_changes;
 }
 
+static bool is_news(const struct rpc_alert *alert)
+{
+    return alert->changed_ms + ALERT_NEWS_MS > clock_now_ms();
+}
+
+/* Anybody can write to the mailbox. So its alerts of one kind share an event, which notices.c repeats too seldom to
+ * use up the notices. The event tells of the alert that has changed last. False if none is news. */
+static bool event_of_reports(struct notifier *notifier, const char *kind, struct rpc_problem *out)
+{
+    const struct rpc_alert *all = notifier->alerts.alerts.items;
+    const struct rpc_alert *last = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < notifier->alerts.alerts.count; i++) {
+        if (is_news(&all[i]) && slice_equal(all[i].kind, slice_of(kind))) {
+            last = last == NULL || all[i].changed_ms > last->changed_ms ? &all[i] : last;
+            count++;
+        }
+    }
+    if (last == NULL) {
+        return false;
+    }
+    *out = event_of_alert(notifier->cli, last);
+    out->topic = record_text(notifier->cli, "alert:%s", kind);
+    if (count > 1) {
+        out->remedy = record_text(notifier->cli, "%.*s More reported mail waits there.",
+                                  SLICE_ARG(out->remedy));
+    }
+    return true;
+}
+
 /* The problems that people are shown, the events, and an event for each alert that is news. */
 static struct codec_list problems_and_alerts(struct notifier *notifier,
                                              const struct rpc_cluster_status *status)
@@ -291,10 +321,12 @@ static struct codec_list problems_and_alerts(struct notifier *notifier,
     ask_for_alerts(notifier, status);
     for (size_t i = notifier->alerts.alerts.count; i-- > 0;) {
         const struct rpc_alert *alert = (const struct rpc_alert *)notifier->alerts.alerts.items + i;
-        if (alert->changed_ms + ALERT_NEWS_MS > clock_now_ms()) {
+        if (is_news(alert) && alert->reports.count == 0) {
             all[count++] = event_of_alert(cli, alert);
         }
     }
+    count += event_of_reports(notifier, "reported", &all[count]);
+    count += event_of_reports(notifier, "set_aside", &all[count]);
     if (notifier->alerts.next != 0) {
         all[count++] = event_of(cli, slice_of("alert:more"),
                                 record_text(cli, "more than %d alerts are open", RPC_ALERTS_MAX),

@@ -511,7 +511,7 @@ function People({ of }: { of: Case }) {
   );
 }
 
-function KeptWave({ of }: { of: Wave }) {
+function KeptWave({ of, reporters }: { of: Wave; reporters: number }) {
   return (
     <div class="panel">
       <header>
@@ -520,6 +520,7 @@ function KeptWave({ of }: { of: Wave }) {
       </header>
       <div class="body grid tighter">
         <WaveFacts of={of} />
+        {reporters > 0 && <p>{t('reported_by', { n: reporters })}</p>}
         <p class="dim">{t('wave_as_of', { time: of.at ? moment(of.at) : '' })}</p>
       </div>
     </div>
@@ -637,7 +638,7 @@ export function CasePage({ id }: { id: string }) {
         <div class="grid">
           <CaseProgress key={one.id} id={one.id} />
           <ActionLog actions={actions} summary={kept.value?.summary} />
-          {kept.value?.wave.at && <KeptWave of={kept.value.wave} />}
+          {kept.value?.wave.at && <KeptWave of={kept.value.wave} reporters={kept.value.reporters ?? 0} />}
           <Observables of={one} actions={actions} put={reply.put} />
           {showsPeople() && one.observables.length > 0 && <People of={one} />}
           {mayCall('case.add') && <AddFromText to={one} again={reply.again} />}

@@ -18,7 +18,7 @@ import { actorName } from '../words/audit_text';
 import { t, word } from '../words/words';
 
 /* The node takes 256 bytes, and a Japanese letter has three. */
-const NOTE_LENGTH_MAX = 85;
+export const NOTE_LENGTH_MAX = 85;
 
 export function RequestState({ of: { state = '' } }: { of: Release }) {
   return <span class={state === 'waiting' ? 'tag a' : 'tag'}>{word('request', state)}</span>;

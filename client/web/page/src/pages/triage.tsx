@@ -1,6 +1,7 @@
 /*
  * Triage: from a reported mail to its wave and its people. The mail is the one that was dropped or pasted, or the
  * first incoming message of the search in the address: #/triage?mid=4711&serial=... or #/triage?q=...
+ * With #/triage?alert=7 it is the one that an alert of the mailbox has stored; plan=1 opens its plan at once.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -212,6 +213,7 @@ function useTriage(name: string, begin: () => Promise<Triage>) {
 
 function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> }) {
   const { reply, choices, setChoices, isCurrent, first } = useTriage(name, begin);
+  const [firstChoices] = useState(choices);
   const triage = reply.value;
   const readOn = async (list: string, after: string) =>
     (await read('report.triage', { ...questionOf(first as Triage, choices), list, after })).lists;
@@ -235,6 +237,7 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
             guesses={triage.guesses ?? []}
             observables={triage.observables ?? []}
             onContained={reply.again}
+            opens={Boolean(route.value.query.plan) && choices === firstChoices}
           />
         )}
       </div>
@@ -272,6 +275,10 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
 export function TriagePage() {
   const { query } = route.value;
   const mail = reported.value;
+  if (query.alert) {
+    const name = `alert ${query.alert}`;
+    return <Examined key={name} name={name} begin={() => read('report.triage', { alert: Number(query.alert) })} />;
+  }
   if (Object.keys(criteriaOf(query)).length > 0) {
     const name = JSON.stringify(query);
     return <Examined key={name} name={name} begin={() => triageStored(searchOf(query, rangeOf()))} />;
