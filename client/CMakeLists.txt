@@ -4,7 +4,6 @@ add_room(client
         connection/json_params.c
         connection/json_view.c
         connection/known_nodes.c
-        connection/mail_reader.c
         connection/reply.c
         connection/rpc_request.c
         connection/transport.c
@@ -77,7 +76,7 @@ add_room(client
         feed/feed_link.c
         feed/feed_old.c
         feed/feed_shifts.c
-    DOOR connection.h json_params.h json_view.h mail_reader.h
+    DOOR connection.h json_params.h json_view.h
     USES base protocol
     NEEDS OpenSSL::SSL PkgConfig::ARCHIVE PkgConfig::JANSSON PkgConfig::ZLIB PkgConfig::LZMA PkgConfig::ZSTD BZip2::BZip2)
 
@@ -136,6 +135,7 @@ add_library(tool STATIC
     muster/investigate/remedy_progress.c
     muster/investigate/cmd_case_report.c
     muster/investigate/cmd_dictionary.c
+    muster/investigate/cmd_mailbox.c
     muster/investigate/cmd_pivot.c
     muster/investigate/cmd_quarantine.c
     muster/investigate/cmd_records_follow.c

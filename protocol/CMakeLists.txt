@@ -29,6 +29,7 @@ add_room(protocol
         record/unicode_repertoire.c
         record/web_category.c
         rpc/answer_gaps.c
+        rpc/mail_reader.c
         rpc/note_list.c
         rpc/join_proof.c
         rpc/join_token.c
@@ -53,6 +54,7 @@ add_room(protocol
         rpc/protocol_remedy_batch.c
         rpc/protocol_wave.c
         rpc/protocol_indicators.c
+        rpc/protocol_mailbox.c
         rpc/protocol_pivot.c
         rpc/protocol_probe.c
         rpc/protocol_records.c
@@ -127,7 +129,9 @@ add_room(protocol
         link.h
         link_visit.h
         text_links.h
+        mail_reader.h
         mail_report.h
+        mailbox_messages.h
         markdown.h
         method_table.h
         observable_table.h

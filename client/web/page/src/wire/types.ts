@@ -610,6 +610,7 @@ export interface Tables {
     since?: Time;
     list?: string;
     after?: string;
+    alert?: number;
   };
   reported_mail: {
     form?: string;
@@ -914,6 +915,7 @@ export interface Tables {
     release: Release;
     note: string;
     done_note: string;
+    reports: AlertReports;
   };
   release: {
     alert: number;
@@ -929,6 +931,15 @@ export interface Tables {
     done: Time;
     done_by: string;
     reason: string;
+  };
+  alert_reports: {
+    count: number;
+    reporters: number;
+    delivered: number;
+    clicked: number;
+    at_least: boolean;
+    cause: Coded;
+    has_mail: boolean;
   };
   alert_number: {
     number: number;
@@ -1547,6 +1558,7 @@ export interface Tables {
     freshness: Freshness;
     left_count: number;
     summary: Coded[];
+    reporters: number;
   };
   case_report_query: {
     case?: string;
@@ -1899,6 +1911,34 @@ export interface Tables {
     unfetched: number;
     unfetched_since: Time;
   };
+  mailbox_enable: {
+    settings: MailboxSettings;
+    tenant?: string;
+    password: string;
+  };
+  mailbox_settings: {
+    url?: string;
+    user?: string;
+    client_id?: string;
+    token_url?: string;
+    scope?: string;
+    folder?: string;
+    done_folder?: string;
+    aside_folder?: string;
+    no_proxy?: boolean;
+    ca?: string;
+  };
+  mailbox: {
+    enabled: boolean;
+    settings: MailboxSettings;
+    matched: number;
+    not_junk: number;
+    set_aside: number;
+    checked: Time;
+    waiting: number;
+    failure: Coded;
+    freshness: Freshness;
+  };
   directory: {
     enabled: boolean;
     settings: DirectorySettings;
@@ -2061,6 +2101,7 @@ export type AlertQuery = Narrowed<'alert_query'>;
 export type Alerts = Narrowed<'alerts'>;
 export type Alert = Narrowed<'alert'>;
 export type Release = Narrowed<'release'>;
+export type AlertReports = Narrowed<'alert_reports'>;
 export type AlertNumber = Narrowed<'alert_number'>;
 export type AlertDone = Narrowed<'alert_done'>;
 export type WatchAdd = Narrowed<'watch_add'>;
@@ -2183,6 +2224,9 @@ export type RemedyItem = Narrowed<'remedy_item'>;
 export type RemedyProgress = Narrowed<'remedy_progress'>;
 export type RemedyQuery = Narrowed<'remedy_query'>;
 export type Archive = Narrowed<'archive'>;
+export type MailboxEnable = Narrowed<'mailbox_enable'>;
+export type MailboxSettings = Narrowed<'mailbox_settings'>;
+export type Mailbox = Narrowed<'mailbox'>;
 export type Directory = Narrowed<'directory'>;
 export type DirectorySettings = Narrowed<'directory_settings'>;
 export type AccessQuery = Narrowed<'access_query'>;
@@ -2242,8 +2286,6 @@ export interface Methods {
   'operator.password': [OperatorPassword, Done];
   'alert.list': [AlertQuery, Alerts];
   'alert.show': [AlertNumber, Alerts];
-  'alert.done': [AlertNumber, Done];
-  'watch.add': [WatchAdd, WatchAdded];
   'alert.done': [AlertDone, Done];
   'alert.reopen': [AlertNumber, Done];
   'watch.add': [WatchAdd, Done];
@@ -2314,6 +2356,10 @@ export interface Methods {
   'remedy.delete': [RemedyBatch, RemedyProgress];
   'remedy.progress': [RemedyQuery, RemedyProgress];
   'archive.status': [Empty, Archive];
+  'mailbox.enable': [MailboxEnable, Done];
+  'mailbox.status': [Empty, Mailbox];
+  'mailbox.collect': [Empty, Done];
+  'mailbox.disable': [Empty, Done];
   'directory.status': [Empty, Directory];
   'access.list': [AccessQuery, Accesses];
 }
@@ -2393,6 +2439,9 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'quarantine.delete': 'operator',
   'remedy.start': 'operator',
   'remedy.delete': 'operator',
+  'mailbox.enable': 'admin',
+  'mailbox.collect': 'operator',
+  'mailbox.disable': 'admin',
   'directory.status': 'admin',
   'access.list': 'admin',
 };
