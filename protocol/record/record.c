@@ -635,7 +635,8 @@ void record_keys_at_level(const struct message_record *record, uint64_t level, s
     add_keys(&adder, &whole, has_roster);
     record_derived_keys(&whole, &targets, level, arena, out);
     if (level >= MESSAGE_ROUTE_LEVEL) {
-        add_parent_keys(&adder, !has_roster && has_keyed_addresses(&whole));
+        add_parent_keys(&adder, !has_roster &&
+                                    (level < RECORD_DELIVERY_LEVEL || has_keyed_addresses(&whole)));
     }
     add_target_keys(&adder, &targets);
     if (has_roster) {

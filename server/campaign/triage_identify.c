@@ -300,7 +300,6 @@ static void try_key(struct search *search, enum triage_key key, struct period pe
                                .period = period};
     struct message_finder finder = {
         .end_at_ms = clock_monotonic_ms() + WALK_MS, .context = search, .visit = visit};
-    struct arena arena = {0};
     if (search->best.key != TRIAGE_NOT_FOUND || failed(report->status)) {
         return;
     }
@@ -312,14 +311,12 @@ static void try_key(struct search *search, enum triage_key key, struct period pe
     if (finder.end_at_ms > report->end_at_ms) {
         finder.end_at_ms = report->end_at_ms;
     }
-    search_plan_branch(&plan, &arena);
     if (!affected_walk(report, &plan, &finder)) {
         search->best.is_complete = false;
     }
     if (!failed(report->status)) {
         report->status = search_note_gaps(report->reach, &plan, NULL, report->store, search->gaps);
     }
-    arena_release(&arena);
 }
 
 /* The days around the mail come first, since all time may mean asking the archive. */

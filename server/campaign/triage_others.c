@@ -99,16 +99,13 @@ static bool was_written_to(const struct triage_features *features,
     struct search_plan plan = {
         .terms = {.items = {{.choices = &recipient, .count = 1}}, .count = 1},
         .period = {features->since_ms, sender->first_ms}};
-    struct arena arena = {0};
     if (period_is_empty(plan.period) || failed(report->status)) {
         return false;
     }
     if (feature != NULL) {
         plan.terms.items[plan.terms.count++] = *feature;
     }
-    search_plan_branch(&plan, &arena);
     const bool found = affected_probe(report, &plan) == FAMILIARITY_KNOWN;
-    arena_release(&arena);
     return found;
 }
 

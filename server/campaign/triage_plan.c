@@ -71,6 +71,5 @@ const char *triage_plan_mail_text(const struct triage_features *features)
 
 bool triage_plan_finish(struct report *report, struct search_plan *plan)
 {
-    search_plan_branch(plan, &report->arena);
     return !failed(report->status);
 }

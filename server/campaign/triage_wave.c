@@ -94,7 +94,6 @@ static uint64_t find_first_of_sender(const struct triage_features *features, uin
     struct message_finder finder = {
         .revision_max = AFFECTED_LINKS_MAX, .context = &first_ms, .visit = visit_earlier};
     if (search_choice_is_key(&sender) && !period_is_empty(plan.period) && !failed(report->status)) {
-        search_plan_branch(&plan, &report->arena);
         (void)affected_walk(report, &plan, &finder);
     }
     return first_ms;

@@ -138,7 +138,6 @@ static bool is_only_carried(struct report *report, struct slice link, uint64_t f
                    .until_ms = direct_ms}};
     struct message_finder finder = {
         .revision_max = CARRIERS_READ_MAX, .context = &finder, .visit = stop_at_direct};
-    search_plan_branch(&plan, &report->arena);
     return affected_walk(report, &plan, &finder) && !finder.is_full;
 }
 
@@ -207,7 +206,6 @@ static enum familiarity find_unticked(struct choosing *choosing, enum block_kind
                                 .finder = {.end_at_ms = choosing->end_at_ms,
                                            .context = &checking,
                                            .visit = stop_at_unticked}};
-    search_plan_branch(&plan, &report->arena);
     const bool is_complete = affected_walk(report, &plan, &checking.finder);
     *has_released = checking.has_released;
     if (checking.finder.is_full || !is_complete) {

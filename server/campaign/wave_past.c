@@ -40,7 +40,6 @@ bool wave_past_is_link_named(struct codec_list observables, struct slice link)
 enum familiarity wave_past_probe(struct report *report, struct search_choice choice,
                                  uint64_t before_ms)
 {
-    struct arena arena = {0};
     struct search_choice mail = {RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)};
     struct search_plan plan = {
         .terms = {.items = {{.choices = &choice, .count = 1}, {.choices = &mail, .count = 1}},
@@ -49,10 +48,7 @@ enum familiarity wave_past_probe(struct report *report, struct search_choice cho
     if (choice.text.size == 0 || !search_choice_is_key(&choice)) {
         return FAMILIARITY_KNOWN;
     }
-    search_plan_branch(&plan, &arena);
-    const enum familiarity found = affected_probe(report, &plan);
-    arena_release(&arena);
-    return found;
+    return affected_probe(report, &plan);
 }
 
 struct stopping {
@@ -87,7 +83,6 @@ bool wave_past_was_stopped(struct report *report, struct search_choice choice, u
     if (choice.text.size == 0 || !search_choice_is_key(&choice)) {
         return false;
     }
-    search_plan_branch(&plan, &report->arena);
     return affected_walk(report, &plan, &stopping.finder) && !stopping.finder.is_full &&
            stopping.has_mail;
 }
@@ -95,15 +90,12 @@ bool wave_past_was_stopped(struct report *report, struct search_choice choice, u
 struct search_count wave_past_count(struct report *report, struct search_choice choice,
                                     uint64_t before_ms)
 {
-    struct arena arena = {0};
     struct search_plan plan = {.terms = {.items = {{.choices = &choice, .count = 1}}, .count = 1},
                                .period.until_ms = before_ms,
                                .counted = slice_of(RECORD_CLASS_MAIL)};
     struct search_count count = {0};
     if (!failed(report->status) && clock_monotonic_ms() < report->end_at_ms) {
-        search_plan_branch(&plan, &arena);
         count = affected_count_earlier(report, &plan, COUNT_READING_MS);
     }
-    arena_release(&arena);
     return count;
 }

@@ -179,9 +179,6 @@ static struct status add_all(struct observation *observation, enum record_key_ki
     if (status.code == STATUS_INVALID) {
         return OK;
     }
-    if (!failed(status)) {
-        search_plan_branch(&plan, observation->job.arena);
-    }
     observation->kind = kind;
     observation->count = 0;
     for (bool left = true; left && !failed(status);) {

@@ -174,7 +174,6 @@ static struct status add_case(struct job *job, struct slice name)
                                                        : CODED_REPORT_CRITERIA_TOO_MANY());
     }
     terms->items[terms->count++] = term;
-    search_plan_branch(&job->plan, arena);
     return OK;
 }
 
@@ -242,7 +241,6 @@ static struct status narrow_plan(struct job *job, struct period period, struct s
     search_plan_show_requests(plan); /* The direction decides. */
     if (search_plan_is_web(plan)) {
         search_classes_make_web(&plan->terms, &job->report.arena);
-        search_plan_branch(plan, &job->report.arena);
     }
     return OK;
 }

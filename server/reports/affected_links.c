@@ -227,11 +227,7 @@ static enum familiarity find_under_tags(struct report *report, const struct sear
                             {.choices = tags, .count = SENDER_BATV_FORM_COUNT}},
                   .count = 2},
         .period = plan->period};
-    struct arena arena = {0};
-    search_plan_branch(&tagged, &arena);
-    const enum familiarity found = find_any(report, &tagged, &plan->terms);
-    arena_release(&arena);
-    return found;
+    return find_any(report, &tagged, &plan->terms);
 }
 
 static enum familiarity probe(struct report *report, const struct search_plan *plan)
@@ -271,30 +267,20 @@ struct search_count affected_count_earlier(struct report *report, const struct s
 enum familiarity affected_probe_choices(struct report *report, struct search_choice *choices,
                                         size_t count, struct period period)
 {
-    struct arena arena = {0};
     struct search_plan plan = {
         .terms = {.items = {{.choices = choices, .count = count}}, .count = 1}, .period = period};
-    if (!failed(report->status)) {
-        search_plan_branch(&plan, &arena);
-    }
-    const enum familiarity found = affected_probe(report, &plan);
-    arena_release(&arena);
-    return found;
+    return affected_probe(report, &plan);
 }
 
 enum familiarity affected_probe_requests(struct report *report, struct slice host,
                                          struct period period)
 {
-    struct arena arena = {0};
     struct search_choice choices[] = {affected_host_choice(host),
                                       {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)}};
     struct search_plan plan = search_plan_all(period, "");
     search_plan_add(&plan, (struct search_term){.choices = &choices[0], .count = 1});
     search_plan_add(&plan, (struct search_term){.choices = &choices[1], .count = 1});
-    search_plan_branch(&plan, &arena);
-    const enum familiarity found = affected_probe(report, &plan);
-    arena_release(&arena);
-    return found;
+    return affected_probe(report, &plan);
 }
 
 enum familiarity affected_familiarity_of_telling(struct report *report, struct slice value,

@@ -605,16 +605,11 @@ static void walk_link(struct gathering *gathering, struct affected_link *link,
                             {.choices = &choices[1], .count = 1}},
                   .count = 2},
         .period.from_ms = is_reply ? link->first_ms : number_minus(link->first_ms, CLOCK_SLACK_MS)};
-    struct arena arena = {0};
     if (gathering->wave != NULL && !is_reply) {
         plan.period.from_ms = number_minus(start_of_wave(gathering), CLOCK_SLACK_MS);
     }
-    if (!failed(report->status)) {
-        search_plan_branch(&plan, &arena);
-    }
     gathering->link = link;
     walk(gathering, &plan, report->end_at_ms, visit);
-    arena_release(&arena);
 }
 
 /* A search can have thousands of hosts, so it judges only those that somebody went to. Where the logs begin, every host

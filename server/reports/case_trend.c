@@ -93,20 +93,15 @@ static void clear_counts(struct rpc_case_observable *observable)
 static void count_in_cluster(struct trend *trend, struct search_term term, uint64_t cut_ms,
                              struct rpc_case_observable *observable)
 {
-    struct arena arena = {0};
     struct search_plan plan = {.terms = {.items = {term}, .count = 1}};
     /* Until something is counted, the number says "unknown". */
     if (cut_ms == 0) {
         observable->messages = 0;
     }
     observable->days.count = RPC_CASE_DAYS;
-    if (report_goes_on(&trend->report)) {
-        search_plan_branch(&plan, &arena);
-    }
     if (failed(trend->report.status) || !add_messages(trend, &plan, observable)) {
         clear_counts(observable);
     }
-    arena_release(&arena);
 }
 
 /* `observables` is as for report_archive_totals(). */
@@ -118,7 +113,6 @@ static void count_all(struct trend *trend, const struct search_term *term,
     uint64_t cut_ms = 0;
     if (trend->job.reach.complete_from_ms[search_archive_scope(&plan)] > 0) {
         report->reach = &trend->job.reach;
-        search_plan_branch(&plan, &report->arena);
         cut_ms = report_archive_totals(report, &plan, trend->days_from_ms, observables);
         /* Without the archive's answer nothing is counted, and the case is shown all the same. */
         if (cut_ms == 0) {

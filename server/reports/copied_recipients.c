@@ -72,7 +72,6 @@ struct copied_recipients copied_recipients_find(struct report *report,
     originals.serial = plan->serial;
     search_plan_add(&originals, (struct search_term){.choices = &split, .count = 1});
     search_plan_add(&originals, (struct search_term){.choices = &counted, .count = 1});
-    search_plan_branch(&originals, &report->arena);
 
     const uint64_t began_ms = clock_monotonic_ms();
     struct report reader = {.store = report->store};

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "protocol/delivery.h"
 #include "search/message_finder.h"
 #include "store/domain_list.h"
 
@@ -68,14 +69,15 @@ static void count_recipient(struct domain_listing *listing, struct slice address
 static struct status visit(void *context, const struct message_story *story)
 {
     struct domain_listing *listing = context;
-    const struct message_outcome *outcomes = story->whole.outcomes.items;
+    struct arena arena = {0};
+    const union delivery_list deliveries = record_deliveries(&story->whole, 0, &arena);
     listing->view.sampled++;
-    for (size_t i = 0; i < story->whole.outcomes.count; i++) {
-        if (slice_equal(outcomes[i].disposition,
-                        slice_of(message_disposition_name(MESSAGE_DELIVERED)))) {
-            count_recipient(listing, outcomes[i].recipient);
+    for (size_t i = 0; i < deliveries.count; i++) {
+        if (delivery_has_arrived(&deliveries.items[i])) {
+            count_recipient(listing, deliveries.items[i].outcome.recipient);
         }
     }
+    arena_release(&arena);
     listing->finder.is_full = listing->view.sampled >= SAMPLE_COUNT;
     return OK;
 }

@@ -165,9 +165,6 @@ static void walk(struct holding *holding, struct search_plan plan, uint64_t span
     bool is_complete = false;
     struct status status = report->status;
     status = failed(status) ? status : search_terms_add(&plan.terms, result, &report->arena);
-    if (!failed(status)) {
-        search_plan_branch(&plan, &report->arena);
-    }
     report->status = failed(status) ? status : message_finder_run(&finder, &is_complete);
     holding->out->complete = holding->out->complete && is_complete;
 }

@@ -270,7 +270,6 @@ static bool may_have_match(const struct link_history *history, struct affected_l
 {
     struct report *report = history->report;
     struct archive_reach *reach = report->reach;
-    struct arena arena = {0};
     struct search_choice choice = history->choice_of(link->value);
     struct search_choice web = class_choice(slice_of(RECORD_DIRECTION_WEB));
     struct search_plan plan = {.terms = {.items = {{.choices = &choice, .count = 1},
@@ -279,9 +278,6 @@ static bool may_have_match(const struct link_history *history, struct affected_l
                                .period = period};
     struct match_walk walk = {.terms = &history->search->terms,
                               .finder = {.context = &walk, .visit = stop_at_match}};
-    if (!failed(report->status)) {
-        search_plan_branch(&plan, &arena);
-    }
     bool has_ended = false;
     if (period.from_ms < archive_reach_cut_ms(reach, ARCHIVE_MAIL)) {
         const struct rpc_deleted deleted = reach->deleted;
@@ -294,7 +290,6 @@ static bool may_have_match(const struct link_history *history, struct affected_l
         has_ended = affected_walk(report, &plan, &walk.finder);
         report->reach = reach;
     }
-    arena_release(&arena);
     has_ended = has_ended && !note_gap(reach, ARCHIVE_MAIL, period);
     link->is_doubtful |= !has_ended && !walk.finder.is_full;
     return walk.finder.is_full || !has_ended;

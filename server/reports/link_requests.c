@@ -50,16 +50,13 @@ static void walk_host(struct report *report, const struct search_plan *plan, siz
     if (!search_choice_is_key(&walk.host)) {
         return;
     }
-    struct arena arena = {0};
     struct search_choice web = {RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB)};
     struct search_plan wider = *plan;
     struct message_finder finder = {
         .revision_max = requests->read_max, .context = &walk, .visit = visit_request};
     wider.terms.items[index] = (struct search_term){.choices = &walk.host, .count = 1};
     search_plan_add(&wider, (struct search_term){.choices = &web, .count = 1});
-    search_plan_branch(&wider, &arena);
     requests->is_partial |= !affected_walk(report, &wider, &finder);
-    arena_release(&arena);
 }
 
 void link_requests_find(struct report *report, const struct search_plan *plan,

@@ -29,10 +29,7 @@ static struct status visit(void *context, const struct message_story *story)
 struct message_sample message_sample_take(struct report *report, struct search_plan plan,
                                           struct message_test test)
 {
-    struct arena arena = {0};
     struct sampling sampling = {.finder = {.context = &sampling, .visit = visit}, .test = test};
-    search_plan_branch(&plan, &arena);
     (void)affected_walk(report, &plan, &sampling.finder);
-    arena_release(&arena);
     return sampling.sample;
 }

@@ -186,7 +186,6 @@ static bool plan_base(struct report *report, const struct search_plan *plan,
             out->terms.items[out->terms.count++] = term;
         }
     }
-    search_plan_branch(out, arena);
     return is_wider;
 }
 

@@ -63,9 +63,6 @@ static struct search_count count(struct report *report, struct search_plan *plan
                                  uint64_t reading_ms)
 {
     const bool has_any = !failed(report->status) && has_candidate(report, plan);
-    if (has_any && !failed(report->status)) {
-        search_plan_branch(plan, &report->arena);
-    }
     return has_any && !failed(report->status) ? search_count(report, plan, reading_ms)
                                               : (struct search_count){.is_exact = true};
 }

@@ -31,7 +31,6 @@ static bool finds(struct looking looking, struct search_plan plan, struct search
     looking.finder = (struct message_finder){
         .revision_max = MESSAGE_SAMPLE_COUNT_MAX, .context = &looking, .visit = visit};
     search_plan_add(&plan, (struct search_term){.choices = &key, .count = 1});
-    search_plan_branch(&plan, &looking.report->arena);
     (void)affected_walk(looking.report, &plan, &looking.finder);
     return looking.finder.is_full;
 }

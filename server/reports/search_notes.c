@@ -17,8 +17,8 @@
 #include "protocol/note_list.h"
 #include "protocol/observable_table.h"
 #include "search_gaps.h"
-#include "search_headers.h"
 #include "search_hand_over.h"
+#include "search_headers.h"
 #include "search_names.h"
 #include "search_refused.h"
 #include "search_reply_to.h"
@@ -145,7 +145,6 @@ static bool lacks_digests(struct report *report, const struct search_plan *plan)
         return false;
     }
     struct search_set set;
-    search_plan_branch(&mail, &report->arena);
     search_select(report, &mail, &set);
     const bool has_mail = selection_count(&set.selection, set.messages) > 0;
     const struct top_values top = selection_top(

@@ -61,7 +61,6 @@ void search_reply_to_note(struct report *report, const struct search_answer *ans
         struct search_plan others = *plan;
         others.terms.items[i].excludes = true;
         search_plan_add(&others, reply);
-        search_plan_branch(&others, &report->arena);
         if (search_count(report, &others, COUNTING_MS_MAX).count > 0) {
             add_note(&reply, answer->arena, &answer->freshness->notes);
         }

@@ -75,7 +75,6 @@ void search_tls_note(struct report *report, const struct search_answer *answer)
         return;
     }
     bool found = false;
-    search_plan_branch(&wider, &report->arena);
     report->status = find_in_cluster(report->store, wider, &found);
     if (!failed(report->status) &&
         (found || search_archive_may_mix(answer->reach, &wider, RECORD_KEY_TLS_OUT))) {
@@ -93,7 +92,6 @@ static struct search_plan with_protocols(struct search_plan plan, const char *co
         choices[i] = (struct search_choice){RECORD_KEY_TLS_OUT, slice_of(protocols[i])};
     }
     search_plan_add(&plan, (struct search_term){.choices = choices, .count = count});
-    search_plan_branch(&plan, arena);
     return plan;
 }
 

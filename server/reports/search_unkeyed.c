@@ -86,7 +86,6 @@ static void note_direction(struct report *report, const struct search_answer *an
     search_plan_add(&missed, (struct search_term){.excludes = true,
                                                   .choices = known,
                                                   .count = sizeof known / sizeof known[0]});
-    search_plan_branch(&missed, &report->arena);
     if (search_count(report, &missed, READING_MS_MAX).count > 0 ||
         search_archive_may_have(answer->reach, &missed)) {
         add_note(answer, CODED_DIRECTION_NOT_LOGGED());
@@ -112,7 +111,6 @@ static uint64_t count_cut(struct report *report, const struct search_answer *ans
     struct search_choice cut = {RECORD_KEY_NOT_STORED, slice_of(fact)};
     struct search_plan missed = *answer->plan;
     missed.terms.items[index] = (struct search_term){.choices = &cut, .count = 1};
-    search_plan_branch(&missed, &report->arena);
     const struct search_count found = search_count(report, &missed, READING_MS_MAX);
     if (found.count > 0) {
         return found.count;

@@ -46,13 +46,6 @@ void search_plan_show_requests(struct search_plan *plan);
 /* Add a term, whose choices are borrowed. A full plan stays as it is, and so finds more. */
 void search_plan_add(struct search_plan *plan, struct search_term term);
 
-/* A plan needs no preparation, so this does nothing. */
-static inline void search_plan_branch(struct search_plan *plan, struct arena *arena)
-{
-    (void)plan;
-    (void)arena;
-}
-
 /* The store's query for the plan's period and appliance, with the keys of `keys` unless that is NULL. */
 struct record_query search_plan_query(const struct search_plan *plan,
                                       const struct record_query *keys);

@@ -346,7 +346,8 @@ def test_alerts_outlast_leaders_and_a_restore(world: World) -> None:
 
 def test_each_suggested_watch_finds_its_threat(node: Node) -> None:
     offers = wait_for("it has alerts", lambda: node.call("watch.list"), 30, PASSING)["offers"]
-    check_equal("the first", offers[0], {"name": "delivered-phishing", "search": "verdict:phishing result:delivered"})
+    check_equal("the first", offers[0],
+                {"name": "delivered-phishing", "search": "verdict:phishing result:delivered not delivery:disarmed"})
     for taken, offer in enumerate(offers, 1):
         node.call("watch.add", offer)
         check_equal("the others are still offered", node.call("watch.list").get("offers", []), offers[taken:])

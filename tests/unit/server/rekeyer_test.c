@@ -177,7 +177,6 @@ static void check_questions(bool is_done)
                                         .visit = count_message};
         check_row(questions[i].text);
         CHECK_OK(search_terms_add(&plan.terms, choice, &arena));
-        search_plan_branch(&plan, &arena);
         CHECK_OK(message_finder_run(&finder, &is_complete));
         CHECK_U64(count, questions[i].count);
         CHECK_U64(search_count(&report, &plan, UINT32_MAX).count, questions[i].count);
@@ -197,7 +196,6 @@ static void check_reading_after_stall(void)
     struct search_plan plan = {0};
     struct search_set set;
     CHECK_OK(search_terms_add(&plan.terms, clean, &fixture.arena));
-    search_plan_branch(&plan, &fixture.arena);
     search_select_until(&report, &plan, 0, &set);
     CHECK(selection_count(&set.selection, set.messages) > 0 && !set.is_exact);
     report_selection_end(&report, &set.selection);
