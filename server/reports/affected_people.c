@@ -490,6 +490,7 @@ static bool stands_for_copies(const struct search_terms *terms, const struct mes
 
 static void add_family(struct gathering *gathering, struct message_family *family)
 {
+    bool is_excluded[MESSAGE_FAMILY_MAX] = {0};
     for (size_t i = 0; i < family->count; i++) {
         const struct message_record *record = &family->members[i]->whole;
         const struct message_record *original = &family->members[family->origins[i]]->whole;

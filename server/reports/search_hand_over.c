@@ -7,9 +7,11 @@
 
 #include "affected_links.h"
 #include "catalogue/search_notes.h"
-#include "message_sample.h"
 #include "protocol/delivery.h"
 #include "protocol/note_list.h"
+
+/* Most sites have mail to their partners' gateways, and every answer waits for this look. */
+#define READ_COUNT_MAX 32U
 
 struct looking {
     struct message_finder finder;
@@ -29,7 +31,7 @@ static bool finds(struct looking looking, struct search_plan plan, struct search
                   message_finder_visit visit)
 {
     looking.finder = (struct message_finder){
-        .revision_max = MESSAGE_SAMPLE_COUNT_MAX, .context = &looking, .visit = visit};
+        .revision_max = READ_COUNT_MAX, .context = &looking, .visit = visit};
     search_plan_add(&plan, (struct search_term){.choices = &key, .count = 1});
     search_plan_branch(&plan, &looking.report->arena);
     (void)affected_walk(looking.report, &plan, &looking.finder);
