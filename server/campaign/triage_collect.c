@@ -325,7 +325,7 @@ static bool may_find_further_copy(const struct triage_features *features,
                                   const struct triage_feature *feature)
 {
     struct search_plan plan = triage_plan_mail(features, feature, triage_plan_period(features));
-    if (!triage_plan_finish(features->report, &plan)) {
+    if (failed(features->report->status)) {
         return true;
     }
     const struct triage_others others = triage_others_compare(features, &plan);

@@ -17,8 +17,8 @@ static struct search_plan plan_mail(const struct triage_features *features,
 
 static struct triage_others compare(const struct triage_features *features, struct search_plan plan)
 {
-    return triage_plan_finish(features->report, &plan) ? triage_others_compare(features, &plan)
-                                                       : (struct triage_others){0};
+    return !failed(features->report->status) ? triage_others_compare(features, &plan)
+                                             : (struct triage_others){0};
 }
 
 static void add_nearby(const struct triage_features *features, const struct triage_feature *feature,

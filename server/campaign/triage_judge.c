@@ -45,7 +45,7 @@ static bool plan_history(const struct triage_features *features,
     switch (history) {
     case HISTORY_OF_FEATURE:
         *out = triage_plan_feature(report, feature, memory);
-        return triage_plan_finish(report, out);
+        return !failed(report->status);
     case HISTORY_OF_ADDRESS:
         add_role(&roles, RECORD_KEY_SENDER, feature->value);
         add_role(&roles, RECORD_KEY_RECIPIENT, feature->value);
@@ -61,7 +61,7 @@ static bool plan_history(const struct triage_features *features,
     }
     *out = (struct search_plan){.period = memory};
     triage_plan_require(report, out, roles.choices, roles.count);
-    return triage_plan_finish(report, out);
+    return !failed(report->status);
 }
 
 static enum feature_reason find_reason(struct report *report, const struct triage_feature *feature,
@@ -79,8 +79,8 @@ static enum feature_reason find_reason(struct report *report, const struct triag
 
 static struct search_count count_plan(struct report *report, struct search_plan plan)
 {
-    return triage_plan_finish(report, &plan) ? search_count(report, &plan, TRIAGE_READING_MS)
-                                             : (struct search_count){0};
+    return !failed(report->status) ? search_count(report, &plan, TRIAGE_READING_MS)
+                                   : (struct search_count){0};
 }
 
 static void count_in_period(const struct triage_features *features, struct triage_feature *feature)
@@ -135,8 +135,7 @@ bool triage_judge_is_shared(struct triage_features *features, const struct triag
     const struct slice host =
         feature->kind == FEATURE_HOST ? feature->value : record_url_host(feature->value);
     struct search_plan plan = triage_plan_mail(features, feature, triage_plan_period(features));
-    return triage_plan_finish(features->report, &plan) &&
-           triage_others_vouch(features, &plan, host, bit);
+    return !failed(features->report->status) && triage_others_vouch(features, &plan, host, bit);
 }
 
 /* ---- Wider domains ---- */
@@ -189,14 +188,14 @@ static void find_onset(const struct triage_features *features, const struct tria
     struct report *report = features->report;
     struct search_plan plan =
         triage_plan_feature(report, feature, affected_memory_before(limit_ms));
-    if (!triage_plan_finish(report, &plan)) {
+    if (failed(report->status)) {
         return;
     }
     const bool is_recent = affected_probe(report, &plan) == FAMILIARITY_NEW;
     const bool is_rare =
         triage_feature_is_content(feature) && feature->earlier_messages <= OLDER_WAVE_COUNT_MAX;
     plan = triage_plan_mail(features, feature, affected_memory_before(features->since_ms));
-    if (!(is_recent || is_rare) || !triage_plan_finish(report, &plan)) {
+    if (!(is_recent || is_rare) || failed(report->status)) {
         return;
     }
     const struct triage_others earlier = triage_others_compare(features, &plan);

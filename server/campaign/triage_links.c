@@ -75,7 +75,7 @@ static bool has_redirected(const struct triage_features *features, struct slice 
     const struct search_choice choice = affected_host_choice(host);
     struct search_plan plan = {.period = features->link_memory};
     triage_plan_require(features->report, &plan, &choice, 1);
-    if (search_choice_is_key(&choice) && triage_plan_finish(features->report, &plan)) {
+    if (search_choice_is_key(&choice) && !failed(features->report->status)) {
         (void)affected_walk(features->report, &plan, &finder);
     }
     return sample.carrier_count > sample.plain_count;

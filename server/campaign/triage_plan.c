@@ -68,8 +68,3 @@ const char *triage_plan_mail_text(const struct triage_features *features)
 {
     return triage_features_are_outgoing(features) ? "class:mail" : "class:mail -class:outgoing";
 }
-
-bool triage_plan_finish(struct report *report, struct search_plan *plan)
-{
-    return !failed(report->status);
-}

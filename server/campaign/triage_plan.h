@@ -30,9 +30,6 @@ void triage_plan_require(struct report *report, struct search_plan *plan,
 void triage_plan_exclude(struct report *report, struct search_plan *plan,
                          const struct search_choice *choices, size_t count);
 
-/* Make the plan ready for use. False if the report has failed. */
-bool triage_plan_finish(struct report *report, struct search_plan *plan);
-
 /* The period of the wave. */
 static inline struct period triage_plan_period(const struct triage_features *features)
 {

@@ -72,7 +72,7 @@ static bool may_find_more(const struct triage_features *features,
     struct report *report = features->report;
     struct search_plan plan = triage_plan_mail(features, feature, triage_plan_period(features));
     triage_plan_exclude(report, &plan, joined, joined_count);
-    if (!triage_plan_finish(report, &plan)) {
+    if (failed(report->status)) {
         return true;
     }
     const struct search_count found = search_count(report, &plan, TRIAGE_READING_MS);

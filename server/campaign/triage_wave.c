@@ -257,7 +257,7 @@ static bool has_other_requests(const struct triage_features *features, struct sl
             triage_plan_exclude(report, &plan, &host->criterion, 1);
         }
     }
-    return !triage_plan_finish(report, &plan) || affected_probe(report, &plan) != FAMILIARITY_NEW;
+    return failed(report->status) || affected_probe(report, &plan) != FAMILIARITY_NEW;
 }
 
 /* Whether a case is to get a feature. A case takes each domain and IP address for the host of a link,

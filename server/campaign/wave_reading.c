@@ -634,8 +634,7 @@ bool wave_read_released(struct report *report, const struct wave_member *like,
             triage_plan_require(report, &plan, &choices[i], 1);
         }
     }
-    const bool is_complete =
-        triage_plan_finish(report, &plan) && affected_walk(report, &plan, &walk.finder);
+    const bool is_complete = !failed(report->status) && affected_walk(report, &plan, &walk.finder);
     *out = (struct wave_reading){0};
     list_members(&walk, out);
     buffer_release(&walk.members);

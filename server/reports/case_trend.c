@@ -99,7 +99,7 @@ static void count_in_cluster(struct trend *trend, struct search_term term, uint6
         observable->messages = 0;
     }
     observable->days.count = RPC_CASE_DAYS;
-    if (failed(trend->report.status) || !add_messages(trend, &plan, observable)) {
+    if (!report_goes_on(&trend->report) || !add_messages(trend, &plan, observable)) {
         clear_counts(observable);
     }
 }

@@ -24,7 +24,7 @@ struct message_sample {
     uint64_t start_ms;
 };
 
-/* Read until a message fits, or the report's time is up. The plan needs no branches. */
+/* Read until a message fits, or the report's time is up. */
 struct message_sample message_sample_take(struct report *report, struct search_plan plan,
                                           struct message_test test);
 

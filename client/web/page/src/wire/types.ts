@@ -2288,7 +2288,7 @@ export interface Methods {
   'alert.show': [AlertNumber, Alerts];
   'alert.done': [AlertDone, Done];
   'alert.reopen': [AlertNumber, Done];
-  'watch.add': [WatchAdd, Done];
+  'watch.add': [WatchAdd, WatchAdded];
   'watch.list': [Empty, Watches];
   'watch.remove': [Name, Done];
   'api.token.create': [ApiTokenCreate, ApiToken];
