@@ -182,7 +182,6 @@ static void note_held(struct copy *copy, const struct sweep *sweep,
     }
 }
 
-/* Spam whose number is its MID is the whole message, and needs no second search. */
 static void find_recipients(struct copy_group *group, struct visit *visit,
                             const struct sweep_want *wants, struct copy *const *wanted,
                             size_t count)
@@ -190,8 +189,7 @@ static void find_recipients(struct copy_group *group, struct visit *visit,
     struct sweep_spam spam[COPIES_MAX] = {0};
     size_t spam_count = 0;
     for (size_t i = 0; i < count; i++) {
-        if (wanted[i]->stage == COPY_HELD && wanted[i]->id != wanted[i]->mid &&
-            wanted[i]->held_for.count == 0) {
+        if (wanted[i]->stage == COPY_HELD && wanted[i]->held_for.count == 0) {
             spam[spam_count++] = (struct sweep_spam){wants[i].found, &wanted[i]->held_for};
         }
     }

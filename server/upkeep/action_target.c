@@ -234,9 +234,7 @@ static void name_recipients(struct search *search, struct message_action *out)
     if (is_known && (logged.count > 0 || named.count < message->outcomes.count)) {
         out->recipients = named;
     }
-    /* A containment does not ask for the recipients of a copy whose number is its MID. */
-    const bool is_whole = named.count == 0 && is_numbered_by_mid(search->action, message);
-    out->recipients_unknown = !is_known && !is_whole && count_held(message, &search->arena) > 1;
+    out->recipients_unknown = !is_known && count_held(message, &search->arena) > 1;
 }
 
 static struct message_action describe(struct search *search)
