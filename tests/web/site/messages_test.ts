@@ -73,7 +73,7 @@ test('messages: a link hides no matches of the other tab', async () => {
     await tab(page, `Web requests ${web}`).click();
     await page.getByText(`${web} found, newest first`, { exact: true }).waitFor();
   });
-  for (const query of ['q=class:web', 'class=web', 'q=pay-roll.example result:allowed']) {
+  for (const query of ['q=class:web', 'class=web', 'q=pay-roll.example class:web']) {
     await visit(query, async page => {
       await heading(page, 'URL').waitFor();
       await tab(page, 'Mail 0').click();

@@ -25,8 +25,8 @@ import { TimeMenu } from './time_menu';
 const NEWEST = 25;
 const HELD = 'result:quarantined or pending';
 
-/* Every answer has this note where quarantines are central. It explains a figure, and warns of nothing. */
-const CENTRAL = 'held_centrally';
+/* At many sites every answer has these notes. They explain a figure, and warn of nothing. */
+const FOOTNOTES = ['held_maybe_expired', 'held_centrally'];
 
 /* The messages of a search text, in the page's period. */
 function messages(q: string, open?: number): string {
@@ -55,7 +55,15 @@ function Reasons({ of }: { of: HeldPlace }) {
   );
 }
 
-function Places({ places, waiting, foot }: { places: HeldPlace[]; waiting?: boolean; foot?: AnswerNote | undefined }) {
+function Places({
+  places,
+  waiting,
+  foot,
+}: {
+  places: HeldPlace[];
+  waiting?: boolean;
+  foot?: AnswerNote[] | undefined;
+}) {
   const title = waiting ? t('held_waiting') : t('held_in');
   const rows = places.filter(one => (one.disposition === 'pending') === Boolean(waiting));
   return (
@@ -97,7 +105,7 @@ function Places({ places, waiting, foot }: { places: HeldPlace[]; waiting?: bool
           </tbody>
         </table>
       )}
-      {foot && <p class="help foot">{withFullStop(codedText(foot))}</p>}
+      {foot?.[0] && <p class="help foot">{foot.map(note => withFullStop(codedText(note))).join(' ')}</p>}
     </section>
   );
 }
@@ -170,7 +178,7 @@ function useHeld(search: Search) {
   return useAnswer(exists('report.held') ? `report.held ${JSON.stringify(search)}` : null, async () => {
     const takeNotes = noteTaker();
     const answer = await readAnywhere('report.held', search);
-    takeNotes('report.held', answer, [CENTRAL]);
+    takeNotes('report.held', answer, FOOTNOTES);
     return answer;
   });
 }
@@ -179,7 +187,7 @@ export function QuarantinesPage() {
   const { query } = route.value;
   const range = rangeOf();
   const reply = useHeld(searchOf({}, range));
-  const central = reply.value?.freshness?.notes?.find(note => note.code === CENTRAL);
+  const foot = reply.value?.freshness?.notes?.filter(note => FOOTNOTES.includes(note.code));
   const newest = useSideReply('records.search', { ...searchOf({ q: HELD }, rangeOf()), limit: NEWEST });
   const places = reply.value?.places ?? [];
   const records = newest.value?.records ?? [];
@@ -201,7 +209,7 @@ export function QuarantinesPage() {
         key={`${query.quarantine} ${query.recipient}`}
         known={places.flatMap(one => (one.disposition === 'quarantined' && one.place) || [])}
       />
-      {reply.value && [<Places places={places} foot={central} />, <Places places={places} waiting />]}
+      {reply.value && [<Places places={places} foot={foot} />, <Places places={places} waiting />]}
       {records.length > 0 && <Newest records={records} />}
     </>
   );
