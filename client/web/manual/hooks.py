@@ -1,4 +1,4 @@
-"""What the manual adds to MkDocs: the RPC's fields, GitHub's anchors, blocks that scroll, and the text that the search reads.
+"""What the manual adds to MkDocs: the RPC's fields, GitHub's anchors, blocks that scroll, and the text for the search.
 
 SPDX-License-Identifier: Apache-2.0
 """
