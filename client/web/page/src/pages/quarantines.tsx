@@ -102,70 +102,6 @@ function Places({
   );
 }
 
-function HeldRow({ of }: { of: StoredRecord }) {
-  const { record, results, sequence } = of;
-  const result = results?.find(one => ['quarantined', 'pending'].includes(one.disposition));
-  const [first, ...others] = result?.recipients ?? [];
-  return (
-    <tr>
-      <td>
-        <a href={messages(HELD, sequence)}>
-          <Moment at={record.start} />
-        </a>
-      </td>
-      <td class="cut">
-        <Foreign text={record.sender || record.sender_ip} />
-      </td>
-      <td class="cut">
-        <Foreign text={first} />
-        {others.length > 0 && <span class="dim"> +{number(others.length)}</span>}
-      </td>
-      <td class="cut lead">
-        <Foreign text={record.subject} />
-      </td>
-      <td class="trail">
-        <div class="obs">
-          <span class="val sp">
-            <span class="tag">
-              {result?.disposition === 'pending' ? t('outcome_pending') : <Foreign text={result?.quarantine || '?'} />}
-            </span>{' '}
-            <span class="hide">{whyOf(result ?? {})}</span>
-          </span>
-          <MessageButton of={of} />
-        </div>
-      </td>
-    </tr>
-  );
-}
-
-function Newest({ records }: { records: StoredRecord[] }) {
-  return (
-    <section class="panel" aria-label={t('held_newest')}>
-      <header>
-        <h2>{t('held_newest')}</h2>
-        <span class="sp" />
-        <a href={messages(HELD)}>{t('held_all')}</a>
-      </header>
-      <table class="fixed slim">
-        <thead>
-          <tr>
-            <th class="w-l">{t('time')}</th>
-            <th>{t('from')}</th>
-            <th>{t('to')}</th>
-            <th>{t('subject')}</th>
-            <th class="w-24">{t('held_why')}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {records.map(one => (
-            <HeldRow key={one.sequence} of={one} />
-          ))}
-        </tbody>
-      </table>
-    </section>
-  );
-}
-
 function useHeld(search: Search) {
   return useAnswer(exists('report.held') ? `report.held ${JSON.stringify(search)}` : null, async () => {
     const takeNotes = noteTaker();
@@ -180,7 +116,6 @@ export function QuarantinesPage() {
   const range = rangeOf();
   const reply = useHeld(searchOf({}, range));
   const foot = reply.value?.freshness?.notes?.filter(note => FOOTNOTES.includes(note.code));
-  const newest = useSideReply('records.search', { ...searchOf({ q: HELD }, rangeOf()), limit: NEWEST });
   const places = reply.value?.places ?? [];
   return (
     <>
@@ -196,7 +131,11 @@ export function QuarantinesPage() {
         known={places.flatMap(one => (one.disposition === 'quarantined' && one.place) || [])}
       />
       {reply.value && [<Places places={places} foot={foot} />, <Places places={places} waiting />]}
-      {records.length > 0 && <Newest records={records} />}
+      {places.length > 0 && (
+        <p class="gap">
+          <a href={messages(HELD)}>{t('held_all')}</a>
+        </p>
+      )}
     </>
   );
 }
