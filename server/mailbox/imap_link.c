@@ -176,9 +176,10 @@ static bool set_login(const struct imap_link *link)
         return set_text(link->easy, CURLOPT_XOAUTH2_BEARER, secret_slice(&link->token)) &&
                set_text(link->easy, CURLOPT_LOGIN_OPTIONS, slice_of("AUTH=XOAUTH2"));
     }
-    /* Otherwise libcurl prefers Kerberos or NTLM where a server offers them. */
+    /* With a free choice libcurl prefers Kerberos or NTLM, but only then does it fall back to the LOGIN command. */
     return set_text(link->easy, CURLOPT_PASSWORD, secret_slice(&link->password)) &&
-           set_text(link->easy, CURLOPT_LOGIN_OPTIONS, slice_of("AUTH=PLAIN;AUTH=LOGIN"));
+           set_text(link->easy, CURLOPT_LOGIN_OPTIONS,
+                    slice_of(link->lacks_plain ? "AUTH=*" : "AUTH=PLAIN;AUTH=LOGIN"));
 }
 
 /* Without a command, the URL names what to fetch. A refusal by the server is STATUS_REFUSED. */
@@ -199,10 +200,16 @@ static struct status perform(struct imap_link *link, const char *url, const char
         curl_easy_setopt(easy, CURLOPT_HTTPPROXYTUNNEL, 1L) == CURLE_OK &&
         curl_easy_setopt(easy, CURLOPT_MAXCONNECTS, 1L) == CURLE_OK &&
         curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, LOGIN_TIMEOUT_MS) == CURLE_OK &&
+        /* The default of 120 s includes the download. */
+        curl_easy_setopt(easy, CURLOPT_SERVER_RESPONSE_TIMEOUT, call.timeout_ms / 1000L) ==
+            CURLE_OK &&
         curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_response) == CURLE_OK &&
         curl_easy_setopt(easy, CURLOPT_HEADERDATA, &link->responses) == CURLE_OK &&
         curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, command) == CURLE_OK;
-    status = explain(link, easy, is_ready ? curl_easy_perform(easy) : CURLE_OUT_OF_MEMORY);
+    const CURLcode code = is_ready ? curl_easy_perform(easy) : CURLE_OUT_OF_MEMORY;
+    /* libcurl has this code for "BODY[] NIL", for flags that precede the body, and for a NO that follows it. */
+    const bool lacks_body = command == NULL && code == CURLE_WEIRD_SERVER_REPLY;
+    status = explain(link, easy, lacks_body ? CURLE_REMOTE_FILE_NOT_FOUND : code);
     if (status.code == STATUS_UNAUTHORIZED) {
         secret_release(&link->token);
     }
@@ -237,8 +244,17 @@ static struct status run(struct imap_link *link, enum target target, const char 
 /* Afterwards the responses name the namespace, if the server has one. */
 static struct status log_in(struct imap_link *link)
 {
-    /* A server tells its capabilities in full only after the login, so the first command's responses are of no use. */
+    link->lacks_plain = false;
     struct status status = run(link, ASK_SERVER, "NOOP");
+    const struct slice offer = buffer_slice(&link->responses);
+    if (status.code == STATUS_UNAUTHORIZED && link->place.token_url.size == 0 &&
+        !imap_text_has_capability(offer, "AUTH=PLAIN") &&
+        !imap_text_has_capability(offer, "AUTH=LOGIN")) {
+        /* No password was sent yet, so a wrong one still counts only once. */
+        link->lacks_plain = true;
+        status = run(link, ASK_SERVER, "NOOP");
+    }
+    /* A server tells its capabilities in full only after the login. */
     if (!failed(status)) {
         status = run(link, ASK_SERVER, "CAPABILITY");
     }
@@ -279,6 +295,11 @@ struct status imap_link_open(struct imap_link *link, uint64_t *count)
     link->easy = curl_easy_init();
     link->server_url = arena_copy(&link->arena, link->place.url).data;
     const struct status status = log_in(link);
+    if (status.code == STATUS_REFUSED) {
+        /* Exchange accepts a login without rights to the mailbox: "User is authenticated but not connected". */
+        secret_release(&link->token);
+        return reason_of(CODED_MAILBOX_FOLDER_CLOSED(link->place.folder));
+    }
     if (failed(status)) {
         return status;
     }
@@ -339,11 +360,25 @@ static struct status fetch_section(struct imap_link *link, uint64_t uid, const c
     return status;
 }
 
-static struct status fetch_facts(struct imap_link *link, uint64_t uid)
+static struct status fetch_message(struct imap_link *link, uint64_t uid, struct imap_message *out)
 {
     const struct status status =
         run(link, ASK_FOLDER, "UID FETCH %llu (RFC822.SIZE INTERNALDATE)", (unsigned long long)uid);
-    if (!failed(status) && !slice_has_caseless(buffer_slice(&link->responses), "RFC822.SIZE")) {
+    const struct slice responses = buffer_slice(&link->responses);
+    *out = (struct imap_message){.arrived_ms = imap_text_arrival_ms(responses)};
+    if (imap_text_number(responses, "RFC822.SIZE ") > TRIAGE_FILE_SIZE_MAX) {
+        out->flaw = mail_reader_refuse_size();
+    }
+    return failed(status) ? status
+                          : fetch_section(link, uid, failed(out->flaw) ? "/;SECTION=HEADER" : "");
+}
+
+/* A search also finds a message for which every FETCH fails. */
+static struct status find_message(struct imap_link *link, uint64_t uid)
+{
+    const struct status status =
+        run(link, ASK_FOLDER, "UID SEARCH UID %llu", (unsigned long long)uid);
+    if (!failed(status) && imap_text_number(buffer_slice(&link->responses), "* SEARCH ") != uid) {
         return fail(STATUS_NOT_FOUND, "the message has left the folder");
     }
     return status;
@@ -351,21 +386,16 @@ static struct status fetch_facts(struct imap_link *link, uint64_t uid)
 
 struct status imap_link_fetch(struct imap_link *link, uint64_t uid, struct imap_message *out)
 {
-    struct status status = fetch_facts(link, uid);
-    if (failed(status)) {
-        return status;
+    struct status status = fetch_message(link, uid, out);
+    if (status.code == STATUS_REFUSED) {
+        /* The session may be at fault, and libcurl begins a new one after a failure. */
+        status = fetch_message(link, uid, out);
     }
-    *out =
-        (struct imap_message){.arrived_ms = imap_text_arrival_ms(buffer_slice(&link->responses))};
-    if (imap_text_number(buffer_slice(&link->responses), "RFC822.SIZE ") > TRIAGE_FILE_SIZE_MAX) {
-        out->flaw = mail_reader_refuse_size();
-    }
-    status = fetch_section(link, uid, failed(out->flaw) ? "/;SECTION=HEADER" : "");
     if (link->call.overflowed || status.code == STATUS_REFUSED) {
         out->flaw = link->call.overflowed ? mail_reader_refuse_size()
                                           : reason_of(CODED_REPORT_NOT_HANDED_OUT());
         /* Only a message that is still there is to blame. */
-        status = fetch_facts(link, uid);
+        status = find_message(link, uid);
         buffer_clear(&link->call.received);
         buffer_print(&link->call.received, "%llu in %s", (unsigned long long)uid, link->folder_url);
     }

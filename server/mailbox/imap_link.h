@@ -42,6 +42,7 @@ struct imap_link {
     const char *folder_url;
     const char *done_folder;
     const char *aside_folder;
+    bool lacks_plain;
     bool has_move;
     bool has_uidplus;
 };
