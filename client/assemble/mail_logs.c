@@ -347,6 +347,22 @@ static void follow_split(struct mail_memory *memory, const struct message *copy,
     mail_memory_pass_rejections(memory, original);
 }
 
+/* LDAP routing logs its rewrite first, and then the original's aliases. */
+static void follow_alias(struct mail_memory *memory, const struct message *original,
+                         const struct mail_event *event)
+{
+    if (event->kind != MAIL_ALIAS || original->last_copy == 0) {
+        return;
+    }
+    struct message *copy = mail_memory_find(memory, original->last_copy);
+    if (copy != NULL && message_is_open(copy)) {
+        struct mail_facts alias = {0};
+        mail_facts_add(&alias, event, memory->now_ms);
+        mail_memory_inherit(copy, &alias);
+        buffer_release(&alias.bytes);
+    }
+}
+
 /* That it was alive is no news of a message that was given out, or never seen. */
 static bool says_nothing(struct mail_logs *logs, const struct mail_event *event)
 {
@@ -455,6 +471,7 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
         return status;
     }
     learn(logs, message, event);
+    follow_alias(&logs->memory, message, event);
     /* A scanner's lines may lag behind the mail log's. The leader gives a supplement to the copies that missed it. */
     if (is_scan_result(event) && !logs->memory.options.once &&
         logs->memory.now_ms <= message->copied_ms + MESSAGE_SKEW_MAX_MS) {

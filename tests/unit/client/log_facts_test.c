@@ -76,6 +76,11 @@ static const struct row rows[] = {
      BEGINS EVE L("MID 5 rewritten to MID 6 by LDAP rewrite")
      L("MID 6 ICID 0 RID 0 To: <kim@corp.test>"),
      {"\"recipients\":[\"kim@corp.test\"],\"recipient_count\":1"}, .mid = 6},
+    {"rewritten before its alias is logged",
+     BEGINS L("MID 5 rewritten to MID 6 by LDAP rewrite")
+     L("LDAP: Reroute query q MID 5 RID 0 address bob@corp.test to [('kim@corp.test', '')]")
+     L("MID 6 ICID 0 RID 0 To: <kim@corp.test>"),
+     {"\"recipients\":[\"kim@corp.test\",\"bob@corp.test\"]", OUTCOME(0, "kim", "pending")}, .mid = 6},
     {"rewritten after one recipient was dropped",
      BEGINS EVE L("LDAP: Drop query q MID 5 RID 0 address bob@corp.test")
      L("MID 5 rewritten to 6 by add-footer filter 'a'"),
