@@ -304,7 +304,7 @@ const struct cli_command affected_commands[] = {
         .arguments = {"[CASE]", 0, 1},
         .summary = "List who received mail with the observables of a case, and who clicked",
         .example = "muster case affected 7 -o csv",
-        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS, CMD_IN_MAILBOXES_OPTION),
+        .options = CLI_OPTIONS(CLI_SEARCH_OPTIONS),
         .run = run_case_affected,
     },
     {

@@ -109,7 +109,7 @@ export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: b
           <h2>{t('affected_people')}</h2>
           <span class="dim">{clickSummary(lists, hasWeb)}</span>
           <span class="sp" />
-          {saveCopies && filled.some(one => ['received', 'waiting', 'unknown'].includes(one.list)) && (
+          {saveCopies && !query?.case_id && filled.some(one => ['received', 'waiting', 'unknown'].includes(one.list)) && (
             <Button kind="quiet" onPress={saveCopies}>
               {t('affected_copies')} (CSV)
             </Button>

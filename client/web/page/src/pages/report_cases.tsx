@@ -31,7 +31,10 @@ function timeToContain({ wave, actions = [], more_actions }: CaseWave): string {
 /* The logs have the clicks since the containment, and the case has the people whose records were deleted since. */
 async function readFigures({ id, count }: CaseBrief): Promise<string[]> {
   const kept = await readAnywhere('case.wave', { case: id });
-  const logged = count > 0 ? await readAnywhere('report.affected', { case_id: id, familiar: true }) : undefined;
+  /* The observables of a contained campaign would also find an abused partner's genuine mail. */
+  const { search: value, first: since = null, last: until = null } = kept.wave;
+  const asked = value ? { search: { key: 'query', value, since, until } } : { case_id: id };
+  const logged = value || count > 0 ? await readAnywhere('report.affected', { ...asked, familiar: true }) : undefined;
   const lists = [...(kept.wave.lists ?? []), ...(logged?.lists ?? [])];
   const isCut = logged ? !logged.complete || logged.limited : !kept.wave.complete;
   const people = (list: string) =>
