@@ -108,6 +108,15 @@ def test_contained_mail_names_its_case(campaign: Campaign) -> None:
     contains(node.muster("triage", str(campaign.mail), "--in-mailboxes"), '"ann@corp.example","<10@evil.example>"')
 
 
+def test_a_requested_release_of_contained_mail_warns(campaign: Campaign) -> None:
+    node = campaign.node
+    (row,) = node.call("records.search", {"key": "mid", "value": "11"})["records"]
+    asked = {"serial": row["record"]["serial"], "mid": 11, "recipient": row["record"]["recipients"][0]}
+    request = node.call("release.ask", asked)
+    campaign.contain("--yes", "--held", "keep")
+    contains(node.muster("alert", "release", str(request["alert"]), "--yes"), "Known phishing: do not open (case 1).")
+
+
 def test_a_no_break_space_makes_no_other_subject(campaign: Campaign) -> None:
     held = campaign.gateway.state()["quarantined"]
     campaign.gateway.state(quarantined=[{**one, "subject": one["subject"].replace(" ", "\u00a0")} for one in held])

@@ -95,6 +95,8 @@ static void print_group(struct cli *cli, const struct contain_choice *choice, si
     print_examples(cli, "verdict:", group->findings, 0);
     if (group->held > 0) {
         print_held(cli, choice->held, group);
+    } else if (group->delivered > 0 && choice->held != CONTAIN_RELEASE) {
+        (void)fprintf(stderr, INDENT "a tick marks it as known phishing\n");
     }
     if (group->exit_ms != 0) {
         print_exit(group);

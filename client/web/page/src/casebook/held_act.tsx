@@ -7,7 +7,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { applianceName } from '../live/cluster';
 import { refreshReplies } from '../live/reply';
-import { HeldFindings } from '../pages/result_text';
+import { Contained, HeldFindings } from '../pages/result_text';
 import { Dialog, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { failure, type Notice, tell } from '../show/notice';
@@ -162,6 +162,7 @@ export interface RecordAct {
   act: Act;
   record: MessageRecord;
   findings: string[] | undefined;
+  caseId: string | undefined;
   hold: Hold;
   /* Of holdersOf(). */
   appliances: string[];
@@ -247,6 +248,7 @@ export function ActOnRecord({ of, onClose }: { of: RecordAct; onClose: () => voi
   if (found && 'search' in found) {
     return (
       <ConfirmHeld act={act} {...found} about={about} suggestedReason={of.reason} onClose={onClose}>
+        <Contained id={of.caseId} />
         <HeldFindings findings={of.findings} quarantine={hold.quarantine} />
       </ConfirmHeld>
     );
