@@ -10,6 +10,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "catalogue/mail.h"
+#include "protocol/delivery.h"
 #include "protocol/note_list.h"
 #include "protocol/observable_table.h"
 #include "protocol/record_action.h"
@@ -149,6 +150,19 @@ static void choose_period(struct triage *triage, uint64_t asked_since_ms)
 
 /* ---- The wave ---- */
 
+static struct slice result_of(const struct message_record *record)
+{
+    struct arena arena = {0};
+    const union delivery_list deliveries = record_deliveries(record, 0, &arena);
+    bool is_removed = true;
+    for (size_t i = 0; i < deliveries.count; i++) {
+        is_removed &= deliveries.items[i].state == DELIVERY_REMOVED;
+    }
+    arena_release(&arena);
+    return is_removed ? slice_of(delivery_state_name(DELIVERY_REMOVED))
+                      : message_shown_result(record);
+}
+
 static void view_member(struct triage *triage, const struct message_record *record,
                         struct rpc_triage_member *out)
 {
@@ -160,7 +174,7 @@ static void view_member(struct triage *triage, const struct message_record *reco
                                       .at_ms = record->start_ms,
                                       .sender = record->sender,
                                       .subject = record->subject,
-                                      .disposition = message_shown_result(record),
+                                      .disposition = result_of(record),
                                       .recipient = record->recipients.count > 0 ? recipients[0]
                                                                                 : (struct slice){0},
                                       .recipient_count = record->recipient_count};

@@ -78,6 +78,8 @@ def test_who_still_has_it(node: Node, feed: Feed) -> None:
         ("held", "ben@corp.example", "", "0"), ("clicked", "CORP\\cat@AD", "cat@corp.example", "0")]
     rows = affected(node, SENDER, "--in-mailboxes")
     assert sorted(row["message id"] for row in rows) == sorted(f"<{mid}@x>" for mid in kept)
+    assert node.call("report.triage", {"mails": [{"form": "message", "message_id": "<1@evil.example>"}]})[
+        "message"]["disposition"] == "removed"
     assert {(row["recipient"], row["sender"]) for row in rows} == {("cat@corp.example", SENDER)}
 
 

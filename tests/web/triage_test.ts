@@ -156,6 +156,6 @@ test('who is affected keeps visits of a familiar link apart from clicks', async 
 
 test('who is affected says that clicks are unknown without a proxy log', async () => {
   await stage.visit({ at: `messages?q=${wave.domain}&view=affected` }, page =>
-    page.getByText('No proxy log is stored, so clicks are unknown.').waitFor(),
+    page.getByText('No proxy log of that time is stored, so clicks are unknown.').waitFor(),
   );
 });

@@ -166,7 +166,9 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
             <div class="sender">
               <Examples name={t('contain_held_in')} texts={of.quarantines} />
               {located > 0 && <span class="dim">{t(`contain_tick_${choice.held}`)}</span>}
-              {located === 0 && !!of.delivered && choice.held !== 'release' && <span class="dim">{t('contain_tick_marks')}</span>}
+              {located === 0 && !!of.delivered && choice.held !== 'release' && (
+                <span class="dim">{t('contain_tick_marks')}</span>
+              )}
             </div>
             <Exit of={of} isLeft={ticked < located || choice.held === 'keep'} />
             {!isOpen &&

@@ -83,7 +83,10 @@ function Actions({ of, next }: ActionsProps) {
   const items = holds.map(hold =>
     hold.quarantine ? (
       acts.map(act => (
-        <Item icon={act === 'release' ? 'check' : 'stop'} act={() => next({ act, record, findings, caseId, hold, appliances })}>
+        <Item
+          icon={act === 'release' ? 'check' : 'stop'}
+          act={() => next({ act, record, findings, caseId, hold, appliances })}
+        >
           {word('remedy', act)}: {plain(hold.quarantine, 64)} …
         </Item>
       ))

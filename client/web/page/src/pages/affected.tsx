@@ -109,11 +109,13 @@ export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: b
           <h2>{t('affected_people')}</h2>
           <span class="dim">{clickSummary(lists, hasWeb)}</span>
           <span class="sp" />
-          {saveCopies && !query?.case_id && filled.some(one => ['received', 'waiting', 'unknown'].includes(one.list)) && (
-            <Button kind="quiet" onPress={saveCopies}>
-              {t('affected_copies')} (CSV)
-            </Button>
-          )}
+          {saveCopies &&
+            !query?.case_id &&
+            filled.some(one => ['received', 'waiting', 'unknown'].includes(one.list)) && (
+              <Button kind="quiet" onPress={saveCopies}>
+                {t('affected_copies')} (CSV)
+              </Button>
+            )}
           {query && filled.length > 0 && <Export lists={filled} query={query} />}
         </header>
         <PagedTable lists={filled.filter(one => one !== familiar)} all={of} {...source} />

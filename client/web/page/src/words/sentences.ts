@@ -1539,8 +1539,8 @@ export const sentences = {
   affected_same_host: ['Connected to the host; page unknown', 'ホストに接続（ページは不明）'],
   affected_more: ['The first {n} rows. The CSV file has all.', '最初の {n} 行です。CSV にはすべて含まれます。'],
   affected_no_web: [
-    'No proxy log is stored, so clicks are unknown.',
-    'プロキシのログがないため、クリックの有無は不明です。',
+    'No proxy log of that time is stored, so clicks are unknown.',
+    'この期間のプロキシのログがないため、クリックの有無は不明です。',
   ],
   affected_incomplete: [
     'These lists are incomplete: the search finds too much. Narrow it, or choose a shorter period.',
