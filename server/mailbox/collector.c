@@ -17,9 +17,18 @@
 /* A directory locks an account after a few wrong passwords in a short time. */
 #define LOGIN_PAUSE_MS 600000U
 #define ARCHIVE_MS 10000U
+/* A turn without a command is followed by a wait for the next tick, so it goes on reading for so long. */
+#define TURN_MS 1000U
 /* In one check. */
 #define RETRIES_MAX 10U
 #define RECOUNT_MS_MAX 1000U
+
+static void reset_sorter(struct collector *collector)
+{
+    collector->sorter = (struct report_sorter){
+        .report = {.store = collector->chore.daemon->store, .reach = &collector->reach},
+        .site = &collector->check.site};
+}
 
 /* ---- On the worker thread ---- */
 
@@ -44,6 +53,8 @@ static struct status read_report(struct collector *collector, uint64_t uid)
         check->taken_uid = uid;
         return status;
     }
+    arena_release(&collector->sorter.report.arena);
+    reset_sorter(collector);
     leave_waiting(check, uid);
     if (uid <= collector->waiting_uid) {
         check->retry_count++;
@@ -118,7 +129,12 @@ static struct status work(struct chore *chore)
         fault_step(FAULT_MAILBOX_MOVED);
         check->taken_uid = 0;
     }
-    return failed(status) ? status : read_next(collector);
+    const uint64_t end_at_ms = clock_monotonic_ms() + TURN_MS;
+    while (!failed(status) && check->stage == CHECK_READING && check->taken_uid == 0 &&
+           clock_monotonic_ms() < end_at_ms) {
+        status = read_next(collector);
+    }
+    return status;
 }
 
 /* ---- On the loop ---- */
@@ -195,6 +211,7 @@ static struct status begin_check(struct collector *collector, struct daemon *dae
     if (failed(status)) {
         return status;
     }
+    check->site.login = view.place.user;
     collector->link.place = view.place;
     collector->link.proxy = daemon->config.proxy;
     collector->link.gate = daemon->write_gate;
@@ -222,9 +239,7 @@ static struct status begin(struct chore *chore, uint64_t now_ms)
         end_check(collector, status);
         return status;
     }
-    collector->sorter = (struct report_sorter){
-        .report = {.store = chore->daemon->store, .reach = &collector->reach},
-        .site = &collector->check.site};
+    reset_sorter(collector);
     collector->reach = (struct archive_reach){0};
     archive_reach_begin(&collector->reach, chore->daemon, now_ms + ARCHIVE_MS);
     collector->reach.may_wait = true;

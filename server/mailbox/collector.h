@@ -2,7 +2,7 @@
  * The collector: the leader's chore that turns the mail in a mailbox into alerts (docs/guides/mailbox.md).
  *
  * The mailbox's folder is the queue, so the state holds no position in it. A *check* walks through the folder, the newest
- * message first, with one report in each turn of the chore:
+ * message first, and takes at most one report in each turn of the chore:
  *
  *   1. A worker thread fetches the report (imap_link.h). The daemon speaks IMAP itself, because the password must not
  *      leave its memory. It only hashes the bytes; muster-mime parses them, in its sandbox.

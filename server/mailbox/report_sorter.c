@@ -7,10 +7,12 @@
 
 #include <openssl/sha.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "campaign/triage_identify.h"
+#include "campaign/triage_plan.h"
 #include "campaign/triage_wave.h"
 #include "campaign/wave_case.h"
 #include "catalogue/mail.h"
@@ -20,6 +22,7 @@
 #include "protocol/mail_reader.h"
 #include "protocol/search_results.h"
 #include "reports/affected_links.h"
+#include "search/case_marks.h"
 #include "store/alerts.h"
 #include "store/appliance.h"
 
@@ -31,6 +34,9 @@
 
 /* An alert that is closed right after its campaign was contained must still learn of the case. */
 #define RECOUNT_DONE_MS REPORT_HOUR_MS
+
+/* Later reports add links up to this number, which leaves a triage room for its other features. */
+#define LINKS_MAX (TRIAGE_FEATURES_MAX / 2)
 
 static void renew_time(struct report *report)
 {
@@ -57,10 +63,11 @@ struct status report_sorter_load(struct report *report, uint64_t alert, struct c
 }
 
 /* They are stored by name, so that an older member ignores what a later muster-mime finds. */
-static struct status encode_mails(struct report_sorter *sorter, const struct rpc_triage_query *read)
+static struct status encode_mails(struct report_sorter *sorter, struct codec_list mails)
 {
+    const struct rpc_triage_query query = {.mails = mails};
     struct buffer bytes = {0};
-    struct status status = codec_encode(&rpc_triage_query_codec, CODEC_NAMES, read, &bytes);
+    struct status status = codec_encode(&rpc_triage_query_codec, CODEC_NAMES, &query, &bytes);
     if (bytes.size > STORE_MAILS_SIZE_MAX) {
         status = fail_as(STATUS_INVALID, CODED_MAIL_DAMAGED());
         buffer_clear(&bytes);
@@ -69,11 +76,66 @@ static struct status encode_mails(struct report_sorter *sorter, const struct rpc
     return status;
 }
 
-static bool have_content(struct codec_list mails)
+/* The mails of a report, and which of them was reported. */
+struct reported {
+    struct codec_list mails;
+    struct triage_identity identity;
+};
+
+static struct reported identify(struct report *report, struct codec_list mails)
 {
-    const struct rpc_reported_mail *inner =
-        (const struct rpc_reported_mail *)mails.items + mails.count - 1;
-    return inner->links.count + inner->files.count > 0;
+    struct rpc_freshness gaps = {0};
+    renew_time(report);
+    return (struct reported){mails, triage_identify(report, &mails, &gaps)};
+}
+
+static struct rpc_reported_mail *mail_of(const struct reported *reported)
+{
+    return (struct rpc_reported_mail *)reported->mails.items + reported->identity.index;
+}
+
+static bool has_host(struct codec_list links, struct slice host)
+{
+    bool found = false;
+    for (size_t i = 0; i < links.count && !found; i++) {
+        found = slice_equal_caseless(record_url_host(((const struct slice *)links.items)[i]), host);
+    }
+    return found;
+}
+
+/* The link comes first, because the carried links must stay at the end. */
+static void add_link(struct arena *arena, struct rpc_reported_mail *mail, struct slice link)
+{
+    struct slice *links = arena_alloc(arena, mail->links.count + 1, sizeof link);
+    links[0] = link;
+    for (size_t i = 0; i < mail->links.count; i++) {
+        links[i + 1] = ((const struct slice *)mail->links.items)[i];
+    }
+    mail->links = (struct codec_list){.items = links, .count = mail->links.count + 1};
+}
+
+/* Triage takes logged links from the logs. So only the others are added, and they bring in clicks, but no mail. */
+static bool add_unlogged_links(struct report *report, struct rpc_reported_mail *kept,
+                               const struct rpc_reported_mail *later, struct period period)
+{
+    const size_t count_before = kept->links.count;
+    const struct search_choice mail = {RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)};
+    for (size_t i = 0;
+         i < number_minus(later->links.count, later->carried) && kept->links.count < LINKS_MAX;
+         i++) {
+        const struct slice link = ((const struct slice *)later->links.items)[i];
+        const struct search_choice host = affected_host_choice(record_url_host(link));
+        if (!triage_plan_can_search(host) || has_host(kept->links, record_url_host(link))) {
+            continue;
+        }
+        struct search_plan plan = {.period = period};
+        triage_plan_require(report, &plan, &host, 1);
+        triage_plan_require(report, &plan, &mail, 1);
+        if (affected_probe(report, &plan) == FAMILIARITY_NEW) {
+            add_link(&report->arena, kept, link);
+        }
+    }
+    return kept->links.count > count_before;
 }
 
 /* ---- Setting aside ---- */
@@ -163,31 +225,25 @@ static bool is_younger_than_logs(struct report_sorter *sorter, uint64_t arrived_
 
 /* ---- Campaigns ---- */
 
-static const struct alert_view *find_campaign(struct codec_list alerts,
-                                              const struct message_record *record)
-{
-    for (size_t at = alerts.count; at-- > 0;) {
-        const struct alert_view *alert = (const struct alert_view *)alerts.items + at;
-        struct search_terms terms = {0};
-        struct arena arena = {0};
-        const bool is_member = alert->finding.kind == ALERT_REPORTED &&
-                               record->start_ms + AFFECTED_LEAD_MS >= alert->finding.first_ms &&
-                               record->start_ms <= alert->finding.last_ms + WAVE_CASE_AGE_MS &&
-                               !failed(search_terms_parse(alert->finding.search, &arena, &terms)) &&
-                               search_terms_match(&terms, record);
-        arena_release(&arena);
-        if (is_member) {
-            return alert;
-        }
-    }
-    return NULL;
-}
-
 static uint64_t people_of(const struct rpc_triage *triage, enum affected_list list)
 {
     return list < triage->lists.count
                ? ((const struct rpc_affected_list *)triage->lists.items)[list].people
                : 0;
+}
+
+/* False if the mail was not found. */
+static bool run_triage(struct report_sorter *sorter, struct codec_list mails,
+                       struct rpc_triage *triage)
+{
+    struct report *report = &sorter->report;
+    if (sorter->site->listing != NULL && !failed(report->status)) {
+        report->status = domain_listing_learn(sorter->site->listing, &sorter->site->own);
+        sorter->site->listing = NULL;
+    }
+    renew_time(report);
+    triage_mail(report, &(struct rpc_triage_query){.mails = mails}, &sorter->site->own, triage);
+    return triage->found && !failed(report->status);
 }
 
 /* Put the figures of a triage into the command. False, with the command unchanged, if the mail was not found. */
@@ -196,13 +252,7 @@ static bool count_campaign(struct report_sorter *sorter, struct codec_list mails
 {
     struct report *report = &sorter->report;
     struct alert_finding *finding = &sorter->take.finding;
-    if (sorter->site->listing != NULL && !failed(report->status)) {
-        report->status = domain_listing_learn(sorter->site->listing, &sorter->site->own);
-        sorter->site->listing = NULL;
-    }
-    renew_time(report);
-    triage_mail(report, &(struct rpc_triage_query){.mails = mails}, &sorter->site->own, triage);
-    if (!triage->found || failed(report->status)) {
+    if (!run_triage(sorter, mails, triage)) {
         return false;
     }
     finding->search = triage->search.value;
@@ -233,6 +283,15 @@ static bool read_wave(struct report *report, uint64_t id, struct rpc_wave *out)
            !failed(codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &report->arena, out));
 }
 
+/* A case's search also finds the groups that were not ticked, and mail that was released as harmless. */
+static bool was_passed_over(struct report *report, const struct rpc_wave *kept,
+                            const struct rpc_triage_member *mail)
+{
+    return kept->harmful.count + kept->harmless.count > 0 && kept->harmful.count < WAVE_MARKS_MAX &&
+           !slices_have(kept->harmful.items, kept->harmful.count,
+                        case_marks_key(&report->arena, mail->serial, mail->mid, mail->sender));
+}
+
 /* Whether the case has all the people and all the delivered mail, and a person has decided on each held copy. */
 static bool is_contained(struct report *report, uint64_t id, const struct rpc_triage *triage)
 {
@@ -241,7 +300,7 @@ static bool is_contained(struct report *report, uint64_t id, const struct rpc_tr
     struct rpc_wave kept;
     struct search_plan plan;
     struct wave_reading now = {0};
-    if (!read_wave(report, id, &kept) ||
+    if (!read_wave(report, id, &kept) || was_passed_over(report, &kept, &triage->message) ||
         failed(search_plan_of(&triage->search, &report->arena, &plan))) {
         return false;
     }
@@ -270,36 +329,74 @@ static void name_alert(struct mailbox_take *take, const struct alert_view *alert
     take->facts = alert->facts;
 }
 
-static void join_campaign(struct report_sorter *sorter, const struct alert_view *alert,
-                          struct codec_list mails)
+static bool search_finds(struct slice search, const struct message_record *record)
 {
-    struct mailbox_take *take = &sorter->take;
-    struct codec_list stored = mails;
+    struct search_terms terms = {0};
+    struct arena arena = {0};
+    const bool finds =
+        !failed(search_terms_parse(search, &arena, &terms)) && search_terms_match(&terms, record);
+    arena_release(&arena);
+    return finds;
+}
+
+/* An alert's search rests on what its first report claims, which may be the links of other mail. So the logs, or the
+ * later report's own search, must confirm it. Without its mail in the logs, an alert has no triage to join. */
+static bool is_same_campaign(struct report_sorter *sorter, const struct reported *first,
+                             const struct reported *later)
+{
+    const struct message_record *one = &first->identity.record;
+    const struct message_record *other = &later->identity.record;
     struct rpc_triage triage;
+    return first->identity.key != TRIAGE_NOT_FOUND &&
+           (slice_equal(one->sender, other->sender) || slice_equal(one->subject, other->subject) ||
+            (run_triage(sorter, later->mails, &triage) && search_finds(triage.search.value, one)));
+}
+
+/* False if the report is not of this alert's campaign. */
+static bool join_campaign(struct report_sorter *sorter, const struct alert_view *alert,
+                          const struct reported *later)
+{
+    struct report *report = &sorter->report;
+    struct mailbox_take *take = &sorter->take;
+    const struct message_record *record = &later->identity.record;
+    const struct period period = {.from_ms =
+                                      number_minus(alert->finding.first_ms, AFFECTED_LEAD_MS)};
+    struct codec_list stored = {0};
+    struct rpc_triage triage;
+    if (alert->finding.kind != ALERT_REPORTED || record->start_ms < period.from_ms ||
+        record->start_ms > alert->finding.last_ms + WAVE_CASE_AGE_MS ||
+        !search_finds(alert->finding.search, record) || failed(report->status)) {
+        return false;
+    }
+    report->status = report_sorter_load(report, alert->number, &stored);
+    const struct reported first =
+        failed(report->status) ? (struct reported){0} : identify(report, stored);
+    if (!is_same_campaign(sorter, &first, later)) {
+        return false;
+    }
     name_alert(take, alert);
-    sorter->report.status = report_sorter_load(&sorter->report, alert->number, &stored);
-    /* The first report may have had only the headers. */
-    if (have_content(stored) || !have_content(mails)) {
-        take->mails = (struct slice){0};
-        mails = stored;
-    }
+    take->mails = (struct slice){0};
+    const bool has_more = add_unlogged_links(report, mail_of(&first), mail_of(later), period) &&
+                          !failed(encode_mails(sorter, stored));
     /* An open alert is counted again at the end of the check, once for all its new reports. */
-    if ((alert->done_ms != 0 || take->mails.size > 0) && count_campaign(sorter, mails, &triage)) {
-        take->opens = has_grown(take, alert) &&
-                      !is_contained(&sorter->report, take->finding.casebook, &triage);
+    if ((alert->done_ms != 0 || has_more) && count_campaign(sorter, stored, &triage)) {
+        take->opens =
+            has_grown(take, alert) && !is_contained(report, take->finding.casebook, &triage);
     }
+    return true;
 }
 
 /* Returns the cause if the report must be set aside. */
 static struct status enter_campaign(struct report_sorter *sorter, struct codec_list alerts,
-                                    struct codec_list mails, const struct message_record *record)
+                                    const struct reported *reported)
 {
     struct mailbox_take *take = &sorter->take;
-    const struct alert_view *alert = find_campaign(alerts, record);
+    const struct message_record *record = &reported->identity.record;
     struct rpc_triage triage;
-    if (alert != NULL) {
-        join_campaign(sorter, alert, mails);
-        return OK;
+    for (size_t at = alerts.count; at-- > 0;) {
+        if (join_campaign(sorter, (const struct alert_view *)alerts.items + at, reported)) {
+            return OK;
+        }
     }
     if (count_open(alerts, ALERT_REPORTED) >= STORE_ALERTS_REPORTED_MAX) {
         return reason_of(CODED_REPORT_TOO_MANY());
@@ -309,7 +406,7 @@ static struct status enter_campaign(struct report_sorter *sorter, struct codec_l
         (struct alert_finding){.kind = ALERT_REPORTED,
                                .value = slice_cut(record->sender, STORE_ALERT_TEXT_SIZE_MAX),
                                .detail = slice_cut(record->subject, STORE_ALERT_TEXT_SIZE_MAX)};
-    if (!count_campaign(sorter, mails, &triage)) {
+    if (!count_campaign(sorter, reported->mails, &triage)) {
         return reason_of(CODED_REPORT_UNSEARCHED());
     }
     take->opens = !is_contained(&sorter->report, take->finding.casebook, &triage);
@@ -330,33 +427,52 @@ static void name_mail(struct mailbox_take *take, const struct rpc_reported_mail 
     take->finding.detail = slice_cut(mail->subject, STORE_ALERT_TEXT_SIZE_MAX);
 }
 
+/* A login need not have the domain of the mailbox's address. */
+static bool is_addressed_to(const struct rpc_reported_mail *mail, struct slice login)
+{
+    const struct slice *all = mail->recipients.items;
+    bool found = false;
+    for (size_t i = 0; i < mail->recipients.count && !found; i++) {
+        found = slice_equal_caseless(slice_before_any(all[i], "@"), slice_before_any(login, "@"));
+    }
+    return found;
+}
+
 /* Returns the cause if the report must be set aside. */
 static struct status sort_mails(struct report_sorter *sorter, struct codec_list alerts,
                                 struct codec_list mails, uint64_t arrived_ms)
 {
-    const struct rpc_reported_mail *all = mails.items;
-    struct rpc_freshness gaps = {0};
+    struct rpc_reported_mail *all = mails.items;
+    const bool has_prefix = says_not_junk(&all[0]);
+    /* A report that has passed a gateway is in the logs too, where triage could take it for the reported mail. */
+    if (mails.count > 1 && is_addressed_to(&all[0], sorter->site->login)) {
+        all[0] = (struct rpc_reported_mail){.form = all[0].form, .unread = all[0].unread};
+    }
+    const struct status status = encode_mails(sorter, mails);
+    if (failed(status)) {
+        return status;
+    }
     renew_time(&sorter->report);
     /* This comes first: logs that arrive between the two questions must not make the mail seem missing. */
     const bool is_young = is_younger_than_logs(sorter, latest_arrival(mails, arrived_ms));
-    const struct triage_identity identity = triage_identify(&sorter->report, &mails, &gaps);
-    const bool is_found = identity.key != TRIAGE_NOT_FOUND;
+    const struct reported reported = identify(&sorter->report, mails);
+    const bool is_found = reported.identity.key != TRIAGE_NOT_FOUND;
     /* The prefix does not count if the sender of the reported mail has written it. */
-    if (says_not_junk(&all[0]) && (mails.count > 1 ? !says_not_junk(&all[1]) : !is_found)) {
+    if (has_prefix && (mails.count > 1 ? !says_not_junk(&all[1]) : !is_found)) {
         sorter->take = (struct mailbox_take){.digest = sorter->take.digest};
         return OK;
     }
-    name_mail(&sorter->take, &all[identity.index]);
+    name_mail(&sorter->take, mail_of(&reported));
     if (!is_found) {
         sorter->has_command = !is_young;
-        return reason_of(identity.is_complete ? CODED_REPORT_NOT_LOGGED()
-                                              : CODED_REPORT_UNSEARCHED());
+        return reason_of(reported.identity.is_complete ? CODED_REPORT_NOT_LOGGED()
+                                                       : CODED_REPORT_UNSEARCHED());
     }
-    if (identity.index == 0) {
+    if (reported.identity.index == 0) {
         /* The mail itself was put into the mailbox, so its From header names no reporter. */
         sorter->take.reporter = (struct slice){0};
     }
-    return enter_campaign(sorter, alerts, mails, &identity.record);
+    return enter_campaign(sorter, alerts, &reported);
 }
 
 struct status report_sorter_sort(struct report_sorter *sorter, const struct imap_message *message)
@@ -386,9 +502,6 @@ struct status report_sorter_sort(struct report_sorter *sorter, const struct imap
     }
     if (failed(message->flaw)) {
         cause = message->flaw;
-    }
-    if (!failed(cause)) {
-        cause = encode_mails(sorter, &read);
     }
     if (!failed(cause)) {
         cause = sort_mails(sorter, alerts, read.mails, message->arrived_ms);

@@ -2,11 +2,12 @@
  * What becomes of one report. On a worker thread; it reads the logs, and changes nothing.
  *
  *     "not junk"                        it is only counted
- *     its mail is in the logs           it joins the newest alert whose search finds that mail, or raises one
+ *     its mail is in the logs           it joins the newest alert of that mail's campaign, or raises one
  *     the logs end before it arrived    it waits in the mailbox
  *     anything else                     it is set aside, in one alert for each cause, sender and subject
  *
- * An alert keeps what muster-mime has found in one of its reports, and its figures are those of that report's triage.
+ * An alert keeps what muster-mime has found in its first report, and the links that later ones add. Its figures are
+ * those of that triage.
  * A report opens an alert that is new or done only if the campaign has grown, and no case has dealt with all of it.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -20,6 +21,8 @@
 
 /* What one check of the mailbox reads once. */
 struct sorter_site {
+    /* The mailbox's user. */
+    struct slice login;
     struct codec_list appliances; /* struct appliance_view */
     /* NULL once `own` is learnt. */
     struct domain_listing *listing;

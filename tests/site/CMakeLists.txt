@@ -25,6 +25,7 @@ add_site_test(life_can_fail life_test.py ci COST 380)
 add_site_test(life_registration_days registration_days_test.py all COST 90)
 add_site_test(life_restored life_restored_test.py all COST 40 REQUIRES older_releases)
 add_site_test(life_imports life_imports_test.py all COST 40)
+add_site_test(life_mailbox life_mailbox_test.py all COST 20)
 add_site_test(life_retried life_retried_test.py all COST 40)
 add_site_test(life_year life_year_test.py all COST 80)
 

@@ -25,6 +25,19 @@ def submit(cluster: Cluster, *records: dict) -> None:
     cluster.call("records.submit", {"records": records})
 
 
+def link_of(campaign: str) -> list[dict]:
+    """The observables of the link in original()."""
+    host = f"login.{campaign}.example"
+    return [{"type": "url", "value": f"https://{host}/sso"}, {"type": "domain", "value": host}]
+
+
+def click(user: str, campaign: str) -> dict:
+    at_ms, link = int(time.time() - 100) * 1000, link_of(campaign)
+    return {"serial": "WSA-1", "mid": 0, "icid": 1, "revision": at_ms, "start_ms": at_ms, "last_ms": at_ms,
+            "complete": True, "direction": "web", "disposition": "delivered", "observables": link,
+            "request": {"user": user, "url": link[0]["value"], "method": "GET", "status": 200}}
+
+
 def sentences(cluster: Cluster) -> list[str]:
     collect(cluster)
     return sorted(alert["what"] for alert in alerts(cluster))
@@ -51,7 +64,7 @@ def box(world: World, cluster: Cluster) -> Dovecot:
 
 
 def test_reports_of_a_campaign_become_one_alert(cluster: Cluster, box: Dovecot) -> None:
-    node, link = cluster.nodes[0], "https://login.pay.example/sso"
+    node = cluster.nodes[0]
     cluster.add_credentials()
     cluster.register()
     node.muster("export", "pause")
@@ -67,11 +80,7 @@ def test_reports_of_a_campaign_become_one_alert(cluster: Cluster, box: Dovecot) 
     check_equal("folders", box.counts(), [0, 5, 0])
     contains(notices(node), said)
     box.move_back("Collected")
-    at_ms = int(time.time() - 100) * 1000
-    submit(cluster, {"serial": "WSA-1", "mid": 0, "icid": 1, "revision": at_ms, "start_ms": at_ms, "last_ms": at_ms,
-                     "complete": True, "direction": "web", "disposition": "delivered",
-                     "request": {"user": "u3", "url": link, "method": "GET", "status": 200},
-                     "observables": [{"type": "url", "value": link}, {"type": "domain", "value": "login.pay.example"}]})
+    submit(cluster, click("u3", "pay"))
     check_equal("a later click, on a link that the first report lacks", sentences(cluster), [f"{said}; 1 clicked"])
     contains(node.muster("alert", "show", "1"), "reports   3", "bob@corp.example", "muster triage --alert 1")
     contains(node.muster("triage", "--alert", "1"), "Received it: 4")
@@ -116,6 +125,40 @@ def test_a_report_joins_the_case_of_its_campaign(cluster: Cluster, box: Dovecot)
     box.deliver(report("cy", original("pay", 3)))
     collect(cluster)
     check_equal("another delivery", [(one["case_id"], one["reports"]["count"]) for one in alerts(cluster)], [(1, 3)])
+
+
+def test_a_later_report_adds_clicks_but_no_mail(cluster: Cluster, box: Dovecot) -> None:
+    submit(cluster, click("u2", "second"), logged("shop", 11, observables=link_of("shop")))
+    box.deliver(report("ann", original("pay", 1)))
+    collect(cluster)
+    cluster.nodes[0].muster("alert", "done", "1")
+    box.deliver(report("bob", original("pay", 2) + "https://login.second.example/sso https://login.shop.example/sso"))
+    check_equal("alerts", sentences(cluster), ['mail "About pay" was reported by 2 people; delivered to 4; 1 clicked'])
+
+
+def test_false_links_swallow_no_other_campaign(cluster: Cluster, box: Dovecot) -> None:
+    """The campaign "bank" has two senders and subjects. The case's search finds it, but it is not ticked."""
+    node, link = cluster.nodes[0], link_of("bank")
+    submit(cluster, logged("bank", 11, observables=link), logged("loan", 12, observables=link))
+    box.deliver(report("eve", original("pay", 1).replace("login.pay", "login.bank")))
+    collect(cluster)
+    node.muster("triage", "--alert", "1", "--contain", "--reason", "Phishing", "--yes")
+    node.muster("alert", "done", "1")
+    box.deliver(report("ann", original("bank", 11)))
+    collect(cluster)
+    box.deliver(report("bob", original("loan", 12).replace("login.loan", "login.bank")))
+    check_equal("alerts", sentences(cluster), ['mail "About bank" was reported by 2 people; delivered to 2'])
+
+
+def test_a_logged_report_is_not_the_reported_mail(cluster: Cluster, box: Dovecot) -> None:
+    for mid, quoted in ((11, original("pay", 1)), (12, original("unlogged", 8))):
+        submit(cluster, logged("sister", mid, 700, recipients=[USER], outcomes=[]))
+        head = original("sister", mid).replace(f"u{mid}@corp.example", USER)
+        box.deliver(f"{head}\n---------- Forwarded message ---------\n{quoted}")
+    check_equal("alerts", sentences(cluster), [
+        'mail "About pay" was reported by 1 person; delivered to 4',
+        "reported mail was set aside: the stored logs do not have this email (1 report)"])
+    check_equal("reporters", [alert["people"] for alert in alerts(cluster)], 2 * [["it@sister.example"]])
 
 
 def test_young_reports_wait_and_bad_ones_are_set_aside(cluster: Cluster, box: Dovecot) -> None:
