@@ -253,6 +253,7 @@ add_room(server
         alerts/alert_text.c
         alerts/alerter.c
         alerts/convicted_files.c
+        alerts/next_gateway.c
         alerts/release_request.c
         alerts/watch_set.c
 

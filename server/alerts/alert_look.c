@@ -9,9 +9,11 @@
 
 #include "account_habit.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "convicted_files.h"
 #include "merge/message_inherit.h"
 #include "merge/message_story.h"
+#include "next_gateway.h"
 #include "protocol/alert_messages.h"
 #include "protocol/delivery.h"
 #include "protocol/record_outcome.h"
@@ -20,6 +22,9 @@
 
 #define LOOK_MS 250U
 #define PAGE_COUNT 256U
+
+/* The next gateway's log may be stored so much later than that of the first. */
+#define NEXT_GATEWAY_WAIT_MS 30000U
 
 /* Of one message, one after the other. */
 #define REWRITES_MAX 4
@@ -32,6 +37,8 @@ struct looker {
     struct alert_look *look;
     /* Monotonic. */
     uint64_t end_ms;
+    /* The next record is left to a later look. */
+    bool is_waiting;
     /* Read when the first record needs them. */
     bool is_prepared;
     struct watch_set watches;
@@ -549,6 +556,22 @@ static struct status prepare(struct looker *looker)
     return status;
 }
 
+/* Outgoing mail does not wait, because its next gateway is mostly a partner's. */
+static struct status read_next_gateway(struct looker *looker, struct change *change)
+{
+    const struct alert_look *look = looker->look;
+    const struct record_view *view = change->view;
+    bool is_open = false;
+    const struct status status =
+        next_gateway_apply(look->store, view, change->scratch, &change->after, &is_open);
+    looker->is_waiting = is_open && !slice_is(change->after->direction, "outgoing") &&
+                         look->now_ms < view->stored_at_ms + NEXT_GATEWAY_WAIT_MS &&
+                         view->stored_at_ms < look->now_ms + NEXT_GATEWAY_WAIT_MS;
+    return failed(status)
+               ? status
+               : next_gateway_apply(look->store, view, change->scratch, &change->before, &is_open);
+}
+
 static struct status look_at_record(struct looker *looker, const struct record_view *view,
                                     struct arena *scratch)
 {
@@ -561,7 +584,10 @@ static struct status look_at_record(struct looker *looker, const struct record_v
     if (!failed(status) && is_new && (view->kind == RECORD_MESSAGE || looker->watches.count > 0)) {
         status = read_change(looker->look, &change);
     }
-    if (failed(status) || change.after == NULL) {
+    if (!failed(status) && change.after != NULL) {
+        status = read_next_gateway(looker, &change);
+    }
+    if (failed(status) || change.after == NULL || looker->is_waiting) {
         /* A body that does not decode must not hold up the records after it. */
         return status.code == STATUS_INVALID ? OK : status;
     }
@@ -593,10 +619,13 @@ static struct status look_at_page(struct looker *looker)
         struct arena scratch = {0};
         status = look_at_record(looker, &views[i], &scratch);
         arena_release(&scratch);
+        if (looker->is_waiting) {
+            break;
+        }
         look->through = views[i].sequence;
         look->has_more = !has_space(looker) || clock_monotonic_ms() >= looker->end_ms;
     }
-    if (!look->has_more) {
+    if (!look->has_more && !looker->is_waiting) {
         look->has_more = passed == look->through && page.count == 0;
         look->through = passed;
     }
@@ -608,7 +637,7 @@ struct status alert_look_run(struct alert_look *look)
 {
     struct looker looker = {.look = look, .end_ms = clock_monotonic_ms() + LOOK_MS};
     struct status status = OK;
-    while (!failed(status) && !look->has_more && look->through < look->last) {
+    while (!failed(status) && !look->has_more && !looker.is_waiting && look->through < look->last) {
         status = look_at_page(&looker);
     }
     for (size_t i = 0; !failed(status) && i < looker.account_count; i++) {

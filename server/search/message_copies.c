@@ -139,6 +139,7 @@ struct status message_copies_follow(struct store *store, struct archive_reach *r
     /* They come in the order of their records. */
     const union delivery_list all =
         mail_deliveries(records, out->count, clock_now_ms(), &out->arena);
+    out->all = all;
     for (size_t i = 0, at = 0; i < out->count; i++) {
         out->deliveries[i].items = &all.items[at];
         for (; at < all.count && all.items[at].record == &out->members[i]->whole; at++) {

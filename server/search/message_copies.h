@@ -21,7 +21,8 @@ struct message_family {
     size_t count;
     /* It has further members. */
     bool is_cut;
-    /* For each member, those of mail_deliveries() that end there. */
+    /* Those of mail_deliveries(), and for each member those that end there. */
+    union delivery_list all;
     union delivery_list deliveries[MESSAGE_FAMILY_MAX];
     /* Holds all but the first member. The caller releases it. */
     struct arena arena;

@@ -57,6 +57,22 @@ def test_the_next_gateway_has_the_result(node: Node, feed: Feed) -> None:
     contains(node.muster("records", "show", "1"), "Passed to your next gateway for ann@corp.example.")
 
 
+@pytest.mark.parametrize(("end", "kinds"), [
+    ("Message aborted MID 7 Dropped by antivirus", []),
+    ("MID 7 antivirus positive 'Worm'\n" + HELD, []),
+    (HELD, ["mail", "malware"]),  # Its release would raise no alert.
+    (DELIVERED, ["mail", "malware"])], ids=["dropped", "held", "held_as_clean", "delivered"])
+def test_alerts_wait_for_the_next_gateway(node: Node, feed: Feed, end: str, kinds: list[str]) -> None:
+    node.muster("watch", "add", "virus", "verdict:virus result:delivered")
+    node.muster("watch", "add", "first", "to:ben@corp.example")
+    feed.mail("OUT", lines(1, "ben", DELIVERED)
+              + lines(2, "ann", NAMED + "MID 2 antivirus positive 'Worm'\n" + DELIVERED
+                      + "\nMID 2 RID [0] Response 'ok:  Message 7 accepted'"), time.time())
+    wait_for("the first gateway's log is looked at", lambda: node.call("alert.list").get("alerts"))
+    feed.mail("IN", lines(7, "ann", NAMED + end), time.time())
+    assert sorted(one["kind"] for one in alerts(node) if one.get("watch") != "first") == kinds
+
+
 def test_old_spam_cannot_be_asked_for(node: Node, feed: Feed) -> None:
     feed.mail("MX", lines(1, "ann", "ISQ: Quarantined MID 1"), START_S - 35 * 86400)
     feed.mail("MX", lines(2, "ann", "ISQ: Quarantined MID 2"))
