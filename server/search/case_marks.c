@@ -11,12 +11,15 @@
 #include "base/array.h"
 #include "base/hex.h"
 #include "base/number.h"
+#include "merge/message_inherit.h"
 #include "node/view_text.h"
 
 /* Bytes of a digest in a key. */
 #define KEY_SIZE 7
 /* A log that is read in a wrong zone can date a message after its case. */
 #define CLOCK_SLACK_MS UINT64_C(86400000)
+/* A copy may be released so long after the case of its original. */
+#define HOLD_MS_MAX (30 * UINT64_C(86400000))
 
 struct slice case_marks_key(struct arena *arena, struct slice serial, uint64_t mid,
                             struct slice sender)
@@ -37,14 +40,23 @@ static bool has_key(struct codec_list keys, struct slice key)
            bsearch(&key, keys.items, keys.count, sizeof key, slices_order) != NULL;
 }
 
+/* A release after the containment may give the message a new MID, so its original's key counts too. */
+struct row_keys {
+    struct slice own;
+    struct slice original;
+};
+
 static void mark_rows(struct arena *arena, uint64_t id, const struct rpc_wave *wave,
-                      const struct slice *keys, struct codec_list rows)
+                      const struct row_keys *keys, struct codec_list rows)
 {
     struct rpc_record *all = rows.items;
     for (size_t i = 0; i < rows.count; i++) {
-        if (has_key(wave->harmful, keys[i])) {
+        const bool is_named =
+            has_key(wave->harmful, keys[i].own) || has_key(wave->harmless, keys[i].own);
+        const struct slice key = is_named ? keys[i].own : keys[i].original;
+        if (has_key(wave->harmful, key)) {
             all[i].casebook = view_text(arena, "%llu", (unsigned long long)id);
-        } else if (has_key(wave->harmless, keys[i])) {
+        } else if (has_key(wave->harmless, key)) {
             all[i].casebook = (struct slice){0};
         }
     }
@@ -52,13 +64,18 @@ static void mark_rows(struct arena *arena, uint64_t id, const struct rpc_wave *w
 
 struct status case_marks_set(struct store *store, struct arena *arena, struct codec_list rows)
 {
-    struct slice *keys = arena_alloc(arena, rows.count, sizeof *keys);
+    struct row_keys *keys = arena_alloc(arena, rows.count, sizeof *keys);
     uint64_t since_ms = UINT64_MAX;
     for (size_t i = 0; i < rows.count; i++) {
         const struct message_record *record = &((const struct rpc_record *)rows.items)[i].record;
+        const uint64_t original = message_original(record);
         if (record->mid != 0) {
-            keys[i] = case_marks_key(arena, record->serial, record->mid, record->sender);
+            keys[i].own = case_marks_key(arena, record->serial, record->mid, record->sender);
             since_ms = number_min(since_ms, number_minus(record->start_ms, CLOCK_SLACK_MS));
+        }
+        if (original != 0) {
+            keys[i].original = case_marks_key(arena, record->serial, original, record->sender);
+            since_ms = number_min(since_ms, number_minus(record->start_ms, HOLD_MS_MAX));
         }
     }
     struct status status = OK;

@@ -17,8 +17,31 @@ from life_traffic import GATEWAYS
 from registration_site import Equipment
 from testenv.cluster import Cluster
 from testenv.feed import Feed, Service, connect, write
-from testenv.log_lines import bare_lines, stamped
+from testenv.log_lines import DELIVERED, HELD, SENDER, bare_lines, lines, stamped
 from testenv.wait import check_equal
+
+
+def check_deliveries(site: Site) -> None:
+    """One leader stores and contains held mail, and the next joins its copy. The model does not know this mail."""
+    Feed(site.nodes[0]).mail("ALIAS", lines(1, "sales", (
+        "Alias match: MID 1 RID 0 recipient sales@corp.example mapped to ['ida@corp.example']\n"
+        "MID 1 antivirus repaired 'Worm'\n" + HELD)), site.model.now - 60)
+    search = {"search": {"key": "query", "value": f"sender:{SENDER}"}}
+    (group,) = site.cluster.call("case.plan", search)["groups"]
+    case = site.cluster.call("case.contain", {**search, "groups": [group["id"]], "has_left": True})["case"]["id"]
+    site.pass_hours(48)
+    site.lead(site.cluster.followers()[0].name)
+    Feed(site.nodes[0]).mail("ALIAS", [
+        'MID 1 released from quarantine "Policy" (manual) t=9', "MID 1 released from all quarantines",
+        "MID 1 rewritten to MID 2 by add-heading filter 'f'", "Message finished MID 1 done",
+        *DELIVERED.format(mid=2).splitlines(), "Message finished MID 2 done"], site.model.now)
+    for node in site.nodes:
+        (row,) = node.call("records.search", {
+            "key": "query", "value": "serial:ALIAS to:sales@corp.example result:delivered"})["records"]
+        (result,) = row["results"]
+        check_equal(f"the copy at {node.name}",
+                    (row.get("case"), result["recipients"], result["aliases"], result["disarmed"]),
+                    (case, ["ida@corp.example"], ["sales@corp.example"], "virus"))
 
 
 def test_wrong_zone_is_undone(world: World) -> None:
@@ -40,6 +63,7 @@ def test_wrong_zone_is_undone(world: World) -> None:
     site.pass_hours(2)
     site.feed_new([log])
     checker.check_step()
+    check_deliveries(site)
 
 
 def test_receiver_reports_a_wrong_zone(world: World) -> None:

@@ -108,6 +108,16 @@ def test_contained_mail_names_its_case(campaign: Campaign) -> None:
     contains(node.muster("triage", str(campaign.mail), "--in-mailboxes"), '"ann@corp.example","<10@evil.example>"')
 
 
+def test_a_released_copy_keeps_the_mark(campaign: Campaign) -> None:
+    campaign.node.muster("case", "contain", f'subject:"{BAIT}"', "--held=keep", "--reason=Phishing", "--yes")
+    Feed(campaign.node).mail("MX1", [
+        'MID 11 released from quarantine "Policy" (manual) t=9', "MID 11 released from all quarantines",
+        "MID 11 rewritten to MID 50 by add-heading filter 'f'", "Message finished MID 11 done",
+        *DELIVERED.format(mid=50).splitlines(), "Message finished MID 50 done"], START_S + 900)
+    told = campaign.node.call("delivery.search", {"to": "user11@corp.example"})["messages"]
+    check_equal("the help desk's rows", [(row["mid"], row.get("case")) for row in told], [(50, "1")])
+
+
 def test_a_no_break_space_makes_no_other_subject(campaign: Campaign) -> None:
     held = campaign.gateway.state()["quarantined"]
     campaign.gateway.state(quarantined=[{**one, "subject": one["subject"].replace(" ", "\u00a0")} for one in held])
