@@ -102,6 +102,21 @@ static void describe_cuts(const struct description *description)
     }
 }
 
+/* The verdicts tell this too, but they name the recipients, and so may be withheld. */
+static void describe_removals(struct description *description, const struct message_record *record)
+{
+    struct arena arena = {0};
+    const union delivery_list list = record_deliveries(record, 0, &arena);
+    char number[RECORD_ID_SIZE];
+    uint64_t count = 0;
+    for (size_t i = 0; i < list.count; i++) {
+        count += list.items[i].state == DELIVERY_REMOVED;
+    }
+    arena_release(&arena);
+    (void)decimal_write(count, number);
+    describe(description, "removed from mailboxes", slice_of(count > 0 ? number : ""));
+}
+
 void sighting_describe(const struct withheld *withheld, struct buffer *out)
 {
     const struct message_record *record = withheld->record;
@@ -110,6 +125,7 @@ void sighting_describe(const struct withheld *withheld, struct buffer *out)
     describe(&description, "appliance", record->serial);
     describe(&description, "disposition", sighting_state(record));
     describe(&description, "disarmed", slice_of(record_disarmed(record)));
+    describe_removals(&description, record);
     describe(&description, "direction", record->direction);
     describe(&description, "policy", record->policy);
     describe(&description, "sender group", record->sender_group);

@@ -289,6 +289,19 @@ static void test_description(void **state)
     CHECK(says(&record, "more details do not fit") && says(&record, "EICAR"));
 }
 
+static void test_removal(void **state)
+{
+    struct message_record record = mail();
+    struct slice verdict =
+        slice_of("Mailbox remediation: 'Delete' remedial action for recipient "
+                 "'bob@corp.test' in batch 'b'. Remediation status: Remediated.");
+    (void)state;
+    record.outcomes.count = 0;
+    CHECK(!says(&record, "removed from"));
+    record.verdicts = (union codec_texts){{&verdict, 1}};
+    CHECK(says(&record, "removed from mailboxes: 1;"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_values),
@@ -298,6 +311,7 @@ int main(void)
                                        cmocka_unit_test(test_verdicts_that_name_the_sending_host),
                                        cmocka_unit_test(test_unlisted_recipients),
                                        cmocka_unit_test(test_markdown),
+                                       cmocka_unit_test(test_removal),
                                        cmocka_unit_test(test_description)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
