@@ -268,7 +268,7 @@ def test_a_message_of_an_old_release(c: Checker) -> None:
 def a_message_a_minute(asked: dict) -> dict:
     """The answer to report.flow."""
     begin, end, span = asked["from_ms"], asked["until_ms"], {"hour": 3600000, "day": 86400000}[asked["step"]]
-    classes = ("clean", "graymail", "spam", "threat", "refused", "threat_delivered", "unclear")
+    classes = ("clean", "graymail", "spam", "threat", "refused", "threat_delivered", "threat_disarmed", "unclear")
     steps = [{"at_ms": at, **dict.fromkeys(classes, min(span, end - at) // 60000)} for at in range(begin, end, span)]
     return {"steps": steps, "appliances": [{"serial": "S", "name": "esa1", "messages": (end - begin) // 60000}],
             "begins_ms": 1, "freshness": FRESH}

@@ -88,7 +88,8 @@ bool __wrap_txn_unseal(struct txn *txn, unsigned table, struct slice key, struct
 struct status __wrap_search_hits_find(const struct hit_query *query, struct arena *arena,
                                       struct codec_list *out, struct record_position *position)
 {
-    (void)atomic_fetch_add(&work->finds, 1);
+    /* The looks for an answer's notes add terms of their own. */
+    (void)atomic_fetch_add(&work->finds, query->plan->terms.count == 0);
     return __real_search_hits_find(query, arena, out, position);
 }
 
