@@ -114,7 +114,8 @@ def test_a_requested_release_of_contained_mail_warns(campaign: Campaign) -> None
     asked = {"serial": row["record"]["serial"], "mid": 11, "recipient": row["record"]["recipients"][0]}
     request = node.call("release.ask", asked)
     campaign.contain("--yes", "--held", "keep")
-    contains(node.muster("alert", "release", str(request["alert"]), "--yes"), "Known phishing: do not open (case 1).")
+    _, _, warnings = node.world.muster(node, "alert", "release", str(request["alert"]), "--yes")
+    contains(warnings, "Known phishing: do not open (case 1).")
 
 
 def test_a_released_copy_keeps_the_mark(campaign: Campaign) -> None:

@@ -104,7 +104,7 @@ function releaseOf(of: StoredRecord, entries: Entry[]): RecordAct | undefined {
   const [hold, second] = holdsOf(of);
   const appliances = holdersOf(of.record, entries);
   return hold?.quarantine && !second && appliances.length > 0
-    ? { act: 'release', record: of.record, findings: of.findings, hold, appliances }
+    ? { act: 'release', record: of.record, findings: of.findings, caseId: of.case, hold, appliances }
     : undefined;
 }
 
