@@ -41,15 +41,13 @@ static void test_only_a_steady_offset_is_reported(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct feed_shifts shifts = {0};
         int64_t now_s = NOW_S;
+        print_message("%s\n", rows[i].name);
         for (int64_t step = 0; step < 360; step++, now_s += rows[i].clock_step_s) {
             const int64_t logged_s = NOW_S + rows[i].lead_s + step * rows[i].log_step_s;
             feed_shifts_note(&shifts, "RIGHT", (uint64_t)now_s * 1000, (uint64_t)now_s * 1000);
             feed_shifts_note(&shifts, "A", (uint64_t)logged_s * 1000, (uint64_t)now_s * 1000);
             const bool is_due = step >= 3 && now_s >= NOW_S + 300;
-            if (reported_minutes(&shifts, now_s) != (is_due ? rows[i].minutes : 0)) {
-                print_error("%s, at step %d\n", rows[i].name, (int)step);
-                assert_true(false);
-            }
+            assert_int_equal(reported_minutes(&shifts, now_s), is_due ? rows[i].minutes : 0);
         }
         assert_int_equal(reported_minutes(&shifts, now_s + 86400), 0);
         feed_shifts_note(&shifts, "A", (uint64_t)now_s * 1000, (uint64_t)now_s * 1000);
