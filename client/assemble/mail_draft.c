@@ -700,6 +700,7 @@ static void finish(struct mail_draft *draft, const struct mail_facts *facts)
         recipient_count =
             facts->rid_end; /* Repeated lines are noticed only of listed recipients. */
     }
+    recipient_count += facts->cut_alias_count;
     record->recipient_count =
         recipient_count > record->recipients.count ? recipient_count : record->recipients.count;
     /* A bounce or a notice is not addressed to the aliases of the mail that it is about. */

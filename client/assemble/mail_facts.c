@@ -281,6 +281,17 @@ static void mark_unclear(struct mail_facts *facts, const struct mail_event *even
     }
 }
 
+/* The members of an alias if a record cannot list them all; otherwise 0. */
+static uint64_t count_cut_alias(const struct mail_event *event)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; event->kind == MAIL_ALIAS && i < event->text.size; i++) {
+        count += ((const char *)event->text.data)[i] == '@';
+    }
+    return count >= MESSAGE_RECIPIENTS_MAX || event->text.size > text_size_max(MAIL_ALIAS) ? count
+                                                                                           : 0;
+}
+
 void mail_facts_add(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
 {
     if (event->kind == MAIL_NOTE || event->kind == MAIL_UNKNOWN) {
@@ -302,6 +313,7 @@ void mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
         facts->cut = true;
         return;
     }
+    facts->cut_alias_count += count_cut_alias(event);
     struct buffer plain = {0};
     struct slice texts[TEXTS] = {event->text, event->more, event->third, event->fourth};
     if (has_escapes(event->kind) && slice_has(event->text, "\\")) {

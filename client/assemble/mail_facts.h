@@ -27,6 +27,7 @@
 struct mail_facts {
     struct buffer bytes;
     uint64_t recipient_count; /* Also of those that are not kept. */
+    uint64_t cut_alias_count; /* The members of the aliases that are too long to keep. */
     uint64_t release_count;   /* Of recipients who released it from the spam quarantine. */
     uint64_t inherited_count; /* Recipients of the message that this one was rewritten from. */
     uint64_t rid_end;         /* Above the highest number of a recipient. */

@@ -82,6 +82,14 @@ def test_old_spam_cannot_be_asked_for(node: Node, feed: Feed) -> None:
         node.call("release.ask", {"serial": "MX", "mid": 1, "recipient": "ann@corp.example"})
 
 
+def test_a_member_of_a_long_alias_is_not_denied(node: Node, feed: Feed) -> None:
+    members = ", ".join(f"member{number}@corp.example" for number in range(130))
+    feed.mail("MX", lines(1, "all", f"Alias match: MID 1 RID 0 recipient all@corp.example mapped to [{members}]\n"
+                          + DELIVERED))
+    assert told(node, "member0") != []
+    contains(str(node.call("delivery.search", {"to": "member129@corp.example"})), "more recipients than are stored")
+
+
 def test_who_still_has_it(node: Node, feed: Feed) -> None:
     kept = range(10, 520)
     feed.mail("MX", lines(1, "ann", NAMED + DELIVERED) + lines(2, "ben", HELD)
