@@ -140,7 +140,7 @@ for (const [language, share] of [
 
 test('reports: the chosen week is printed, with the people of its cases and the time to containment', async () => {
   await containAndClose();
-  const people = await truePeople();
+  const people = await truePeople('file');
   const count = (said: string) => `${people.filter(one => one[1] === said).length}`;
   const [first] = await site.truth<{ at: number }>('SELECT min(at_ms) AS at FROM records WHERE sender = ?', SENDER);
   const minutes = (site.now() - (first?.at ?? 0)) / 60_000;
