@@ -26,6 +26,8 @@ struct hit {
     /* One of these is NULL. */
     const struct record_view *record;
     const struct archive_hit *document;
+    /* Another revision has shown that the record's message has its place elsewhere. */
+    bool is_passed;
 };
 
 /* The newest first. */
@@ -108,6 +110,20 @@ static struct status find_place(const struct message_finder *finder, const struc
         *story = *(const struct message_story *)list.items;
     }
     return status;
+}
+
+/* Without this, a message would be merged once for each of its revisions. */
+static void pass_other_revisions(const struct codec_list *hits, struct codec_list revisions,
+                                 uint64_t place)
+{
+    const struct record_view *views = revisions.items;
+    for (size_t i = 0; i < revisions.count; i++) {
+        const struct hit key = {.at = {views[i].observed_at_ms, views[i].sequence}};
+        struct hit *found = bsearch(&key, hits->items, hits->count, sizeof key, compare_positions);
+        if (found != NULL && views[i].sequence != place) {
+            found->is_passed = true;
+        }
+    }
 }
 
 static bool is_delegated(const struct message_finder *finder, const struct message_story *story)
@@ -244,6 +260,7 @@ static struct status consider(struct message_finder *finder, const struct codec_
         story->newest = *hit->record;
     } else {
         status = find_place(finder, hits, hit, revisions, arena, story);
+        pass_other_revisions(hits, revisions, story->place);
     }
     if (!failed(status) && story->place == hit->at.sequence) {
         status = compare(finder, hit->record, story, arena, &matches);
@@ -308,7 +325,7 @@ static struct status find_hits(const struct message_finder *finder, size_t count
     for (size_t i = 0; i < found.count; i++) {
         const struct record_view *record = (const struct record_view *)found.items + i;
         const uint64_t time_ms = finder->each_revision ? 0 : record->observed_at_ms;
-        hits[i] = (struct hit){{time_ms, record->sequence}, record, NULL};
+        hits[i] = (struct hit){.at = {time_ms, record->sequence}, .record = record};
     }
     *out = (struct codec_list){hits, found.count};
     return status;
@@ -335,7 +352,7 @@ static struct status consider_position(struct message_finder *finder, const stru
          (*index)++) {
         if (hits[*index].document != NULL) {
             status = consider_document(finder, hits[*index].document, &visited);
-        } else {
+        } else if (!hits[*index].is_passed) {
             struct arena arena = {0};
             status = consider(finder, list, &hits[*index], &arena, &visited);
             arena_release(&arena);
@@ -400,7 +417,8 @@ static struct status add_documents(const struct message_finder *finder, size_t c
         hits[i] = ((const struct hit *)list->items)[i];
     }
     for (size_t i = 0; i < found.count; i++) {
-        hits[list->count + i] = (struct hit){documents[i].position, NULL, &documents[i]};
+        hits[list->count + i] =
+            (struct hit){.at = documents[i].position, .document = &documents[i]};
         if (i + 1 == count_max && record_position_is_before(*next, documents[i].position)) {
             *next = documents[i].position;
         }
