@@ -220,8 +220,9 @@ test('casebook: nothing that is pasted or dropped reaches the cloud before it is
 
 test('casebook: nothing is dropped into a closed case', async () => {
   await withCase(REPORT, async page => {
-    await site.call('case.close', { case: '1' });
     await page.locator('.launch').waitFor();
+    await site.call('case.close', { case: '1' });
+    await page.locator('.launch', { hasNotText: '1' }).waitFor();
     await page.locator('.obs', { hasText: SENDING }).dragTo(page.locator('.launch'));
     await page.getByText(/^Created “/).waitFor();
     assert.deepEqual([await valuesOf('1'), await valuesOf('2')], [['bill.example'], [SENDING]]);

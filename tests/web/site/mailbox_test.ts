@@ -28,7 +28,7 @@ test('mailbox: three clicks lead from the alert to a contained campaign', async 
     reportedMail(),
     'From: a@b.example\nSubject: <b>請求書</b>\n\n',
   ]);
-  const people = await truePeople();
+  const people = await truePeople('file');
   const count = (said: string) => people.filter(([, outcome]) => outcome === said).length;
   const title = `Reported by 2 people; delivered to ${count('Received it')}; ${count('Clicked, and reached the site')} clicked`;
   await site.visit({ at: 'alerts' }, async page => {
