@@ -12,8 +12,11 @@
 #include "search_hits.h"
 #include "search_match.h"
 
-/* Records in one step of message_finder_run(). */
-#define RUN_STEP_COUNT 1000
+/* Records in one step of message_finder_run(). A step fetches them all before it visits any. So the first is short,
+ * for walks that need only one message, and the blocks of the others fit into the store's cache. */
+#define RUN_FIRST_COUNT 16
+#define RUN_STEP_COUNT 250
+#define RUN_ARCHIVE_COUNT 1000
 
 /* A request to the archive costs more than the documents in it. */
 #define ARCHIVE_STEP_COUNT_MIN 50
@@ -492,8 +495,12 @@ struct status message_finder_run(struct message_finder *finder, bool *is_complet
 {
     struct status status;
     size_t found_count = 0;
+    size_t count = RUN_FIRST_COUNT;
+    finder->cut_ms = archive_reach_cut_ms(finder->reach, search_archive_scope(finder->plan));
     do {
-        status = message_finder_step(finder, RUN_STEP_COUNT, &found_count);
+        count = is_past_cut(finder) ? RUN_ARCHIVE_COUNT : count;
+        status = message_finder_step(finder, count, &found_count);
+        count = RUN_STEP_COUNT;
         *is_complete = !failed(status) && !finder->is_full && finder->position.sequence == 0;
     } while (!failed(status) && !*is_complete && !finder->is_full &&
              !message_finder_is_spent(finder));
