@@ -14,9 +14,11 @@ import signal
 import subprocess
 import time
 from datetime import datetime
+from types import SimpleNamespace
 
 import pytest
 
+from testenv.clock import Clock
 from testenv.cluster import World
 from testenv.fake_node import DONE, EXPORT, FRESH, REGISTRATION, STATUS, Checker, FakeNode, member, shown
 from testenv.wait import check, Failure, check_equal
@@ -460,6 +462,22 @@ def test_waiting_for_registrations_and_joins(c: Checker, folder: str) -> None:
           answers={"cluster.join": FakeNode.CLOSE,
                    "cluster.status": ({**STATUS, "standing": "joining"},
                                       {**STATUS, "standing": "standalone"})})
+
+
+@pytest.mark.parametrize("leader, options, is_awaited",
+                         [("esa2", [], True), ("", [], False), ("esa2", ["--timeout=120"], False)])
+def test_a_join_waits_for_a_large_store(world: World, c: Checker, leader: str, options: list[str],
+                                        is_awaited: bool) -> None:
+    tool = SimpleNamespace(world=world, directory=world.directory, environment={})
+    clock, passed_s = Clock(tool), iter((70, 140))
+
+    def joining(_: dict) -> dict:
+        clock.shift(0, next(passed_s))
+        return {**STATUS, "standing": "joining", "leader": leader}
+    c.run("a slow join", ["cluster", "join", "--yes", "--token-file", "-", *options], code=0 if is_awaited else 6,
+          stdin=make_join_token(), err=[] if is_awaited else ["not confirmed"], environment=tool.environment,
+          answers={"cluster.join": {"check": False, "cluster": "mail-eu", "message": ""},
+                   "cluster.status": (joining, joining, STATUS)})
 
 
 def test_help_slips_and_widths(c: Checker) -> None:

@@ -15,7 +15,8 @@
 #include "cmd_cluster.h"
 #include "protocol/setup_messages.h"
 
-#define JOIN_PATIENCE_MS 120000U /* A node that restarts its consensus and catches up. */
+#define JOIN_PATIENCE_MS 120000U   /* A node that restarts its consensus and catches up. */
+#define FETCH_PATIENCE_MS 3600000U /* At the default rate, each GiB of the store takes 32 s. */
 #define JOIN_LOOK_MS 1000U
 #define JOIN_AGAIN                                                                                 \
     "Fix that, then run `muster cluster token create` on a member and `muster cluster join` here."
@@ -119,6 +120,8 @@ struct join_watch {
     unsigned standalone_looks; /* In a row. */
     /* What the leader had applied when the node first called itself a member; 0 if that is not known. */
     uint64_t leader_index;
+    /* Until this time, the deadline moves on while the node hears a leader. 0 with --timeout. */
+    uint64_t fetch_until_ms;
 };
 
 /* A node that joins again replays the entries of its earlier membership, and then seems to be a member already. */
@@ -257,6 +260,9 @@ static int look_after_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64
                          watch.joining_seen ? "joining"
                                             : output_safe(&cli->arena, status.standing));
         }
+        if (status.leader.size > 0 && clock_monotonic_ms() < watch.fetch_until_ms) {
+            deadline_ms = clock_monotonic_ms() + JOIN_PATIENCE_MS;
+        }
         cmd_pause(JOIN_LOOK_MS);
     }
     cmd_progress_end(last);
@@ -264,7 +270,7 @@ static int look_after_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64
         cli, fail(STATUS_UNKNOWN, "the node has not confirmed its membership yet"));
 }
 
-static int join_with(struct cli *cli, struct slice token)
+static int join_with(struct cli *cli, struct slice token, bool has_timeout)
 {
     struct rpc_join join = {
         .token = token,
@@ -275,17 +281,16 @@ static int join_with(struct cli *cli, struct slice token)
     struct rpc_joined joined = {0};
     struct connection_error error;
     char last[CMD_PROGRESS_SIZE] = "";
-    if (cli->timeout_ms == 0) {
-        cli->timeout_ms = JOIN_PATIENCE_MS;
-    }
+    const uint64_t fetch_until_ms = has_timeout ? 0 : clock_monotonic_ms() + FETCH_PATIENCE_MS;
     uint64_t deadline_ms = clock_monotonic_ms() + cli->timeout_ms;
     if (!join.check) {
-        cmd_progress(last, "Joining; this takes a few seconds ...");
+        cmd_progress(last, "Joining; this takes seconds, or minutes for a large store ...");
     }
     struct status status = cli_try(cli, RPC_CLUSTER_JOIN, &join, &joined, &error);
     if (!join.check && (status.code == STATUS_UNKNOWN || !failed(status))) {
         return look_after_join(cli, last, deadline_ms,
                                (struct join_watch){.joining_seen = !failed(status),
+                                                   .fetch_until_ms = fetch_until_ms,
                                                    .cloud_check = joined.cloud_check,
                                                    .appliance_check = joined.appliance_check});
     }
@@ -386,7 +391,8 @@ static bool give_up_old_life(struct cli *cli, struct slice token, int *exit_code
 int cmd_join(struct cli *cli, struct slice token)
 {
     int exit_code = 0;
-    cli->timeout_ms = cli->timeout_ms == 0 ? JOIN_PATIENCE_MS : cli->timeout_ms;
+    const bool has_timeout = cli->timeout_ms != 0;
+    cli->timeout_ms = has_timeout ? cli->timeout_ms : JOIN_PATIENCE_MS;
     bool old = give_up_old_life(cli, token, &exit_code);
     if (old && (exit_code != 0 || cli_has(cli, "--check"))) {
         return exit_code;
@@ -399,7 +405,7 @@ int cmd_join(struct cli *cli, struct slice token)
                     cli_has(cli, "--keep-records")
                         ? " Records that were not exported are submitted to the cluster."
                         : "");
-    return confirmed ? join_with(cli, token) : exit_code;
+    return confirmed ? join_with(cli, token, has_timeout) : exit_code;
 }
 
 static int run_cluster_join(struct cli *cli)

@@ -10,7 +10,7 @@
 #include "cli/cli.h"
 #include "protocol/recovery.h"
 
-#define RECOVERY_PATIENCE_MS 600000U /* A large state is copied, and its log read. */
+#define RECOVERY_PATIENCE_MS 3600000U /* A large state is copied, and its log read. */
 #define RECOVERY_LOOK_MS 500U
 
 /* The plan, or with -o json all of it; the exit code says whether it is refused. */
