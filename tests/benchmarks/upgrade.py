@@ -8,17 +8,48 @@ SPDX-License-Identifier: Apache-2.0
 """
 import argparse
 import contextlib
+import itertools
 import pathlib
 import subprocess
 import tempfile
 import time
 from collections.abc import Iterator
 
-from bench_common import BUILD, table
-from clusters import BenchError, wait_for
-from large_node import LoneNode
+from bench_common import BUILD, load, table
+from clusters import BenchError, Muster, wait_for
 
 CONVERTED = "the search index has its present format"
+ROOMY = ["outbox_max = 100000000", "records_max = 100000000", "store_size_max_mib = 65536"]
+FIRST_RUN = 1  # Its first record, the oldest of all, is what is looked up.
+
+
+class LoneNode:
+    def __init__(self, directory: pathlib.Path, build: pathlib.Path = BUILD) -> None:
+        self.cluster = Muster(build, directory, ROOMY)  # Only its first node is ever started.
+        self.node = self.cluster.nodes[0]
+        self.runs = itertools.count(FIRST_RUN)
+
+    def start(self) -> None:
+        self.node.start()
+        wait_for("a search is answered", lambda: self.cluster.ask("a", "records", "search", "mid", "1"))
+
+    def load(self, seconds: float, *options: str) -> dict:
+        return load([BUILD / "tests/benchmarks/rpc_load", "--socket", self.cluster.socket("a"), "--warm=0",
+                     f"--seconds={seconds}", *options])
+
+    def write(self, seconds: float, writers: int, batch: int) -> dict:
+        return self.load(seconds, f"--writers={writers}", f"--batch={batch}", f"--run={next(self.runs)}")
+
+    def look_up(self, seconds: float) -> dict:
+        return self.load(seconds, "--call=get", "--writers=1", f"--run={FIRST_RUN}")
+
+    def count(self) -> int:
+        return self.cluster.ask("a", "export", "status")["produced"]
+
+    def grow(self, size: int) -> int:
+        while (count := self.count()) < size:
+            self.write(min(10, max(0.2, (size - count) / 300_000)), writers=4, batch=500)
+        return count
 
 
 @contextlib.contextmanager

@@ -1,0 +1,107 @@
+"""The node of full_node.py in its lasting folder, the DuckDB beside it, and the record of what was measured.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import concurrent.futures
+import contextlib
+import datetime
+import json
+import os
+import pathlib
+import resource
+import string
+import subprocess
+import time
+from collections.abc import Iterator
+
+from processor_time import HOURS_S, processor_s
+from testenv.cloud import Cloud
+from testenv.cluster import PASSING, Node, World
+from testenv.steady_load import own_memory
+from testenv.wait import wait_for
+
+FIRST_DAY = datetime.date(2026, 1, 1)
+MESSAGES_A_DAY = 100_000
+MAIL = string.Template(pathlib.Path(__file__).with_name("full_node_mail.sql").read_text())
+SETTINGS = {"log_level": "notice", "scrub_mib_per_s": 0, "records_max": 1_000_000_000, "heartbeat_ms": 100,
+            "election_timeout_ms": 1000}
+
+
+def date_of(day: int) -> datetime.date:
+    return FIRST_DAY + datetime.timedelta(day)
+
+
+def tools_s() -> float:
+    return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+
+
+def node_s(node: Node) -> float:
+    return processor_s(node.process.pid) if node.is_running() else 0
+
+
+def wait_searchable(node: Node) -> None:
+    def finds() -> list[dict]:
+        node.check_alive()
+        return node.call_once("records.search", {"limit": 1})["records"]
+    wait_for(f"{node.name} finds a message", finds, HOURS_S, PASSING)
+
+
+class Site:
+    def __init__(self, world: World, folder: pathlib.Path) -> None:
+        self.world, self.folder, self.cloud = world, folder, Cloud(world)
+        self.key, self.backup, self.state = folder / "recovery.key", folder / "backup", folder / "state.json"
+        self.days, identity = json.loads(self.state.read_text()) if self.state.exists() else (0, {})
+        (folder / "data").mkdir(0o700, exist_ok=True)
+        self.node = self.new_node("a", data_directory=str(folder / "data"), **identity)
+        self.node.start_alone()
+        if not identity:
+            self.node.muster("cluster", "init", "office")
+            self.node.muster("cluster", "recovery-key", str(self.key))
+            self.save()
+
+    def new_node(self, name: str, **settings: str) -> Node:
+        return Node(self.world, name, self.cloud, **SETTINGS, **settings)
+
+    def save(self) -> None:
+        identity = {name: self.node.settings[name] for name in ("serial", "rpc_listen", "peer_listen")}
+        self.state.write_text(json.dumps([self.days, identity]))
+
+    def duckdb(self, script: str) -> str:
+        return subprocess.check_output(["duckdb", "-bail", "-list", "-noheader", self.folder / "mail.duckdb"],
+                                       input=f"SET threads = 1;\n{script}\n", text=True)
+
+    def note(self, what: str, figures: dict[str, object]) -> None:
+        line = json.dumps({"what": what, "days": self.days, **figures, "load": round(os.getloadavg()[0], 1)})
+        print(line, flush=True)
+        with (self.folder / "figures.jsonl").open("a") as file:
+            print(line, file=file)
+
+    @contextlib.contextmanager
+    def timed(self, *nodes: Node) -> Iterator[dict[str, object]]:
+        """Afterwards the dictionary has the costs of the block. Private memory is that of the largest node."""
+        def clocks() -> dict[str, float]:
+            return {"elapsed_s": time.monotonic(), "nodes_s": sum(map(node_s, nodes)), "tools_s": tools_s()}
+        figures: dict[str, object] = {}
+        before = clocks()
+        yield figures
+        figures.update({name: round(value - before[name], 3) for name, value in clocks().items()},
+                       private_mb=max(own_memory(node.process.pid) for node in nodes) // 1_000_000)
+
+    def write_day(self, day: int) -> list[pathlib.Path]:
+        logs = {name: self.folder / f"{name}-{day % 2}" for name in ("arrivals", "releases")}
+        self.duckdb(MAIL.substitute(logs, date=date_of(day), count=MESSAGES_A_DAY, first_mid=1 + day * MESSAGES_A_DAY))
+        return list(logs.values())
+
+    def fill(self, size: float) -> None:
+        """An interrupted day is read again, which stores nothing twice. DuckDB ends a day ahead."""
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            coming = pool.submit(self.write_day, self.days)
+            while self.node.status()["store_used"] < size:
+                with self.timed(self.node) as figures:
+                    logs, coming = coming.result(), pool.submit(self.write_day, self.days + 1)
+                    for log in logs:
+                        subprocess.run([self.world.program("muster-feed"), "--quiet", "--socket", self.node.socket,
+                                        "--serial=MX1", "--timezone=UTC", "--give-up-after=600", log], check=True)
+                self.days += 1
+                self.save()
+                self.note("fill", {**figures, "store_used": self.node.status()["store_used"]})
