@@ -348,6 +348,7 @@ static struct status on_planned_to_confirm(struct retention_job *job)
     if (confirm->record_count == 0 && !corrects_period) {
         return call_fail_unchanged(call, fail_as(STATUS_NOT_FOUND, CODED_PLAN_OUTDATED()));
     }
+    deleter_await_confirmation(call->daemon->deleter);
     return call_propose(
         call,
         &(struct command){.type = COMMAND_DELETION_CONFIRM, .body.deletion_confirm = *confirm},

@@ -22,6 +22,9 @@
 /* The node's log gets a line about deleting at most so often, unless the reason or the class changes. */
 #define LOG_EVERY_MS 60000U
 
+/* A confirmation that fails does not wake the deleter. */
+#define CONFIRMATION_MS_MAX 10000U
+
 /* More than can arrive between two rounds. */
 #define FAR_COUNT 1000000U
 #define FAR_SIZE ((uint64_t)1 << 30U)
@@ -343,7 +346,7 @@ static struct status begin_round(struct chore *chore, uint64_t now_ms)
     struct command upkeep;
     *round = (struct deletion_round){.store = daemon->store, .began_ms = now_ms};
     const struct status status = read_rules(deleter, daemon->store, &daemon->config);
-    if (failed(status)) {
+    if (failed(status) || now_ms < deleter->awaits_until_ms) {
         return status;
     }
     if (chore_is_idle(&deleter->proving.chore) && find_upkeep(daemon, &round->rules, &upkeep)) {
@@ -404,8 +407,14 @@ void deleter_hurry(struct deleter *deleter)
     }
 }
 
+void deleter_await_confirmation(struct deleter *deleter)
+{
+    deleter->awaits_until_ms = clock_monotonic_ms() + CONFIRMATION_MS_MAX;
+}
+
 void deleter_wake(struct deleter *deleter)
 {
+    deleter->awaits_until_ms = 0;
     deleter->chore.next_at_ms = 0;
     deleter->survey_at_ms = 0;
 }
