@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from runner.job import Outcome, Result
 
 SHOWN_LINES = 60  # From the beginning of a failed job's output, which has the cause, and as many from its end.
+REPEATED_LINES = 30  # From its end again in the list of failures, since some CI services show only a log's last lines.
 
 
 def processor_seconds() -> float:
@@ -20,11 +21,17 @@ def processor_seconds() -> float:
     return times.user + times.system + times.children_user + times.children_system
 
 
+def output_of(result: Result) -> list[str]:
+    """Empty if the job has passed, or its folder was deleted."""
+    file = pathlib.Path(result.folder, "output.txt")
+    return file.read_text(errors="replace").splitlines() if result.folder and file.exists() else []
+
+
 def print_result(result: Result, progress: str = "") -> None:
     print(f"{progress:>7} {result.outcome:7} {result.name:48} {result.wall_s:4.0f} s, "
           f"processor {result.processor_s:5.1f} s")
     if result.folder:
-        lines = pathlib.Path(result.folder, "output.txt").read_text(errors="replace").splitlines()
+        lines = output_of(result)
         if len(lines) > 2 * SHOWN_LINES:
             lines[SHOWN_LINES:-SHOWN_LINES] = [f"[... the rest is in {result.folder}/output.txt ...]"]
         for line in lines + result.reasons:
@@ -67,6 +74,7 @@ class Report:
         if failed:
             print("== failures")
         for result in failed:
-            print(result.name, *result.reasons, f"repeat: {result.repeat}", sep="\n    ")
+            last_lines = [f"| {line}" for line in output_of(result)[-REPEATED_LINES:]]
+            print(result.name, *last_lines, *result.reasons, f"repeat: {result.repeat}", sep="\n    ")
             print(f"    output and files: {result.folder}")
         print(f"{len(self.having(Outcome.PASSED))} passed, {len(failed)} failed")

@@ -89,7 +89,7 @@ def test_a_large_machine_has_enough_ports() -> None:
 def test_one_list_has_the_failures_of_all_phases_and_runs(scratch: pathlib.Path, monkeypatch: pytest.MonkeyPatch,
                                                           capsys: pytest.CaptureFixture[str]) -> None:
     tests = {"release": [script("false", "linter", depth="run"),
-                         script("false", "bad", depth="run", requires=("release",)),
+                         script("echo the cause; false", "bad", depth="run", requires=("release",)),
                          script("true", "good", depth="ci", requires=("release",)),
                          script("false", "deep", depth="all", requires=("release",))],
              "asan": [script("true", "asan/stale", depth="ci", requires=("asan",))]}
@@ -101,6 +101,7 @@ def test_one_list_has_the_failures_of_all_phases_and_runs(scratch: pathlib.Path,
         run.report.finish()
     last_list = capsys.readouterr().out.rpartition("== failures\n")[2]
     assert re.findall("repeat: tests/run (.*)", last_list) == ["linter", "bad", "prepare: asan"]
+    assert "bad\n    | the cause\n" in last_list
     assert last_list.endswith("\n1 passed, 3 failed\n")
 
 
