@@ -18,7 +18,8 @@ from testenv.page import Browser
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SOURCES = {f"/manual/{source.relative_to(ROOT / 'docs').with_suffix('.html')}".replace("README", "index"): source
-           for source in sorted((ROOT / "docs").rglob("*.md"))}
+           for source in sorted((ROOT / "docs").rglob("*.md"))
+           if ROOT / "docs/developers" not in source.parents or source.name == "benchmarks.md"}
 MARKDOWN_TAGS = set("a blockquote br code div em h1 h2 h3 h4 h5 h6 hr img li ol p pre strong table tbody td th thead "
                     "tr ul".split())
 
@@ -109,6 +110,12 @@ def test_the_pages(manual: Manual) -> None:
         rendered = re.sub(r"<pre.*?</pre>", "", article, flags=re.S)
         faults += [f"{path} shows {line}" for line in re.findall(r"^ *(?:- |1\. |\|-|```).*", rendered, re.M)]
     assert not faults, "\n".join(faults)
+
+
+def test_a_page_for_developers_is_named_but_not_served(manual: Manual) -> None:
+    assert manual.find("/manual/developers/testing.html") is None
+    contents = manual.find("/manual/index.html")
+    assert contents and "<code>docs/developers/testing.md</code>" in contents.text
 
 
 def test_the_build_adds_the_fields_of_the_rpc(manual: Manual) -> None:

@@ -1,5 +1,7 @@
 """What the manual adds to MkDocs: the RPC's fields, GitHub's anchors, blocks that scroll, and the text for the search.
 
+Of the developers' pages, only the benchmarks are served.
+
 SPDX-License-Identifier: Apache-2.0
 """
 import collections
@@ -7,16 +9,27 @@ import html
 import json
 import os
 import pathlib
+import posixpath
 import re
 
 from markupsafe import Markup
 from mkdocs.config.defaults import MkDocsConfig
+from mkdocs.structure.files import Files
 from mkdocs.structure.pages import Page
 
 HEADING = re.compile(r'<h[1-6] id="([^"]*)">(.*?)</h[1-6]>', re.S)
+PAGE_LINK = re.compile(r"\[([^][]+)\]\(([\w./-]+\.md)(?:#[^)]*)?\)")
 
 # The type Section of client/web/page/src/manual/ranking.ts.
 sections: list[dict[str, str]] = []
+
+
+def is_served(path: str) -> bool:
+    return not path.startswith("developers/") or path == "developers/benchmarks.md"
+
+
+def on_files(files: Files, **_: object) -> Files:
+    return Files([file for file in files if is_served(file.src_uri)])
 
 
 def on_page_read_source(page: Page, **_: object) -> str | None:
@@ -26,7 +39,7 @@ def on_page_read_source(page: Page, **_: object) -> str | None:
     return None
 
 
-def on_page_markdown(_markdown: str, config: MkDocsConfig, **_: object) -> None:
+def use_github_anchors(config: MkDocsConfig) -> None:
     """Name the page's anchors as GitHub does, so that one link works in both places."""
     seen: collections.Counter[str] = collections.Counter()
 
@@ -37,6 +50,16 @@ def on_page_markdown(_markdown: str, config: MkDocsConfig, **_: object) -> None:
         return f"{anchor}-{repeats}" if repeats else anchor
 
     config.mdx_configs["toc"]["slugify"] = slugify
+
+
+def on_page_markdown(markdown: str, page: Page, config: MkDocsConfig, **_: object) -> str:
+    """Replace each link to a page that is not served by the name of its file."""
+    def replace(link: re.Match[str]) -> str:
+        path = posixpath.normpath(posixpath.join(posixpath.dirname(page.file.src_uri), link[2]))
+        return link[0] if is_served(path) else f"{link[1]} (`docs/{path}`)"
+
+    use_github_anchors(config)
+    return PAGE_LINK.sub(replace, markdown)
 
 
 def collect_sections(content: str, page: Page) -> None:
