@@ -76,6 +76,7 @@ test('contain: a gateway that fails and copies that are left are told, also in t
     assert.deepEqual(sent('remedy.delete'), [['billing@evil.example', 11, 13]]);
     await dialog.getByRole('link', { name: 'Report' }).click();
     await page.getByText(/^At least \d held messages? w\w+ not deleted or released/).waitFor();
+    await atRest(page);
     assert.match(
       await page.getByRole('region', { name: 'What happened' }).innerText(),
       /<b>Confirm<\/b> your details.*Threats found\s+Troj\/Doc-A.*The logs begin less than a week earlier/s,
@@ -271,6 +272,7 @@ test('a contained case begins with what was done, and its copy does not take the
     made.observables.push(sketch({ type: 'email', value: 'billing@evil.example', by: 'analyst' }));
     await dialog.getByRole('link', { name: 'Open the case' }).click();
     await page.getByRole('heading', { name: 'What happened' }).waitFor();
+    await atRest(page);
     assert.match((await page.locator('main h2').allInnerTexts()).join(), /Response actions,What happened/);
     const copied = page.waitForResponse('**/call/case.new');
     await page.getByRole('button', { name: 'Copy to a new case' }).click();

@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { until } from './browser';
 import { stage } from './harness';
 import { begin, buttonOf, confirm, menuOf } from './held_menu';
 import { heldMessage } from './mock/held';
@@ -54,6 +55,7 @@ test('a lost answer about a held message is unknown, and cannot be sent again by
     await dialog.getByLabel('Reason').waitFor();
     const release = stage.mock.hold(/quarantine.release/);
     await confirm(page);
+    await until('the release is sent', () => stage.calls('quarantine.release').length > 0);
     await page.evaluate(() => {
       still.at += 6000; /* Beyond the time in which a call asks for its answer again. */
     });

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { complaints } from './browser';
+import { complaints, until } from './browser';
 import { atRest } from './hands';
 import { stage } from './harness';
 
@@ -83,6 +83,7 @@ test('the policy forbids what the page does not need, and the page lives with it
       }
     });
     assert.ok(refused, 'trusted types are required');
+    await until('the browser complains', () => Boolean(complaints.get(page)?.length));
     assert.match(complaints.get(page)?.pop() ?? '', /TrustedHTML/);
   });
 });

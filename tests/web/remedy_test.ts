@@ -19,6 +19,7 @@ test('a gateway that does not answer is named in a search and in a block', async
     await page.getByRole('button', { name: 'Pivot menu for billing@evil.example' }).first().click();
     await page.getByRole('button', { name: `${LIST} …`, exact: true }).click();
     await page.getByLabel('Reason').fill('phishing');
+    await atRest(page);
     await page.keyboard.press('Enter');
     await page.getByText('Not every gateway has confirmed the block').waitFor();
     assert.match(await page.locator('dialog').innerText(), /esa1\s+completed\s+down\s+failed\s+it does not answer/);
@@ -30,6 +31,7 @@ test('the outcome of a listing or a release is told even if its dialog was close
     const confirmAndClose = async () => {
       const answer = stage.mock.hold(/dictionary.add|quarantine.release/);
       await page.getByLabel('Reason').fill('why');
+      await atRest(page);
       await page.keyboard.press('Enter');
       await page.locator('dialog').getByRole('button', { name: 'Close' }).click();
       await page.locator('dialog').waitFor({ state: 'detached' });

@@ -25,6 +25,8 @@ const types: Record<string, string> = {
 };
 
 const BEAT_MS = 15_000;
+/* Under tests/jitter some answers are late, and others overtake them. */
+const LATE_MS = 400 * Number(process.env.JITTER ?? 0);
 
 export class Mock {
   readonly dist: string;
@@ -131,6 +133,9 @@ export class Mock {
       } else {
         response.setHeader('cache-control', 'no-store');
         const answer = await this.api(request, response, path.slice('/api/v1/'.length));
+        if (LATE_MS > 0 && Math.random() < 0.4) {
+          await new Promise(resolve => setTimeout(resolve, Math.random() * LATE_MS));
+        }
         if (answer !== undefined) {
           response.setHeader('content-type', 'application/json');
           response.end(JSON.stringify(answer));
