@@ -118,19 +118,19 @@ def true_requests(truth: sqlite3.Connection, where: str, at_most: bool) -> str:
     found = {one for link, first_ms in firsts("url") for one in requests_of(truth, link, first_ms - CLOCK_SLACK_MS)}
     if at_most:
         asked.append(LINK_CONDITION.sub(widened, where))
-        for host, first_ms in firsts("link_host"):
-            visits = truth.execute("""
-                SELECT id, at_ms FROM facts CROSS JOIN records ON record = id
-                WHERE facts.kind = 'link_host' AND value = ? AND records.kind = 'request' AND at_ms >= ?""",
-                                   (host, first_ms - LEAD_MS)).fetchall()
-            if all(at_ms >= first_ms - CLOCK_SLACK_MS for _, at_ms in visits):
-                found |= {record for record, _ in visits}
+    for host, first_ms in firsts("link_host"):
+        seen = truth.execute("""SELECT id, records.kind = 'request', at_ms FROM facts CROSS JOIN records ON record = id
+            WHERE facts.kind = 'link_host' AND value = ?""", (host,)).fetchall()
+        from_ms = first_ms - CLOCK_SLACK_MS
+        was_in_use = any(is_request and first_ms - LEAD_MS <= at_ms < from_ms for _, is_request, at_ms in seen)
+        if not was_in_use and (at_most or all(at_ms >= first_ms - LEAD_MS for *_, at_ms in seen)):
+            found |= {record for record, is_request, at_ms in seen if is_request and at_ms >= from_ms}
     return " OR ".join(f"({one})" for one in (*asked, among(found)))
 
 
 def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool, at_most: bool = False) -> People:
-    """`at_most` adds the visitors of other pages on hosts that may be new. Like familiar links, those are judged by
-    a past that the truth does not model."""
+    """A host without a past is new. `at_most` adds the visitors of other pages on hosts with a past, since the truth
+    does not model which past makes a host familiar."""
     people: People = {}
     truth.executescript(f"""
         DROP TABLE IF EXISTS temp.mail;
