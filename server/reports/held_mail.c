@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "catalogue/message_actions.h"
 #include "protocol/note_list.h"
+#include "protocol/record_action.h"
 #include "protocol/record_result.h"
 #include "search/message_finder.h"
 
@@ -152,12 +153,15 @@ static struct status visit(void *context, const struct message_story *story)
     return OK;
 }
 
-static void walk(struct holding *holding, struct search_plan plan, uint64_t span_ms)
+/* Count the messages after a position. Returns where the time ran out, or zero. */
+static struct record_position walk(struct holding *holding, struct search_plan plan,
+                                   struct record_position after, uint64_t span_ms)
 {
     struct report *report = holding->report;
     struct message_finder finder = {.store = report->store,
                                     .reach = report->reach,
                                     .plan = &plan,
+                                    .position = after,
                                     .end_at_ms = clock_monotonic_ms() + span_ms,
                                     .context = holding,
                                     .visit = visit};
@@ -167,6 +171,20 @@ static void walk(struct holding *holding, struct search_plan plan, uint64_t span
     status = failed(status) ? status : search_terms_add(&plan.terms, result, &report->arena);
     report->status = failed(status) ? status : message_finder_run(&finder, &is_complete);
     holding->out->complete = holding->out->complete && is_complete;
+    return finder.position;
+}
+
+/* Spam must not use up the time, or older mail that waits for a decision would go unseen. */
+static void walk_quarantines(struct holding *holding, struct search_plan plan)
+{
+    const struct record_position reached =
+        walk(holding, plan, (struct record_position){0}, REPORT_MS_MAX * 2 / 3);
+    if (reached.sequence != 0) {
+        struct search_choice spam = {RECORD_KEY_QUARANTINE, slice_of(MESSAGE_SPAM_QUARANTINE)};
+        search_plan_add(&plan,
+                        (struct search_term){.choices = &spam, .count = 1, .excludes = true});
+        walk(holding, plan, reached, REPORT_MS_MAX / 3);
+    }
 }
 
 static int compare_places(const void *left, const void *right)
@@ -211,9 +229,9 @@ void held_mail(struct report *report, const struct search_plan *plan, struct rpc
         arena_alloc(&report->arena, RPC_HELD_PLACES_MAX, sizeof *places);
     *out = (struct rpc_held){.places.items = places, .complete = true};
     holding.disposition = slice_of(message_disposition_name(MESSAGE_QUARANTINED));
-    walk(&holding, *plan, REPORT_MS_MAX * 2 / 3);
+    walk_quarantines(&holding, *plan);
     holding.disposition = slice_of(message_disposition_name(MESSAGE_PENDING));
-    walk(&holding, *plan, REPORT_MS_MAX / 3);
+    walk(&holding, *plan, (struct record_position){0}, REPORT_MS_MAX / 3);
     if (holding.aged_count > 0) {
         note_list_add(&out->freshness.notes, &report->arena,
                       CODED_HELD_MAYBE_EXPIRED(holding.aged_count, DELIVERY_HOLD_DAYS));
