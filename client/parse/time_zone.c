@@ -9,8 +9,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "base/alloc.h"
 
@@ -54,12 +54,13 @@ struct status time_zone_set(const char *name)
 {
     char zone[NAME_SIZE_MAX];
     char path[sizeof(ZONES) + NAME_SIZE_MAX];
+    struct stat file;
     bool is_name = name[0] != '\0' && strlen(name) < NAME_SIZE_MAX && strstr(name, "..") == NULL &&
                    name[0] != '/' && name[0] != ':';
     (void)snprintf(path, sizeof(path), ZONES "%s", is_name ? name : "");
     if (is_name && strcmp(name, "UTC") == 0) {
         (void)snprintf(zone, sizeof(zone), "UTC0"); /* Known even without tzdata. */
-    } else if (is_name && access(path, R_OK) == 0) {
+    } else if (is_name && stat(path, &file) == 0 && S_ISREG(file.st_mode)) {
         (void)snprintf(zone, sizeof(zone), "%s", name);
     } else if (!is_name || !fixed_offset(name, zone)) {
         return fail(STATUS_INVALID,

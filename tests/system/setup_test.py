@@ -72,6 +72,8 @@ def test_refusals_change_nothing(world: World) -> None:
                            ("--cluster hq --yes --notify 'a@b\nCOMMAND=id'", "--notify takes"),
                            ("--cluster hq --yes --syslog tcp:65536", "--syslog takes"),
                            ("--cluster hq --yes --gateway a=b --timezone Mars/Olympus", "Mars/Olympus"),
+                           ("--cluster hq --yes --gateway a=b --timezone America/Indiana", "America/Indiana"),
+                           ("--cluster hq --check --gateway a=b,c=d --timezone UTC --timezone +09:00", "HOST=ZONE"),
                            ("--cluster hq --check --gateway esa1=b --timezone UTC,esa=+09:00", "esa, which is no"),
                            ("--cluster hq --yes --host 192.0.2.1", "an IP address of this host"),
                            ("--cluster hq --yes --keep-mail 36501", "1 to 36500"),
@@ -195,6 +197,8 @@ def zones(host: Host) -> None:
                             ("esa2=", "UTC")):
         host.run(f"muster setup --timezone {options} --yes")
         contains(lines_of(host, "syslog-mail.conf")[0], f"tcp:514 --timezone {wanted} --serial")
+        if options.startswith("SERIAL-2"):
+            contains(host.run("muster setup --gateway esa2=NEW --check"), "UTC --timezone esa2=+08:00 --serial")
     plan = host.run("muster setup --gateway esa5=E,esa6=F --timezone Asia/Tokyo,f=+02:00 --check")
     contains(plan, "--timezone UTC --timezone esa5=Asia/Tokyo --timezone f=+02:00 --serial", "of esa5 in Asia/Tokyo")
     check("times of esa1" not in plan, plan)

@@ -16,10 +16,16 @@
 static void recall_gateways(struct cli *cli, struct try_sources *sources)
 {
     struct rpc_setup_view view = {0};
-    struct connection_error error;
+    struct connection_error error = {0};
     cli->stale = true; /* The feed outlasts an election, so this must not fail in one. */
-    if (!failed(cli_try(cli, RPC_SETUP_SHOW, &(struct rpc_empty){0}, &view, &error)) &&
-        view.setup.gateways.size > 0) {
+    if (failed(cli_try(cli, RPC_SETUP_SHOW, &(struct rpc_empty){0}, &view, &error))) {
+        if (error.code == RPC_UNAUTHORIZED && !cli_has(cli, "--timezone") &&
+            !cli_has(cli, "--force-timezone")) {
+            (void)fputs("Note: this role may not read the gateways' time zones. Logs that state "
+                        "none need --timezone.\n",
+                        stderr);
+        }
+    } else if (view.setup.gateways.size > 0) {
         sources->gateways = output_safe(&cli->arena, view.setup.gateways);
         sources->gateway_zones = output_safe(&cli->arena, view.setup.timezone);
     }

@@ -69,7 +69,13 @@ struct status setup_check_zones(const struct setup *setup, struct slice gateways
     struct slice zones = cli_value(setup->cli, "--timezone");
     struct slice item;
     struct slice name;
+    struct slice bare = {0};
     while (setup_next_item(&zones, &item)) {
+        if (!slice_has(item, "=") && bare.size > 0 && !slice_equal(item, bare)) {
+            return fail(STATUS_INVALID,
+                        "two zones lack a gateway: give each as --timezone HOST=ZONE");
+        }
+        bare = slice_has(item, "=") ? bare : item;
         if (scan_until(&item, "=", &name) && item.size > 0 && !is_gateway(gateways, name)) {
             return fail(STATUS_INVALID,
                         "--timezone names %.*s, which is not a known gateway: correct it, or "
