@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "inner_files.h"
 #include "mail_memory.h"
 #include "parse/line_reader.h"
 #include "parse/siem_line.h"
@@ -46,6 +47,7 @@ struct mail_logs {
     /* Whose file it is, only the next line says. */
     bool begins_file;
     struct stray_failure stray;
+    struct inner_files inner_files;
 };
 
 /* ----------------------------------------------------------------------------------- connections */
@@ -145,13 +147,17 @@ static void take_reply_to(struct mail_logs *logs, struct message *message, struc
     if (event->kind != MAIL_DELIVERED || event->third.size == 0) {
         return;
     }
-    struct mail_event header = {.kind = MAIL_DOMAINS, .more = scan_header_domain(event->third)};
-    if (event->third.size <= MESSAGE_TEXT_SIZE_MAX) {
-        header.third = event->third;
+    struct buffer plain = {0};
+    mail_unescape(event->third, &plain);
+    struct mail_event header = {.kind = MAIL_DOMAINS,
+                                .more = scan_header_domain(buffer_slice(&plain))};
+    if (plain.size <= MESSAGE_TEXT_SIZE_MAX) {
+        header.third = buffer_slice(&plain);
     }
     if (!message->has_reply_to) {
         mail_memory_learn(&logs->memory, message, &header);
     }
+    buffer_release(&plain);
     message->has_reply_to = true;
     event->third = (struct slice){0};
 }
@@ -446,7 +452,7 @@ static bool is_scan_result(const struct mail_event *event)
 static struct status on_message_event(struct mail_logs *logs, struct mail_event *event)
 {
     struct message *message = NULL;
-    if (says_nothing(logs, event)) {
+    if (says_nothing(logs, event) || !inner_files_admit(&logs->inner_files, event)) {
         return OK;
     }
     struct status status = begin_anew(logs, event);

@@ -12,10 +12,10 @@
 #include "parse/mail_appliances.h"
 
 enum mail_zone_rank {
-    MAIL_ZONE_GUESSED,     /* Nobody has given one: it is this machine's, and overrides nothing. */
-    MAIL_ZONE_DEFAULT,     /* It replaces a header that agrees with it. */
-    MAIL_ZONE_OVER_HEADER, /* It overrides the header. */
-    MAIL_ZONE_FORCED,      /* It overrides both. */
+    MAIL_ZONE_GUESSED,     /* Nobody has given a zone. This machine's overrides nothing. */
+    MAIL_ZONE_DEFAULT,     /* The zone replaces a header that agrees with it. */
+    MAIL_ZONE_OVER_HEADER, /* The zone overrides the header. */
+    MAIL_ZONE_FORCED,      /* The zone overrides both. */
 };
 
 struct mail_zone {

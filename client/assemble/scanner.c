@@ -9,11 +9,13 @@
  */
 #include "line_log.h"
 
+#include "inner_files.h"
 #include "mail_facts.h"
 
 struct scanner {
     struct mail_facts facts;
     struct mail_draft draft;
+    struct inner_files inner_files;
 };
 
 static struct status on_file_verdict(struct line_log *log, struct mail_draft *draft,
@@ -61,7 +63,7 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     if (event.is_unclear) {
         line_log_misread(log, slice_of(log->appliance->context.serial), frame.text);
     }
-    if (!makes_record(&event)) {
+    if (!makes_record(&event) || !inner_files_admit(&scanner->inner_files, &event)) {
         return OK;
     }
     if (event.kind == MAIL_FILE_VERDICT) {

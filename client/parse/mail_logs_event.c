@@ -249,6 +249,18 @@ static bool parse_rpc_done(struct slice rest, struct mail_event *out)
     return mail_scan_id(&rest, "", &rcid) && scan_mid(&rest, out);
 }
 
+/* Empty if `end` is missing, or stands only behind backslashes. */
+static struct slice before_unescaped(struct slice text, const char *end)
+{
+    const char *bytes = text.data;
+    for (size_t i = 0; i < text.size; i += bytes[i] == '\\' ? 2 : 1) {
+        if (slice_begins(slice_after(text, i), end)) {
+            return slice_part(text, 0, i);
+        }
+    }
+    return (struct slice){0};
+}
+
 /* A header of "[('from', '\"Ann\" <ann@example.com>'), ('x-sbrs', '0.0')]", which the log is set to show. */
 static struct slice logged_header(struct slice rest, const char *name)
 {
@@ -257,7 +269,7 @@ static struct slice logged_header(struct slice rest, const char *name)
         if (slice_skip_caseless(&rest, name) && slice_skip(&rest, "', ")) {
             const bool is_double = slice_begins(rest, "\"");
             slice_skip(&rest, is_double ? "\"" : "'");
-            return scan_until(&rest, is_double ? "\")" : "')", &value) ? value : (struct slice){0};
+            return before_unescaped(rest, is_double ? "\")" : "')");
         }
     }
     return (struct slice){0};

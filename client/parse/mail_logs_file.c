@@ -187,8 +187,9 @@ bool mail_file_parse(struct slice rest, struct mail_event *out)
     out->by_scanner = true;
     out->kind = MAIL_FILE;
     out->text = file_name(name);
+    out->is_inner_file = slice_has(front, "Extracted");
     /* In the line of an extracted file, the digest in front is the archive's. */
-    const bool is_in_front = file_digest(front).size > 0 && !slice_has(front, "Extracted");
+    const bool is_in_front = file_digest(front).size > 0 && !out->is_inner_file;
     out->more = file_digest(is_in_front ? front : late);
     read_verdict(sentence, slice_has(front, "Disposition") ? front : late, out);
     return out->text.size > 0 || out->more.size > 0 || out->third.size > 0;

@@ -652,6 +652,11 @@ static void collect_not_stored(struct collector *to, const struct message_record
     if (record->cut && to->level >= RECORD_ANSWERS_LEVEL) {
         collect_cut(to, record);
     }
+    for (size_t i = 0; to->level >= RECORD_DELIVERY_LEVEL && i < record->verdicts.count; i++) {
+        if (slice_is(record->verdicts.items[i], RECORD_VERDICT_FILES_CUT)) {
+            collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_FILES));
+        }
+    }
     if (record_tls_out_is_missing(record)) {
         collect(to, RECORD_KEY_NOT_STORED, slice_of(NOT_STORED_TLS_OUT));
     }

@@ -10,6 +10,8 @@
 
 /* The verdict of a CEF line whose end is missing. It is stored, so it never changes. */
 #define RECORD_VERDICT_LINE_CUT "The log's line was cut: recipients and the outcome may be missing"
+/* The same for a message of whose archives not all files are kept. */
+#define RECORD_VERDICT_FILES_CUT "Further files inside an archive are not stored"
 
 /* A feed adds this to a verdict that it does not understand. The class follows from this stored text alone, so a
  * release that learns more words changes no search key. */
