@@ -227,10 +227,14 @@ static struct indicator_columns choose_columns(const struct sample *sample, char
     } else if (out.type != 0 && stated == 0) {
         out.counted = values;
     } else {
+        /* "Source" may be a sender or a publisher, and "Link" the malicious one or an article's. */
+        const char *unsure = columns_named(titles, " url ") != 0 ? " source " : " link source ";
+        const uint64_t either = columns_named(titles, unsure) & contents.values;
         out.type = 0;
-        out.counted = open;
-        out.doubtful =
-            titles->count <= INDICATOR_DOUBTFUL_MAX ? open & ~named & contents.remarks : 0;
+        out.doubtful = titles->count <= INDICATOR_DOUBTFUL_MAX
+                           ? (open & ~named & contents.remarks) | either
+                           : 0;
+        out.counted = open | out.doubtful;
     }
     return out;
 }

@@ -154,11 +154,16 @@ static void write_stated(void *context, struct typed_value stated)
 
 /* ---- MISP ---- */
 
+/* The category of the publisher's own article. */
+#define ANALYSIS "External analysis"
+
 static void write_attribute(struct document *document, const json_t *attribute, bool is_deleted)
 {
     const struct typed_value stated = {text_at(attribute, "type"), text_at(attribute, "value")};
     const bool is_wanted = is_set(attribute, "to_ids");
-    if (indicator_type_is_remark(stated.type) && !is_wanted) {
+    const bool is_article =
+        slice_is(stated.type, "url") && slice_is(text_at(attribute, "category"), ANALYSIS);
+    if ((indicator_type_is_remark(stated.type) || is_article) && !is_wanted) {
         return;
     }
     const char *reason =
@@ -238,7 +243,10 @@ static void note_exclusions(struct document *document, const json_t *object)
         reason = "benign";
     } else if (is_misp_context(object)) {
         /* A link to the analysis becomes a URL like any other, but for its label. */
-        reason = has_string(object, "labels", "misp:type=\"link") ? "link" : UNFLAGGED;
+        const bool is_link = has_string(object, "labels", "misp:type=\"link") ||
+                             (has_string(object, "labels", "misp:type=\"url") &&
+                              has_string(object, "labels", "misp:category=\"" ANALYSIS));
+        reason = is_link ? "link" : UNFLAGGED;
     }
     if (reason != NULL) {
         exclude(document, json_object_get(object, "id"), reason);
