@@ -67,6 +67,9 @@ struct status handle_proxy_enable(struct call *call, const struct rpc_proxy_grou
         slice_has(in->helpdesk, ",")) {
         return fail_as(STATUS_INVALID, CODED_PROXY_GROUP_COMMA());
     }
+    if (in->allow_delete && in->operators.size == 0) {
+        return fail_as(STATUS_INVALID, CODED_PROXY_DELETE_NEEDS_OPERATORS());
+    }
     if (in->sign_out.size > 0 && !slice_begins(in->sign_out, "/") &&
         !slice_begins(in->sign_out, "https://")) {
         return fail_as(STATUS_INVALID, CODED_PROXY_SIGN_OUT_INVALID());

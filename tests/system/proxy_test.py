@@ -62,6 +62,8 @@ def test_deleting_held_mail_must_be_allowed(node: Node, address: str, secret: st
             check_equal(f"{method} of nothing, with {options}",
                         [one.call(method, {})[0] for one in (otto, vera, token)], [wanted, 403, 403])
         check_equal("deleting a case", otto.call("case.remove", {"case": "1"})[0], 403)
+    said = node.world.muster(node, "proxy", "enable", "--allow-delete")[2]
+    check("give the groups again" in said, f"the flag alone would erase the groups: {said}")
     check("allow-delete operators=soc" in node.muster("audit", "list"), "the audit log lacks the permission")
 
 
