@@ -161,7 +161,7 @@ struct rpc_person_addresses person_addresses_find(struct report *report,
         }
     }
     const bool has_written = found.count > 0;
-    const bool is_only = has_written || find_anywhere(report, spellings, &found);
+    const bool is_only = has_written ? !found.is_partial : find_anywhere(report, spellings, &found);
     struct slice *addresses = arena_alloc(&report->arena, found.count, sizeof *addresses);
     struct rpc_person_addresses answer = {.addresses.items = addresses};
     for (size_t i = 0; i < found.count; i++) {

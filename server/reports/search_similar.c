@@ -134,6 +134,7 @@ static void walk(struct comparing *comparing, const struct rpc_search *search)
         failed(report->status) ? report->status : search_plan_of(search, &arena, &plan);
     if (!failed(status)) {
         status = message_finder_run(&finder, &is_complete);
+        comparing->found->is_partial |= !is_complete;
     }
     if (status.code != STATUS_INVALID) {
         report->status = status;
@@ -199,7 +200,7 @@ static bool split_name(struct slice name, struct comparing *comparing)
 {
     const char *bytes = name.data;
     for (size_t from = 0, end = 0; from < name.size; from = end + 1) {
-        for (end = from; end < name.size && bytes[end] != ' ' && bytes[end] != ',';) {
+        for (end = from; end < name.size && strchr(" ,&", bytes[end]) == NULL;) {
             end++;
         }
         if (end > from && comparing->word_count == NAME_WORDS_MAX) {

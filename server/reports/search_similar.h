@@ -24,6 +24,8 @@ struct similar_value {
 struct similar_values {
     struct similar_value items[SEARCH_SIMILAR_MAX];
     size_t count;
+    /* Only the newest of the messages were read. */
+    bool is_partial;
 };
 
 /* The addresses that a name of one to three words may stand for, in mail of the period and

@@ -155,6 +155,7 @@ def test_a_companys_name_finds_one_persons_mail(node: Node) -> None:
         for mid, (sender, to) in enumerate(people, 1)]})
     for company, mids, offers in (("Kite Energy", [1], ["kite-energy.test"]), ("Birch Legal", [3], ["birchlegal.test"]),
                                   ("Kite Energy UK Ltd", [], ["kite-energy.test"]),
+                                  ("Birch & Legal Ltd", [], ["birchlegal.test"]),
                                   ("Oak", [], ["oak-pay.test", "oak.test"])):
         for to in ("samir.garcia@corp.test", "Samir Garcia"):
             answer = node.call("delivery.search", {"from": company, "to": to})
