@@ -153,13 +153,13 @@ static void judge_losses(struct restore_plan *plan)
     objections_loss(&plan->objections,
                     slice_of("newer records come back only if their logs are read again; an export "
                              "then creates no duplicates"));
-    objections_loss(
-        &plan->objections,
-        view_text(
-            plan->arena,
-            "its members (%llu) are removed and refused: make sure that they are down and stay "
-            "down, because with a quorum they would keep running as a second cluster",
-            (unsigned long long)header->members));
+    objections_loss(&plan->objections,
+                    view_text(plan->arena,
+                              "its members (%llu) are removed and refused: unless this is a "
+                              "rehearsal, make sure that "
+                              "they are down and stay down, because with a quorum they would keep "
+                              "running as a second cluster",
+                              (unsigned long long)header->members));
     objections_loss(&plan->objections, slice_of(registration_advice_restore));
     objections_loss(&plan->objections,
                     slice_of("the export, the relay, the archive, actions at gateways and deleting "

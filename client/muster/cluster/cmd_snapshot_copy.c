@@ -213,12 +213,13 @@ static int run_snapshot_copy(struct cli *cli)
     if (!failed(status)) {
         status = upload(path, &header, destination);
     }
-    if (!failed(status)) {
-        status =
-            file_replace(mark_path, slice_of(mark), &(struct file_options){.is_ordinary = true});
+    const int exit_code =
+        failed(status) ? cli_explain_status(cli, status) : record_copy(cli, &header, destination);
+    if (exit_code != 0) {
+        return exit_code;
     }
-    return failed(status) ? cli_explain_status(cli, status)
-                          : record_copy(cli, &header, destination);
+    status = file_replace(mark_path, slice_of(mark), &(struct file_options){.is_ordinary = true});
+    return failed(status) ? cli_explain_status(cli, status) : 0;
 }
 
 static int run_snapshot_copied(struct cli *cli)
