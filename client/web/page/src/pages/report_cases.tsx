@@ -29,10 +29,10 @@ function timeToContain({ wave, actions = [], more_actions }: CaseWave): string {
 }
 
 /* The logs have the clicks since the containment, and the case has the people whose records were deleted since. */
-async function readFigures({ id, count }: CaseBrief): Promise<string[]> {
+async function readFigures({ id, count, closed: until }: CaseBrief): Promise<string[]> {
   const kept = await readAnywhere('case.wave', { case: id });
   /* The observables of a contained campaign would also find an abused partner's genuine mail. */
-  const { search: value, first: since = null, last: until = null } = kept.wave;
+  const { search: value, first: since = null } = kept.wave;
   const asked = value ? { search: { key: 'query', value, since, until } } : { case_id: id };
   const logged = value || count > 0 ? await readAnywhere('report.affected', { ...asked, familiar: true }) : undefined;
   const lists = [...(kept.wave.lists ?? []), ...(logged?.lists ?? [])];
