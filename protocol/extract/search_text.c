@@ -158,6 +158,10 @@ static const char *read_key(struct reader *reader)
                                            "`muster records search --help` lists the fields. To "
                                            "search for the text itself, put it in quotes.");
     }
+    if (!reader->is_stored && *reader->at == '(' && colon + 1 < word_end &&
+        search_key_find(slice_after(name, 1)) != NULL) {
+        reader->status = fail_as(STATUS_INVALID, CODED_SEARCH_BRACKETS());
+    }
     if (key == NULL || value == reader->end) {
         return NULL;
     }
@@ -476,8 +480,8 @@ static struct status add_values(struct search_term *term, const struct token *to
 }
 
 /* Skip what a mail program puts before the subject of a reply or a forward, or a gateway's tag. A tag with a digit
- * stays, because "[Ticket 4711]" tells one subject from another. */
-static bool skip_subject_mark(struct slice *subject)
+ * stays, because "[Ticket 4711]" tells one subject from another. `*skipped_tag` gets a skipped tag. */
+static bool skip_subject_mark(struct slice *subject, struct slice *skipped_tag)
 {
     static const char *const marks[] = {
         "re:", "fw:", "fwd:", "aw:", "wg:", "tr:", "転送:", "返信:"};
@@ -489,6 +493,7 @@ static bool skip_subject_mark(struct slice *subject)
     for (size_t i = 0; !found && i < sizeof marks / sizeof marks[0]; i++) {
         found = slice_is_caseless(word, marks[i]);
     }
+    const bool is_tag = !found;
     for (size_t i = 0; !found && i < sizeof brackets / sizeof brackets[0]; i++) {
         if (slice_begins(*subject, brackets[i][0])) {
             rest = *subject;
@@ -500,6 +505,9 @@ static bool skip_subject_mark(struct slice *subject)
     if (!found || rest.size == 0) {
         return false;
     }
+    if (is_tag) {
+        *skipped_tag = slice_between(subject->data, rest.data);
+    }
     *subject = slice_between(after_blanks(rest.data, end), end);
     return true;
 }
@@ -509,7 +517,7 @@ static struct status read_subject(const struct token *tokens, size_t words, stru
 {
     *term = (struct search_term){.typed = span_of(tokens, &tokens[words - 1]), .is_guess = true};
     struct token all = {.key = "subject", .value = term->typed};
-    while (skip_subject_mark(&all.value)) {
+    while (skip_subject_mark(&all.value, &term->left_out_tag)) {
     }
     /* Among other words, it may be the number of a ticket. */
     if (!terms->is_stored && is_md5_or_sha1(&tokens[words - 1]) &&
@@ -519,6 +527,7 @@ static struct status read_subject(const struct token *tokens, size_t words, stru
     if (failed(
             search_choice_check((struct search_choice){RECORD_KEY_WORD, all.value}, all.value))) {
         all.value = term->typed;
+        term->left_out_tag.size = 0;
     }
     return add_values(term, &all, 1, arena, terms);
 }
@@ -607,7 +616,7 @@ static struct status read_term(const struct token *tokens, size_t count, struct 
     *used = count_words(tokens, count, arena);
     /* A Japanese subject has no blanks, even after its tag. */
     struct slice word = tokens[0].typed;
-    if (*used > 1 || (*used == 1 && skip_subject_mark(&word))) {
+    if (*used > 1 || (*used == 1 && skip_subject_mark(&word, &(struct slice){0}))) {
         return read_subject(tokens, *used, arena, terms, term);
     }
     size_t last = first;

@@ -231,6 +231,14 @@ static bool is_link(struct slice text)
            slice_begins_caseless(text, "ftp://");
 }
 
+struct slice link_unescape(struct slice part, struct arena *arena)
+{
+    struct target decoded;
+    decoded.size = 0;
+    decode_escapes(part, '%', '/', &decoded);
+    return arena_copy(arena, text_of(&decoded));
+}
+
 /* In either alphabet. */
 static void decode_base64_value(struct slice value, struct target *out)
 {

@@ -26,7 +26,8 @@ struct link_parts link_parts_of(struct slice link, struct arena *arena)
     rest = slice_after(rest, parts.port.size);
     parts.is_site = slice_is(rest, "/");
     parts.query = slice_before_any(rest, "#");
-    parts.path = slice_strip(slice_take_until(&parts.query, "?"), "", "/");
+    parts.path = link_unescape(slice_strip(slice_take_until(&parts.query, "?"), "", "/"), arena);
+    parts.query = link_unescape(parts.query, arena);
     return parts;
 }
 
@@ -85,7 +86,7 @@ static bool has_parameters(struct slice query, struct slice wanted)
     return found;
 }
 
-static bool is_page_of(const struct link_parts *link, const struct link_parts *page)
+bool link_has_page(const struct link_parts *link, const struct link_parts *page)
 {
     return slice_equal(link->host, page->host) && slice_equal(link->port, page->port) &&
            (link->is_site ||
@@ -105,7 +106,7 @@ static bool connects_to(const struct message_record *record, struct slice host)
 enum link_visit link_visit_of(const struct link_parts *link, const struct link_request *request)
 {
     const bool belongs = request->seen == LINK_VISIT_PAGE
-                             ? is_page_of(link, &request->page)
+                             ? link_has_page(link, &request->page)
                              : connects_to(request->record, link->host);
     return belongs && link->host.size > 0 ? request->seen : LINK_VISIT_NONE;
 }

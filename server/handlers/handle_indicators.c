@@ -43,6 +43,7 @@ struct indicator_job {
     size_t rows_size;
     /* A bit for each key by which an indicator was not seen. */
     uint64_t unseen_kinds;
+    struct walked_host *walked;
 };
 
 struct newest {
@@ -93,14 +94,15 @@ static void note_unread(struct indicator_job *job, struct slice text)
     indicator_unread_add(&hits->unread, text);
 }
 
-static void count_row(struct report *report, const struct search_plan *plan,
+static void count_row(struct indicator_job *job, const struct search_plan *plan,
                       struct rpc_indicator_row *row)
 {
+    struct report *report = &job->report;
     const struct search_count found = clock_monotonic_ms() < report->end_at_ms
                                           ? search_count(report, plan, COUNT_READING_MS)
                                           : (struct search_count){0};
     row->messages = rpc_count_messages(found.count, found.requests, found.uncounted);
-    struct link_requests others = {.read_max = HOST_REQUESTS_MAX};
+    struct link_requests others = {.read_max = HOST_REQUESTS_MAX, .walked = &job->walked};
     link_requests_find(report, plan, &others);
     row->requests = found.requests + others.pages;
     row->connections = others.connections;
@@ -153,7 +155,7 @@ static void look_up(struct indicator_job *job, const struct record_observable *i
         report->status = status;
     } else {
         plan.terms.items[0].implies_reply_to = true;
-        count_row(report, &plan, &row);
+        count_row(job, &plan, &row);
         add_notes(job, &plan, &row);
         ((struct rpc_indicator_row *)job->hits.rows.items)[job->hits.rows.count++] = row;
         job->rows_size += row.value.size + row.query.size;
@@ -235,6 +237,7 @@ static struct status run_job(struct read_job *read)
     struct report *report = &job->report;
     arena_release(&report->arena);
     job->unseen_kinds = 0;
+    job->walked = NULL;
     report->end_at_ms = job->end_at_ms;
     report->status = OK;
     job->rows_size = 0;

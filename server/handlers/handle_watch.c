@@ -96,24 +96,27 @@ static struct status read_watch(struct call *call, const struct rpc_watch_add *p
                : watch_read_indicators(params->indicators, &call->arena, &out->indicators, skipped);
 }
 
-static struct status propose_watch(struct call *call, struct watch_add watch,
-                                   struct watch_skipped skipped, struct codec_list notes)
+#define ADDED "added; new mail and web requests that match raise an alert"
+
+static struct slice describe_list(struct arena *arena, size_t count, struct watch_skipped skipped)
+{
+    const struct slice message =
+        count > 0 ? view_text(arena, "added with %zu indicator%s", count, count == 1 ? "" : "s")
+                  : slice_of(ADDED);
+    return skipped.count == 0
+               ? message
+               : view_text(arena, "%.*s; %zu line%s cannot be watched, such as: %.*s",
+                           SLICE_ARG(message), skipped.count, skipped.count == 1 ? "" : "s",
+                           SLICE_ARG(skipped.first));
+}
+
+static struct status propose_watch(struct call *call, struct watch_add watch, struct slice message,
+                                   struct codec_list notes)
 {
     struct command command = {.type = COMMAND_WATCH_ADD, .body.watch_add = watch};
     const struct status status = check_space(call, &watch);
     if (failed(status)) {
         return status;
-    }
-    const size_t count = watch.indicators.count;
-    struct slice message = slice_of("added; new mail and web requests that match raise an alert");
-    if (count > 0) {
-        message =
-            view_text(&call->arena, "added with %zu indicator%s", count, count == 1 ? "" : "s");
-    }
-    if (skipped.count > 0) {
-        message = view_text(&call->arena, "%.*s; %zu line%s cannot be watched, such as: %.*s",
-                            SLICE_ARG(message), skipped.count, skipped.count == 1 ? "" : "s",
-                            SLICE_ARG(skipped.first));
     }
     struct rpc_watch_added *added = arena_alloc(&call->arena, 1, sizeof *added);
     *added = (struct rpc_watch_added){message, daemon_freshness(call->daemon, false)};
@@ -128,6 +131,7 @@ struct watch_job {
     struct watch_add watch;
     struct search_plan plan;
     struct rpc_freshness gaps;
+    bool is_empty;
 };
 
 static struct status find_notes(struct read_job *read)
@@ -135,12 +139,12 @@ static struct status find_notes(struct read_job *read)
     struct watch_job *job = (struct watch_job *)read;
     job->report.end_at_ms = clock_monotonic_ms() + COUNTING_MS_MAX;
     const struct search_count found = search_count(&job->report, &job->plan, COUNTING_MS_MAX);
-    search_notes_add_to_report(
-        &job->report, (struct search_answer){.plan = &job->plan,
-                                             .is_empty = found.count == 0 && found.is_exact,
-                                             .follows_links = true,
-                                             .is_watched = true,
-                                             .freshness = &job->gaps});
+    job->is_empty = found.count == 0 && found.is_exact;
+    search_notes_add_to_report(&job->report, (struct search_answer){.plan = &job->plan,
+                                                                    .is_empty = job->is_empty,
+                                                                    .follows_links = true,
+                                                                    .is_watched = true,
+                                                                    .freshness = &job->gaps});
     return job->report.status;
 }
 
@@ -149,7 +153,14 @@ static struct status on_notes(struct read_job *read)
     struct watch_job *job = (struct watch_job *)read;
     /* A watch reads whole records, and needs no index. */
     job->gaps.reindexing = false;
-    return propose_watch(read->call, job->watch, (struct watch_skipped){0},
+    /* Criteria that contradict each other show this way. */
+    const size_t criteria = job->plan.terms.count;
+    const struct slice message =
+        job->is_empty && criteria > 1
+            ? view_text(&read->call->arena,
+                        ADDED "; so far, no stored record meets all %zu criteria", criteria)
+            : slice_of(ADDED);
+    return propose_watch(read->call, job->watch, message,
                          answer_gaps_notes(&job->gaps, read->arena));
 }
 
@@ -166,7 +177,9 @@ struct status handle_watch_add(struct call *call, const struct rpc_watch_add *in
         return status;
     }
     if (watch.search.size == 0) {
-        return propose_watch(call, watch, skipped, (struct codec_list){0});
+        return propose_watch(call, watch,
+                             describe_list(&call->arena, watch.indicators.count, skipped),
+                             (struct codec_list){0});
     }
     const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY), .value = watch.search};
     struct watch_job *job = reads_create(call, &kind, sizeof *job);

@@ -10,9 +10,14 @@
 #include "protocol/link_visit.h"
 #include "report.h"
 
+struct walked_host;
+
 struct link_requests {
     /* So many requests are read for each link; 0 for no limit. */
     size_t read_max;
+    /* Optional, for many plans that differ only in their link, and without `visit`. The list begins as NULL, and lies in
+     * the report's arena. A host is then read again only for a link that somebody has opened. */
+    struct walked_host **walked;
     void *context;
     /* Optional: gets each request that is counted. */
     struct status (*visit)(void *context, const struct message_story *story);

@@ -198,7 +198,69 @@ static void note_phrases(struct report *report, const struct search_answer *answ
     }
 }
 
+/* A leading tag is mostly a gateway's, but may be the brand that the reader wants. */
+static void note_tags(struct report *report, const struct search_answer *answer)
+{
+    const struct search_terms *terms = &answer->plan->terms;
+    (void)report;
+    for (size_t i = 0; (!answer->is_empty || answer->is_watched) && i < terms->count; i++) {
+        if (terms->items[i].left_out_tag.size > 0) {
+            note_list_add(&answer->freshness->notes, answer->arena,
+                          CODED_SUBJECT_TAG_LEFT_OUT(terms->items[i].left_out_tag));
+        }
+    }
+}
+
 /* ---- Links ---- */
+
+static bool links_to(const struct message_record *message, struct slice text)
+{
+    struct arena arena = {0};
+    const struct link_parts link = link_parts_of(text, &arena);
+    bool found = false;
+    for (size_t i = 0; !found && i < message->observables.count; i++) {
+        const struct link_parts page = link_parts_of(message->observables.items[i].value, &arena);
+        found = link_has_page(&link, &page);
+    }
+    arena_release(&arena);
+    return found;
+}
+
+static void note_other_mail(struct report *report, const struct search_answer *answer, size_t index,
+                            struct slice link)
+{
+    const struct slice name = link_parts_of(link, &report->arena).host;
+    struct search_choice host = {link_host_key(name), name};
+    struct search_choice mail = {RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)};
+    struct search_plan others = *answer->plan;
+    others.terms.items[index].excludes = true;
+    search_plan_add(&others, (struct search_term){.choices = &host, .count = 1});
+    search_plan_add(&others, (struct search_term){.choices = &mail, .count = 1});
+    if (search_choice_is_key(&host) &&
+        message_sample_take(report, others, (struct message_test){links_to, link}).is_found) {
+        struct buffer search = {0};
+        observable_search_print(&host, 1, &search);
+        note_list_add(&answer->freshness->notes, answer->arena,
+                      CODED_LINK_IN_OTHER_MAIL(buffer_slice(&search)));
+        buffer_release(&search);
+    }
+}
+
+static void note_mail_links(struct report *report, const struct search_answer *answer)
+{
+    const struct search_plan *plan = answer->plan;
+    if (!search_answer_is_typed(answer) || search_plan_is_web(plan)) {
+        return;
+    }
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        const struct search_term *term = &plan->terms.items[i];
+        for (size_t k = 0; !term->excludes && k < term->count; k++) {
+            if (term->choices[k].kind == RECORD_KEY_URL) {
+                note_other_mail(report, answer, i, term->choices[k].text);
+            }
+        }
+    }
+}
 
 static void note_visits(struct report *report, const struct search_answer *answer)
 {
@@ -229,6 +291,8 @@ static void (*const looks[])(struct report *report, const struct search_answer *
     search_headers_note_domains,
     search_headers_note_unlogged,
     note_phrases,
+    note_tags,
+    note_mail_links,
     note_visits,
     note_connections,
     note_files,

@@ -11,6 +11,7 @@ from answers import csv_cells
 from installation import Installation, World, check, wait_for
 from situations_test import ANN, BOB, CARLA, JUNE, Gateway, arrives, at, connects, held_as_spam, leaves, released_by
 from situations_test import request as web_request
+from testenv.log_lines import digest
 from true_answers import people_in_csv
 
 INBOUND = "matched all recipients for per-recipient policy DEFAULT in the inbound table"
@@ -182,12 +183,37 @@ def test_unlogged_headers(one: Gateway) -> None:
         check_notes(one, text)
 
 
+def test_escapes_in_logged_headers(one: Gateway) -> None:
+    logged = r"""to RID [0] [('From', '"Bob (\'CEO\')" <bob@firm.test>'), ('Reply-to', '\r\n\tpay@till.test')]"""
+    one.feed(at(0, *(line.replace("to RID [0]", logged) for line in mail(1))))
+    for text in ("from:bob@firm.test", "reply_to:pay@till.test"):
+        one.finds(text, 1)
+
+
+def test_an_archive_of_many_files(one: Gateway) -> None:
+    """The first message is scanned in a log of its own, the second among its other lines. File 90 is malicious."""
+    def scan(mid: int) -> list[str]:
+        return [*(f"Compressed/Archive File: sha256 = {digest(0)} MID = {mid}, Extracted File: File Name = '{n}.js', "
+                  f"sha256 = {digest(n)}, Disposition = {'MALICIOUS' if n == 90 else 'CLEAN'}" for n in range(1, 101)),
+                f"Response received for file reputation query from Cloud. File Name = 'all.zip', MID = {mid}, "
+                f"Disposition = FILE UNKNOWN, Malware = None, sha256 = {digest(0)}"]
+
+    link = "URL http://zip.test/a has reputation 0.0 matched Condition: URL Reputation Rule"
+    one.feed(at(0, *scan(1)))
+    one.feed(at(0, *mail(1, link), *arrives(2, "Order", ANN), *scan(2), f"MID 2 {link}", *leaves(2)))
+    for text in ("url:http://zip.test/a", "file:all.zip", digest(0), digest(20), digest(90), "not_stored:files"):
+        wait_for(f"{text} finds both", lambda: len(one.call("records.search", text).get("records", [])) == 2)
+
+
 def test_words(one: Gateway) -> None:
     one.feed(at(0, *arrives(1, "Your PASSWORD: reset it", ANN), *leaves(1),
                 *arrives(2, "A reset keeps the password", BOB), *leaves(2)))
     check_notes(one, 'subject:"password reset"', "words_in_any_order")
-    for text in ('subject:"password reset" to:ann', "password reset", "[EXTERNAL] password reset"):
+    for text in ('subject:"password reset" to:ann', "password reset", "FW: password reset"):
         check_notes(one, text)
+    check_notes(one, "【銀行】password reset", "subject_tag_left_out")
+    said = one.site.node.muster("watch", "add", "both", "sender:a@a.test", "sender:b@b.test")
+    check("no stored record meets all 2 criteria" in said, said)
     one.same("a top list", list(notes(one.ranking("subject"))), ["ranking_of_words"])
 
 
@@ -225,6 +251,8 @@ def test_requests_of_a_link(one: Gateway) -> None:
     one.feed(at(now - 60, *mail(1, f"URL {link} has reputation 0.0 matched Condition: URL Reputation Rule",
                                 sender="x@toll.test")))
     check_people("sender:x@toll.test")
+    for text, codes in (("https://shared.test/pay/", ["link_in_other_mail"]), (link, []), (f"{link}ment", [])):
+        one.same(f"the notes of {text}", list(notes(one.affected(text))), codes)
 
 
 def test_cut_lists(one: Gateway) -> None:

@@ -33,27 +33,27 @@
 enum delivery_state {
     /* No end was logged yet. */
     DELIVERY_WAITING,
-    /* The next host took it, or a web request was allowed. */
+    /* The next host took the mail, or a web request was allowed. */
     DELIVERY_DELIVERED,
-    /* It was delivered, and the gateway has since deleted it from the mailbox. */
+    /* The mail was delivered, and the gateway has since deleted it from the mailbox. */
     DELIVERY_REMOVED,
-    /* It was dropped, rejected, bounced or aborted, as the outcome says. */
+    /* The mail was dropped, rejected, bounced or aborted, as the outcome says. */
     DELIVERY_STOPPED,
     DELIVERY_HELD,
-    /* It was held for several people, and a release or deletion did not say for whom. */
+    /* The mail was held for several people, and a release or deletion did not say for whom. */
     DELIVERY_MAYBE_HELD,
-    /* It was held more than DELIVERY_HOLD_DAYS ago, in a quarantine whose expiries the gateway does not log. */
+    /* The mail was held more than DELIVERY_HOLD_DAYS ago, in a quarantine whose expiries the gateway does not log. */
     DELIVERY_MAYBE_EXPIRED,
-    /* It has left its quarantine, and no log has told yet what followed. */
+    /* The mail has left its quarantine, and no log has told yet what followed. */
     DELIVERY_RELEASED,
-    /* It was deleted from a quarantine: by somebody, or for its age. */
+    /* The mail was deleted from a quarantine: by somebody, or for its age. */
     DELIVERY_DELETED,
     DELIVERY_EXPIRED,
     /* A split or rewritten copy has the next delivery. */
     DELIVERY_CONTINUED,
     /* Another of the site's gateways has the next delivery. Only mail_deliveries() can tell. */
     DELIVERY_HANDED_ON,
-    /* Its end was logged, but not what that was. */
+    /* The mail's end was logged, but not what that was. */
     DELIVERY_UNKNOWN,
 };
 
@@ -63,14 +63,14 @@ enum delivery_state {
 /* "waiting", "maybe_held", "handed_on". Never NULL. */
 const char *delivery_state_name(enum delivery_state state);
 
-/* It borrows from its record. */
+/* A delivery borrows from its record. */
 struct delivery {
     const struct message_record *record;
     /* As logged. `outcome.recipient` is the final address; it is empty if the log names none. */
     struct message_outcome outcome;
     /* The addresses as written, if they were others: each alias that leads to the final address. */
     union codec_texts aliases;
-    /* Addresses that may lead to it: aliases whose members are not stored, as below RECORD_DELIVERY_LEVEL. */
+    /* Addresses that may lead to the final one: aliases whose members are not stored, as below RECORD_DELIVERY_LEVEL. */
     union codec_texts possible_aliases;
 
     enum delivery_state state;
@@ -78,13 +78,13 @@ struct delivery {
     uint64_t at_ms;
     /* muster's own release or deletion that has led to the state, or NULL. It names the user and the case. */
     const struct message_action *action;
-    /* Whether it has left its last quarantine by a release, whoever made that. */
+    /* Whether the mail has left its last quarantine by a release, whoever made that. */
     bool was_released;
-    /* The quarantine that holds it, or that released or deleted it. Empty if none is named. */
+    /* The quarantine that holds the mail, or that released or deleted it. Empty if none is named. */
     struct slice quarantine;
-    /* It is held on another appliance. */
+    /* The mail is held on another appliance. */
     bool is_central;
-    /* It is delivered, but the record had no space for all removals. */
+    /* The mail is delivered, but the record had no space for all removals. */
     bool may_be_removed;
 
     /* Of mail_deliveries(): the same person's delivery at the MID before this one, or NULL. */
@@ -113,7 +113,7 @@ static inline bool delivery_is_deleted(const struct delivery *delivery)
     return delivery->state == DELIVERY_DELETED || delivery->state == DELIVERY_EXPIRED;
 }
 
-/* Whether it is worth asking the quarantine for it. */
+/* Whether a quarantine may still have the mail. */
 static inline bool delivery_may_be_held(const struct delivery *delivery)
 {
     return delivery->state == DELIVERY_HELD || delivery->state == DELIVERY_MAYBE_HELD ||
@@ -130,7 +130,7 @@ struct delivery_hold {
 };
 #define DELIVERY_HOLDS_MAX (MESSAGE_QUARANTINE_EVENTS_MAX + 1)
 
-/* Each quarantine that may hold it, `delivery->quarantine` first. Returns their number. */
+/* Each quarantine that may hold the mail, `delivery->quarantine` first. Returns their number. */
 size_t delivery_holds(const struct delivery *delivery,
                       struct delivery_hold out[DELIVERY_HOLDS_MAX]);
 

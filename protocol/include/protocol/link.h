@@ -41,6 +41,9 @@ bool link_is_wrapper(struct slice link);
  * names only its target's host, as Mimecast's does, it is that host's front page. */
 bool link_find_carried(struct slice link, char buffer[RECORD_KEY_SIZE_MAX + 1], struct slice *out);
 
+/* A part of a link with its percent escapes decoded, in `arena`. A blank stays "%20". */
+struct slice link_unescape(struct slice part, struct arena *arena);
+
 /* Links within links that are followed, wrappers aside. */
 #define LINK_CARRIED_MAX 3
 

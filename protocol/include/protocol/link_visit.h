@@ -3,7 +3,7 @@
  *
  * A browser does not request a link as it is written: it drops what follows "#", and tries HTTPS first. Mail programs
  * add parameters, and servers a final slash. So a request opens a link if it has the link's host, port and path, and
- * all of the link's parameters. Wrappers (link.h) are taken off both.
+ * all of the link's parameters. Wrappers (link.h) and percent escapes are taken off both.
  *
  * A proxy that does not decrypt logs only the host. Such a connection is never a hit, because the host may be shared.
  *
@@ -42,6 +42,7 @@ struct link_request {
 struct link_parts link_parts_of(struct slice link, struct arena *arena);
 struct link_request link_request_of(const struct message_record *record, struct arena *arena);
 
+bool link_has_page(const struct link_parts *link, const struct link_parts *page);
 enum link_visit link_visit_of(const struct link_parts *link, const struct link_request *request);
 
 /* The key under which all requests that belong to a link have its host. */

@@ -43,6 +43,8 @@ struct search_term {
 
     /* The rest is set only for a term of a text. This is its part of the text. */
     struct slice typed;
+    /* The last tag, such as "[EXTERNAL]", that was left out before the words of a subject. */
+    struct slice left_out_tag;
     /* What was understood, under the names that a text has for keys. */
     struct rpc_search_key *values;
     /* Where each value stands in `plain`, with its quotes. */

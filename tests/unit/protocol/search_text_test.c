@@ -177,6 +177,8 @@ static void test_refused(void **state)
 {
     static const char *const rows[][2] = {
         {"form:ann", "there is no field \"form\""},
+        {"(from:a.example or from:b.example) to:ann", "brackets do not group"},
+        {"not (to:ann or to:bob)", "brackets do not group"},
         {"form:ann", "Did you mean from:?"},
         {"sender_domian:x.test", "Did you mean sender_domain:?"},
         {"tls:none", "Did you mean tls_in: or tls_out:?"},
