@@ -90,6 +90,10 @@ test('remedy: the blocklist says why, until when and where not, and unblocks', a
     assert.match(await row(LINK).innerText(), /Payroll phishing.*Case 1/s);
     assert.match(await row('bulk.example').innerText(), /Not blocked on mx2\s+Too much.*16.*2027/s);
     assert.match(await row('by hand').innerText(), /Entered on the gateway\s+Never\s*$/);
+    await page.getByLabel('Filter').fill('news@bulk.example');
+    await row(LINK).waitFor({ state: 'detached' });
+    await row('bulk.example').waitFor();
+    await page.getByLabel('Filter').fill('');
     await site.appliance('mx3', { denied: [] });
     await row('bulk.example').getByRole('button', { name: 'Unblock' }).click();
     await page.getByLabel('Reason').fill('a mistake');

@@ -22,6 +22,7 @@ import { number, parts, sentenceFor, t } from '../words/words';
 import { Failed, Freshness } from './freshness';
 import { MailboxPanel } from './mailbox';
 import { NOTE_LENGTH_MAX, ReleaseButton, RequestState, RequestStep } from './release_request';
+import { queryOfText } from './search_key';
 
 const PEOPLE_SHOWN = 3;
 const MINUTE_MS = 60_000;
@@ -35,7 +36,7 @@ function messagesOf({ search, since, until }: Alert, view?: string, page: 'messa
 
 const affectedOf = (alert: Alert) =>
   alert.indicator_search
-    ? address('messages', '', { q: alert.indicator_search, view: 'affected' })
+    ? address('messages', '', { ...queryOfText(alert.indicator_search, Date.now()), view: 'affected' })
     : messagesOf(alert, 'affected');
 
 const triageOf = (alert: Alert) => messagesOf(alert, undefined, 'triage');

@@ -52,6 +52,12 @@ async function readBlocklist(names: string[]) {
   };
 }
 
+/* An address or a link also finds the block of its domain. */
+function fits({ value, term, reason }: Block, wanted: string): boolean {
+  const blocked = (value || term).toLowerCase();
+  return `${blocked} ${reason}`.toLowerCase().includes(wanted) || wanted.includes(blocked);
+}
+
 function Row({ of, unblock }: { of: Block; unblock: (observable: Observable) => void }) {
   const { type, value } = of;
   return (
@@ -98,7 +104,7 @@ export function BlocklistPage() {
   const [unblocked, unblock] = useState<Observable>();
   const { blocks = [], lacks = [] } = reply.value ?? {};
   const wanted = text.trim().toLowerCase();
-  const found = blocks.filter(one => `${one.value || one.term} ${one.reason}`.toLowerCase().includes(wanted));
+  const found = blocks.filter(one => fits(one, wanted));
   const close = () => {
     unblock(undefined);
     void reply.again();

@@ -112,14 +112,18 @@ function Found({ found, asked, requests, ask, choose }: FoundProps) {
   const wanted = asked.to?.trim() ?? '';
   /* Companies send from other addresses than the one that people know. */
   const domain = messages.length === 0 && asked.from?.match(/^[^@]+@([^@\s>]+)>?\s*$/)?.[1];
+  /* A company's name is looked for only once the recipient is known. */
+  const awaitsTo = names.some(one => one.field === 'to' && !one.sure);
   return (
     <>
       {names.map(({ field, addresses = [], sure }) => {
         const side = field === 'to' ? 'to' : 'from';
         return (
-          !sure && (
+          !sure &&
+          !(awaitsTo && side === 'from' && addresses.length === 0) && (
             <div role="status">
               <p>{t(addresses.length > 0 ? 'desk_which' : 'desk_unknown', { name: plain(asked[side] ?? '') })}</p>
+              {!wanted && <p>{t('desk_company')}</p>}
               <Addresses of={addresses} choose={address => choose(side, address)} />
             </div>
           )
@@ -156,8 +160,7 @@ function Requests({ of }: { of: Release[] }) {
             <tr key={one.alert}>
               <td class="lead">
                 <Foreign text={one.recipient} />
-              </td>
-              <td>
+                <br />
                 <span class="dim">{t('from')}</span> {one.sender ? <Foreign text={one.sender} /> : t('desk_no_sender')}
                 <Reason of={one} />
               </td>

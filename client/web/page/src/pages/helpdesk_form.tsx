@@ -102,7 +102,7 @@ export function QuestionForm({ question, asked, change, submit, choose }: FormPr
       <div id={`desk-${field}`}>
         <Field
           name={t(field)}
-          help={t('desk_help')}
+          help={t(field === 'from' ? 'desk_from_help' : 'desk_help')}
           value={question[field]}
           onValue={value => change({ [field]: value })}
           required={isEmpty && field === 'to'}
