@@ -36,6 +36,8 @@ struct finding {
     /* Set by find_records(). `visit` may shrink its window. */
     struct search_time time;
     uint64_t effort; /* Left: as many entries of the index may be passed. */
+    /* End at the first record that the index lists, unread, and give it as `next`. */
+    bool trusts_index;
     size_t wanted;
     size_t found;
     struct codec_list *out; /* NULL: they are only visited. */

@@ -267,6 +267,10 @@ static void follow_keys(struct finding *finding, uint64_t last, const struct sea
             finding->next = last <= walk.floor ? 0 : last + 1;
             break;
         }
+        if (finding->trusts_index) {
+            finding->next = last;
+            break;
+        }
         last = visit_indexed(finding, last);
     }
     search_walk_close(&walk);

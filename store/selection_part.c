@@ -70,6 +70,7 @@ static uint64_t probe(struct selection *selection, struct record_query query, si
                               .query = &query,
                               .after_sequence = selection->segments[0].first - 1,
                               .effort = PROBE_EFFORT,
+                              .trusts_index = true,
                               .wanted = 1};
     find_records(&finding);
     selection_read_end(selection, &read);

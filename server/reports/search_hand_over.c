@@ -33,6 +33,10 @@ static bool finds(struct looking looking, struct search_plan plan, struct search
     looking.finder = (struct message_finder){
         .revision_max = READ_COUNT_MAX, .context = &looking, .visit = visit};
     search_plan_add(&plan, (struct search_term){.choices = &key, .count = 1});
+    /* The key is rare, and the first term decides which segments are skipped. */
+    const struct search_term first = plan.terms.items[0];
+    plan.terms.items[0] = plan.terms.items[plan.terms.count - 1];
+    plan.terms.items[plan.terms.count - 1] = first;
     (void)affected_walk(looking.report, &plan, &looking.finder);
     return looking.finder.is_full;
 }
