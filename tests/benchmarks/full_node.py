@@ -4,7 +4,7 @@
   full_node.py FOLDER --gib 1.6 fill start questions overview triage backup restore member
 
 Run it with MUSTER_BUILD=build/release and `duckdb` in PATH. Steps run in the given order, and each can run alone,
-but `restore` uses up the file of `backup`. A later `fill` continues. Allow five times the store's size on the disk.
+but `restore` uses up the file of `backup`. A later `fill` continues. Allow six times the store's size on the disk.
 Figures are added to FOLDER/figures.jsonl: `nodes_s`, `tools_s` and `duckdb_s` are processor time.
 The exit code is 1 if an answer is refused, is not whole, or differs from DuckDB's.
 
