@@ -252,6 +252,9 @@ static void drop_reply(struct connection *connection)
     }
 }
 
+/* A node checks a whole backup before it answers, which can outlast the longest deadline of a request. */
+#define RESTORE_CHECK_MS 3600000U
+
 static uint64_t deadline_of(const struct rpc_options *options)
 {
     uint64_t patience_ms =
@@ -450,6 +453,10 @@ static struct status ask(struct connection *connection, const struct connection_
 {
     struct status status = may_send(connection, request); /* May ask other nodes first. */
     connection->call_deadline_ms = deadline_of(&request->options);
+    if (request->method == RPC_SNAPSHOT_RESTORE &&
+        request->options.deadline_ms == RPC_DEADLINE_MAX_MS) {
+        connection->call_deadline_ms += RESTORE_CHECK_MS;
+    }
     return failed(status) ? status : send_request(connection, request, &connection->call_id);
 }
 

@@ -23,7 +23,7 @@
 #include "sealed_snapshot.h"
 #include "succession.h"
 
-#define CHECK_DEADLINE_MS 600000U /* A large file is read on a slow disk. */
+#define CHECK_DEADLINE_MS 3600000U /* A large file is read on a slow disk. */
 #define PATH_SIZE (IDENTITY_PATH_SIZE + 16)
 
 struct restorer {
