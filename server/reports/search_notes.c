@@ -227,9 +227,12 @@ static bool links_to(const struct message_record *message, struct slice text)
 }
 
 static void note_other_mail(struct report *report, const struct search_answer *answer, size_t index,
-                            struct slice link)
+                            struct search_choice link)
 {
-    const struct slice name = link_parts_of(link, &report->arena).host;
+    if (link.kind != RECORD_KEY_URL) {
+        return;
+    }
+    const struct slice name = link_parts_of(link.text, &report->arena).host;
     struct search_choice host = {link_host_key(name), name};
     struct search_choice mail = {RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)};
     struct search_plan others = *answer->plan;
@@ -237,7 +240,7 @@ static void note_other_mail(struct report *report, const struct search_answer *a
     search_plan_add(&others, (struct search_term){.choices = &host, .count = 1});
     search_plan_add(&others, (struct search_term){.choices = &mail, .count = 1});
     if (search_choice_is_key(&host) &&
-        message_sample_take(report, others, (struct message_test){links_to, link}).is_found) {
+        message_sample_take(report, others, (struct message_test){links_to, link.text}).is_found) {
         struct buffer search = {0};
         observable_search_print(&host, 1, &search);
         note_list_add(&answer->freshness->notes, answer->arena,
@@ -255,9 +258,7 @@ static void note_mail_links(struct report *report, const struct search_answer *a
     for (size_t i = 0; i < plan->terms.count; i++) {
         const struct search_term *term = &plan->terms.items[i];
         for (size_t k = 0; !term->excludes && k < term->count; k++) {
-            if (term->choices[k].kind == RECORD_KEY_URL) {
-                note_other_mail(report, answer, i, term->choices[k].text);
-            }
+            note_other_mail(report, answer, i, term->choices[k]);
         }
     }
 }

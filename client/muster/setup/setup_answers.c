@@ -507,21 +507,19 @@ static struct slice *find_shared(struct rpc_setup *shared, const char *option)
 }
 
 /* A zone that was given by a serial number stays with the host when the gateway is replaced. */
-static void keep_zones_of_replaced(struct setup *setup, struct rpc_setup *wanted)
+static void keep_zone_if_replaced(struct setup *setup, const struct mail_serial *old,
+                                  struct rpc_setup *wanted)
 {
-    struct mail_serial old;
+    const struct gateway_zone zone = gateway_list_zone(wanted->timezone, old);
     struct mail_serial now;
-    for (struct slice olds = setup->cluster.stored.gateways; gateway_list_next(&olds, &old);) {
-        const struct gateway_zone zone = gateway_list_zone(wanted->timezone, &old);
-        for (struct slice rest = wanted->gateways; gateway_list_next(&rest, &now);) {
-            if (slice_equal_caseless(now.host, old.host) && zone.key.size > 0 &&
-                gateway_list_zone(wanted->timezone, &now).key.size == 0) {
-                const char *gone = setup_text(setup, "%.*s=", SLICE_ARG(zone.key));
-                const char *kept =
-                    setup_text(setup, "%.*s=%.*s", SLICE_ARG(now.host), SLICE_ARG(zone.name));
-                wanted->timezone = put_item(
-                    setup, put_item(setup, wanted->timezone, slice_of(gone)), slice_of(kept));
-            }
+    for (struct slice rest = wanted->gateways; gateway_list_next(&rest, &now);) {
+        if (slice_equal_caseless(now.host, old->host) && zone.key.size > 0 &&
+            gateway_list_zone(wanted->timezone, &now).key.size == 0) {
+            const char *gone = setup_text(setup, "%.*s=", SLICE_ARG(zone.key));
+            const char *kept =
+                setup_text(setup, "%.*s=%.*s", SLICE_ARG(now.host), SLICE_ARG(zone.name));
+            wanted->timezone =
+                put_item(setup, put_item(setup, wanted->timezone, slice_of(gone)), slice_of(kept));
         }
     }
 }
@@ -536,6 +534,9 @@ int setup_shared(struct setup *setup, struct rpc_setup *out)
                              answer->option, answer->form);
         }
     }
-    keep_zones_of_replaced(setup, out);
+    struct mail_serial old;
+    for (struct slice rest = setup->cluster.stored.gateways; gateway_list_next(&rest, &old);) {
+        keep_zone_if_replaced(setup, &old, out);
+    }
     return 0;
 }

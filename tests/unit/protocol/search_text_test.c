@@ -173,67 +173,69 @@ static void test_understood(void **state)
     }
 }
 
+static const char *const refused_texts[][2] = {
+    {"form:ann", "there is no field \"form\""},
+    {"(from:a.example or from:b.example) to:ann", "brackets do not group"},
+    {"not (to:ann or to:bob)", "brackets do not group"},
+    {"form:ann", "Did you mean from:?"},
+    {"sender_domian:x.test", "Did you mean sender_domain:?"},
+    {"tls:none", "Did you mean tls_in: or tls_out:?"},
+    {"TLS:none", "Did you mean tls_in: or tls_out:?"},
+    {"tls-in:none", "Did you mean tls_in:?"},
+    {"status:bounced", "Did you mean result:?"},
+    {"md5:0a1b", "Did you mean sha256:?"},
+    {"dmarc:fail", "Did you mean verdict:dmarc?"},
+    {"verdikt:spam", "Did you mean verdict:?"},
+    {"to:ann 0123456789abcdef0123456789abcdef", "MD5 or SHA-1"},
+    {"MD5: 0123456789abcdef0123456789abcdef", "MD5 or SHA-1"},
+    {"0123456789ABCDEF0123456789ABCDEF01234567", "MD5 or SHA-1"},
+    {"cc:ann", "Did you mean to:?"},
+    {"Size:>5M", "there is no field \"Size\""},
+    {"result:deliverd", "Did you mean result:delivered?"},
+    {"result:spam", "Did you mean verdict:spam?"},
+    {"verdict:phish", "Did you mean verdict:phishing?"},
+    {"verdict:phish*", "Did you mean verdict:phishing?"},
+    {"tls_in:TLSv1.2", "Did you mean tls_in:1.2?"},
+    {"subject:inv*", "subject: takes no such wildcard"},
+    {"to:ann urgent inv*", "subject: takes no such wildcard"},
+    {"file:inv*.pdf", "Did you mean file:*.pdf?"},
+    {"file:*.xls?", "wildcard"},
+    {"from:a*@x.test", "Did you mean from:@x.test?"},
+    {"from:*.ru", "wildcard"},
+    {"to:*", "wildcard"},
+    {"to:a*", "at least two letters"},
+    {"threat:Troj*", "wildcard"},
+    {"sender_domain:*.x.test", "Did you mean domain:x.test?"},
+    {"https://x.test/*", "Did you mean domain:x.test?"},
+    {"since:monday", "not a valid since"},
+    {"until:2026-02-30", "not a valid until"},
+    {"since:1d since:2d", "one period"},
+    {"-since:1d", "one period"},
+    {"a.pdf or until:1d", "one period"},
+    {"ip:ann", "not a valid ip; for example: 192.0.2."},
+    {"10.0.0.0/8", "at least /16"},
+    {"to:ann or -bob", "cannot follow"},
+    {"result:lost", "delivered, partial"},
+    {"verdict:malicious", "virus, malware, phishing"},
+    {"subject:\"\"", "not a valid subject"},
+    {"x", "at least two letters"},
+    {"-", "not a valid subject"},
+    {"mid:1 or 2 or 3 or 4 or 5 or 6 or 7 or 8 or 9 or 1 or 2 or 3 or 4 or 5 or 6 or 7 or 8",
+     "at most 16 values"},
+    {"-1 -2 -3 -4 -5 -6 -7 -8 -9 -1 -2 -3 -4 -5 -6 -7 -8", "at most 16 criteria"},
+};
+
 static void test_refused(void **state)
 {
-    static const char *const rows[][2] = {
-        {"form:ann", "there is no field \"form\""},
-        {"(from:a.example or from:b.example) to:ann", "brackets do not group"},
-        {"not (to:ann or to:bob)", "brackets do not group"},
-        {"form:ann", "Did you mean from:?"},
-        {"sender_domian:x.test", "Did you mean sender_domain:?"},
-        {"tls:none", "Did you mean tls_in: or tls_out:?"},
-        {"TLS:none", "Did you mean tls_in: or tls_out:?"},
-        {"tls-in:none", "Did you mean tls_in:?"},
-        {"status:bounced", "Did you mean result:?"},
-        {"md5:0a1b", "Did you mean sha256:?"},
-        {"dmarc:fail", "Did you mean verdict:dmarc?"},
-        {"verdikt:spam", "Did you mean verdict:?"},
-        {"to:ann 0123456789abcdef0123456789abcdef", "MD5 or SHA-1"},
-        {"MD5: 0123456789abcdef0123456789abcdef", "MD5 or SHA-1"},
-        {"0123456789ABCDEF0123456789ABCDEF01234567", "MD5 or SHA-1"},
-        {"cc:ann", "Did you mean to:?"},
-        {"Size:>5M", "there is no field \"Size\""},
-        {"result:deliverd", "Did you mean result:delivered?"},
-        {"result:spam", "Did you mean verdict:spam?"},
-        {"verdict:phish", "Did you mean verdict:phishing?"},
-        {"verdict:phish*", "Did you mean verdict:phishing?"},
-        {"tls_in:TLSv1.2", "Did you mean tls_in:1.2?"},
-        {"subject:inv*", "subject: takes no such wildcard"},
-        {"to:ann urgent inv*", "subject: takes no such wildcard"},
-        {"file:inv*.pdf", "Did you mean file:*.pdf?"},
-        {"file:*.xls?", "wildcard"},
-        {"from:a*@x.test", "Did you mean from:@x.test?"},
-        {"from:*.ru", "wildcard"},
-        {"to:*", "wildcard"},
-        {"to:a*", "at least two letters"},
-        {"threat:Troj*", "wildcard"},
-        {"sender_domain:*.x.test", "Did you mean domain:x.test?"},
-        {"https://x.test/*", "Did you mean domain:x.test?"},
-        {"since:monday", "not a valid since"},
-        {"until:2026-02-30", "not a valid until"},
-        {"since:1d since:2d", "one period"},
-        {"-since:1d", "one period"},
-        {"a.pdf or until:1d", "one period"},
-        {"ip:ann", "not a valid ip; for example: 192.0.2."},
-        {"10.0.0.0/8", "at least /16"},
-        {"to:ann or -bob", "cannot follow"},
-        {"result:lost", "delivered, partial"},
-        {"verdict:malicious", "virus, malware, phishing"},
-        {"subject:\"\"", "not a valid subject"},
-        {"x", "at least two letters"},
-        {"-", "not a valid subject"},
-        {"mid:1 or 2 or 3 or 4 or 5 or 6 or 7 or 8 or 9 or 1 or 2 or 3 or 4 or 5 or 6 or 7 or 8",
-         "at most 16 values"},
-        {"-1 -2 -3 -4 -5 -6 -7 -8 -9 -1 -2 -3 -4 -5 -6 -7 -8", "at most 16 criteria"},
-    };
     (void)state;
-    for (size_t i = 0; i < COUNT(rows); i++) {
+    for (size_t i = 0; i < COUNT(refused_texts); i++) {
         struct arena arena = {0};
         struct search_terms terms = {0};
-        check_row(rows[i][0]);
-        const struct status status = search_terms_parse(slice_of(rows[i][0]), &arena, &terms);
+        check_row(refused_texts[i][0]);
+        const struct status status =
+            search_terms_parse(slice_of(refused_texts[i][0]), &arena, &terms);
         CHECK_CODE(status, STATUS_INVALID);
-        CHECK(strstr(status.message, rows[i][1]) != NULL);
+        CHECK(strstr(status.message, refused_texts[i][1]) != NULL);
         arena_release(&arena);
     }
 }
