@@ -20,6 +20,7 @@
 
 #include "base/clock.h"
 #include "base/skim.h"
+#include "protocol/recovery.h"
 #include "protocol/rpc_frame.h"
 #include "scratch.h"
 
@@ -307,6 +308,43 @@ static void test_late_answer(void **state)
     world_close(&world);
 }
 
+/* If set, ten minutes have passed when the clock is next read, and only then does this world's peer answer. */
+static struct world *slow_world;
+
+/* The linker's names. NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming) */
+uint64_t __real_clock_monotonic_ms(void);
+uint64_t __wrap_clock_monotonic_ms(void);
+uint64_t __wrap_clock_monotonic_ms(void)
+{
+    static uint64_t skipped_ms;
+    if (slow_world != NULL) {
+        skipped_ms += 600000;
+        go_on(slow_world);
+        slow_world = NULL;
+    }
+    return __real_clock_monotonic_ms() + skipped_ms;
+}
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
+
+static void test_slow_restore(void **state)
+{
+    (void)state;
+    struct world world;
+    struct rpc_recovery recovery = {0};
+    struct connection_error error;
+    const struct connection_request request = {
+        .method = RPC_SNAPSHOT_RESTORE,
+        .params = &(struct rpc_restore){.header = slice_of("header"), .proceed = true},
+        .options = {.deadline_ms = RPC_DEADLINE_MAX_MS}};
+    world_open(&world, "rwe");
+    CHECK_OK(connection_call_begin(world.connection, &request));
+    slow_world = &world;
+    CHECK(failed(connection_call_end(world.connection, &world.arena, &recovery, &error)));
+    slow_world = NULL;
+    CHECK_U64(error.code, RPC_REFUSED + 5); /* The peer's own answer has arrived. */
+    world_close(&world);
+}
+
 static void test_deadline(void **state)
 {
     (void)state;
@@ -486,6 +524,7 @@ int main(void)
         cmocka_unit_test(test_any_order),      cmocka_unit_test(test_in_flight_limit),
         cmocka_unit_test(test_invalid_params), cmocka_unit_test(test_bulk),
         cmocka_unit_test(test_no_node),        cmocka_unit_test(test_reopen),
+        cmocka_unit_test(test_slow_restore),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
