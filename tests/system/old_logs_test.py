@@ -232,6 +232,18 @@ def test_an_import_knows_the_gateways_of_setup(world: World, node: Node) -> None
         check_equal(f"{head} {options}", (row["record"]["serial"], row["record"]["start_ms"]), (serial, NOON_S * 1000))
 
 
+def test_a_feed_role_is_asked_only_for_a_missing_zone(world: World, node: Node) -> None:
+    folder = pathlib.Path(world.directory)
+    node.muster("operator", "add", "feeder", "feed", "--directory", str(folder))
+    login = ["--address", node.settings["rpc_listen"],
+             "--certificate", str(folder / "feeder.crt"), "--key", str(folder / "feeder.key")]
+    log = write(folder / "log", "".join(f"{time.ctime(NOON_S)} Info: {text}\n" for text in bare_lines(9006)))
+    for zone in [], ["--timezone=UTC"], ["--force-timezone=UTC"]:
+        done = run(world, "muster", *login, "records", "import", "--serial=F", *zone, log)
+        check_equal(f"the exit code and the note with {zone} ({done.stderr})",
+                    (done.returncode, "may not read the gateways' time zones" in done.stderr), (0, not zone))
+
+
 def test_zones_of_a_cluster(world: World, node: Node) -> None:
     def starts(mid: int) -> list[int]:
         rows = node.call("records.search", {"key": "mid", "value": str(mid)}).get("records", [])

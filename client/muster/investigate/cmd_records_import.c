@@ -19,7 +19,7 @@ static void recall_gateways(struct cli *cli, struct try_sources *sources)
     struct connection_error error = {0};
     cli->stale = true; /* The feed outlasts an election, so this must not fail in one. */
     if (failed(cli_try(cli, RPC_SETUP_SHOW, &(struct rpc_empty){0}, &view, &error))) {
-        if (error.code == RPC_UNAUTHORIZED) {
+        if (error.code == RPC_UNAUTHORIZED && !sources->has_zone_option) {
             (void)fputs("Note: this role may not read the gateways' time zones. Logs that state "
                         "none need --timezone.\n",
                         stderr);

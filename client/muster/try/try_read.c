@@ -17,6 +17,7 @@
 struct status try_read_arguments(struct cli *cli, struct try_sources *out)
 {
     struct status status = OK;
+    out->has_zone_option = cli_has(cli, "--timezone") || cli_has(cli, "--force-timezone");
     for (size_t i = 0; i < cli->argument_count && !failed(status); i++) {
         status = try_sources_add(out, cli->arguments[i], &cli->arena);
     }

@@ -34,6 +34,7 @@ struct try_sources {
     /* For an import: the cluster's lists (parse/gateway_list.h); else NULL. */
     const char *gateways;
     const char *gateway_zones;
+    bool has_zone_option; /* The command line names a time zone. */
     /* Of files, also within archives. One that may be a log, but cannot be read, is neither. */
     uint64_t log_count;
     uint64_t foreign_count;
