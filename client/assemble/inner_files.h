@@ -22,7 +22,7 @@ struct inner_files {
 };
 
 /* Whether to keep the event. A file with a finding is always kept. The first file past the limit becomes a verdict that
- * says so. */
+ * marks the list as cut. */
 static inline bool inner_files_admit(struct inner_files *files, struct mail_event *event)
 {
     if (!event->is_inner_file || event->is_unclear || record_verdict_class(event->third) != NULL) {

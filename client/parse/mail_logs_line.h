@@ -160,7 +160,7 @@ struct mail_event {
     bool has_mid; /* MID 0 names no message, and is never set. */
     bool flag;
     bool by_scanner;    /* The line is one of the AMP or the anti-virus log. */
-    bool is_inner_file; /* Of MAIL_FILE: the file was extracted from an archive. */
+    bool is_inner_file; /* The file of a MAIL_FILE was extracted from an archive. */
     bool is_unclear;    /* The line gives a verdict or an outcome, in words that are not known. */
     struct slice text;
     struct slice more;
