@@ -74,7 +74,7 @@ class Round:
     """One search, in one period."""
 
     def __init__(self, site: Asked, questioner: Questioner, has_short_period: bool,
-                 serials: tuple[str, ...] = (), terms: list[Term] | None = None) -> None:
+                 serials: tuple[str, ...] = (), terms: list[Term] | None = None, is_web: bool = False) -> None:
         self.site, self.truth = site, questioner.truth
         self.truth.create_function("network_of", 1, network_of, deterministic=True)
         self.chance = questioner.chance
@@ -87,7 +87,7 @@ class Round:
             self.where += f" AND serial IN {serials}"
             self.scope += f" AND serial IN {serials}"
         self.in_period = f"({self.where}) AND {self.scope}"
-        self.is_web = bool(self.truth.execute(
+        self.is_web = is_web or bool(self.truth.execute(
             f"SELECT 2 * sum(kind = 'request') > count(*) FROM records WHERE {self.in_period}").fetchone()[0])
         if self.is_web:  # A report on requests is the search with class:web.
             self.terms = [*self.terms, Term((Criterion("class", "web", "web"),))]

@@ -188,8 +188,9 @@ def test_classes_of_requests(fed: Comparison) -> None:
     web, incoming, threat, clean = ((Criterion("class", one, one),) for one in ("web", "incoming", "threat", "clean"))
     for terms in ([Term(threat), Term(web)], [Term(web), Term(clean, excludes=True)],
                   [Term(incoming, excludes=True), Term(clean, excludes=True)]):
-        one = Round(site, Questioner(fed.truth, fed.plan, 0), has_short_period=False, terms=terms)
-        check(one.is_web and one.list_and_count(), f"{one.text} finds requests")
+        one = Round(site, Questioner(fed.truth, fed.plan, 0), has_short_period=False, terms=terms, is_web=True)
+        check(fed.truth.execute(f"SELECT 1 FROM records WHERE {one.counted}").fetchone(), f"{one.text} finds requests")
+        one.list_and_count()
         one.flow()
         for key in one.group_keys():
             one.top(key)
