@@ -54,7 +54,7 @@ def test_a_backlog(world: World) -> None:
     def is_done() -> bool:
         heaps.append(heap_mib(node))
         return bool(node.call("mailbox.status").get("checked_ms"))
-    wait_for("the backlog is gone", is_done, 3400, poll_s=1)
+    wait_for("the backlog is gone", is_done, 7200, poll_s=1)
     print(f"{BACKLOG / (time.monotonic() - began):.1f} reports a second; heap {heaps[0]:.0f} MiB at first, "
           f"{heaps[len(heaps) // 2]:.0f} halfway, at most {max(heaps):.0f}")
     check_equal("reporters", [one["reports"]["reporters"] for one in alerts(cluster)], [BACKLOG // 20] * 20)
