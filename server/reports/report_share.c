@@ -266,7 +266,8 @@ void report_share_add(struct report *report, const struct search_plan *plan,
     struct rpc_top_value *rows = top->values.items;
     const size_t count = top->values.count;
     struct search_plan base;
-    if (count == 0 || failed(report->status) || !plan_base(report, plan, &base)) {
+    if (count == 0 || key->kind == RECORD_KEY_REASON || failed(report->status) ||
+        !plan_base(report, plan, &base)) {
         return;
     }
     struct rpc_top_value *totals = arena_alloc(&report->arena, count, sizeof *totals);

@@ -13,7 +13,8 @@
 #include "report.h"
 
 /* Give every row its `total` and `percent`. If the base cannot be counted in the report's time, no row gets them, the
- * list has `shares_unknown`, and the report does not fail. A search that only says where to look has no shares. */
+ * list has `shares_unknown`, and the report does not fail. A search that only says where to look has no shares.
+ * Neither has a list of reasons: "10 of 18" beside a reason would be read as 10 of 18 bounces. */
 void report_share_add(struct report *report, const struct search_plan *plan,
                       const struct key_row *key, struct rpc_top *top);
 

@@ -886,6 +886,16 @@ def test_result_of_another_recipient(one: Gateway) -> None:
     one.same(shown, "note:" in shown, False)
 
 
+def test_reasons_have_no_share(one: Gateway) -> None:
+    """Both bounces have one reason. A rejection has it too, which must not make them "2 of 3"."""
+    one.feed(at(0, *(line for mid in (1, 2) for line in (*arrives(mid, "Order", BOB), bounces(mid, 0), finishes(mid))),
+                *arrives(3, "Hello", ANN), "MID 3 ICID 103 To: <gone@corp.example> Rejected by RAT", *leaves(3)))
+    one.same("all reasons", one.top("reason"), {"recipient": 3})
+    told = one.ranking("reason", "result:bounced")
+    one.same("those of bounces", ([(row["value"], row["messages"], row.get("total")) for row in told["values"]],
+                                  told.get("shares_unknown", False)), ([("recipient", 2, None)], False))
+
+
 def test_bounces_of_a_mailing(one: Gateway) -> None:
     """Each of 150 people has a bounce of their own. The last has another in a mailing that reached the rest."""
     people = [f"p{number:03}@corp.example" for number in range(150)]
