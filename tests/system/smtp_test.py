@@ -2,6 +2,8 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import concurrent.futures
+import ctypes
 import datetime
 import email
 import email.policy
@@ -22,19 +24,21 @@ from testenv.cluster import Node, World
 from testenv.fake_node import Checker
 from testenv.feed import Feed
 from testenv.log_lines import bare_lines
+from testenv.privileges import require
 from testenv.wait import PATIENCE, check_equal, contains
 
 PASSWORD = "p@ss: wörd"
+CLONE_NEWNET = 0x40000000
 
 
 class Relay:
     """It knows nobody called `gone`, and takes no mail with SPAM in it."""
 
-    def __init__(self, world: World, **options: Any) -> None:
+    def __init__(self, world: World, port: int = 0, **options: Any) -> None:
         self.mails: list[tuple[Envelope, bool]] = []  # And whether it came over TLS.
         self.logins: list[LoginPassword] = []
         self.greylisted: set[str] = set()
-        port = world.free_port()
+        port = port or world.free_port()
         self.address = f"127.0.0.1:{port}"
         server = Controller(self, "127.0.0.1", port, server_hostname="relay.test", ready_timeout=30 * PATIENCE,
                             authenticator=self.authenticate, **options)
@@ -176,6 +180,21 @@ def test_tls(world: World, tls: ssl.SSLContext) -> None:
         c.run("an unknown CA", sending(url), code=1, err=["certificate"])
         c.run("a trusted one", sending(url), environment=trusting)
     check_equal("over TLS", [is_secure for _, is_secure in starting.mails + wrapped.mails], [True] * 3)
+
+
+def test_port_465_means_tls(world: World, tls: ssl.SSLContext) -> None:
+    def send_in_own_network() -> Relay:
+        """The network belongs to this thread and to what it starts, so the machine's own port stays untouched."""
+        check_equal("unshare()", ctypes.CDLL(None).unshare(CLONE_NEWNET), 0)
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        c, relay = Checker(world), Relay(world, 465, ssl_context=tls)
+        c.run("an unknown CA", sending("127.0.0.1:465"), code=1, err=["certificate"])
+        c.run("a trusted one", sending("127.0.0.1:465"), environment={"SSL_CERT_FILE": f"{world.directory}/relay.pem"})
+        return relay
+    require("network namespaces")
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        mails = pool.submit(send_in_own_network).result().mails
+    check_equal("over TLS", [is_secure for _, is_secure in mails], [True])
 
 
 def test_a_password_goes_only_to_a_trusted_relay(world: World, tls: ssl.SSLContext) -> None:
