@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "catalogue/search_text.h"
 #include "protocol/pivot.h"
 #include "protocol/record_result.h"
 #include "protocol/record_tls.h"
@@ -297,6 +298,13 @@ struct status search_choice_check(struct search_choice choice, struct slice name
     return search_is_question(choice.kind, choice.text)
                ? OK
                : search_value_refuse(key_row_get(choice.kind), name, choice.text);
+}
+
+struct status search_sender_check(const char *key, struct slice value)
+{
+    return slice_is(value, "<>") && search_key_row(key)->kind == RECORD_KEY_SENDER
+               ? fail_as(STATUS_INVALID, CODED_SEARCH_EMPTY_SENDER())
+               : OK;
 }
 
 /* Add the choice if it is a question. */

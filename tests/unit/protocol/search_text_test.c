@@ -189,6 +189,8 @@ static const char *const refused_texts[][2] = {
     {"to:ann 0123456789abcdef0123456789abcdef", "MD5 or SHA-1"},
     {"MD5: 0123456789abcdef0123456789abcdef", "MD5 or SHA-1"},
     {"0123456789ABCDEF0123456789ABCDEF01234567", "MD5 or SHA-1"},
+    {"sender:<>", "the empty sender"},
+    {"to:ann not from:\"<>\"", "the empty sender"},
     {"cc:ann", "Did you mean to:?"},
     {"Size:>5M", "there is no field \"Size\""},
     {"result:deliverd", "Did you mean result:delivered?"},
@@ -240,6 +242,21 @@ static void test_refused(void **state)
     }
 }
 
+static void test_empty_sender(void **state)
+{
+    (void)state;
+    struct arena arena = {0};
+    const struct rpc_search pair = {.key = slice_of("sender"), .value = slice_of("<>")};
+    struct search_terms asked = {0};
+    CHECK_CODE(search_terms_of(&pair, &arena, &asked), STATUS_INVALID);
+
+    /* A stored watch must go on matching by its other criteria. */
+    struct search_terms watch = {.is_stored = true};
+    CHECK_OK(search_terms_parse(slice_of("file:*.exe not sender:<>"), &arena, &watch));
+    CHECK(watch.count == 2);
+    arena_release(&arena);
+}
+
 static void test_period(void **state)
 {
     /* 2026-01-31T12:00:00Z, and the midnight before it. */
@@ -278,6 +295,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_understood),
         cmocka_unit_test(test_refused),
+        cmocka_unit_test(test_empty_sender),
         cmocka_unit_test(test_period),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
