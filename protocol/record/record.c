@@ -498,6 +498,10 @@ static void add_keys(const struct key_adder *adder, const struct message_record 
     }
     add_key(adder, RECORD_KEY_MID, slice_of(message_record_id(record, mid)));
     add_key(adder, RECORD_KEY_MESSAGE_ID, record->message_id);
+    /* The observables of a record from 0.3.0 lack the domain that DMARC logged. */
+    if (adder->level >= RECORD_DELIVERY_LEVEL) {
+        add_key(adder, RECORD_KEY_DOMAIN, record_logged_from_domain(record));
+    }
 }
 
 static void add_target_keys(const struct key_adder *adder, const struct codec_list *targets)
@@ -617,7 +621,8 @@ void record_narrow_keys(enum record_key_kind kind, struct slice text, struct are
 void record_keys_at_level(const struct message_record *record, uint64_t level, struct arena *arena,
                           struct record_key_list *out)
 {
-    const size_t single = 4; /* The sender with and without a tag, MID and Message-ID. */
+    /* The sender with and without a tag, MID, Message-ID and the From domain. */
+    const size_t single = 5;
     const struct key_adder adder = {.list = out, .arena = arena, .level = level};
     const bool has_roster = level >= MESSAGE_ROUTE_LEVEL && record->roster.size > 0;
     struct message_record whole = *record;

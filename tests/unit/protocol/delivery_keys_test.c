@@ -212,11 +212,41 @@ static void test_cut_header(void **state)
     check_keys(&record, RECORD_KEY_NOT_STORED, "reply_to|from_domain|");
 }
 
+static size_t count_domain_keys(const struct message_record *record, uint64_t level)
+{
+    struct arena arena = {0};
+    struct record_key_list keys;
+    size_t count = 0;
+    record_keys_at_level(record, level, &arena, &keys);
+    for (size_t i = 0; i < keys.count; i++) {
+        count += keys.items[i].kind == RECORD_KEY_DOMAIN;
+    }
+    arena_release(&arena);
+    return count;
+}
+
+/* 0.3.0 stored the verdict alone, and later releases store an observable beside it. */
+static void test_domain_of_dmarc(void **state)
+{
+    struct slice verdict = slice_of("DMARC: Message from domain bank.test, DMARC fail");
+    struct record_observable domain = {.type = slice_of("domain"), .value = slice_of("bank.test")};
+    struct message_record record = {.mid = 1, .started = true};
+    (void)state;
+    record.verdicts.items = &verdict;
+    record.verdicts.count = 1;
+    CHECK(record_answers(&record, RECORD_KEY_DOMAIN, domain.value));
+    CHECK(count_domain_keys(&record, RECORD_DELIVERY_LEVEL - 1) == 0);
+    record.observables.items = &domain;
+    record.observables.count = 1;
+    CHECK(count_domain_keys(&record, RECORD_DELIVERY_LEVEL) == 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_reasons),    cmocka_unit_test(test_tls),
-        cmocka_unit_test(test_addresses),  cmocka_unit_test(test_headers),
-        cmocka_unit_test(test_cut_header), cmocka_unit_test(test_texts)};
+        cmocka_unit_test(test_reasons),        cmocka_unit_test(test_tls),
+        cmocka_unit_test(test_addresses),      cmocka_unit_test(test_headers),
+        cmocka_unit_test(test_cut_header),     cmocka_unit_test(test_texts),
+        cmocka_unit_test(test_domain_of_dmarc)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
