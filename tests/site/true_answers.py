@@ -9,6 +9,7 @@ import sqlite3
 import urllib.parse
 from typing import Any
 
+from answers import PAGE_ROWS
 from expected import condition, terms_condition
 from installation import Installation, check
 from questions import KEYS, Criterion, Questioner, Term
@@ -74,7 +75,7 @@ def parts(answer: dict[str, Any], total: str) -> tuple[int, int]:
 
 def check_search(site: Installation, truth: sqlite3.Connection, text: str, where: str) -> int:
     expected = sorted(map(tuple, truth.execute(f"SELECT at_ms, serial FROM records WHERE {where}")))
-    rows = found(site, text, len(expected) // 3 + 1)
+    rows = found(site, text, min(len(expected) // 3 + 1, PAGE_ROWS))
     check(sorted(rows) == expected, f"{text}: {len(rows)} found, the truth has {len(expected)}")
     check([at for at, _ in rows] == sorted((at for at, _ in rows), reverse=True), f"{text}: not the newest first")
     count = site.node.call("report.count", {"key": "query", "value": text})
