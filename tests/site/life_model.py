@@ -239,7 +239,7 @@ class Model:
 
     def may_be_past_grace(self, item: Item, one: Stored, clock: int) -> bool:
         """A time of storing in the future is that of a wrong clock, and protects nothing."""
-        return clock - min(one.stored_at) >= self.grace_s(item) or max(one.stored_at) > clock + AHEAD_S_MAX
+        return clock - min(one.stored_at) >= self.grace_s(item) or max(one.stored_at) + STEP_S > clock + AHEAD_S_MAX
 
     def is_ripe(self, item: Item, one: Stored, clock: int) -> bool:
         """Surely nothing but the brake keeps it."""
