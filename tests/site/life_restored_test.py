@@ -98,5 +98,8 @@ def test_new_leader(world: World) -> None:
     site.resume()
     checker.check_step()
     if port:
+        # An archiver rests after a round, which can outlast the whole check. A new leader's has had no round, as in
+        # the pause.
+        site.lead(next(node.name for node in site.nodes if node is not site.cluster.leader()))
         site.archive_writes.clear()
         expect_failure("the cluster is resumed", lambda: check_turn(site), "written to the archive")
