@@ -1558,7 +1558,7 @@ def test_scanned_before_the_upgrade(world: World) -> None:
                  lambda: gaps_in(node.call("report.count", {"key": "query", "value": text})) == gaps, 60, PASSING)
     counts = {key: node.call("report.count", {"key": "query", "value": f"{key}:bank.test"})["count"]
               for key in ("from_domain", "from", "domain", "exact_domain")}
-    check(counts == {"from_domain": 1, "from": 1, "domain": 1, "exact_domain": 0}, f"DMARC's domain: {counts}")
+    check(counts == {"from_domain": 1, "from": 1, "domain": 1, "exact_domain": 1}, f"DMARC's domain: {counts}")
 
 
 def test_top_list_says_what_it_counts(one: Gateway) -> None:
