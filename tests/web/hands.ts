@@ -6,12 +6,13 @@
 import assert from 'node:assert/strict';
 import type { Locator, Page } from 'playwright-core';
 import { until } from './browser';
+import { isAtRest } from './still';
 import { variants } from './variants';
 
 const TABS_MAX = 150;
 
 /* All that the page has asked is answered and drawn. */
-export const atRest = (page: Page) => until('the page is at rest', () => page.evaluate(() => still.pending.size === 0));
+export const atRest = (page: Page) => until('the page is at rest', () => page.evaluate(isAtRest));
 
 export interface Hand {
   name: string;

@@ -13,6 +13,7 @@ import { stage } from './harness';
 import { wave } from './mock/mail';
 import type { Sketch } from './mock/sketch';
 import { client } from './mock/world';
+import { isAtRest } from './still';
 
 /* Change the mock's world, and open the page of the cloud service in it. */
 async function openCloud(page: Page, registration: Sketch<Registration>, clients?: Credential[]): Promise<void> {
@@ -186,6 +187,16 @@ test('with a slow cloud the pivot menu opens at once, and a module that failed i
   });
 });
 
+test('a page at rest has asked for the verdicts of what has just come into sight', async () => {
+  await stage.visit({ who: 'analyst', at: 'reports', height: 200 }, async page => {
+    assert.deepEqual(stage.calls('pivot.verdicts'), []);
+    const wasAtRest = await page.evaluate(`scrollTo(0, document.body.scrollHeight), (${isAtRest})()`);
+    assert.equal(wasAtRest, false);
+    await atRest(page);
+    assert.notDeepEqual(stage.calls('pivot.verdicts'), []);
+  });
+});
+
 test('with the quota used up the page says until when, and does not call anything unknown', async () => {
   await stage.visit({ state: 'quota used up', who: 'analyst', at: 'reports' }, async page => {
     await page
@@ -302,6 +313,7 @@ test('an action whose outcome is unknown says so, and is not tried again', async
 test('when the session is over the password is asked above the page, and the note is sent after it', async () => {
   await stage.visit({ who: 'analyst', at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031' }, async page => {
     await page.getByRole('textbox', { name: 'Write a note' }).fill('An hour of thought.');
+    await atRest(page);
     stage.mock.endSessions();
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: 'Your session has expired' }).waitFor();

@@ -16,7 +16,8 @@ declare global {
   var still: Still;
 }
 
-/* Both functions run in the page before its own script, in this order, and so can use nothing outside themselves. */
+/* The functions of this file run in the page, and so can use nothing outside themselves.
+ * watchWork and standStill run before the page's own script, in this order. */
 export function watchWork(): void {
   const SHORT_MS = 1000;
   const NEVER_MS = 10_000;
@@ -56,4 +57,21 @@ export function standStill(at: number): void {
   still.at = at;
   Date.now = () => still.at;
   performance.now = () => still.at - at;
+}
+
+/* The page asks for the verdicts of what is in sight, and the browser reports what is in sight only after a frame.
+ * So no work may be pending before that report, nor after it. */
+export async function isAtRest(): Promise<boolean> {
+  if (still.pending.size > 0) {
+    return false;
+  }
+  await new Promise(resolve => {
+    const observer = new IntersectionObserver(() => {
+      observer.disconnect();
+      /* The page's observers get their reports in the same task, in any order. */
+      setTimeout(resolve);
+    });
+    observer.observe(document.documentElement);
+  });
+  return still.pending.size === 0;
 }
