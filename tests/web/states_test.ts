@@ -197,6 +197,36 @@ test('a page at rest has asked for the verdicts of what has just come into sight
   });
 });
 
+test('a heartbeat shows what was changed in a terminal: users and API clients', async () => {
+  await stage.visit({ at: 'people' }, async page => {
+    const { operators, clients } = stage.mock.world;
+    const [inUse] = clients;
+    assert.ok(inUse);
+    operators.push({ name: 'night shift', role: 'viewer', fingerprint: '', not_after: null, web: true });
+    inUse.name = 'renewed';
+    await until('the page listens', () => stage.mock.beat());
+    await page.getByRole('cell', { name: 'night shift', exact: true }).waitFor();
+    await page.getByRole('link', { name: 'Cloud service' }).click();
+    await page.getByRole('cell', { name: 'renewed in use' }).waitFor();
+  });
+});
+
+test('a page that is left open asks for no verdicts and no reports again', async () => {
+  const at = 'reports/senders?from=2026-12-11T00:00Z&until=2026-12-18T08:00Z';
+  await stage.visit({ who: 'analyst', at }, async page => {
+    assert.notDeepEqual(stage.calls('pivot.verdicts'), []);
+    const costly = () => stage.mock.calls.filter(call => /^(pivot|report)\./.test(call.method)).length;
+    const [before, listed] = [costly(), stage.calls('credentials.list').length];
+    await page.evaluate(() => {
+      still.at += 6 * 60_000;
+    });
+    await until('the page listens', () => stage.mock.beat());
+    await until('the API clients are read again', () => stage.calls('credentials.list').length > listed);
+    await atRest(page);
+    assert.equal(costly(), before);
+  });
+});
+
 test('with the quota used up the page says until when, and does not call anything unknown', async () => {
   await stage.visit({ state: 'quota used up', who: 'analyst', at: 'reports' }, async page => {
     await page

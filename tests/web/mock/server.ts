@@ -80,7 +80,13 @@ export class Mock {
   }
 
   beginHeartbeats(): void {
-    setInterval(() => this.say(': beat\n\n'), BEAT_MS).unref();
+    setInterval(() => this.beat(), BEAT_MS).unref();
+  }
+
+  /* Returns whether a page listens. */
+  beat(): boolean {
+    this.say(': beat\n\n');
+    return this.streams.size > 0;
   }
 
   /* Calls of these methods wait until the function returned is called. */

@@ -4,7 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { effect, type Signal, signal } from '@preact/signals';
+import { computed, effect, type Signal, signal } from '@preact/signals';
 import { has } from '../live/cluster';
 import { CallError, call } from '../wire/call';
 import type { Observable, Verdict } from '../wire/types';
@@ -25,6 +25,9 @@ const known = new Map<string, Known>();
 const queue: Known[] = [];
 let timer = 0;
 let calls = 0;
+
+/* Stays the same when the API clients are read again, so that a page left open spends none of the quota. */
+const mayAsk = computed(() => has('pivot_menu'));
 
 /* When the organisation's quota lets verdicts through again. */
 export const quotaUntil = signal<string | null>(null);
@@ -80,7 +83,7 @@ async function flush(): Promise<void> {
 }
 
 function ask(entry: Known): void {
-  if (entry.observable.internal || Date.now() - entry.askedAt < GOOD_FOR_MS || !has('pivot_menu')) {
+  if (entry.observable.internal || Date.now() - entry.askedAt < GOOD_FOR_MS || !mayAsk.value) {
     return;
   }
   entry.askedAt = Date.now();
@@ -117,7 +120,7 @@ const onScreen = new IntersectionObserver(entries => {
 
 /* What was seen before the API client was known. */
 effect(() => {
-  if (has('pivot_menu')) {
+  if (mayAsk.value) {
     seen.forEach(ask);
   }
 });

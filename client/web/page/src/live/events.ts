@@ -14,8 +14,14 @@ export type Topic = 'cluster' | 'registration' | 'export' | 'cases' | 'actions';
 const SILENT_AFTER_MS = 35_000;
 const AGAIN_AFTER_MS = 2000;
 
-export const counters = signal<Partial<Record<Topic, number>>>({});
+const counters = signal<Partial<Record<Topic, number>>>({});
+const heartbeats = signal(0);
 const heardAt = signal(Date.now());
+
+/* Changes when the answers of a topic may have changed. The gateway counts only what the cluster's status shows, which
+ * leaves out cases, actions, users, API clients and settings: so each heartbeat is a change, too. The counter of the
+ * export needs no such help, and its questions are costly. */
+export const versionOf = (topic: Topic) => `${counters.value[topic] ?? 0}.${topic === 'export' ? 0 : heartbeats.value}`;
 
 export const silent = computed(() => now.value - heardAt.value > SILENT_AFTER_MS);
 /* Until then nothing had changed but what the page has asked for. */
@@ -23,11 +29,13 @@ export const knownUntil = computed(() => heardAt.value);
 
 const others = new BroadcastChannel('muster');
 
-/* The gateway counts no changes of cases and actions: they are looked at again with each heartbeat. */
 function take(news: Partial<Record<Topic, number>> | null): void {
-  const at = Date.now();
-  heardAt.value = at;
-  counters.value = { ...counters.value, ...(news ?? { cases: at, actions: at }) };
+  heardAt.value = Date.now();
+  if (news) {
+    counters.value = news;
+  } else {
+    heartbeats.value++;
+  }
 }
 
 /* A heartbeat may be a comment: whatever arrives is a sign of life. */

@@ -11,7 +11,7 @@ import { Cancelled } from '../wire/password';
 import { exists } from '../wire/session';
 import { code, type Method, type Params, type Result } from '../wire/types';
 import { blocked } from './cluster';
-import { counters, type Topic } from './events';
+import { type Topic, versionOf } from './events';
 import { noteTaker } from './notes';
 
 const GAP_MS = 2000; /* A busy cluster moves its counters all the time. */
@@ -134,7 +134,7 @@ export function useAnswer<T>(
   };
 
   const made = refreshes.value + (topics.length > 0 ? changes.value : 0);
-  const moved = topics.map(topic => counters.value[topic] ?? 0).join();
+  const moved = topics.map(versionOf).join();
   useEffect(() => {
     const gap = made === held.changes ? gapMs : 0;
     /* A change counts as seen only when the question is asked: a counter that moves first clears this timer. */
