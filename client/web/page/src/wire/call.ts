@@ -37,7 +37,8 @@ const repeatable: ReadonlySet<Method> = new Set<Method>([
 /* Answers that wait for others' products: how long they may take, beyond the usual 10 s. */
 const patience: Partial<Record<Method, number>> = {
   'appliance.identify': 30_000,
-  'appliance.add': 30_000,
+  /* The first SSH login makes an RSA key, whose search for primes has no bound. */
+  'appliance.add': 95_000,
   'appliance.check': 30_000,
   'pivot.menu': 65_000,
   'pivot.observe': 95_000,
