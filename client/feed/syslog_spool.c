@@ -18,6 +18,7 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "tail/log_files.h"
 
 #define PREFIX "syslog.@"
 #define SPARE_NAME ".spare"
@@ -106,16 +107,9 @@ struct status syslog_spool_open(const char *folder, uint64_t size_max, uint64_t 
 /* The time that begin_file() has put into a name; 0 if it is no such name. */
 static uint64_t time_of_name(const char *name)
 {
-    char text[CLOCK_TEXT_SIZE];
-    uint64_t at_ms = 0;
-    if (strlen(name) != strlen(PREFIX "20260302T100000.123") ||
-        strncmp(name, PREFIX, strlen(PREFIX)) != 0) {
-        return 0;
-    }
-    const char *stamp = name + strlen(PREFIX);
-    (void)snprintf(text, sizeof(text), "%.4s-%.2s-%.5s:%.2s:%.6sZ", stamp, stamp + 4, stamp + 6,
-                   stamp + 11, stamp + 13);
-    return clock_parse(slice_of(text), &at_ms) ? at_ms : 0;
+    const bool is_ours = strlen(name) == strlen(PREFIX "20260302T100000.123") &&
+                         strncmp(name, PREFIX, strlen(PREFIX)) == 0;
+    return is_ours ? log_files_order_ms(name, 0) : 0;
 }
 
 /* Cut the file after its last line end. True if that removed something. */

@@ -23,7 +23,7 @@
 #define CURRENT_SUFFIX ".current"
 #define SERIES_MARK ".@"
 #define STAMP "@00000000T000000" /* In the names of pushed files. */
-#define STAMP_TEXT "0000-00-00T00:00:00Z"
+#define STAMP_FRACTION ".000"    /* Behind it, at the end of the spool's names. */
 
 /* The stem is the part of the name that all files of one log share. */
 static void set_stem(struct log_files *files, const char *name)
@@ -125,19 +125,18 @@ bool log_identity_head_matches(int file, const struct log_file_identity *identit
 
 uint64_t log_files_order_ms(const char *name, uint64_t mtime_ms)
 {
-    static const unsigned char places[] = {0, 1, 2, 3, 5, 6, 8, 9, 11, 12, 14, 15, 17, 18};
-    char text[] = STAMP_TEXT;
+    char text[CLOCK_TEXT_SIZE];
     uint64_t at_ms = 0;
     const char *stamp = strrchr(name, '@');
-    if (stamp != NULL && strlen(stamp) >= sizeof(STAMP) - 1 && stamp[9] == 'T') {
-        for (size_t i = 0; i < sizeof(places); i++) {
-            text[places[i]] = stamp[i < 8 ? i + 1 : i + 2];
-        }
-        if (clock_parse(slice_of(text), &at_ms)) {
-            return at_ms;
-        }
+    if (stamp == NULL || strlen(stamp) < strlen(STAMP) || stamp[9] != 'T') {
+        return mtime_ms;
     }
-    return mtime_ms;
+    const char *rest = stamp + strlen(STAMP);
+    const bool is_fraction = strlen(rest) == strlen(STAMP_FRACTION) && rest[0] == '.' &&
+                             strspn(rest + 1, "0123456789") == strlen(rest + 1);
+    (void)snprintf(text, sizeof(text), "%.4s-%.2s-%.2sT%.2s:%.2s:%.2s%.4sZ", stamp + 1, stamp + 5,
+                   stamp + 7, stamp + 10, stamp + 12, stamp + 14, is_fraction ? rest : "");
+    return clock_parse(slice_of(text), &at_ms) ? at_ms : mtime_ms;
 }
 
 static bool is_compressed(const char *name)

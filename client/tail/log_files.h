@@ -33,7 +33,8 @@ MUST_USE struct status log_files_init(struct log_files *files, const char *path,
 /* Whether a file is our checkpoint, or one that belongs to it. */
 bool log_files_is_own(const struct log_files *files, const char *name);
 
-/* The time in a file's name, which says the order even if files arrive late; else that of its last change. */
+/* The time in a file's name, which says the order even if files arrive late; else that of its last change.
+ * The spool's names have milliseconds: "syslog.@20260302T100000.123". */
 uint64_t log_files_order_ms(const char *name, uint64_t mtime_ms);
 
 /* The identity of an open file by its first bytes, at most `head_size_max` of them. */

@@ -284,6 +284,29 @@ static void test_other_kinds_and_removal(void **state)
     scratch_remove(place.folder);
 }
 
+/* A burst fills a spool file within a second. The next one, which is still written, begins with a line of a
+ * gateway further west. */
+static void test_spool_files_of_one_second(void **state)
+{
+    (void)state;
+    const char *const full = "syslog.@20200302T100000.123";
+    const char *const written = "syslog.@20200302T100000.987";
+    struct place place;
+    place_make(&place);
+    write_file(&place, full, slice_of("Mar  2 19:00:00 tokyo mail_logs: Info: one\n"), 0);
+    write_file(&place, written, slice_of("Mar  2 11:00:00 berlin mail_logs: Info: two\n"), 0);
+    struct log_follow *follow = open_with(
+        &place,
+        &(struct log_folder_options){.kind = LOG_KIND_UNKNOWN, .removes = true, .is_live = true});
+    check_reads(follow, "Mar  2 19:00:00 tokyo mail_logs: Info: one\n"
+                        "Mar  2 11:00:00 berlin mail_logs: Info: two\n");
+    save_all(follow);
+    check_reads(follow, "");
+    CHECK(!exists(&place, full) && exists(&place, written));
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
 /* A new file with the inode and the first bytes of one that was just removed. A second link stands in for the
  * file system's choice of the inode. */
 static void test_inode_used_again(void **state)
@@ -482,6 +505,7 @@ int main(void)
         cmocka_unit_test(test_bomb),
         cmocka_unit_test(test_restart_in_large_packed_file),
         cmocka_unit_test(test_other_kinds_and_removal),
+        cmocka_unit_test(test_spool_files_of_one_second),
         cmocka_unit_test(test_inode_used_again),
         cmocka_unit_test(test_upload_stalls_at_line_end),
         cmocka_unit_test(test_upload_of_another_user),
