@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -189,6 +190,7 @@ static struct status begin_file(struct syslog_spool *spool)
     if (file < 0) {
         return fail_errno(errno, "create a file in %s", spool->folder);
     }
+    (void)flock(file, LOCK_EX | LOCK_NB); /* Without locks, only the names protect the file. */
     close_file(spool);
     (void)failed(file_sync_folder(spool->folder)); /* Not every file system can. */
     spool->file = file;

@@ -4,8 +4,9 @@
  *
  *     syslog.@20260302T100000.123    up to SYSLOG_FILE_SIZE; then the next one is begun
  *
- * The reader removes the files that it is done with, but never the last one. That is all both sides
- * know of each other. Belongs to one thread.
+ * The reader goes by the names. It removes the files that it is done with, but never the one that it
+ * has read last, nor the one that is being written, which is locked with flock(). That is all both
+ * sides know of each other. Belongs to one thread.
  *
  * The spool is full at its maximum size, and while its disk has less than the reserve free. What was
  * received by then is still written, if the disk can take it.
@@ -57,9 +58,8 @@ MUST_USE struct status syslog_spool_open(const char *folder, uint64_t size_max, 
 
 /*
  * Take over from an earlier run, before the first write. New files get later names than its files,
- * whatever the clock says: the reader goes by names, and would remove a file that is still written
- * if a later one existed. Half a line that a power cut left is removed, because it would be read as
- * another message. Returns how many of those there were.
+ * whatever the clock says, so that lines are read in their order. Half a line that a power cut left
+ * is removed, because it would be read as another message. Returns how many of those there were.
  */
 uint64_t syslog_spool_recover(struct syslog_spool *spool);
 

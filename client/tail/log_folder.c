@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -162,7 +163,7 @@ static bool is_remote(int file)
 }
 
 /* Whether more may be written to a file that was read as `info` shows it. */
-static bool may_grow(int folder, const char *name, const struct stat *info)
+static bool may_grow(int folder, const char *name, const struct stat *info, bool is_live)
 {
     struct stat now;
     uint64_t changed_ns = mtime_ns(info) < ctime_ns(info) ? mtime_ns(info) : ctime_ns(info);
@@ -171,8 +172,10 @@ static bool may_grow(int folder, const char *name, const struct stat *info)
     if (file < 0) {
         return grows;
     }
-    /* A writer that comes during the lease causes a signal. SIGURG is ignored; SIGIO would kill. */
-    if (!is_remote(file) && fcntl(file, F_SETSIG, SIGURG) == 0) {
+    if (is_live) {
+        grows = flock(file, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+    } else if (!is_remote(file) && fcntl(file, F_SETSIG, SIGURG) == 0) {
+        /* A writer that comes during the lease causes a signal. SIGURG is ignored; SIGIO would kill. */
         grows = fcntl(file, F_SETLEASE, F_RDLCK) != 0 && (errno == EAGAIN || grows);
     }
     grows = grows || fstat(file, &now) != 0 || now.st_ino != info->st_ino ||
@@ -189,7 +192,7 @@ static void remove_read(const struct look *look, int folder, const char *name,
     const struct log_folder_options *options = &look->folder->options;
     if (!options->removes || is_needed(look, info) ||
         (known->stays && look->folder->count <= LOG_FOLDER_KEPT_MAX) ||
-        (!options->is_live && may_grow(folder, name, info))) {
+        may_grow(folder, name, info, options->is_live)) {
         return;
     }
     bool is_kept = known->stays || known->is_old;

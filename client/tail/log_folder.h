@@ -19,7 +19,8 @@
  *
  * An upload may stall at the end of a line, and then looks whole. So no file is removed or moved while
  * it is open for writing. The system tells that only to the file's owner and to root, and only on a
- * local disk. Otherwise the file stays until it has not changed for LOG_FOLDER_STALL_MAX_MS.
+ * local disk. Otherwise the file stays until it has not changed for LOG_FOLDER_STALL_MAX_MS. The
+ * spool's writer says it by a lock on its file.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

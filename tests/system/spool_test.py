@@ -18,7 +18,7 @@ import pytest
 from testenv.cluster import World
 from testenv.disk import Strace
 from testenv.fake_node import FakeStore, socket_of
-from testenv.feed import Service, connect
+from testenv.feed import Service, connect, write
 from testenv.log_lines import START, bare_lines, stamped
 from testenv.wait import check, check_equal, wait_for
 
@@ -36,6 +36,11 @@ PADDING = sent("x" * 1000)
 
 def messages(first: int, count: int, padding: int = 0) -> bytes:
     return b"".join((PADDING * padding).join(map(sent, bare_lines(mid))) for mid in range(first, first + count))
+
+
+def spooled(data: bytes) -> bytes:
+    """Syslog messages from this host as the spool keeps them."""
+    return data.replace(b"<14>", b"").replace(b" Info:", b" 127.0.0.1 -: Info:")
 
 
 class Receiver:
@@ -212,7 +217,7 @@ def test_a_power_cut_loses_half_a_line(feed: Receiver) -> None:
     """The last file ends with half a line and unwritten blocks, and the clock has gone back."""
     old = feed.disk / "spool/syslog.@20990102T030405.678"
     old.parent.mkdir()
-    old.write_bytes(messages(1, 2).replace(b"<14>", b"").replace(b" Info:", b" 127.0.0.1 -: Info:")[:-6] + bytes(9000))
+    old.write_bytes(spooled(messages(1, 2))[:-6] + bytes(9000))
     node = feed.node()
     feed.start()
     feed.says("the spool ended within a line")
@@ -221,6 +226,20 @@ def test_a_power_cut_loses_half_a_line(feed: Receiver) -> None:
     check_equal("the new file's name", max(old.parent.glob("syslog.*")).name, "syslog.@20990102T030405.679")
     feed.stop()
     check_equal("finished", {key[1] for key, record in node.records.items() if record.get("finished")}, {1, 3})
+
+
+def test_files_that_are_copied_in(feed: Receiver) -> None:
+    """Files from another spool are read last. The file that the feed still writes must stay all the same."""
+    node, spool = feed.node(), feed.disk / "spool"
+    feed.start()
+    feed.send(messages(1, 1))
+    has_all(node, 1)
+    later = PADDING.replace(b"03:04:05", b"04:04:05")  # It lets the checkpoint pass the first message.
+    copies = [write(spool / f"syslog.@20200302T100000.00{number}", spooled(later)) for number in (1, 2)]
+    wait_for("the first copy is removed", lambda: not copies[0].exists())
+    feed.send(messages(2, 1))
+    has_all(node, 2)
+    feed.stop()
 
 
 def test_a_failed_sync_is_reported(feed: Receiver) -> None:
