@@ -93,6 +93,7 @@ add_library(tool STATIC
     muster/cli/cli_output.c
     muster/cli/cli_parse.c
     muster/cli/cli_pasted.c
+    muster/cli/cli_progress.c
     muster/cli/cli_search.c
     muster/cli/cli_terms.c
     muster/cli/cli_wrap.c
