@@ -144,7 +144,7 @@ add_room(store
         verify_child.c
     DOOR    alert_commands.h alerts.h block_expiry.h mailbox.h mailbox_commands.h
             appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
-            deletion_view.h directory.h domain_list.h entry.h habit.h imports.h retention_view.h
+            deletion_view.h directory.h domain_list.h entry.h habit.h imports.h piece.h retention_view.h
             retention_class.h seal.h selection.h setup_view.h store.h web_access.h widening.h
     USES    base
     NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

@@ -330,6 +330,15 @@ struct consensus_transfer {
 
 #define CONSENSUS_TRANSFERS_MAX 3
 
+/* Attempts to transfer the state that have failed in a row. They are forgotten when an attempt gets further than the
+ * ones before it, or when no attempt has failed for some minutes. */
+struct consensus_transfer_failure {
+    uint64_t node_id; /* At the other end. */
+    bool sending;     /* From here to there. */
+    unsigned count;
+    struct status reason; /* Of the last attempt, in the words of the end at which it failed. */
+};
+
 struct consensus_status {
     struct consensus_event event;
     uint64_t commit_index;
@@ -350,6 +359,8 @@ struct consensus_status {
     struct consensus_member members[CONSENSUS_NODES_MAX];
     size_t transfer_count;
     struct consensus_transfer transfers[CONSENSUS_TRANSFERS_MAX];
+    size_t transfer_failure_count;
+    struct consensus_transfer_failure transfer_failures[CONSENSUS_TRANSFERS_MAX];
     const char *library; /* "raft library 0.15.0, guarded". */
 
     /* Since the start. */
