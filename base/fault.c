@@ -34,6 +34,8 @@ static const struct {
     [FAULT_STORE_IMAGE_RENAME] = {"store.image.rename", false},
     [FAULT_STORE_IMAGE_OPEN] = {"store.image.open", false},
     [FAULT_STORE_IMAGE_DONE] = {"store.image.done", true},
+    [FAULT_STORE_PIECE_SPOOL] = {"store.piece.spool", false},
+    [FAULT_STORE_PIECE_COMMIT] = {"store.piece.commit", false},
     [FAULT_WAL_OPEN] = {"wal.open", false},
     [FAULT_WAL_ALLOCATE] = {"wal.allocate", false},
     [FAULT_WAL_WRITE] = {"wal.write", false},

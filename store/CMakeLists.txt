@@ -1,5 +1,6 @@
 add_room(store
     SOURCES
+        db/change_watch.c
         db/decompress.c
         db/head.c
         db/keyring.c
@@ -100,6 +101,9 @@ add_room(store
         apply/removal.c
         digest.c
         image.c
+        piece_builder.c
+        piece_format.c
+        piece_walk.c
         query_action.c
         query_alert.c
         query_appliance.c
@@ -139,12 +143,14 @@ add_room(store
         selection_top.c
         selection_values.c
         store.c
+        transfer_receiver.c
+        transfer_sender.c
         unflushed.c
         verify.c
         verify_child.c
     DOOR    alert_commands.h alerts.h block_expiry.h mailbox.h mailbox_commands.h
             appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
             deletion_view.h directory.h domain_list.h entry.h habit.h imports.h piece.h retention_view.h
-            retention_class.h seal.h selection.h setup_view.h store.h web_access.h widening.h
+            retention_class.h seal.h selection.h setup_view.h store.h transfer.h web_access.h widening.h
     USES    base
     NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

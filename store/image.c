@@ -213,8 +213,8 @@ struct status store_image_install(struct store *store, const char *path, uint64_
     if (failed(store->broken)) {
         return store->broken;
     }
-    if (pthread_rwlock_trywrlock(&store->long_lock) != 0) {
-        return fail(STATUS_BUSY, "install an image: one is being written, or all of it read");
+    if (store->writer.watches != NULL || pthread_rwlock_trywrlock(&store->long_lock) != 0) {
+        return fail(STATUS_BUSY, "install an image: the store is being copied or read whole");
     }
     (void)pthread_rwlock_wrlock(&store->read_lock);
     struct status status = install(store, path, index_min);

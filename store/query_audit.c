@@ -120,21 +120,9 @@ void store_library(char *out, size_t out_size)
     (void)snprintf(out, out_size, "%s", mdb_version(NULL, NULL, NULL));
 }
 
-static uint64_t pages_of(struct txn *txn, enum table table)
-{
-    MDB_stat stat_of_table;
-    if (txn->tables[table] == TABLE_ABSENT ||
-        mdb_stat(txn->mdb, txn->tables[table], &stat_of_table) != MDB_SUCCESS) {
-        return 0;
-    }
-    return stat_of_table.ms_branch_pages + stat_of_table.ms_leaf_pages +
-           stat_of_table.ms_overflow_pages;
-}
-
 void store_size(struct store *store, struct store_size *out)
 {
     struct txn txn;
-    MDB_stat stat_of_env = {0};
     struct stat file = {0};
     int fd = -1;
     *out = (struct store_size){
@@ -145,13 +133,12 @@ void store_size(struct store *store, struct store_size *out)
     };
     reader_begin(&txn, store, NULL);
     if (!failed(txn.status)) {
-        (void)mdb_env_stat(store->env, &stat_of_env);
         for (int table = 0; table < TABLE_COUNT; table++) {
-            out->used += pages_of(&txn, (enum table)table) * stat_of_env.ms_psize;
+            out->used += txn_table_size(&txn, (enum table)table).size;
         }
-        out->used_by_records = (pages_of(&txn, TABLE_RECORD) + pages_of(&txn, TABLE_IDENTITY) +
-                                pages_of(&txn, TABLE_BLOCK) + pages_of(&txn, TABLE_SEARCH)) *
-                               stat_of_env.ms_psize;
+        out->used_by_records =
+            txn_table_size(&txn, TABLE_RECORD).size + txn_table_size(&txn, TABLE_IDENTITY).size +
+            txn_table_size(&txn, TABLE_BLOCK).size + txn_table_size(&txn, TABLE_SEARCH).size;
         out->used += store->write_buffer.size;
         out->used_by_records += store->write_buffer.size;
         if (mdb_env_get_fd(store->env, &fd) == MDB_SUCCESS && fstat(fd, &file) == 0) {

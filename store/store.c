@@ -122,9 +122,7 @@ static struct status check_file_size(struct store *store)
     return status;
 }
 
-/* A page that one transaction took at the end of the file and gave back is free, and was never written:
- * then the file is shorter than its last commit says, as if it had been cut. */
-static struct status fill_file(struct store *store)
+struct status store_fill_file(struct store *store)
 {
     uint64_t size = 0;
     uint64_t due = 0;
@@ -210,15 +208,18 @@ static struct status read_head(struct store *store)
     return reader_end(&txn, store, true, "head");
 }
 
-struct status store_attach(struct store *store)
+struct status store_attach_tables(struct store *store)
 {
     struct status status = open_env(store);
     if (!failed(status)) {
         status = check_file_size(store);
     }
-    if (!failed(status)) {
-        status = open_tables(store);
-    }
+    return failed(status) ? status : open_tables(store);
+}
+
+struct status store_attach(struct store *store)
+{
+    struct status status = store_attach_tables(store);
     if (!failed(status)) {
         status = read_head(store);
     }
@@ -300,6 +301,7 @@ void store_close(struct store *store)
     if (store == NULL) {
         return;
     }
+    assert(store->writer.watches == NULL);
     store_detach(store);
     write_buffer_release(&store->write_buffer);
     buffer_release(&store->writer.scratch);
@@ -376,7 +378,7 @@ struct status store_flush(struct store *store)
     put_head(store);
     struct status status = txn_commit(&store->writer);
     if (!failed(status)) {
-        status = fill_file(store);
+        status = store_fill_file(store);
     }
     if (failed(status)) {
         return break_store(store, wrap(status, "flush the store"));

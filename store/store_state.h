@@ -67,6 +67,13 @@ struct store {
 MUST_USE struct status store_attach(struct store *store);
 void store_detach(struct store *store);
 
+/* The first half of store_attach(), for a file that holds no whole state yet. The caller detaches after a failure. */
+MUST_USE struct status store_attach_tables(struct store *store);
+
+/* After each commit. A page that one transaction took at the end of the file and gave back is free, and was never
+ * written: then the file is shorter than its last commit says, as if it had been cut. */
+MUST_USE struct status store_fill_file(struct store *store);
+
 /* STATUS_INVALID if the state is of a level that this program does not know. In query_cluster.c. */
 MUST_USE struct status store_check_level(struct store *store);
 

@@ -9,16 +9,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 #include <uv.h>
 
 #include "base/alloc.h"
+#include "base/disk_room.h"
 #include "base/fault.h"
 #include "base/file.h"
 
 #define READ_SIZE (256U << 10U)
-#define FREE_SHARE 16U /* Of a small file system. */
 
 struct status image_bytes_hash(int fd, uint64_t size, const atomic_bool *cancelled,
                                EVP_MD_CTX *digest)
@@ -61,22 +60,6 @@ struct status image_bytes_digest(const EVP_MD_CTX *digest, uint8_t out[IMAGE_DIG
     return OK;
 }
 
-static struct status check_free(int fd, const char *path)
-{
-    struct statvfs disk;
-    if (fstatvfs(fd, &disk) != 0) {
-        return fail_errno(errno, "look at the disk of %s", path);
-    }
-    uint64_t total = (uint64_t)disk.f_blocks * disk.f_frsize;
-    uint64_t left = (uint64_t)disk.f_bavail * disk.f_frsize;
-    uint64_t kept = total / FREE_SHARE < IMAGE_FREE_MIN ? total / FREE_SHARE : IMAGE_FREE_MIN;
-    if (left < kept) {
-        return fail(STATUS_FULL, "write %s: it would leave less than %llu MiB free", path,
-                    (unsigned long long)(kept >> 20U));
-    }
-    return OK;
-}
-
 /* A window is full: begin to write it out, and wait for the one before. It is a matter of speed
  * only, and of no use on some file systems: image_bytes_sync() is what counts. */
 static void write_behind(int fd, uint64_t size)
@@ -112,7 +95,7 @@ struct status image_bytes_write(int fd, const char *path, struct slice bytes, ui
         return OK;
     }
     write_behind(fd, *size);
-    return check_free(fd, path);
+    return disk_room_check(fd, 0, path);
 }
 
 struct status image_bytes_sync(int fd, const char *path)

@@ -23,10 +23,6 @@ struct uv_loop_s;
  * is short, and a log on the same disk does not wait behind a gigabyte. */
 #define IMAGE_BEHIND_SIZE (8U << 20U)
 
-/* What an image leaves free of a file system: this, or a sixteenth of it if that is less. The log
- * and the store need it more. */
-#define IMAGE_FREE_MIN ((uint64_t)128 << 20U)
-
 /* Hash the first `size` bytes of the file. STATUS_IO, STATUS_NO_MEMORY, or STATUS_UNKNOWN once
  * `*cancelled` (NULL: never) is set. */
 MUST_USE struct status image_bytes_hash(int fd, uint64_t size, const atomic_bool *cancelled,
@@ -36,7 +32,7 @@ MUST_USE struct status image_bytes_hash(int fd, uint64_t size, const atomic_bool
 MUST_USE struct status image_bytes_digest(const EVP_MD_CTX *digest, uint8_t out[IMAGE_DIGEST_SIZE]);
 
 /* Append `bytes` to the file, which has `*size` bytes; let the disk keep up, and stop with STATUS_FULL
- * before IMAGE_FREE_MIN is touched. `path` is for the message. */
+ * before DISK_ROOM_KEPT is touched. `path` is for the message. */
 MUST_USE struct status image_bytes_write(int fd, const char *path, struct slice bytes,
                                          uint64_t *size);
 

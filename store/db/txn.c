@@ -180,6 +180,14 @@ static void invalidate_scan(struct txn *txn, enum table table)
     }
 }
 
+static void before_change(struct txn *txn, enum table table, struct slice key)
+{
+    invalidate_scan(txn, table);
+    if (txn->watches != NULL) {
+        change_watch_note(txn->watches, mdb_txn_id(txn->mdb), table, key);
+    }
+}
+
 static int put(struct txn *txn, enum table table, struct slice key, struct slice value,
                unsigned flags)
 {
@@ -194,7 +202,7 @@ static int put(struct txn *txn, enum table table, struct slice key, struct slice
     }
     MDB_val mdb_key = val_of(key);
     MDB_val mdb_value = val_of(buffer_slice(&txn->sealed));
-    invalidate_scan(txn, table);
+    before_change(txn, table, key);
     MDB_cursor *cursor = kept_cursor(txn, table);
     return cursor != NULL ? mdb_cursor_put(cursor, &mdb_key, &mdb_value, flags)
                           : mdb_put(txn->mdb, txn->tables[table], &mdb_key, &mdb_value, flags);
@@ -238,6 +246,17 @@ bool txn_get_unbuffered(struct txn *txn, enum table table, struct slice key, str
 bool txn_try_unbuffered(struct txn *txn, enum table table, struct slice key, struct slice *out)
 {
     return get(txn, table, key, false, out);
+}
+
+struct table_size txn_table_size(struct txn *txn, enum table table)
+{
+    MDB_stat stat;
+    if (failed(txn->status) || txn->tables[table] == TABLE_ABSENT ||
+        mdb_stat(txn->mdb, txn->tables[table], &stat) != MDB_SUCCESS) {
+        return (struct table_size){0};
+    }
+    const uint64_t pages = stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages;
+    return (struct table_size){.row_count = stat.ms_entries, .size = pages * stat.ms_psize};
 }
 
 bool txn_has_old_format(struct txn *txn)
@@ -296,7 +315,7 @@ static int delete_row(struct txn *txn, enum table table, MDB_val key)
 {
     MDB_cursor *cursor = kept_cursor(txn, table);
     MDB_val value;
-    invalidate_scan(txn, table);
+    before_change(txn, table, slice_of_val(key));
     return find_near(cursor, key, &value) ? mdb_cursor_del(cursor, 0)
                                           : mdb_del(txn->mdb, txn->tables[table], &key, NULL);
 }

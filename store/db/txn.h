@@ -30,6 +30,7 @@
 #include "base/codec.h"
 #include "base/slice.h"
 #include "base/status.h"
+#include "change_watch.h"
 #include "head.h"
 #include "write_buffer.h"
 
@@ -108,6 +109,8 @@ struct txn {
     /* Of the write transaction, also in a reader within it; otherwise NULL. */
     struct txn_hints *hints;
     struct write_buffer *write_buffer;
+    /* The chain of those who are told each key that the write transaction changes in LMDB. */
+    struct change_watch *watches;
 
     /* Of block_table.c: the decompressed blocks that rows may borrow from, and how many were read. */
     struct block_cache *block_cache;
@@ -158,6 +161,15 @@ void txn_delete_record(struct txn *txn, uint64_t sequence, struct slice identity
 /* Move all records from the write buffer into LMDB. A commit does so first, as do txn_put(), txn_append()
  * and txn_delete() on the two tables. Their key and value therefore must not borrow from a read. */
 void txn_drain(struct txn *txn);
+
+struct table_size {
+    uint64_t row_count;
+    /* Bytes of its pages. */
+    uint64_t size;
+};
+
+/* Without the rows in the write buffer. All zero after a failure. */
+struct table_size txn_table_size(struct txn *txn, enum table table);
 
 /* Was the table of names written without checksums? */
 bool txn_has_old_format(struct txn *txn);

@@ -138,7 +138,7 @@ MUST_USE struct status piece_builder_survey(struct piece_builder *builder, struc
  * store_image_install() takes the file, and so does store_open() under the name data.mdb. */
 MUST_USE struct status piece_builder_finish(struct piece_builder *builder, uint64_t row_count);
 
-/* The file stays, for a later builder to go on with. NULL is ignored. */
+/* The file stays with all that was added, for a later builder to go on with. NULL is ignored. */
 void piece_builder_close(struct piece_builder *builder);
 
 #endif
