@@ -31,13 +31,17 @@ add_room(consensus
         peers/peer_image_source.c
         peers/peer_in.c
         peers/peer_out.c
+        peers/peer_piece_serve.c
+        peers/piece_sink.c
         peers/raft_wire_check.c
         peers/raft_wire_decode.c
         peers/raft_wire_encode.c
+        peers/transfer_meter.c
         backlog.c
         batch.c
         batch_compression.c
         catch_up.c
+        catch_up_failures.c
         catch_up_leader.c
         hearing.c
         inspect.c

@@ -2,7 +2,7 @@
  * How a node that is too far behind catches up.
  *
  *     leader: InstallSnapshot(manifest) ----> follower: held
- *                                             fetch the image to a file     (crash: what is there
+ *                                             fetch the state to a file     (crash: what is there
  *                                                 of it is the beginning of the next attempt)
  *                                             machine.image_install         (crash: the store is
  *                                                 ahead of the log, which is harmless: what it
@@ -10,10 +10,11 @@
  *                                             now libraft gets the message, the log is replaced
  *                                             (crash: old log or new one, the store fits both)
  *
+ * The leader sends the pieces that the file lacks, or a whole image if either end is too old for pieces.
  * The follower tries again by itself, as long as the same leader leads; a new leader makes an offer of
  * its own. If the leader still has the entries that follow the follower's state, in its backlog
- * (catch_up_leader.c), it sends those instead of an image. They are committed, so they go straight to
- * the machine, which is then ahead of the log as after an image.
+ * (catch_up_leader.c), it sends those instead. They are committed, so they go straight to the machine,
+ * which is then ahead of the log as after a state transfer.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -29,6 +30,8 @@
 
 #define RETRY_MIN_MS 500U
 #define RETRY_MAX_MS 5000U
+/* Each attempt reads a whole store. After so many failures in a row, a pause is at least as long as the attempt. */
+#define FAILURES_UNTIL_REST 3U
 /* How long files that serve nobody wait for somebody to come back. */
 #define KEEP_FILES_MS 300000U
 
@@ -55,8 +58,31 @@ static void retry_later(struct consensus *node)
     images->retry_at_ms = node_now_ms(node) + images->pause_ms;
 }
 
+static void retry_after_failure(struct consensus *node, struct status reason)
+{
+    struct images *images = &node->images;
+    struct peer_attempts *attempts = &images->request.attempts;
+    const uint64_t attempt_ms = node_now_ms(node) - images->began_at_ms;
+    catch_up_say(node, images->message.raft.server_id, reason.message);
+    retry_later(node);
+    if (reason.code == STATUS_BUSY) { /* The leader serves others first. */
+        return;
+    }
+    attempts->failure = reason;
+    if (++attempts->failure_count >= FAILURES_UNTIL_REST && attempt_ms > images->pause_ms) {
+        images->retry_at_ms = node_now_ms(node) + attempt_ms;
+    }
+}
+
+static void remove_parts(struct consensus *node)
+{
+    image_bytes_remove(node->options.loop, node->images.path);
+    image_bytes_remove(node->options.loop, node->images.pieces_path);
+}
+
 static void drop_offer(struct consensus *node)
 {
+    node->images.is_fetched = false;
     if (node->images.held) {
         node->images.held = false;
         raft_wire_release(&node->images.message);
@@ -69,7 +95,9 @@ static struct status install(struct consensus *node)
     const struct machine *machine = &node->options.machine;
     struct slice manifest = {.data = offer->data.base, .size = offer->data.len};
     uint64_t began_us = uv_hrtime() / 1000U;
-    struct status status = machine->image_install(machine->context, node->images.path, manifest);
+    const char *path =
+        node->images.request.kind == PEER_PIECES ? node->images.pieces_path : node->images.path;
+    struct status status = machine->image_install(machine->context, path, manifest);
     uint64_t for_us = uv_hrtime() / 1000U - began_us;
     node->install_time_us_max =
         for_us > node->install_time_us_max ? for_us : node->install_time_us_max;
@@ -195,18 +223,20 @@ static void on_whole(struct consensus *node)
     fault_step(FAULT_IMAGE_FETCHED);
     struct status status = install(node);
     fault_step(FAULT_IMAGE_INSTALLED);
-    if (status.code == STATUS_BUSY) { /* One of ours is being written. The next attempt will find */
-        retry_later(node);            /* that all of this one is here. */
-        return;
-    }
-    image_bytes_remove(node->options.loop, images->path);
-    if (failed(status)) {
-        catch_up_say(node, node_id, status.message);
+    images->is_fetched = status.code == STATUS_BUSY;
+    if (images->is_fetched) { /* The old state is being read, as for a backup. */
         retry_later(node);
         return;
     }
+    if (failed(status)) {
+        /* Pieces stay: the next attempt surveys them, and mends what differs. */
+        image_bytes_remove(node->options.loop, images->path);
+        retry_after_failure(node, status);
+        return;
+    }
+    remove_parts(node);
     char words[80];
-    (void)snprintf(words, sizeof words, "an image is installed, within %llu ms",
+    (void)snprintf(words, sizeof words, "the state is installed, within %llu ms",
                    (unsigned long long)node->install_time_us_max / 1000U);
     node->snapshots_installed++;
     images->distrusts_backlog = false;
@@ -224,16 +254,14 @@ static void on_fetched(struct peer_image *image, struct status status)
         drop_offer(node);
     } else if (!images->held) {
         return; /* Another leader's time has come. */
-    } else if (failed(status)) {
-        if (!images->superseded) {
-            catch_up_say(node, images->message.raft.server_id, status.message);
-        }
+    } else if (images->superseded) {
         retry_later(node);
+    } else if (failed(status)) {
+        retry_after_failure(node, status);
     } else if (is_needless(node, &images->message.raft.install_snapshot)) {
-        image_bytes_remove(node->options.loop,
-                           images->path); /* The log has come to it meanwhile. */
+        remove_parts(node); /* The log has come to it meanwhile. */
         drop_offer(node);
-    } else if (image->is_backlog) {
+    } else if (image->kind == PEER_BACKLOG) {
         begin_backlog(node);
     } else {
         on_whole(node);
@@ -246,15 +274,17 @@ static void fetch(struct consensus *node)
     const bool takes_backlog = images->leader_knows_backlogs && !images->distrusts_backlog;
     images->request = (struct peer_image){
         .context = node,
+        .pieces_path = images->pieces_path,
+        .attempts = images->request.attempts,
         .applied_index = machine_index(node),
         .needed_index = takes_backlog ? images->message.raft.install_snapshot.last_index : 0};
     images->superseded = false;
+    images->began_at_ms = node_now_ms(node);
     struct status status = peer_image_fetch(
         node->peers, &images->request, images->message.raft.server_id, images->path, on_fetched);
     images->fetching = !failed(status);
     if (failed(status)) {
-        catch_up_say(node, images->message.raft.server_id, status.message);
-        retry_later(node);
+        retry_after_failure(node, status);
     }
 }
 
@@ -275,6 +305,7 @@ void catch_up_offered(struct consensus *node, struct raft_wire_message *message)
     images->message = *message;
     images->held = true;
     images->leader_knows_backlogs = peer_knows_backlogs(node->peers, message->raft.server_id);
+    images->request.attempts = (struct peer_attempts){0};
     images->pause_ms = 0;
     images->retry_at_ms = 0;
     (void)snprintf(images->address, sizeof images->address, "%s", message->raft.server_address);
@@ -293,13 +324,14 @@ static void clean_files(struct consensus *node)
     struct images *images = &node->images;
     struct peer_transfer transfers[PEER_TRANSFERS_MAX];
     uint64_t now_ms = node_now_ms(node);
-    if (images->held || images->backlog.is_open || node->kept.backlog.is_open ||
-        peers_transfers(node->peers, transfers) > 0) {
+    /* A node that has restarted learns only from a leader whether it still needs its part. */
+    if (images->held || node->event.leader_id == 0 || images->backlog.is_open ||
+        node->kept.backlog.is_open || peers_transfers(node->peers, transfers) > 0) {
         images->used_at_ms = now_ms;
         images->cleaned = false;
     } else if (!images->cleaned && now_ms - images->used_at_ms >= KEEP_FILES_MS) {
         images->cleaned = true;
-        image_bytes_remove(node->options.loop, images->path);
+        remove_parts(node);
         image_spool_clean(node->spool, node->options.loop);
     }
 }
@@ -309,11 +341,15 @@ void catch_up_turn(struct consensus *node)
     struct images *images = &node->images;
     apply_some(node);
     bool waits = images->held && !images->fetching && !images->backlog.is_open;
+    bool is_due = waits && node_now_ms(node) >= images->retry_at_ms;
     if (waits && is_needless(node, &images->message.raft.install_snapshot)) {
         drop_offer(node);
-    } else if (waits && node_now_ms(node) >= images->retry_at_ms) {
+    } else if (is_due && images->is_fetched) {
+        on_whole(node);
+    } else if (is_due) {
         fetch(node);
     }
+    catch_up_failures_turn(node);
     clean_files(node);
 }
 
@@ -331,6 +367,10 @@ struct status catch_up_open(struct consensus *node)
         .directory = node->directory, .write = machine->image_write, .context = machine->context};
     (void)snprintf(images->path, sizeof images->path, "%s/image.part", node->directory);
     (void)snprintf(gone, sizeof gone, "%s" IMAGE_GONE_SUFFIX, images->path);
+    (void)unlink(gone);
+    (void)snprintf(images->pieces_path, sizeof images->pieces_path, "%s/state.part",
+                   node->directory);
+    (void)snprintf(gone, sizeof gone, "%s" IMAGE_GONE_SUFFIX, images->pieces_path);
     (void)unlink(gone);
     images->used_at_ms = node_now_ms(node);
     catch_up_leader_open(node);

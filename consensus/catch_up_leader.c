@@ -1,12 +1,12 @@
 /*
  * What a leader keeps for members that catch up (catch_up.c has the follower's end).
  *
- * It serves all of them from one image (image_spool.h), and keeps the log that they will need after
- * it: otherwise a transfer that takes longer than the log between two snapshots would end in need of
- * the next image, for ever. libraft has that log in memory, so it is bounded. Once half of it is
- * used, images are sent without a limit of their rate, and the log is copied to the backlog
+ * It keeps the log that they will need after their state transfer: otherwise a transfer whose end takes
+ * longer than the log between two snapshots would end in need of the next one, for ever. Members that
+ * are too old for pieces all get one image (image_spool.h). libraft has that log in memory, so it is
+ * bounded. Once half of it is used, the rate limit is lifted, and the log is copied to the backlog
  * (backlog.h), which then stands in for what is cut. A backlog that outgrows the state is given up,
- * since a new image is cheaper.
+ * since a new transfer is cheaper.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -131,10 +131,16 @@ static void copy_entries(struct consensus *node, uint64_t size)
 
 static void hurry(struct consensus *node, bool hurries)
 {
-    if (node->kept.hurries != hurries && node->peers_open) {
-        node->kept.hurries = hurries;
-        peers_set_image_rate(node->peers, hurries ? 0 : node->options.catch_up_rate_max);
+    if (node->kept.hurries == hurries || !node->peers_open ||
+        node->options.catch_up_rate_max == 0) {
+        return;
     }
+    node->kept.hurries = hurries;
+    peers_set_image_rate(node->peers, hurries ? 0 : node->options.catch_up_rate_max);
+    catch_up_say(node, 0,
+                 hurries ? "catchup_rate_max_mib is lifted: the log that is kept for a member has "
+                           "reached half of catchup_log_max_mib"
+                         : "catchup_rate_max_mib applies again");
 }
 
 static void look_at_followers(struct consensus *node, bool is_due)
@@ -172,7 +178,7 @@ void catch_up_before_cut(struct consensus *node)
     if (node->kept.is_needed && !node->kept.backlog.is_open) {
         catch_up_say(node, 0,
                      "a node does not catch up with what is written: the log is cut, and it will "
-                     "need another image (catchup_log_max_mib)");
+                     "need another state transfer (catchup_log_max_mib)");
     }
     node->kept.gave_up = false;
 }

@@ -116,6 +116,7 @@ void consensus_status(const struct consensus *consensus, struct consensus_status
                         : out->leader_heard_ms_ago < consensus->options.election_timeout_ms;
     fill_log(consensus, out);
     fill_peers(consensus, out);
+    catch_up_failures_list(consensus, out);
     for (unsigned i = 0; i < raft->configuration.n && i < CONSENSUS_NODES_MAX; i++) {
         fill_member(consensus, i, &out->members[out->member_count++]);
     }

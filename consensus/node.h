@@ -8,7 +8,8 @@
  *     read.c        linearizable reads: read_rounds.h on this node
  *     membership.c  who takes part, and handing over
  *     snapshot.c    when the log is cut
- *     catch_up.c    catching up by an image; catch_up_leader.c: what the leader keeps for that
+ *     catch_up.c    catching up by a state transfer; catch_up_leader.c: what the leader keeps for that;
+ *                   catch_up_failures.c: transfers that keep failing
  *     inspect.c     what an operator sees
  *
  * Everything runs on the loop's thread. libraft is entered from the loop only (a tick, a message, a
@@ -65,18 +66,21 @@ struct proposals {
     struct batch_compression compression;
 };
 
-struct images { /* Catching up by an image. */
+struct images { /* Catching up by a state transfer. */
     bool held;  /* `message` is. */
     bool fetching;
     bool superseded;               /* What is being fetched is not what `message` offers. */
     bool leader_knows_backlogs;    /* Noted with the offer: its connection may break later. */
     bool distrusts_backlog;        /* The last one was damaged: ask for an image. */
     struct backlog_reader backlog; /* Open while one is applied. */
+    bool is_fetched;               /* The state is here, and waits to be installed. */
     bool cleaned;
     struct peer_image request;
-    struct raft_wire_message message; /* InstallSnapshot, held until the image is installed. */
+    struct raft_wire_message message; /* InstallSnapshot, held until the state is installed. */
     char address[ADDRESS_SIZE];
-    char path[NODE_PATH_SIZE];
+    char path[NODE_PATH_SIZE]; /* Of an image or a backlog. */
+    char pieces_path[NODE_PATH_SIZE];
+    uint64_t began_at_ms; /* The last attempt. */
     unsigned pause_ms;
     uint64_t retry_at_ms;
     uint64_t used_at_ms; /* The files, last. */
@@ -142,6 +146,8 @@ struct consensus {
     struct change *changes; /* On the way and answered ones. */
     struct images images;
     struct kept_log kept;
+    /* As a leader. A row whose count is 0 is free. */
+    struct consensus_transfer_failure transfer_failures[PEER_IMAGES_MAX];
     struct snapshot_get *gets;
     struct raft_io_send *lost; /* For want of memory; answered next turn. */
     size_t log_size;           /* Plain bytes applied since the last snapshot. */
@@ -251,6 +257,15 @@ void catch_up_offered(struct consensus *node, struct raft_wire_message *message)
 void catch_up_turn(struct consensus *node);
 bool catch_up_is_busy(const struct consensus *node); /* The next turn has work. */
 void catch_up_say(void *context, uint64_t node_id, const char *words);
+
+/* ---- catch_up_failures.c ---- */
+/* Forget the failures of members that have caught up or are gone. */
+void catch_up_failures_turn(struct consensus *node);
+void catch_up_failures_list(const struct consensus *node, struct consensus_status *out);
+/* For struct peers_options. */
+void catch_up_on_failures_told(void *context, uint64_t node_id, unsigned count,
+                               struct status reason);
+void catch_up_on_image_failed(void *context, uint64_t node_id, struct status reason);
 
 /* ---- catch_up_leader.c ---- */
 void catch_up_leader_open(struct consensus *node);

@@ -1,6 +1,6 @@
 /*
  * When the log is cut. libraft's snapshot is only a manifest: the machine's description of a state
- * that is on its disk. The state itself travels as an image (catch_up.c).
+ * that is on its disk. The state itself travels apart from it (catch_up.c).
  *
  * The store is never behind the log's snapshot, and a start that finds it so says that the store was
  * lost instead of going on with a hole.

@@ -222,8 +222,8 @@ struct status piece_builder_open(const struct piece_builder_options *options,
         return fail(STATUS_NO_MEMORY, "open " FILE_NAME);
     }
     builder->is_scratch = options->is_scratch;
-    builder->file.env_flags = MDB_NOSUBDIR | MDB_NOLOCK | MDB_NOTLS |
-                              (options->is_scratch ? MDB_NOSYNC : MDB_NOMETASYNC);
+    builder->file.env_flags =
+        MDB_NOSUBDIR | MDB_NOLOCK | MDB_NOTLS | (options->is_scratch ? MDB_NOSYNC : MDB_NOMETASYNC);
     builder->file.map_size_max = options->map_size;
     builder->file.directory = alloc_try_text(options->path);
     const struct status status = builder->file.directory == NULL

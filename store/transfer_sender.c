@@ -13,8 +13,6 @@
 #include "base/alloc.h"
 #include "store/transfer.h"
 
-/* A step ends when it has so many bytes to send, or has walked so many. */
-#define STEP_SENT_SIZE ((size_t)256 << 10U)
 #define STEP_WALKED_SIZE ((size_t)4 << 20U)
 
 enum sender_state {
@@ -70,8 +68,8 @@ static struct status end_pass(struct transfer_sender *sender, struct buffer *out
                : fail(STATUS_NO_MEMORY, "end the pieces");
 }
 
-struct status transfer_sender_next(struct transfer_sender *sender, const atomic_bool *cancelled,
-                                   struct buffer *out)
+struct status transfer_sender_next(struct transfer_sender *sender, size_t size,
+                                   const atomic_bool *cancelled, struct buffer *out)
 {
     if (sender->state == SENDER_ENDED) {
         return fail(STATUS_NOT_FOUND, "all pieces are sent");
@@ -84,7 +82,7 @@ struct status transfer_sender_next(struct transfer_sender *sender, const atomic_
         }
     }
     /* The sizes grow only with a piece, so the loop never ends while the walk holds a transaction. */
-    const size_t sent_size_max = out->size + STEP_SENT_SIZE;
+    const size_t sent_size_max = out->size + size;
     size_t walked_size = 0;
     struct status status = OK;
     while (!failed(status) && sender->state != SENDER_ENDED && out->size < sent_size_max &&

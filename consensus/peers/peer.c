@@ -188,7 +188,44 @@ void peers_answer(struct peers *peers, struct peer_send *send, struct status sta
     peers->answers_end = &send->next;
 }
 
-/* ---- Images ---- */
+/* ---- Transfers ---- */
+
+#define RATE_WINDOW_US 10000U /* The rate is kept over this long. */
+
+void peers_say(const struct peers *peers, uint64_t node_id, const char *words)
+{
+    if (peers->options.on_image != NULL) {
+        peers->options.on_image(peers->options.context, node_id, words);
+    }
+}
+
+struct status peers_write_frame(struct stream *stream, enum frame_kind kind, struct slice bytes)
+{
+    uint8_t header[FRAME_HEADER_SIZE];
+    frame_header(kind, bytes.size, header);
+    const struct slice parts[] = {{.data = header, .size = sizeof header}, bytes};
+    return stream_write(stream, parts, bytes.size > 0 ? 2 : 1);
+}
+
+/* What was not used of the rate is lost, so there are no bursts. */
+void peers_charge(struct peers *peers, size_t size)
+{
+    uint64_t rate = peers->options.image_rate_max;
+    uint64_t now_us = uv_now(peers->options.loop) * 1000U;
+    peers->statistics.bytes_sent += FRAME_HEADER_SIZE + size;
+    if (rate > 0) {
+        peers->image_due_us = peers->image_due_us < now_us ? now_us : peers->image_due_us;
+        peers->image_due_us += size * UINT64_C(1000000) / rate;
+    }
+}
+
+uint64_t peers_rate_pause_ms(const struct peers *peers)
+{
+    uint64_t now_us = uv_now(peers->options.loop) * 1000U;
+    uint64_t due_us = peers->image_due_us;
+    bool is_due = peers->options.image_rate_max == 0 || due_us <= now_us + RATE_WINDOW_US;
+    return is_due ? 0 : (due_us - now_us) / 1000U;
+}
 
 void peers_set_image_rate(struct peers *peers, uint64_t bytes_per_s)
 {
@@ -207,6 +244,8 @@ size_t peers_transfers(const struct peers *peers, struct peer_transfer out[PEER_
          link = link->next) {
         if (link->source != NULL) {
             out[count++] = image_source_progress(link);
+        } else if (link->pieces != NULL) {
+            out[count++] = piece_source_progress(link);
         }
     }
     return count;

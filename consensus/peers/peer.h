@@ -1,5 +1,5 @@
 /*
- * The peer network: raft messages and snapshot images between the nodes of a cluster.
+ * The peer network: raft messages and state transfers between the nodes of a cluster.
  *
  * Mutual TLS 1.3 with the cluster's CA. A peer is whoever its verified certificate says
  * (node_id_of_certificate); nothing on the wire says who it is. Whether it may talk to us is asked
@@ -15,7 +15,7 @@
  *
  * Limits, all checked before memory is reserved: PEER_MESSAGE_SIZE_MAX, PEER_ENTRIES_MAX,
  * PEER_UNKNOWN_MAX connections whose handshake is not done, one connection per kind and peer (a new
- * one replaces the old), PEER_IMAGES_MAX images served.
+ * one replaces the old), PEER_IMAGES_MAX transfers served.
  *
  * Everything is called on the loop's thread; every callback comes from the loop, never from within
  * the call that started it.
@@ -42,7 +42,7 @@
 #define PEER_UNKNOWN_PER_SOURCE_MAX 32
 #define PEER_CONNECTIONS_PER_S 100 /* New ones from one address. */
 #define PEER_CONNECTIONS_BURST 200 /* At once, after a pause. */
-#define PEER_IMAGES_MAX 2          /* Images served at once. */
+#define PEER_IMAGES_MAX 2          /* Transfers served at once, of any kind. */
 
 struct peers;
 
@@ -83,6 +83,14 @@ struct peers_options {
      * per second. NULL: ignored. `node_id` is 0 if not known. */
     void (*on_trouble)(void *context, uint64_t node_id, struct status reason);
 
+    /* Its `pieces` are served and fetched instead of images, if both ends know them. Must outlive the
+     * network. NULL: never. */
+    const struct machine *machine;
+    /* A peer says how many of its attempts to fetch our state have failed in a row. NULL: ignored. */
+    void (*on_failures_told)(void *context, uint64_t node_id, unsigned count, struct status reason);
+    /* An image could not be written for a peer, which is too old to report that. NULL: ignored. */
+    void (*on_image_failed)(void *context, uint64_t node_id, struct status reason);
+
     /* Which image to serve (image_spool.h's version) to a peer that needs the state of this index;
      * UINT64_MAX if it does not say. */
     uint64_t (*image_version)(void *context, uint64_t needed_index);
@@ -92,7 +100,7 @@ struct peers_options {
     /* A file whose next `*size` bytes have the entries after this index (backlog.h), and which is
      * served instead of an image; -1 if there is none. NULL: never. */
     int (*backlog_open)(void *context, uint64_t applied_index, uint64_t *size);
-    /* Something about an image that an operator may want to read. NULL: ignored. */
+    /* Something about a transfer that an operator may want to read. NULL: ignored. */
     void (*on_image)(void *context, uint64_t node_id, const char *words);
 
     const char *address; /* What we tell peers as ours; NULL: the address as bound. */
@@ -104,7 +112,7 @@ struct peers_options {
     unsigned reconnect_min_ms;     /* 50 */
     unsigned reconnect_max_ms;     /* 2000 */
     size_t queued_size_max;        /* 32 MiB: bytes unsent to one peer. */
-    uint64_t image_rate_max;       /* Bytes per second of all images served; 0: unlimited. */
+    uint64_t image_rate_max;       /* Bytes per second of all transfers served; 0: unlimited. */
 };
 
 /*
@@ -192,15 +200,34 @@ void peers_statistics(const struct peers *peers, struct peers_statistics *out);
 struct peer_image;
 typedef void (*peer_image_done)(struct peer_image *image, struct status status);
 
+/* What a fetch has brought. */
+enum peer_image_kind {
+    PEER_IMAGE,
+    PEER_BACKLOG,
+    PEER_PIECES,
+};
+
+/* The attempts to fetch a state that have failed in a row. The caller counts them. A fetch tells the peer, and sets the
+ * count to 0 when it gets well beyond `furthest_size`. */
+struct peer_attempts {
+    unsigned failure_count;
+    struct status failure;
+    uint64_t furthest_size;
+};
+
 /* The caller allocates it and keeps it until `done` was called. */
 struct peer_image {
     void *context; /* The caller's own. */
 
+    /* The file that pieces are added to, if the peer sends those. Borrowed. */
+    const char *pieces_path;
+    struct peer_attempts attempts;
+
     /* If `needed_index` is not 0, the peer may send the entries after `applied_index` instead of an
-     * image. `is_backlog` then says so. It must be 0 unless the peer knows backlogs. */
+     * image. It must be 0 unless the peer knows backlogs. */
     uint64_t applied_index;
     uint64_t needed_index;
-    bool is_backlog;
+    enum peer_image_kind kind;
 
     /* Private to peer. */
     peer_image_done done;
@@ -212,10 +239,10 @@ struct peer_image {
 bool peer_knows_backlogs(const struct peers *peers, uint64_t node_id);
 
 /*
- * Fetch an image of the state of node `node_id` into `path`. If an earlier attempt left a part of
- * one there, which the node still serves, only the rest is sent; otherwise it begins anew. On success
- * `done` is called exactly once:
- *   STATUS_OK           the file is complete, its SHA-256 verified, it and its folder on disk
+ * Fetch the state of node `node_id`: the pieces that are missing in `pieces_path`, or else an image or a
+ * backlog into `path`. If an earlier attempt left a part of an image there, which the node still serves,
+ * only the rest is sent; otherwise it begins anew. On success `done` is called exactly once:
+ *   STATUS_OK           the file is complete, verified and on disk
  *   STATUS_BUSY         the node serves PEER_IMAGES_MAX images already: ask again later
  *   STATUS_NOT_FOUND    the node serves no images
  *   STATUS_UNREACHABLE, STATUS_UNAUTHORIZED
@@ -237,13 +264,13 @@ void peer_image_cancel(struct peer_image *image);
 /* From now on; 0: unlimited. */
 void peers_set_image_rate(struct peers *peers, uint64_t bytes_per_s);
 
-/* An image on its way. */
+/* A state on its way. */
 struct peer_transfer {
     uint64_t node_id;    /* At the other end. */
     bool sending;        /* From here to there. */
     uint64_t done_size;  /* Bytes that are there. */
-    uint64_t total_size; /* 0: not known yet, the image is being written to a file. */
-    uint64_t rate;       /* Bytes per second, since this attempt began. */
+    uint64_t total_size; /* 0: not known yet, the transfer is being prepared. */
+    uint64_t rate;       /* Bytes per second. */
 };
 
 #define PEER_TRANSFERS_MAX (PEER_IMAGES_MAX + 1)

@@ -24,6 +24,12 @@ static const size_t size_max[FRAME_KIND_COUNT] = {
     [FRAME_IMAGE_BEGIN] = FRAME_IMAGE_BEGIN_SIZE,
     [FRAME_CATCH_UP_ASK] = FRAME_CATCH_UP_ASK_SIZE,
     [FRAME_BACKLOG_BEGIN] = FRAME_IMAGE_BEGIN_SIZE,
+    [FRAME_PIECES_BEGIN] = 0,
+    [FRAME_PIECES_HELD] = FRAME_IMAGE_SIZE_MAX,
+    [FRAME_PIECES_PROGRESS] = FRAME_PROGRESS_SIZE,
+    [FRAME_PIECES_DATA] = FRAME_IMAGE_SIZE_MAX,
+    [FRAME_PIECES_END] = 0,
+    [FRAME_FAILURES] = 1 + FRAME_TEXT_SIZE_MAX,
 };
 
 static void take(struct slice *input, void *out, size_t size)
@@ -146,13 +152,30 @@ bool frame_put_begin(struct buffer *out, enum frame_kind kind, uint64_t offset, 
     return buffer_try_append(out, bytes, sizeof bytes);
 }
 
+static bool put_words(struct buffer *out, enum frame_kind kind, uint8_t number, const char *words)
+{
+    const struct slice text = slice_cut(slice_of(words), FRAME_TEXT_SIZE_MAX);
+    uint8_t bytes[FRAME_HEADER_SIZE + 1];
+    frame_header(kind, 1 + text.size, bytes);
+    bytes[FRAME_HEADER_SIZE] = number;
+    return buffer_try_append(out, bytes, sizeof bytes) &&
+           buffer_try_append(out, text.data, text.size);
+}
+
 bool frame_put_refused(struct buffer *out, enum frame_refusal refusal, const char *words)
 {
-    size_t size = number_min(strlen(words), FRAME_TEXT_SIZE_MAX);
-    uint8_t bytes[FRAME_HEADER_SIZE + 1];
-    frame_header(FRAME_REFUSED, 1 + size, bytes);
-    bytes[FRAME_HEADER_SIZE] = (uint8_t)refusal;
-    return buffer_try_append(out, bytes, sizeof bytes) && buffer_try_append(out, words, size);
+    return put_words(out, FRAME_REFUSED, (uint8_t)refusal, words);
+}
+
+bool frame_put_failures(struct buffer *out, unsigned count, const char *words)
+{
+    return put_words(out, FRAME_FAILURES, (uint8_t)number_min(count, UINT8_MAX), words);
+}
+
+void frame_put_progress(uint8_t out[FRAME_PROGRESS_SIZE], uint64_t done_size, uint64_t total_size)
+{
+    const uint64_t little[2] = {htole64(done_size), htole64(total_size)};
+    memcpy(out, little, sizeof little);
 }
 
 struct status frame_get_hello(const struct frame *frame, struct frame_hello *out)
@@ -206,6 +229,17 @@ struct status frame_get_begin(const struct frame *frame, uint64_t *offset, uint6
     if (*offset > *size) {
         return fail(STATUS_INVALID, "an image begins behind its end");
     }
+    return OK;
+}
+
+struct status frame_get_failures(const struct frame *frame, unsigned *count, struct status *reason)
+{
+    const uint8_t *bytes = frame->bytes;
+    if (frame->size == 0 || !slice_is_text((struct slice){bytes + 1, frame->size - 1})) {
+        return fail(STATUS_INVALID, "a report of failures is malformed");
+    }
+    *count = bytes[0];
+    *reason = fail(STATUS_IO, "%.*s", (int)frame->size - 1, (const char *)bytes + 1);
     return OK;
 }
 

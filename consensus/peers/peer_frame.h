@@ -35,6 +35,15 @@ enum frame_kind {
     /* From FRAME_BACKLOG_VERSION on: */
     FRAME_CATCH_UP_ASK,  /* As IMAGE_ASK, then u64 index applied, u64 index needed. */
     FRAME_BACKLOG_BEGIN, /* As IMAGE_BEGIN, but what follows is a backlog (backlog.h). */
+    /* From FRAME_PIECES_VERSION on. The acceptor answers either request with PIECES_BEGIN instead of
+     * IMAGE_BEGIN. The opener sends PIECES_HELD, and gets PROGRESS and DATA, and then END. */
+    FRAME_PIECES_BEGIN,    /* Empty. */
+    FRAME_PIECES_HELD,     /* Some bytes that say what the opener holds. Empty: that was all. */
+    FRAME_PIECES_PROGRESS, /* u64 bytes of the state that are done, u64 its size. */
+    FRAME_PIECES_DATA,     /* Some bytes of the machine's sender. */
+    FRAME_PIECES_END,      /* Empty. */
+    /* From the opener, after PIECES_BEGIN: u8 its attempts that failed in a row, words about the last. */
+    FRAME_FAILURES,
     FRAME_KIND_COUNT,
 };
 
@@ -42,7 +51,7 @@ enum frame_kind {
 
 enum frame_purpose {
     PURPOSE_MESSAGES = 1, /* The opener sends raft messages. */
-    PURPOSE_IMAGE,        /* The opener is sent an image; it says first how much it has. */
+    PURPOSE_IMAGE,        /* The opener is sent the state; it says first how much it has. */
 };
 
 enum frame_refusal {
@@ -50,7 +59,7 @@ enum frame_refusal {
     REFUSAL_VERSION,
     REFUSAL_BUSY,
     REFUSAL_NO_IMAGES,
-    REFUSAL_FAILED, /* The image could not be written. */
+    REFUSAL_FAILED, /* The state could not be read or written. */
 };
 
 /* u32 magic, u16 version, u8 purpose, u8 size of the address, the address without zero byte. */
@@ -59,12 +68,14 @@ enum frame_refusal {
 /* The opener's is the highest it speaks. The acceptor answers with the one that is spoken then: the
  * opener's or its own highest, whichever is less. */
 #ifdef MUSTER_NEXT /* See store/command.h. */
-#define FRAME_HELLO_VERSION 3U
+#define FRAME_HELLO_VERSION 4U
 #else
-#define FRAME_HELLO_VERSION 2U
+#define FRAME_HELLO_VERSION 3U
 #endif
 #define FRAME_HELLO_VERSION_MIN 1U
 #define FRAME_BACKLOG_VERSION 2U
+#define FRAME_PIECES_VERSION 3U
+#define FRAME_PROGRESS_SIZE 16U
 #define FRAME_CATCH_UP_ASK_SIZE 56U
 #define FRAME_IMAGE_END_SIZE 40U
 #define FRAME_IMAGE_ASK_SIZE 40U
@@ -117,6 +128,10 @@ bool frame_put_hello(struct buffer *out, unsigned version, enum frame_purpose pu
 bool frame_put_ask(struct buffer *out, const struct frame_ask *ask);
 bool frame_put_begin(struct buffer *out, enum frame_kind kind, uint64_t offset, uint64_t size);
 bool frame_put_refused(struct buffer *out, enum frame_refusal refusal, const char *words);
+bool frame_put_failures(struct buffer *out, unsigned count, const char *words);
+
+/* The bytes of a FRAME_PIECES_PROGRESS, which frame_get_begin() reads. */
+void frame_put_progress(uint8_t out[FRAME_PROGRESS_SIZE], uint64_t done_size, uint64_t total_size);
 
 /* The bytes of a frame of that kind. */
 MUST_USE struct status frame_get_hello(const struct frame *frame, struct frame_hello *out);
@@ -125,6 +140,8 @@ MUST_USE struct status frame_get_hello(const struct frame *frame, struct frame_h
 MUST_USE struct status frame_get_welcome(const struct frame *frame, struct frame_hello *out);
 MUST_USE struct status frame_get_ask(const struct frame *frame, struct frame_ask *out);
 MUST_USE struct status frame_get_begin(const struct frame *frame, uint64_t *offset, uint64_t *size);
+MUST_USE struct status frame_get_failures(const struct frame *frame, unsigned *count,
+                                          struct status *reason);
 
 /* A refusal as the status that it means to the refused. */
 MUST_USE struct status frame_get_refused(const struct frame *frame, enum frame_refusal *refusal);

@@ -1,13 +1,14 @@
 /*
- * The peer network: fetching an image of another node's state into a file.
+ * The peer network: fetching another node's state into a file. The other node chooses how it travels.
  *
- *    LOOKING --what is there is known--> CONNECTING --TLS, id--> ASKING --their HELLO--> WAITING
- *                                                                                          |
- *         ENDING <--any of them failed, or-- FINISHING <--END-- RECEIVING <---BEGIN--------+
- *            |
- *            +-- stream and file are both gone: answered
+ *    LOOKING --the part of an image is known--> CONNECTING --TLS, id--> ASKING --their HELLO--> WAITING
  *
- * WAITING lasts as long as the other side writes its image to a file; it answers our pings meanwhile.
+ *    WAITING --PIECES_BEGIN-------------------> PIECES ----END--+
+ *            --IMAGE_BEGIN or BACKLOG_BEGIN---> RECEIVING -END--+--> FINISHING --> ENDING
+ *
+ * A failure leads to ENDING, too. The caller is answered when the stream, the file and the sink are all gone.
+ *
+ * The other node answers our pings while it writes an image, and while either end reads its store for pieces.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -18,10 +19,14 @@
 
 #include "base/alloc.h"
 #include "base/fault.h"
+#include "base/number.h"
 #include "image_file.h"
 #include "peer_state.h"
+#include "piece_sink.h"
 
 #define WORDS_SIZE 160
+/* An attempt that gets so many bytes further than the ones before has not met their obstacle. Less can come from buffers. */
+#define FURTHER_SIZE ((uint64_t)16 << 20U)
 
 enum fetch_state {
     FETCH_LOOKING,
@@ -29,6 +34,7 @@ enum fetch_state {
     FETCH_ASKING,
     FETCH_WAITING,
     FETCH_RECEIVING,
+    FETCH_PIECES,
     FETCH_FINISHING,
     FETCH_ENDING,
 };
@@ -41,13 +47,12 @@ struct image_fetch {
     enum fetch_state state;
     struct stream *stream;   /* NULL once closed. */
     struct image_file *file; /* NULL once closed. */
+    struct piece_sink *sink; /* NULL without pieces, and once closed. */
     struct frame_reader reader;
     uint64_t alive_at_ms;
     struct frame_ask ask; /* With the part that an earlier attempt has left. */
     uint64_t offset;      /* Not sent again. */
-    uint64_t size;        /* Received. */
-    uint64_t total;
-    uint64_t began_at_ms;
+    struct transfer_meter meter;
     bool paused; /* The file does not keep up. */
     bool complete;
     struct status result;
@@ -64,7 +69,7 @@ static void answer_if_gone(struct image_fetch *fetch)
 {
     struct peers *peers = fetch->peers;
     struct image_fetch **at = &peers->fetches;
-    if (fetch->stream != NULL || fetch->file != NULL) {
+    if (fetch->stream != NULL || fetch->file != NULL || fetch->sink != NULL) {
         return;
     }
     while (*at != fetch) {
@@ -86,6 +91,13 @@ static void on_file_closed(void *context)
     answer_if_gone(fetch);
 }
 
+static void on_sink_closed(void *context)
+{
+    struct image_fetch *fetch = context;
+    fetch->sink = NULL;
+    answer_if_gone(fetch);
+}
+
 static void end(struct image_fetch *fetch, struct status result)
 {
     if (fetch->state == FETCH_ENDING) {
@@ -96,10 +108,14 @@ static void end(struct image_fetch *fetch, struct status result)
     if (fetch->stream != NULL) {
         stream_close(fetch->stream);
     }
-    image_file_close(fetch->file, result.code != STATUS_CORRUPT, on_file_closed);
+    if (fetch->sink != NULL) {
+        piece_sink_close(fetch->sink, on_sink_closed); /* The file has been closed before. */
+    } else {
+        image_file_close(fetch->file, result.code != STATUS_CORRUPT, on_file_closed);
+    }
 }
 
-/* ---- What the file says ---- */
+/* ---- What the file or the sink says ---- */
 
 static void connect_to_it(struct image_fetch *fetch);
 
@@ -116,7 +132,7 @@ static void on_file_progress(void *context, struct status status)
     struct image_fetch *fetch = context;
     if (failed(status)) {
         end(fetch, status);
-    } else if (fetch->paused && fetch->state == FETCH_RECEIVING) {
+    } else if (fetch->paused && fetch->stream != NULL) {
         fetch->paused = false;
         fetch->alive_at_ms = now(fetch);
         stream_resume(fetch->stream);
@@ -135,6 +151,54 @@ static const struct image_file_handlers file_handlers = {
     .on_progress = on_file_progress,
     .on_finished = on_file_finished,
 };
+
+static void on_held(void *context, struct slice part)
+{
+    struct image_fetch *fetch = context;
+    struct status status;
+    do {
+        const size_t size = number_min(part.size, FRAME_IMAGE_SIZE_MAX);
+        status =
+            peers_write_frame(fetch->stream, FRAME_PIECES_HELD, (struct slice){part.data, size});
+        part.size -= size;
+        part.data = part.size > 0 ? (const char *)part.data + size : NULL;
+    } while (part.size > 0 && !failed(status));
+    if (failed(status)) {
+        end(fetch, status);
+    }
+}
+
+static const struct piece_sink_handlers sink_handlers = {
+    .on_held = on_held,
+    .on_progress = on_file_progress,
+    .on_finished = on_file_finished,
+};
+
+/* ---- How far it is ---- */
+
+static void tell_failures(const struct image_fetch *fetch)
+{
+    const struct peer_attempts *attempts = &fetch->image->attempts;
+    struct buffer frame = {0};
+    if (fetch->state == FETCH_PIECES &&
+        frame_put_failures(&frame, attempts->failure_count, attempts->failure.message)) {
+        const struct slice bytes = buffer_slice(&frame);
+        (void)failed(stream_write(fetch->stream, &bytes, 1)); /* on_close tells. */
+    }
+    buffer_release(&frame);
+}
+
+static void note_progress(struct image_fetch *fetch, uint64_t done_size, uint64_t total_size)
+{
+    struct peer_attempts *attempts = &fetch->image->attempts;
+    transfer_meter_note(&fetch->meter, done_size, total_size, now(fetch));
+    if (attempts->failure_count == 0) {
+        attempts->furthest_size = done_size;
+    } else if (done_size > attempts->furthest_size + FURTHER_SIZE) {
+        *attempts = (struct peer_attempts){.furthest_size = done_size};
+        tell_failures(fetch);
+    }
+}
 
 /* ---- What the stream says ---- */
 
@@ -169,29 +233,25 @@ static void on_open(struct stream *stream, void *context)
 
 static void tell(const struct image_fetch *fetch)
 {
-    const struct peers_options *options = &fetch->peers->options;
+    const unsigned long long total = fetch->meter.total_size;
     char words[WORDS_SIZE];
-    if (options->on_image == NULL) {
-        return;
-    }
-    if (fetch->image->is_backlog) {
-        (void)snprintf(words, sizeof words, "receiving a backlog of %llu bytes",
-                       (unsigned long long)fetch->total);
+    if (fetch->image->kind == PEER_BACKLOG) {
+        (void)snprintf(words, sizeof words, "receiving a backlog of %llu bytes", total);
     } else if (fetch->offset > 0) {
         (void)snprintf(words, sizeof words, "receiving an image, from byte %llu of %llu on",
-                       (unsigned long long)fetch->offset, (unsigned long long)fetch->total);
+                       (unsigned long long)fetch->offset, total);
     } else {
         (void)snprintf(
-            words, sizeof words, "receiving an image of %llu bytes%s",
-            (unsigned long long)fetch->total,
+            words, sizeof words, "receiving an image of %llu bytes%s", total,
             fetch->ask.size > 0 ? "; the part that was here is of another, and thrown away" : "");
     }
-    options->on_image(options->context, fetch->node_id, words);
+    peers_say(fetch->peers, fetch->node_id, words);
 }
 
 static struct status on_begin(struct image_fetch *fetch, const struct frame *frame)
 {
-    struct status status = frame_get_begin(frame, &fetch->offset, &fetch->total);
+    uint64_t total_size = 0;
+    struct status status = frame_get_begin(frame, &fetch->offset, &total_size);
     if (!failed(status) && fetch->offset != 0 && fetch->offset != fetch->ask.size) {
         status = fail(STATUS_INVALID, "an image goes on where nothing ended");
     }
@@ -199,25 +259,68 @@ static struct status on_begin(struct image_fetch *fetch, const struct frame *fra
         return status;
     }
     fetch->state = FETCH_RECEIVING;
-    fetch->image->is_backlog = frame->kind == FRAME_BACKLOG_BEGIN;
-    fetch->began_at_ms = now(fetch);
+    fetch->image->kind = frame->kind == FRAME_BACKLOG_BEGIN ? PEER_BACKLOG : PEER_IMAGE;
+    note_progress(fetch, fetch->offset, total_size);
     fetch->peers->statistics.images_resumed += fetch->offset > 0;
     image_file_begin(fetch->file, fetch->offset > 0);
     tell(fetch);
     return OK;
 }
 
-static struct status on_data(struct image_fetch *fetch, const struct frame *frame)
+static struct status on_pieces_begin(struct image_fetch *fetch)
 {
-    bool full = false;
-    fetch->peers->statistics.bytes_received += FRAME_HEADER_SIZE + frame->size;
+    const struct piece_sink_options options = {
+        .loop = fetch->peers->options.loop,
+        .machine = fetch->peers->options.machine,
+        .path = fetch->image->pieces_path,
+        .handlers = &sink_handlers,
+        .context = fetch,
+    };
+    if (options.machine == NULL) {
+        return fail(STATUS_INVALID, "the peer sends pieces, and this node takes none");
+    }
+    const struct status status = piece_sink_open(&options, &fetch->sink);
+    if (failed(status)) {
+        return status;
+    }
+    fetch->state = FETCH_PIECES;
+    fetch->image->kind = PEER_PIECES;
+    image_file_close(fetch->file, false, on_file_closed);
+    tell_failures(fetch);
+    peers_say(fetch->peers, fetch->node_id, "receiving the pieces of the state that are missing");
+    return OK;
+}
+
+static struct status on_pieces_progress(struct image_fetch *fetch, const struct frame *frame)
+{
+    uint64_t done_size = 0;
+    uint64_t total_size = 0;
+    const struct status status = frame_get_begin(frame, &done_size, &total_size);
+    if (!failed(status)) {
+        note_progress(fetch, done_size, total_size);
+    }
+    return status;
+}
+
+static struct status add_to_image(struct image_fetch *fetch, struct slice bytes, bool *full)
+{
+    const struct transfer_meter *meter = &fetch->meter;
     fetch->alive_at_ms = now(fetch);
-    fetch->size += frame->size;
-    if (fetch->size > fetch->total - fetch->offset) {
+    if (bytes.size > meter->total_size - meter->done_size) {
         return fail(STATUS_CORRUPT, "an image is larger than it was said to be");
     }
-    struct status status = image_file_add(
-        fetch->file, (struct slice){.data = frame->bytes, .size = frame->size}, &full);
+    note_progress(fetch, meter->done_size + bytes.size, meter->total_size);
+    return image_file_add(fetch->file, bytes, full);
+}
+
+static struct status on_data(struct image_fetch *fetch, const struct frame *frame)
+{
+    const struct slice bytes = {.data = frame->bytes, .size = frame->size};
+    bool full = false;
+    fetch->peers->statistics.bytes_received += FRAME_HEADER_SIZE + frame->size;
+    const struct status status = fetch->state == FETCH_PIECES
+                                     ? piece_sink_add(fetch->sink, bytes, &full)
+                                     : add_to_image(fetch, bytes, &full);
     if (!failed(status) && full && !fetch->paused) {
         fetch->paused = true;
         stream_pause(fetch->stream);
@@ -252,7 +355,14 @@ static struct status on_frame(struct image_fetch *fetch, const struct frame *fra
         return status;
     case FRAME_IMAGE_BEGIN:
     case FRAME_BACKLOG_BEGIN: return on_begin(fetch, frame);
+    case FRAME_PIECES_BEGIN: return on_pieces_begin(fetch);
+    case FRAME_PIECES_PROGRESS: return on_pieces_progress(fetch, frame);
+    case FRAME_PIECES_DATA:
     case FRAME_IMAGE_DATA: return on_data(fetch, frame);
+    case FRAME_PIECES_END:
+        fetch->state = FETCH_FINISHING;
+        piece_sink_finish(fetch->sink);
+        return OK;
     case FRAME_IMAGE_END: return on_image_end(fetch, frame);
     case FRAME_NONE:
     case FRAME_PING:
@@ -260,6 +370,8 @@ static struct status on_frame(struct image_fetch *fetch, const struct frame *fra
     case FRAME_MESSAGE:
     case FRAME_IMAGE_ASK:
     case FRAME_CATCH_UP_ASK:
+    case FRAME_PIECES_HELD:
+    case FRAME_FAILURES:
     case FRAME_KIND_COUNT: break;
     }
     return OK;
@@ -271,7 +383,10 @@ static unsigned allowed_frames(enum fetch_state state)
     case FETCH_ASKING: return FRAME_BIT(FRAME_HELLO) | FRAME_BIT(FRAME_REFUSED);
     case FETCH_WAITING:
         return FRAME_BIT(FRAME_IMAGE_BEGIN) | FRAME_BIT(FRAME_BACKLOG_BEGIN) |
-               FRAME_BIT(FRAME_PONG) | FRAME_BIT(FRAME_REFUSED);
+               FRAME_BIT(FRAME_PIECES_BEGIN) | FRAME_BIT(FRAME_PONG) | FRAME_BIT(FRAME_REFUSED);
+    case FETCH_PIECES:
+        return FRAME_BIT(FRAME_PIECES_PROGRESS) | FRAME_BIT(FRAME_PIECES_DATA) |
+               FRAME_BIT(FRAME_PIECES_END) | FRAME_BIT(FRAME_PONG) | FRAME_BIT(FRAME_REFUSED);
     case FETCH_RECEIVING:
         return FRAME_BIT(FRAME_IMAGE_DATA) | FRAME_BIT(FRAME_IMAGE_END) | FRAME_BIT(FRAME_PONG) |
                FRAME_BIT(FRAME_REFUSED);
@@ -288,7 +403,7 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
     struct image_fetch *fetch = context;
     (void)stream;
     if (fetch->state != FETCH_RECEIVING) {
-        fetch->alive_at_ms = now(fetch); /* Once it has begun, only bytes of it count. */
+        fetch->alive_at_ms = now(fetch); /* Once an image has begun, only its bytes count. */
     }
     while (bytes.size > 0 && allowed_frames(fetch->state) != 0) {
         struct frame frame;
@@ -313,7 +428,7 @@ static void on_close(struct stream *stream, void *context, struct status reason)
         return; /* All of it is here; the file will say how it went. */
     }
     if (fetch->state != FETCH_ENDING) {
-        end(fetch, failed(reason) ? reason : fail(STATUS_IO, "the image ended half way"));
+        end(fetch, failed(reason) ? reason : fail(STATUS_IO, "the transfer ended half way"));
     }
     answer_if_gone(fetch);
 }
@@ -329,22 +444,21 @@ static const struct stream_handlers handlers = {
 /* A ping keeps the other side, which hears nothing else from us, from cutting us off. */
 static void ping(struct image_fetch *fetch)
 {
-    uint8_t header[FRAME_HEADER_SIZE];
-    struct slice piece = {.data = header, .size = sizeof header};
-    frame_header(FRAME_PING, 0, header);
-    (void)failed(stream_write(fetch->stream, &piece, 1)); /* on_close tells. */
+    /* on_close tells of a failure. */
+    (void)failed(peers_write_frame(fetch->stream, FRAME_PING, (struct slice){0}));
 }
 
 struct image_fetch *image_fetch_tick(struct image_fetch *fetch, uint64_t now_ms)
 {
     struct image_fetch *next = fetch->next;
     unsigned dead_ms = fetch->peers->options.dead_ms;
-    bool waits = fetch->state == FETCH_WAITING || fetch->state == FETCH_RECEIVING;
+    bool waits = fetch->state == FETCH_WAITING || fetch->state == FETCH_RECEIVING ||
+                 fetch->state == FETCH_PIECES;
     if (fetch->state != FETCH_ASKING && !waits) {
         return next;
     }
     if (!fetch->paused && now_ms - fetch->alive_at_ms > dead_ms) {
-        end(fetch, fail(STATUS_TIMEOUT, "fetch an image: nothing came for %u ms", dead_ms));
+        end(fetch, fail(STATUS_TIMEOUT, "fetch the state: nothing came for %u ms", dead_ms));
     } else if (waits) {
         ping(fetch);
     }
@@ -360,13 +474,8 @@ void image_fetch_cancel_all(struct peers *peers)
 
 struct image_fetch *image_fetch_progress(const struct image_fetch *fetch, struct peer_transfer *out)
 {
-    uint64_t for_ms = now(fetch) - fetch->began_at_ms;
     *out = (struct peer_transfer){.node_id = fetch->node_id};
-    if (fetch->total > 0) {
-        out->done_size = fetch->offset + fetch->size;
-        out->total_size = fetch->total;
-        out->rate = fetch->size * 1000U / (for_ms + 1);
-    }
+    transfer_meter_read(&fetch->meter, now(fetch), out);
     return fetch->next;
 }
 

@@ -1,6 +1,6 @@
 /*
- * The peer network: sending an image of our state to a peer that asks for one. The loop's side: it
- * reads the pipe that a thread fills (peer_image_source.h) and sends frames; when much is unsent, or
+ * The peer network: sending a backlog, or an image to a peer that is too old for pieces. The loop's side:
+ * it reads the pipe that a thread fills (peer_image_source.h) and sends frames; when much is unsent, or
  * the rate is used up, it stops reading, the pipe fills, and the thread waits. Nothing else is held
  * in memory.
  *
@@ -20,7 +20,6 @@
 #include "peer_image_source.h"
 
 #define UNSENT_SIZE_MAX (1U << 20U) /* Bytes: above it the pipe is not read. */
-#define RATE_WINDOW_US 10000U       /* The rate is kept over this long. */
 #define WORDS_SIZE 160
 
 static void release(struct image_source *source)
@@ -92,7 +91,10 @@ static void finish_if_done(struct image_source *source)
     struct link *link = source->link;
     stop_reading(source);
     if (failed(source->result)) {
-        peers_trouble(source->peers, link->node_id, wrap(source->result, "write an image"));
+        const struct peers_options *options = &source->peers->options;
+        if (options->on_image_failed != NULL) {
+            options->on_image_failed(options->context, link->node_id, source->result);
+        }
         link_refuse(link, REFUSAL_FAILED, source->result.message);
     } else {
         send_end(source);
@@ -102,26 +104,12 @@ static void finish_if_done(struct image_source *source)
     close_all(source);
 }
 
-/* All images share the rate. What was not used of it is lost, so there are no bursts. */
-static void charge(struct peers *peers, size_t size)
-{
-    uint64_t rate = peers->options.image_rate_max;
-    uint64_t now_us = uv_now(peers->options.loop) * 1000U;
-    if (rate > 0) {
-        peers->image_due_us = peers->image_due_us < now_us ? now_us : peers->image_due_us;
-        peers->image_due_us += size * UINT64_C(1000000) / rate;
-    }
-}
-
 static void send_data(struct image_source *source, const char *data, size_t size)
 {
-    uint8_t header[FRAME_HEADER_SIZE];
-    frame_header(FRAME_IMAGE_DATA, size, header);
-    struct slice pieces[] = {{.data = header, .size = sizeof header}, {.data = data, .size = size}};
     source->size += size;
-    charge(source->peers, size);
-    source->peers->statistics.bytes_sent += sizeof header + size;
-    struct status status = stream_write(source->link->stream, pieces, 2);
+    peers_charge(source->peers, size);
+    struct status status =
+        peers_write_frame(source->link->stream, FRAME_IMAGE_DATA, (struct slice){data, size});
     if (failed(status)) {
         link_end(source->link, status);
     }
@@ -132,15 +120,6 @@ static void read_on(struct image_source *source);
 static void on_rate_timer(uv_timer_t *timer)
 {
     read_on(timer->data);
-}
-
-/* How long to wait until the rate allows more; 0 if it does. */
-static uint64_t rate_pause_ms(const struct peers *peers)
-{
-    uint64_t now_us = uv_now(peers->options.loop) * 1000U;
-    uint64_t due_us = peers->image_due_us;
-    bool is_due = peers->options.image_rate_max == 0 || due_us <= now_us + RATE_WINDOW_US;
-    return is_due ? 0 : (due_us - now_us) / 1000U;
 }
 
 static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
@@ -175,7 +154,7 @@ static void read_on(struct image_source *source)
         stream_unsent_size(source->link->stream) > UNSENT_SIZE_MAX) {
         return;
     }
-    uint64_t pause_ms = rate_pause_ms(source->peers);
+    uint64_t pause_ms = peers_rate_pause_ms(source->peers);
     if (pause_ms > 0) {
         (void)uv_timer_start(&source->timer, on_rate_timer, pause_ms, 0);
         return;
@@ -203,11 +182,7 @@ void image_source_end(struct link *link)
 
 static void tell(const struct image_source *source)
 {
-    const struct peers_options *options = &source->peers->options;
     char words[WORDS_SIZE];
-    if (options->on_image == NULL) {
-        return;
-    }
     if (source->is_backlog) {
         (void)snprintf(words, sizeof words, "sending a backlog of %llu bytes",
                        (unsigned long long)source->total);
@@ -219,7 +194,7 @@ static void tell(const struct image_source *source)
                        (unsigned long long)source->total,
                        source->asked_size > 0 ? "; what the node had is of another" : "");
     }
-    options->on_image(options->context, source->link->node_id, words);
+    peers_say(source->peers, source->link->node_id, words);
 }
 
 static void send_begin(struct image_source *source)
@@ -327,33 +302,33 @@ static struct status start(struct image_source *source)
     return OK;
 }
 
-/* The backlog if that can serve the peer, else an image. */
-static void choose_file(struct image_source *source, const struct frame_ask *ask)
-{
-    const struct peers_options *options = &source->peers->options;
-    bool says_indexes = ask->needed_index > 0;
-    source->backlog_fd =
-        says_indexes && options->backlog_open != NULL
-            ? options->backlog_open(options->context, ask->applied_index, &source->total)
-            : -1;
-    source->is_backlog = source->backlog_fd >= 0;
-    source->version =
-        options->image_version(options->context, says_indexes ? ask->needed_index : UINT64_MAX);
-    source->asked_size = ask->size;
-    memcpy(source->asked_digest, ask->digest, IMAGE_DIGEST_SIZE);
-}
+/* A file whose next `size` bytes are the entries that the peer needs; its fd is -1 if there is none. */
+struct backlog_file {
+    int fd;
+    uint64_t size;
+};
 
-static struct status make(struct link *link, const struct frame_ask *ask)
+static struct status make(struct link *link, const struct frame_ask *ask,
+                          struct backlog_file backlog)
 {
     struct peers *peers = link->peers;
     const struct peers_options *options = &peers->options;
     struct image_source *source =
         fault_fires(FAULT_IMAGE_SERVE) ? NULL : alloc_try_zeroed(1, sizeof *source);
     if (source == NULL) {
+        if (backlog.fd >= 0) {
+            (void)close(backlog.fd);
+        }
         return fail(STATUS_NO_MEMORY, "serve an image");
     }
     source->peers = peers;
-    choose_file(source, ask);
+    source->backlog_fd = backlog.fd;
+    source->total = backlog.size;
+    source->is_backlog = backlog.fd >= 0;
+    source->version = options->image_version(
+        options->context, ask->needed_index > 0 ? ask->needed_index : UINT64_MAX);
+    source->asked_size = ask->size;
+    memcpy(source->asked_digest, ask->digest, IMAGE_DIGEST_SIZE);
     source->digest = EVP_MD_CTX_new();
     peers->source_count++;
     peers_reference(peers);
@@ -375,6 +350,20 @@ static struct status make(struct link *link, const struct frame_ask *ask)
     return OK;
 }
 
+/* The backlog if that can serve the peer; else pieces, if the peer knows them; else an image. */
+static struct status choose_source(struct link *link, const struct frame_ask *ask)
+{
+    const struct peers_options *options = &link->peers->options;
+    struct backlog_file backlog = {.fd = -1};
+    if (ask->needed_index > 0 && options->backlog_open != NULL) {
+        backlog.fd = options->backlog_open(options->context, ask->applied_index, &backlog.size);
+    }
+    if (backlog.fd < 0 && link->version >= FRAME_PIECES_VERSION && options->machine != NULL) {
+        return piece_source_begin(link);
+    }
+    return make(link, ask, backlog);
+}
+
 void image_source_begin(struct link *link, const struct frame_ask *ask)
 {
     struct peers *peers = link->peers;
@@ -388,7 +377,7 @@ void image_source_begin(struct link *link, const struct frame_ask *ask)
                     "this node is sending its maximum number of images; try again");
         return;
     }
-    struct status status = make(link, ask);
+    struct status status = choose_source(link, ask);
     if (failed(status)) {
         link_refuse(link, REFUSAL_FAILED, status.message);
         return;
@@ -400,6 +389,9 @@ void image_source_begin(struct link *link, const struct frame_ask *ask)
     status = piece.size == 0 ? fail(STATUS_NO_MEMORY, "greet a peer")
                              : stream_write(link->stream, &piece, 1);
     buffer_release(&hello);
+    if (!failed(status) && link->state == LINK_PIECES) {
+        status = peers_write_frame(link->stream, FRAME_PIECES_BEGIN, (struct slice){0});
+    }
     if (failed(status)) {
         link_end(link, status);
     }

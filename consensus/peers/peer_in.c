@@ -1,7 +1,7 @@
 /*
  * The peer network: connections we accept.
  *
- *    SHAKING --TLS, allowed--> GREETED --HELLO--> MESSAGES | ASKING --ASK--> IMAGE --> ENDING --> gone
+ *    SHAKING --TLS, allowed--> GREETED --HELLO--> MESSAGES | ASKING --ASK--> IMAGE | PIECES --> ENDING --> gone
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -142,6 +142,18 @@ static struct status on_ask(struct link *link, const struct frame *frame)
     return status;
 }
 
+static struct status on_failures(struct link *link, const struct frame *frame)
+{
+    const struct peers_options *options = &link->peers->options;
+    unsigned count = 0;
+    struct status reason = OK;
+    const struct status status = frame_get_failures(frame, &count, &reason);
+    if (!failed(status) && options->on_failures_told != NULL) {
+        options->on_failures_told(options->context, link->node_id, count, reason);
+    }
+    return status;
+}
+
 /* Takes the frame's bytes when it is a sound message. */
 static struct status on_message(struct link *link, struct frame *frame)
 {
@@ -166,16 +178,15 @@ static struct status on_message(struct link *link, struct frame *frame)
 
 static struct status on_frame(struct link *link, struct frame *frame)
 {
-    uint8_t header[FRAME_HEADER_SIZE];
-    struct slice pong = {.data = header, .size = sizeof header};
     switch (frame->kind) {
     case FRAME_HELLO: on_hello(link, frame); return OK;
     case FRAME_MESSAGE: return on_message(link, frame);
     case FRAME_IMAGE_ASK:
     case FRAME_CATCH_UP_ASK: return on_ask(link, frame);
-    case FRAME_PING:
-        frame_header(FRAME_PONG, 0, header);
-        return stream_write(link->stream, &pong, 1);
+    case FRAME_PIECES_HELD:
+        return piece_source_on_held(link, (struct slice){frame->bytes, frame->size});
+    case FRAME_FAILURES: return on_failures(link, frame);
+    case FRAME_PING: return peers_write_frame(link->stream, FRAME_PONG, (struct slice){0});
     case FRAME_NONE:
     case FRAME_REFUSED:
     case FRAME_PONG:
@@ -183,6 +194,10 @@ static struct status on_frame(struct link *link, struct frame *frame)
     case FRAME_IMAGE_END:
     case FRAME_IMAGE_BEGIN:
     case FRAME_BACKLOG_BEGIN:
+    case FRAME_PIECES_BEGIN:
+    case FRAME_PIECES_PROGRESS:
+    case FRAME_PIECES_DATA:
+    case FRAME_PIECES_END:
     case FRAME_KIND_COUNT: break;
     }
     return OK;
@@ -195,6 +210,8 @@ static unsigned allowed_frames(enum link_state state)
     case LINK_MESSAGES: return FRAME_BIT(FRAME_MESSAGE) | FRAME_BIT(FRAME_PING);
     case LINK_ASKING: return FRAME_BIT(FRAME_IMAGE_ASK) | FRAME_BIT(FRAME_CATCH_UP_ASK);
     case LINK_IMAGE: return FRAME_BIT(FRAME_PING);
+    case LINK_PIECES:
+        return FRAME_BIT(FRAME_PING) | FRAME_BIT(FRAME_PIECES_HELD) | FRAME_BIT(FRAME_FAILURES);
     case LINK_SHAKING:
     case LINK_ENDING: break;
     }
@@ -226,6 +243,8 @@ static void on_drain(struct stream *stream, void *context)
     (void)stream;
     if (link->source != NULL) {
         image_source_on_drain(link);
+    } else if (link->pieces != NULL) {
+        piece_source_on_drain(link);
     }
 }
 
@@ -245,6 +264,8 @@ static void on_close(struct stream *stream, void *context, struct status reason)
     (void)stream;
     if (link->source != NULL) {
         image_source_end(link);
+    } else if (link->pieces != NULL) {
+        piece_source_end(link);
     }
     if (link->unknown) {
         become_known(link);
@@ -272,7 +293,8 @@ void link_tick(struct link *link, uint64_t now_ms)
 {
     const struct peers_options *options = &link->peers->options;
     bool greeting = link->state == LINK_GREETED || link->state == LINK_ASKING;
-    bool silent = link->state == LINK_MESSAGES || link->state == LINK_IMAGE;
+    bool silent =
+        link->state == LINK_MESSAGES || link->state == LINK_IMAGE || link->state == LINK_PIECES;
     unsigned patience_ms = greeting ? options->handshake_timeout_ms : options->dead_ms;
     if ((greeting || silent) && now_ms - link->alive_at_ms > patience_ms) {
         link_end(link, fail(STATUS_TIMEOUT, "nothing was heard for %u ms", patience_ms));

@@ -1,6 +1,6 @@
 /*
  * The inside of the peer network: what peer.c (making, closing, time), peer_out.c (connections we
- * open), peer_in.c (connections we accept) and the image files share.
+ * open), peer_in.c (connections we accept) and the files of transfers share.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -13,6 +13,7 @@
 #include "base/stream.h"
 #include "peer.h"
 #include "peer_frame.h"
+#include "transfer_meter.h"
 
 /*
  * A connection we open:
@@ -53,10 +54,12 @@ enum link_state {
     LINK_MESSAGES,
     LINK_ASKING, /* Wants an image; its FRAME_IMAGE_ASK is awaited. */
     LINK_IMAGE,
+    LINK_PIECES,
     LINK_ENDING,
 };
 
 struct image_source;
+struct piece_source;
 
 /* A connection we accepted. */
 struct link {
@@ -72,6 +75,7 @@ struct link {
     char address[ADDRESS_SIZE]; /* What the peer told. */
     uint64_t alive_at_ms;
     struct image_source *source; /* LINK_IMAGE. */
+    struct piece_source *pieces; /* LINK_PIECES. */
 };
 
 struct image_fetch;
@@ -114,6 +118,16 @@ void peers_unreference(struct peers *peers);
 void peers_answer(struct peers *peers, struct peer_send *send, struct status status);
 void peers_trouble(struct peers *peers, uint64_t node_id, struct status reason);
 
+/* Something about a transfer, for the operator. */
+void peers_say(const struct peers *peers, uint64_t node_id, const char *words);
+
+MUST_USE struct status peers_write_frame(struct stream *stream, enum frame_kind kind,
+                                         struct slice bytes);
+
+/* All transfers share the rate: count bytes that are sent, and ask how long to wait before sending more. */
+void peers_charge(struct peers *peers, size_t size);
+uint64_t peers_rate_pause_ms(const struct peers *peers);
+
 /* The id at the other end of an open stream; 0 if there is none. */
 uint64_t peers_id_of(const struct stream *stream);
 
@@ -141,12 +155,22 @@ void link_refuse(struct link *link, enum frame_refusal refusal, const char *word
 
 /* ---- peer_image_serve.c ---- */
 
-/* The link's opener wants an image. */
+/* The link's opener wants the state: serve it a backlog, pieces or an image. */
 void image_source_begin(struct link *link, const struct frame_ask *ask);
 void image_source_on_drain(struct link *link);
 /* The link is closed. */
 void image_source_end(struct link *link);
 struct peer_transfer image_source_progress(const struct link *link);
+
+/* ---- peer_piece_serve.c ---- */
+
+/* Move the link to LINK_PIECES. STATUS_NO_MEMORY. */
+MUST_USE struct status piece_source_begin(struct link *link);
+MUST_USE struct status piece_source_on_held(struct link *link, struct slice part);
+void piece_source_on_drain(struct link *link);
+/* The link is closed. */
+void piece_source_end(struct link *link);
+struct peer_transfer piece_source_progress(const struct link *link);
 
 /* ---- peer_image_fetch.c ---- */
 

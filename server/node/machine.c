@@ -1,7 +1,7 @@
 /*
  * The store as the replicated state machine.
  *
- * The manifest of a snapshot: format version, applied index and digest. The image that a follower
+ * The manifest of a snapshot: format version, applied index and digest. The state that a follower
  * fetches may be newer than the manifest; the log's entries that it already holds are skipped.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -14,6 +14,7 @@
 #include "base/log.h"
 #include "daemon.h"
 #include "inspector.h"
+#include "machine_pieces.h"
 
 #define MANIFEST_VERSION 1
 #define COMPRESSED_ENTRIES_LEVEL 4
@@ -194,6 +195,7 @@ struct machine machine_of(struct daemon *daemon)
         .apply = machine_apply,
         .applied_index = machine_applied_index,
         .snapshot = machine_snapshot,
+        .pieces = &machine_pieces_of_store,
         .image_write = machine_image_write,
         .size = machine_size,
         .image_install = machine_image_install,

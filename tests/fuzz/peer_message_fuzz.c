@@ -131,7 +131,14 @@ static void try_frame(const struct frame *frame)
         try_message((struct slice){.data = frame->bytes, .size = frame->size});
     } else if (frame->kind == FRAME_IMAGE_ASK || frame->kind == FRAME_CATCH_UP_ASK) {
         (void)failed(frame_get_ask(frame, &ask));
-    } else if ((frame->kind == FRAME_IMAGE_BEGIN || frame->kind == FRAME_BACKLOG_BEGIN) &&
+    } else if (frame->kind == FRAME_FAILURES) {
+        unsigned count = 0;
+        struct status reason = OK;
+        fuzz_must(failed(frame_get_failures(frame, &count, &reason)) ||
+                      slice_is_text(slice_of(reason.message)),
+                  "a failure is told in words");
+    } else if ((frame->kind == FRAME_IMAGE_BEGIN || frame->kind == FRAME_BACKLOG_BEGIN ||
+                frame->kind == FRAME_PIECES_PROGRESS) &&
                !failed(frame_get_begin(frame, &offset, &size))) {
         fuzz_must(offset <= size, "an image begins before its end");
     }
@@ -190,7 +197,7 @@ static void try_connection(struct fuzz_input *input)
     good = good && ((which & 2U) == 0 || frame_put_ask(&frames, &ask));
     good = good && ((which & 4U) == 0 || frame_put_begin(&frames, FRAME_IMAGE_BEGIN, 1, 4711));
     good = good && ((which & 8U) == 0 || frame_put_refused(&frames, REFUSAL_BUSY, "too many"));
-    frame_header((enum frame_kind)(which / 16U % FRAME_KIND_COUNT), 16, header);
+    frame_header((enum frame_kind)(fuzz_u8(input) % FRAME_KIND_COUNT), 16, header);
     good = good && buffer_try_append(&frames, header, sizeof header) &&
            buffer_try_append(&frames, digest, 16);
     fuzz_must(good && frames.size <= sizeof bytes, "frames are made");

@@ -10,6 +10,7 @@ add_executable(muster-sim
     sim_roles.c
     sim_rot.c
     sim_stops.c
+    sim_transfer.c
     sim_trouble.c
     ${PROJECT_SOURCE_DIR}/tests/unit/support/sim_disk.c
     sim_run.c

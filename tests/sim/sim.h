@@ -205,6 +205,10 @@ struct sim_node {
     uint64_t digest;        /* After it; of a store, after the last command that was not skipped. */
     struct sim_look look;
     struct hearing hearing; /* As a leader. */
+    /* The state transfer to this node; all NULL without one. */
+    struct sim_node *transfer_from;
+    struct transfer_sender *sender;
+    struct transfer_receiver *receiver;
 };
 
 enum event_kind {
@@ -403,7 +407,7 @@ MUST_USE struct status machine_entry(struct sim_proposal *proposal, const struct
 void machine_apply(struct sim_node *node, raft_index index, const struct raft_buffer *entry);
 void machine_snapshot(struct sim_node *node, uint64_t manifest[2]);
 void machine_restore(struct sim_node *node, const uint64_t manifest[2]);
-/* The image that goes with the offer; false if it cannot be had now. */
+/* The state that goes with the offer; false if it is not here yet. */
 bool machine_fetch(struct sim_node *to, struct sim_node *from,
                    const struct raft_install_snapshot *offer);
 void machine_check_end(struct world *world);
@@ -423,5 +427,12 @@ const char *verdict_name(enum verdict verdict);
 enum verdict sim_run(struct world *world, const struct sim_options *options, uint64_t seed);
 void sim_propose(struct world *world);
 bool sim_settle(struct world *world); /* With everybody up; false if something is wrong. */
+
+/* ---- sim_transfer.c ---- */
+
+/* Begin or continue a transfer, as the random number `chance` says. True once a state of `index_min` is installed. */
+bool transfer_step(struct sim_node *to, struct sim_node *from, uint64_t index_min, unsigned chance);
+/* The node's store is about to close: end the transfers to it and from it. */
+void transfer_break(struct sim_node *node);
 
 #endif

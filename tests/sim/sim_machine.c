@@ -3,7 +3,7 @@
  *
  * The store is used as musterd uses it (server/node/machine.c, consensus/snapshot.c): a command is an
  * encoded one of the store, written by the leader from what its own store says; a snapshot syncs
- * and leaves a manifest in the log; a node that is offered one fetches an image of the sender's
+ * and leaves a manifest in the log; a node that is offered one fetches the pieces of the sender's
  * store and installs it before libraft hears of the offer. A crash closes the store without a
  * flush, so it comes back at an older index, or ahead of its log, and the log is played over it. A
  * power failure takes what it had not synced (sim_power.c).
@@ -110,6 +110,7 @@ void machine_open(struct sim_node *node)
 
 void machine_crash(struct sim_node *node)
 {
+    transfer_break(node);
     store_close(node->store);
     node->store = NULL;
 }
@@ -465,15 +466,9 @@ bool machine_fetch(struct sim_node *to, struct sim_node *from,
     if (!from->alive || from->paused) {
         return false; /* The leader, whoever that is then, offers it again. */
     }
-    char path[SIM_PATH_SIZE];
-    (void)snprintf(path, sizeof path, "%s/image", to->world->options.scratch);
-    int fd = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    if (fd < 0) {
-        abort();
+    if (!transfer_step(to, from, offer->last_index, draw(to->world, UINT16_MAX))) {
+        return false;
     }
-    must(store_image_write(from->store, fd), "write an image");
-    (void)close(fd);
-    must(store_image_install(to->store, path, offer->last_index), "install an image");
     power_installed(to);
     if (to->world->whole != NULL) {
         site_applied(to);

@@ -26,7 +26,7 @@
 #include "sim.h"
 
 #define SECTOR_SIZE ((size_t)512)
-#define IMAGE_NAME "/image"
+#define IMAGE_NAME ".part"
 
 struct power_file {
     char path[SIM_PATH_SIZE]; /* Empty: not one of ours. */

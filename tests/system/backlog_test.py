@@ -1,5 +1,5 @@
-"""While a member fetches an image, more is written than the leader's log holds. It gets the rest from the
-backlog, and no second image.
+"""While a member of the previous release fetches an image, more is written than the leader's log holds. It gets the
+rest from the backlog, and no second image.
 
 During the writes the member cannot open its part of the image, which stands for an image that takes long. Stopping it
 would not do: the leader gives up a member that is silent for 30 s, and the writes may take longer.
@@ -8,26 +8,30 @@ SPDX-License-Identifier: Apache-2.0
 """
 import pathlib
 
-from testenv.catchup import MIB, Filler, caught_up, images_in_log, wait_image
+import pytest
+
+from testenv.catchup import MIB, Filler, caught_up, images_in_log, leave_behind, wait_image
 from testenv.cluster import PASSING, STEADY, Cluster, World
 from testenv.ledger import check_replicas
+from testenv.releases import PREVIOUS, release_build
 from testenv.wait import check, check_equal, wait_for
 
 LOG_MAX_MIB = 16
 IMAGE_MIB = 12  # And about as many seconds in which the test can interrupt it.
 
 
+@pytest.mark.previous_release
 def test_the_backlog_spares_a_second_image(world: World) -> None:
+    current, world.build = world.build, release_build(PREVIOUS)
     cluster = Cluster(world, 3, snapshot_after_mib=1, catchup_rate_max_mib=1, catchup_log_max_mib=LOG_MAX_MIB,
                       **STEADY)
     cluster.form()
     *others, late = cluster.nodes
-    # A leader that has heard from the member lately would keep the log for it.
-    cluster.kill_together(cluster.nodes)
+    world.build = current
     for node in others:
-        node.start()
-    leader, filler = cluster.leader(), Filler()
-    filler.until(leader, lambda: True, IMAGE_MIB * MIB)
+        node.binary = world.program("musterd")
+    filler = Filler()
+    leader = leave_behind(cluster, late, filler, IMAGE_MIB * MIB)
     late.start()
     wait_image(leader, late, 0)
     late.kill()
@@ -43,5 +47,6 @@ def test_the_backlog_spares_a_second_image(world: World) -> None:
     wait_for(f"{late.name} has caught up", lambda: caught_up(leader, late), 60, PASSING)
     check_replicas(cluster)
     check_equal("images that were installed", images_in_log(late, "an image is installed"), 1)
+    check(images_in_log(leader, "catchup_rate_max_mib is lifted"), "the lifted rate limit is not logged")
     check(images_in_log(late, "receiving a backlog"), "no backlog was received")
     wait_for("the backlog is removed", lambda: not list(pathlib.Path(leader.data).rglob("backlog*")))

@@ -1,7 +1,7 @@
-"""Catching up under load: a node that was away for longer than the log goes back is sent an image.
+"""Catching up under load: a node that was away for longer than the log goes back is sent the pieces that it lacks.
 
 The writes go on meanwhile. The node is killed in the middle and goes on where it was, not from the
-beginning; both ends show how far it is; it ends with one image and the same state. Then a follower is
+beginning; both ends show how far it is; it ends with one installation and the same state. Then a follower is
 stopped (SIGSTOP) under load, and another one's network swallows every packet: the leader's memory stays
 bounded, and the follower catches up when it is back. How long the longest write took is reported and
 not judged: the machine is shared.
@@ -19,7 +19,7 @@ import time
 
 import pytest
 
-from testenv.catchup import MIB, Filler, caught_up, images_in_log, wait_image
+from testenv.catchup import MIB, Filler, caught_up, images_in_log, sent_sizes, wait_image
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import check_replicas
@@ -46,7 +46,7 @@ def check_shown(leader, late):
 
 def temporary_files(node):
     return [os.path.join(folder, name) for folder, _, names in os.walk(node.data) for name in names
-            if name.startswith("image.") or name.endswith((".gone", ".old"))]
+            if name.startswith(("image.", "state.part")) or name.endswith((".gone", ".old"))]
 
 
 def send_image(cluster, filler, size):
@@ -62,19 +62,19 @@ def send_image(cluster, filler, size):
     memory = MemoryWatch({leader.name: leader.process.pid})
     late.spawn()
     late.wait_ready()
-    image = wait_image(leader, late, 0.25)["image_size"]
+    image = wait_image(leader, late, 0.5)["image_size"]
     check(image > size / 2, f"an image of {image} bytes")
     check_shown(leader, late)
     late.kill()
     late.spawn()
     late.wait_ready()
-    wait_for("it is sent the rest", lambda: images_in_log(late, "receiving an image, from byte") == 1, 60)
     wait_for(f"{late.name} has caught up", lambda: caught_up(leader, late), 90, PASSING)
     took = time.monotonic() - begun
     writer.stop()
     memory.stop()
-    check_equal("images that were installed", images_in_log(late, "an image is installed"), 1)
-    check_equal("images that were sent from the middle", images_in_log(leader, "sending an image, from byte"), 1)
+    check_equal("states that were installed", images_in_log(late, "the state is installed"), 1)
+    [rest] = sent_sizes(leader)
+    check(rest < image * 0.8, f"{rest} bytes of {image} were sent after the restart")
     check_replicas(cluster)
     wait_for("no temporary file is left", lambda: not temporary_files(late), 30)
     report(f"{image / MIB:.0f} MiB of image, cut once, in {took:.1f} s", writer, memory, leader)

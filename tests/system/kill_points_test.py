@@ -9,7 +9,7 @@ By default a sixth of the points of each deed is tried once, at its next visit. 
     MUSTER_DEED=join        one deed only
     MUSTER_POINT=wal.sync   one point only, in a walk
 
-The deeds are the main job: feed and export, catch up by an image, join, be refused, leave, leave as
+The deeds are the main job: feed and export, catch up by a state transfer, join, be refused, leave, leave as
 leader, be removed, register, verify. While a deed goes on a point is armed on all nodes; whoever comes
 by it dies there and is started again, and the deed has to come to its end all the same. Then everything
 is compared: balance and cloud, digests, audit, devices, members, folders, tokens, identities.
@@ -41,13 +41,13 @@ DEEDS = {
              "node.propose", "peer.send", "call.propose", "call.applied", "forward.send", "export.load",
              "export.send", "export.answered", "export.advance", "export.advanced"),
     "catch_up": ("node.snapshot.take", "store.sync", "node.snapshot.put", "wal.snapshot.stored", "wal.release",
-                 "wal.rename", "store.image.write"),  # The file serves whoever needs an image until the next snapshot.
+                 "wal.rename", "pieces.surveyed", "pieces.made"),
     "join": ("join.locked", "join.ask", "ask.sent", "admit.looked_up", "admit.issued", "admit.applied", "join.admitted",
              "file.make_folder", "file.write", "file.sync", "file.rename", "file.sync_folder", "lineage.staged",
              "lineage.switched", "join.answered", "wal.open", "wal.allocate", "node.change", "node.changed",
-             "membership.start", "membership.done", "node.snapshot.get", "image.serve", "image.fetch",
-             "image.write", "image.sync", "image.fetched", "store.image.link", "store.image.rename", "store.image.open",
-             "store.image.done", "wal.reset", "image.installed"),
+             "membership.start", "membership.done", "node.snapshot.get", "image.fetch", "pieces.serve",
+             "pieces.taken", "store.piece.commit", "image.fetched", "store.image.link", "store.image.rename",
+             "store.image.open", "store.image.done", "wal.reset", "image.installed"),
     "refused_join": ("join.unlock",),
     "leave": ("leave.ask", "leave.gone", "file.write", "lineage.staged", "leave.left",
               "daemon.stopping", "daemon.closed", "daemon.restart", "file.remove"),
@@ -58,8 +58,10 @@ DEEDS = {
 }
 # Truncating a log wants leaders that disagree, and removing a segment wants more spares than a small
 # log makes: wal_crash_test and the simulation come by these. Damage, rebuilding, the
-# cluster key, the mailbox and response actions have tests of their own.
-NOT_HERE = ("wal.truncate", "wal.unlink", "store.diverge")
+# cluster key, the mailbox and response actions have tests of their own. Only a member before 0.7.0 is sent an image:
+# peer_image_test and image_test fail those steps. transfer_kills_test changes the state during a transfer.
+NOT_HERE = ("wal.truncate", "wal.unlink", "store.diverge", "store.image.write", "image.serve", "image.write",
+            "image.sync", "store.piece.spool")
 NOT_HERE_PREFIXES = ("rebuild.", "succession.", "key.", "saved.", "action.", "mailbox.")
 
 REPETITIONS_MAX = 6  # Of a deed in vain, until its points count as not met.
@@ -229,7 +231,7 @@ class Killing:
 
     def catch_up(self):
         """A follower comes back to a leader that has cut away what it misses. A leader keeps its log for one that it
-        heard of just now, a follower does not: so one of those leads then. The guest's joins need an image after it."""
+        heard of just now, a follower does not: so one of those leads then. The guest's joins need a transfer after it."""
         away, *others = [node for node in self.cluster.followers() if node is not self.guest] + [self.cluster.leader()]
         begun = {}  # Node: its deaths, and its snapshots before. Who starts anew has all of its log again.
 
@@ -252,14 +254,14 @@ class Killing:
         heir = heirs()[0]
         self.until(f"{heir.name} leads", lambda: self.cluster.leader() is heir,
                    lambda: self.ask(self.cluster.leader(), "cluster.transfer", {"name": heir.name}))
-        images = self.images()
+        transfers = self.transfers()
         away.start()
         self.level()
-        check(self.images() > images or len(self.dead) > deaths,
-              f"{away.name} caught up with {heir.name} without an image")
+        check(self.transfers() > transfers or len(self.dead) > deaths,
+              f"{away.name} caught up with {heir.name} without a state transfer")
 
-    def images(self):
-        return sum(node.table.visits("store.image.write") for node in self.world.nodes)
+    def transfers(self):
+        return sum(node.table.visits("pieces.serve") for node in self.world.nodes)
 
     def join(self):
         if self.guest in self.cluster.nodes:

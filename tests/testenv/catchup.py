@@ -4,9 +4,10 @@ SPDX-License-Identifier: Apache-2.0
 """
 import base64
 import random
+import re
 from collections.abc import Callable
 
-from testenv.cluster import PASSING, Node
+from testenv.cluster import PASSING, Cluster, Node
 from testenv.ledger import record
 from testenv.rpc import RpcClient
 from testenv.wait import wait_for
@@ -57,6 +58,24 @@ def images_in_log(node: Node, words: str) -> int:
     """How many lines of the node's log have these words."""
     with open(node.log, errors="replace") as file:
         return sum(words in line for line in file)
+
+
+def sent_sizes(node: Node) -> list[int]:
+    """The bytes of each transfer of pieces that the node has sent to its end."""
+    with open(node.log, errors="replace") as file:
+        return [int(size) for size in re.findall(r"sent (\d+) bytes of a state", file.read())]
+
+
+def leave_behind(cluster: Cluster, late: Node, filler: Filler, size: int) -> Node:
+    """Stop the member, and write so much without it. Gives the leader."""
+    # A leader that has heard from the member lately would keep the log for it.
+    cluster.kill_together(cluster.running())
+    for node in cluster.nodes:
+        if node is not late:
+            node.start()
+    leader = cluster.leader()
+    filler.until(leader, lambda: True, size)
+    return leader
 
 
 def caught_up(leader: Node, late: Node) -> bool:

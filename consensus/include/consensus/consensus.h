@@ -22,6 +22,7 @@
 #ifndef CONSENSUS_CONSENSUS_H
 #define CONSENSUS_CONSENSUS_H
 
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -41,6 +42,39 @@ struct consensus;
 struct outcome {
     uint32_t code;
     uint32_t value;
+};
+
+/* Bytes of the state. The total may be an estimate. */
+struct machine_progress {
+    uint64_t done_size;
+    uint64_t total_size;
+};
+
+/*
+ * Transferring only the pieces of the state that a member lacks. The receiver says what it holds, the sender makes bytes
+ * for it, and consensus carries both without reading them. The steps are short, and run on a worker thread while the loop
+ * goes on; only sender_open and sender_close run on the loop. After a failure, only closing is left. Both ends are closed
+ * before consensus is.
+ */
+struct machine_pieces {
+    /* Takes over the memory of `held`, which may have been cut short. */
+    struct status (*sender_open)(void *context, struct buffer *held, void **sender);
+    /* Append the next bytes, if there are any yet; STATUS_NOT_FOUND after the last ones. Together they give a state at or
+     * above the last snapshot's index. */
+    struct status (*sender_next)(void *sender, const atomic_bool *cancelled, struct buffer *out,
+                                 struct machine_progress *progress);
+    /* NULL is ignored. */
+    void (*sender_close)(void *sender);
+
+    /* The file `path` is made, or it is what an earlier receiver has left, perhaps by a crash. */
+    struct status (*receiver_open)(void *context, const char *path, void **receiver);
+    /* Append more of what the receiver holds. STATUS_NOT_FOUND with the last of it. */
+    struct status (*receiver_survey)(void *receiver, struct buffer *held);
+    struct status (*receiver_take)(void *receiver, struct slice bytes);
+    /* Afterwards the file is fit for image_install. */
+    struct status (*receiver_finish)(void *receiver);
+    /* NULL is ignored. */
+    void (*receiver_close)(void *receiver);
 };
 
 /* The replicated state machine, as the server supplies it. */
@@ -65,16 +99,19 @@ struct machine {
      */
     struct status (*snapshot)(void *context, uint64_t index, struct buffer *manifest);
 
-    /* Write a consistent image of the state, at or above the last snapshot's index, to `fd`, which
-     * may be a pipe, and a write to it fail with EPIPE. Called on a worker thread, while the loop
-     * goes on. */
+    /* NULL: the state travels as an image, on all members. */
+    const struct machine_pieces *pieces;
+
+    /* For a member that is too old for pieces. Write a consistent image of the state, at or above the
+     * last snapshot's index, to `fd`, which may be a pipe, and a write to it fail with EPIPE. Called on
+     * a worker thread, while the loop goes on. */
     struct status (*image_write)(void *context, int fd);
 
     /* May be NULL. About how many bytes an image would have. */
     uint64_t (*size)(void *context);
 
-    /* Replace the state by the image in the file `path`, fully received and its checksum verified,
-     * which satisfies `manifest`. The old state must survive a failure or a crash half way. */
+    /* Replace the state by the file `path`, which was built from pieces or received as an image, and
+     * satisfies `manifest`. The old state must survive a failure or a crash half way. */
     struct status (*image_install)(void *context, const char *path, struct slice manifest);
 
     /*
@@ -154,9 +191,10 @@ struct consensus_options {
     /* 256 MiB of log since the last snapshot that are kept, in memory for a follower that is
      * catching up. More goes to a file. */
     size_t catch_up_log_max;
-    uint64_t catch_up_rate_max; /* Bytes per second of all images this node sends; 0: unlimited. */
-    size_t pending_size_max;    /* 64 MiB of proposals and unreplicated log, then STATUS_BUSY. */
-    unsigned guard_disabled;    /* Bits of enum guard_rule to switch off: tests only. */
+    uint64_t
+        catch_up_rate_max;   /* Bytes per second of all transfers from this node; 0: unlimited. */
+    size_t pending_size_max; /* 64 MiB of proposals and unreplicated log, then STATUS_BUSY. */
+    unsigned guard_disabled; /* Bits of enum guard_rule to switch off: tests only. */
 };
 
 /*
@@ -319,19 +357,19 @@ struct consensus_member {
     bool connected;
 };
 
-/* An image on its way, so that a node catches up. */
+/* A state on its way, so that a node catches up. */
 struct consensus_transfer {
     uint64_t node_id;    /* At the other end. */
     bool sending;        /* From here to there. */
     uint64_t done_size;  /* Bytes that are there. */
-    uint64_t total_size; /* 0: not known yet, the image is being written to a file. */
+    uint64_t total_size; /* 0: not known yet, the transfer is being prepared. */
     uint64_t rate;       /* Bytes per second. */
 };
 
 #define CONSENSUS_TRANSFERS_MAX 3
 
 /* Attempts to transfer the state that have failed in a row. They are forgotten when an attempt gets further than the
- * ones before it, or when no attempt has failed for some minutes. */
+ * ones before it, or when the member has caught up. */
 struct consensus_transfer_failure {
     uint64_t node_id; /* At the other end. */
     bool sending;     /* From here to there. */

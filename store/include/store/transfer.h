@@ -29,10 +29,10 @@ struct transfer_receiver;
 MUST_USE struct status transfer_sender_open(struct store *store, struct buffer *held,
                                             struct transfer_sender **out);
 
-/* Walk a few MiB of the store, and append what is to be sent of them, which may be nothing. The step after the first
+/* Append about `size` bytes, or fewer after walking a few MiB that the receiver holds. The step after the first
  * pass takes as long as cutting the changed pieces, and ends with STATUS_UNKNOWN once `*cancelled` is set. No read
  * transaction is open between two calls. STATUS_NOT_FOUND after the last bytes; otherwise as piece_walk_next(). */
-MUST_USE struct status transfer_sender_next(struct transfer_sender *sender,
+MUST_USE struct status transfer_sender_next(struct transfer_sender *sender, size_t size,
                                             const atomic_bool *cancelled, struct buffer *out);
 
 /* Pieces that the receiver holds count as done. */

@@ -555,7 +555,7 @@ static bool has_installed(struct cluster *unused, void *node)
 static bool receives_backlog(struct cluster *unused, void *node)
 {
     (void)unused;
-    return ((const struct cluster_node *)node)->consensus->images.request.is_backlog;
+    return ((const struct cluster_node *)node)->consensus->images.request.kind == PEER_BACKLOG;
 }
 
 /* The writes outrun the image, and then the backlog that follows it: the member gets the backlog's

@@ -292,7 +292,7 @@ static struct status transfer(size_t size_max, size_t *size)
     CHECK_OK(transfer_sender_open(leader.store, &held, &sender));
     for (*size = 0, status = OK; !failed(status) && *size < size_max; *size += bytes.size) {
         buffer_clear(&bytes);
-        status = transfer_sender_next(sender, &cancelled, &bytes);
+        status = transfer_sender_next(sender, 100000, &cancelled, &bytes);
         for (size_t at = 0; !failed(status) && at < bytes.size; at += 1000) {
             const size_t left = bytes.size - at;
             status = transfer_receiver_take(
