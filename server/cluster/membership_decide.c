@@ -263,14 +263,13 @@ static struct membership_action decide_joining(const struct membership_view *vie
     return nothing;
 }
 
-/* Admitted, and not heard in all the time it had. One that is still fetching the state is not lost,
- * nor one that waits for its turn among many: its time begins when there is nothing else to do. */
-static bool never_came(const struct membership_view *view, const struct member *member)
+/* A join may take any time, and only silence undoes it. A new leader counts the silence from its election. A node that
+ * waits for its turn among many was not called yet, so the leader must also have changed nothing for that long. */
+static bool is_join_abandoned(const struct membership_view *view, const struct member *member)
 {
     const struct consensus_member *node = in_raft(view, member->node_id);
     return member->standing == STANDING_JOINING && node != NULL &&
-           view->now_ms > member->since_ms + view->join_timeout_ms &&
-           view->quiet_ms > view->join_timeout_ms && (!node->connected || is_gone(view, node));
+           view->quiet_ms > view->join_timeout_ms && is_silent(view, node, view->join_timeout_ms);
 }
 
 static struct membership_action decide_arrivals(const struct membership_view *view)
@@ -284,7 +283,7 @@ static struct membership_action decide_arrivals(const struct membership_view *vi
         if (locked || is_quarantined(member)) {
             continue;
         }
-        if (never_came(view, member)) {
+        if (is_join_abandoned(view, member)) {
             return action_of(MEMBERSHIP_ROLL_BACK, member->node_id);
         }
         if (member->standing == STANDING_JOINING || member->standing == STANDING_MEMBER) {

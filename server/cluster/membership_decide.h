@@ -54,9 +54,8 @@ struct membership_view {
     size_t member_count;
     const struct consensus_status *raft;
     uint64_t self_id;
-    uint64_t voters_wanted; /* Of the state; odd. */
-    uint64_t now_ms;
-    uint64_t join_timeout_ms;
+    uint64_t voters_wanted;   /* Of the state; odd. */
+    uint64_t join_timeout_ms; /* A join is undone after so much silence. */
     uint64_t quiet_ms;        /* Since this leader last changed anything, or began to lead. */
     uint64_t last_words_ms;   /* What a leader hears in its first moments proves no life. */
     uint64_t silent_after_ms; /* A node not heard for so long counts for no quorum. */
@@ -74,7 +73,7 @@ enum membership_step {
     MEMBERSHIP_DROP,      /* From raft. */
     MEMBERSHIP_HAND_OVER, /* This node itself must go: let another lead. */
     MEMBERSHIP_CONFIRM,   /* JOINING to MEMBER: it has caught up. */
-    MEMBERSHIP_ROLL_BACK, /* It never came. */
+    MEMBERSHIP_ROLL_BACK, /* It is JOINING, and has been silent for join_timeout_ms. */
     MEMBERSHIP_OUT,       /* Its data is damaged, and raft has let it go: say so in the state. */
 };
 

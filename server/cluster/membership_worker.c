@@ -194,7 +194,6 @@ static bool look(struct membership *membership, struct arena *arena, struct memb
         .raft = raft,
         .self_id = daemon->identity.node_id,
         .voters_wanted = daemon_voters(daemon, &cluster),
-        .now_ms = clock_now_ms(),
         .join_timeout_ms = config->join_timeout_s * 1000,
         .quiet_ms = now_ms - membership->changed_at_ms,
         .last_words_ms = LAST_WORDS_TIMEOUTS * config->election_timeout_ms,

@@ -118,7 +118,7 @@ const struct config_row config_rows[] = {
            "Time without contact with the leader after which another node stands for election."),
     NUMBER(heartbeat_ms, "100", 10, 10000, "ms", "Interval between the leader's heartbeats."),
     NUMBER(join_timeout_s, "120", 5, 3600, "s",
-           "Time in which an admitted node must fetch the data. After that it is removed."),
+           "Time without an answer from a joining node after which its join is undone."),
     NUMBER(flush_delay_ms, "250", 0, 1000, "ms",
            "Longest time before applied entries are committed to LMDB. They are durable in the log "
            "before."),

@@ -93,7 +93,6 @@ static struct membership_view view_of(const struct world *world, uint64_t voters
         .raft = &world->raft,
         .self_id = 1,
         .voters_wanted = voters,
-        .now_ms = now_ms,
         .join_timeout_ms = JOIN_TIMEOUT_MS,
         .quiet_ms = now_ms - NOW_MS,
         .last_words_ms = LAST_WORDS_MS,
@@ -336,27 +335,44 @@ static void test_no_promotion_during_removal(void **state)
     }
 }
 
-static void test_never_came(void **state)
+static void test_join_undone(void **state)
 {
+    enum { TIMEOUT = JOIN_TIMEOUT_MS, HOUR = 3600000 };
     static const struct {
         const char *name;
         const char *nodes;
-        uint64_t after_ms;
+        uint64_t quiet_ms;
+        uint64_t listened_ms;
+        uint64_t heard_ms_ago;
         enum membership_step step;
     } rows[] = {
-        {"it has its time", "mva jsd", JOIN_TIMEOUT_MS, MEMBERSHIP_NOTHING},
-        {"and has had it", "mva jsd", JOIN_TIMEOUT_MS + 1, MEMBERSHIP_ROLL_BACK},
-        {"a spare that is not there", "mva jpd", JOIN_TIMEOUT_MS + 1, MEMBERSHIP_ROLL_BACK},
-        {"it only lags", "mva jsl", UINT64_C(2) * JOIN_TIMEOUT_MS, MEMBERSHIP_NOTHING},
-        {"its turn had not come yet", "mva j-d", UINT64_C(2) * JOIN_TIMEOUT_MS, MEMBERSHIP_ADD},
+        {"never heard: it has its time", "mva jsn", TIMEOUT, HOUR, UINT64_MAX, MEMBERSHIP_NOTHING},
+        {"and has had it", "mva jsn", TIMEOUT + 1, HOUR, UINT64_MAX, MEMBERSHIP_ROLL_BACK},
+        {"a spare that is not there", "mva jpn", HOUR, HOUR, UINT64_MAX, MEMBERSHIP_ROLL_BACK},
+        {"it has fetched for an hour", "mva jsl", HOUR, HOUR, 50, MEMBERSHIP_NOTHING},
+        {"and then loses its connection", "mva jsd", HOUR, HOUR, 50, MEMBERSHIP_NOTHING},
+        {"silent for longer than a voter may be", "mva jsd", HOUR, HOUR, TIMEOUT - 1,
+         MEMBERSHIP_NOTHING},
+        {"silent for the whole time", "mva jsd", HOUR, HOUR, TIMEOUT, MEMBERSHIP_ROLL_BACK},
+        {"connected, but silent", "mva jsl", HOUR, HOUR, TIMEOUT, MEMBERSHIP_ROLL_BACK},
+        {"a new leader has not heard it yet", "mva jsn", 1000, 1000, UINT64_MAX,
+         MEMBERSHIP_NOTHING},
+        {"the leader itself was stopped", "mva jsd", HOUR, TIMEOUT - 1, HOUR, MEMBERSHIP_NOTHING},
+        {"a member is never undone", "mva msd", HOUR, HOUR, HOUR, MEMBERSHIP_NOTHING},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct world world;
         make_world(&world, rows[i].nodes);
+        world.raft.listened_ms = rows[i].listened_ms;
+        world.raft.members[1].heard_ms_ago = rows[i].heard_ms_ago;
         check_row(rows[i].name);
-        CHECK_U64(decide(&world, 3, NOW_MS + rows[i].after_ms, false).step, rows[i].step);
+        CHECK_U64(decide(&world, 3, NOW_MS + rows[i].quiet_ms, false).step, rows[i].step);
     }
+    struct world world;
+    make_world(&world, "mva j-d");
+    check_row("its turn had not come yet");
+    CHECK_U64(decide(&world, 3, NOW_MS + HOUR, false).step, MEMBERSHIP_ADD);
 }
 
 static void test_voter_counts(void **state)
@@ -380,7 +396,7 @@ int main(void)
         cmocka_unit_test(test_other_counts),
         cmocka_unit_test(test_damaged),
         cmocka_unit_test(test_may_go),
-        cmocka_unit_test(test_never_came),
+        cmocka_unit_test(test_join_undone),
         cmocka_unit_test(test_voter_counts),
         cmocka_unit_test(test_new_leader),
         cmocka_unit_test(test_stopping),

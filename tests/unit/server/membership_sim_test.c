@@ -254,7 +254,6 @@ static struct membership_view view_of(const struct world *world)
         .raft = &world->raft,
         .self_id = world->leader_id,
         .voters_wanted = world->voters,
-        .now_ms = world->now_ms,
         .join_timeout_ms = JOIN_TIMEOUT_MS,
         .quiet_ms = world->now_ms - world->changed_at_ms,
         .last_words_ms = LAST_WORDS_MS,
