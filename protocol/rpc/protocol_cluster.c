@@ -185,6 +185,9 @@ static const struct codec_field admit_fields[] = {
     CODEC_OPTIONAL(struct rpc_admit, 16, unchecked, CODEC_TEXT, RPC_UNCHECKED_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_admit, 17, route, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_admit, 18, leftovers, CODEC_BYTES, RPC_LEFTOVERS_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_admit, 19, store_size_max_mib, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct rpc_admit, 20, disk_reserve_mib, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct rpc_admit, 21, disk_free, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_admit_codec = CODEC(struct rpc_admit, "admit", admit_fields);
 

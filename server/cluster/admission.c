@@ -17,6 +17,11 @@
 #include "node/names.h"
 #include "node/view_text.h"
 
+#define MIB (UINT64_C(1) << 20U)
+#define LOG_MIB 64       /* The first files of a new log. */
+#define PIECES_LEVEL 7   /* A joiner of this level fetches pieces instead of an image. */
+#define CHANGED_SHARE 16 /* The leader keeps room for one part in so many of the store. */
+
 void admission_add(struct admission *admission, enum refusal reason)
 {
     if (reason == REFUSAL_NONE || admission->count == ADMISSION_REASONS_MAX) {
@@ -164,6 +169,32 @@ struct status admission_of_joiner(struct store *store, const struct rpc_admit *a
     return status;
 }
 
+void admission_of_room(const struct rpc_admit *admit, const struct admission_leader *leader,
+                       struct admission *admission)
+{
+    const uint64_t store_mib = (leader->store_used + MIB - 1) / MIB;
+    const uint64_t written_mib =
+        admit->level < PIECES_LEVEL ? store_mib : store_mib / CHANGED_SHARE;
+    const struct admission_room room = {
+        .leader = *leader,
+        .leader_disk = {leader->disk_free / MIB, written_mib + 2 * leader->disk_reserve_mib},
+        .joiner_disk = {admit->disk_free / MIB, store_mib + LOG_MIB + 2 * admit->disk_reserve_mib},
+        .store_mib = store_mib,
+        .joiner_store_size_max_mib = admit->store_size_max_mib,
+    };
+    const bool has_figures = admit->store_size_max_mib != 0;
+    admission->room = room;
+    if (has_figures && store_mib > admit->store_size_max_mib) {
+        admission_add(admission, REFUSAL_JOINER_STORE_LIMIT);
+    }
+    if (has_figures && room.joiner_disk.free_mib < room.joiner_disk.needed_mib) {
+        admission_add(admission, REFUSAL_JOINER_DISK);
+    }
+    if (room.leader_disk.free_mib < room.leader_disk.needed_mib) {
+        admission_add(admission, REFUSAL_LEADER_DISK);
+    }
+}
+
 static bool is_registered_appliance(struct store *store, struct arena *arena, struct slice serial)
 {
     struct registration_view registration;
@@ -225,13 +256,35 @@ enum cloud_check admission_of_cloud(struct store *store, enum cloud_check answer
     return ours ? CLOUD_CHECK_UNREGISTERED : answer;
 }
 
+static struct coded_words word(struct arena *arena, const struct coded_draft *draft)
+{
+    const struct coded coded = coded_make(arena, draft);
+    return coded_word(arena, &coded, &(struct coded_style){0});
+}
+
+static struct coded_words word_disk(struct arena *arena, struct slice node,
+                                    struct admission_disk disk)
+{
+    return word(arena, CODED_JOIN_DISK(node, disk.free_mib, disk.needed_mib));
+}
+
 static struct coded_words word_reason(const struct admission *admission, size_t index,
                                       struct arena *arena)
 {
     const enum refusal reason = admission->reasons[index];
+    const struct admission_room *room = &admission->room;
     if (reason == REFUSAL_NAME_EXISTS && admission->name.size > 0) {
-        const struct coded coded = coded_make(arena, CODED_JOIN_NAME_TAKEN(admission->name));
-        return coded_word(arena, &coded, &(struct coded_style){0});
+        return word(arena, CODED_JOIN_NAME_TAKEN(admission->name));
+    }
+    if (reason == REFUSAL_JOINER_STORE_LIMIT) {
+        return word(arena, CODED_JOIN_STORE_LIMIT(room->store_mib, room->joiner_store_size_max_mib,
+                                                  room->leader.store_size_max_mib));
+    }
+    if (reason == REFUSAL_JOINER_DISK) {
+        return word_disk(arena, admission->name, room->joiner_disk);
+    }
+    if (reason == REFUSAL_LEADER_DISK) {
+        return word_disk(arena, room->leader.name, room->leader_disk);
     }
     return (struct coded_words){slice_of(refusal_reason(reason)), slice_of(refusal_remedy(reason))};
 }

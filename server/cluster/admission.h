@@ -8,11 +8,12 @@
  *   admission_of_token()    token_unknown, token_revoked, token_used, token_expired
  *   admission_of_joiner()   not_in_cluster, old_version, token_for_other, registered, registration_in_doubt,
  *                           node_exists, name_exists, serial_exists, members_full
+ *   admission_of_room()     joiner_store_limit, joiner_disk, leader_disk
  *   admission_of_appliance()  seen_registered, appliance_unseen; after a look (server/appliance/survey.h).
  *                           These two are audited (struct join_refuse), and spare the cluster's registered appliance.
  *   admission_of_cloud()    cloud_lists_serial
  * On every member, in store/apply/apply_member.c:
- *   apply_member_admit()    the leader's reasons again, because the state may have changed. This answer is final.
+ *   apply_member_admit()    the reasons that lie in the state again, because it may have changed. This answer is final.
  *
  * The sentence and the remedy for each name are in catalogue/refusals.txt. The joining node and the leader each report all
  * their reasons at once, except that a caller without a valid token learns nothing else.
@@ -33,9 +34,36 @@
 #include "protocol/protocol.h"
 #include "store/store.h"
 
-#define ADMISSION_REASONS_MAX 12
+#define ADMISSION_REASONS_MAX 16
 
 struct call;
+
+/* The disk of a node's data folder, in MiB. */
+struct admission_disk {
+    uint64_t free_mib;
+    uint64_t needed_mib;
+};
+
+/* The leader's side of the question whether the store fits. */
+struct admission_leader {
+    /* Borrowed. */
+    struct slice name;
+    /* Bytes. */
+    uint64_t store_used;
+    uint64_t disk_free;
+    /* Its settings. */
+    uint64_t store_size_max_mib;
+    uint64_t disk_reserve_mib;
+};
+
+/* The figures that a refusal for lack of room names. */
+struct admission_room {
+    struct admission_leader leader;
+    struct admission_disk leader_disk;
+    struct admission_disk joiner_disk;
+    uint64_t store_mib;
+    uint64_t joiner_store_size_max_mib;
+};
 
 struct admission {
     enum refusal reasons[ADMISSION_REASONS_MAX];
@@ -44,6 +72,7 @@ struct admission {
     struct slice look;
     /* The joiner's name, if it is known. Borrowed. */
     struct slice name;
+    struct admission_room room;
 };
 
 void admission_add(struct admission *admission, enum refusal reason);
@@ -60,6 +89,15 @@ enum refusal admission_of_token(struct store *store, const struct rpc_admit *adm
 /* Why the cluster would refuse what `admit` asks, whose token is good. */
 MUST_USE struct status admission_of_joiner(struct store *store, const struct rpc_admit *admit,
                                            uint64_t node_id, struct admission *out);
+
+/* Add the reasons why the store could not be moved to the joiner. Each disk must keep twice its disk_reserve_mib, below
+ * which `muster status` warns. Beyond that:
+ *
+ *   the joiner needs   one copy of the store, and a new log
+ *   the leader needs   a sixteenth of the store, for the pieces that change during the transfer; or the whole store for
+ *                      a joiner before 0.7.0, which is sent an image. Such a joiner does not tell its own figures. */
+void admission_of_room(const struct rpc_admit *admit, const struct admission_leader *leader,
+                       struct admission *admission);
 
 struct admission_look {
     /* For the joiner and the audit. Empty if muster does not log in to its appliance. */

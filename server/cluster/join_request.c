@@ -70,6 +70,19 @@ static struct status state_registration(struct store *store, unsigned question, 
     return status;
 }
 
+static struct status state_room(const struct config *config, struct rpc_admit *admit)
+{
+    struct disk_space space;
+    const struct status status = disk_space_of(config->data_directory, &space);
+    if (failed(status)) {
+        return status;
+    }
+    admit->store_size_max_mib = config->store_size_max_mib;
+    admit->disk_reserve_mib = config->disk_reserve_mib;
+    admit->disk_free = space.free;
+    return OK;
+}
+
 struct status join_request(struct daemon *daemon, const struct join_token *token, unsigned question,
                            struct slice unchecked, const uint8_t binding[RPC_BINDING_SIZE],
                            struct buffer *out)
@@ -102,6 +115,9 @@ struct status join_request(struct daemon *daemon, const struct join_token *token
     };
     if (!failed(status)) {
         status = state_registration(daemon->store, question, &arena, &admit);
+    }
+    if (!failed(status)) {
+        status = state_room(config, &admit);
     }
     if (!failed(status)) {
         status = rpc_admit_statement(&admit, &statement);

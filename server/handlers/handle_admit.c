@@ -465,6 +465,27 @@ static void on_probed(struct call *call)
     }
 }
 
+static struct status check_room(struct daemon *daemon, struct admit_state *state)
+{
+    const struct config *config = &daemon->config;
+    struct disk_space space;
+    struct store_size size;
+    const struct status status = disk_space_of(config->data_directory, &space);
+    if (failed(status)) {
+        return status;
+    }
+    store_size(daemon->store, &size);
+    const struct admission_leader leader = {
+        .name = slice_of(config->name),
+        .store_used = size.used,
+        .disk_free = space.free,
+        .store_size_max_mib = config->store_size_max_mib,
+        .disk_reserve_mib = config->disk_reserve_mib,
+    };
+    admission_of_room(&state->admit, &leader, &state->admission);
+    return OK;
+}
+
 struct status handle_cluster_admit(struct call *call, const struct rpc_admit *in)
 {
     struct admit_state *state = arena_alloc(&call->arena, 1, sizeof *state);
@@ -490,6 +511,9 @@ struct status handle_cluster_admit(struct call *call, const struct rpc_admit *in
     if (!failed(status)) {
         status = admission_of_joiner(call->daemon->store, &state->admit, state->node_id,
                                      &state->admission);
+    }
+    if (!failed(status)) {
+        status = check_room(call->daemon, state);
     }
     call->deadline_at_ms += ASK_ADMIT_EXTRA_MS;
     if (failed(status)) {

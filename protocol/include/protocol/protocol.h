@@ -485,6 +485,11 @@ struct rpc_admit {
     /* Only return the leader's `peer_address`. A leader before 0.4.0 ignores this, and goes on. */
     bool route;
     struct slice leftovers; /* The registrations that the joiner knows of, packed by its store. */
+    /* The joiner's settings, and the free bytes of its data folder's disk. All are 0 from a node before 0.7.0. They
+     * are not signed, because an older leader would build the statement without them. */
+    uint64_t store_size_max_mib;
+    uint64_t disk_reserve_mib;
+    uint64_t disk_free;
 };
 extern const struct codec rpc_admit_codec;
 

@@ -66,11 +66,81 @@ static void test_merged(void **state)
     arena_release(&arena);
 }
 
+#define MIB (UINT64_C(1) << 20U)
+
+/* A store of 1600 MiB, with the default reserve of 64 MiB at both ends. */
+static struct admission judge_room(uint64_t level, uint64_t limit_mib, uint64_t joiner_free_mib,
+                                   uint64_t leader_free_mib)
+{
+    const struct rpc_admit admit = {.level = level,
+                                    .store_size_max_mib = limit_mib,
+                                    .disk_reserve_mib = limit_mib == 0 ? 0 : 64,
+                                    .disk_free = joiner_free_mib * MIB};
+    const struct admission_leader leader = {.name = slice_of("mx1"),
+                                            .store_used = 1600 * MIB,
+                                            .disk_free = leader_free_mib * MIB,
+                                            .store_size_max_mib = 16384,
+                                            .disk_reserve_mib = 64};
+    struct admission admission = {.name = slice_of("mx2")};
+    admission_of_room(&admit, &leader, &admission);
+    return admission;
+}
+
+static void test_room(void **state)
+{
+    static const struct {
+        const char *name;
+        uint64_t level;
+        uint64_t limit_mib;
+        uint64_t joiner_free_mib;
+        uint64_t leader_free_mib;
+        enum refusal reason;
+        const char *words;
+    } rows[] = {
+        {"everything just fits", 7, 1600, 1792, 228, REFUSAL_NONE, ""},
+        {"the joiner's limit", 7, 1599, 1792, 228, REFUSAL_JOINER_STORE_LIMIT,
+         "holds 1600 MiB, but the joining node's store_size_max_mib is 1599.\nSet it to 16384"},
+        {"the joiner's disk", 7, 1600, 1791, 228, REFUSAL_JOINER_DISK,
+         "[joiner_disk] The disk of mx2 has 1791 MiB free, but the join needs 1792 MiB."},
+        {"the joiner's disk is full", 7, 1600, 0, 228, REFUSAL_JOINER_DISK, "has 0 MiB free"},
+        {"the leader's disk", 7, 1600, 1792, 227, REFUSAL_LEADER_DISK,
+         "[leader_disk] The disk of mx1 has 227 MiB free, but the join needs 228 MiB."},
+        {"an older joiner tells no figures", 6, 0, 0, 1728, REFUSAL_NONE, ""},
+        {"and is sent a whole image", 6, 0, 0, 1727, REFUSAL_LEADER_DISK, "needs 1728 MiB"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        char message[RPC_ERROR_SIZE_MAX];
+        const struct admission admission = judge_room(
+            rows[i].level, rows[i].limit_mib, rows[i].joiner_free_mib, rows[i].leader_free_mib);
+        check_row(rows[i].name);
+        CHECK_U64(admission.count, rows[i].reason != REFUSAL_NONE);
+        CHECK_U64(admission.reasons[0], rows[i].reason);
+        admission_message(&admission, message, sizeof message);
+        CHECK(strstr(message, rows[i].words) != NULL);
+    }
+}
+
+static void test_room_fits_beside_all(void **state)
+{
+    char message[RPC_ERROR_SIZE_MAX];
+    struct admission admission = judge_room(7, 1000, 1000, 100);
+    (void)state;
+    for (size_t i = 0; i < WORST_COUNT; i++) {
+        admission_add(&admission, worst[i]);
+    }
+    CHECK_U64(admission.count, WORST_COUNT + 3);
+    admission_message(&admission, message, sizeof message);
+    CHECK(strlen(message) < sizeof message - 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_all_are_told),
         cmocka_unit_test(test_merged),
+        cmocka_unit_test(test_room),
+        cmocka_unit_test(test_room_fits_beside_all),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
