@@ -121,6 +121,7 @@ add_room(server
         cluster/standing.c
         repair/comparer.c
         repair/damage.c
+        repair/damaged_files.c
         repair/heir_restore.c
         repair/image_compression.c
         repair/lasting_key.c
@@ -285,6 +286,7 @@ add_room(server
         health/problems_web.c
         health/problems_widening.c
         health/problems_retention.c
+        health/problems_transfer.c
         health/problems_upgrade.c
         health/views.c
         access/access_files.c

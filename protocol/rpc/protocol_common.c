@@ -157,6 +157,8 @@ static const struct codec_field node_status_fields[] = {
     CODEC_OPTIONAL(struct rpc_node_status, 20, clock_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_node_status, 21, store_size_max_mib, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_node_status, 22, host, CODEC_MESSAGE, 0, &rpc_host_codec),
+    CODEC_OPTIONAL(struct rpc_node_status, 23, damaged_folder, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_node_status, 24, damaged_size, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_node_status_codec =
     CODEC(struct rpc_node_status, "node_status", node_status_fields);

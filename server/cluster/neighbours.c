@@ -97,9 +97,11 @@ static void take(struct neighbour *told, const struct rpc_node_status *answer)
     told->suspended = answer->suspended;
     told->disk_free = answer->disk_free;
     told->aside = answer->aside;
+    told->damaged_size = answer->damaged_size;
     told->store_size_max_mib = answer->store_size_max_mib;
     /* The codec has held them to their sizes. */
     (void)slice_to_text(answer->disk, told->disk, sizeof told->disk);
+    (void)slice_to_text(answer->damaged_folder, told->damaged_folder, sizeof told->damaged_folder);
     (void)slice_to_text(answer->kind, told->kind, sizeof told->kind);
     (void)slice_to_text(answer->reason, told->reason, sizeof told->reason);
     (void)slice_to_text(answer->remedy, told->remedy, sizeof told->remedy);

@@ -33,6 +33,9 @@ struct neighbour {
     char remedy[RPC_TEXT_SIZE_MAX + 1];
     uint64_t disk_free;
     uint64_t aside; /* Undelivered records in its saved lives. */
+    /* What a rebuild has left there, as in struct rpc_node_status. */
+    char damaged_folder[RPC_TEXT_SIZE_MAX + 1];
+    uint64_t damaged_size;
     /* 0: it does not tell. */
     uint64_t store_size_max_mib;
     /* Valid until its next answer. */

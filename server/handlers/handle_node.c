@@ -18,6 +18,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "repair/comparer.h"
+#include "repair/damaged_files.h"
 
 struct status handle_node_version(struct call *call, const struct rpc_empty *in)
 {
@@ -47,6 +48,8 @@ struct status handle_node_status(struct call *call, const struct rpc_empty *in)
         .readable = daemon->store != NULL,
         .clock_ms = clock_now_ms(),
         .store_size_max_mib = daemon->config.store_size_max_mib,
+        .damaged_folder = slice_of(daemon->damaged_files->folder.path),
+        .damaged_size = daemon->damaged_files->folder.size,
         .host = view_host(daemon, &call->arena, daemon->identity.node_id),
     };
     struct status status = disk_space_of(daemon->config.data_directory, &space);
@@ -68,6 +71,7 @@ struct status handle_node_status(struct call *call, const struct rpc_empty *in)
     view.standing = view_standing(daemon, &call->arena);
     if (call->caller.role == RPC_ROLE_GATEWAY) {
         view.host = (struct rpc_host){0};
+        view.damaged_folder = (struct slice){0};
     }
     if (daemon_is_suspended(daemon)) {
         view.suspended = true;

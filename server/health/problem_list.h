@@ -96,6 +96,8 @@ void problems_mail(struct daemon *daemon, struct problem_list *list,
 void problems_mailbox(struct daemon *daemon, struct problem_list *list);
 void problems_registration(struct daemon *daemon, struct problem_list *list,
                            const struct rpc_registration *view);
+void problems_transfer(struct daemon *daemon, struct problem_list *list,
+                       const struct consensus_status *raft);
 void problems_upgrade(struct daemon *daemon, struct problem_list *list,
                       const struct rpc_cluster_status *view);
 

@@ -19,12 +19,14 @@
 #include "protocol/rpc_frame.h"
 #include "repair/comparer.h"
 #include "repair/damage.h"
+#include "repair/damaged_files.h"
 #include "repair/rebuild.h"
 #include "retention/deletion_rules.h"
 #include "views.h"
 
 #define FILLED_PERCENT 80 /* From here on a limit is spoken of. */
 #define LAG_ENTRIES 10000
+#define MIB (UINT64_C(1) << 20U)
 
 /* Members that are named for their clocks, or for their stores' sizes, so that other problems fit, too. */
 #define NAMED_MEMBERS_MAX 8
@@ -168,6 +170,25 @@ static void look_at_saved(struct daemon *daemon, struct problem_list *list,
     }
 }
 
+static void look_at_damaged_files(const struct daemon *daemon, struct problem_list *list,
+                                  const struct rpc_member *member, const struct neighbour *told)
+{
+    struct slice folder = {0};
+    uint64_t size = 0;
+    if (member->self) {
+        folder = slice_of(daemon->damaged_files->folder.path);
+        size = daemon->damaged_files->folder.size;
+    } else if (told != NULL) {
+        folder = slice_of(told->damaged_folder);
+        size = told->damaged_size;
+    }
+    if (folder.size > 0 && member->damage.size == 0) {
+        topic_of(list, "damaged-files", member->name);
+        add(list, CODE_PROBLEM_REBUILD_LEFTOVERS,
+            VALUES(.node = member->name, .mib = (size + MIB - 1) / MIB, .name = folder));
+    }
+}
+
 static void look_at_member(struct daemon *daemon, struct problem_list *list,
                            const struct rpc_member *member)
 {
@@ -178,6 +199,7 @@ static void look_at_member(struct daemon *daemon, struct problem_list *list,
         member->self ? NULL : neighbours_find(daemon->neighbours, member->node_id);
     look_at_neighbour(list, member, told);
     look_at_saved(daemon, list, member, told);
+    look_at_damaged_files(daemon, list, member, told);
     topic_of(list, "member", member->name);
     if (member->damage.size > 0) {
         add(list, CODE_PROBLEM_MEMBER_DAMAGED,
@@ -398,6 +420,7 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     for (size_t i = 0; i < out->members.count; i++) {
         look_at_member(daemon, &list, &members[i]);
     }
+    problems_transfer(daemon, &list, raft);
     problems_certificates(daemon, &list);
     problems_upgrade(daemon, &list, out);
     problems_web(daemon, &list);

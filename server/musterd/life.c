@@ -527,6 +527,7 @@ static void init_chores(struct life *life)
     collector_init(&life->collector, runner);
     reporter_init(&life->reporter, runner);
     scrubber_init(&life->scrubber, runner);
+    damaged_files_init(&life->damaged_files, runner);
     filter_maker_init(&life->filter_maker, runner);
     summary_maker_init(&life->summary_maker, runner);
 }
@@ -542,6 +543,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->ops = &daemon_ops;
     daemon->key = &life->key;
     daemon->damage = &life->damage;
+    daemon->damaged_files = &life->damaged_files;
     daemon->succession = &life->succession;
     daemon->sessions = &life->sessions;
     daemon->reads = &life->reads;

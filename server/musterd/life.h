@@ -28,6 +28,7 @@
 #include "node/inspector.h"
 #include "node/pace.h"
 #include "repair/damage.h"
+#include "repair/damaged_files.h"
 #include "repair/scrubber.h"
 #include "repair/succession.h"
 #include "reports/reporter.h"
@@ -55,6 +56,7 @@ struct life {
     struct renewal renewal;
     struct reporter reporter;
     struct scrubber scrubber;
+    struct damaged_files damaged_files;
     struct pace pace;
     struct survey_rounds rounds;
     struct remedies remedies;

@@ -36,6 +36,7 @@ struct collector;
 struct comparer;
 struct daemon;
 struct damage;
+struct damaged_files;
 struct directory_sessions;
 struct doubt;
 struct file_verdicts;
@@ -132,6 +133,7 @@ struct daemon {
     struct rebuild *rebuild;   /* While suspended, too. */
     struct resetter *resetter; /* While suspended only, if the identity can be read. */
     struct comparer *comparer;
+    const struct damaged_files *damaged_files;
     struct neighbours *neighbours;
     struct file_verdicts *file_verdicts;
     struct checkup *checkup;       /* Under way, or NULL. */

@@ -115,6 +115,13 @@ static uint64_t last_rebuild_ms(const char *path, char name[DAMAGE_FOLDER_SIZE])
     return last_ms;
 }
 
+bool damage_find_folder(const char *path, char name[DAMAGE_FOLDER_SIZE])
+{
+    name[0] = '\0';
+    (void)last_rebuild_ms(path, name);
+    return name[0] != '\0';
+}
+
 void damage_begin(struct damage *damage, const char *path, const char *reason, uint64_t index,
                   bool running, uint64_t now_ms)
 {

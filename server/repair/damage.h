@@ -62,6 +62,9 @@ const char *damage_state_name(enum damage_state state);
  * again after a crash it goes on where it was. */
 MUST_USE struct status damage_move_aside(const char *path, const struct damage *damage);
 
+/* Find the folder into which the last rebuild moved the files; false if there is none. Any thread. */
+bool damage_find_folder(const char *path, char name[DAMAGE_FOLDER_SIZE]);
+
 /* Is a log there, or traces of a life: contacts? Tells a fresh lineage from one that lost a file. */
 bool damage_has_log(const char *path);   /* Also true if that cannot be seen; */
 bool damage_has_begun(const char *path); /* so is this. */

@@ -118,6 +118,13 @@ class Damage:
         check_equal("folders of damaged files", len(aside), 1)
         wait_for("nobody speaks of damage any more",
                  lambda: not any(says_damaged(other, node.name) for other in others), 30, PASSING)
+        wait_for("the leader names the damaged files",
+                 lambda: any(f"rm -r '{aside[0]}'" in row["remedy"] for row in self.leftovers(node)), 60, PASSING)
+
+    def leftovers(self, node):
+        """The leader's problems about the files that a rebuild has left on the node."""
+        problems = self.cluster.leader().status().get("problems", [])
+        return [problem for problem in problems if problem.get("topic") == f"damaged-files:{node.name}"]
 
     def victim(self):
         return self.rng.choice(self.cluster.followers())
@@ -204,6 +211,17 @@ def test_changed_files_are_found_or_harmless(site: Damage) -> None:
     site.certain("state cut to nothing",
                  lambda node: os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0))
     site.certain("log gone", lambda node: [os.unlink(path) for path in segments(node)])
+
+
+def test_the_leftovers_of_a_rebuild_are_a_warning_until_they_are_deleted(site: Damage) -> None:
+    node = site.at_rest("state cut to nothing",
+                        lambda node: os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0))
+    (folder,) = glob.glob(os.path.join(lineage(node), "damaged-*"))
+    size = sum(os.stat(os.path.join(at, name)).st_blocks * 512 for at, _, names in os.walk(folder) for name in names)
+    (problem,) = wait_for("the leader warns", lambda: site.leftovers(node), 60, PASSING)
+    check(f"left {-(-size >> 20)} MiB" in problem["what"] and not problem.get("severe"), f"{size} bytes: {problem}")
+    shutil.rmtree(folder)
+    wait_for("the warning ends", lambda: not site.leftovers(node), 60, PASSING)
 
 
 def test_a_file_is_mended_by_hand(site: Damage) -> None:

@@ -11,6 +11,7 @@ import pathlib
 import pty
 import re
 import shlex
+import subprocess
 import time
 
 from testenv.cluster import PASSING, SLOWNESS, Cluster, Node, World
@@ -218,6 +219,8 @@ def damaged(cluster):
     os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0)
     node.start()
     follow(node, trouble_of(node, "the data of this node is damaged"))
+    removal = re.search(r"`(rm -r [^`]+)`", trouble_of(node, "a rebuild has left"))
+    subprocess.run(shlex.split(removal[1]), check=True)
     wait_healthy(cluster, [node.name for node in cluster.nodes])
 
 

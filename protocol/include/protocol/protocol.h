@@ -194,10 +194,10 @@ struct rpc_member {
     uint64_t lag;          /* Entries behind the leader's log. */
     uint64_t heard_ms_ago; /* By the leader. UINT64_MAX: never. */
     uint64_t certificate_not_after_ms;
-    /* It is sent an image of the state, as its sender and the node itself know. */
+    /* It receives a state transfer, as the sender and the node itself know. */
     bool catching_up;
     uint64_t image_done;     /* Bytes. */
-    uint64_t image_size;     /* 0: not known yet, the sender is writing it to a file. */
+    uint64_t image_size;     /* 0: the transfer is being prepared. */
     uint64_t image_rate;     /* Bytes per second. */
     uint64_t level;          /* Of commands that its program knows. */
     struct slice quarantine; /* none, told, asked, out: see struct rpc_quarantine. */
@@ -1083,6 +1083,9 @@ struct rpc_node_status {
     uint64_t clock_ms;
     uint64_t store_size_max_mib;
     struct rpc_host host;
+    /* The folder of damaged files that a finished rebuild has left, and its bytes on disk. Empty if there is none. */
+    struct slice damaged_folder;
+    uint64_t damaged_size;
 };
 extern const struct codec rpc_node_status_codec;
 

@@ -1288,6 +1288,8 @@ export interface Tables {
     clock: Time;
     store_size_max_mib: number;
     host: Host;
+    damaged_folder: string;
+    damaged_size: number;
   };
   check: {
     region?: string;
