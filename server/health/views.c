@@ -92,6 +92,25 @@ struct rpc_host view_host(struct daemon *daemon, struct arena *arena, uint64_t n
     return host;
 }
 
+/* A node that waits for the cluster's state has no row there yet, and describes itself. */
+static struct codec_list list_self(const struct daemon *daemon, struct arena *arena)
+{
+    const struct config *config = &daemon->config;
+    struct member *own = arena_alloc(arena, 1, sizeof *own);
+    *own = (struct member){
+        .node_id = daemon->identity.node_id,
+        .name = slice_of(config->name),
+        .serial = slice_of(config->serial),
+        .version = slice_of(MUSTER_VERSION),
+        .level = STORE_LEVEL,
+        .peer_address = slice_of(config->peer_address),
+        .rpc_address = slice_of(config->rpc_address),
+        .certificate = buffer_slice(&daemon->identity.certificate),
+        .standing = STANDING_JOINING,
+    };
+    return (struct codec_list){.items = own, .count = 1};
+}
+
 struct status view_members(struct daemon *daemon, struct arena *arena,
                            const struct consensus_status *raft, struct codec_list *out)
 {
@@ -99,6 +118,9 @@ struct status view_members(struct daemon *daemon, struct arena *arena,
     struct status status = store_members(daemon->store, arena, &members);
     if (failed(status)) {
         return status;
+    }
+    if (members.count == 0 && !daemon->identity.bootstrap && !daemon->removed) {
+        members = list_self(daemon, arena);
     }
     const struct member *all = members.items;
     struct rpc_member *rows = arena_alloc(arena, members.count, sizeof *rows);

@@ -442,6 +442,13 @@ def test_waiting_for_registrations_and_joins(c: Checker, folder: str) -> None:
           err=["Waiting for the node", "is joining"],
           answers={"cluster.join": FakeNode.CLOSE,
                    "cluster.status": (FakeNode.CLOSE, {**STATUS, "standing": "joining"}, STATUS)})
+    failing = {"what": "the transfer has failed 3 times", "remedy": "Check the disks.", "code": "transfer_fails"}
+    c.run("join with a failing transfer", arguments, out=["is a member of mail-eu"],
+          err=["warning: the transfer has failed 3 times", "how to fix: Check the disks."],
+          answers={"cluster.join": joined,
+                   "cluster.status": ({**STATUS, "standing": "joining", "problems": [failing]}, STATUS)})
+    c.run("join while the store cannot be read", arguments, out=["is a member of mail-eu"],
+          answers={"cluster.join": joined, "cluster.status": ({**STATUS, "standing": ""}, STATUS)})
     life = {"lineage": "lineage-1", "folder": "/var/lib/muster/lineage-1", "state": "looking", "saved_at_ms": 1,
             "undelivered": 30, "given": 0}
     c.run("own records kept aside", arguments, out=["is a member of mail-eu"],

@@ -9,14 +9,16 @@
 
 #include "base/clock.h"
 #include "base/secret.h"
+#include "base/text.h"
 #include "cli/cli_output.h"
+#include "cli/cli_progress.h"
 #include "cli/cmd.h"
 #include "cli/status_view.h"
 #include "cmd_cluster.h"
 #include "protocol/setup_messages.h"
 
-#define JOIN_PATIENCE_MS 120000U   /* A node that restarts its consensus and catches up. */
-#define FETCH_PATIENCE_MS 3600000U /* At the default rate, each GiB of the store takes 32 s. */
+#define JOIN_PATIENCE_MS 120000U  /* A node that restarts its consensus and finds the leader. */
+#define STALL_PATIENCE_MS 600000U /* After that, either host may reboot. */
 #define JOIN_LOOK_MS 1000U
 #define JOIN_AGAIN                                                                                 \
     "Fix that, then run `muster cluster token create` on a member and `muster cluster join` here."
@@ -116,12 +118,14 @@ struct join_watch {
     struct slice cloud_check; /* As the answer had it, if it came. */
     struct slice appliance_check;
     bool joining_seen;         /* It was admitted: if it is standalone now, that was undone. */
-    char *last;                /* Progress, whose line is to end before anything is said. */
+    struct progress progress;  /* Its line is to end before anything is said. */
     unsigned standalone_looks; /* In a row. */
     /* What the leader had applied when the node first called itself a member; 0 if that is not known. */
     uint64_t leader_index;
-    /* Until this time, the deadline moves on while the node hears a leader. 0 with --timeout. */
-    uint64_t fetch_until_ms;
+    /* With --timeout the deadline is fixed. Otherwise it moves on while the join does. */
+    bool has_timeout;
+    /* The problem of a transfer that keeps failing has been printed, and still stands. */
+    bool is_failing;
 };
 
 /* A node that joins again replays the entries of its earlier membership, and then seems to be a member already. */
@@ -148,8 +152,7 @@ static bool judge_join(struct cli *cli, const struct rpc_cluster_status *status,
                                 .appliance_check = watch->appliance_check};
     const bool is_member = slice_equal(status->standing, slice_of("member"));
     if (is_member && has_caught_up(cli, status, watch)) {
-        cmd_progress_end(watch->last);
-        watch->last[0] = '\0';
+        progress_end(&watch->progress);
         *exit_code = show_joined(cli, &joined);
         warn_of_leftovers(cli, status);
         return true;
@@ -160,7 +163,11 @@ static bool judge_join(struct cli *cli, const struct rpc_cluster_status *status,
         watch->standalone_looks = 0;
         return false;
     }
+    if (status->standing.size == 0) { /* The node cannot read its store at the moment. */
+        return false;
+    }
     if (watch->joining_seen) {
+        progress_end(&watch->progress);
         *exit_code = cli_explain_status(
             cli,
             fail(STATUS_REFUSED,
@@ -170,6 +177,7 @@ static bool judge_join(struct cli *cli, const struct rpc_cluster_status *status,
     if (++watch->standalone_looks < JOIN_STANDALONE_LOOKS) {
         return false;
     }
+    progress_end(&watch->progress);
     *exit_code = cli_explain_status(
         cli, fail(STATUS_REFUSED,
                   "the join was interrupted, and the node is standalone; check the musterd "
@@ -235,39 +243,82 @@ static int finish_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64_t d
     if (exit_code == 0) {
         tell_saved(cli, cli_has(cli, "--keep-records"), last, deadline_ms);
     }
-    cmd_progress_end(last);
     return exit_code;
+}
+
+/* Print once why the transfer keeps failing. The node goes on trying. */
+static void tell_failure(struct cli *cli, const struct rpc_cluster_status *status,
+                         struct join_watch *watch)
+{
+    const struct rpc_problem *problems = status->problems.items;
+    const struct rpc_problem *failure = NULL;
+    for (size_t i = 0; i < status->problems.count; i++) {
+        if (slice_is(problems[i].code, "transfer_fails")) {
+            failure = &problems[i];
+        }
+    }
+    if (failure != NULL && !watch->is_failing) {
+        progress_end(&watch->progress);
+        (void)fprintf(stderr, "muster: warning: %s\n  how to fix: %s\n",
+                      output_safe(&cli->arena, failure->what),
+                      output_safe(&cli->arena, failure->remedy));
+    }
+    watch->is_failing = failure != NULL;
+}
+
+static const struct rpc_member *find_own_transfer(const struct rpc_cluster_status *status)
+{
+    const struct rpc_member *members = status->members.items;
+    for (size_t i = 0; i < status->members.count; i++) {
+        if (members[i].self && members[i].catching_up) {
+            return &members[i];
+        }
+    }
+    return NULL;
+}
+
+static void show_progress(struct cli *cli, const struct rpc_cluster_status *status,
+                          struct join_watch *watch)
+{
+    const struct rpc_member *own = find_own_transfer(status);
+    if (own != NULL && own->image_size > 0) {
+        progress_show(&watch->progress, "State transfer",
+                      (struct progress_figures){own->image_done, own->image_size, own->image_rate});
+    } else if (own != NULL && !watch->is_failing) {
+        cmd_progress(watch->progress.last, "The state transfer is being prepared ...");
+    } else {
+        cmd_progress(watch->progress.last, "This node is %s ...",
+                     watch->joining_seen ? "joining" : output_safe(&cli->arena, status->standing));
+    }
 }
 
 /* The daemon starts again as a member of the cluster, or went away before it could say so: look
  * what became of it. */
-static int look_after_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64_t deadline_ms,
-                           struct join_watch watch)
+static int look_after_join(struct cli *cli, uint64_t deadline_ms, struct join_watch *watch)
 {
     cli->stale = true; /* What this node is, it knows by itself. */
-    watch.last = last;
     while (clock_monotonic_ms() < deadline_ms) {
         struct rpc_cluster_status status = {0};
         struct rpc_empty empty = {0};
         struct connection_error error;
         int exit_code = 0;
         if (failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error))) {
-            cmd_progress(last, "Waiting for the node to restart ...");
-        } else if (judge_join(cli, &status, &watch, &exit_code)) {
-            return finish_join(cli, last, deadline_ms, exit_code);
+            cmd_progress(watch->progress.last, "Waiting for the node to restart ...");
+        } else if (judge_join(cli, &status, watch, &exit_code)) {
+            return finish_join(cli, watch->progress.last, deadline_ms, exit_code);
         } else {
-            cmd_progress(last, "This node is %s ...",
-                         watch.joining_seen ? "joining"
-                                            : output_safe(&cli->arena, status.standing));
+            tell_failure(cli, &status, watch);
+            show_progress(cli, &status, watch);
         }
-        if (status.leader.size > 0 && clock_monotonic_ms() < watch.fetch_until_ms) {
-            deadline_ms = clock_monotonic_ms() + JOIN_PATIENCE_MS;
+        if (status.leader.size > 0 && !watch->is_failing && !watch->has_timeout) {
+            deadline_ms = clock_monotonic_ms() + STALL_PATIENCE_MS;
         }
         cmd_pause(JOIN_LOOK_MS);
     }
-    cmd_progress_end(last);
-    return cli_explain_status(
-        cli, fail(STATUS_UNKNOWN, "the node has not confirmed its membership yet"));
+    progress_end(&watch->progress);
+    return cli_explain_status(cli, fail(STATUS_UNKNOWN,
+                                        "the node has not confirmed its membership yet\n"
+                                        "It keeps trying; `muster status` shows how far it is."));
 }
 
 static int join_with(struct cli *cli, struct slice token, bool has_timeout)
@@ -280,21 +331,20 @@ static int join_with(struct cli *cli, struct slice token, bool has_timeout)
     };
     struct rpc_joined joined = {0};
     struct connection_error error;
-    char last[CMD_PROGRESS_SIZE] = "";
-    const uint64_t fetch_until_ms = has_timeout ? 0 : clock_monotonic_ms() + FETCH_PATIENCE_MS;
+    struct join_watch watch = {.has_timeout = has_timeout};
     uint64_t deadline_ms = clock_monotonic_ms() + cli->timeout_ms;
     if (!join.check) {
-        cmd_progress(last, "Joining; this takes seconds, or minutes for a large store ...");
+        cmd_progress(watch.progress.last,
+                     "Joining; this takes seconds, or minutes for a large store ...");
     }
     struct status status = cli_try(cli, RPC_CLUSTER_JOIN, &join, &joined, &error);
     if (!join.check && (status.code == STATUS_UNKNOWN || !failed(status))) {
-        return look_after_join(cli, last, deadline_ms,
-                               (struct join_watch){.joining_seen = !failed(status),
-                                                   .fetch_until_ms = fetch_until_ms,
-                                                   .cloud_check = joined.cloud_check,
-                                                   .appliance_check = joined.appliance_check});
+        watch.joining_seen = !failed(status);
+        watch.cloud_check = joined.cloud_check;
+        watch.appliance_check = joined.appliance_check;
+        return look_after_join(cli, deadline_ms, &watch);
     }
-    cmd_progress_end(last);
+    progress_end(&watch.progress);
     return failed(status) ? cli_explain(cli, &error) : show_joined(cli, &joined);
 }
 

@@ -7,7 +7,7 @@
  *     registration  registered with AMERICAS as esa1, since 2026-11-22 09:01:12
  *     export        waiting for data, by esa2; 1,234 produced = 1,200 exported + 34 pending ...
  *     storage       12.1 MiB of 1.0 GiB, log 3.0 MiB
- *     catching up   esa3, 412.0 MiB of 1.0 GiB (40 %), 31.9 MiB/s
+ *     catching up   esa3, 412.0 MiB of 1.0 GiB (40 %), 31.9 MiB/s, 20 s left
  *
  *     NAME  ROLE     STATE      LAG  VERSION  LAST CONTACT  ADDRESS
  *     esa1  voter    connected    0  0.1.0    ...
@@ -23,6 +23,7 @@
 
 #include "base/text.h"
 #include "cli/cli_output.h"
+#include "cli/cli_progress.h"
 #include "cli/cli_wrap.h"
 #include "cli/cmd.h"
 #include "cli/status_view.h"
@@ -224,22 +225,15 @@ static void print_catching_up(struct cli *cli, const struct codec_list *list)
     const struct rpc_member *members = list->items;
     for (size_t i = 0; i < list->count; i++) {
         const struct rpc_member *member = &members[i];
-        char done[OUTPUT_TEXT_SIZE];
-        char whole[OUTPUT_TEXT_SIZE];
-        char rate[OUTPUT_TEXT_SIZE];
-        if (!member->catching_up) {
-            continue;
+        const struct progress_figures figures = {member->image_done, member->image_size,
+                                                 member->image_rate};
+        char text[CMD_PROGRESS_SIZE];
+        if (member->catching_up) {
+            print_title(cli, "catching up");
+            (void)printf("%s, %s\n", output_safe(&cli->arena, member->name),
+                         member->image_size == 0 ? "the state transfer is being prepared"
+                                                 : progress_text(figures, text));
         }
-        print_title(cli, "catching up");
-        (void)printf("%s", output_safe(&cli->arena, member->name));
-        if (member->image_size == 0) {
-            (void)printf(", an image is being prepared for it\n");
-            continue;
-        }
-        double share = (double)member->image_done * 100 / (double)member->image_size;
-        (void)printf(", %s of %s (%.0f %%), %s/s\n", output_size(member->image_done, done),
-                     output_size(member->image_size, whole), share < 100 ? share : 100,
-                     output_size(member->image_rate, rate));
     }
 }
 
@@ -330,6 +324,12 @@ static void print_export(struct cli *cli, const struct rpc_export *export, bool 
 static void print_facts(struct cli *cli, const struct rpc_cluster_status *status)
 {
     print_cluster(cli, status);
+    /* Until a joining node has the cluster's state, its other facts would be those of an empty store. */
+    if (slice_is(status->standing, "joining") && status->name.size == 0) {
+        print_storage(cli, status);
+        print_catching_up(cli, &status->members);
+        return;
+    }
     if (!status_view_is_suspended(status)) {
         print_leader(cli, status);
         print_quorum(cli, status);
