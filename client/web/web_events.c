@@ -81,6 +81,7 @@ static uint64_t hash_cluster(const struct rpc_cluster_status *status)
         mix(&hash, members[i].quarantine);
         mix_number(&hash, members[i].connected);
         mix_number(&hash, members[i].catching_up);
+        mix_number(&hash, members[i].image_done);
     }
     for (size_t i = 0; i < status->problems.count; i++) {
         mix(&hash, problems[i].about);

@@ -368,6 +368,20 @@ test('the page names the machine that serves it, whoever leads', async () => {
   });
 });
 
+test('a member that catches up shows the share, rate and time left of its transfer', async () => {
+  await stage.visit({ state: 'led by another', at: 'members' }, async page => {
+    const mib = 2 ** 20;
+    const member = stage.mock.world.status.members.at(-1) ?? {};
+    Object.assign(member, { catching_up: true });
+    await page.reload();
+    await page.getByText('preparing the state transfer').waitFor();
+    Object.assign(member, { image_done: 512 * mib, image_size: 16384 * mib, image_rate: 32 * mib });
+    await page.reload();
+    await page.getByText('512.0 MiB of 16.0 GiB (3%)').waitFor();
+    await page.getByText('32.0 MiB/s, 8 min left').waitFor();
+  });
+});
+
 test('what the cluster has no methods for is not shown, nor asked for', async () => {
   await stage.visit({ state: 'no casebook and reports', who: 'analyst' }, async page => {
     await page.getByRole('heading', { name: 'Messages' }).waitFor();

@@ -12,6 +12,7 @@ import { Moment, span } from '../show/time';
 import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
 import type { ClusterStatus, Member } from '../wire/types';
+import { sizeOf } from '../words/counts';
 import { number, t, word } from '../words/words';
 import { Hosts } from './hosts';
 
@@ -31,6 +32,23 @@ function State({ member }: { member: Member }) {
       <span class={`dot ${dot}`} />
       {text}
     </span>
+  );
+}
+
+/* The same figures as `muster status` prints. The total may be an estimate. */
+function Transfer({ member }: { member: Member }) {
+  const { image_done: done = 0, image_size: size = 0, image_rate: rate = 0 } = member;
+  if (!size) {
+    return <div class="dim">{t('transfer_preparing')}</div>;
+  }
+  const total = Math.max(size, done);
+  const percent = Math.floor((100 * done) / total);
+  const secondsLeft = Math.floor((total - done) / rate) + 1;
+  return (
+    <div class="dim">
+      <div>{t('transfer_share', { done: sizeOf(done), total: sizeOf(total), n: percent })}</div>
+      {rate > 0 && <div>{t('transfer_pace', { rate: sizeOf(rate), left: span(1000 * secondsLeft) })}</div>}
+    </div>
   );
 }
 
@@ -82,6 +100,7 @@ function MembersTable({ status, more }: { status: ClusterStatus; more: (member: 
               </td>
               <td class="nowrap trail">
                 <State member={member} />
+                {member.catching_up && <Transfer member={member} />}
               </td>
               <td>{member.leader ? t('role_leader') : word('part', member.role)}</td>
               <td class={member.lag ? undefined : 'wide-only'} data-label={t('behind')}>

@@ -10,6 +10,7 @@ import { Button, Dialog, Field } from '../show/controls';
 import { fullDay, moment, whole } from '../show/time';
 import { call } from '../wire/call';
 import type { DeletionPlan, Params, Retention, RetentionKind } from '../wire/types';
+import { sizeOf } from '../words/counts';
 import { number, t } from '../words/words';
 import { consequenceOf, DAY_MS, DeletionLogDialog, Figures, Plans } from './deletion';
 import { Failed } from './freshness';
@@ -47,10 +48,6 @@ function keptOf({ days }: RetentionKind, { records_max }: Retention): string {
     return t('kept_days', { n: days });
   }
   return records_max ? t('kept_to_limit', { n: records_max }) : t('kept_forever');
-}
-
-function sizeOf(bytes: number): string {
-  return bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
 }
 
 /* What a setting would delete. */

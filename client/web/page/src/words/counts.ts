@@ -18,3 +18,7 @@ export function mailAndWeb(count: number, requests = 0, uncounted = 0): string {
   }
   return count === requests ? web : t('mail_and_web', { mail, web });
 }
+
+export function sizeOf(bytes: number): string {
+  return bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+}

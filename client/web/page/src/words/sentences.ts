@@ -468,6 +468,9 @@ export const sentences = {
   member_unreachable: ['unreachable', '応答なし'],
   member_silent: ['unreachable for {span}', '{span} 応答なし'],
   member_catching_up: ['catching up', '同期中'],
+  transfer_preparing: ['preparing the state transfer', '状態転送を準備中'],
+  transfer_share: ['{done} of {total} ({n}%)', '{done} / {total} ({n}%)'],
+  transfer_pace: ['{rate}/s, {left} left', '{rate}/秒、残り {left}'],
   member_damaged: ['damaged, out of service', '破損のため停止'],
   add_machine_about: [
     'Creates a join token for that node only, valid for one hour.',
