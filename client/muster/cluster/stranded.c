@@ -1,5 +1,6 @@
 /*
- * What follows when a member goes: gateways that still send to it, members that would know nobody, and a level that would rise.
+ * What follows when a member goes: gateways that still send to it, members that would know nobody, a level that would
+ * rise, and the loss of the last copy.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -58,6 +59,18 @@ static bool is_last_at_level(const struct rpc_cluster_status *status, struct sli
         }
     }
     return is_at_level && others_stay;
+}
+
+/* A node that is still joining has no whole copy yet. */
+static bool is_only_member(const struct rpc_cluster_status *status, struct slice leaving)
+{
+    const struct rpc_member *members = status->members.items;
+    for (size_t i = 0; i < status->members.count; i++) {
+        if (stays(&members[i], leaving)) {
+            return false;
+        }
+    }
+    return status->name.size > 0;
 }
 
 /* A feed is named "HOST:PATH", by the host's name without its domain. */
@@ -125,6 +138,13 @@ void stranded_warn(struct cli *cli, struct slice leaving)
     }
     warn_of_senders(cli, output_safe(&cli->arena, node.name),
                     leaving.size == 0 && cli->connect.address == NULL);
+    if (is_only_member(&status, node.name)) {
+        (void)fprintf(stderr,
+                      "muster: warning: %s is the only member, so leaving deletes the last copy of "
+                      "the cluster's records, users and settings. To keep them, first save a "
+                      "backup with `muster snapshot save`, or let another node join.\n",
+                      output_safe(&cli->arena, node.name));
+    }
     if (is_last_at_level(&status, node.name)) {
         (void)fprintf(stderr,
                       "muster: warning: %s is the last member that keeps the cluster at level "

@@ -9,8 +9,8 @@
 
 #include "cli/cli.h"
 
-/* Warn of each member that may be stranded once `leaving` (empty: this node) has gone, and if the
- * cluster's level will rise then. Says nothing if the leader cannot be asked. */
+/* Warn of each member that may be stranded once `leaving` (empty: this node) has gone, if the
+ * cluster's level will rise then, and if no member is left. Says nothing if the leader cannot be asked. */
 void stranded_warn(struct cli *cli, struct slice leaving);
 
 #endif
