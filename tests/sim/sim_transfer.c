@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "sim.h"
+#include "store/store.h"
 #include "store/transfer.h"
 
 #define IMAGE_ONE_IN 8U
