@@ -15,10 +15,11 @@ POINTS = ("image.fetch", "pieces.serve", "pieces.surveyed", "pieces.made", "piec
 
 
 def test_each_step_is_killed(world: World) -> None:
-    cluster = Cluster(world, 3, kind=Mortal, snapshot_after_mib=1, catchup_rate_max_mib=1, **STEADY)
+    cluster = Cluster(world, 3, kind=Mortal, snapshot_after_mib=1, catchup_rate_max_mib=8, **STEADY)
     cluster.form()
     late = cluster.nodes[-1]
-    leader = leave_behind(cluster, late, Filler(), 6 * MIB)
+    # A member that restarts serves all the log in its files again, so more than two of those files are written.
+    leader = leave_behind(cluster, late, Filler(), 56 * MIB)
     deaths: list[str] = []
 
     def on_death(_node: Mortal, point: str) -> None:
@@ -37,8 +38,8 @@ def test_each_step_is_killed(world: World) -> None:
     def is_done() -> bool:
         for node in cluster.nodes:
             node.check_alive()
-        return len(deaths) == len(POINTS) and caught_up(cluster.leader(), late)
-    wait_for(f"{late.name} has caught up", is_done, 240, PASSING)
+        return any(node.status()["leader"] == node.name and caught_up(node, late) for node in cluster.running())
+    wait_for(f"{late.name} has caught up", is_done, 120, PASSING)
     writer.stop()
     check_equal("the steps that were killed", tuple(deaths), POINTS)
     check_replicas(cluster)
