@@ -167,6 +167,9 @@ static bool exchange(const struct program *program, int fd, size_t size_max, str
         } else if (errno != EAGAIN) {
             break;
         }
+        if (rest.size == 0 && program->next_input != NULL) {
+            rest = program->next_input(program->context);
+        }
     }
     (void)shutdown(fd, SHUT_WR);
     while (answer->size <= size_max && buffer_try_reserve(answer, BLOCK_SIZE) &&

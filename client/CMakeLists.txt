@@ -168,7 +168,13 @@ add_library(tool STATIC
     muster/cluster/cmd_snapshot_copy.c
     muster/cluster/cmd_status.c
     muster/cluster/cmd_version.c
+    muster/cluster/backup_file.c
+    muster/cluster/draft_file.c
+    muster/cluster/pack_writer.c
+    muster/cluster/piece_index.c
+    muster/cluster/snapshot_fetch.c
     muster/cluster/snapshot_folder.c
+    muster/cluster/snapshot_proof.c
     muster/cluster/stranded.c
     muster/notify/cmd_notify.c
     muster/notify/notice_channel.c

@@ -75,6 +75,7 @@ add_room(protocol
         rpc/rpc_frame.c
         rpc/rpc_level.c
         rpc/snapshot_file.c
+        rpc/snapshot_pieces.c
         ctim/ctim_casebook.c
         ctim/ctim_report.c
         ctim/json_write.c
@@ -172,6 +173,7 @@ add_room(protocol
         sender_tag.h
         sighting.h
         snapshot.h
+        snapshot_pieces.h
         triage.h
         withheld.h
     USES base

@@ -125,6 +125,11 @@ add_room(server
         repair/image_compression.c
         repair/lasting_key.c
         repair/objections.c
+        repair/piece_packer.c
+        repair/piece_receiver.c
+        repair/piece_seal.c
+        repair/piece_sender.c
+        repair/piece_unpacker.c
         repair/position.c
         repair/rebuild.c
         repair/recoverer.c
@@ -135,6 +140,7 @@ add_room(server
         repair/restorer.c
         repair/scrubber.c
         repair/sealed_snapshot.c
+        repair/snapshot_facts.c
         repair/snapshot_verify.c
         repair/snapshotter.c
         repair/succession.c

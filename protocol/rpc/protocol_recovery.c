@@ -95,6 +95,7 @@ const struct codec rpc_noted_codec = CODEC(struct rpc_noted, "noted", noted_fiel
 static const struct codec_field snapshot_begin_fields[] = {
     CODEC_OPTIONAL(struct rpc_snapshot_begin, 1, compressed, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_snapshot_begin, 2, lasting, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_snapshot_begin, 3, pieces, CODEC_BOOL, 1),
 };
 const struct codec rpc_snapshot_begin_codec =
     CODEC(struct rpc_snapshot_begin, "snapshot_begin", snapshot_begin_fields);
@@ -102,9 +103,24 @@ const struct codec rpc_snapshot_begin_codec =
 static const struct codec_field snapshot_begun_fields[] = {
     CODEC_FIELD(struct rpc_snapshot_begun, 1, id, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_snapshot_begun, 2, quorum, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_snapshot_begun, 3, pieces, CODEC_BOOL, 1),
 };
 const struct codec rpc_snapshot_begun_codec =
     CODEC(struct rpc_snapshot_begun, "snapshot_begun", snapshot_begun_fields);
+
+static const struct codec_field snapshot_folder_fields[] = {
+    CODEC_OPTIONAL(struct rpc_snapshot_folder, 1, piece_folder, CODEC_TEXT,
+                   SNAPSHOT_PIECE_FOLDER_SIZE),
+};
+const struct codec rpc_snapshot_folder_codec =
+    CODEC(struct rpc_snapshot_folder, "snapshot_folder", snapshot_folder_fields);
+
+static const struct codec_field snapshot_known_fields[] = {
+    CODEC_FIELD(struct rpc_snapshot_known, 1, id, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_snapshot_known, 2, names, CODEC_BYTES, RPC_SNAPSHOT_PART_MAX),
+};
+const struct codec rpc_snapshot_known_codec =
+    CODEC(struct rpc_snapshot_known, "snapshot_known", snapshot_known_fields);
 
 static const struct codec_field snapshot_read_fields[] = {
     CODEC_FIELD(struct rpc_snapshot_read, 1, id, CODEC_U64, UINT64_MAX),
@@ -118,6 +134,9 @@ static const struct codec_field snapshot_part_fields[] = {
     CODEC_FIELD(struct rpc_snapshot_part, 2, size, CODEC_U64, INT64_MAX),
     CODEC_FIELD(struct rpc_snapshot_part, 3, bytes, CODEC_BYTES, RPC_SNAPSHOT_PART_MAX),
     CODEC_OPTIONAL(struct rpc_snapshot_part, 4, work_ms, CODEC_U64, INT64_MAX),
+    CODEC_OPTIONAL(struct rpc_snapshot_part, 5, lead_offset, CODEC_U64, INT64_MAX),
+    CODEC_OPTIONAL(struct rpc_snapshot_part, 6, walked_size, CODEC_U64, INT64_MAX),
+    CODEC_OPTIONAL(struct rpc_snapshot_part, 7, state_size, CODEC_U64, INT64_MAX),
 };
 const struct codec rpc_snapshot_part_codec =
     CODEC(struct rpc_snapshot_part, "snapshot_part", snapshot_part_fields);
@@ -151,6 +170,7 @@ const struct codec rpc_backup_codec = CODEC(struct rpc_backup, "backup", backup_
 static const struct codec_field snapshot_upload_fields[] = {
     CODEC_FIELD(struct rpc_snapshot_upload, 1, offset, CODEC_U64, INT64_MAX),
     CODEC_FIELD(struct rpc_snapshot_upload, 2, bytes, CODEC_BYTES, RPC_SNAPSHOT_PART_MAX),
+    CODEC_OPTIONAL(struct rpc_snapshot_upload, 3, pieces, CODEC_BOOL, 1),
 };
 const struct codec rpc_snapshot_upload_codec =
     CODEC(struct rpc_snapshot_upload, "snapshot_upload", snapshot_upload_fields);
@@ -167,6 +187,7 @@ static const struct codec_field restore_fields[] = {
     CODEC_OPTIONAL(struct rpc_restore, 2, recovery_key, CODEC_TEXT, RECOVERY_KEY_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_restore, 3, proceed, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_restore, 4, cluster, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_restore, 5, unpack, CODEC_BOOL, 1),
 };
 const struct codec rpc_restore_codec = CODEC(struct rpc_restore, "restore", restore_fields);
 

@@ -11,6 +11,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/hex.h"
+#include "base/number.h"
 #include "catalogue/maintenance.h"
 #include "protocol/protocol.h"
 #include "protocol/snapshot.h"
@@ -49,14 +51,21 @@ static const struct codec_field header_fields[] = {
     CODEC_OPTIONAL(struct snapshot_header, 18, compressed_size, CODEC_U64, SNAPSHOT_IMAGE_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct snapshot_header, 19, recovery_keys, CODEC_LIST,
                           SNAPSHOT_RECIPIENTS_MAX, &recipient_codec),
+    CODEC_OPTIONAL(struct snapshot_header, 20, pieces, CODEC_U64, SNAPSHOT_PIECES_MAX),
+    CODEC_OPTIONAL(struct snapshot_header, 21, rows, CODEC_U64, INT64_MAX),
+    CODEC_OPTIONAL(struct snapshot_header, 22, piece_folder, CODEC_TEXT,
+                   SNAPSHOT_PIECE_FOLDER_SIZE),
 };
 const struct codec snapshot_header_codec =
     CODEC(struct snapshot_header, "snapshot_header", header_fields);
 
 uint64_t snapshot_format_of(const struct snapshot_header *header)
 {
+    if (header->pieces > 0) {
+        return SNAPSHOT_FORMAT_PIECES;
+    }
     if (header->recovery_keys.count > 0) {
-        return SNAPSHOT_FORMAT;
+        return SNAPSHOT_FORMAT_LASTING;
     }
     return header->compressed_size > 0 ? SNAPSHOT_FORMAT_COMPRESSED : SNAPSHOT_FORMAT_PLAIN;
 }
@@ -76,6 +85,12 @@ struct status snapshot_header_encode(const struct snapshot_header *header, struc
     }
     buffer_release(&body);
     return status;
+}
+
+bool snapshot_is_piece_folder(struct slice text)
+{
+    uint8_t bytes[SNAPSHOT_PIECE_FOLDER_SIZE / 2];
+    return hex_decode(text, bytes, sizeof bytes);
 }
 
 /* The first field is the format: what a newer one means is not for us to guess. */
@@ -121,7 +136,8 @@ struct status snapshot_header_decode(struct slice bytes, struct arena *arena,
     }
     if (!failed(status) &&
         (out->image_size == 0 || out->index == 0 || out->key_epoch == 0 || out->lineage == 0 ||
-         out->salt.size != SNAPSHOT_SALT_SIZE || out->format != snapshot_format_of(out))) {
+         out->salt.size != SNAPSHOT_SALT_SIZE || out->format != snapshot_format_of(out) ||
+         (out->pieces > 0) != snapshot_is_piece_folder(out->piece_folder))) {
         status = fail(STATUS_CORRUPT, "its numbers contradict each other");
     }
     *size = SNAPSHOT_LEAD_SIZE + header_size;
@@ -153,7 +169,17 @@ uint64_t snapshot_file_size(const struct snapshot_header *header, size_t lead_si
 
 /* ---- The whole file ---- */
 
-static struct status read_at(int fd, void *out, size_t size, uint64_t offset)
+struct status snapshot_check_size(uint64_t size, uint64_t due)
+{
+    if (size == due) {
+        return OK;
+    }
+    return fail(STATUS_CORRUPT, "the backup was %s: it has %llu bytes, not %llu",
+                size < due ? "cut" : "appended to", (unsigned long long)size,
+                (unsigned long long)due);
+}
+
+struct status snapshot_read_at(int fd, void *out, size_t size, uint64_t offset)
 {
     size_t done = 0;
     while (done < size) {
@@ -181,7 +207,7 @@ static struct status hash_file(int fd, uint64_t size, uint8_t out[SNAPSHOT_HASH_
                                : fail(STATUS_NO_MEMORY, "hash the backup");
     for (uint64_t at = 0; at < size && !failed(status);) {
         size_t part = size - at < sizeof bytes ? (size_t)(size - at) : sizeof bytes;
-        status = read_at(fd, bytes, part, at);
+        status = snapshot_read_at(fd, bytes, part, at);
         if (!failed(status) && EVP_DigestUpdate(context, bytes, part) != 1) {
             status = fail(STATUS_NO_MEMORY, "hash the backup");
         }
@@ -194,38 +220,39 @@ static struct status hash_file(int fd, uint64_t size, uint8_t out[SNAPSHOT_HASH_
     return status;
 }
 
-static struct status read_header(int fd, uint64_t file_size, struct arena *arena,
-                                 struct snapshot_header *out, size_t *lead_size)
+struct status snapshot_read_header(int fd, struct arena *arena, struct snapshot_header *out,
+                                   size_t *lead_size)
 {
-    size_t most = SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX;
-    size_t size = file_size < most ? (size_t)file_size : most;
-    uint8_t *bytes = arena_alloc(arena, most, 1);
-    struct status status = read_at(fd, bytes, size, 0);
-    struct slice read = {.data = bytes, .size = size};
-    return failed(status) ? status : snapshot_header_decode(read, arena, out, lead_size);
+    struct stat file;
+    if (fstat(fd, &file) != 0 || !S_ISREG(file.st_mode)) {
+        return fail(STATUS_INVALID, "it is not a file");
+    }
+    const size_t size = number_min((uint64_t)file.st_size, SNAPSHOT_LEAD_SIZE_MAX);
+    uint8_t *bytes = arena_alloc(arena, SNAPSHOT_LEAD_SIZE_MAX, 1);
+    struct status status = snapshot_read_at(fd, bytes, size, 0);
+    if (!failed(status)) {
+        status = snapshot_header_decode((struct slice){bytes, size}, arena, out, lead_size);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    if (out->format == SNAPSHOT_FORMAT_PIECES) {
+        return fail(STATUS_INVALID, "a backup of format 4 is read piece by piece");
+    }
+    return snapshot_check_size((uint64_t)file.st_size, snapshot_file_size(out, *lead_size));
 }
 
 struct status snapshot_check(int fd, struct arena *arena, struct snapshot_header *out)
 {
-    struct stat file;
     size_t lead_size = 0;
     uint8_t stored[SNAPSHOT_HASH_SIZE];
     uint8_t computed[SNAPSHOT_HASH_SIZE];
-    if (fstat(fd, &file) != 0 || !S_ISREG(file.st_mode)) {
-        return fail(STATUS_INVALID, "it is not a file");
-    }
-    uint64_t size = (uint64_t)file.st_size;
-    struct status status = read_header(fd, size, arena, out, &lead_size);
+    struct status status = snapshot_read_header(fd, arena, out, &lead_size);
     if (failed(status)) {
         return status;
     }
-    uint64_t due = snapshot_file_size(out, lead_size);
-    if (size != due) {
-        return fail(STATUS_CORRUPT, "the backup was %s: it has %llu bytes, not %llu",
-                    size < due ? "cut" : "appended to", (unsigned long long)size,
-                    (unsigned long long)due);
-    }
-    status = read_at(fd, stored, sizeof stored, due - sizeof stored);
+    const uint64_t due = snapshot_file_size(out, lead_size);
+    status = snapshot_read_at(fd, stored, sizeof stored, due - sizeof stored);
     if (!failed(status)) {
         status = hash_file(fd, due - sizeof stored, computed);
     }

@@ -272,6 +272,17 @@ struct status handle_snapshot_begin(struct call *call, const struct rpc_snapshot
     return call_leader(call, RPC_SNAPSHOT_NOTE, &note_codec, &note, begin_noted);
 }
 
+struct status handle_snapshot_folder(struct call *call, const struct rpc_empty *in)
+{
+    (void)in;
+    return snapshotter_tell_folder(call->daemon->snapshotter, call);
+}
+
+struct status handle_snapshot_known(struct call *call, const struct rpc_snapshot_known *in)
+{
+    return snapshotter_know(call->daemon->snapshotter, call, in);
+}
+
 static void on_reported(struct call *report, struct slice frame)
 {
     (void)frame;

@@ -179,6 +179,7 @@ static void on_tick(uv_timer_t *timer)
         leaver_on_tick(daemon->leaver);
         saved_on_tick(daemon->saved, now_ms);
         snapshotter_sweep(daemon->snapshotter, now_ms);
+        restorer_sweep(daemon->restorer, now_ms);
         rebuild_on_tick(daemon->rebuild, now_ms);
         comparer_on_tick(daemon->comparer, now_ms);
         inspector_step(&life->inspector, daemon);
@@ -299,6 +300,7 @@ static void close_parts(struct life *life)
     leaver_stop(daemon->leaver);
     saved_stop(daemon->saved);
     recoverer_stop(daemon->recoverer);
+    snapshotter_stop(daemon->snapshotter);
     restorer_stop(daemon->restorer);
     doubt_destroy(daemon->doubt);
     announcer_stop(daemon->announcer);
@@ -377,6 +379,7 @@ static void life_stop(struct daemon *daemon, bool restart, const char *reason)
     fault_step(FAULT_DAEMON_STOPPING);
     daemon->stopping = true;
     life->stopped_at_ms = clock_monotonic_ms();
+    snapshotter_stop(daemon->snapshotter);
     rpc_server_drain(daemon->rpc_server);
     if (life->fatal || daemon->consensus == NULL) {
         daemon->phase = DAEMON_HANDED_OVER;

@@ -189,11 +189,23 @@ static void raise_files(void)
     }
 }
 
+static bool is_verifying(int argc, char **argv)
+{
+    if (argc == 2) {
+        return strcmp(argv[1], SNAPSHOT_VERIFY_PIECES_OPTION) == 0 ||
+               strcmp(argv[1], SNAPSHOT_TRY_KEY_OPTION) == 0;
+    }
+    return argc == 3 && strcmp(argv[1], SNAPSHOT_VERIFY_OPTION) == 0;
+}
+
 /* For `muster snapshot verify`. It reads no configuration, and signals end it. */
-static int verify_snapshot(const char *path)
+static int verify_snapshot(char **argv)
 {
     process_harden();
-    return snapshot_verify_main(path);
+    if (argv[2] != NULL) {
+        return snapshot_verify_main(argv[2]);
+    }
+    return snapshot_verify_input_main(strcmp(argv[1], SNAPSHOT_TRY_KEY_OPTION) == 0);
 }
 
 const char *argp_program_version = "musterd " MUSTER_VERSION;
@@ -252,8 +264,8 @@ static int run(struct config config)
 
 int main(int argc, char **argv)
 {
-    if (argc == 3 && strcmp(argv[1], SNAPSHOT_VERIFY_OPTION) == 0) {
-        return verify_snapshot(argv[2]);
+    if (is_verifying(argc, argv)) {
+        return verify_snapshot(argv);
     }
     life_hold_signals();
     struct arguments arguments = {0};

@@ -12,6 +12,8 @@
 #include "succession.h"
 
 #define HEIR_PATH_SIZE (IDENTITY_PATH_SIZE + 32)
+/* This folder in the data folder has a snapshot's state as data.mdb. */
+#define HEIR_UNPACK_NAME "restore.work"
 
 /* What a failure leaves is swept away at the next start, which knows best
  * whether CURRENT names it. */

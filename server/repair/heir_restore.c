@@ -17,8 +17,6 @@
 #include "node/issue.h"
 #include "sealed_snapshot.h"
 
-#define UNPACK_NAME "restore.work" /* A folder in the data folder, with a data.mdb. */
-
 static struct status unpack_into(struct heir *heir, int file, const char *path)
 {
     int out = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
@@ -50,12 +48,13 @@ static void note_header(struct heir *heir, const struct snapshot_header *header)
 
 static void unpack_folder(const struct heir *heir, const char *rest, char out[HEIR_PATH_SIZE])
 {
-    (void)snprintf(out, HEIR_PATH_SIZE, "%.400s/" UNPACK_NAME "%s", heir->config->data_directory,
-                   rest);
+    (void)snprintf(out, HEIR_PATH_SIZE, "%.400s/" HEIR_UNPACK_NAME "%s",
+                   heir->config->data_directory, rest);
 }
 
-struct status heir_unpack(struct heir *heir)
+static struct status unpack_file(struct heir *heir)
 {
+    size_t lead_size = 0;
     char path[HEIR_PATH_SIZE];
     struct arena arena = {0};
     struct snapshot_header header;
@@ -70,7 +69,7 @@ struct status heir_unpack(struct heir *heir)
     }
     unpack_folder(heir, "/data.mdb", path);
     if (!failed(status)) {
-        status = snapshot_check(file, &arena, &header);
+        status = snapshot_read_header(file, &arena, &header, &lead_size);
     }
     if (!failed(status)) {
         note_header(heir, &header);
@@ -78,6 +77,23 @@ struct status heir_unpack(struct heir *heir)
     }
     arena_release(&arena);
     (void)close(file);
+    return status;
+}
+
+struct status heir_unpack(struct heir *heir)
+{
+    const struct slice lead = {heir->order->lead, heir->order->lead_size};
+    if (lead.size == 0) {
+        return unpack_file(heir);
+    }
+    struct arena arena = {0};
+    struct snapshot_header header;
+    size_t lead_size = 0;
+    const struct status status = snapshot_header_decode(lead, &arena, &header, &lead_size);
+    if (!failed(status)) {
+        note_header(heir, &header);
+    }
+    arena_release(&arena);
     return status;
 }
 

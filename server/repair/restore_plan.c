@@ -6,6 +6,7 @@
 #include "restore_plan.h"
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "catalogue/maintenance.h"
 #include "node/daemon.h"
 #include "node/names.h"
@@ -112,7 +113,7 @@ static void judge_key(struct restore_plan *plan, struct slice text, struct secre
     secret_release(&recovery_key);
 }
 
-static void judge_room(struct restore_plan *plan)
+static void judge_room(struct restore_plan *plan, bool proceeds)
 {
     const struct config *config = &plan->daemon->config;
     uint64_t image_size = plan->header.image_size;
@@ -126,7 +127,12 @@ static void judge_room(struct restore_plan *plan)
                       (unsigned long long)config->store_size_max_mib),
             "Raise store_size_max_mib, or add --store-size MIB to `muster setup`.");
     }
-    uint64_t needed = 2 * image_size + LOG_ROOM;
+    /* An upload of format 4 is unpacked as it arrives. The older formats are stored first. */
+    uint64_t copies = 2;
+    if (plan->header.format == SNAPSHOT_FORMAT_PIECES) {
+        copies = proceeds ? 0 : 1;
+    }
+    const uint64_t needed = number_minus(copies * image_size, plan->uploaded_size) + LOG_ROOM;
     if (!failed(disk_space_of(config->data_directory, &space)) && space.free < needed) {
         objections_problem(&plan->objections,
                            view_text(plan->arena,
@@ -169,12 +175,11 @@ static void judge_losses(struct restore_plan *plan)
                              "clients stay behind in its standalone lineage"));
 }
 
-struct status restore_plan_make(struct restore_plan *plan, struct daemon *daemon,
-                                struct arena *arena, const struct rpc_restore *params,
+struct status restore_plan_make(struct restore_plan *plan, const struct rpc_restore *params,
                                 struct secret *cluster_key)
 {
     char at[CLOCK_TEXT_SIZE];
-    *plan = (struct restore_plan){.daemon = daemon, .arena = arena};
+    struct arena *arena = plan->arena;
     struct status status =
         snapshot_header_decode(params->header, arena, &plan->header, &plan->lead.size);
     if (failed(status)) {
@@ -188,7 +193,7 @@ struct status restore_plan_make(struct restore_plan *plan, struct daemon *daemon
         return status;
     }
     judge_key(plan, params->recovery_key, cluster_key);
-    judge_room(plan);
+    judge_room(plan, params->proceed);
     if (params->proceed && !slice_equal(params->cluster, plan->header.cluster)) {
         objections_problem(&plan->objections,
                            view_text(arena, "the request is for %.*s, but the backup is from %.*s",

@@ -20,15 +20,17 @@ struct restore_plan {
     struct slice lead; /* Magic, size and header, as they were given. */
     struct snapshot_header header;
     struct slice source;
+    /* An upload takes so many bytes of the disk, which are needed only once. */
+    uint64_t uploaded_size;
     struct objections objections;
 };
 
 /*
- * Judge. The cluster key is opened into `cluster_key`, which must be empty, if a recovery key was
+ * Judge; the caller has set `daemon`, `arena` and `uploaded_size`, and zeroed the rest. The cluster key is opened into `cluster_key`, which must be empty, if a recovery key was
  * given and is the right one. STATUS_INVALID and STATUS_CORRUPT: the header is none.
  */
-MUST_USE struct status restore_plan_make(struct restore_plan *plan, struct daemon *daemon,
-                                         struct arena *arena, const struct rpc_restore *params,
+MUST_USE struct status restore_plan_make(struct restore_plan *plan,
+                                         const struct rpc_restore *params,
                                          struct secret *cluster_key);
 
 void restore_plan_view(const struct restore_plan *plan, struct rpc_recovery *out);

@@ -19,6 +19,7 @@
 #include "catalogue/maintenance.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "piece_receiver.h"
 #include "restore_plan.h"
 #include "sealed_snapshot.h"
 #include "succession.h"
@@ -32,6 +33,8 @@ struct restorer {
     int file; /* What was uploaded so far; -1. */
     uint64_t size;
     struct restore_plan plan;
+    struct piece_receiver *receiver;
+    struct call *waiting; /* Held until the receiver's worker is done. */
 
     struct call *call; /* Held while the worker checks; its arena holds the plan. */
     uv_work_t work;
@@ -41,19 +44,64 @@ struct restorer {
     struct status result;
 };
 
+static void on_receiver_idle(void *context)
+{
+    struct restorer *restorer = context;
+    struct call *call = restorer->waiting;
+    if (call == NULL) {
+        return;
+    }
+    restorer->waiting = NULL;
+    if (call->answered) {
+        /* Its deadline has passed. */
+    } else if (call->row == &rpc_methods[RPC_SNAPSHOT_UPLOAD]) {
+        restorer_upload(restorer, call, call->in);
+    } else {
+        restorer_begin(restorer, call, call->in);
+    }
+    call_release(call);
+}
+
+/* True if the call is refused, or is to be handled again when the receiver's worker is done. */
+static bool defer(struct restorer *restorer, struct call *call)
+{
+    if (restorer->daemon->phase != DAEMON_RUNNING) {
+        call_fail(call, fail_as(STATUS_UNREACHABLE, CODED_STOPPING_UNCHANGED()));
+        return true;
+    }
+    if (restorer->checking || restorer->waiting != NULL) {
+        call_fail(call, fail_as(STATUS_BUSY, CODED_RESTORE_RUNNING()));
+        return true;
+    }
+    if (piece_receiver_is_working(restorer->receiver)) {
+        call_hold(call);
+        restorer->waiting = call;
+    }
+    return restorer->waiting != NULL;
+}
+
 struct restorer *restorer_create(struct daemon *daemon)
 {
     struct restorer *restorer = alloc_zeroed(1, sizeof *restorer);
     restorer->daemon = daemon;
     restorer->file = -1;
+    restorer->receiver = piece_receiver_create(daemon, on_receiver_idle, restorer);
     (void)snprintf(restorer->path, sizeof restorer->path, "%.400s/" RESTORER_FILE_NAME,
                    daemon->config.data_directory);
     (void)unlink(restorer->path); /* Of an upload that came to nothing, or was restored. */
     return restorer;
 }
 
+void restorer_sweep(struct restorer *restorer, uint64_t now_ms)
+{
+    piece_receiver_sweep(restorer->receiver, now_ms);
+}
+
 void restorer_stop(struct restorer *restorer)
 {
+    if (restorer != NULL) {
+        on_receiver_idle(restorer);
+    }
     if (restorer != NULL && restorer->call != NULL) {
         struct call *call = restorer->call;
         restorer->call = NULL;
@@ -69,6 +117,7 @@ void restorer_destroy(struct restorer *restorer)
             (void)close(restorer->file);
         }
         secret_release(&restorer->cluster_key);
+        piece_receiver_destroy(restorer->receiver);
         free(restorer);
     }
 }
@@ -112,21 +161,23 @@ static struct status store_part(struct restorer *restorer, const struct rpc_snap
 void restorer_upload(struct restorer *restorer, struct call *call,
                      const struct rpc_snapshot_upload *in)
 {
-    struct status status = restorer->checking ? fail_as(STATUS_BUSY, CODED_RESTORE_RUNNING()) : OK;
-    if (!failed(status)) { /* Only where it could be of use: nobody fills a member's disk. */
-        status = restore_plan_fresh(restorer->daemon);
+    if (defer(restorer, call)) {
+        return;
     }
-    if (!failed(status) && in->offset == 0) {
+    /* Only where it could be of use: nobody fills a member's disk. */
+    struct status status = restore_plan_fresh(restorer->daemon);
+    if (!failed(status) && !in->pieces && in->offset == 0) {
         status = begin_upload(restorer);
     }
     if (!failed(status)) {
-        status = store_part(restorer, in);
+        status = in->pieces ? piece_receiver_add(restorer->receiver, in->offset, in->bytes)
+                            : store_part(restorer, in);
     }
     if (failed(status)) {
         call_fail(call, status);
         return;
     }
-    const struct rpc_snapshot_stored stored = {.size = restorer->size};
+    const struct rpc_snapshot_stored stored = {.size = in->offset + in->bytes.size};
     call_reply(call, &stored);
 }
 
@@ -182,7 +233,12 @@ static struct status order(struct restorer *restorer, const struct call *call)
     };
     pack_leftovers(daemon->store, succession);
     (void)slice_to_text(call->options.comment, succession->comment, sizeof succession->comment);
-    (void)snprintf(succession->file, sizeof succession->file, "%s", restorer->path);
+    if (restorer->plan.header.format == SNAPSHOT_FORMAT_PIECES) {
+        succession->lead_size = restorer->plan.lead.size;
+        memcpy(succession->lead, restorer->plan.lead.data, succession->lead_size);
+    } else {
+        (void)snprintf(succession->file, sizeof succession->file, "%s", restorer->path);
+    }
     log_event(LOG_LEVEL_WARNING, "this node is to go on with a snapshot",
               log_slice("cluster", restorer->plan.header.cluster_id),
               log_text("actor", call->caller.actor), log_text("origin", call->caller.origin));
@@ -247,6 +303,13 @@ static struct status start_check(struct restorer *restorer, struct call *call, s
     if (failed(status)) {
         return status;
     }
+    if (restorer->plan.header.format == SNAPSHOT_FORMAT_PIECES) {
+        restorer->result = piece_receiver_check_end(restorer->receiver, restorer->plan.lead);
+        call_hold(call);
+        answer_checked(restorer, call);
+        secret_release(&restorer->cluster_key);
+        return OK;
+    }
     if (restorer->file < 0 ||
         restorer->size != snapshot_file_size(&restorer->plan.header, restorer->plan.lead.size)) {
         return fail_as(STATUS_INVALID,
@@ -268,14 +331,23 @@ static struct status start_check(struct restorer *restorer, struct call *call, s
 void restorer_begin(struct restorer *restorer, struct call *call, const struct rpc_restore *in)
 {
     struct rpc_recovery view;
-    if (restorer->checking) {
-        call_fail(call, fail_as(STATUS_BUSY, CODED_RESTORE_RUNNING()));
+    if (defer(restorer, call)) {
         return;
     }
-    struct status status = restore_plan_make(&restorer->plan, restorer->daemon, &call->arena, in,
-                                             &restorer->cluster_key);
+    restorer->plan = (struct restore_plan){
+        .daemon = restorer->daemon,
+        .arena = &call->arena,
+        .uploaded_size = restorer->size + piece_receiver_size(restorer->receiver),
+    };
+    struct status status = restore_plan_make(&restorer->plan, in, &restorer->cluster_key);
     restore_plan_view(&restorer->plan, &view);
     bool proceeds = !failed(status) && in->proceed && view.problems.count == 0;
+    if (!failed(status) && in->unpack && !in->proceed && view.problems.count == 0) {
+        status = restorer->plan.header.format == SNAPSHOT_FORMAT_PIECES
+                     ? piece_receiver_begin(restorer->receiver, restorer->plan.lead,
+                                            secret_slice(&restorer->cluster_key))
+                     : fail(STATUS_INVALID, "only a backup of format 4 has pieces to unpack");
+    }
     if (proceeds) {
         status = start_check(restorer, call, in->recovery_key);
     } else {

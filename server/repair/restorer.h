@@ -3,11 +3,16 @@
  * says what may be lost, and, if told to proceed, orders its succession (succession.h).
  *
  *     upload, upload ... ──► restore: judged ──► the file is checked on a worker ──► restart
+ *     restore with `unpack`: judged ──► upload, upload ... (piece_receiver.h) ──► restore: judged ──► restart
+ *
+ * The first way is for formats 1 to 3, the second for format 4.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_RESTORER_H
 #define SERVER_RESTORER_H
+
+#include <stdint.h>
 
 #include "base/status.h"
 
@@ -27,5 +32,8 @@ void restorer_destroy(struct restorer *restorer); /* After the loop has ended. *
 void restorer_upload(struct restorer *restorer, struct call *call,
                      const struct rpc_snapshot_upload *in);
 void restorer_begin(struct restorer *restorer, struct call *call, const struct rpc_restore *in);
+
+/* Discard pieces that nobody continues to upload. */
+void restorer_sweep(struct restorer *restorer, uint64_t now_ms);
 
 #endif

@@ -53,12 +53,12 @@ struct slice snapshot_cluster_key(const struct secret *keys)
 /* Of the cluster key, and of the file key if there is one. */
 static size_t keys_size(const struct snapshot_header *header)
 {
-    return header->format == SNAPSHOT_FORMAT ? 2 * SEAL_KEY_SIZE : SEAL_KEY_SIZE;
+    return header->format >= SNAPSHOT_FORMAT_LASTING ? 2 * SEAL_KEY_SIZE : SEAL_KEY_SIZE;
 }
 
 /* From the last of the snapshot's keys. */
-static struct status derive_body_key(const struct snapshot_header *header, struct slice keys,
-                                     struct secret *out)
+struct status snapshot_body_key(const struct snapshot_header *header, struct slice keys,
+                                struct secret *out)
 {
     if (keys.size != keys_size(header)) {
         return fail_as(STATUS_INVALID, CODED_SNAPSHOT_KEYS_DIFFER());
@@ -74,24 +74,6 @@ static struct seal_purpose key_purpose(const struct snapshot_header *header)
 }
 
 /* ---- Bytes ---- */
-
-static struct status read_all(int fd, void *out, size_t size, uint64_t offset)
-{
-    size_t done = 0;
-    while (done < size) {
-        ssize_t count = pread(fd, (char *)out + done, size - done, (off_t)(offset + done));
-        if (count < 0 && errno == EINTR) {
-            continue;
-        }
-        if (count <= 0) {
-            return count < 0 ? fail_errno(errno, "read it")
-                             : fail(STATUS_CORRUPT, "unexpected end of file at byte %llu",
-                                    (unsigned long long)offset + done);
-        }
-        done += (size_t)count;
-    }
-    return OK;
-}
 
 static struct status sync_file(int fd)
 {
@@ -139,7 +121,7 @@ static struct status put_pieces(struct pack *pack, int image, const struct snaps
         struct seal_purpose purpose = seal_purpose_of(slice_of(pack->purpose), i);
         random_bytes(nonce, sizeof nonce);
         buffer_clear(&sealed);
-        status = read_all(image, plain, size, i * SNAPSHOT_PIECE_SIZE);
+        status = snapshot_read_at(image, plain, size, i * SNAPSHOT_PIECE_SIZE);
         if (!failed(status)) {
             status =
                 seal_close(secret_slice(&pack->body_key), (uint32_t)header->key_epoch, &purpose,
@@ -205,9 +187,8 @@ static struct status seal_to_temporary(const struct secret *keys, struct arena *
     return keep_sealed(status, &sealed, arena, &header->sealed_key);
 }
 
-/* Make the snapshot's keys, and put them into the header for those who shall open it. */
-static struct status fill_keys(const struct snapshot_sealing *sealing, struct arena *arena,
-                               struct snapshot_header *header, struct secret *keys)
+struct status snapshot_make_keys(const struct snapshot_sealing *sealing, struct arena *arena,
+                                 struct snapshot_header *header, struct secret *keys)
 {
     const struct backup_key *lasting = sealing->lasting_keys.items;
     const size_t count = sealing->lasting_keys.count;
@@ -250,9 +231,9 @@ struct status snapshot_pack(int image, const struct snapshot_sealing *sealing, s
     if (header->compressed_size == 0) {
         header->image_size = (uint64_t)file.st_size;
     }
-    struct status status = fill_keys(sealing, arena, header, &keys);
+    struct status status = snapshot_make_keys(sealing, arena, header, &keys);
     if (!failed(status)) {
-        status = derive_body_key(header, secret_slice(&keys), &pack.body_key);
+        status = snapshot_body_key(header, secret_slice(&keys), &pack.body_key);
     }
     if (!failed(status)) {
         status = put_all(&pack, image, header);
@@ -312,7 +293,7 @@ static struct status open_pieces(struct unpack *unpack)
         size_t size = snapshot_piece_size(&unpack->header, i);
         struct seal_purpose purpose = seal_purpose_of(slice_of(unpack->purpose), i);
         struct secret plain = {0};
-        status = read_all(unpack->file, sealed, size, at);
+        status = snapshot_read_at(unpack->file, sealed, size, at);
         if (!failed(status)) {
             status = seal_open(secret_slice(&unpack->body_key), &purpose,
                                (struct slice){.data = sealed, .size = size}, &plain);
@@ -334,27 +315,15 @@ static struct status open_pieces(struct unpack *unpack)
     return failed(status) || unpack->out < 0 ? status : sync_file(unpack->out);
 }
 
-/* The bytes before the body, as they stand in the file: the header's check has read them. */
+/* The pieces are bound to the bytes before the body, as they stand in the file. */
 static struct status read_lead(struct unpack *unpack)
 {
-    uint8_t bytes[SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX];
-    struct stat file;
-    struct arena arena = {0};
-    struct snapshot_header header;
-    if (fstat(unpack->file, &file) != 0) {
-        return fail_errno(errno, "inspect the backup");
-    }
-    size_t size = (size_t)file.st_size < sizeof bytes ? (size_t)file.st_size : sizeof bytes;
-    struct status status = read_all(unpack->file, bytes, size, 0);
-    if (!failed(status)) {
-        struct slice read = {.data = bytes, .size = size};
-        status = snapshot_header_decode(read, &arena, &header, &unpack->lead_size);
-    }
+    uint8_t bytes[SNAPSHOT_LEAD_SIZE_MAX];
+    const struct status status = snapshot_read_at(unpack->file, bytes, unpack->lead_size, 0);
     if (!failed(status) &&
         !body_purpose((struct slice){.data = bytes, .size = unpack->lead_size}, unpack->purpose)) {
-        status = fail(STATUS_NO_MEMORY, "hash the backup's header");
+        return fail(STATUS_NO_MEMORY, "hash the backup's header");
     }
-    arena_release(&arena);
     return status;
 }
 
@@ -362,12 +331,12 @@ struct status snapshot_unpack(int file, struct slice keys, int out)
 {
     struct arena arena = {0};
     struct unpack unpack = {.file = file, .out = out};
-    struct status status = snapshot_check(file, &arena, &unpack.header);
+    struct status status = snapshot_read_header(file, &arena, &unpack.header, &unpack.lead_size);
     if (!failed(status)) {
         status = read_lead(&unpack);
     }
     if (!failed(status)) {
-        status = derive_body_key(&unpack.header, keys, &unpack.body_key);
+        status = snapshot_body_key(&unpack.header, keys, &unpack.body_key);
     }
     if (!failed(status)) {
         unpack.decompressor =

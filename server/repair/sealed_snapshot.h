@@ -18,11 +18,20 @@ struct slice snapshot_lasting_key(struct slice recovery_key);
 /* Who can open a snapshot. */
 struct snapshot_sealing {
     struct slice cluster_key;
-    /* struct backup_key. Without any, the file has format 1 or 2. */
+    /* struct backup_key. Without any, the file cannot have format 3. */
     struct codec_list lasting_keys;
     /* Somebody who shall not open it may know the cluster key. Needs lasting keys to have an effect. */
     bool is_key_exposed;
 };
+
+/* Make a snapshot's keys, and put them into the header for those who shall open it, with the format and the salt. */
+MUST_USE struct status snapshot_make_keys(const struct snapshot_sealing *sealing,
+                                          struct arena *arena, struct snapshot_header *header,
+                                          struct secret *keys);
+
+/* The key of all that follows the header. */
+MUST_USE struct status snapshot_body_key(const struct snapshot_header *header, struct slice keys,
+                                         struct secret *out);
 
 /*
  * Write a whole snapshot of the image to `out`, and sync it. Of `header` format, image_size, salt
@@ -32,7 +41,7 @@ struct snapshot_sealing {
 MUST_USE struct status snapshot_pack(int image, const struct snapshot_sealing *sealing,
                                      struct arena *arena, struct snapshot_header *header, int out);
 
-/* The keys of a snapshot: its cluster key, in format 3 followed by its file key. STATUS_INVALID:
+/* The keys of a snapshot: its cluster key, from format 3 on followed by its file key. STATUS_INVALID:
  * the recovery key does not open it. */
 MUST_USE struct status snapshot_open_key(const struct snapshot_header *header,
                                          struct slice recovery_key, struct secret *keys);
@@ -41,8 +50,8 @@ MUST_USE struct status snapshot_open_key(const struct snapshot_header *header,
 struct slice snapshot_cluster_key(const struct secret *keys);
 
 /*
- * Check the file and every piece of it, and write the image to `out`, which is synced; -1 only
- * checks. STATUS_CORRUPT says what was changed.
+ * Open every piece of a file of format 1 to 3, and write the image to `out`, which is synced; -1 only
+ * checks. STATUS_CORRUPT says what was changed. The checksum is not read, because the seals prove more.
  */
 MUST_USE struct status snapshot_unpack(int file, struct slice keys, int out);
 

@@ -14,36 +14,84 @@
 
 #include "node/suspension.h"
 #include "node/view_text.h"
+#include "piece_unpacker.h"
 #include "restore_pause.h"
 #include "sealed_snapshot.h"
 #include "store/store.h"
 
 #define MIB (UINT64_C(1) << 20U)
 #define SPARE_SIZE (64 * MIB) /* Left free on the disk: a node's data may be there, too. */
+#define INPUT_SIZE 262144U
 
 struct verification {
-    int file;
+    int file; /* -1: the backup comes on standard input. */
     struct arena arena;
     struct snapshot_header header;
+    struct secret key;
     struct secret keys;
     char folder[PATH_MAX];
     struct buffer *settings;
 };
 
+/* Fewer than `size` bytes come only at the end of the input. */
+static struct status read_input(void *out, size_t size, size_t *count)
+{
+    for (*count = 0; *count < size;) {
+        const ssize_t got = read(STDIN_FILENO, (char *)out + *count, size - *count);
+        if (got <= 0) {
+            return got == 0 ? OK : fail_errno(errno, "read the input");
+        }
+        *count += (size_t)got;
+    }
+    return OK;
+}
+
+static struct status read_key(struct verification *verification)
+{
+    char text[RECOVERY_KEY_TEXT_SIZE_MAX];
+    size_t size = 0;
+    struct status status = read_input(text, sizeof text, &size);
+    if (!failed(status)) {
+        status = recovery_key_parse((struct slice){text, strnlen(text, size)}, &verification->key);
+    }
+    secret_wipe(text, sizeof text);
+    return status.code == STATUS_INVALID ? fail(STATUS_REFUSED, "%s", status.message) : status;
+}
+
 static struct status open_keys(struct verification *verification)
 {
-    char text[RECOVERY_KEY_TEXT_SIZE_MAX + 1];
-    struct secret key = {0};
-    /* The tool sends the key in one piece. */
-    const ssize_t size = read(STDIN_FILENO, text, sizeof text);
-    struct status status = size < 0 ? fail_errno(errno, "read the recovery key")
-                                    : recovery_key_parse((struct slice){text, (size_t)size}, &key);
-    secret_wipe(text, sizeof text);
-    if (!failed(status)) {
-        status = snapshot_open_key(&verification->header, secret_slice(&key), &verification->keys);
-    }
-    secret_release(&key);
+    const struct status status = snapshot_open_key(
+        &verification->header, secret_slice(&verification->key), &verification->keys);
     return status.code == STATUS_INVALID ? fail(STATUS_REFUSED, "%s", status.message) : status;
+}
+
+/* Pages may be filled differently than in the store that was saved. */
+static size_t map_size_of(const struct snapshot_header *header)
+{
+    return 2 * (header->image_size / MIB) * MIB + SPARE_SIZE;
+}
+
+static struct status unpack_input(struct verification *verification, int image)
+{
+    static uint8_t bytes[INPUT_SIZE];
+    char path[32];
+    (void)snprintf(path, sizeof path, "/proc/self/fd/%d", image);
+    const struct piece_builder_options file = {
+        .path = path, .map_size = map_size_of(&verification->header), .is_scratch = true};
+    struct piece_unpacker *unpacker = NULL;
+    struct status status = piece_unpacker_open(&verification->header,
+                                               secret_slice(&verification->keys), &file, &unpacker);
+    for (size_t size = sizeof bytes; !failed(status) && size == sizeof bytes;) {
+        status = read_input(bytes, sizeof bytes, &size);
+        if (!failed(status)) {
+            status = piece_unpacker_add(unpacker, (struct slice){bytes, size});
+        }
+    }
+    if (!failed(status)) {
+        status = piece_unpacker_check_end(unpacker);
+    }
+    piece_unpacker_close(unpacker);
+    return status;
 }
 
 static struct status check_secrets(struct verification *verification, struct store *store)
@@ -77,7 +125,7 @@ static struct status check_state(struct verification *verification)
     const struct snapshot_header *header = &verification->header;
     const struct store_options options = {
         .directory = verification->folder,
-        .map_size_max = (header->image_size / MIB + 1) * MIB,
+        .map_size_max = map_size_of(header),
         .read_only = true,
     };
     struct store_report report;
@@ -87,7 +135,9 @@ static struct status check_state(struct verification *verification)
     if (!failed(status)) {
         status = store_open(&options, &store);
     }
-    if (!failed(status)) {
+    if (!failed(status) && header->format == SNAPSHOT_FORMAT_PIECES) {
+        store_digest(store, &digest);
+    } else if (!failed(status)) {
         status = store_digest_deep(store, &digest);
     }
     if (!failed(status) &&
@@ -142,7 +192,9 @@ static struct status check_body(struct verification *verification)
         return fail_errno(errno, "make a file in %s", parent);
     }
     struct status status =
-        snapshot_unpack(verification->file, secret_slice(&verification->keys), image);
+        verification->file < 0
+            ? unpack_input(verification, image)
+            : snapshot_unpack(verification->file, secret_slice(&verification->keys), image);
     if (!failed(status)) {
         status = check_image(verification, parent, image);
     }
@@ -150,33 +202,66 @@ static struct status check_body(struct verification *verification)
     return status;
 }
 
-static struct status verify(const char *path, struct buffer *settings)
+static struct status read_front(struct verification *verification)
 {
-    struct verification verification = {.file = open(path, O_RDONLY | O_CLOEXEC),
-                                        .settings = settings};
-    if (verification.file < 0) {
-        return fail_errno(errno, "open %s", path);
+    size_t size = 0;
+    uint8_t *front = arena_alloc(&verification->arena, SNAPSHOT_FRONT_SIZE, 1);
+    const struct status status = read_input(front, SNAPSHOT_FRONT_SIZE, &size);
+    if (failed(status)) {
+        return status;
     }
-    struct status status =
-        snapshot_check(verification.file, &verification.arena, &verification.header);
+    return snapshot_header_decode((struct slice){front, size}, &verification->arena,
+                                  &verification->header, &size);
+}
+
+static struct status verify(struct verification *verification, bool is_key_only)
+{
+    size_t lead_size = 0;
+    struct status status = read_key(verification);
     if (!failed(status)) {
-        status = open_keys(&verification);
+        status = verification->file < 0
+                     ? read_front(verification)
+                     : snapshot_read_header(verification->file, &verification->arena,
+                                            &verification->header, &lead_size);
     }
     if (!failed(status)) {
-        status = check_body(&verification);
+        status = open_keys(verification);
     }
-    secret_release(&verification.keys);
-    arena_release(&verification.arena);
-    (void)close(verification.file);
+    if (!failed(status) && !is_key_only) {
+        status = check_body(verification);
+    }
+    secret_release(&verification->key);
+    secret_release(&verification->keys);
+    arena_release(&verification->arena);
     return status;
+}
+
+static int tell(struct status status, struct buffer *settings)
+{
+    const struct slice output = failed(status) ? slice_of(status.message) : buffer_slice(settings);
+    if (output.size > 0) {
+        (void)fwrite(output.data, 1, output.size, stdout);
+    }
+    buffer_release(settings);
+    return (int)status.code;
 }
 
 int snapshot_verify_main(const char *path)
 {
     struct buffer settings = {0};
-    const struct status status = verify(path, &settings);
-    const struct slice output = failed(status) ? slice_of(status.message) : buffer_slice(&settings);
-    (void)fwrite(output.data, 1, output.size, stdout);
-    buffer_release(&settings);
-    return (int)status.code;
+    struct verification verification = {.file = open(path, O_RDONLY | O_CLOEXEC),
+                                        .settings = &settings};
+    if (verification.file < 0) {
+        return tell(fail_errno(errno, "open %s", path), &settings);
+    }
+    const struct status status = verify(&verification, false);
+    (void)close(verification.file);
+    return tell(status, &settings);
+}
+
+int snapshot_verify_input_main(bool is_key_only)
+{
+    struct buffer settings = {0};
+    struct verification verification = {.file = -1, .settings = &settings};
+    return tell(verify(&verification, is_key_only), &settings);
 }

@@ -23,20 +23,24 @@
 #include "base/random.h"
 #include "catalogue/cluster.h"
 #include "catalogue/maintenance.h"
-#include "cluster/key_rotation.h"
 #include "image_compression.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/suspension.h"
 #include "node/view_text.h"
+#include "piece_seal.h"
+#include "piece_sender.h"
 #include "protocol/recovery.h"
-#include "sealed_snapshot.h"
+#include "snapshot_facts.h"
 
 #define SPOOL_NAME "snapshot.work"
 #define IDLE_MS 60000U   /* Nobody reads it any more: it goes. */
 #define LEFT_MS 10000U   /* After so long another may begin one instead. */
 #define BEHIND_MS 30000U /* So long it may take until this node has what the leader has. */
+/* The reader of pieces is still connected, and may wait for a slow file server. */
+#define SENDER_IDLE_MS 600000U
 #define COMPRESSED_FROM_LEVEL 3
+#define PIECES_FROM_LEVEL 7
 #define PATH_SIZE (IDENTITY_PATH_SIZE + 64)
 
 enum snapshotter_state {
@@ -55,8 +59,13 @@ struct snapshotter {
     int file;            /* The finished snapshot, without a name; -1. */
     uint64_t size;
     struct status failure;
-    uint64_t index;         /* While WAITING: to be applied here, */
-    uint64_t give_up_at_ms; /* by then. */
+    uint64_t index;          /* While WAITING: to be applied here, */
+    uint64_t give_up_at_ms;  /* by then. */
+    atomic_bool is_given_up; /* While MAKING. */
+
+    /* A backup of format 4, or NULL; the state is IDLE meanwhile. The connection of its last call is only compared. */
+    struct piece_sender *sender;
+    const void *connection;
 
     /* Set by the worker when it begins: its processor clock, and what that showed then. */
     atomic_bool is_working;
@@ -108,6 +117,7 @@ void snapshotter_destroy(struct snapshotter *snapshotter)
     if (snapshotter != NULL) {
         assert(snapshotter->state != SNAPSHOTTER_MAKING);
         drop(snapshotter);
+        piece_sender_destroy(snapshotter->sender);
         free(snapshotter);
     }
 }
@@ -127,53 +137,28 @@ static struct status copy_image(const struct snapshotter *snapshotter, int *out)
                     : store_image_write(snapshotter->store, *out);
 }
 
-static uint64_t count_members(struct store *image, struct arena *arena)
+/* The worker asks this between its long steps. */
+static struct status check_wanted(const struct snapshotter *snapshotter)
 {
-    struct codec_list list = {0};
-    uint64_t count = 0;
-    if (failed(store_members(image, arena, &list))) {
-        return 0;
-    }
-    const struct member *all = list.items;
-    for (size_t i = 0; i < list.count; i++) {
-        count += all[i].standing != STANDING_REMOVED;
-    }
-    return count;
+    return snapshotter->is_given_up ? fail_as(STATUS_NOT_FOUND, CODED_SNAPSHOT_GONE()) : OK;
 }
 
 /* What the header says is read from the image itself, and all of it is read on the way. */
 static struct status describe(const struct snapshotter *snapshotter, struct store *image,
                               struct arena *arena, struct snapshot_header *out)
 {
-    struct cluster_view cluster;
-    struct export_view export;
     struct store_digest digest;
-    struct status status = store_cluster(image, arena, &cluster);
-    if (!failed(status)) {
-        status = store_export(image, arena, &export);
-    }
-    if (!failed(status)) {
-        status = store_digest_deep(image, &digest);
-    }
+    const struct status status = store_digest_deep(image, &digest);
     if (failed(status)) {
         return status;
     }
     *out = (struct snapshot_header){
-        .cluster_id = cluster.cluster_id,
-        .cluster = cluster.name,
-        .lineage = cluster.lineage,
-        .index = store_applied_index(image),
         .term = snapshotter->term,
         .taken_at_ms = snapshotter->taken_at_ms,
         .node = slice_of(snapshotter->node),
-        .version = slice_of(MUSTER_VERSION),
         .digest = view_digest(&digest, arena),
-        .members = count_members(image, arena),
-        .produced = export.produced,
-        .pending = export.pending,
-        .key_epoch = cluster.key_epoch,
     };
-    return OK;
+    return snapshot_facts_describe(image, arena, out);
 }
 
 /* Afterwards `*image` is the compressed one, and the disk space of the other is free. */
@@ -195,16 +180,11 @@ static struct status compress(const struct snapshotter *snapshotter, int *image,
 static struct status choose_keys(const struct snapshotter *snapshotter, struct store *image,
                                  struct arena *arena, struct snapshot_sealing *out)
 {
-    struct backup_view backup = {0};
-    *out = (struct snapshot_sealing){
-        .cluster_key = keyring_find(&snapshotter->keys, snapshotter->key_epoch),
-        .is_key_exposed = key_is_retiring(image, arena),
-    };
-    if (out->cluster_key.size == 0) {
-        return fail_as(STATUS_BUSY, CODED_SNAPSHOT_KEY_ROTATED());
+    const struct status status =
+        snapshot_facts_sealing(image, &snapshotter->keys, snapshotter->key_epoch, arena, out);
+    if (!snapshotter->asked.lasting) {
+        out->lasting_keys = (struct codec_list){0};
     }
-    struct status status = snapshotter->asked.lasting ? store_backup(image, arena, &backup) : OK;
-    out->lasting_keys = backup.keys;
     return status;
 }
 
@@ -236,8 +216,14 @@ static struct status seal_image(struct snapshotter *snapshotter, int *image)
         status = store_level(store, &level);
     }
     store_close(store);
+    if (!failed(status)) {
+        status = check_wanted(snapshotter);
+    }
     if (!failed(status) && snapshotter->asked.compressed && level >= COMPRESSED_FROM_LEVEL) {
         status = compress(snapshotter, image, &header);
+    }
+    if (!failed(status)) {
+        status = check_wanted(snapshotter);
     }
     if (!failed(status)) {
         status = snapshot_pack(*image, &sealing, &arena, &header, snapshotter->file);
@@ -265,6 +251,9 @@ static void make(uv_work_t *work)
         atomic_store(&snapshotter->is_working, true);
     }
     struct status status = copy_image(snapshotter, &image);
+    if (!failed(status)) {
+        status = check_wanted(snapshotter);
+    }
     if (!failed(status)) {
         status = seal_image(snapshotter, &image);
     }
@@ -327,6 +316,7 @@ static struct status start(struct snapshotter *snapshotter)
     snapshotter->taken_at_ms = clock_now_ms();
     (void)snprintf(snapshotter->node, sizeof snapshotter->node, "%.64s", daemon->config.name);
     snapshotter->work.data = snapshotter;
+    snapshotter->is_given_up = false;
     if (uv_queue_work(daemon->loop, &snapshotter->work, make, on_made) != 0) {
         keyring_release(&snapshotter->keys);
         return fail(STATUS_NO_MEMORY, "start a backup");
@@ -348,12 +338,10 @@ static struct status go_on(struct snapshotter *snapshotter, uint64_t now_ms)
 
 static struct status wait_for(struct snapshotter *snapshotter, uint64_t index, uint64_t now_ms)
 {
-    drop(snapshotter);
     struct status status = check_space(snapshotter->daemon);
     if (failed(status)) {
         return status;
     }
-    snapshotter->id = random_u64();
     snapshotter->index = index;
     snapshotter->give_up_at_ms = now_ms + BEHIND_MS;
     snapshotter->state = SNAPSHOTTER_WAITING;
@@ -364,32 +352,101 @@ static struct status wait_for(struct snapshotter *snapshotter, uint64_t index, u
     return status;
 }
 
+static bool has_pieces(const struct snapshotter *snapshotter)
+{
+    uint64_t level = 0;
+    return !failed(store_level(snapshotter->daemon->store, &level)) && level >= PIECES_FROM_LEVEL;
+}
+
+static bool is_in_use(const struct snapshotter *snapshotter, uint64_t now_ms)
+{
+    if (snapshotter->sender != NULL) {
+        return !piece_sender_is_over(snapshotter->sender);
+    }
+    return snapshotter->state == SNAPSHOTTER_MAKING ||
+           ((snapshotter->state == SNAPSHOTTER_READY ||
+             snapshotter->state == SNAPSHOTTER_WAITING) &&
+            now_ms < snapshotter->used_at_ms + LEFT_MS);
+}
+
+static struct status begin_anew(struct snapshotter *snapshotter, uint64_t index, uint64_t now_ms,
+                                const struct rpc_snapshot_begin *begin)
+{
+    if (snapshotter->daemon->phase != DAEMON_RUNNING) {
+        return fail_as(STATUS_UNREACHABLE, CODED_DAEMON_STOPPING());
+    }
+    if (is_in_use(snapshotter, now_ms)) {
+        return fail_as(STATUS_BUSY, CODED_SNAPSHOT_RUNNING());
+    }
+    drop(snapshotter);
+    piece_sender_destroy(snapshotter->sender);
+    snapshotter->sender = NULL;
+    snapshotter->id = random_u64();
+    snapshotter->asked = *begin;
+    if (begin->pieces && has_pieces(snapshotter)) {
+        return piece_sender_create(snapshotter->daemon, index, now_ms + BEHIND_MS,
+                                   &snapshotter->sender);
+    }
+    return wait_for(snapshotter, index, now_ms);
+}
+
 void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint64_t index,
                        const struct rpc_snapshot_begin *begin)
 {
-    uint64_t now_ms = clock_monotonic_ms();
-    bool in_use =
-        snapshotter->state == SNAPSHOTTER_MAKING ||
-        ((snapshotter->state == SNAPSHOTTER_READY || snapshotter->state == SNAPSHOTTER_WAITING) &&
-         now_ms < snapshotter->used_at_ms + LEFT_MS);
-    struct status status = OK;
-    if (in_use) {
-        status = fail_as(STATUS_BUSY, CODED_SNAPSHOT_RUNNING());
-    }
-    if (!failed(status)) {
-        snapshotter->asked = *begin;
-        status = wait_for(snapshotter, index, now_ms);
-    }
+    const uint64_t now_ms = clock_monotonic_ms();
+    const struct status status = call->connection == NULL
+                                     ? fail_as(STATUS_NOT_FOUND, CODED_SNAPSHOT_GONE())
+                                     : begin_anew(snapshotter, index, now_ms, begin);
     if (failed(status)) {
         call_fail(call, status);
         return;
     }
     snapshotter->used_at_ms = now_ms;
+    snapshotter->connection = call->connection;
     log_event(LOG_LEVEL_NOTICE, "a snapshot is asked for", log_text("actor", call->caller.actor),
               log_text("origin", call->caller.origin));
     /* Only a committed note proves a quorum, and that nothing acknowledged is missing. */
-    const struct rpc_snapshot_begun begun = {.id = snapshotter->id, .quorum = index != 0};
+    const struct rpc_snapshot_begun begun = {
+        .id = snapshotter->id, .quorum = index != 0, .pieces = snapshotter->sender != NULL};
     call_reply(call, &begun);
+}
+
+struct status snapshotter_tell_folder(struct snapshotter *snapshotter, struct call *call)
+{
+    const struct identity *identity = &snapshotter->daemon->identity;
+    char folder[SNAPSHOT_PIECE_FOLDER_SIZE + 1] = "";
+    struct secret secret = {0};
+    struct status status = OK;
+    if (has_pieces(snapshotter)) {
+        status = piece_seal_secret(secret_slice(&identity->node_key),
+                                   slice_of(identity->cluster_id), &secret, folder);
+    }
+    secret_release(&secret);
+    return failed(status) ? status
+                          : call_reply(call, &(struct rpc_snapshot_folder){slice_of(folder)});
+}
+
+/* NULL unless this is the id of a backup of format 4. */
+static struct piece_sender *use_sender(struct snapshotter *snapshotter, const struct call *call,
+                                       uint64_t id)
+{
+    if (snapshotter->sender == NULL || id != snapshotter->id) {
+        return NULL;
+    }
+    snapshotter->used_at_ms = clock_monotonic_ms();
+    snapshotter->connection = call->connection;
+    return snapshotter->sender;
+}
+
+struct status snapshotter_know(struct snapshotter *snapshotter, struct call *call,
+                               const struct rpc_snapshot_known *in)
+{
+    struct piece_sender *sender = use_sender(snapshotter, call, in->id);
+    if (sender == NULL) {
+        return fail_as(STATUS_NOT_FOUND, CODED_SNAPSHOT_GONE());
+    }
+    const struct status status = piece_sender_know(sender, in->names);
+    return failed(status) ? status : call_done(call, "these pieces are left out");
 }
 
 static struct status read_part(struct snapshotter *snapshotter, struct call *call, uint64_t offset,
@@ -418,6 +475,11 @@ bool snapshotter_read(struct snapshotter *snapshotter, struct call *call,
 {
     struct rpc_snapshot_part part = {.bytes = slice_of("")};
     struct status status = OK;
+    struct piece_sender *sender = use_sender(snapshotter, call, in->id);
+    if (sender != NULL) {
+        piece_sender_read(sender, call, in->offset);
+        return false;
+    }
     if (snapshotter->state == SNAPSHOTTER_IDLE || in->id != snapshotter->id) {
         status = fail_as(STATUS_NOT_FOUND, CODED_SNAPSHOT_GONE());
     } else if (snapshotter->state == SNAPSHOTTER_FAILED) {
@@ -442,12 +504,41 @@ bool snapshotter_read(struct snapshotter *snapshotter, struct call *call,
     return !snapshotter->asked.lasting;
 }
 
+static void give_up(struct snapshotter *snapshotter, struct status reason)
+{
+    snapshotter->is_given_up = true;
+    if (snapshotter->sender != NULL) {
+        piece_sender_give_up(snapshotter->sender, reason);
+    }
+}
+
+void snapshotter_on_disconnect(struct snapshotter *snapshotter, const void *connection)
+{
+    if (snapshotter != NULL && snapshotter->sender != NULL &&
+        snapshotter->connection == connection) {
+        give_up(snapshotter, fail_as(STATUS_NOT_FOUND, CODED_SNAPSHOT_GONE()));
+    }
+}
+
+void snapshotter_stop(struct snapshotter *snapshotter)
+{
+    if (snapshotter != NULL) {
+        give_up(snapshotter, fail_as(STATUS_UNREACHABLE, CODED_DAEMON_STOPPING()));
+    }
+}
+
 void snapshotter_sweep(struct snapshotter *snapshotter, uint64_t now_ms)
 {
     if (snapshotter == NULL) {
         return;
     }
-    if (snapshotter->state == SNAPSHOTTER_WAITING) {
+    if (now_ms >
+        snapshotter->used_at_ms + (snapshotter->sender != NULL ? SENDER_IDLE_MS : IDLE_MS)) {
+        give_up(snapshotter, fail_as(STATUS_NOT_FOUND, CODED_SNAPSHOT_GONE()));
+    }
+    if (snapshotter->sender != NULL) {
+        piece_sender_on_tick(snapshotter->sender);
+    } else if (snapshotter->state == SNAPSHOTTER_WAITING) {
         struct status status = go_on(snapshotter, now_ms);
         if (failed(status)) {
             snapshotter->failure = status;

@@ -19,6 +19,7 @@
 #include "node/config.h"
 #include "node/identity.h"
 #include "protocol/protocol.h"
+#include "protocol/snapshot.h"
 #include "store/leftover.h"
 
 enum succession_kind {
@@ -33,7 +34,10 @@ struct succession {
     struct caller by;
     char comment[RPC_TEXT_SIZE_MAX + 1];
     char file[IDENTITY_PATH_SIZE + 16]; /* RESTORE: the snapshot. */
-    struct secret cluster_key;          /* RESTORE: its keys (snapshot_open_key()). */
+    /* RESTORE: in place of a file, the lead of a snapshot whose state is unpacked already. */
+    uint8_t lead[SNAPSHOT_LEAD_SIZE_MAX];
+    size_t lead_size;
+    struct secret cluster_key; /* RESTORE: its keys (snapshot_open_key()). */
     /* RESTORE: the lasting key that was given, which the snapshot may be older than. Without an id: none. */
     struct lasting_public recovery_key;
     /* RESTORE: what this node knows of registrations, packed. */

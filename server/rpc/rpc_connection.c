@@ -29,6 +29,7 @@
 #include "dispatch.h"
 #include "node/daemon.h"
 #include "protocol/rpc_frame.h"
+#include "repair/snapshotter.h"
 #include "rpc_caller.h"
 
 #define CONNECTION_CALLS_MAX 1024             /* Requests under way on one connection. */
@@ -76,6 +77,7 @@ static void destroy(void *context)
 {
     struct connection *connection = context;
     call_detach_all(connection->server->daemon, connection);
+    snapshotter_on_disconnect(connection->server->daemon->snapshotter, connection);
     free(connection);
 }
 

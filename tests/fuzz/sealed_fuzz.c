@@ -192,7 +192,13 @@ static void try_snapshot(struct fuzz_input *input)
     }
     int in = fuzz_file(2, (struct slice){.data = bytes, .size = size});
     int out = fuzz_file(3, (struct slice){.data = "", .size = 0});
-    struct status status = snapshot_unpack(in, key_of(4), out);
+    struct arena arena = {0};
+    struct snapshot_header header;
+    struct status status = snapshot_check(in, &arena, &header);
+    arena_release(&arena);
+    if (!failed(status)) {
+        status = snapshot_unpack(in, key_of(4), out);
+    }
     fuzz_must(failed(status) != same, "a snapshot opens if nothing of it was changed");
     if (failed(status)) {
         fuzz_fails_as(status, refused);

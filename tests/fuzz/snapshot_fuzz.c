@@ -38,6 +38,9 @@ static void try_made(struct fuzz_input *input)
     struct buffer bytes = {0};
     struct snapshot_header header = {0};
     fuzz_value(input, &snapshot_header_codec, &arena, &header);
+    if (fuzz_u8(input) < 224) {
+        header.piece_folder = slice_of(header.pieces > 0 ? "0123456789abcdef" : "");
+    }
     uint64_t format = snapshot_format_of(&header);
     header.format = fuzz_u8(input) < 224 ? format : header.format;
     header.image_size += header.image_size == 0;

@@ -17,6 +17,7 @@ import time
 
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import Ledger
+from testenv.packs import spoil
 from testenv.rpc import RpcError
 from testenv.tokens import crc32c
 from testenv.wait import Failure, check, check_equal, wait_for
@@ -128,7 +129,8 @@ def first_key(cluster, safe):
     check_equal("a new cluster", wait_backup(cluster, state="none", key="none"), {})
     check("no backup recorded; no recovery key saved" in cluster.leader().muster("status"), "the status is silent")
     follower = cluster.followers()[0]
-    check_equal("the format without a lasting key", safe.save(follower, "early")["format"], 2)
+    early = safe.save(follower, "early")
+    check_equal("the format without a lasting key", (early["format"], early.get("recovery_keys", [])), (4, []))
     problems = wait_backup(cluster, state="recent", key="none", node=follower.name)
     check("nobody can open" in problems["recovery-key"], f"a snapshot without a key: {problems}")
     follower.muster("cluster", "recovery-key", safe.path("no/folder"), expect=REFUSED)
@@ -140,8 +142,24 @@ def first_key(cluster, safe):
     safe.verify("first", safe.members_part("key"))
 
 
-def damaged(safe):
-    data = bytearray(read(safe.path("first")))
+def save_image(node, **asked):
+    """As a program does that knows no pieces."""
+    begun, data = node.call("snapshot.begin", {"compressed": True, **asked}), bytearray()
+
+    def is_whole():
+        part = node.call("snapshot.read", {"id": begun["id"], "offset": len(data)})
+        data.extend(part["bytes"])
+        return part["ready"] and len(data) == part["size"]
+    wait_for("the snapshot is read", is_whole, 60)
+    return data
+
+
+def damaged(cluster, safe):
+    check("checksum" in safe.verify(safe.write("flipped", spoil(safe.path("first"))), "key", ERROR), "a flipped piece")
+    check("changed or moved" in safe.verify(safe.write("forged", spoil(safe.path("first"), True)), "key", ERROR),
+          "a forged piece")
+    data = save_image(cluster.leader(), lasting=True)
+    check_equal("the format for a program of 0.6.0", safe.header(safe.write("image", data))["format"], 3)
     data[len(data) // 2] ^= 1
     check("checksum" in safe.verify(safe.write("flipped", data), "key", ERROR), "a flipped bit")
     data[-32:] = hashlib.sha256(data[:-32]).digest()
@@ -171,13 +189,7 @@ def members_change(world, cluster, safe):
 def older_program(cluster, safe):
     """It asks for no lasting key, and reports no end."""
     node = cluster.followers()[0]
-    begun, data = node.call("snapshot.begin", {"compressed": True}), bytearray()
-
-    def is_whole():
-        part = node.call("snapshot.read", {"id": begun["id"], "offset": len(data)})
-        data.extend(part["bytes"])
-        return part["ready"] and len(data) == part["size"]
-    wait_for("the snapshot is read", is_whole, 60)
+    data = save_image(node)
     problems = wait_backup(cluster, node=node.name)
     check("no valid recovery key opens" in problems["recovery-key"], f"after an older program's snapshot: {problems}")
     safe.verify(safe.write("older", data), "key", REFUSED)
@@ -203,11 +215,17 @@ def restore(world, cluster, safe):
     cluster.nodes[0].stop()
     fresh = start_alone(world, cluster, "n")
     restoring = ("snapshot", "restore", safe.path("early"), "--recovery-key-file", safe.path("key"))
+    told = fresh.muster(*restoring[:2], safe.path("forged"), *restoring[3:], "--yes", expect=ERROR)
+    check("changed or moved" in told, f"a forged image: {told}")
     check("FILE --recovery-key-file KEY --yes" in fresh.muster(*restoring), "the dry run's advice lacks the key")
     fresh.muster(*restoring, "--yes")
     cluster.nodes = [fresh]
     check_equal("the cluster key after the restore", wait_rotated(cluster), 2)
     safe.save(fresh, "restored")
+    fresh.stop()
+    fresh = start_alone(world, cluster, "i")
+    fresh.muster("snapshot", "restore", safe.path("image"), "--recovery-key-file", safe.path("key"), "--yes")
+    check_equal("records of format 3", fresh.call("export.status")["produced"], RECORDS)
     fresh.stop()
     fresh = start_alone(world, cluster, "m")
     fresh.muster("snapshot", "restore", safe.path("recovered"), "--recovery-key-file", safe.path("key"), "--yes")
@@ -265,12 +283,12 @@ def test_one_recovery_key_opens_every_snapshot(world: World) -> None:
     cluster.add_credentials()
     Ledger(cluster).feed(RECORDS, 1).join()
     first_key(cluster, safe)
-    damaged(safe)
+    damaged(cluster, safe)
     members_change(world, cluster, safe)
     older_program(cluster, safe)
     recover(cluster, safe)
     restore(world, cluster, safe)
-    for name in ("early", "first", "joined", "removed", "rotated", "alone", "recovered", "restored",
+    for name in ("early", "first", "image", "joined", "removed", "rotated", "alone", "recovered", "restored",
                  "restored again"):
         safe.verify(name, "key")
     replace(cluster, safe)

@@ -5,7 +5,6 @@ Budget in CI: 90 seconds. Everything waits on conditions.
 SPDX-License-Identifier: Apache-2.0
 """
 import glob
-import hashlib
 import json
 import os
 import random
@@ -13,6 +12,7 @@ import subprocess
 
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import Ledger, check_replicas, record, wait_delivered
+from testenv.packs import spoil
 from testenv.wait import check, check_equal, wait_for
 
 ANY_ERROR, USAGE, REFUSED, UNREACHABLE = 1, 2, 3, 4  # Exit codes.
@@ -214,14 +214,10 @@ def flipped(path, offset, out):
     return out
 
 
-def reseal(path, offset, out):
+def reseal(path, out):
     """A change that the checksum does not show: a forger computes it anew."""
-    with open(path, "rb") as file:
-        data = bytearray(file.read())
-    data[offset] ^= 0x10
-    data[-32:] = hashlib.sha256(data[:-32]).digest()
     with open(out, "wb") as file:
-        file.write(data)
+        file.write(spoil(path, is_forged=True))
     return out
 
 
@@ -304,7 +300,7 @@ def test_a_snapshot_outlives_every_node(world: World, cluster: Cluster) -> None:
     other.muster("cluster", "recovery-key", wrong)
     told = restore(fresh, path, wrong, "--yes", expect=REFUSED)
     check("does not match this backup" in told, f"a foreign key: {told}")
-    told = restore(fresh, reseal(path, os.path.getsize(path) // 2, path + ".bad"), key, "--yes", expect=ANY_ERROR)
+    told = restore(fresh, reseal(path, path + ".bad"), key, "--yes", expect=ANY_ERROR)
     check("was changed or moved" in told, f"a forged piece: {told}")
     told = restore(fresh, path, key)
     check("Nothing was changed" in told and f"entry {header['index']}" in told, f"the dry run: {told}")

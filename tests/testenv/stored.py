@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import random
 import time
 
 from testenv.cluster import PASSING, Cluster, Node
@@ -17,6 +18,17 @@ def submit_mail(cluster: Cluster, first: int, count: int, days_ago: float) -> No
         {"serial": "S", "mid": mid, "revision": at_ms, "complete": True, "start_ms": at_ms, "last_ms": at_ms,
          "direction": "incoming", "disposition": "delivered", "sender": "ann@a.example"}
         for mid in range(first, first + count)]})
+
+
+def submit_noise(node: Node, first: int, count: int) -> None:
+    """So many messages with random links, which fill a store by about 2 KiB each."""
+    at_ms, chance = int(time.time() * 1000), random.Random(first)
+    for begin in range(first, first + count, 200):
+        node.call("records.submit", {"records": [
+            {"serial": "S", "mid": mid, "revision": at_ms, "complete": True, "start_ms": at_ms, "last_ms": at_ms,
+             "direction": "incoming", "disposition": "delivered", "sender": "ann@a.example",
+             "observables": [{"type": "url", "value": f"https://a.example/?{chance.randbytes(800).hex()}"}]}
+            for mid in range(begin, min(begin + 200, first + count))]})
 
 
 def kept(node: Node) -> dict[str, int]:

@@ -19,6 +19,9 @@ struct program {
     /* The list ends with NULL. A first word without a slash is looked for in $PATH. */
     const char *const *argv;
     struct slice input;
+    /* Optional, for program_ask(): gives the input that follows, part by part, and an empty part at its end. */
+    struct slice (*next_input)(void *context);
+    void *context;
     /* The descriptor that gets the standard output and error; 0 leaves the program ours. */
     int output;
     /* The program is killed after this time; 0 is no limit. */

@@ -6,33 +6,26 @@
  */
 #include "cmd_snapshot.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/clock.h"
-#include "base/file.h"
-#include "base/program.h"
 #include "catalogue/refusals.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cmd_cluster_recover.h"
 #include "cmd_cluster_resume.h"
-#include "protocol/recovery.h"
-#include "protocol/resume_messages.h"
-#include "protocol/snapshot.h"
+#include "draft_file.h"
+#include "snapshot_fetch.h"
 #include "snapshot_folder.h"
+#include "snapshot_proof.h"
 
 #define START_PATIENCE_MS 15000U
-#define MAKE_LOOK_MS 200U
-#define MAKE_PATIENCE_MS 600000U   /* Without progress. */
-#define CHECK_PATIENCE_MS 3600000U /* A large state is read whole where it is restored. */
-#define LEAD_SIZE_MAX (SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX)
+#define START_LOOK_MS 200U
+#define CHECK_PATIENCE_MS                                                                          \
+    3600000U /* A node reads a backup of an older format whole before it answers. */
 
 static int show_header(struct cli *cli, const struct snapshot_header *header)
 {
@@ -69,61 +62,6 @@ static int show_header(struct cli *cli, const struct snapshot_header *header)
 
 /* ---- save ---- */
 
-static void show_progress(char last[CMD_PROGRESS_SIZE], const char *what, uint64_t done,
-                          uint64_t size)
-{
-    char done_text[OUTPUT_TEXT_SIZE];
-    char size_text[OUTPUT_TEXT_SIZE];
-    if (isatty(STDERR_FILENO) != 0) {
-        cmd_progress(last, "%s: %s of %s ...", what, output_size(done, done_text),
-                     output_size(size, size_text));
-    }
-}
-
-/* Part after part into the file. `*exit_code` is said already when this is false. */
-static bool fetch(struct cli *cli, uint64_t id, int fd, int *exit_code)
-{
-    char last[CMD_PROGRESS_SIZE] = "";
-    uint64_t deadline_ms = clock_monotonic_ms() + MAKE_PATIENCE_MS;
-    uint64_t work_ms = 0;
-    struct rpc_snapshot_read read = {.id = id};
-    for (;;) {
-        struct rpc_snapshot_part part = {0};
-        struct connection_error error;
-        struct status status = cli_try(cli, RPC_SNAPSHOT_READ, &read, &part, &error);
-        if (failed(status)) {
-            cmd_progress_end(last);
-            *exit_code = cli_explain(cli, &error);
-            return false;
-        }
-        status = cmd_write_all(fd, part.bytes);
-        if (part.work_ms > work_ms) {
-            work_ms = part.work_ms;
-            deadline_ms = clock_monotonic_ms() + MAKE_PATIENCE_MS;
-        } else if (!part.ready && clock_monotonic_ms() > deadline_ms) {
-            status =
-                fail(STATUS_TIMEOUT, "the node made no progress with the backup for %u minutes",
-                     MAKE_PATIENCE_MS / 60000U);
-        }
-        if (failed(status)) {
-            cmd_progress_end(last);
-            *exit_code = cli_explain_status(cli, status);
-            return false;
-        }
-        read.offset += part.bytes.size;
-        arena_release(&cli->arena); /* Nothing of it is needed, and there will be many. */
-        if (part.ready && read.offset >= part.size) {
-            cmd_progress_end(last);
-            return true;
-        }
-        if (part.ready) {
-            show_progress(last, "Saving", read.offset, part.size);
-        } else {
-            cmd_pause(MAKE_LOOK_MS);
-        }
-    }
-}
-
 /* For the cluster's status. The file is good whatever comes of this; during an upgrade it is refused. */
 static void report_saved(struct cli *cli, const struct snapshot_header *header, const char *path)
 {
@@ -148,20 +86,27 @@ static void report_saved(struct cli *cli, const struct snapshot_header *header, 
     }
 }
 
-/* Read again what was written, before it gets its name. */
-static int finish_save(struct cli *cli, int fd, const char *temporary, const char *path,
-                       bool quorum)
+/* Read again what was written, before it gets its name. Pieces were checked as they arrived. */
+static struct status check_draft(const struct draft_file *draft, struct arena *arena,
+                                 struct snapshot_header *out)
 {
+    struct backup_file file;
+    struct status status = backup_file_open(draft->temporary, arena, &file);
+    if (!failed(status)) {
+        status = file.header.pieces > 0 ? backup_file_find_pieces(&file) : backup_file_check(&file);
+    }
+    *out = file.header;
+    backup_file_close(&file);
+    return status;
+}
+
+static int finish_save(struct cli *cli, struct draft_file *draft, bool quorum)
+{
+    const char *path = draft->path;
     struct snapshot_header header;
-    struct status status = fsync(fd) == 0 ? OK : fail_errno(errno, "sync %s", temporary);
+    struct status status = check_draft(draft, &cli->arena, &header);
     if (!failed(status)) {
-        status = snapshot_check(fd, &cli->arena, &header);
-    }
-    if (!failed(status) && rename(temporary, path) != 0) {
-        status = fail_errno(errno, "rename %s", temporary);
-    }
-    if (!failed(status)) {
-        status = file_sync_folder_of(path);
+        status = draft_file_commit(draft);
     }
     if (failed(status)) {
         return cli_explain_status(cli, status);
@@ -185,20 +130,12 @@ static int finish_save(struct cli *cli, int fd, const char *temporary, const cha
 
 static int save(struct cli *cli, const char *path, bool *quorum)
 {
-    char temporary[4096];
-    struct rpc_snapshot_begin begin = {.compressed = true, .lasting = true};
+    struct rpc_snapshot_begin begin = {.compressed = true, .lasting = true, .pieces = true};
     struct rpc_snapshot_begun begun = {0};
-    int size = snprintf(temporary, sizeof temporary, "%s.XXXXXX.tmp", path);
-    if (size < 0 || (size_t)size >= sizeof temporary) {
-        return cli_usage(cli, "the name of the file is too long");
-    }
-    int fd = mkostemps(temporary, sizeof ".tmp" - 1, O_CLOEXEC);
-    if (fd < 0 || fchmod(fd, 0600) != 0) {
-        int exit_code = cli_explain_status(cli, fail_errno(errno, "make %s", path));
-        if (fd >= 0) {
-            (void)close(fd);
-        }
-        return exit_code;
+    struct draft_file draft = {0};
+    const struct status status = draft_file_open(path, &draft);
+    if (failed(status)) {
+        return cli_explain_status(cli, status);
     }
     int exit_code = cli_call(cli, RPC_SNAPSHOT_BEGIN, &begin, &begun);
     *quorum = begun.quorum;
@@ -206,13 +143,13 @@ static int save(struct cli *cli, const char *path, bool *quorum)
         (void)fprintf(stderr, "muster: warning: this node has no quorum that can write: the backup "
                               "may lack the latest changes\n");
     }
-    if (exit_code == 0 && fetch(cli, begun.id, fd, &exit_code)) {
-        exit_code = finish_save(cli, fd, temporary, path, begun.quorum);
+    if (exit_code == 0) {
+        exit_code = snapshot_fetch(cli, &begun, draft.fd, NULL);
     }
-    (void)close(fd);
-    if (exit_code != 0) {
-        (void)unlink(temporary);
+    if (exit_code == 0) {
+        exit_code = finish_save(cli, &draft, begun.quorum);
     }
+    draft_file_discard(&draft);
     return exit_code;
 }
 
@@ -231,7 +168,7 @@ static void await_first_leader(struct cli *cli)
     while (failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error)) &&
            (error.code == RPC_NO_QUORUM || error.code == RPC_UNREACHABLE) &&
            clock_monotonic_ms() < deadline_ms) {
-        cmd_pause(MAKE_LOOK_MS);
+        cmd_pause(START_LOOK_MS);
     }
 }
 
@@ -292,31 +229,32 @@ static int run_snapshot_save(struct cli *cli)
 
 /* ---- status ---- */
 
-/* Open and check; the exit code, said already unless it is 0. */
-static int open_snapshot(struct cli *cli, struct snapshot_header *header, int *fd)
+static int explain(const struct cli *cli, struct backup_file *file, struct status status)
 {
-    const char *path = cli->arguments[0];
-    *fd = open(path, O_RDONLY | O_CLOEXEC);
-    struct status status =
-        *fd < 0 ? fail_errno(errno, "open %s", path) : snapshot_check(*fd, &cli->arena, header);
-    if (failed(status) && *fd >= 0) {
-        status = wrap(status, "%s", path);
-        (void)close(*fd);
-        *fd = -1;
-    }
+    (void)file;
     return failed(status) ? cli_explain_status(cli, status) : 0;
+}
+
+/* Pieces need not be checked before they are used, because they are checked on the way. The exit code. */
+static int open_snapshot(struct cli *cli, bool uses_pieces, struct backup_file *file)
+{
+    struct status status = backup_file_open(cli->arguments[0], &cli->arena, file);
+    if (!failed(status)) {
+        status = uses_pieces && file->header.pieces > 0 ? backup_file_find_pieces(file)
+                                                        : backup_file_check(file);
+    }
+    return explain(cli, file, status);
 }
 
 static int run_snapshot_status(struct cli *cli)
 {
-    struct snapshot_header header;
-    int fd = -1;
-    int exit_code = open_snapshot(cli, &header, &fd);
+    struct backup_file file;
+    int exit_code = open_snapshot(cli, false, &file);
+    backup_file_close(&file);
     if (exit_code != 0) {
         return exit_code;
     }
-    (void)close(fd);
-    exit_code = show_header(cli, &header);
+    exit_code = show_header(cli, &file.header);
     if (!cli->json) {
         (void)printf("The checksum matches. `muster snapshot verify` proves with the key that it "
                      "restores.\n");
@@ -326,67 +264,23 @@ static int run_snapshot_status(struct cli *cli)
 
 /* ---- verify ---- */
 
-/* The exit code of musterd is the code of its status, and its output the message or the settings. */
-static struct status read_verdict(int exit_code, struct slice said, struct arena *arena,
-                                  struct rpc_resumed *out)
-{
-    if (exit_code < 0 || said.size == 0) {
-        return fail(STATUS_IO, "musterd ended without a result; the backup is not verified");
-    }
-    if (exit_code == 0) {
-        return codec_decode(&rpc_resumed_codec, CODEC_NAMES, arena_copy(arena, said), arena, out);
-    }
-    if (exit_code == STATUS_REFUSED) {
-        return fail(STATUS_REFUSED, "%.*s\n`muster snapshot status` shows which keys open it.",
-                    SLICE_ARG(said));
-    }
-    return fail((enum status_code)exit_code, "%.*s", SLICE_ARG(said));
-}
-
-/* Only musterd can read a state. */
-struct status cmd_snapshot_verify(struct cli *cli, const char *path, struct slice key,
-                                  struct rpc_resumed *out)
-{
-    const size_t size_max = (size_t)2 * RPC_RESUMED_SETTINGS_MAX * RPC_RESUMED_VALUE_SIZE_MAX;
-    char musterd[PATH_MAX];
-    const char *const argv[] = {musterd, SNAPSHOT_VERIFY_OPTION, path, NULL};
-    struct buffer said = {0};
-    int exit_code = 0;
-    if (key.size > RECOVERY_KEY_TEXT_SIZE_MAX) {
-        return fail(STATUS_REFUSED, "not a recovery key: it is too long");
-    }
-    struct status status = program_find("musterd", musterd);
-    if (!failed(status)) {
-        status =
-            program_ask(&(struct program){.argv = argv, .input = key}, size_max, &said, &exit_code);
-    }
-    if (!failed(status)) {
-        status = read_verdict(exit_code, buffer_slice(&said), &cli->arena, out);
-    }
-    buffer_release(&said);
-    return status;
-}
-
 static int run_snapshot_verify(struct cli *cli)
 {
-    struct snapshot_header header;
+    struct backup_file file;
     struct secret key = {0};
-    int fd = -1;
-    int exit_code = open_snapshot(cli, &header, &fd);
+    int exit_code = open_snapshot(cli, true, &file);
+    if (exit_code == 0 &&
+        cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
+        exit_code = explain(
+            cli, &file,
+            snapshot_proof_state(&file, secret_slice(&key), &cli->arena, &(struct rpc_resumed){0}));
+    }
+    secret_release(&key);
+    backup_file_close(&file);
     if (exit_code != 0) {
         return exit_code;
     }
-    (void)close(fd);
-    if (!cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
-        return exit_code;
-    }
-    const struct status status =
-        cmd_snapshot_verify(cli, cli->arguments[0], secret_slice(&key), &(struct rpc_resumed){0});
-    secret_release(&key);
-    if (failed(status)) {
-        return cli_explain_status(cli, status);
-    }
-    exit_code = show_header(cli, &header);
+    exit_code = show_header(cli, &file.header);
     if (!cli->json) {
         (void)printf("The backup can be restored with this key: its state is whole, and its "
                      "secrets open.\n");
@@ -396,44 +290,43 @@ static int run_snapshot_verify(struct cli *cli)
 
 /* ---- restore ---- */
 
-static int upload(struct cli *cli, int fd)
+static int upload(struct cli *cli, struct backup_file *file)
 {
-    static uint8_t bytes[RPC_SNAPSHOT_PART_MAX];
-    char last[CMD_PROGRESS_SIZE] = "";
-    struct stat file;
-    uint64_t size = fstat(fd, &file) == 0 ? (uint64_t)file.st_size : 0;
-    for (uint64_t at = 0; at < size;) {
-        struct rpc_snapshot_stored stored = {0};
-        ssize_t count = pread(fd, bytes, sizeof bytes, (off_t)at);
-        if (count <= 0) {
-            return cli_explain_status(cli, fail_errno(errno, "read the backup"));
-        }
-        const struct rpc_snapshot_upload part = {
-            .offset = at,
-            .bytes = {.data = bytes, .size = (size_t)count},
-        };
-        int exit_code = cli_call(cli, RPC_SNAPSHOT_UPLOAD, &part, &stored);
-        if (exit_code != 0) {
-            cmd_progress_end(last);
-            return exit_code;
-        }
-        at += (uint64_t)count;
-        show_progress(last, "Uploading", at, size);
+    struct rpc_snapshot_upload part = {.pieces = file->header.pieces > 0};
+    struct backup_reading reading = {.file = file, .what = part.pieces ? "Restoring" : "Uploading"};
+    struct connection_error error;
+    struct status sent = OK;
+    while (!failed(sent) && (part.bytes = backup_reading_next(&reading)).size > 0) {
+        sent = cli_try_patiently(cli, RPC_SNAPSHOT_UPLOAD, &part, &(struct rpc_snapshot_stored){0},
+                                 &error);
+        part.offset += part.bytes.size;
     }
-    cmd_progress_end(last);
-    return 0;
+    const struct status status = backup_reading_end(&reading);
+    return failed(sent) ? cli_explain(cli, &error) : explain(cli, file, status);
 }
 
-static int proceed(struct cli *cli, int fd, struct rpc_restore *restore, struct slice cluster)
+/* Before the pieces come, the node must have the key. */
+static int begin_unpacking(struct cli *cli, struct rpc_restore restore)
+{
+    struct rpc_recovery plan = {0};
+    restore.unpack = true;
+    const int exit_code = cli_call(cli, RPC_SNAPSHOT_RESTORE, &restore, &plan);
+    return exit_code == 0 && plan.problems.count > 0 ? recovery_show(cli, &plan) : exit_code;
+}
+
+static int proceed(struct cli *cli, struct backup_file *file, struct rpc_restore restore)
 {
     struct rpc_recovery begun = {0};
-    int exit_code = upload(cli, fd);
+    int exit_code = file->header.pieces > 0 ? begin_unpacking(cli, restore) : 0;
+    if (exit_code == 0) {
+        exit_code = upload(cli, file);
+    }
     if (exit_code != 0) {
         return exit_code;
     }
-    restore->proceed = true;
-    restore->cluster = cluster;
-    exit_code = cli_call(cli, RPC_SNAPSHOT_RESTORE, restore, &begun);
+    restore.proceed = true;
+    restore.cluster = file->header.cluster;
+    exit_code = cli_call(cli, RPC_SNAPSHOT_RESTORE, &restore, &begun);
     if (exit_code == 0 && (!begun.begun || cli->json)) {
         exit_code = recovery_show(cli, &begun);
     }
@@ -442,10 +335,10 @@ static int proceed(struct cli *cli, int fd, struct rpc_restore *restore, struct 
 }
 
 /* The tool may run on a host without musterd, or without the space; `cluster resume` shows them anyway. */
-static void show_settings(struct cli *cli, struct slice key)
+static void show_settings(struct cli *cli, struct backup_file *file, struct slice key)
 {
     struct rpc_resumed restored = {0};
-    const struct status status = cmd_snapshot_verify(cli, cli->arguments[0], key, &restored);
+    const struct status status = snapshot_proof_state(file, key, &cli->arena, &restored);
     if (failed(status)) {
         (void)printf("\nThe backup's settings cannot be shown: %s\n", status.message);
         return;
@@ -454,39 +347,33 @@ static void show_settings(struct cli *cli, struct slice key)
     cmd_print_resumed_settings(cli, &restored.settings, stdout);
 }
 
-static int look_and_proceed(struct cli *cli, int fd, struct slice key, bool is_confirmed)
+static bool is_asked(const struct cli *cli)
 {
-    uint8_t lead[LEAD_SIZE_MAX];
+    return cli_has(cli, "--yes") && !cli_has(cli, "--dry-run");
+}
+
+static int look_and_proceed(struct cli *cli, struct backup_file *file, struct slice key,
+                            bool is_confirmed)
+{
+    const struct rpc_restore restore = {.header = file->lead, .recovery_key = key};
     struct rpc_recovery plan = {0};
-    ssize_t size = pread(fd, lead, sizeof lead, 0);
-    struct snapshot_header header;
-    size_t lead_size = 0;
-    struct slice read = {.data = lead, .size = size < 0 ? 0 : (size_t)size};
-    struct status status = snapshot_header_decode(read, &cli->arena, &header, &lead_size);
-    if (failed(status)) {
-        return cli_explain_status(cli, status);
-    }
-    struct rpc_restore restore = {
-        .header = {.data = lead, .size = lead_size},
-        .recovery_key = key,
-    };
     if (cli->timeout_ms == 0) {
         cli->timeout_ms = CHECK_PATIENCE_MS;
     }
-    bool asked = cli_has(cli, "--yes") && !cli_has(cli, "--dry-run");
+    const bool asked = is_asked(cli);
     int exit_code = cli_call(cli, RPC_SNAPSHOT_RESTORE, &restore, &plan);
     if (exit_code == 0 && (!asked || plan.problems.count > 0 || !cli->json)) {
         exit_code = recovery_show(cli, &plan);
     }
     if (exit_code != 0 ||
-        (asked && !is_confirmed && !recovery_confirm(header.cluster, &exit_code))) {
+        (asked && !is_confirmed && !recovery_confirm(file->header.cluster, &exit_code))) {
         return exit_code;
     }
     if (asked) {
-        return proceed(cli, fd, &restore, header.cluster);
+        return proceed(cli, file, restore);
     }
     if (!cli->json) {
-        show_settings(cli, key);
+        show_settings(cli, file, key);
         (void)printf("\nNothing was changed. To proceed: muster snapshot restore FILE%s --yes\n",
                      cli_has(cli, "--recovery-key-file") ? " --recovery-key-file KEY" : "");
     }
@@ -495,30 +382,26 @@ static int look_and_proceed(struct cli *cli, int fd, struct slice key, bool is_c
 
 int cmd_snapshot_restore(struct cli *cli, struct slice key)
 {
-    struct snapshot_header header;
-    int fd = -1;
-    int exit_code = open_snapshot(cli, &header, &fd);
+    struct backup_file file;
+    int exit_code = open_snapshot(cli, true, &file);
     if (exit_code == 0) {
-        exit_code = look_and_proceed(cli, fd, key, true);
-        (void)close(fd);
+        exit_code = look_and_proceed(cli, &file, key, true);
     }
+    backup_file_close(&file);
     return exit_code;
 }
 
 static int run_snapshot_restore(struct cli *cli)
 {
-    struct snapshot_header header;
+    struct backup_file file;
     struct secret key = {0};
-    int fd = -1;
-    int exit_code = open_snapshot(cli, &header, &fd);
-    if (exit_code != 0) {
-        return exit_code;
-    }
-    if (cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
-        exit_code = look_and_proceed(cli, fd, secret_slice(&key), false);
+    int exit_code = open_snapshot(cli, is_asked(cli), &file);
+    if (exit_code == 0 &&
+        cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
+        exit_code = look_and_proceed(cli, &file, secret_slice(&key), false);
     }
     secret_release(&key);
-    (void)close(fd);
+    backup_file_close(&file);
     return exit_code;
 }
 

@@ -17,6 +17,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "backup_file.h"
 #include "base/file.h"
 #include "base/program.h"
 #include "base/text.h"
@@ -161,13 +162,14 @@ static struct status upload(const char *path, const struct snapshot_header *head
 /* A damaged file must not replace a good copy. */
 static struct status check_file(const char *path, struct arena *arena, struct snapshot_header *out)
 {
-    const int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0) {
-        return fail_errno(errno, "open %s", path);
+    struct backup_file file;
+    struct status status = backup_file_open(path, arena, &file);
+    if (!failed(status)) {
+        status = backup_file_check(&file);
     }
-    const struct status status = snapshot_check(fd, arena, out);
-    (void)close(fd);
-    return failed(status) ? wrap(status, "%s", path) : OK;
+    *out = file.header;
+    backup_file_close(&file);
+    return status;
 }
 
 static int record_copy(struct cli *cli, const struct snapshot_header *header, const char *place)

@@ -19,7 +19,9 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/setup.h"
+#include "draft_file.h"
 
 #define NAME_PATTERN "muster-????????T??????.???Z.snapshot"
 #define ABANDONED_S 86400
@@ -32,6 +34,14 @@ bool snapshot_folder_name(const char *folder, uint64_t at_ms, char out[PATH_MAX]
     (void)strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%S", gmtime_r(&at_s, &tm));
     return snprintf(out, PATH_MAX, "%s/muster-%s.%03uZ.snapshot", folder, stamp,
                     (unsigned)(at_ms % 1000)) < PATH_MAX;
+}
+
+void snapshot_folder_of(const char *path, char out[PATH_MAX])
+{
+    const char *slash = strrchr(path, '/');
+    const struct slice folder =
+        slash == NULL ? slice_of(".") : slice_between(path, slash + (slash == path));
+    (void)snprintf(out, PATH_MAX, "%.*s", SLICE_ARG(folder));
 }
 
 bool snapshot_folder_is_remote(const char *path)
@@ -92,7 +102,7 @@ static bool has_origin(const char *path, const struct snapshot_header *origin, u
 static bool is_abandoned(const char *name, const char *path)
 {
     struct stat file;
-    return fnmatch(NAME_PATTERN ".??????.tmp", name, 0) == 0 && lstat(path, &file) == 0 &&
+    return fnmatch(NAME_PATTERN DRAFT_PATTERN, name, 0) == 0 && lstat(path, &file) == 0 &&
            file.st_mtime < time(NULL) - ABANDONED_S;
 }
 

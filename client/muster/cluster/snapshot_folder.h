@@ -16,6 +16,9 @@
 /* The path of a snapshot taken at this time; false if it is too long. */
 bool snapshot_folder_name(const char *folder, uint64_t at_ms, char out[PATH_MAX]);
 
+/* The folder in which a file lies. */
+void snapshot_folder_of(const char *path, char out[PATH_MAX]);
+
 /* Whether a file or folder lies on another machine. */
 bool snapshot_folder_is_remote(const char *path);
 

@@ -3,14 +3,10 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
-#include <unistd.h>
-
 #include "catalogue/setup.h"
 #include "cli/cli_output.h"
 #include "cluster/cmd_snapshot.h"
+#include "cluster/snapshot_proof.h"
 #include "setup.h"
 
 static struct status check_node(const struct setup *setup)
@@ -20,24 +16,30 @@ static struct status check_node(const struct setup *setup)
                : OK;
 }
 
+/* The restore reads and checks all of the backup, so it is read here only if no restore follows. */
 static struct status check_file(struct setup *setup, const char *path)
 {
-    const int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0) {
-        return fail_errno(errno, "open %s", path);
+    struct backup_file file;
+    struct status status = backup_file_open(path, &setup->cli->arena, &file);
+    if (!failed(status)) {
+        status = cli_has(setup->cli, "--check") ? backup_file_check(&file)
+                                                : backup_file_find_pieces(&file);
     }
-    const struct status status = snapshot_check(fd, &setup->cli->arena, &setup->backup);
-    (void)close(fd);
-    return failed(status) ? wrap(status, "%s", path) : OK;
+    setup->backup = file.header;
+    backup_file_close(&file);
+    return status;
 }
 
-/* A small /var/tmp must not prevent the restore, which checks everything again. */
 static struct status check_key(struct setup *setup)
 {
-    const struct status status =
-        cmd_snapshot_verify(setup->cli, cli_text(setup->cli, "--restore"),
-                            secret_slice(&setup->recovery_key), &(struct rpc_resumed){0});
-    return status.code == STATUS_FULL ? OK : status;
+    struct backup_file file;
+    struct status status =
+        backup_file_open(cli_text(setup->cli, "--restore"), &setup->cli->arena, &file);
+    if (!failed(status)) {
+        status = snapshot_proof_key(&file, secret_slice(&setup->recovery_key));
+    }
+    backup_file_close(&file);
+    return status;
 }
 
 int setup_open_backup(struct setup *setup)

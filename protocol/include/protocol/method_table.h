@@ -133,6 +133,12 @@
     ROW(RPC_SNAPSHOT_NOTE, snapshot_note, "snapshot.note",                                         \
         rpc_name, rpc_noted, ADMIN, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                         \
         "Record in the audit log who takes a snapshot. `snapshot.begin` calls it.")                \
+    ROW(RPC_SNAPSHOT_FOLDER, snapshot_folder, "snapshot.folder",                                   \
+        rpc_empty, rpc_snapshot_folder, ADMIN, HERE, NO, NO, NONE, NEVER, UNLOGGED,                \
+        "The name of the subfolder that holds the pieces of this node's incremental backups.")     \
+    ROW(RPC_SNAPSHOT_KNOWN, snapshot_known, "snapshot.known",                                      \
+        rpc_snapshot_known, rpc_done, ADMIN, HERE, NO, NO, NONE, NEVER, UNLOGGED,                  \
+        "Name pieces that the caller has already, so that `snapshot.read` leaves them out.")       \
     ROW(RPC_SNAPSHOT_READ, snapshot_read, "snapshot.read",                                         \
         rpc_snapshot_read, rpc_snapshot_part, ADMIN, HERE, NO, NO, NONE, NEVER, UNLOGGED,          \
         "One part of the snapshot, as soon as it is ready.")                                       \

@@ -105,14 +105,34 @@ struct rpc_snapshot_begin {
     bool compressed; /* The caller can read format 2. */
     /* It can read format 3, and calls snapshot.saved. For others the node does, at the last part. */
     bool lasting;
+    /* It can read format 4, and calls snapshot.saved. */
+    bool pieces;
 };
 extern const struct codec rpc_snapshot_begin_codec;
 
 struct rpc_snapshot_begun {
     uint64_t id;
     bool quorum; /* The node hears a leader: its state is of now. */
+    /* The backup has format 4. Its bytes are the stored pieces, the lead and the list (snapshot_pieces.h). They must be
+     * read in order, and the backup is given up when the connection of the last call ends. */
+    bool pieces;
 };
 extern const struct codec rpc_snapshot_begun_codec;
+
+/* snapshot.folder */
+struct rpc_snapshot_folder {
+    /* The `piece_folder` of this node's backups; empty while it makes none of format 4. */
+    struct slice piece_folder;
+};
+extern const struct codec rpc_snapshot_folder_codec;
+
+/* snapshot.known, before the first read: the caller has these pieces, so they are not sent. */
+struct rpc_snapshot_known {
+    uint64_t id;
+    /* Public names, one after the other. */
+    struct slice names;
+};
+extern const struct codec rpc_snapshot_known_codec;
 
 struct rpc_snapshot_read {
     uint64_t id;
@@ -120,12 +140,17 @@ struct rpc_snapshot_read {
 };
 extern const struct codec rpc_snapshot_read_codec;
 
-/* While it is being made `ready` is false and there are no bytes: ask again. */
+/* While it is being made `ready` is false, and only format 4 has bytes already: ask again. */
 struct rpc_snapshot_part {
     bool ready;
     uint64_t size; /* Of the whole file, once it is ready. */
     struct slice bytes;
     uint64_t work_ms; /* Processor time spent on making it: grows while there is progress. */
+    /* The rest is only for format 4. Where the stored pieces end, once it is ready. */
+    uint64_t lead_offset;
+    /* The bytes of the state that were read, and an estimate of all. */
+    uint64_t walked_size;
+    uint64_t state_size;
 };
 extern const struct codec rpc_snapshot_part_codec;
 
@@ -148,11 +173,13 @@ struct rpc_snapshot_copied {
 };
 extern const struct codec rpc_snapshot_copied_codec;
 
-/* ---- Restoring: look, upload from 0, then proceed ---- */
+/* ---- Restoring: look, upload from 0, then proceed. Format 4 needs `unpack` before the upload ---- */
 
 struct rpc_snapshot_upload {
     uint64_t offset; /* 0 begins anew; otherwise what is there already. */
     struct slice bytes;
+    /* The bytes are of format 4: its list, and then the list's stored pieces in their order. */
+    bool pieces;
 };
 extern const struct codec rpc_snapshot_upload_codec;
 
@@ -167,6 +194,8 @@ struct rpc_restore {
     struct slice recovery_key; /* Text; a secret. Empty: the key is not looked at yet. */
     bool proceed;              /* With what was uploaded. */
     struct slice cluster;      /* With `proceed`: the name of the snapshot's cluster. */
+    /* Unless there are problems, expect this backup of format 4, and unpack it while it is uploaded. */
+    bool unpack;
 };
 extern const struct codec rpc_restore_codec;
 

@@ -1,6 +1,7 @@
 /*
  * A snapshot file: the cluster's whole state at one index, sealed, with a header that can be read
- * without any key.
+ * without any key. Every format begins with the *lead*: magic, size and header. snapshot_pieces.h has the
+ * rest of format 4. Formats 1 to 3 are:
  *
  *     "MUSTERSN"                8 bytes
  *     size of the header        4 bytes, big-endian, at most SNAPSHOT_HEADER_SIZE_MAX
@@ -18,7 +19,7 @@
  * `sealed_key` is the cluster key, sealed under the temporary recovery key, which is itself derived
  * from the cluster key.
  *
- * Format 3: the body's key is derived from a random file key and the salt. The cluster key and the
+ * Formats 3 and 4: the body's key is derived from a random file key and the salt. The cluster key and the
  * file key are wrapped to each lasting recovery key, and sealed in `sealed_key` as above, unless the
  * cluster key is being replaced. See docs/developers/adr/0009-snapshot-files.md.
  *
@@ -33,15 +34,20 @@
 
 #define SNAPSHOT_FORMAT_PLAIN 1
 #define SNAPSHOT_FORMAT_COMPRESSED 2
-#define SNAPSHOT_FORMAT 3
+#define SNAPSHOT_FORMAT_LASTING 3
+#define SNAPSHOT_FORMAT_PIECES 4
+#define SNAPSHOT_FORMAT SNAPSHOT_FORMAT_PIECES
 #define SNAPSHOT_RECIPIENTS_MAX 16
 #define SNAPSHOT_HEADER_SIZE_MAX 4096U
-#define SNAPSHOT_LEAD_SIZE 12U     /* Magic and the header's size. */
+#define SNAPSHOT_LEAD_SIZE 12U /* Magic and the header's size. */
+#define SNAPSHOT_LEAD_SIZE_MAX (SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX)
 #define SNAPSHOT_PIECE_SIZE 65536U /* Bytes of the body in one sealed piece. */
 #define SNAPSHOT_PIECE_OVERHEAD 33U
 #define SNAPSHOT_HASH_SIZE 32U
 #define SNAPSHOT_SALT_SIZE 32U
 #define SNAPSHOT_IMAGE_SIZE_MAX (UINT64_C(1) << 40U)
+#define SNAPSHOT_PIECES_MAX (1U << 24U) /* Format 4: enough for the largest state. */
+#define SNAPSHOT_PIECE_FOLDER_SIZE 16U  /* Hex digits. */
 
 /* Of musterd, for `muster snapshot verify`; the path of the file follows. */
 #define SNAPSHOT_VERIFY_OPTION "--verify-snapshot"
@@ -62,7 +68,8 @@ struct snapshot_header {
     uint64_t taken_at_ms;
     struct slice node; /* Whose state it is. */
     struct slice version;
-    struct slice digest; /* Over all tables, hex. */
+    /* The index and hex digits: over all tables, or in format 4 over the commands that were applied. */
+    struct slice digest;
     uint64_t members;
     uint64_t produced; /* Records ever taken; pending is what of them was not delivered. */
     uint64_t pending;
@@ -72,6 +79,11 @@ struct snapshot_header {
     struct slice sealed_key;
     uint64_t compressed_size;        /* Of the image; 0 if it is not compressed. */
     struct codec_list recovery_keys; /* snapshot_recipient; in format 3 at least one. */
+    /* The rest is only in format 4. */
+    uint64_t pieces;
+    uint64_t rows;
+    /* It stands for the node and its cluster, and names the folder of their pack files. */
+    struct slice piece_folder;
 };
 extern const struct codec snapshot_header_codec;
 
@@ -87,6 +99,17 @@ MUST_USE struct status snapshot_header_encode(const struct snapshot_header *head
 MUST_USE struct status snapshot_header_decode(struct slice bytes, struct arena *arena,
                                               struct snapshot_header *out, size_t *size);
 
+/* Whether a text can be a header's `piece_folder`, and so a part of a path. */
+bool snapshot_is_piece_folder(struct slice text);
+
+/* STATUS_CORRUPT says whether a file of `size` bytes was cut or appended to. */
+MUST_USE struct status snapshot_check_size(uint64_t size, uint64_t due);
+
+/* Read exactly so many bytes of a file. STATUS_CORRUPT if it ends before. */
+MUST_USE struct status snapshot_read_at(int fd, void *out, size_t size, uint64_t offset);
+
+/* ---- Formats 1 to 3 ---- */
+
 /* Bytes of the whole file; of the sealed piece `number` (from 0). */
 uint64_t snapshot_file_size(const struct snapshot_header *header, size_t lead_size);
 uint64_t snapshot_piece_count(const struct snapshot_header *header);
@@ -97,6 +120,10 @@ size_t snapshot_piece_size(const struct snapshot_header *header, uint64_t number
  * STATUS_CORRUPT: it was cut or changed, says which. As snapshot_header_decode() otherwise.
  */
 MUST_USE struct status snapshot_check(int fd, struct arena *arena, struct snapshot_header *out);
+
+/* The same without the checksum, for a caller that opens every piece. */
+MUST_USE struct status snapshot_read_header(int fd, struct arena *arena,
+                                            struct snapshot_header *out, size_t *lead_size);
 
 /*
  * The recovery key as text: a prefix, and base64url of the key and its CRC-32C.
