@@ -170,6 +170,8 @@ add_library(tool STATIC
     muster/cluster/cmd_version.c
     muster/cluster/backup_file.c
     muster/cluster/draft_file.c
+    muster/cluster/night_folder.c
+    muster/cluster/pack_prune.c
     muster/cluster/pack_writer.c
     muster/cluster/piece_index.c
     muster/cluster/snapshot_fetch.c

@@ -167,7 +167,7 @@ def follow(site: Site, twelve: str, thirteen: str) -> None:
     third = site.machines["mx3"]
     third.run("systemctl is-enabled muster-snapshot.timer; systemctl start muster-snapshot")
     third.run("umask 077; cat >/root/key", key)
-    newest = third.run("ls /var/backups/muster/*").split()[-1]
+    newest = third.run("ls /var/backups/muster/*.snapshot").split()[-1]
     print(third.run(f"muster snapshot verify {newest} --recovery-key-file /root/key"), flush=True)
     vault.wait(f"sha256sum /srv/muster/* | grep {third.run(f'sha256sum {newest}').split()[0]}")
 

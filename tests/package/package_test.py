@@ -196,13 +196,13 @@ def snapshots(machines: list[Machine]) -> None:
     machine = machines[0]
     machine.write("/etc/muster/snapshot.conf", "KEEP=2\n")
     machine.run("systemctl start muster-snapshot; systemctl start muster-snapshot")
-    oldest = machine.run("ls /var/backups/muster/*").split()[0]
+    oldest = machine.run("ls /var/backups/muster/*.snapshot").split()[0]
     machine.run("mkdir /etc/systemd/system/muster-snapshot.timer.d")
     machine.write("/etc/systemd/system/muster-snapshot.timer.d/now.conf",
                   "[Timer]\nOnActiveSec=1\nAccuracySec=1\nRandomizedDelaySec=0\n")
     machine.run("systemctl enable --now muster-snapshot.timer")
     machine.wait(f"test ! -e {oldest}; test $(systemctl show -P ActiveState muster-snapshot) = inactive")
-    checked = machine.run("ls /var/backups/muster/* | xargs -n 1 muster snapshot status")
+    checked = machine.run("ls /var/backups/muster/*.snapshot | xargs -n 1 muster snapshot status")
     check_equal("intact snapshots", checked.count("checksum matches"), 2)
     machine.write("/etc/muster/snapshot.conf", "FOLDER=/nowhere\n")
     machine.run("! systemctl start muster-snapshot")

@@ -289,13 +289,17 @@ class Site:
         self.muster("archive", "disable", "--yes")
 
     def back_up(self, name: str) -> str:
-        """Saves a snapshot, and opens it with the cluster's first key."""
-        path = f"{self.world.directory}/{name}.snapshot"
+        """Saves a night in an incremental folder of this name, and opens it with the cluster's first key.
+        An earlier release, or a lower level, saves a whole file there."""
+        folder = pathlib.Path(self.world.directory, f"{name}.backups")
+        (folder / "muster-pieces").mkdir(parents=True, exist_ok=True)
+        before = set(folder.iterdir())
         if not self.key_path:
             self.key_path = f"{self.world.directory}/{self.model.now}.key"
             self.muster("cluster", "recovery-key", self.key_path)
         node = self.nodes[self.model.now // HOUR % len(self.nodes)]
-        node.muster("snapshot", "save", path, "--replace")
+        node.muster("snapshot", "save", str(folder), "--keep", "2")
+        (path,) = map(str, set(folder.iterdir()) - before)
         node.muster("snapshot", "verify", path, "--recovery-key-file", self.key_path)
         return path
 

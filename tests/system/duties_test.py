@@ -96,6 +96,16 @@ def test_the_nightly_copy_replaces_one_that_root_made(world: World) -> None:
     host.run(f"rm /vault/full /vault/*.snapshot; {nightly}/. --if-new; ls /vault/*.snapshot")
 
 
+def test_setup_makes_only_a_fresh_folder_incremental(world: World) -> None:
+    host = Host(world, Network(world, ["a"]), "a", "mx1")
+    contains(host.run("muster setup --cluster hq --page off --yes"), "keep incremental backups in /var/backups/muster")
+    host.run("muster snapshot save /var/backups/muster; test -z \"$(find /var/backups/muster ! -user muster)\"")
+    host.run("rm -r /var/backups/muster/*; muster setup --yes; systemctl start muster-snapshot")
+    host.run("systemctl disable muster-snapshot.timer; muster setup --yes; test ! -e /var/backups/muster/muster-pieces")
+    host.run("muster snapshot incremental /var/backups/muster; systemctl start muster-snapshot")
+    host.run("ls /var/backups/muster/muster-pieces/*/*.pack")
+
+
 def test_setup_sends_one_mail_by_the_stored_settings(world: World) -> None:
     host = Host(world, Network(world, ["a"]), "a", "mx1")
     host.run("cat >/opt/sendmail; chmod 755 /opt/sendmail; install -m 666 /dev/null /sent", "#!/bin/sh\ncat >>/sent\n")
@@ -110,14 +120,15 @@ def test_setup_sends_one_mail_by_the_stored_settings(world: World) -> None:
 def test_a_restored_host_is_healthy_alone(world: World) -> None:
     network = Network(world, ["a", "b"])
     lost, host = Host(world, network, "a", "mx1"), Host(world, network, "b", "mx2")
-    lost.run("muster setup --cluster hq --gateway esa1=A --page off --yes; cp /var/backups/muster/* /root/backup")
+    lost.run("muster setup --cluster hq --gateway esa1=A --page off --yes; cd /var/backups/muster; "
+             "cp *.snapshot /root/backup; cp -r muster-pieces /root")
     shutil.copytree(lost.file("root"), host.file("root"), dirs_exist_ok=True)
     said = host.run("muster setup --restore /root/backup --recovery-key-file /root/muster-recovery.key "
                     "--notify off --copy-to off --yes")
     ending = said[said.index("==> save a backup"):]
     check("rehearsal" in ending and "resume" not in ending and "Let each gateway" not in ending, ending)
     lost.switch_off()
-    host.run("rm /root/*; muster cluster resume --yes; muster snapshot copied /var/backups/muster --to tape")
+    host.run("rm -r /root/*; muster cluster resume --yes; muster snapshot copied /var/backups/muster --to tape")
     wait_for("it is healthy", lambda: host.run("muster status --exit-code"), 60, (Failure,), poll_s=0.5)
 
 

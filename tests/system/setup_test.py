@@ -117,7 +117,7 @@ def interrupted(host: Host) -> None:
         shake_hands(host, "/etc/muster/web.crt", name)
     findings = json.loads(host.attempt("muster doctor -o json").stdout)["findings"]
     check_equal("about the cloud", {one["verdict"] for one in findings if one["group"] == "cloud"}, {"ok"})
-    host.run("muster snapshot verify /var/backups/muster/* --recovery-key-file /root/muster-recovery.key")
+    host.run("muster snapshot verify /var/backups/muster/*.snapshot --recovery-key-file /root/muster-recovery.key")
     before = picture_of(host)
     for command in (f"{FIRST} --yes", "muster setup"):
         contains(host.run(command), "nothing to change")
@@ -401,7 +401,7 @@ def test_a_lost_host_is_restored_and_leaves(world: World) -> None:
     check_ready(host, 'store_size_max_mib = "20480"')
     check_equal("found", find_on_page(f"{host.address}:8443", "ann", PASSWORD, "first@example.org"), [("SERIAL-1", 1)])
     check_equal("the last backup's host", ask(host, "status")["backup"]["node"], "mx2")
-    host.run("muster snapshot verify /var/backups/muster/* --recovery-key-file /root/muster-recovery.key")
+    host.run("muster snapshot verify /var/backups/muster/*.snapshot --recovery-key-file /root/muster-recovery.key")
     contains(host.run(f"muster setup --restore {files} --yes", expect=REFUSED), "already in the cluster hq")
     host.run("muster snapshot copied /var/backups/muster --to tape; muster snapshot copied /root/backup --to attic")
     check_equal("the newest copy", ask(host, "status")["backup"]["copied_to"], "tape")

@@ -20,9 +20,9 @@ def submit_mail(cluster: Cluster, first: int, count: int, days_ago: float) -> No
         for mid in range(first, first + count)]})
 
 
-def submit_noise(node: Node, first: int, count: int) -> None:
+def submit_noise(node: Node, first: int, count: int, days_ago: float = 0) -> None:
     """So many messages with random links, which fill a store by about 2 KiB each."""
-    at_ms, chance = int(time.time() * 1000), random.Random(first)
+    at_ms, chance = int((time.time() - days_ago * DAY_S) * 1000), random.Random(first)
     for begin in range(first, first + count, 200):
         node.call("records.submit", {"records": [
             {"serial": "S", "mid": mid, "revision": at_ms, "complete": True, "start_ms": at_ms, "last_ms": at_ms,

@@ -18,6 +18,7 @@
 #include "cmd_cluster_recover.h"
 #include "cmd_cluster_resume.h"
 #include "draft_file.h"
+#include "pack_prune.h"
 #include "snapshot_fetch.h"
 #include "snapshot_folder.h"
 #include "snapshot_proof.h"
@@ -44,13 +45,14 @@ static int show_header(struct cli *cli, const struct snapshot_header *header)
         {"size of the state", "image_size", COLUMN_COUNT},
         {"digest", "digest", COLUMN_TEXT},
         {"cluster key", "key_epoch", COLUMN_TEXT},
+        {"folder for pieces", "piece_folder", COLUMN_TEXT},
     };
     int exit_code = 0;
     if (output_json(cli, &snapshot_header_codec, header, &exit_code)) {
         return exit_code;
     }
     exit_code = output_facts(cli, &snapshot_header_codec, header, columns,
-                             sizeof(columns) / sizeof(columns[0]));
+                             sizeof(columns) / sizeof(columns[0]) - (header->pieces == 0));
     const struct snapshot_recipient *keys = header->recovery_keys.items;
     for (size_t i = 0; i < header->recovery_keys.count; i++) {
         (void)printf("%s%s%s", i == 0 ? "Sealed to the recovery key " : ", ",
@@ -128,13 +130,18 @@ static int finish_save(struct cli *cli, struct draft_file *draft, bool quorum)
     return exit_code;
 }
 
-static int save(struct cli *cli, const char *path, bool *quorum)
+/* With `nights`, the backup becomes one of them if the node can make it so. */
+static int save(struct cli *cli, const char *path, const struct night_folder *nights, bool *quorum)
 {
     struct rpc_snapshot_begin begin = {.compressed = true, .lasting = true, .pieces = true};
     struct rpc_snapshot_begun begun = {0};
     struct draft_file draft = {0};
-    const struct status status = draft_file_open(path, &draft);
+    struct status status = draft_file_open(path, &draft);
+    if (!failed(status) && nights != NULL) {
+        status = draft_file_hand_over(draft.fd, nights->pieces->folder);
+    }
     if (failed(status)) {
+        draft_file_discard(&draft);
         return cli_explain_status(cli, status);
     }
     int exit_code = cli_call(cli, RPC_SNAPSHOT_BEGIN, &begin, &begun);
@@ -144,7 +151,7 @@ static int save(struct cli *cli, const char *path, bool *quorum)
                               "may lack the latest changes\n");
     }
     if (exit_code == 0) {
-        exit_code = snapshot_fetch(cli, &begun, draft.fd, NULL);
+        exit_code = snapshot_fetch(cli, &begun, draft.fd, nights != NULL ? nights->pieces : NULL);
     }
     if (exit_code == 0) {
         exit_code = finish_save(cli, &draft, begun.quorum);
@@ -172,25 +179,88 @@ static void await_first_leader(struct cli *cli)
     }
 }
 
-static int save_in_folder(struct cli *cli, const char *folder, uint64_t keep)
+/* Save a backup, and remove the old ones. `nights` is NULL in a folder of whole files. */
+static int add_to_folder(struct cli *cli, const char *folder, const struct night_folder *nights,
+                         uint64_t keep)
 {
     char path[PATH_MAX];
     bool quorum = false;
     size_t removed = 0;
-    await_first_leader(cli);
     if (!snapshot_folder_name(folder, clock_now_ms(), path)) {
         return cli_usage(cli, "the name of the folder is too long");
     }
-    int exit_code = save(cli, path, &quorum);
+    const int exit_code = save(cli, path, nights, &quorum);
     /* A node that is cut off saves the same state again and again, which must not displace the history. */
     if (exit_code != 0 || !quorum) {
         return exit_code != 0 ? exit_code : CLI_EXIT_UNREACHABLE;
     }
-    struct status status = snapshot_folder_prune(folder, path, keep, &removed);
+    const struct status status = snapshot_folder_prune(folder, path, keep, &removed);
     if (removed > 0 && !cli->json) {
         (void)fprintf(stderr, "Removed %zu older backup%s.\n", removed, removed == 1 ? "" : "s");
     }
     return failed(status) ? cli_explain_status(cli, status) : 0;
+}
+
+static size_t count_damaged(const struct piece_index *pieces)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < pieces->copy_count; i++) {
+        count += pieces->copies[i].is_damaged;
+    }
+    return count;
+}
+
+/* `*checks_all` becomes true if pruning has met damage that the check had not, so that another save can heal it. */
+static int add_night(struct cli *cli, struct night_folder *nights, uint64_t keep, bool *checks_all)
+{
+    struct status status = night_folder_open(nights);
+    if (failed(status)) {
+        return cli_explain_status(cli, status);
+    }
+    /* The node is not told of a damaged piece, so it sends that piece again. */
+    night_folder_check(nights, *checks_all);
+    const size_t damaged_count = count_damaged(nights->pieces);
+    int exit_code = add_to_folder(cli, nights->path, nights, keep);
+    status = piece_index_refresh(nights->pieces);
+    if (!failed(status) && exit_code == 0) {
+        status = pack_prune(nights);
+    }
+    if (!*checks_all && failed(status) && count_damaged(nights->pieces) > damaged_count) {
+        *checks_all = true;
+        status = OK;
+    } else if (night_folder_tell_damage(nights) > 0 && exit_code == 0 && !failed(status)) {
+        status = fail(STATUS_CORRUPT,
+                      "the backup was saved, but those named above cannot be restored\n"
+                      "Put their packs back from a copy, or delete these backups. Check the disk.");
+    }
+    piece_index_close(nights->pieces);
+    return failed(status) ? cli_explain_status(cli, status) : exit_code;
+}
+
+static int save_in_folder(struct cli *cli, const char *folder, uint64_t keep)
+{
+    struct rpc_snapshot_folder told = {0};
+    struct connection_error error;
+    await_first_leader(cli);
+    if (night_folder_is_incremental(folder) &&
+        failed(
+            cli_try_patiently(cli, RPC_SNAPSHOT_FOLDER, &(struct rpc_empty){0}, &told, &error)) &&
+        error.code != RPC_UNKNOWN_METHOD) {
+        return cli_explain(cli, &error);
+    }
+    if (told.piece_folder.size == 0) {
+        return add_to_folder(cli, folder, NULL, keep);
+    }
+    struct night_folder nights = {
+        .path = folder, .piece_folder = arena_copy(&cli->values_arena, told.piece_folder)};
+    bool checks_all = cli_has(cli, "--check-all");
+    const int exit_code = add_night(cli, &nights, keep, &checks_all);
+    if (checks_all == cli_has(cli, "--check-all")) {
+        return exit_code;
+    }
+    (void)fprintf(stderr,
+                  "muster: warning: a pack is damaged; saving again to replace its pieces\n");
+    return add_night(cli, &nights, keep, &checks_all);
 }
 
 static int run_snapshot_save(struct cli *cli)
@@ -208,6 +278,9 @@ static int run_snapshot_save(struct cli *cli)
     if (exists && S_ISDIR(file.st_mode)) {
         return save_in_folder(cli, path, keep);
     }
+    if (cli_has(cli, "--check-all")) {
+        return cli_usage(cli, "--check-all needs a folder, and %s is not one", path);
+    }
     if (cli_has(cli, "--keep")) {
         return cli_usage(cli, "--keep needs a folder, and %s is not one", path);
     }
@@ -220,18 +293,41 @@ static int run_snapshot_save(struct cli *cli)
         return cli_usage(cli, "%s exists and is not a backup; --replace overwrites it", path);
     }
     bool quorum = false;
-    int exit_code = save(cli, path, &quorum);
+    int exit_code = save(cli, path, NULL, &quorum);
     if (exit_code == 0 && replaces && !cli->json) {
         (void)fprintf(stderr, "It replaces the earlier file of that name.\n");
     }
     return exit_code;
 }
 
+static int run_snapshot_incremental(struct cli *cli)
+{
+    const char *folder = cli->arguments[0];
+    const struct status status = night_folder_make_incremental(folder);
+    if (failed(status)) {
+        return cli_explain_status(cli, status);
+    }
+    const struct rpc_done done = {slice_of(
+        "Backups in this folder now share the pieces in its subfolder " SNAPSHOT_PIECES_FOLDER
+        ". Copy that subfolder together with them.")};
+    int exit_code = 0;
+    if (!output_json(cli, &rpc_done_codec, &done, &exit_code)) {
+        (void)printf("%.*s\n", SLICE_ARG(done.message));
+    }
+    return exit_code;
+}
+
 /* ---- status ---- */
 
+/* Damage to a shared piece concerns other nights, too. The exit code. */
 static int explain(const struct cli *cli, struct backup_file *file, struct status status)
 {
-    (void)file;
+    if (status.code == STATUS_CORRUPT && file->pieces != NULL && backup_file_is_night(file)) {
+        char path[PATH_MAX];
+        snapshot_folder_of(file->path, path);
+        (void)night_folder_tell_damage(
+            &(struct night_folder){path, file->header.piece_folder, file->pieces});
+    }
     return failed(status) ? cli_explain_status(cli, status) : 0;
 }
 
@@ -412,11 +508,20 @@ const struct cli_command snapshot_commands[] = {
         .summary = "Save an encrypted backup of the cluster to FILE or to a new file in FOLDER",
         .example = "muster snapshot save /backup/office.snapshot\n"
                    "muster snapshot save /var/backups/muster --keep 7",
-        .options =
-            CLI_OPTIONS(CLI_OPTION("--keep", "COUNT",
-                                   "When saving to a folder, keep only the newest COUNT backups"),
-                        CLI_FLAG("--replace", "Overwrite FILE even if it is not a backup")),
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--keep", "COUNT",
+                       "When saving to a folder, keep only the newest COUNT backups"),
+            CLI_FLAG("--check-all",
+                     "In an incremental folder, check all pieces instead of today's share"),
+            CLI_FLAG("--replace", "Overwrite FILE even if it is not a backup")),
         .run = run_snapshot_save,
+    },
+    {
+        .words = "snapshot incremental",
+        .arguments = {"FOLDER", 1, 1},
+        .summary = "Let each backup in FOLDER add only what has changed, from now on",
+        .example = "muster snapshot incremental /var/backups/muster",
+        .run = run_snapshot_incremental,
     },
     {
         .words = "snapshot status",

@@ -51,7 +51,7 @@ struct status piece_index_path(const char *folder, struct slice piece_folder,
 
 /* ---- Copies ---- */
 
-static int order_by_place(const void *left, const void *right)
+int piece_copy_order_by_place(const void *left, const void *right)
 {
     const struct piece_copy *one = left;
     const struct piece_copy *other = right;
@@ -64,7 +64,7 @@ static int order_by_name(const void *left, const void *right)
     const struct piece_copy *one = left;
     const struct piece_copy *other = right;
     const int order = memcmp(one->name, other->name, STORED_NAME_SIZE);
-    return order != 0 ? order : order_by_place(left, right);
+    return order != 0 ? order : piece_copy_order_by_place(left, right);
 }
 
 static void sort(struct piece_index *index, int (*order)(const void *, const void *))
@@ -177,7 +177,7 @@ void piece_index_check(struct piece_index *index)
     for (size_t i = 0; i < index->copy_count; i++) {
         total_size += index->copies[i].is_due ? index->copies[i].size : 0;
     }
-    sort(index, order_by_place);
+    sort(index, piece_copy_order_by_place);
     for (size_t i = 0; i < index->copy_count; i++) {
         struct piece_copy *copy = &index->copies[i];
         if (copy->is_due) {

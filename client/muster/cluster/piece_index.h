@@ -52,6 +52,9 @@ struct piece_index {
     size_t copy_count;
 };
 
+/* For qsort(): the order in which copies lie on the disk. */
+int piece_copy_order_by_place(const void *left, const void *right);
+
 void pack_name_format(uint64_t id, char out[PACK_NAME_SIZE]);
 bool pack_name_parse(struct slice name, uint64_t *id);
 

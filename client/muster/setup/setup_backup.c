@@ -8,8 +8,10 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "catalogue/setup.h"
 #include "cli/cli_output.h"
 #include "cluster/cmd_snapshot_copy.h"
+#include "cluster/night_folder.h"
 #include "cluster/snapshot_folder.h"
 #include "setup.h"
 #include "setup_file.h"
@@ -30,12 +32,29 @@ static const char *find_value(struct setup *setup, const char *path, const char 
                                                        : setup_file_value(setup, file.text, name);
 }
 
+static const char *find_folder(struct setup *setup)
+{
+    const char *folder = find_value(setup, SETUP_FOLDER "/snapshot.conf", "FOLDER");
+    return folder != NULL ? folder : "/var/backups/muster";
+}
+
+/* Where backups were saved before, scripts may expect whole files. */
+static struct status choose_form(struct setup *setup, const struct setup_unit *timer)
+{
+    char newest[PATH_MAX];
+    const char *folder = find_folder(setup);
+    if (night_folder_is_incremental(folder) || setup_unit_is_enabled(setup, timer) ||
+        !failed_as(snapshot_folder_newest(folder, newest), CODE_BACKUP_FOLDER_EMPTY) ||
+        !setup_will(setup, "keep incremental backups in %s", folder)) {
+        return OK;
+    }
+    return night_folder_make_incremental(folder);
+}
+
 /* Whether a copy has succeeded since the destination was set. */
 static bool has_copied(struct setup *setup)
 {
-    const char *folder = find_value(setup, SETUP_FOLDER "/snapshot.conf", "FOLDER");
-    const char *mark = setup_text(setup, "%s/" SNAPSHOT_COPIED_NAME,
-                                  folder != NULL ? folder : "/var/backups/muster");
+    const char *mark = setup_text(setup, "%s/" SNAPSHOT_COPIED_NAME, find_folder(setup));
     struct stat set;
     struct stat copied;
     return stat(SETUP_COPY_PATH, &set) == 0 && stat(mark, &copied) == 0 &&
@@ -76,7 +95,11 @@ static int configure_copy(struct setup *setup, const char **destination)
 int setup_backup(struct setup *setup)
 {
     const char *destination = NULL;
-    int exit_code = setup_unit_provide(setup, &(struct setup_unit){.name = SETUP_BACKUP_UNIT});
+    const struct setup_unit timer = {.name = SETUP_BACKUP_UNIT};
+    int exit_code = setup_result(setup, choose_form(setup, &timer));
+    if (exit_code == 0) {
+        exit_code = setup_unit_provide(setup, &timer);
+    }
     if (exit_code == 0) {
         exit_code = configure_copy(setup, &destination);
     }

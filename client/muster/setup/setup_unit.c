@@ -99,6 +99,11 @@ static struct status renew_file(struct setup *setup, const struct setup_unit *un
     return failed(status) || setup->is_plan ? status : check_ports(setup, unit, "");
 }
 
+bool setup_unit_is_enabled(struct setup *setup, const struct setup_unit *unit)
+{
+    return is(setup, "is-enabled", unit);
+}
+
 int setup_unit_provide(struct setup *setup, const struct setup_unit *unit)
 {
     struct setup_file file = {.origin = SETUP_MISSING, .text = ""};

@@ -50,4 +50,7 @@ MUST_USE struct status setup_unit_control(struct setup *setup, const char *verb,
 /* Run a program of $PATH to its end. Its exit code, or less than 0; `said` gets the first line of its output. */
 int setup_unit_spawn(const char *const argv[], char said[SETUP_OUTPUT_SIZE]);
 
+/* Whether the unit starts at every boot. */
+bool setup_unit_is_enabled(struct setup *setup, const struct setup_unit *unit);
+
 #endif

@@ -1,0 +1,60 @@
+"""A folder of incremental backups, and the node that saves them.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import pathlib
+import subprocess
+
+from testenv.cluster import Node
+from testenv.packs import HEAD_SIZE, stored
+from testenv.wait import check
+
+
+class Nights:
+    def __init__(self, node: Node, folder: pathlib.Path, key: str) -> None:
+        self.node, self.folder, self.key = node, folder, key
+
+    def run(self, *words, expect: int | None = 0, before=()) -> subprocess.CompletedProcess:
+        """The tool has the node's clock. `before` are the words of a program that runs it."""
+        world = self.node.world
+        done = subprocess.run([*before, world.program("muster"), "--socket", self.node.socket, "--timeout", "60",
+                               *map(str, words)], env={**world.environment(), **self.node.environment}, text=True,
+                              stdin=subprocess.DEVNULL, capture_output=True, check=False)
+        check(expect in (None, done.returncode), f"{words}: exit {done.returncode}\n{done.stdout}{done.stderr}")
+        return done
+
+    def save(self, *options, expect: int = 0) -> str:
+        return self.run("snapshot", "save", self.folder, *options, expect=expect).stderr
+
+    def verify(self, night: pathlib.Path, expect: int = 0) -> str:
+        return self.run("snapshot", "verify", night, "--recovery-key-file", self.key, expect=expect).stderr
+
+    def verify_all(self) -> None:
+        for night in self.nights():
+            self.verify(night)
+
+    def nights(self) -> list[pathlib.Path]:
+        return sorted(self.folder.glob("*.snapshot"))
+
+    def packs(self) -> set[pathlib.Path]:
+        return set(self.folder.glob("muster-pieces/*/*.pack"))
+
+    def size(self) -> int:
+        return sum(path.stat().st_size for path in self.folder.rglob("*") if path.is_file())
+
+    def places(self) -> dict[bytes, tuple[pathlib.Path, int, int]]:
+        """The pack, offset and size of each piece."""
+        return {name: (pack, *place) for pack in self.packs()
+                for name, place in stored(pack.read_bytes(), 0, pack.stat().st_size).items()}
+
+    def spoil(self, name: bytes) -> pathlib.Path:
+        """Flips a bit of this piece, and gives its pack."""
+        pack, at, _ = self.places()[name]
+        flip(pack, at + HEAD_SIZE)
+        return pack
+
+
+def flip(path: pathlib.Path, at: int) -> None:
+    data = bytearray(path.read_bytes())
+    data[at] ^= 1
+    path.write_bytes(data)
