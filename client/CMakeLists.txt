@@ -170,10 +170,12 @@ add_library(tool STATIC
     muster/cluster/cmd_version.c
     muster/cluster/backup_file.c
     muster/cluster/draft_file.c
+    muster/cluster/night_copy.c
     muster/cluster/night_folder.c
     muster/cluster/pack_prune.c
     muster/cluster/pack_writer.c
     muster/cluster/piece_index.c
+    muster/cluster/sftp_batch.c
     muster/cluster/snapshot_fetch.c
     muster/cluster/snapshot_folder.c
     muster/cluster/snapshot_proof.c

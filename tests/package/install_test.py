@@ -112,15 +112,16 @@ def lose_all(site: Site, key: str, roots: list[str]) -> None:
         site.lose(f"mx{number}")
         site.install(number, root)
     first = site.machines["mx1"]
-    copies = vault.run("ls -t /srv/muster/*").split()
-    sums = vault.run("sha256sum /srv/muster/*")
+    copies = vault.run("ls -t /srv/muster/*.snapshot").split()
+    sums = vault.run("find /srv/muster -type f -exec sha256sum {} +")
     shutil.copy(vault.root / copies[0].lstrip("/"), first.root / "root/hq.snapshot")
+    shutil.copytree(vault.root / "srv/muster/muster-pieces", first.root / "root/muster-pieces")
     first.run("umask 077; cat >/root/muster-recovery.key", key)
     check_equal("commands to come back", site.type(RESTORE), 1)
     for mid in (1, 2):
         check_equal("what came back",
                     find_on_page(f"{first.address}:8443", "ann", PASSWORD, f"sender{mid}@example.org"), [(SERIAL, mid)])
-    check_equal("copies", len(vault.run("ls /srv/muster").split()), len(copies) + 1)
+    check_equal("copies", len(vault.run("ls /srv/muster/*.snapshot").split()), len(copies) + 1)
     vault.run("sha256sum --check", sums)
     take_key(first)
     site.type([("mx1", "muster cluster resume")] + MORE_HOSTS)
@@ -169,7 +170,7 @@ def follow(site: Site, twelve: str, thirteen: str) -> None:
     third.run("umask 077; cat >/root/key", key)
     newest = third.run("ls /var/backups/muster/*.snapshot").split()[-1]
     print(third.run(f"muster snapshot verify {newest} --recovery-key-file /root/key"), flush=True)
-    vault.wait(f"sha256sum /srv/muster/* | grep {third.run(f'sha256sum {newest}').split()[0]}")
+    vault.wait(f"sha256sum /srv/muster/*.snapshot | grep {third.run(f'sha256sum {newest}').split()[0]}")
 
     third.run("systemctl restart musterd; muster node status")  # The socket is open when systemctl returns.
     third.run("echo nonsense >>/etc/muster/musterd.conf; ! systemctl restart musterd")

@@ -3,39 +3,37 @@
  * `muster snapshot copied` records that other software has done so.
  *
  * A copy is named after its cluster, lineage, node and weekday, such as hq-bd79c0de-1-mx1-mon.snapshot. So the destination
- * holds a week of each host although nothing is ever pruned there, and a new or restored cluster replaces no older copy.
- * The file gets that name only when it is complete.
+ * holds a week of each host, and a new or restored cluster replaces no older copy. The file gets that name only when it
+ * is complete, and in an incremental folder only after its packs (night_copy.h).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "cmd_snapshot_copy.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <regex.h>
 #include <stdio.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "backup_file.h"
 #include "base/file.h"
-#include "base/program.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "catalogue/setup.h"
 #include "cli/cmd.h"
+#include "night_copy.h"
 #include "protocol/recovery.h"
+#include "sftp_batch.h"
 #include "snapshot_folder.h"
 
 #define DESTINATION                                                                                \
     "^[A-Za-z0-9_][A-Za-z0-9._-]*@([A-Za-z0-9][A-Za-z0-9._-]*|\\[[0-9A-Fa-f:]+]):[A-Za-z0-9._/"    \
     "][A-Za-z0-9._/-]*$"
 #define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
-#define NAME_SIZE 200
+#define STEM_SIZE 200
+#define NAME_SIZE (STEM_SIZE + 32)
 #define MARK_SIZE ((size_t)2 * PATH_MAX)
 #define DAY_MS UINT64_C(86400000)
-
-static const char key_path[] = SNAPSHOT_COPY_KEYS "/key";
-#define KNOWN_HOSTS SNAPSHOT_COPY_KEYS "/known_hosts"
 
 bool snapshot_copy_is_destination(const char *text)
 {
@@ -49,54 +47,11 @@ bool snapshot_copy_is_destination(const char *text)
     return matches;
 }
 
-/* The program explains its failure itself, on stderr. */
-static struct status run_program(const char *const argv[], struct slice input,
-                                 const char *destination)
-{
-    const struct program program = {.argv = argv, .input = input, .output = STDERR_FILENO};
-    int exit_code = 0;
-    const struct status status = program_run(&program, &exit_code);
-    if (failed(status)) {
-        return wrap(status, "use the package openssh-client");
-    }
-    return exit_code == 0 ? OK : fail_as(STATUS_IO, CODED_BACKUP_COPY_FAILED(destination));
-}
-
-/* What root creates must serve the nightly copy, which runs as the folder's owner. That user could plant links. */
-static struct status hand_over(const char *path)
-{
-    struct stat folder;
-    struct stat file;
-    const int fd = open(path, O_RDONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
-    if (fd < 0) {
-        return errno == ELOOP ? OK : fail_errno(errno, "open %s", path);
-    }
-    const bool is_done = stat(SNAPSHOT_COPY_KEYS, &folder) == 0 && fstat(fd, &file) == 0 &&
-                         (file.st_nlink != 1 || fchown(fd, folder.st_uid, folder.st_gid) == 0);
-    const struct status status = is_done ? OK : fail_errno(errno, "change the owner of %s", path);
-    (void)close(fd);
-    return status;
-}
-
-static struct status provide_key(const char *destination)
-{
-    const char *const argv[] = {"ssh-keygen", "-q", "-t",     "ed25519", "-N",
-                                "",           "-f", key_path, NULL};
-    const char *const files[] = {key_path, SNAPSHOT_COPY_KEYS "/key.pub", KNOWN_HOSTS};
-    struct status status =
-        access(key_path, F_OK) == 0 ? OK : run_program(argv, slice_of(""), destination);
-    for (size_t i = 0; geteuid() == 0 && !failed(status) && i < sizeof files / sizeof files[0];
-         i++) {
-        status = hand_over(files[i]);
-    }
-    return status;
-}
-
 /* Without the weekday. */
-static void name_copy(const struct snapshot_header *header, char out[NAME_SIZE])
+static void name_copy(const struct snapshot_header *header, char out[STEM_SIZE])
 {
     const struct slice cluster = header->cluster.size > 0 ? header->cluster : slice_of("muster");
-    (void)snprintf(out, NAME_SIZE, "%.*s-%.*s-%llu-%.*s", SLICE_ARG(cluster),
+    (void)snprintf(out, STEM_SIZE, "%.*s-%.*s-%llu-%.*s", SLICE_ARG(cluster),
                    SLICE_ARG(slice_cut(header->cluster_id, 8)), (unsigned long long)header->lineage,
                    SLICE_ARG(header->node));
     for (char *at = out; *at != '\0'; at++) {
@@ -106,60 +61,82 @@ static void name_copy(const struct snapshot_header *header, char out[NAME_SIZE])
     }
 }
 
-/* In the destination's folder. The first command that fails ends it. */
-static struct status run_sftp(const char *destination, const char *commands)
+/* The part is named after its backup, so that an interrupted upload can be continued. */
+static struct status upload(const struct backup_file *file, const char *destination,
+                            struct slice listing, const char *stem, const char *part)
 {
-    static const char known_hosts[] = "-oUserKnownHostsFile=" KNOWN_HOSTS;
-    const char *colon = strrchr(destination, ':');
-    char login[PATH_MAX];
-    (void)snprintf(login, sizeof login, "%.*s", (int)(colon - destination), destination);
-    const char *const argv[] = {"sftp",
-                                "-b",
-                                "-",
-                                "-i",
-                                key_path,
-                                known_hosts,
-                                "-oStrictHostKeyChecking=accept-new",
-                                "-oConnectTimeout=20",
-                                "-oServerAliveInterval=60",
-                                login,
-                                NULL};
-    struct buffer batch = {0};
-    buffer_print(&batch, "@cd %s\n%s\n", colon + 1, commands);
-    const struct status status = run_program(argv, buffer_slice(&batch), destination);
-    buffer_release(&batch);
+    struct buffer commands = {0};
+    struct slice name;
+    uint64_t number = 0;
+    for (struct slice rest = listing; sftp_next_file(&rest, &name, &number);) {
+        struct slice tail = name;
+        if (!slice_is(name, part) && slice_skip(&tail, ".") && slice_skip(&tail, stem) &&
+            (slice_is(tail, ".part") ||
+             (slice_skip(&tail, ".") && scan_number(&tail, INT64_MAX, &number) &&
+              slice_is(tail, ".part")))) {
+            buffer_print(&commands, "@rm %.*s\n", SLICE_ARG(name));
+        }
+    }
+    sftp_append_upload(&commands, listing, file->path, file->size, part);
+    const struct status status = sftp_run(destination, buffer_slice(&commands));
+    buffer_release(&commands);
     return status;
 }
 
-static struct status upload(const char *path, const struct snapshot_header *header,
-                            const char *destination)
+/* Without OpenSSH's posix-rename, a server replaces no file. `ls` fails if only the answer was lost. */
+static struct status put_in_place(const char *destination, const char *part, const char *name)
+{
+    char commands[5 * NAME_SIZE];
+    (void)snprintf(commands, sizeof commands, "@rename %s %s\n", part, name);
+    if (!failed(sftp_run(destination, slice_of(commands)))) {
+        return OK;
+    }
+    (void)snprintf(commands, sizeof commands, "@ls %s\n@rm %s\n@rename %s %s\n", part, name, part,
+                   name);
+    return sftp_run(destination, slice_of(commands));
+}
+
+/* A damaged backup must not replace a good copy. Of a night, the packs that travel are checked.
+ * The copy is good whatever `*pruned` says. */
+static struct status send_backup(struct backup_file *file, const char *destination,
+                                 struct status *pruned)
 {
     /* 1 January 1970 was a Thursday. */
     static const char *const days[] = {"thu", "fri", "sat", "sun", "mon", "tue", "wed"};
-    const char *day = days[header->taken_at_ms / DAY_MS % 7];
+    const uint64_t at_ms = file->header.taken_at_ms;
+    const bool is_night = backup_file_is_night(file);
+    char stem[STEM_SIZE];
     char name[NAME_SIZE];
-    char renaming[3 * NAME_SIZE];
-    char commands[2 * PATH_MAX];
-    if (strpbrk(path, "\"\\\r\n") != NULL) {
-        return fail_errno(EINVAL, "give %s to sftp", path);
+    char part[NAME_SIZE];
+    struct night_copy copy = {.destination = destination, .name = name, .night = file};
+    if (strpbrk(file->path, "\"\\\r\n") != NULL) {
+        return fail_errno(EINVAL, "give %s to sftp", file->path);
     }
-    name_copy(header, name);
-    (void)snprintf(renaming, sizeof renaming, "@rename .%s.part %s-%s.snapshot", name, name, day);
-    (void)snprintf(commands, sizeof commands, "@put -f \"%s\" .%s.part", path, name);
-    struct status status = run_sftp(destination, commands);
-    /* Without OpenSSH's posix-rename, a server replaces no file. `ls` fails if only the answer was lost. */
-    if (!failed(status) && failed(run_sftp(destination, renaming))) {
-        (void)snprintf(commands, sizeof commands, "@ls .%s.part\n@rm %s-%s.snapshot\n%s", name,
-                       name, day, renaming);
-        status = run_sftp(destination, commands);
+    name_copy(&file->header, stem);
+    (void)snprintf(name, sizeof name, "%s-%s.snapshot", stem, days[at_ms / DAY_MS % 7]);
+    (void)snprintf(part, sizeof part, ".%s.%llu.part", stem, (unsigned long long)at_ms);
+    struct status status = is_night ? backup_file_find_pieces(file) : backup_file_check(file);
+    if (!failed(status)) {
+        status = sftp_provide_key(destination);
     }
     if (!failed(status)) {
-        (void)fprintf(stderr, "Copied to %s/%s-%s.snapshot.\n", destination, name, day);
+        status =
+            is_night ? night_copy_send_packs(&copy) : sftp_list(destination, NULL, &copy.listing);
     }
+    if (!failed(status)) {
+        status = upload(file, destination, buffer_slice(&copy.listing), stem, part);
+    }
+    if (!failed(status)) {
+        status = put_in_place(destination, part, name);
+    }
+    if (!failed(status)) {
+        (void)fprintf(stderr, "Copied to %s/%s.\n", destination, name);
+        *pruned = is_night ? night_copy_prune(&copy) : OK;
+    }
+    night_copy_release(&copy);
     return status;
 }
 
-/* A damaged file must not replace a good copy. */
 static struct status check_file(const char *path, struct arena *arena, struct snapshot_header *out)
 {
     struct backup_file file;
@@ -195,7 +172,8 @@ static int run_snapshot_copy(struct cli *cli)
     char path[PATH_MAX] = "";
     char mark_path[PATH_MAX];
     char mark[MARK_SIZE];
-    struct snapshot_header header = {0};
+    struct backup_file file = {0};
+    struct status pruned = OK;
     if (!snapshot_copy_is_destination(destination)) {
         return cli_usage(cli, "give the destination as USER@HOST:FOLDER");
     }
@@ -207,20 +185,21 @@ static int run_snapshot_copy(struct cli *cli)
         return 0;
     }
     if (!failed(status)) {
-        status = check_file(path, &cli->arena, &header);
+        status = backup_file_open(path, &cli->arena, &file);
     }
     if (!failed(status)) {
-        status = provide_key(destination);
+        status = send_backup(&file, destination, &pruned);
     }
-    if (!failed(status)) {
-        status = upload(path, &header, destination);
-    }
-    const int exit_code =
-        failed(status) ? cli_explain_status(cli, status) : record_copy(cli, &header, destination);
+    backup_file_close(&file);
+    const int exit_code = failed(status) ? cli_explain_status(cli, status)
+                                         : record_copy(cli, &file.header, destination);
     if (exit_code != 0) {
         return exit_code;
     }
     status = file_replace(mark_path, slice_of(mark), &(struct file_options){.is_ordinary = true});
+    if (!failed(status)) {
+        status = pruned;
+    }
     return failed(status) ? cli_explain_status(cli, status) : 0;
 }
 

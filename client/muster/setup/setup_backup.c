@@ -12,6 +12,7 @@
 #include "cli/cli_output.h"
 #include "cluster/cmd_snapshot_copy.h"
 #include "cluster/night_folder.h"
+#include "cluster/sftp_batch.h"
 #include "cluster/snapshot_folder.h"
 #include "setup.h"
 #include "setup_file.h"
@@ -122,7 +123,7 @@ void setup_explain_failed_copy(struct setup *setup)
     (void)printf("\nThe backup is NOT yet copied to %s (`journalctl -u " SETUP_COPY_UNIT
                  "` says why).\n",
                  setup->failed_copy);
-    if (!failed(setup_file_read(setup, SNAPSHOT_COPY_KEYS "/key.pub", &key)) &&
+    if (!failed(setup_file_read(setup, SFTP_KEYS "/key.pub", &key)) &&
         key.origin != SETUP_MISSING) {
         (void)printf(
             "The folder must exist, and that user's ~/.ssh/authorized_keys needs this line:\n"

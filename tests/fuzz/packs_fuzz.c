@@ -1,0 +1,73 @@
+/*
+ * Fuzzing what the tool reads of backups: a pack, also with a damaged index, and the listing of an SFTP destination.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "base/text.h"
+#include "fuzz_input.h"
+#include "cluster/piece_index.h"
+#include "cluster/sftp_batch.h"
+
+#define PIECE_COUNT 3
+
+static void make_pack(struct buffer *out)
+{
+    struct buffer heads = {0};
+    for (uint8_t i = 0; i < PIECE_COUNT; i++) {
+        uint8_t piece[60] = {0};
+        stored_piece_finish(piece, sizeof piece, (const uint8_t[STORED_NAME_SIZE]){i % 2});
+        buffer_append(out, piece, sizeof piece);
+        buffer_append(&heads, piece, STORED_HEAD_SIZE);
+    }
+    pack_index_finish(&heads);
+    buffer_append(out, heads.data, heads.size);
+    buffer_release(&heads);
+}
+
+static void try_pack(struct fuzz_input *input)
+{
+    struct buffer pack = {0};
+    struct buffer file = {0};
+    struct piece_index *index = NULL;
+    make_pack(&pack);
+    buffer_reserve(&pack, 256);
+    fuzz_patches(input, (uint8_t *)pack.data, &pack.size, pack.capacity);
+    snapshot_front_encode(slice_of("lead"), pack.size, &file);
+    buffer_append(&file, pack.data, pack.size);
+    fuzz_ok(piece_index_open_file(fuzz_file(0, buffer_slice(&file)), pack.size, &index));
+    for (size_t i = 0; i < index->copy_count; i++) {
+        const struct piece_copy *copy = &index->copies[i];
+        fuzz_must(copy->offset + copy->size <= file.size, "a piece lies within its pack");
+        buffer_clear(&pack);
+        if (!failed(piece_index_read(index, copy->name, &pack))) {
+            fuzz_must(stored_piece_is_whole(buffer_slice(&pack)), "only a whole piece is given");
+        }
+    }
+    piece_index_close(index);
+    buffer_release(&file);
+    buffer_release(&pack);
+}
+
+static void try_listing(struct fuzz_input *input)
+{
+    uint8_t bytes[512] = "-rw-------    ? 0  0   4120 Jan  3 11:17 muster-pieces/0a/0b.pack\n";
+    struct slice listing = slice_of((const char *)bytes);
+    struct slice name;
+    uint64_t size = 0;
+    fuzz_patches(input, bytes, &listing.size, sizeof bytes);
+    while (sftp_next_file(&listing, &name, &size)) {
+        fuzz_must(name.size > 0 && slice_before_any(name, " \t\r\n\"'\\*?[{#!").size == name.size,
+                  "a name can stand in a command");
+    }
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    struct fuzz_input input = {.at = data, .left = size};
+    if (fuzz_u8(&input) % 2U == 0) {
+        try_pack(&input);
+    } else {
+        try_listing(&input);
+    }
+    return 0;
+}
