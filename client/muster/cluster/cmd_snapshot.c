@@ -6,33 +6,27 @@
  */
 #include "cmd_snapshot.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/clock.h"
-#include "base/file.h"
-#include "base/program.h"
 #include "catalogue/refusals.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cmd_cluster_recover.h"
 #include "cmd_cluster_resume.h"
-#include "protocol/recovery.h"
-#include "protocol/resume_messages.h"
-#include "protocol/snapshot.h"
+#include "draft_file.h"
+#include "pack_prune.h"
+#include "snapshot_fetch.h"
 #include "snapshot_folder.h"
+#include "snapshot_proof.h"
 
 #define START_PATIENCE_MS 15000U
-#define MAKE_LOOK_MS 200U
-#define MAKE_PATIENCE_MS 600000U   /* Without progress. */
-#define CHECK_PATIENCE_MS 3600000U /* A large state is read whole where it is restored. */
-#define LEAD_SIZE_MAX (SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX)
+#define START_LOOK_MS 200U
+#define CHECK_PATIENCE_MS                                                                          \
+    3600000U /* A node reads a backup of an older format whole before it answers. */
 
 static int show_header(struct cli *cli, const struct snapshot_header *header)
 {
@@ -51,13 +45,14 @@ static int show_header(struct cli *cli, const struct snapshot_header *header)
         {"size of the state", "image_size", COLUMN_COUNT},
         {"digest", "digest", COLUMN_TEXT},
         {"cluster key", "key_epoch", COLUMN_TEXT},
+        {"folder for pieces", "piece_folder", COLUMN_TEXT},
     };
     int exit_code = 0;
     if (output_json(cli, &snapshot_header_codec, header, &exit_code)) {
         return exit_code;
     }
     exit_code = output_facts(cli, &snapshot_header_codec, header, columns,
-                             sizeof(columns) / sizeof(columns[0]));
+                             sizeof(columns) / sizeof(columns[0]) - (header->pieces == 0));
     const struct snapshot_recipient *keys = header->recovery_keys.items;
     for (size_t i = 0; i < header->recovery_keys.count; i++) {
         (void)printf("%s%s%s", i == 0 ? "Sealed to the recovery key " : ", ",
@@ -68,61 +63,6 @@ static int show_header(struct cli *cli, const struct snapshot_header *header)
 }
 
 /* ---- save ---- */
-
-static void show_progress(char last[CMD_PROGRESS_SIZE], const char *what, uint64_t done,
-                          uint64_t size)
-{
-    char done_text[OUTPUT_TEXT_SIZE];
-    char size_text[OUTPUT_TEXT_SIZE];
-    if (isatty(STDERR_FILENO) != 0) {
-        cmd_progress(last, "%s: %s of %s ...", what, output_size(done, done_text),
-                     output_size(size, size_text));
-    }
-}
-
-/* Part after part into the file. `*exit_code` is said already when this is false. */
-static bool fetch(struct cli *cli, uint64_t id, int fd, int *exit_code)
-{
-    char last[CMD_PROGRESS_SIZE] = "";
-    uint64_t deadline_ms = clock_monotonic_ms() + MAKE_PATIENCE_MS;
-    uint64_t work_ms = 0;
-    struct rpc_snapshot_read read = {.id = id};
-    for (;;) {
-        struct rpc_snapshot_part part = {0};
-        struct connection_error error;
-        struct status status = cli_try(cli, RPC_SNAPSHOT_READ, &read, &part, &error);
-        if (failed(status)) {
-            cmd_progress_end(last);
-            *exit_code = cli_explain(cli, &error);
-            return false;
-        }
-        status = cmd_write_all(fd, part.bytes);
-        if (part.work_ms > work_ms) {
-            work_ms = part.work_ms;
-            deadline_ms = clock_monotonic_ms() + MAKE_PATIENCE_MS;
-        } else if (!part.ready && clock_monotonic_ms() > deadline_ms) {
-            status =
-                fail(STATUS_TIMEOUT, "the node made no progress with the backup for %u minutes",
-                     MAKE_PATIENCE_MS / 60000U);
-        }
-        if (failed(status)) {
-            cmd_progress_end(last);
-            *exit_code = cli_explain_status(cli, status);
-            return false;
-        }
-        read.offset += part.bytes.size;
-        arena_release(&cli->arena); /* Nothing of it is needed, and there will be many. */
-        if (part.ready && read.offset >= part.size) {
-            cmd_progress_end(last);
-            return true;
-        }
-        if (part.ready) {
-            show_progress(last, "Saving", read.offset, part.size);
-        } else {
-            cmd_pause(MAKE_LOOK_MS);
-        }
-    }
-}
 
 /* For the cluster's status. The file is good whatever comes of this; during an upgrade it is refused. */
 static void report_saved(struct cli *cli, const struct snapshot_header *header, const char *path)
@@ -148,20 +88,27 @@ static void report_saved(struct cli *cli, const struct snapshot_header *header, 
     }
 }
 
-/* Read again what was written, before it gets its name. */
-static int finish_save(struct cli *cli, int fd, const char *temporary, const char *path,
-                       bool quorum)
+/* Read again what was written, before it gets its name. Pieces were checked as they arrived. */
+static struct status check_draft(const struct draft_file *draft, struct arena *arena,
+                                 struct snapshot_header *out)
 {
+    struct backup_file file;
+    struct status status = backup_file_open(draft->temporary, arena, &file);
+    if (!failed(status)) {
+        status = file.header.pieces > 0 ? backup_file_find_pieces(&file) : backup_file_check(&file);
+    }
+    *out = file.header;
+    backup_file_close(&file);
+    return status;
+}
+
+static int finish_save(struct cli *cli, struct draft_file *draft, bool quorum)
+{
+    const char *path = draft->path;
     struct snapshot_header header;
-    struct status status = fsync(fd) == 0 ? OK : fail_errno(errno, "sync %s", temporary);
+    struct status status = check_draft(draft, &cli->arena, &header);
     if (!failed(status)) {
-        status = snapshot_check(fd, &cli->arena, &header);
-    }
-    if (!failed(status) && rename(temporary, path) != 0) {
-        status = fail_errno(errno, "rename %s", temporary);
-    }
-    if (!failed(status)) {
-        status = file_sync_folder_of(path);
+        status = draft_file_commit(draft);
     }
     if (failed(status)) {
         return cli_explain_status(cli, status);
@@ -183,22 +130,19 @@ static int finish_save(struct cli *cli, int fd, const char *temporary, const cha
     return exit_code;
 }
 
-static int save(struct cli *cli, const char *path, bool *quorum)
+/* With `nights`, the backup becomes one of them if the node can make it so. */
+static int save(struct cli *cli, const char *path, const struct night_folder *nights, bool *quorum)
 {
-    char temporary[4096];
-    struct rpc_snapshot_begin begin = {.compressed = true, .lasting = true};
+    struct rpc_snapshot_begin begin = {.compressed = true, .lasting = true, .pieces = true};
     struct rpc_snapshot_begun begun = {0};
-    int size = snprintf(temporary, sizeof temporary, "%s.XXXXXX.tmp", path);
-    if (size < 0 || (size_t)size >= sizeof temporary) {
-        return cli_usage(cli, "the name of the file is too long");
+    struct draft_file draft = {0};
+    struct status status = draft_file_open(path, &draft);
+    if (!failed(status) && nights != NULL) {
+        status = draft_file_hand_over(draft.fd, nights->pieces->folder);
     }
-    int fd = mkostemps(temporary, sizeof ".tmp" - 1, O_CLOEXEC);
-    if (fd < 0 || fchmod(fd, 0600) != 0) {
-        int exit_code = cli_explain_status(cli, fail_errno(errno, "make %s", path));
-        if (fd >= 0) {
-            (void)close(fd);
-        }
-        return exit_code;
+    if (failed(status)) {
+        draft_file_discard(&draft);
+        return cli_explain_status(cli, status);
     }
     int exit_code = cli_call(cli, RPC_SNAPSHOT_BEGIN, &begin, &begun);
     *quorum = begun.quorum;
@@ -206,13 +150,13 @@ static int save(struct cli *cli, const char *path, bool *quorum)
         (void)fprintf(stderr, "muster: warning: this node has no quorum that can write: the backup "
                               "may lack the latest changes\n");
     }
-    if (exit_code == 0 && fetch(cli, begun.id, fd, &exit_code)) {
-        exit_code = finish_save(cli, fd, temporary, path, begun.quorum);
+    if (exit_code == 0) {
+        exit_code = snapshot_fetch(cli, &begun, draft.fd, nights != NULL ? nights->pieces : NULL);
     }
-    (void)close(fd);
-    if (exit_code != 0) {
-        (void)unlink(temporary);
+    if (exit_code == 0) {
+        exit_code = finish_save(cli, &draft, begun.quorum);
     }
+    draft_file_discard(&draft);
     return exit_code;
 }
 
@@ -231,29 +175,92 @@ static void await_first_leader(struct cli *cli)
     while (failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error)) &&
            (error.code == RPC_NO_QUORUM || error.code == RPC_UNREACHABLE) &&
            clock_monotonic_ms() < deadline_ms) {
-        cmd_pause(MAKE_LOOK_MS);
+        cmd_pause(START_LOOK_MS);
     }
 }
 
-static int save_in_folder(struct cli *cli, const char *folder, uint64_t keep)
+/* Save a backup, and remove the old ones. `nights` is NULL in a folder of whole files. */
+static int add_to_folder(struct cli *cli, const char *folder, const struct night_folder *nights,
+                         uint64_t keep)
 {
     char path[PATH_MAX];
     bool quorum = false;
     size_t removed = 0;
-    await_first_leader(cli);
     if (!snapshot_folder_name(folder, clock_now_ms(), path)) {
         return cli_usage(cli, "the name of the folder is too long");
     }
-    int exit_code = save(cli, path, &quorum);
+    const int exit_code = save(cli, path, nights, &quorum);
     /* A node that is cut off saves the same state again and again, which must not displace the history. */
     if (exit_code != 0 || !quorum) {
         return exit_code != 0 ? exit_code : CLI_EXIT_UNREACHABLE;
     }
-    struct status status = snapshot_folder_prune(folder, path, keep, &removed);
+    const struct status status = snapshot_folder_prune(folder, path, keep, &removed);
     if (removed > 0 && !cli->json) {
         (void)fprintf(stderr, "Removed %zu older backup%s.\n", removed, removed == 1 ? "" : "s");
     }
     return failed(status) ? cli_explain_status(cli, status) : 0;
+}
+
+static size_t count_damaged(const struct piece_index *pieces)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < pieces->copy_count; i++) {
+        count += pieces->copies[i].is_damaged;
+    }
+    return count;
+}
+
+/* `*checks_all` becomes true if pruning has met damage that the check had not, so that another save can heal it. */
+static int add_night(struct cli *cli, struct night_folder *nights, uint64_t keep, bool *checks_all)
+{
+    struct status status = night_folder_open(nights);
+    if (failed(status)) {
+        return cli_explain_status(cli, status);
+    }
+    /* The node is not told of a damaged piece, so it sends that piece again. */
+    night_folder_check(nights, *checks_all);
+    const size_t damaged_count = count_damaged(nights->pieces);
+    int exit_code = add_to_folder(cli, nights->path, nights, keep);
+    status = piece_index_refresh(nights->pieces);
+    if (!failed(status) && exit_code == 0) {
+        status = pack_prune(nights);
+    }
+    if (!*checks_all && failed(status) && count_damaged(nights->pieces) > damaged_count) {
+        *checks_all = true;
+        status = OK;
+    } else if (night_folder_tell_damage(nights) > 0 && exit_code == 0 && !failed(status)) {
+        status = fail(STATUS_CORRUPT,
+                      "the backup was saved, but those named above cannot be restored\n"
+                      "Put their packs back from a copy, or delete these backups. Check the disk.");
+    }
+    piece_index_close(nights->pieces);
+    return failed(status) ? cli_explain_status(cli, status) : exit_code;
+}
+
+static int save_in_folder(struct cli *cli, const char *folder, uint64_t keep)
+{
+    struct rpc_snapshot_folder told = {0};
+    struct connection_error error;
+    await_first_leader(cli);
+    if (night_folder_is_incremental(folder) &&
+        failed(
+            cli_try_patiently(cli, RPC_SNAPSHOT_FOLDER, &(struct rpc_empty){0}, &told, &error)) &&
+        error.code != RPC_UNKNOWN_METHOD) {
+        return cli_explain(cli, &error);
+    }
+    if (told.piece_folder.size == 0) {
+        return add_to_folder(cli, folder, NULL, keep);
+    }
+    struct night_folder nights = {
+        .path = folder, .piece_folder = arena_copy(&cli->values_arena, told.piece_folder)};
+    bool checks_all = cli_has(cli, "--check-all");
+    const int exit_code = add_night(cli, &nights, keep, &checks_all);
+    if (checks_all == cli_has(cli, "--check-all")) {
+        return exit_code;
+    }
+    (void)fprintf(stderr,
+                  "muster: warning: a pack is damaged; saving again to replace its pieces\n");
+    return add_night(cli, &nights, keep, &checks_all);
 }
 
 static int run_snapshot_save(struct cli *cli)
@@ -271,6 +278,9 @@ static int run_snapshot_save(struct cli *cli)
     if (exists && S_ISDIR(file.st_mode)) {
         return save_in_folder(cli, path, keep);
     }
+    if (cli_has(cli, "--check-all")) {
+        return cli_usage(cli, "--check-all needs a folder, and %s is not one", path);
+    }
     if (cli_has(cli, "--keep")) {
         return cli_usage(cli, "--keep needs a folder, and %s is not one", path);
     }
@@ -283,40 +293,64 @@ static int run_snapshot_save(struct cli *cli)
         return cli_usage(cli, "%s exists and is not a backup; --replace overwrites it", path);
     }
     bool quorum = false;
-    int exit_code = save(cli, path, &quorum);
+    int exit_code = save(cli, path, NULL, &quorum);
     if (exit_code == 0 && replaces && !cli->json) {
         (void)fprintf(stderr, "It replaces the earlier file of that name.\n");
     }
     return exit_code;
 }
 
+static int run_snapshot_incremental(struct cli *cli)
+{
+    const char *folder = cli->arguments[0];
+    const struct status status = night_folder_make_incremental(folder);
+    if (failed(status)) {
+        return cli_explain_status(cli, status);
+    }
+    const struct rpc_done done = {slice_of(
+        "Backups in this folder now share the pieces in its subfolder " SNAPSHOT_PIECES_FOLDER
+        ". Copy that subfolder together with them.")};
+    int exit_code = 0;
+    if (!output_json(cli, &rpc_done_codec, &done, &exit_code)) {
+        (void)printf("%.*s\n", SLICE_ARG(done.message));
+    }
+    return exit_code;
+}
+
 /* ---- status ---- */
 
-/* Open and check; the exit code, said already unless it is 0. */
-static int open_snapshot(struct cli *cli, struct snapshot_header *header, int *fd)
+/* Damage to a shared piece concerns other nights, too. The exit code. */
+static int explain(const struct cli *cli, struct backup_file *file, struct status status)
 {
-    const char *path = cli->arguments[0];
-    *fd = open(path, O_RDONLY | O_CLOEXEC);
-    struct status status =
-        *fd < 0 ? fail_errno(errno, "open %s", path) : snapshot_check(*fd, &cli->arena, header);
-    if (failed(status) && *fd >= 0) {
-        status = wrap(status, "%s", path);
-        (void)close(*fd);
-        *fd = -1;
+    if (status.code == STATUS_CORRUPT && file->pieces != NULL && backup_file_is_night(file)) {
+        char path[PATH_MAX];
+        snapshot_folder_of(file->path, path);
+        (void)night_folder_tell_damage(
+            &(struct night_folder){path, file->header.piece_folder, file->pieces});
     }
     return failed(status) ? cli_explain_status(cli, status) : 0;
 }
 
+/* Pieces need not be checked before they are used, because they are checked on the way. The exit code. */
+static int open_snapshot(struct cli *cli, bool uses_pieces, struct backup_file *file)
+{
+    struct status status = backup_file_open(cli->arguments[0], &cli->arena, file);
+    if (!failed(status)) {
+        status = uses_pieces && file->header.pieces > 0 ? backup_file_find_pieces(file)
+                                                        : backup_file_check(file);
+    }
+    return explain(cli, file, status);
+}
+
 static int run_snapshot_status(struct cli *cli)
 {
-    struct snapshot_header header;
-    int fd = -1;
-    int exit_code = open_snapshot(cli, &header, &fd);
+    struct backup_file file;
+    int exit_code = open_snapshot(cli, false, &file);
+    backup_file_close(&file);
     if (exit_code != 0) {
         return exit_code;
     }
-    (void)close(fd);
-    exit_code = show_header(cli, &header);
+    exit_code = show_header(cli, &file.header);
     if (!cli->json) {
         (void)printf("The checksum matches. `muster snapshot verify` proves with the key that it "
                      "restores.\n");
@@ -326,67 +360,23 @@ static int run_snapshot_status(struct cli *cli)
 
 /* ---- verify ---- */
 
-/* The exit code of musterd is the code of its status, and its output the message or the settings. */
-static struct status read_verdict(int exit_code, struct slice said, struct arena *arena,
-                                  struct rpc_resumed *out)
-{
-    if (exit_code < 0 || said.size == 0) {
-        return fail(STATUS_IO, "musterd ended without a result; the backup is not verified");
-    }
-    if (exit_code == 0) {
-        return codec_decode(&rpc_resumed_codec, CODEC_NAMES, arena_copy(arena, said), arena, out);
-    }
-    if (exit_code == STATUS_REFUSED) {
-        return fail(STATUS_REFUSED, "%.*s\n`muster snapshot status` shows which keys open it.",
-                    SLICE_ARG(said));
-    }
-    return fail((enum status_code)exit_code, "%.*s", SLICE_ARG(said));
-}
-
-/* Only musterd can read a state. */
-struct status cmd_snapshot_verify(struct cli *cli, const char *path, struct slice key,
-                                  struct rpc_resumed *out)
-{
-    const size_t size_max = (size_t)2 * RPC_RESUMED_SETTINGS_MAX * RPC_RESUMED_VALUE_SIZE_MAX;
-    char musterd[PATH_MAX];
-    const char *const argv[] = {musterd, SNAPSHOT_VERIFY_OPTION, path, NULL};
-    struct buffer said = {0};
-    int exit_code = 0;
-    if (key.size > RECOVERY_KEY_TEXT_SIZE_MAX) {
-        return fail(STATUS_REFUSED, "not a recovery key: it is too long");
-    }
-    struct status status = program_find("musterd", musterd);
-    if (!failed(status)) {
-        status =
-            program_ask(&(struct program){.argv = argv, .input = key}, size_max, &said, &exit_code);
-    }
-    if (!failed(status)) {
-        status = read_verdict(exit_code, buffer_slice(&said), &cli->arena, out);
-    }
-    buffer_release(&said);
-    return status;
-}
-
 static int run_snapshot_verify(struct cli *cli)
 {
-    struct snapshot_header header;
+    struct backup_file file;
     struct secret key = {0};
-    int fd = -1;
-    int exit_code = open_snapshot(cli, &header, &fd);
+    int exit_code = open_snapshot(cli, true, &file);
+    if (exit_code == 0 &&
+        cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
+        exit_code = explain(
+            cli, &file,
+            snapshot_proof_state(&file, secret_slice(&key), &cli->arena, &(struct rpc_resumed){0}));
+    }
+    secret_release(&key);
+    backup_file_close(&file);
     if (exit_code != 0) {
         return exit_code;
     }
-    (void)close(fd);
-    if (!cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
-        return exit_code;
-    }
-    const struct status status =
-        cmd_snapshot_verify(cli, cli->arguments[0], secret_slice(&key), &(struct rpc_resumed){0});
-    secret_release(&key);
-    if (failed(status)) {
-        return cli_explain_status(cli, status);
-    }
-    exit_code = show_header(cli, &header);
+    exit_code = show_header(cli, &file.header);
     if (!cli->json) {
         (void)printf("The backup can be restored with this key: its state is whole, and its "
                      "secrets open.\n");
@@ -396,44 +386,43 @@ static int run_snapshot_verify(struct cli *cli)
 
 /* ---- restore ---- */
 
-static int upload(struct cli *cli, int fd)
+static int upload(struct cli *cli, struct backup_file *file)
 {
-    static uint8_t bytes[RPC_SNAPSHOT_PART_MAX];
-    char last[CMD_PROGRESS_SIZE] = "";
-    struct stat file;
-    uint64_t size = fstat(fd, &file) == 0 ? (uint64_t)file.st_size : 0;
-    for (uint64_t at = 0; at < size;) {
-        struct rpc_snapshot_stored stored = {0};
-        ssize_t count = pread(fd, bytes, sizeof bytes, (off_t)at);
-        if (count <= 0) {
-            return cli_explain_status(cli, fail_errno(errno, "read the backup"));
-        }
-        const struct rpc_snapshot_upload part = {
-            .offset = at,
-            .bytes = {.data = bytes, .size = (size_t)count},
-        };
-        int exit_code = cli_call(cli, RPC_SNAPSHOT_UPLOAD, &part, &stored);
-        if (exit_code != 0) {
-            cmd_progress_end(last);
-            return exit_code;
-        }
-        at += (uint64_t)count;
-        show_progress(last, "Uploading", at, size);
+    struct rpc_snapshot_upload part = {.pieces = file->header.pieces > 0};
+    struct backup_reading reading = {.file = file, .what = part.pieces ? "Restoring" : "Uploading"};
+    struct connection_error error;
+    struct status sent = OK;
+    while (!failed(sent) && (part.bytes = backup_reading_next(&reading)).size > 0) {
+        sent = cli_try_patiently(cli, RPC_SNAPSHOT_UPLOAD, &part, &(struct rpc_snapshot_stored){0},
+                                 &error);
+        part.offset += part.bytes.size;
     }
-    cmd_progress_end(last);
-    return 0;
+    const struct status status = backup_reading_end(&reading);
+    return failed(sent) ? cli_explain(cli, &error) : explain(cli, file, status);
 }
 
-static int proceed(struct cli *cli, int fd, struct rpc_restore *restore, struct slice cluster)
+/* Before the pieces come, the node must have the key. */
+static int begin_unpacking(struct cli *cli, struct rpc_restore restore)
+{
+    struct rpc_recovery plan = {0};
+    restore.unpack = true;
+    const int exit_code = cli_call(cli, RPC_SNAPSHOT_RESTORE, &restore, &plan);
+    return exit_code == 0 && plan.problems.count > 0 ? recovery_show(cli, &plan) : exit_code;
+}
+
+static int proceed(struct cli *cli, struct backup_file *file, struct rpc_restore restore)
 {
     struct rpc_recovery begun = {0};
-    int exit_code = upload(cli, fd);
+    int exit_code = file->header.pieces > 0 ? begin_unpacking(cli, restore) : 0;
+    if (exit_code == 0) {
+        exit_code = upload(cli, file);
+    }
     if (exit_code != 0) {
         return exit_code;
     }
-    restore->proceed = true;
-    restore->cluster = cluster;
-    exit_code = cli_call(cli, RPC_SNAPSHOT_RESTORE, restore, &begun);
+    restore.proceed = true;
+    restore.cluster = file->header.cluster;
+    exit_code = cli_call(cli, RPC_SNAPSHOT_RESTORE, &restore, &begun);
     if (exit_code == 0 && (!begun.begun || cli->json)) {
         exit_code = recovery_show(cli, &begun);
     }
@@ -442,10 +431,10 @@ static int proceed(struct cli *cli, int fd, struct rpc_restore *restore, struct 
 }
 
 /* The tool may run on a host without musterd, or without the space; `cluster resume` shows them anyway. */
-static void show_settings(struct cli *cli, struct slice key)
+static void show_settings(struct cli *cli, struct backup_file *file, struct slice key)
 {
     struct rpc_resumed restored = {0};
-    const struct status status = cmd_snapshot_verify(cli, cli->arguments[0], key, &restored);
+    const struct status status = snapshot_proof_state(file, key, &cli->arena, &restored);
     if (failed(status)) {
         (void)printf("\nThe backup's settings cannot be shown: %s\n", status.message);
         return;
@@ -454,39 +443,33 @@ static void show_settings(struct cli *cli, struct slice key)
     cmd_print_resumed_settings(cli, &restored.settings, stdout);
 }
 
-static int look_and_proceed(struct cli *cli, int fd, struct slice key, bool is_confirmed)
+static bool is_asked(const struct cli *cli)
 {
-    uint8_t lead[LEAD_SIZE_MAX];
+    return cli_has(cli, "--yes") && !cli_has(cli, "--dry-run");
+}
+
+static int look_and_proceed(struct cli *cli, struct backup_file *file, struct slice key,
+                            bool is_confirmed)
+{
+    const struct rpc_restore restore = {.header = file->lead, .recovery_key = key};
     struct rpc_recovery plan = {0};
-    ssize_t size = pread(fd, lead, sizeof lead, 0);
-    struct snapshot_header header;
-    size_t lead_size = 0;
-    struct slice read = {.data = lead, .size = size < 0 ? 0 : (size_t)size};
-    struct status status = snapshot_header_decode(read, &cli->arena, &header, &lead_size);
-    if (failed(status)) {
-        return cli_explain_status(cli, status);
-    }
-    struct rpc_restore restore = {
-        .header = {.data = lead, .size = lead_size},
-        .recovery_key = key,
-    };
     if (cli->timeout_ms == 0) {
         cli->timeout_ms = CHECK_PATIENCE_MS;
     }
-    bool asked = cli_has(cli, "--yes") && !cli_has(cli, "--dry-run");
+    const bool asked = is_asked(cli);
     int exit_code = cli_call(cli, RPC_SNAPSHOT_RESTORE, &restore, &plan);
     if (exit_code == 0 && (!asked || plan.problems.count > 0 || !cli->json)) {
         exit_code = recovery_show(cli, &plan);
     }
     if (exit_code != 0 ||
-        (asked && !is_confirmed && !recovery_confirm(header.cluster, &exit_code))) {
+        (asked && !is_confirmed && !recovery_confirm(file->header.cluster, &exit_code))) {
         return exit_code;
     }
     if (asked) {
-        return proceed(cli, fd, &restore, header.cluster);
+        return proceed(cli, file, restore);
     }
     if (!cli->json) {
-        show_settings(cli, key);
+        show_settings(cli, file, key);
         (void)printf("\nNothing was changed. To proceed: muster snapshot restore FILE%s --yes\n",
                      cli_has(cli, "--recovery-key-file") ? " --recovery-key-file KEY" : "");
     }
@@ -495,30 +478,26 @@ static int look_and_proceed(struct cli *cli, int fd, struct slice key, bool is_c
 
 int cmd_snapshot_restore(struct cli *cli, struct slice key)
 {
-    struct snapshot_header header;
-    int fd = -1;
-    int exit_code = open_snapshot(cli, &header, &fd);
+    struct backup_file file;
+    int exit_code = open_snapshot(cli, true, &file);
     if (exit_code == 0) {
-        exit_code = look_and_proceed(cli, fd, key, true);
-        (void)close(fd);
+        exit_code = look_and_proceed(cli, &file, key, true);
     }
+    backup_file_close(&file);
     return exit_code;
 }
 
 static int run_snapshot_restore(struct cli *cli)
 {
-    struct snapshot_header header;
+    struct backup_file file;
     struct secret key = {0};
-    int fd = -1;
-    int exit_code = open_snapshot(cli, &header, &fd);
-    if (exit_code != 0) {
-        return exit_code;
-    }
-    if (cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
-        exit_code = look_and_proceed(cli, fd, secret_slice(&key), false);
+    int exit_code = open_snapshot(cli, is_asked(cli), &file);
+    if (exit_code == 0 &&
+        cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
+        exit_code = look_and_proceed(cli, &file, secret_slice(&key), false);
     }
     secret_release(&key);
-    (void)close(fd);
+    backup_file_close(&file);
     return exit_code;
 }
 
@@ -529,11 +508,20 @@ const struct cli_command snapshot_commands[] = {
         .summary = "Save an encrypted backup of the cluster to FILE or to a new file in FOLDER",
         .example = "muster snapshot save /backup/office.snapshot\n"
                    "muster snapshot save /var/backups/muster --keep 7",
-        .options =
-            CLI_OPTIONS(CLI_OPTION("--keep", "COUNT",
-                                   "When saving to a folder, keep only the newest COUNT backups"),
-                        CLI_FLAG("--replace", "Overwrite FILE even if it is not a backup")),
+        .options = CLI_OPTIONS(
+            CLI_OPTION("--keep", "COUNT",
+                       "When saving to a folder, keep only the newest COUNT backups"),
+            CLI_FLAG("--check-all",
+                     "In an incremental folder, check all pieces instead of today's share"),
+            CLI_FLAG("--replace", "Overwrite FILE even if it is not a backup")),
         .run = run_snapshot_save,
+    },
+    {
+        .words = "snapshot incremental",
+        .arguments = {"FOLDER", 1, 1},
+        .summary = "Let each backup in FOLDER add only what has changed, from now on",
+        .example = "muster snapshot incremental /var/backups/muster",
+        .run = run_snapshot_incremental,
     },
     {
         .words = "snapshot status",
