@@ -4,7 +4,8 @@
   full_node.py FOLDER --gib 1.6 fill start questions overview triage backup restore member
 
 Run it with MUSTER_BUILD=build/release and `duckdb` in PATH. Steps run in the given order, and each can run alone,
-but `restore` uses up the file of `backup`. A later `fill` continues. Allow six times the store's size on the disk.
+but `restore` uses up the folder of `backup`. A later `fill` continues. `backup` and `member` each add a hundredth of
+the messages, so a full store then deletes, and DuckDB's answers differ. Allow four times the store's size on the disk.
 Figures are added to FOLDER/figures.jsonl: `nodes_s`, `tools_s` and `duckdb_s` are processor time.
 The exit code is 1 if an answer is refused, is not whole, or differs from DuckDB's.
 
@@ -21,15 +22,21 @@ import tempfile
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent))
 import full_node_questions as asking  # noqa: E402
 from full_node_site import Site, wait_searchable  # noqa: E402
-from processor_time import HOURS_S, wait_idle  # noqa: E402
+from processor_time import HOURS_S, processor_s, wait_idle  # noqa: E402
+from testenv.catchup import caught_up, sent_sizes, wait_image  # noqa: E402
 from testenv.cluster import PASSING, Node, World  # noqa: E402
+from testenv.steady_load import SteadyWriter  # noqa: E402
 from testenv.wait import check, wait_for  # noqa: E402
 
 
-def run_tool(node: Node, *words: object, secret: str = "") -> None:
-    """With the tool's own time limits, which must suffice for a full store."""
-    subprocess.run([node.world.program("muster"), "--socket", node.socket, *map(str, words)], input=secret, text=True,
-                   stdout=subprocess.DEVNULL, check=True)
+def start_tool(node: Node, *words: object) -> subprocess.Popen:
+    """With the tool's own time limits, which must suffice for a full store, and within the node's memory."""
+    return subprocess.Popen([*node.prefix, node.world.program("muster"), "--socket", node.socket, *map(str, words)],
+                            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+
+
+def run_tool(node: Node, *words: object) -> None:
+    check(start_tool(node, *words).wait() == 0, f"muster {words} has failed")
 
 
 def settle(site: Site) -> None:
@@ -47,10 +54,21 @@ def start(site: Site) -> None:
     site.note("start", figures)
 
 
-def backup(site: Site) -> None:
+def save_night(site: Site, what: str) -> None:
+    def size() -> int:
+        return sum(file.stat().st_size for file in site.backups.rglob("*") if file.is_file())
+    before = size()
     with site.timed(site.node) as figures:
-        run_tool(site.node, "snapshot", "save", site.backup)
-    site.note("backup", {**figures, "bytes": site.backup.stat().st_size})
+        run_tool(site.node, "snapshot", "save", site.backups, "--keep", 7)
+    site.note(what, {**figures, "added": size() - before, "store_used": site.node.status()["store_used"]})
+
+
+def backup(site: Site) -> None:
+    site.backups.mkdir()
+    run_tool(site.node, "snapshot", "incremental", site.backups)
+    save_night(site, "first backup")
+    site.add_hundredth()
+    save_night(site, "next backup")
 
 
 def discard(node: Node) -> None:
@@ -62,22 +80,51 @@ def restore(site: Site) -> None:
     spare = site.new_node("spare")
     spare.start_alone()
     with site.timed(spare) as figures:
-        run_tool(spare, "snapshot", "restore", site.backup, "--recovery-key-file", site.key, "--yes")
+        run_tool(spare, "snapshot", "restore", max(site.backups.glob("*.snapshot")), "--recovery-key-file", site.key, "--yes")
         wait_searchable(spare)
     site.note("restore", figures)
     discard(spare)
-    site.backup.unlink()
+    shutil.rmtree(site.backups)
+
+
+def join(site: Site, new: Node) -> None:
+    """Under a feed of 20 messages a second. The leader is killed half way."""
+    token = site.folder / "token"
+    token.touch(0o600)
+    token.write_text(site.node.muster("cluster", "token", "create"))
+    writer = SteadyWriter(site.node.socket, f"LIVE{site.days}", per_s=2)
+    with site.timed(site.node, new) as figures:
+        tool = start_tool(new, "cluster", "join", "--token-file", token, "--yes")
+        wait_image(site.node, new, 0.5, HOURS_S)
+        killed_s = processor_s(site.node.process.pid)
+        site.node.kill()
+        site.node.start()
+        check(tool.wait() == 0, "the join has failed")
+        wait_searchable(new)
+    writer.stop()
+    site.note("join", {**figures, "nodes_s": round(figures["nodes_s"] + killed_s, 3),
+                       "sent_after_kill": sent_sizes(site.node), "longest_write_s": round(writer.latencies()[-1], 1)})
+
+
+def come_back(site: Site, late: Node) -> None:
+    """A leader keeps its log for a member that it has heard lately, so it is restarted."""
+    late.stop()
+    site.node.stop()
+    site.node.start()
+    wait_searchable(site.node)
+    site.add_hundredth()
+    earlier = len(sent_sizes(site.node))
+    with site.timed(site.node, late) as figures:
+        late.spawn()
+        wait_for("it has caught up", lambda: caught_up(site.node, late), HOURS_S, (*PASSING, OSError), poll_s=1)
+    site.note("return", {**figures, "sent": sent_sizes(site.node)[earlier:], "store_used": late.status()["store_used"]})
 
 
 def member(site: Site) -> None:
     new = site.new_node("b")
     new.start_alone()
-    token = site.node.muster("cluster", "token", "create").strip()
-    index = site.node.status()["commit_index"]
-    with site.timed(site.node, new) as figures:
-        run_tool(new, "cluster", "join", "--token-file", "-", "--yes", secret=token)
-        wait_for("it has caught up", lambda: new.status()["applied_index"] >= index, HOURS_S, PASSING, poll_s=0.5)
-    site.note("member", figures)
+    join(site, new)
+    come_back(site, new)
     site.node.muster("cluster", "remove", "b", "--yes")
     discard(new)
 
@@ -91,13 +138,15 @@ def main() -> None:
     parser.add_argument("folder", type=pathlib.Path)
     parser.add_argument("steps", nargs="+", choices=steps)
     parser.add_argument("--gib", type=float, default=14.2, help="where `fill` ends; deleting would begin at 14.4")
+    parser.add_argument("--cgroup", type=pathlib.Path,
+                        help="a memory cgroup, within which each node and its tools get 4 GB, page cache included")
     arguments = parser.parse_intermixed_args()
     folder = arguments.folder.resolve()
     folder.mkdir(exist_ok=True)
     tempfile.tempdir = str(folder)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with World("run") as world:
-        site = Site(world, folder)
+        site = Site(world, folder, arguments.cgroup)
         faults = [fault for name in arguments.steps for fault in steps[name](site) or []]
         check(not faults, "\n".join(faults))
 

@@ -6,13 +6,14 @@ import concurrent.futures
 import contextlib
 import datetime
 import json
+import math
 import os
 import pathlib
 import resource
 import string
 import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from processor_time import HOURS_S, processor_s
 from testenv.cloud import Cloud
@@ -22,6 +23,7 @@ from testenv.wait import wait_for
 
 FIRST_DAY = datetime.date(2026, 1, 1)
 MESSAGES_A_DAY = 100_000
+MEMORY_SIZE = 4_000_000_000
 MAIL = string.Template(pathlib.Path(__file__).with_name("full_node_mail.sql").read_text())
 SETTINGS = {"log_level": "notice", "scrub_mib_per_s": 0, "records_max": 1_000_000_000, "heartbeat_ms": 100,
             "election_timeout_ms": 1000}
@@ -46,12 +48,33 @@ def wait_searchable(node: Node) -> None:
     wait_for(f"{node.name} finds a message", finds, HOURS_S, PASSING)
 
 
+def limit_memory(world: World, group: pathlib.Path) -> list[str]:
+    """Makes the cgroup, of version 1 or 2. Gives the words that run a program in it."""
+    group.mkdir()
+    world.cleanups.append(group.rmdir)
+    [limit] = [path for path in (group / "memory.max", group / "memory.limit_in_bytes") if path.exists()]
+    limit.write_text(str(MEMORY_SIZE))
+    return ["sh", "-c", 'echo $$ > "$0" && exec "$@"', str(group / "cgroup.procs")]
+
+
+def drop_cache(folder: pathlib.Path) -> None:
+    """Pages that are cached already would count against no limit."""
+    for path in folder.rglob("*"):
+        if path.is_file():
+            with path.open("rb") as file:
+                os.fsync(file.fileno())
+                os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
 class Site:
-    def __init__(self, world: World, folder: pathlib.Path) -> None:
+    def __init__(self, world: World, folder: pathlib.Path, cgroup: pathlib.Path | None) -> None:
+        self.cgroup = cgroup
         self.world, self.folder, self.cloud = world, folder, Cloud(world)
-        self.key, self.backup, self.state = folder / "recovery.key", folder / "backup", folder / "state.json"
+        self.key, self.backups, self.state = folder / "recovery.key", folder / "backups", folder / "state.json"
         self.days, identity = json.loads(self.state.read_text()) if self.state.exists() else (0, {})
         (folder / "data").mkdir(0o700, exist_ok=True)
+        if cgroup:
+            drop_cache(folder / "data")
         self.node = self.new_node("a", data_directory=str(folder / "data"), **identity)
         self.node.start_alone()
         if not identity:
@@ -60,7 +83,8 @@ class Site:
             self.save()
 
     def new_node(self, name: str, **settings: str) -> Node:
-        return Node(self.world, name, self.cloud, **SETTINGS, **settings)
+        prefix = limit_memory(self.world, self.cgroup / f"muster-{name}") if self.cgroup else ()
+        return Node(self.world, name, self.cloud, prefix=prefix, **SETTINGS, **settings)
 
     def save(self) -> None:
         identity = {name: self.node.settings[name] for name in ("serial", "rpc_listen", "peer_listen")}
@@ -93,10 +117,17 @@ class Site:
         return list(logs.values())
 
     def fill(self, size: float) -> None:
+        self.add_days(lambda: self.node.status()["store_used"] < size)
+
+    def add_hundredth(self) -> None:
+        last = self.days + math.ceil(self.days / 100)
+        self.add_days(lambda: self.days < last)
+
+    def add_days(self, goes_on: Callable[[], bool]) -> None:
         """An interrupted day is read again, which stores nothing twice. DuckDB ends a day ahead."""
         with concurrent.futures.ThreadPoolExecutor(1) as pool:
             coming = pool.submit(self.write_day, self.days)
-            while self.node.status()["store_used"] < size:
+            while goes_on():
                 with self.timed(self.node) as figures:
                     logs, coming = coming.result(), pool.submit(self.write_day, self.days + 1)
                     for log in logs:

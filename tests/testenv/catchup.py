@@ -84,10 +84,10 @@ def caught_up(leader: Node, late: Node) -> bool:
     return theirs["connected"] and not theirs.get("catching_up") and theirs["lag"] < 100 and own["standing"] == "member"
 
 
-def wait_image(leader: Node, late: Node, share: float) -> dict:
+def wait_image(leader: Node, late: Node, share: float, deadline_s: float = 90) -> dict:
     """Until that share of the image has been sent."""
     def far_enough():
         late.check_alive()
         row = row_of(leader.status(), late.name)
         return row.get("image_size") and row.get("image_done", 0) > share * row["image_size"] and row
-    return wait_for(f"{share:.0%} of the image are sent", far_enough, 90, PASSING)
+    return wait_for(f"{share:.0%} of the image are sent", far_enough, deadline_s, PASSING)
