@@ -25,7 +25,7 @@ endfunction()
 if(FUZZERS)
     add_custom_target(fuzzers) # All of them, and nothing else.
     add_check(explore.fuzz - all COST 300 SLOTS 16 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/long 5)
-    foreach(room base store consensus protocol client mime server)
+    foreach(room base store consensus protocol client mime tool server)
         target_compile_options(${room} PRIVATE -fsanitize=fuzzer-no-link)
     endforeach()
 endif()

@@ -4,9 +4,9 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/text.h"
-#include "fuzz_input.h"
 #include "cluster/piece_index.h"
 #include "cluster/sftp_batch.h"
+#include "fuzz_input.h"
 
 #define PIECE_COUNT 3
 

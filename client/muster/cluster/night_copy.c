@@ -66,7 +66,7 @@ static void path_of_pack(const struct night_copy *copy, const struct pack *pack,
     (void)snprintf(out, NIGHT_COPY_PATH_SIZE, "%s/%s", copy->subfolder, name);
 }
 
-/* Fill `needs` and `is_sent`, which has a place for each pack. The pieces that will be sent become due. */
+/* Fill `needs`, and `is_sent`, which has a place for each pack. The pieces that will be sent become due. */
 static void choose_packs(struct night_copy *copy, struct arena *arena, bool *is_sent)
 {
     const struct piece_index *pieces = copy->night->pieces;
@@ -76,18 +76,21 @@ static void choose_packs(struct night_copy *copy, struct arena *arena, bool *is_
         struct piece_copy *found =
             piece_index_find(pieces, backup_file_name(copy->night, i), &count);
         for (size_t j = 0; j < count; j++) {
-            const struct pack *pack = &pieces->packs[found[j].pack];
-            if (!is_chosen[found[j].pack]) {
-                char path[NIGHT_COPY_PATH_SIZE];
-                const uint64_t id = htole64(pack->id);
-                path_of_pack(copy, pack, path);
-                buffer_append(&copy->needs, &id, sizeof id);
-                is_chosen[found[j].pack] = true;
-                is_sent[found[j].pack] =
-                    sftp_size_of(buffer_slice(&copy->listing), path) != pack->size;
-            }
-            found[j].is_due = is_sent[found[j].pack];
+            is_chosen[found[j].pack] = true;
+            found[j].is_due = true;
         }
+    }
+    for (size_t i = 0; i < pieces->pack_count; i++) {
+        char path[NIGHT_COPY_PATH_SIZE];
+        const uint64_t id = htole64(pieces->packs[i].id);
+        if (is_chosen[i]) {
+            path_of_pack(copy, &pieces->packs[i], path);
+            buffer_append(&copy->needs, &id, sizeof id);
+            is_sent[i] = sftp_size_of(buffer_slice(&copy->listing), path) != pieces->packs[i].size;
+        }
+    }
+    for (size_t i = 0; i < pieces->copy_count; i++) {
+        pieces->copies[i].is_due &= is_sent[pieces->copies[i].pack];
     }
 }
 
