@@ -119,7 +119,8 @@ def test_the_copy_of_an_incremental_folder_keeps_a_week(world: World) -> None:
     host.run(f"echo 1 >/vault/full; {NIGHTLY}", expect=1)
     check_equal("nights without their packs", list(host.file("vault").glob("*.snapshot")), [])
     host.run(f"rm /vault/full; {NIGHTLY}; {verify}")
-    check(re.search(r"reput .*\.pack", take_commands(host)), "the pack's upload begins anew")
+    check(re.search(r"@put .*\.pack", take_commands(host)), "the part of a failed pack is trusted")
+    contains(host.run(f"flock /var/lib/muster-copy {NIGHTLY} || true"), "is copying a backup already")
     host.run(NIGHTLY)
     check(".pack" not in take_commands(host), "a pack is sent twice")
     first = set(host.file("vault").rglob("*.pack"))
@@ -139,6 +140,14 @@ def test_the_copy_of_an_incremental_folder_keeps_a_week(world: World) -> None:
     host.run("muster snapshot save /var/backups/muster --keep 1; truncate -s 100 /var/backups/muster/*/*/*.pack")
     host.run(NIGHTLY, expect=1)
     host.run(verify)
+
+
+def test_a_cut_pack_replaces_no_whole_copy(world: World) -> None:
+    host, _ = set_up_with_vault(world)
+    host.run(NIGHTLY)
+    copies = {pack: pack.read_bytes() for pack in host.file("vault").rglob("*.pack")}
+    host.run(f"truncate -s -1 /var/backups/muster/*/*/*.pack; {NIGHTLY}")
+    check(copies and all(pack.read_bytes() == data for pack, data in copies.items()), "a whole pack is replaced")
 
 
 def test_setup_makes_only_a_fresh_folder_incremental(world: World) -> None:

@@ -14,6 +14,7 @@
 #include <regex.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "backup_file.h"
 #include "base/file.h"
@@ -105,6 +106,7 @@ static struct status send_backup(struct backup_file *file, const char *destinati
     static const char *const days[] = {"thu", "fri", "sat", "sun", "mon", "tue", "wed"};
     const uint64_t at_ms = file->header.taken_at_ms;
     const bool is_night = backup_file_is_night(file);
+    int lock = -1;
     char stem[STEM_SIZE];
     char name[NAME_SIZE];
     char part[NAME_SIZE];
@@ -118,6 +120,9 @@ static struct status send_backup(struct backup_file *file, const char *destinati
     struct status status = is_night ? backup_file_find_pieces(file) : backup_file_check(file);
     if (!failed(status)) {
         status = sftp_provide_key(destination);
+    }
+    if (!failed(status)) {
+        status = sftp_lock(&lock);
     }
     if (!failed(status)) {
         status =
@@ -134,6 +139,9 @@ static struct status send_backup(struct backup_file *file, const char *destinati
         *pruned = is_night ? night_copy_prune(&copy) : OK;
     }
     night_copy_release(&copy);
+    if (lock >= 0) {
+        (void)close(lock);
+    }
     return status;
 }
 

@@ -86,7 +86,10 @@ static void choose_packs(struct night_copy *copy, struct arena *arena, bool *is_
         if (is_chosen[i]) {
             path_of_pack(copy, &pieces->packs[i], path);
             buffer_append(&copy->needs, &id, sizeof id);
-            is_sent[i] = sftp_size_of(buffer_slice(&copy->listing), path) != pieces->packs[i].size;
+            /* A pack that was cut here must not replace the whole one there. */
+            const uint64_t there = sftp_size_of(buffer_slice(&copy->listing), path);
+            is_sent[i] =
+                pieces->packs[i].is_damaged ? there == UINT64_MAX : there != pieces->packs[i].size;
         }
     }
     for (size_t i = 0; i < pieces->copy_count; i++) {
@@ -94,13 +97,15 @@ static void choose_packs(struct night_copy *copy, struct arena *arena, bool *is_
     }
 }
 
+/* A failed upload can leave a part with a hole. A pack is small, and later nights would share that damage, so its part is
+ * never continued. */
 static void append_file(const struct night_copy *copy, const char *from, uint64_t size,
                         const char *to, struct buffer *commands)
 {
     const struct slice listing = buffer_slice(&copy->listing);
     char part[NIGHT_COPY_PATH_SIZE + sizeof PART_SUFFIX];
     (void)snprintf(part, sizeof part, "%s" PART_SUFFIX, to);
-    sftp_append_upload(commands, listing, from, size, part);
+    sftp_append_upload(commands, slice_of(""), from, size, part);
     if (sftp_size_of(listing, to) != UINT64_MAX) {
         buffer_print(commands, "@rm %s\n", to);
     }

@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -69,6 +70,19 @@ struct status sftp_provide_key(const char *destination)
         status = hand_over(files[i]);
     }
     return status;
+}
+
+struct status sftp_lock(int *out)
+{
+    *out = open(SFTP_KEYS, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (*out < 0) {
+        return fail_errno(errno, "open " SFTP_KEYS);
+    }
+    if (flock(*out, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        return fail(STATUS_BUSY, "this host is copying a backup already\n"
+                                 "Wait for that copy; `journalctl -u muster-copy` shows it.");
+    }
+    return OK;
 }
 
 static struct status run_batch(const char *destination, struct slice commands,

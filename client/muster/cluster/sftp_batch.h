@@ -15,6 +15,10 @@
 /* Make the host's key if it has none. */
 MUST_USE struct status sftp_provide_key(const char *destination);
 
+/* Two copies at once would write the same parts, and remove each other's packs. STATUS_BUSY if one is running. The caller
+ * closes `*out` unless it is -1, also after a failure. */
+MUST_USE struct status sftp_lock(int *out);
+
 MUST_USE struct status sftp_run(const char *destination, struct slice commands);
 
 /* List the destination's folder, and `subfolder` unless that is NULL or absent. */
