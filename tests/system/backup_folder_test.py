@@ -73,6 +73,9 @@ def test_a_night_adds_what_has_changed(world: World, cloud: Cloud, nights: Night
     contains(nights.run("snapshot", "status", night).stdout, next(iter(nights.packs())).parent.name)
     alone = shutil.copy(night, world.directory)
     contains(nights.verify(alone, ERROR), "Copy the folder muster-pieces")
+    latest = pathlib.Path(world.directory, "latest.snapshot")
+    latest.symlink_to(night)
+    nights.verify(latest)
     fresh = Node(world, "n", cloud)
     fresh.start_alone()
     fresh.muster("snapshot", "restore", str(night), "--recovery-key-file", nights.key, "--yes")
@@ -86,8 +89,8 @@ def test_damage_is_named_and_healed(nights: Nights) -> None:
     shared = next(name for name in listed(first) if name in listed(nights.nights()[-1]))
     pack = nights.spoil(shared)
     contains(nights.verify(second, ERROR), shared.hex(), pack.name, first.name, second.name)
-    nights.run("snapshot", "status", first, expect=ERROR)
-    nights.save("--check-all")
+    contains(nights.run("snapshot", "status", first, expect=ERROR).stderr, "--check-all")
+    contains(nights.save("--check-all"), "1 damaged piece.")
     check(not pack.exists(), "the damaged pack is kept")
     nights.verify_all()
 
@@ -109,6 +112,15 @@ def test_damage_is_named_and_healed(nights: Nights) -> None:
     nights.verify(nights.nights()[-1])
     nights.save("--keep", "1")
     nights.verify_all()
+
+
+def test_the_loss_of_all_pieces_is_noticed(nights: Nights) -> None:
+    save_mail_and_its_deletion(nights)
+    first = nights.nights()[0]
+    shutil.rmtree(nights.folder / "muster-pieces")
+    contains(nights.save(expect=ERROR), "was saved, but", first.name)
+    check(nights.packs(), "the folder has gone back to whole files")
+    nights.verify(nights.nights()[-1])
 
 
 def test_damage_that_pruning_meets_is_healed_at_once(nights: Nights) -> None:

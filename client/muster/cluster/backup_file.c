@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -53,7 +54,15 @@ struct status backup_file_open(const char *path, struct arena *arena, struct bac
         return fail_errno(errno, "open %s", path);
     }
     out->path = path;
-    return name_file(out, read_front(out, arena));
+    const struct status status = name_file(out, read_front(out, arena));
+    /* A night's pieces lie beside its file, and not beside a link such as latest.snapshot. */
+    struct stat link;
+    if (!failed(status) && backup_file_is_night(out) && lstat(path, &link) == 0 &&
+        S_ISLNK(link.st_mode)) {
+        char *target = arena_alloc(arena, PATH_MAX, 1);
+        out->path = realpath(path, target) != NULL ? target : path;
+    }
+    return status;
 }
 
 void backup_file_close(struct backup_file *file)

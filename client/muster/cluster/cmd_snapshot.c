@@ -221,6 +221,12 @@ static int add_night(struct cli *cli, struct night_folder *nights, uint64_t keep
     night_folder_check(nights, *checks_all);
     const size_t damaged_count = count_damaged(nights->pieces);
     int exit_code = add_to_folder(cli, nights->path, nights, keep);
+    if (damaged_count > 0 && exit_code == 0) {
+        (void)fprintf(stderr,
+                      "muster: warning: the check has found %zu damaged piece%s. Those that the "
+                      "store still has are written again. Check the disk of the backups.\n",
+                      damaged_count, damaged_count == 1 ? "" : "s");
+    }
     status = piece_index_refresh(nights->pieces);
     if (!failed(status) && exit_code == 0) {
         status = pack_prune(nights);
@@ -325,8 +331,12 @@ static int explain(const struct cli *cli, struct backup_file *file, struct statu
     if (status.code == STATUS_CORRUPT && file->pieces != NULL && backup_file_is_night(file)) {
         char path[PATH_MAX];
         snapshot_folder_of(file->path, path);
-        (void)night_folder_tell_damage(
-            &(struct night_folder){path, file->header.piece_folder, file->pieces});
+        const struct night_folder nights = {path, file->header.piece_folder, file->pieces};
+        if (night_folder_tell_damage(&nights) > 0) {
+            (void)fprintf(stderr,
+                          "To heal them, run `muster snapshot save FOLDER --check-all` on "
+                          "the host that saved them, or put their packs back from a copy.\n");
+        }
     }
     return failed(status) ? cli_explain_status(cli, status) : 0;
 }

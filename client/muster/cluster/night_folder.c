@@ -29,7 +29,19 @@
 
 bool night_folder_is_incremental(const char *path)
 {
-    return file_is_there(path, SNAPSHOT_PIECES_FOLDER);
+    char newest[PATH_MAX];
+    if (file_is_there(path, SNAPSHOT_PIECES_FOLDER)) {
+        return true;
+    }
+    /* The subfolder may be lost. Going back to whole files would hide that no night can be restored. */
+    struct arena arena = {0};
+    struct backup_file file = {0};
+    const bool has_night = !failed(snapshot_folder_newest(path, newest)) &&
+                           !failed(backup_file_open(newest, &arena, &file)) &&
+                           backup_file_is_night(&file);
+    backup_file_close(&file);
+    arena_release(&arena);
+    return has_night;
 }
 
 static struct status make_folder(const char *path)
@@ -63,21 +75,25 @@ struct status night_folder_open(struct night_folder *folder)
     char path[PIECE_FOLDER_PATH_SIZE];
     struct status status = piece_index_path(folder->path, folder->piece_folder, path);
     if (!failed(status) && access(path, F_OK) != 0) {
-        status = make_folder(path);
+        status = night_folder_make_incremental(folder->path);
+        if (!failed(status)) {
+            status = make_folder(path);
+        }
     }
     return failed(status) ? status : piece_index_open_folder(path, &folder->pieces);
 }
 
 /* ---- Nights ---- */
 
-/* A file without a readable header may be a damaged night, unless it belongs to the user of another host. */
+/* A file without a readable header may be a damaged night, unless it belongs to the user of another host. A
+ * copy that root has made is not another host's. */
 static bool may_be_night(const struct night_folder *folder, const char *path)
 {
     struct stat file;
     struct stat pieces;
     return slice_ends(slice_of(path), ".snapshot") && stat(path, &file) == 0 &&
            (fstat(folder->pieces->lock, &pieces) != 0 || file.st_uid == pieces.st_uid ||
-            access(path, R_OK) == 0);
+            file.st_uid == 0 || access(path, R_OK) == 0);
 }
 
 static struct status visit_file(const struct night_folder *folder, const char *path,
