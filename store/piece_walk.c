@@ -250,6 +250,10 @@ static struct status give_spooled(struct piece_walk *walk, struct slice *out)
 {
     uint32_t size = 0;
     if (walk->spool_offset == walk->spool_size) {
+        /* Freeing a large file takes time, which the thread that closes the walk does not have. */
+        if (walk->spool >= 0 && ftruncate(walk->spool, 0) != 0) {
+            return fail_errno(errno, "remove " SPOOL_NAME);
+        }
         return fail(STATUS_NOT_FOUND, "the second pass is over");
     }
     /* The buffer has held each of these pieces before, so it is large enough. */

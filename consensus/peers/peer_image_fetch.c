@@ -3,8 +3,8 @@
  *
  *    LOOKING --the part of an image is known--> CONNECTING --TLS, id--> ASKING --their HELLO--> WAITING
  *
- *    WAITING --PIECES_BEGIN-------------------> PIECES ----END--+
- *            --IMAGE_BEGIN or BACKLOG_BEGIN---> RECEIVING -END--+--> FINISHING --> ENDING
+ *    WAITING --PIECES_BEGIN--> SURVEYING --all held is said--> PIECES --END--+
+ *            --IMAGE_BEGIN or BACKLOG_BEGIN---------------> RECEIVING --END--+--> FINISHING --> ENDING
  *
  * A failure leads to ENDING, too. The caller is answered when the stream, the file and the sink are all gone.
  *
@@ -34,6 +34,7 @@ enum fetch_state {
     FETCH_ASKING,
     FETCH_WAITING,
     FETCH_RECEIVING,
+    FETCH_SURVEYING,
     FETCH_PIECES,
     FETCH_FINISHING,
     FETCH_ENDING,
@@ -156,6 +157,9 @@ static void on_held(void *context, struct slice part)
 {
     struct image_fetch *fetch = context;
     struct status status;
+    if (part.size == 0) {
+        fetch->state = FETCH_PIECES;
+    }
     do {
         const size_t size = number_min(part.size, FRAME_IMAGE_SIZE_MAX);
         status =
@@ -180,7 +184,7 @@ static void tell_failures(const struct image_fetch *fetch)
 {
     const struct peer_attempts *attempts = &fetch->image->attempts;
     struct buffer frame = {0};
-    if (fetch->state == FETCH_PIECES &&
+    if (fetch->sink != NULL &&
         frame_put_failures(&frame, attempts->failure_count, attempts->failure.message)) {
         const struct slice bytes = buffer_slice(&frame);
         (void)failed(stream_write(fetch->stream, &bytes, 1)); /* on_close tells. */
@@ -283,7 +287,7 @@ static struct status on_pieces_begin(struct image_fetch *fetch)
     if (failed(status)) {
         return status;
     }
-    fetch->state = FETCH_PIECES;
+    fetch->state = FETCH_SURVEYING;
     fetch->image->kind = PEER_PIECES;
     image_file_close(fetch->file, false, on_file_closed);
     tell_failures(fetch);
@@ -384,6 +388,7 @@ static unsigned allowed_frames(enum fetch_state state)
     case FETCH_WAITING:
         return FRAME_BIT(FRAME_IMAGE_BEGIN) | FRAME_BIT(FRAME_BACKLOG_BEGIN) |
                FRAME_BIT(FRAME_PIECES_BEGIN) | FRAME_BIT(FRAME_PONG) | FRAME_BIT(FRAME_REFUSED);
+    case FETCH_SURVEYING: return FRAME_BIT(FRAME_PONG) | FRAME_BIT(FRAME_REFUSED);
     case FETCH_PIECES:
         return FRAME_BIT(FRAME_PIECES_PROGRESS) | FRAME_BIT(FRAME_PIECES_DATA) |
                FRAME_BIT(FRAME_PIECES_END) | FRAME_BIT(FRAME_PONG) | FRAME_BIT(FRAME_REFUSED);
@@ -453,7 +458,7 @@ struct image_fetch *image_fetch_tick(struct image_fetch *fetch, uint64_t now_ms)
     struct image_fetch *next = fetch->next;
     unsigned dead_ms = fetch->peers->options.dead_ms;
     bool waits = fetch->state == FETCH_WAITING || fetch->state == FETCH_RECEIVING ||
-                 fetch->state == FETCH_PIECES;
+                 fetch->state == FETCH_SURVEYING || fetch->state == FETCH_PIECES;
     if (fetch->state != FETCH_ASKING && !waits) {
         return next;
     }

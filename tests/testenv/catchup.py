@@ -90,4 +90,4 @@ def wait_image(leader: Node, late: Node, share: float, deadline_s: float = 90) -
         late.check_alive()
         row = row_of(leader.status(), late.name)
         return row.get("image_size") and row.get("image_done", 0) > share * row["image_size"] and row
-    return wait_for(f"{share:.0%} of the image are sent", far_enough, deadline_s, PASSING)
+    return wait_for(f"{share:.0%} of the image are sent", far_enough, deadline_s, (*PASSING, StopIteration))
