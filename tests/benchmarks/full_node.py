@@ -79,8 +79,9 @@ def discard(node: Node) -> None:
 def restore(site: Site) -> None:
     spare = site.new_node("spare")
     spare.start_alone()
+    night = max(site.backups.glob("*.snapshot"))
     with site.timed(spare) as figures:
-        run_tool(spare, "snapshot", "restore", max(site.backups.glob("*.snapshot")), "--recovery-key-file", site.key, "--yes")
+        run_tool(spare, "snapshot", "restore", night, "--recovery-key-file", site.key, "--yes")
         wait_searchable(spare)
     site.note("restore", figures)
     discard(spare)

@@ -231,7 +231,7 @@ class Killing:
 
     def catch_up(self):
         """A follower comes back to a leader that has cut away what it misses. A leader keeps its log for one that it
-        heard of just now, a follower does not: so one of those leads then. The guest's joins need a transfer after it."""
+        heard of just now, a follower does not: so one of those leads then. Later joins need a transfer."""
         away, *others = [node for node in self.cluster.followers() if node is not self.guest] + [self.cluster.leader()]
         begun = {}  # Node: its deaths, and its snapshots before. Who starts anew has all of its log again.
 
