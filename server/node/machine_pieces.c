@@ -5,6 +5,9 @@
  */
 #include "machine_pieces.h"
 
+#include <stdlib.h>
+
+#include "base/alloc.h"
 #include "daemon.h"
 #include "store/transfer.h"
 
@@ -73,3 +76,12 @@ const struct machine_pieces machine_pieces_of_store = {
     .receiver_finish = receiver_finish,
     .receiver_close = receiver_close,
 };
+
+bool machine_pieces_is_fetching(const struct daemon *daemon)
+{
+    struct consensus_status *raft = alloc_zeroed(1, sizeof *raft);
+    consensus_status(daemon->consensus, raft);
+    const bool is_fetching = raft->transfer_count > 0 && !raft->transfers[0].sending;
+    free(raft);
+    return is_fetching;
+}

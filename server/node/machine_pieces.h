@@ -8,6 +8,11 @@
 
 #include "consensus/consensus.h"
 
+struct daemon;
+
 extern const struct machine_pieces machine_pieces_of_store;
+
+/* Whether this node is receiving a state now. */
+bool machine_pieces_is_fetching(const struct daemon *daemon);
 
 #endif

@@ -56,9 +56,6 @@ struct status piece_packer_open(struct store *store, const struct identity *iden
     struct status status =
         piece_seal_secret(secret_slice(&identity->node_key), slice_of(identity->cluster_id),
                           &packer->secret, packer->folder);
-    if (!failed(status)) {
-        status = piece_walk_open(store, &packer->walk);
-    }
     if (failed(status)) {
         piece_packer_close(packer);
         return status;
@@ -78,6 +75,13 @@ struct status piece_packer_know(struct piece_packer *packer, struct slice names)
     return buffer_try_append(&packer->known, names.data, names.size)
                ? OK
                : fail(STATUS_NO_MEMORY, "keep the names of pieces");
+}
+
+struct status piece_packer_begin(struct piece_packer *packer)
+{
+    assert(packer->stage == PACKER_NEW);
+    packer->stage = PACKER_WALKING;
+    return piece_walk_open(packer->store, &packer->walk);
 }
 
 static int order_names(const void *left, const void *right)

@@ -1,8 +1,8 @@
 /*
  * Turning a running store into the bytes of a backup of format 4: stored pieces, and then the lead and the list.
  *
- *     open ──► know ... ──► step ... ──► settle ──► step ... ──► close
- *                           first pass              second pass, lead and list
+ *     open ──► know ... ──► begin ──► step ... ──► settle ──► step ... ──► close
+ *                                     first pass              second pass, lead and list
  *
  * Steps block, and may run on any thread. All else is for the thread that applies, while no step runs.
  *
@@ -18,6 +18,7 @@ struct identity;
 struct piece_packer;
 
 enum packer_stage {
+    PACKER_NEW,
     PACKER_WALKING,
     PACKER_READING,   /* A read transaction is open: the next step must follow at once. */
     PACKER_UNSETTLED, /* The first pass is over, and piece_packer_settle() is due. */
@@ -30,6 +31,9 @@ MUST_USE struct status piece_packer_open(struct store *store, const struct ident
 
 /* Before the first step: leave out the pieces with these public names. STATUS_INVALID for a part of a name, or too many. */
 MUST_USE struct status piece_packer_know(struct piece_packer *packer, struct slice names);
+
+/* From here on, the store takes no state from another member until the packer is closed. */
+MUST_USE struct status piece_packer_begin(struct piece_packer *packer);
 
 /* Append at most one stored piece, or at the end the lead and the list. After a failure the packer can only be closed. */
 MUST_USE struct status piece_packer_step(struct piece_packer *packer, struct buffer *out);

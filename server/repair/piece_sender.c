@@ -17,6 +17,7 @@
 #include "catalogue/maintenance.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "node/machine_pieces.h"
 #include "piece_packer.h"
 #include "protocol/recovery.h"
 
@@ -28,6 +29,7 @@
 struct piece_sender {
     struct daemon *daemon;
     uint64_t index;
+    uint64_t patience_ms;
     uint64_t give_up_at_ms;
     bool was_read;
     struct status failure;
@@ -52,7 +54,7 @@ struct piece_sender {
     _Atomic uint64_t work_ms;
 };
 
-struct status piece_sender_create(struct daemon *daemon, uint64_t index, uint64_t give_up_at_ms,
+struct status piece_sender_create(struct daemon *daemon, uint64_t index, uint64_t patience_ms,
                                   struct piece_sender **out)
 {
     struct piece_packer *packer = NULL;
@@ -63,7 +65,8 @@ struct status piece_sender_create(struct daemon *daemon, uint64_t index, uint64_
     struct piece_sender *sender = alloc_zeroed(1, sizeof *sender);
     sender->daemon = daemon;
     sender->index = index;
-    sender->give_up_at_ms = give_up_at_ms;
+    sender->patience_ms = patience_ms;
+    sender->give_up_at_ms = clock_monotonic_ms() + patience_ms;
     sender->packer = packer;
     sender->work.data = sender;
     *out = sender;
@@ -146,9 +149,19 @@ static struct status start_work(struct piece_sender *sender)
 {
     struct daemon *daemon = sender->daemon;
     if (store_applied_index(daemon->store) < sender->index) {
+        /* A host that was off for a night runs its missed backup while it catches up. */
+        if (machine_pieces_is_fetching(daemon)) {
+            sender->give_up_at_ms = clock_monotonic_ms() + sender->patience_ms;
+        }
         return clock_monotonic_ms() < sender->give_up_at_ms
                    ? OK
                    : fail_as(STATUS_UNREACHABLE, CODED_SNAPSHOT_NODE_BEHIND());
+    }
+    if (piece_packer_stage(sender->packer) == PACKER_NEW) {
+        const struct status status = piece_packer_begin(sender->packer);
+        if (failed(status)) {
+            return status;
+        }
     }
     if (piece_packer_stage(sender->packer) == PACKER_UNSETTLED) {
         const struct snapshot_header origin = {

@@ -384,8 +384,7 @@ static struct status begin_anew(struct snapshotter *snapshotter, uint64_t index,
     snapshotter->id = random_u64();
     snapshotter->asked = *begin;
     if (begin->pieces && has_pieces(snapshotter)) {
-        return piece_sender_create(snapshotter->daemon, index, now_ms + BEHIND_MS,
-                                   &snapshotter->sender);
+        return piece_sender_create(snapshotter->daemon, index, BEHIND_MS, &snapshotter->sender);
     }
     return wait_for(snapshotter, index, now_ms);
 }

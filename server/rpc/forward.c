@@ -38,6 +38,7 @@
 #include "node/ask.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "node/machine_pieces.h"
 #include "protocol/rpc_failure.h"
 #include "protocol/rpc_frame.h"
 
@@ -314,15 +315,6 @@ static const struct stream_handlers forward_handlers = {
     .on_close = on_close,
 };
 
-static bool is_fetching_state(const struct daemon *daemon)
-{
-    struct consensus_status *raft = alloc_zeroed(1, sizeof *raft);
-    consensus_status(daemon->consensus, raft);
-    const bool is_fetching = raft->transfer_count > 0 && !raft->transfers[0].sending;
-    free(raft);
-    return is_fetching;
-}
-
 static struct status connect_to_leader(struct forwarder *forwarder)
 {
     struct daemon *daemon = forwarder->daemon;
@@ -333,7 +325,7 @@ static struct status connect_to_leader(struct forwarder *forwarder)
     char address[ADDRESS_SIZE];
     struct status status = daemon_rpc_address(daemon, leader_id, address);
     /* The address comes with the state, and a caller should not retry for as long as a transfer takes. */
-    if (failed(status) && is_fetching_state(daemon)) {
+    if (failed(status) && machine_pieces_is_fetching(daemon)) {
         return fail_as(STATUS_UNREACHABLE, CODED_NODE_FETCHING_STATE());
     }
     if (failed(status)) {

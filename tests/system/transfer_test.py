@@ -3,6 +3,7 @@ fit is a problem at both ends; and a member of the previous release serves one o
 
 SPDX-License-Identifier: Apache-2.0
 """
+import json
 import os
 import pathlib
 
@@ -46,6 +47,18 @@ def test_only_what_is_missing_is_sent(world: World) -> None:
     [sent] = sent_sizes(leader)[earlier:]
     check(2 * MIB < sent < 12 * MIB, f"{sent} bytes were sent for 4 MiB of records in a state of {whole}")
     check_equal("the part that is left", part_size(late), 0)
+
+
+def test_a_backup_waits_for_the_transfer(world: World) -> None:
+    """As on a host that was off for a night, and runs its missed backup at once."""
+    cluster = Cluster(world, 3, snapshot_after_mib=1, catchup_rate_max_mib=1, **STEADY)
+    cluster.form()
+    late, filler = cluster.nodes[-1], Filler()
+    leader = leave_behind(cluster, late, filler, 8 * MIB)
+    late.start()
+    wait_image(leader, late, 0)
+    saved = json.loads(late.muster("snapshot", "save", os.path.join(world.directory, "backup"), "-o", "json"))
+    check_equal("records in the backup", saved["produced"], filler.mid)
 
 
 def failures_shown(node: Node) -> list[str]:

@@ -7,8 +7,8 @@
 
 #include <stdio.h>
 
-#include "base/file.h"
 #include "base/random.h"
+#include "cli/cmd.h"
 #include "piece_index.h"
 
 /* A store of 16 GiB makes 500 files, and an interruption loses a few seconds. */
@@ -30,10 +30,10 @@ static struct status begin_file(struct pack_writer *writer)
 
 static struct status put(struct pack_writer *writer, struct slice bytes)
 {
-    const struct status status = file_write_all(writer->fd, bytes);
+    const struct status status = cmd_write_all(writer->fd, bytes);
     writer->size += bytes.size;
     writer->total_size += bytes.size;
-    return failed(status) ? wrap(status, "save the backup") : OK;
+    return status;
 }
 
 struct status pack_writer_finish(struct pack_writer *writer)
