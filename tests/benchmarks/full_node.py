@@ -12,6 +12,7 @@ The exit code is 1 if an answer is refused, is not whole, or differs from DuckDB
 SPDX-License-Identifier: Apache-2.0
 """
 import argparse
+import calendar
 import pathlib
 import shutil
 import signal
@@ -21,10 +22,11 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent))
 import full_node_questions as asking  # noqa: E402
-from full_node_site import Site, wait_searchable  # noqa: E402
+from full_node_site import Site, date_of, wait_searchable  # noqa: E402
 from processor_time import HOURS_S, processor_s, wait_idle  # noqa: E402
 from testenv.catchup import caught_up, sent_sizes, wait_image  # noqa: E402
 from testenv.cluster import PASSING, Node, World  # noqa: E402
+from testenv.ledger import START_MS  # noqa: E402
 from testenv.steady_load import SteadyWriter  # noqa: E402
 from testenv.wait import check, wait_for  # noqa: E402
 
@@ -93,7 +95,9 @@ def join(site: Site, new: Node) -> None:
     token = site.folder / "token"
     token.touch(0o600)
     token.write_text(site.node.muster("cluster", "token", "create"))
-    writer = SteadyWriter(site.node.socket, f"LIVE{site.days}", per_s=2)
+    # A record's time follows from its MID, and a full store refuses records that are older than all its own.
+    newest_s = calendar.timegm(date_of(site.days).timetuple())
+    writer = SteadyWriter(site.node.socket, f"LIVE{site.days}", per_s=2, first_mid=newest_s - START_MS // 1000)
     with site.timed(site.node, new) as figures:
         tool = start_tool(new, "cluster", "join", "--token-file", token, "--yes")
         wait_image(site.node, new, 0.5, HOURS_S)
@@ -103,6 +107,7 @@ def join(site: Site, new: Node) -> None:
         check(tool.wait() == 0, "the join has failed")
         wait_searchable(new)
     writer.stop()
+    check(writer.writes, "the feed has stored nothing")
     site.note("join", {**figures, "nodes_s": round(figures["nodes_s"] + killed_s, 3),
                        "sent_after_kill": sent_sizes(site.node), "longest_write_s": round(writer.latencies()[-1], 1)})
 

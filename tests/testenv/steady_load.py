@@ -14,12 +14,12 @@ class SteadyWriter:
     """Submits `batch` records `per_s` times a second to one node, one after the other, until stopped. A
     write that is refused or lost is tried again and counts from its first attempt."""
 
-    def __init__(self, socket_path, serial, batch=10, per_s=20.0):
+    def __init__(self, socket_path, serial, batch=10, per_s=20.0, first_mid=1):
         self.path = socket_path
         self.serial = serial
         self.batch = batch
         self.period_s = 1 / per_s
-        self.mid = 0
+        self.mid = first_mid - 1
         self.writes = []  # (when it began, seconds it took)
         self.failures = 0  # Attempts.
         self.ended = threading.Event()
