@@ -19,7 +19,10 @@ FIGURES = r"[0-9.]+ \S+ of [0-9.]+ MiB \([0-9]+ %\), [0-9.]+ \S+/s, [0-9]+ (s|mi
 
 @pytest.fixture(scope="module")
 def cluster(own_mounts: None, module_world: World) -> Cluster:
-    made = Cluster(module_world, 1, join_timeout_s=8, catchup_rate_max_mib=2, snapshot_after_mib=1)
+    made = Cluster(module_world, 1, join_timeout_s=8, catchup_rate_max_mib=1, snapshot_after_mib=1)
+    # A busy machine lengthens the time-out, which must stay well below the time of the transfer.
+    settings = made.nodes[0].settings
+    settings["join_timeout_s"] = min(settings["join_timeout_s"], STORE_MIB // 2)
     made.form()
     leader = made.leader()
     Filler().until(leader, lambda: leader.status()["store_used"] > STORE_MIB * MIB)
