@@ -103,7 +103,7 @@ def join(site: Site, new: Node) -> None:
         wait_image(site.node, new, 0.5, HOURS_S)
         killed_s = processor_s(site.node.process.pid)
         site.node.kill()
-        site.node.start()
+        site.node.spawn()
         check(tool.wait() == 0, "the join has failed")
         wait_searchable(new)
     writer.stop()
@@ -116,7 +116,7 @@ def come_back(site: Site, late: Node) -> None:
     """A leader keeps its log for a member that it has heard lately, so it is restarted."""
     late.stop()
     site.node.stop()
-    site.node.start()
+    site.node.spawn()
     wait_searchable(site.node)
     site.add_hundredth()
     earlier = len(sent_sizes(site.node))
@@ -127,6 +127,8 @@ def come_back(site: Site, late: Node) -> None:
 
 
 def member(site: Site) -> None:
+    if any(row["name"] == "b" and row["standing"] != "removed" for row in site.node.status()["members"]):
+        site.node.muster("cluster", "remove", "b", "--yes", "--force")  # An earlier run was interrupted.
     new = site.new_node("b")
     new.start_alone()
     join(site, new)

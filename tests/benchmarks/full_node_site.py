@@ -76,7 +76,9 @@ class Site:
         if cgroup:
             drop_cache(folder / "data")
         self.node = self.new_node("a", data_directory=str(folder / "data"), **identity)
-        self.node.start_alone()
+        # A node that was killed while it checked its store reads all of it before it answers.
+        self.node.spawn()
+        wait_for("a leads", lambda: self.node.status()["leader"] == "a", HOURS_S, PASSING)
         if not identity:
             self.node.muster("cluster", "init", "office")
             self.node.muster("cluster", "recovery-key", str(self.key))

@@ -50,8 +50,9 @@ class Filler:
 
 
 def row_of(status: dict, name: str) -> dict:
-    """What a status says of one member."""
-    return next(row for row in status["members"] if row["name"] == name)
+    """What a status says of one member. A removed one may have had the same name."""
+    rows = (row for row in status["members"] if row["name"] == name)
+    return next(iter(sorted(rows, key=lambda row: row["standing"] == "removed")))
 
 
 def images_in_log(node: Node, words: str) -> int:
