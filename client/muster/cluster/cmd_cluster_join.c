@@ -118,7 +118,7 @@ struct join_watch {
     struct slice cloud_check; /* As the answer had it, if it came. */
     struct slice appliance_check;
     bool joining_seen;         /* It was admitted: if it is standalone now, that was undone. */
-    struct progress progress;  /* Its line is to end before anything is said. */
+    struct progress progress;  /* The progress line must end before a message. */
     unsigned standalone_looks; /* In a row. */
     /* What the leader had applied when the node first called itself a member; 0 if that is not known. */
     uint64_t leader_index;
@@ -246,7 +246,7 @@ static int finish_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64_t d
     return exit_code;
 }
 
-/* Print once why the transfer keeps failing. The node goes on trying. */
+/* Print once why the transfer keeps failing. The node keeps retrying. */
 static void tell_failure(struct cli *cli, const struct rpc_cluster_status *status,
                          struct join_watch *watch)
 {

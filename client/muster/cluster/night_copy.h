@@ -18,7 +18,7 @@ struct night_copy {
     const char *destination;
     /* The night's name at the destination. */
     const char *name;
-    /* Its pieces were found. */
+    /* The night's pieces must have been found already. */
     struct backup_file *night;
 
     /* The caller zeroes the rest. */

@@ -58,7 +58,7 @@ static unsigned rank(const struct piece_index *pieces, const struct piece_copy *
     return (unsigned)copy->is_damaged + (unsigned)pieces->packs[copy->pack].is_damaged;
 }
 
-/* Of the `count` copies of one piece, which begin at `first`. */
+/* One piece has `count` copies, which begin at `first`. */
 static void keep_best(struct pruning *pruning, size_t first, size_t count)
 {
     const struct piece_index *pieces = pruning->pieces;

@@ -287,7 +287,7 @@ struct status piece_index_refresh(struct piece_index *index)
         struct stat file = {0};
         uint64_t id = 0;
         if (failed(status) || !pack_name_parse(slice_of(names[i]->d_name), &id)) {
-            /* It is no pack. */
+            /* The file is no pack. */
         } else if (has_pack(index, known_count, id)) {
             seen_count++;
         } else {

@@ -30,7 +30,7 @@ struct piece_copy {
     uint8_t name[STORED_NAME_SIZE];
     uint64_t offset;
     uint32_t size;
-    /* Its place in `packs`. */
+    /* The index of the piece's pack in `packs`. */
     uint32_t pack;
     bool is_damaged;
     /* The next piece_index_check() reads it. */

@@ -374,7 +374,7 @@ struct consensus_transfer_failure {
     uint64_t node_id; /* At the other end. */
     bool sending;     /* From here to there. */
     unsigned count;
-    struct status reason; /* Of the last attempt, in the words of the end at which it failed. */
+    struct status reason; /* Why the last attempt failed, in the words of the failing end. */
 };
 
 struct consensus_status {
