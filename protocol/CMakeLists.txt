@@ -12,6 +12,7 @@ add_room(protocol
         record/record.c
         record/record_answer.c
         record/record_class.c
+        record/record_danger.c
         record/record_derived.c
         record/record_form.c
         record/record_key.c
@@ -29,6 +30,7 @@ add_room(protocol
         record/unicode_repertoire.c
         record/web_category.c
         rpc/answer_gaps.c
+        rpc/containment.c
         rpc/mail_reader.c
         rpc/note_list.c
         rpc/join_proof.c
@@ -43,6 +45,7 @@ add_room(protocol
         rpc/protocol_casebook.c
         rpc/protocol_cluster.c
         rpc/protocol_common.c
+        rpc/protocol_containment.c
         rpc/protocol_directory.c
         rpc/protocol_deliveries.c
         rpc/protocol_web.c

@@ -331,9 +331,11 @@ add_room(server
         handlers/action_request.c
         handlers/handle_dictionary.c
         handlers/handle_held_mail.c
+        handlers/batch_request.c
         handlers/case_markdown.c
         handlers/case_summary.c
         handlers/handle_case_report.c
+        handlers/handle_confirm.c
         handlers/handle_contain.c
         handlers/handle_indicators.c
         handlers/handle_export.c
@@ -361,6 +363,7 @@ add_room(server
         handlers/handle_search.c
         handlers/handle_session.c
         handlers/handle_show.c
+        handlers/held_dangers.c
         handlers/password.c
         handlers/session.c
         handlers/withheld_view.c

@@ -14,6 +14,7 @@
 #include "protocol/cases.h"
 #include "protocol/cloud_check.h"
 #include "protocol/cluster_key.h"
+#include "protocol/containment.h"
 #include "protocol/deliveries.h"
 #include "protocol/directory_messages.h"
 #include "protocol/entries.h"

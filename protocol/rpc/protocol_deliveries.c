@@ -61,6 +61,8 @@ static const struct codec_field delivery_fields[] = {
                           &result_codec),
     CODEC_OPTIONAL(struct rpc_delivery, 9, findings, CODEC_TEXTS, RECORD_FINDINGS_MAX),
     CASE_OPTIONAL(struct rpc_delivery, 10),
+    DANGER_FIELD(struct rpc_delivery, 20),
+    CODEC_OPTIONAL(struct rpc_delivery, 21, barred, CODEC_BOOL, 1),
 };
 static const struct codec delivery_codec =
     CODEC(struct rpc_delivery, "mail_delivery", delivery_fields);
@@ -137,6 +139,7 @@ static const struct codec_field release_fields[] = {
     CODEC_OPTIONAL(struct rpc_release, 11, done_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_release, 12, done_by, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_release, 13, reason, CODEC_TEXT, RPC_RELEASE_NOTE_SIZE_MAX),
+    DANGER_FIELD(struct rpc_release, 14),
 };
 const struct codec rpc_release_codec = CODEC(struct rpc_release, "release", release_fields);
 

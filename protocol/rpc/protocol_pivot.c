@@ -184,6 +184,7 @@ static const struct codec_field answer_fields[] = {
     CODED_FIELD(struct rpc_pivot_answer, 17, error_coded),
     CODEC_OPTIONAL(struct rpc_pivot_answer, 18, expires_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_pivot_answer, 19, batch, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    DANGER_FIELD(struct rpc_pivot_answer, 20),
 };
 const struct codec rpc_pivot_answer_codec =
     CODEC(struct rpc_pivot_answer, "pivot_answer", answer_fields);

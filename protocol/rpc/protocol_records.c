@@ -86,6 +86,7 @@ static const struct codec_field record_fields[] = {
     CODEC_OPTIONAL(struct rpc_record, 9, findings, CODEC_TEXTS, RECORD_FINDINGS_MAX),
     CODEC_OPTIONAL(struct rpc_record, 10, tls_in, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CASE_OPTIONAL(struct rpc_record, 11),
+    CODEC_OPTIONAL(struct rpc_record, 20, dangerous, CODEC_BOOL, 1),
 };
 const struct codec rpc_record_codec = CODEC(struct rpc_record, "record", record_fields);
 

@@ -73,6 +73,7 @@ static const struct codec_field message_fields[] = {
     CODEC_OPTIONAL(struct rpc_quarantine_message, 13, gateway, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_quarantine_message, 14, from_header, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_quarantine_message, 15, exit_ms, CODEC_U64, UINT64_MAX),
+    DANGER_FIELD(struct rpc_quarantine_message, 16),
 };
 const struct codec rpc_quarantine_message_codec =
     CODEC(struct rpc_quarantine_message, "quarantine_message", message_fields);

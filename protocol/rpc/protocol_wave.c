@@ -146,6 +146,7 @@ static const struct codec_field copy_fields[] = {
     CODEC_OPTIONAL(struct rpc_held_copy, 23, file_count, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 24, malware, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_held_copy, 25, key, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    DANGER_FIELD(struct rpc_held_copy, 26),
     CODEC_OPTIONAL(struct rpc_held_copy, 30, exit_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_held_copy, 31, exit_action, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
@@ -168,6 +169,8 @@ static const struct codec_field group_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_wave_group, 13, history, CODEC_MESSAGE, 0, &coded_codec),
     CODEC_OPTIONAL(struct rpc_wave_group, 14, quarantines, CODEC_TEXTS, WAVE_LABELS_MAX),
     CODEC_OPTIONAL(struct rpc_wave_group, 15, findings, CODEC_TEXTS, WAVE_LABELS_MAX),
+    CODEC_OPTIONAL(struct rpc_wave_group, 16, ticked_for_release, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_wave_group, 17, needs_choice, CODEC_BOOL, 1),
 };
 static const struct codec group_codec = CODEC(struct rpc_wave_group, "wave_group", group_fields);
 

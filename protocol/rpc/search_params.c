@@ -9,6 +9,7 @@
 
 #include "protocol/affected.h"
 #include "protocol/alert_messages.h"
+#include "protocol/containment.h"
 #include "protocol/import_messages.h"
 #include "protocol/mail_report.h"
 #include "protocol/wave.h"
@@ -25,6 +26,7 @@ static const struct row {
     {&rpc_search_codec, 0, NONE, NONE},
     {&rpc_affected_query_codec, offsetof(struct rpc_affected_query, search), NONE, NONE},
     {&rpc_wave_query_codec, offsetof(struct rpc_wave_query, search), NONE, NONE},
+    {&rpc_confirmation_codec, offsetof(struct rpc_confirmation, query.search), NONE, NONE},
     {&rpc_flow_query_codec, offsetof(struct rpc_flow_query, search), NONE,
      offsetof(struct rpc_flow_query, serial)},
     {&rpc_top_query_codec, offsetof(struct rpc_top_query, search), NONE,

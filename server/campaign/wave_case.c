@@ -153,6 +153,27 @@ static void mark_member(struct report *report, uint64_t id, const struct rpc_wav
     }
 }
 
+static void mark_phishing(struct report *report, struct wave_member *members, size_t count)
+{
+    struct case_mark *marks = arena_alloc(&report->arena, count, sizeof *marks);
+    for (size_t i = 0; i < count; i++) {
+        const struct rpc_wave_message *message = &members[i].message;
+        if (members[i].holds.count > 0) {
+            marks[i] = (struct case_mark){.serial = message->serial,
+                                          .mid = message->mid,
+                                          .original_mid = members[i].original_mid,
+                                          .sender = message->sender,
+                                          .start_ms = message->at_ms};
+        }
+    }
+    if (!failed(report->status)) {
+        report->status = case_marks_find(report->store, &report->arena, marks, count);
+    }
+    for (size_t i = 0; i < count; i++) {
+        members[i].danger.casebook = marks[i].casebook;
+    }
+}
+
 void wave_case_mark(struct report *report, struct wave_reading *reading)
 {
     const struct wave_member *end =
@@ -174,6 +195,7 @@ void wave_case_mark(struct report *report, struct wave_reading *reading)
         arena_release(&arena);
     }
     arena_release(&arena);
+    mark_phishing(report, reading->members, reading->member_count + reading->nearby_count);
 }
 
 void wave_case_mark_blocks(struct report *report, uint64_t id, struct codec_list blocks)

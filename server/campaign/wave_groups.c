@@ -280,6 +280,11 @@ static void say_differences(const struct table *table, const struct group *group
     if (entry->differences == 0) {
         say(table, row, table->model->is_reported ? CODED_GROUP_REPORTED() : CODED_GROUP_FIRST());
     }
+    if (entry->differences == 0 && !entry->is_left && !entry->is_indirect &&
+        !table->model->is_reported) {
+        row->ticked_for_release = coded_is(&table->objection, CODE_GROUP_RELEASED);
+        row->needs_choice = coded_is(&table->objection, CODE_GROUP_SEVERAL);
+    }
     if (entry->is_left || entry->differences == 0) {
         add_phrase(row, entry->is_left ? entry->member->left : table->objection);
     }

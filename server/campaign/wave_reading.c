@@ -316,9 +316,7 @@ static void add_member(struct walk *walk, const struct message_story *story,
         .holds = holds,
         .is_indirect = walk->is_indirect,
         .is_released = message_was_released_by_person(record),
-        .has_malware =
-            malware_finding_of(record) != NULL ||
-            record_verdicts_have(record->verdicts.items, record->verdicts.count, "unclear"),
+        .danger.verdict = danger_verdict_of(record),
         .is_outgoing = slice_equal(record->direction, slice_of("outgoing")),
         .is_delivered = is_delivered,
     };

@@ -42,10 +42,11 @@ struct wave_member {
     bool is_outgoing;
     /* To at least one recipient. */
     bool is_delivered;
-    /* See message_was_released_by_person(), malware_finding_of() and record_findings(). */
+    /* See message_was_released_by_person() and record_findings(). */
     bool is_released;
-    bool has_malware;
     struct codec_list findings;
+    /* wave_case_mark() adds the case, if the message is held. */
+    struct danger danger;
     /* The search finds it only through a carried link, as in a bulletin that warns of that link. */
     bool is_indirect;
     /* It may have more links and files than its record or a triage holds. */

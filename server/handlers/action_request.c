@@ -159,7 +159,8 @@ static struct status reply_known(struct call *call)
     if (request->reply != NULL) {
         return request->reply(call, &action);
     }
-    const struct rpc_pivot_answer view = action_show(&call->arena, &action);
+    struct rpc_pivot_answer view = action_show(&call->arena, &action);
+    view.danger = request->danger;
     return call_reply(call, &view);
 }
 
@@ -284,7 +285,7 @@ struct status action_request_remedy(struct call *call, const struct remedy_ask *
     return call_propose(call, &command, on_remedy_asked);
 }
 
-struct status action_gateways(struct call *call, enum action_target target, struct slice name,
+struct status action_gateways(struct call *call, enum action_place target, struct slice name,
                               struct codec_list *out)
 {
     struct entries_view view;

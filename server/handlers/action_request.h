@@ -17,6 +17,8 @@ struct action_request {
     struct slice reason;
     /* That a remedy is filed with, as the caller named it; may be empty. */
     struct slice casebook;
+    /* For the answer to a release. */
+    struct coded danger;
     struct remedy_wait wait;
     /* Optional: answers in another way than with the request's first action. */
     struct status (*reply)(struct call *call, const struct action_view *first);
@@ -45,11 +47,11 @@ MUST_USE struct status action_set_expiry(const struct call *call, uint64_t expir
 /* Store a remedy, and answer when the gateways have had it. */
 MUST_USE struct status action_request_remedy(struct call *call, const struct remedy_ask *remedy);
 
-enum action_target { ACTION_ON_DICTIONARIES, ACTION_ON_QUARANTINES };
+enum action_place { ACTION_ON_DICTIONARIES, ACTION_ON_QUARANTINES };
 
 /* The names of the entries with REST access that have the target, as texts; only `name`, unless that is
  * empty. STATUS_NOT_FOUND if there are none. */
-MUST_USE struct status action_gateways(struct call *call, enum action_target target,
+MUST_USE struct status action_gateways(struct call *call, enum action_place target,
                                        struct slice name, struct codec_list *out);
 
 struct term;

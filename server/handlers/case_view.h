@@ -23,13 +23,17 @@ MUST_USE struct status case_parse_id(struct slice text, uint64_t *out);
 /* For the caller, in its arena. STATUS_NOT_FOUND. */
 MUST_USE struct status case_view(struct call *call, uint64_t id, struct rpc_case *out);
 
-/* These three are in handle_casebook.c. The first gives the observables in their one form, as a list of
- * struct observable. The others answer with struct rpc_case_change; `subject` and `wave` may be empty. */
+/* These four are in handle_casebook.c. The first gives the observables in their one form, as a list of
+ * struct observable. The next two make a command; `subject` and `wave` may be empty. The last proposes such a command,
+ * and answers with struct rpc_case_change. */
 MUST_USE struct status case_check(struct call *call, const struct rpc_case_new *params,
                                   struct codec_list *out);
-MUST_USE struct status case_create(struct call *call, struct rpc_case_new params,
-                                   struct slice subject, struct slice wave);
-MUST_USE struct status case_extend(struct call *call, struct case_add add);
+MUST_USE struct status case_make_opening(struct call *call, struct rpc_case_new params,
+                                         struct slice subject, struct slice wave,
+                                         struct command *out);
+MUST_USE struct status case_make_addition(struct call *call, struct case_add add,
+                                          struct command *out);
+MUST_USE struct status case_propose(struct call *call, struct command *command);
 
 const char *case_view_tlp(uint64_t tlp);
 bool case_view_tlp_parse(struct slice name, uint64_t *out);

@@ -10,6 +10,7 @@
 #include "base/number.h"
 #include "catalogue/alerts.h"
 #include "handlers.h"
+#include "held_dangers.h"
 #include "merge/file_verdicts.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -71,20 +72,40 @@ static void note_guesses(struct call *call, const struct alert_view *const *aler
     buffer_release(&named);
 }
 
+/* A verdict or a case may come after a request for a release, so its danger is not stored. */
+static struct status on_judged(struct call *call, const struct held_danger *judged)
+{
+    struct rpc_alerts *answer = call->state;
+    struct rpc_alert *rows = answer->alerts.items;
+    for (size_t i = 0; i < answer->alerts.count; i++) {
+        const struct coded danger = danger_warning(&call->arena, judged[i].danger);
+        if (danger.code.size > 0) {
+            rows[i].release.danger = danger;
+            rows[i].what = slice_cut(view_text(&call->arena, "%.*s %.*s", SLICE_ARG(danger.text),
+                                               SLICE_ARG(rows[i].what)),
+                                     RPC_TEXT_SIZE_MAX);
+        }
+    }
+    return call_reply(call, answer);
+}
+
 static struct status reply_alerts(struct call *call, const struct alert_view *const *alerts,
                                   size_t count, uint64_t next)
 {
     struct daemon *daemon = call->daemon;
-    struct rpc_alert rows[RPC_ALERTS_MAX];
+    struct rpc_alert *rows = arena_alloc(&call->arena, count, sizeof *rows);
+    struct action_view *copies = arena_alloc(&call->arena, count, sizeof *copies);
     struct alert_counters counters;
     struct status status = store_alert_counters(daemon->store, &counters);
     for (size_t i = 0; !failed(status) && i < count; i++) {
         alert_describe(alerts[i], &call->arena, &rows[i]);
+        copies[i] = held_dangers_copy_of_request(&call->arena, alerts[i]);
     }
     if (failed(status)) {
         return status;
     }
-    struct rpc_alerts answer = {
+    struct rpc_alerts *answer = call->state = arena_alloc(&call->arena, 1, sizeof *answer);
+    *answer = (struct rpc_alerts){
         .alerts = {rows, count},
         .next = next,
         .open = counters.open,
@@ -92,9 +113,9 @@ static struct status reply_alerts(struct call *call, const struct alert_view *co
         .waiting = alerter_waiting(daemon->alerter, daemon, &counters),
         .freshness = daemon_freshness(daemon, call->options.stale),
     };
-    note_withdrawn(call, alerts, count, &answer.freshness.notes);
-    note_guesses(call, alerts, count, &answer.freshness.notes);
-    return call_reply(call, &answer);
+    note_withdrawn(call, alerts, count, &answer->freshness.notes);
+    note_guesses(call, alerts, count, &answer->freshness.notes);
+    return held_dangers_judge(call, copies, count, on_judged);
 }
 
 /* Anybody can write to the mailbox, so its alerts follow the others, and those that were set aside come last. */

@@ -273,31 +273,42 @@ static struct slice default_title(struct arena *arena)
     return view_text(arena, "Casebook %d %s", parts.tm_mday, month_on);
 }
 
-struct status case_create(struct call *call, struct rpc_case_new params, struct slice subject,
-                          struct slice wave)
+struct status case_make_opening(struct call *call, struct rpc_case_new params, struct slice subject,
+                                struct slice wave, struct command *out)
 {
-    uint8_t key[STORE_REQUEST_SIZE_MAX];
-    struct command command = {.type = COMMAND_CASE_NEW};
-    struct case_new *new = &command.body.case_new;
+    uint8_t *key = arena_alloc(&call->arena, STORE_REQUEST_SIZE_MAX, 1);
+    struct case_new *new = &out->body.case_new;
+    *out = (struct command){.type = COMMAND_CASE_NEW};
     if (wave.size > 0) {
-        command = (struct command){.type = COMMAND_CASE_CONTAIN, .body.case_contain.wave = wave};
-        new = &command.body.case_contain.opening;
+        *out = (struct command){.type = COMMAND_CASE_CONTAIN, .body.case_contain.wave = wave};
+        new = &out->body.case_contain.opening;
     }
-    random_bytes(key, sizeof key);
+    random_bytes(key, STORE_REQUEST_SIZE_MAX);
     *new = (struct case_new){
         .request = params.request_id,
-        .key = {.data = key, .size = sizeof key},
+        .key = {.data = key, .size = STORE_REQUEST_SIZE_MAX},
         .title = params.title.size > 0 ? params.title : default_title(&call->arena),
         .tlp = TLP_AMBER,
         .current = params.current,
         .subject = subject,
     };
-    return propose_change(call, case_check(call, &params, &new->observables), &command, 0, 0);
+    return case_check(call, &params, &new->observables);
+}
+
+struct status case_propose(struct call *call, struct command *command)
+{
+    const struct case_add *add = &command->body.case_add;
+    return command->type == COMMAND_CASE_ADD
+               ? propose_change(call, OK, command, add->casebook, add->observables.count)
+               : propose_change(call, OK, command, 0, 0);
 }
 
 struct status handle_case_new(struct call *call, const struct rpc_case_new *in)
 {
-    return case_create(call, *in, (struct slice){0}, (struct slice){0});
+    struct command command;
+    const struct status status =
+        case_make_opening(call, *in, (struct slice){0}, (struct slice){0}, &command);
+    return failed(status) ? status : case_propose(call, &command);
 }
 
 struct status case_check(struct call *call, const struct rpc_case_new *params,
@@ -380,11 +391,11 @@ struct status handle_case_add(struct call *call, const struct rpc_case_observabl
     return change_observables(call, in, COMMAND_CASE_ADD);
 }
 
-struct status case_extend(struct call *call, struct case_add add)
+struct status case_make_addition(struct call *call, struct case_add add, struct command *out)
 {
     const struct status status = match_stored(call, add.casebook, &add.observables);
-    struct command command = {.type = COMMAND_CASE_ADD, .body.case_add = add};
-    return propose_change(call, status, &command, add.casebook, add.observables.count);
+    *out = (struct command){.type = COMMAND_CASE_ADD, .body.case_add = add};
+    return status;
 }
 
 struct status handle_case_drop(struct call *call, const struct rpc_case_observables *in)

@@ -55,6 +55,9 @@ struct containing {
     /* So many of `held` are in the wave. Those of nearby mail follow. */
     size_t held_in_wave;
     struct rpc_wave_plan plan;
+    /* Takes the command that makes or extends the case, with the call's earlier state. NULL for a plan. */
+    case_filing file;
+    void *earlier_state;
 };
 
 struct wave_job {
@@ -239,6 +242,16 @@ static void name_gateway(const struct containing *containing, struct rpc_wave_me
 
 /* ---- case.contain ---- */
 
+static struct status file_case(struct call *call, struct status status, struct command *command)
+{
+    const struct containing *containing = call->state;
+    if (failed(status)) {
+        return status;
+    }
+    call->state = containing->earlier_state;
+    return containing->file(call, command);
+}
+
 static struct status add_to_case(struct call *call, const struct rpc_wave *wave)
 {
     const struct containing *containing = call->state;
@@ -261,8 +274,9 @@ static struct status add_to_case(struct call *call, const struct rpc_wave *wave)
     }
     status = wave_encode(&kept, STORE_WAVE_SIZE_MAX, &merged);
     if (!failed(status)) {
+        struct command command;
         add.wave = buffer_slice(&merged);
-        status = case_extend(call, add);
+        status = file_case(call, case_make_addition(call, add, &command), &command);
     }
     buffer_release(&merged);
     return status;
@@ -308,7 +322,9 @@ static struct status open_case(struct call *call, struct rpc_wave *wave, struct 
     opening.title = choose_title(call, wave, &subject);
     struct status status = wave_encode(wave, STORE_WAVE_SIZE_MAX, &stored);
     if (!failed(status)) {
-        status = case_create(call, opening, subject, buffer_slice(&stored));
+        struct command command;
+        status = case_make_opening(call, opening, subject, buffer_slice(&stored), &command);
+        status = file_case(call, status, &command);
     }
     buffer_release(&stored);
     return status;
@@ -470,7 +486,8 @@ static void add_held(struct holding *holding, struct held_message held, struct c
         }
         holding->size += COPY_SIZE + 2 * held.recipient.size + 3 * held.message->sender.size +
                          held.message->subject.size + held.logged.other_header.size +
-                         measure(held.logged.links) + measure(held.logged.files);
+                         measure(held.logged.links) + measure(held.logged.files) +
+                         (held.logged.danger.code.size > 0 ? DANGER_SIZE_MAX : 0);
         if (containing->held.count == WAVE_COPIES_MAX || holding->size > COPIES_SIZE_MAX) {
             holding->is_full = true;
             return;
@@ -511,7 +528,8 @@ static void add_member(struct holding *holding, const struct wave_member *member
                                    .file_count = member->files.count,
                                    .group = arena_copy(holding->arena, member->group),
                                    .key = arena_copy(holding->arena, member->key),
-                                   .malware = member->has_malware,
+                                   .malware = danger_bars_batch(member->danger),
+                                   .danger = danger_warning(holding->arena, member->danger),
                                    .unlike = !member->is_ticked};
     if (logged.unlike) {
         logged.other_header = arena_copy(holding->arena, member->other_header);
@@ -722,25 +740,27 @@ static struct status use_wave(struct read_job *read)
     return open_case(call, wave, job->chosen);
 }
 
-static struct status begin(struct call *call, const struct rpc_wave_query *in, bool is_plan)
+struct status wave_read_for_case(struct call *call, const struct rpc_wave_query *in,
+                                 case_filing file)
 {
     static const struct read_kind kind = {.run = run_job, .done = use_wave, .may_reach = true};
-    struct containing *containing = call->state = arena_alloc(&call->arena, 1, sizeof *containing);
+    struct containing *containing = arena_alloc(&call->arena, 1, sizeof *containing);
+    *containing = (struct containing){.query = *in, .file = file, .earlier_state = call->state};
+    call->state = containing;
     struct wave_job *job = reads_create(call, &kind, sizeof *job);
     report_read_init(&job->report, &job->read);
-    containing->query = *in;
     job->containing = containing;
-    job->is_plan = is_plan;
+    job->is_plan = file == NULL;
     job->end_at_ms = reads_end_at_ms(call);
     return reads_begin(&job->read, read_question(call, containing));
 }
 
 struct status handle_case_plan(struct call *call, const struct rpc_wave_query *in)
 {
-    return begin(call, in, true);
+    return wave_read_for_case(call, in, NULL);
 }
 
 struct status handle_case_contain(struct call *call, const struct rpc_wave_query *in)
 {
-    return begin(call, in, false);
+    return wave_read_for_case(call, in, case_propose);
 }

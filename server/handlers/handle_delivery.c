@@ -12,6 +12,7 @@
 #include "alerts/release_request.h"
 #include "base/text.h"
 #include "case_view.h"
+#include "catalogue/containment.h"
 #include "catalogue/helpdesk.h"
 #include "catalogue/imports.h"
 #include "catalogue/message_actions.h"
@@ -19,6 +20,7 @@
 #include "catalogue/records.h"
 #include "catalogue/search_notes.h"
 #include "handlers.h"
+#include "held_dangers.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/deliveries.h"
@@ -54,6 +56,7 @@ struct inquiry {
 
     /* Of a request for a release. */
     struct release_ask ask;
+    struct coded danger;
 };
 
 /* ---- What is shown of a message ---- */
@@ -168,6 +171,7 @@ static void copy_message(const struct rpc_record *row, struct arena *arena,
                          struct rpc_delivery *out)
 {
     const struct message_record *record = &row->record;
+    const struct danger danger = danger_of_record(record, row->casebook);
     *out = (struct rpc_delivery){
         .at_ms = record->start_ms,
         .sender = record->sender,
@@ -178,6 +182,8 @@ static void copy_message(const struct rpc_record *row, struct arena *arena,
         .mid = record->mid,
         .findings = row->findings,
         .casebook = row->casebook,
+        .danger = danger_warning(arena, danger),
+        .barred = danger_bars_request(danger),
     };
     copy_results(row->results, arena, &out->results);
 }
@@ -501,7 +507,8 @@ static struct status reply_request(struct call *call)
     if (alert == NULL) {
         return fail_as(STATUS_REFUSED, CODED_RELEASE_NOT_HELD());
     }
-    const struct rpc_release answer = describe_request(alert);
+    struct rpc_release answer = describe_request(alert);
+    answer.danger = inquiry->danger;
     return call_reply(call, &answer);
 }
 
@@ -544,6 +551,12 @@ static struct status take_held(struct call *call, const void *result)
         if (own->state == DELIVERY_MAYBE_EXPIRED) {
             return fail_as(STATUS_REFUSED, CODED_RELEASE_TOO_OLD(DELIVERY_HOLD_DAYS));
         }
+        struct inquiry *inquiry = call->state;
+        const struct danger danger = danger_of_record(&rows[i].record, rows[i].casebook);
+        inquiry->danger = danger_warning(&call->arena, danger);
+        if (danger_bars_request(danger)) {
+            return fail_as(STATUS_REFUSED, CODED_DANGER_IN_REQUEST(&inquiry->danger));
+        }
         return propose_request(call, &rows[i].record, own->quarantine);
     }
     if (found->freshness.missing.until_ms != 0) {
@@ -583,6 +596,16 @@ struct status handle_release_ask(struct call *call, const struct rpc_release_ask
     return ask(call, RPC_RECORDS_SEARCH, question, take_held);
 }
 
+static struct status reply_requests(struct call *call, const struct held_danger *judged)
+{
+    struct rpc_releases *answer = call->state;
+    struct rpc_release *rows = answer->requests.items;
+    for (size_t i = 0; i < answer->requests.count; i++) {
+        rows[i].danger = danger_warning(&call->arena, judged[i].danger);
+    }
+    return call_reply(call, answer);
+}
+
 struct status handle_release_list(struct call *call, const struct rpc_empty *in)
 {
     (void)in;
@@ -592,15 +615,18 @@ struct status handle_release_list(struct call *call, const struct rpc_empty *in)
         return status;
     }
     struct rpc_release *rows = arena_alloc(&call->arena, RPC_RELEASES_MAX, sizeof *rows);
+    struct action_view *copies = arena_alloc(&call->arena, RPC_RELEASES_MAX, sizeof *copies);
     size_t count = 0;
     for (size_t at = alerts.count; at-- > 0 && count < RPC_RELEASES_MAX;) {
         const struct alert_view *alert = (const struct alert_view *)alerts.items + at;
         if (alert->finding.kind == ALERT_RELEASE &&
             (alert->done_ms == 0 || count < RPC_RELEASES_MAX - STORE_RELEASES_MAX)) {
+            copies[count] = held_dangers_copy_of_request(&call->arena, alert);
             rows[count++] = describe_request(alert);
         }
     }
-    const struct rpc_releases answer = {{rows, count},
-                                        daemon_freshness(call->daemon, call->options.stale)};
-    return call_reply(call, &answer);
+    struct rpc_releases *answer = call->state = arena_alloc(&call->arena, 1, sizeof *answer);
+    *answer =
+        (struct rpc_releases){{rows, count}, daemon_freshness(call->daemon, call->options.stale)};
+    return held_dangers_judge(call, copies, count, reply_requests);
 }

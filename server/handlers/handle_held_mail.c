@@ -19,6 +19,7 @@
 #include "catalogue/appliance_calls.h"
 #include "catalogue/requests.h"
 #include "handlers.h"
+#include "held_dangers.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
@@ -233,6 +234,55 @@ static struct rpc_quarantine_message show_message(struct found_row found,
     };
 }
 
+static struct status reply_messages(struct call *call, const struct held_danger *judged)
+{
+    struct rpc_quarantine_messages *view = call->state;
+    struct rpc_quarantine_message *messages = view->messages.items;
+    for (size_t i = 0; i < view->messages.count; i++) {
+        messages[i].danger = danger_warning(&call->arena, judged[i].danger);
+    }
+    return call_reply(call, view);
+}
+
+/* What a release of the message would be about. Borrows from both arguments. */
+static struct remedy_ask remedy_of_message(struct arena *arena, const struct held_search *search,
+                                           const struct rpc_quarantine_message *shown)
+{
+    const struct slice *recipients = shown->recipients.items;
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    return (struct remedy_ask){
+        .ask.value = arena_copy(arena, remedy_sender(shown->sender, room)),
+        .quarantine = search->query.quarantine,
+        .mid = shown->id,
+        .gateway_mid = shown->mid,
+        .gateway_host = slice_cut(shown->gateway, STORE_NAME_SIZE_MAX),
+        .serial = shown->serial,
+        .recipient = shown->recipients.count > 0 ? recipients[0] : slice_of(""),
+        .received_ms = shown->at_ms,
+    };
+}
+
+static struct status judge_messages(const struct held_search *search,
+                                    struct rpc_quarantine_messages found)
+{
+    struct call *call = search->call;
+    struct rpc_quarantine_messages *view = call->state = arena_alloc(&call->arena, 1, sizeof *view);
+    struct action_view *copies = arena_alloc(&call->arena, found.messages.count, sizeof *copies);
+    size_t size = 0;
+    *view = found;
+    const struct status status =
+        codec_keep(&rpc_quarantine_messages_codec, view, &call->arena, &size);
+    if (failed(status)) {
+        return status;
+    }
+    const struct rpc_quarantine_message *messages = view->messages.items;
+    for (size_t i = 0; i < view->messages.count; i++) {
+        const struct remedy_ask remedy = remedy_of_message(&call->arena, search, &messages[i]);
+        copies[i] = held_dangers_copy_of(&remedy);
+    }
+    return held_dangers_judge(call, copies, view->messages.count, reply_messages);
+}
+
 static struct status reply_search(struct held_search *search)
 {
     struct arena *arena = &search->call->arena;
@@ -264,7 +314,7 @@ static struct status reply_search(struct held_search *search)
         messages[view.messages.count++] = show_message(all[i], &origins);
     }
     view.more |= count > REMEDY_MESSAGES_MAX;
-    return call_reply(search->call, &view);
+    return judge_messages(search, view);
 }
 
 struct status handle_quarantine_search(struct call *call, const struct rpc_quarantine_search *in)
@@ -332,35 +382,52 @@ struct act_state {
     struct action_request request; /* First. */
     struct rpc_quarantine_act params;
     enum remedy_kind kind;
+    struct remedy_ask remedy;
 };
+
+static struct status ask_for_release(struct call *call, const struct held_danger *judged)
+{
+    struct act_state *state = call->state;
+    state->request.danger = danger_warning(&call->arena, judged->danger);
+    remedy_name_danger(&call->arena, judged->danger, &state->remedy);
+    return action_request_remedy(call, &state->remedy);
+}
 
 static struct status ask_for_act(struct held_search *search, const struct quarantine_row *row)
 {
     struct call *call = search->call;
-    const struct act_state *state = call->state;
-    struct slice appliance = state->params.search.appliance;
+    struct act_state *state = call->state;
+    struct remedy_ask *remedy = &state->remedy;
+    const struct codec_list held_for = search->visits[0].held_for;
     struct origins origins;
-    const struct status status = origins_load(call->daemon->store, &call->arena, &origins);
+    struct status status = origins_load(call->daemon->store, &call->arena, &origins);
     if (failed(status)) {
         return status;
     }
-    const struct rpc_quarantine_message shown =
+    /* The row is gone when this function returns. */
+    struct rpc_quarantine_message shown =
         show_message((struct found_row){row, search->visits}, &origins);
-    struct remedy_ask remedy = {
-        .remedy = state->kind,
-        .appliances = {&appliance, 1},
-        .quarantine = search->query.quarantine,
-        .mid = row->mid,
-        .gateway_mid = row->esa_mid,
-        .gateway_host = slice_cut(shown.gateway, STORE_NAME_SIZE_MAX),
-        .serial = shown.serial,
-        .recipient = row->recipient_count > 0 ? row->recipients[0] : slice_of(""),
-        .received_ms = row->received_ms,
-        .held_for = search->visits[0].held_for,
-        .generation = state->params.generation,
-    };
-    remedy_describe_message(&call->arena, row->sender, state->params.search.quarantine, &remedy);
-    return action_request_remedy(call, &remedy);
+    size_t size = 0;
+    status = codec_keep(&rpc_quarantine_message_codec, &shown, &call->arena, &size);
+    if (failed(status)) {
+        return status;
+    }
+    struct slice *names = arena_alloc(&call->arena, held_for.count, sizeof *names);
+    for (size_t i = 0; i < held_for.count; i++) {
+        names[i] = arena_copy(&call->arena, ((const struct slice *)held_for.items)[i]);
+    }
+    *remedy = remedy_of_message(&call->arena, search, &shown);
+    remedy->remedy = state->kind;
+    remedy->appliances = (struct codec_list){&state->params.search.appliance, 1};
+    remedy->held_for = (struct codec_list){names, held_for.count};
+    remedy->generation = state->params.generation;
+    remedy_describe_message(&call->arena, shown.sender, state->params.search.quarantine, remedy);
+    if (state->kind == REMEDY_DELETE) {
+        return action_request_remedy(call, remedy);
+    }
+    struct action_view *copy = arena_alloc(&call->arena, 1, sizeof *copy);
+    *copy = held_dangers_copy_of(remedy);
+    return held_dangers_judge(call, copy, 1, ask_for_release);
 }
 
 struct status action_read_search(const struct rpc_quarantine_search *search,

@@ -38,6 +38,15 @@ bool is_own_password(struct call *call);
 bool is_found_here(const struct call *call);
 /* A stale read may come to any node, one without its workers too. Fails unless this one leads. */
 MUST_USE struct status check_cloud_leader(const struct call *call);
+struct command;
+/* The command is valid until the function returns. */
+typedef struct status (*case_filing)(struct call *call, struct command *command);
+/* Reads the campaign, and gives `file` the command that makes or extends its case. `call->state` is then as before.
+ * Without `file`, the call is answered with a plan. */
+MUST_USE struct status wave_read_for_case(struct call *call, const struct rpc_wave_query *in,
+                                          case_filing file);
+/* Whether the params of case.confirm delete mail. Params that cannot be read count as if they did. */
+bool confirmation_deletes(struct call *call);
 struct rpc_own_domains;
 /* The domains are valid until it returns. */
 typedef struct status (*own_domains_learnt)(struct call *call, const struct rpc_own_domains *own);

@@ -20,6 +20,7 @@
 #include "catalogue/access.h"
 #include "catalogue/cluster.h"
 #include "catalogue/refusals.h"
+#include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/resume_messages.h"
@@ -270,6 +271,9 @@ static bool is_trial(struct call *call)
 
 static bool wants_password(struct call *call)
 {
+    if (call->row == &rpc_methods[RPC_CASE_CONFIRM]) {
+        return confirmation_deletes(call);
+    }
     return call->row->needs_password && !is_trial(call);
 }
 
@@ -299,7 +303,8 @@ static struct status check_proxied(struct call *call)
 {
     struct proxy_enable proxy;
     const bool deletes_held_mail = call->row == &rpc_methods[RPC_QUARANTINE_DELETE] ||
-                                   call->row == &rpc_methods[RPC_REMEDY_DELETE];
+                                   call->row == &rpc_methods[RPC_REMEDY_DELETE] ||
+                                   call->row == &rpc_methods[RPC_CASE_CONFIRM];
     if (deletes_held_mail && !failed(store_proxy(call->daemon->store, &call->arena, &proxy)) &&
         proxy.allow_delete) {
         return OK;

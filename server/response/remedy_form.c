@@ -79,6 +79,20 @@ void remedy_describe_message(struct arena *arena, struct slice sender, struct sl
                            SLICE_ARG(mid), SLICE_ARG(quarantine))};
 }
 
+void remedy_name_danger(struct arena *arena, struct danger danger, struct remedy_ask *remedy)
+{
+    static const char *const verdicts[] = {[DANGER_THREAT] = "a threat verdict",
+                                           [DANGER_UNCLEAR] = "an unclear verdict",
+                                           [DANGER_MALWARE] = "malware"};
+    const char *words = danger.casebook.size > 0 && !danger_bars_batch(danger)
+                            ? "known phishing"
+                            : verdicts[danger.verdict];
+    if (remedy->remedy == REMEDY_RELEASE && words != NULL) {
+        remedy->ask.title =
+            view_text(arena, "%.*s despite %s", SLICE_ARG(remedy->ask.title), words);
+    }
+}
+
 struct remedy_outcome remedy_outcome_of(struct arena *arena, struct slice appliance,
                                         const struct status *outcome, const struct status *remark)
 {

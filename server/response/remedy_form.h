@@ -6,6 +6,7 @@
 #ifndef SERVER_REMEDY_FORM_H
 #define SERVER_REMEDY_FORM_H
 
+#include "protocol/record_danger.h"
 #include "store/command.h"
 #include "term.h"
 
@@ -22,6 +23,9 @@ struct slice remedy_sender(struct slice sender, char room[RECORD_KEY_SIZE_MAX + 
 /* Fills in `ask`, except for the request, from the other fields. `quarantine` is as the client named it. */
 void remedy_describe_message(struct arena *arena, struct slice sender, struct slice quarantine,
                              struct remedy_ask *remedy);
+
+/* After that: the title of a release, and so its line in the audit, says what was known against it. */
+void remedy_name_danger(struct arena *arena, struct danger danger, struct remedy_ask *remedy);
 
 /* `remark` counts only if `outcome` is OK. */
 struct remedy_outcome remedy_outcome_of(struct arena *arena, struct slice appliance,

@@ -47,10 +47,9 @@ struct row_keys {
 };
 
 static void mark_rows(struct arena *arena, uint64_t id, const struct rpc_wave *wave,
-                      const struct row_keys *keys, struct codec_list rows)
+                      const struct row_keys *keys, struct case_mark *all, size_t count)
 {
-    struct rpc_record *all = rows.items;
-    for (size_t i = 0; i < rows.count; i++) {
+    for (size_t i = 0; i < count; i++) {
         const bool is_named =
             has_key(wave->harmful, keys[i].own) || has_key(wave->harmless, keys[i].own);
         const struct slice key = is_named ? keys[i].own : keys[i].original;
@@ -62,20 +61,30 @@ static void mark_rows(struct arena *arena, uint64_t id, const struct rpc_wave *w
     }
 }
 
-struct status case_marks_set(struct store *store, struct arena *arena, struct codec_list rows)
+struct case_mark case_mark_of(const struct message_record *record)
 {
-    struct row_keys *keys = arena_alloc(arena, rows.count, sizeof *keys);
+    return (struct case_mark){.serial = record->serial,
+                              .mid = record->mid,
+                              .original_mid = message_original(record),
+                              .sender = record->sender,
+                              .start_ms = record->start_ms};
+}
+
+struct status case_marks_find(struct store *store, struct arena *arena, struct case_mark *marks,
+                              size_t count)
+{
+    struct row_keys *keys = arena_alloc(arena, count, sizeof *keys);
     uint64_t since_ms = UINT64_MAX;
-    for (size_t i = 0; i < rows.count; i++) {
-        const struct message_record *record = &((const struct rpc_record *)rows.items)[i].record;
-        const uint64_t original = message_original(record);
-        if (record->mid != 0) {
-            keys[i].own = case_marks_key(arena, record->serial, record->mid, record->sender);
-            since_ms = number_min(since_ms, number_minus(record->start_ms, CLOCK_SLACK_MS));
+    for (size_t i = 0; i < count; i++) {
+        const struct case_mark *mark = &marks[i];
+        if (mark->mid != 0) {
+            keys[i].own = case_marks_key(arena, mark->serial, mark->mid, mark->sender);
+            since_ms = number_min(since_ms, number_minus(mark->start_ms, CLOCK_SLACK_MS));
         }
-        if (original != 0) {
-            keys[i].original = case_marks_key(arena, record->serial, original, record->sender);
-            since_ms = number_min(since_ms, number_minus(record->start_ms, HOLD_MS_MAX));
+        if (mark->original_mid != 0) {
+            keys[i].original =
+                case_marks_key(arena, mark->serial, mark->original_mid, mark->sender);
+            since_ms = number_min(since_ms, number_minus(mark->start_ms, HOLD_MS_MAX));
         }
     }
     struct status status = OK;
@@ -88,7 +97,7 @@ struct status case_marks_set(struct store *store, struct arena *arena, struct co
         has_more = !failed(status) && id != 0;
         if (has_more &&
             !failed(codec_decode(&rpc_wave_codec, CODEC_TAGS, stored, &scratch, &wave))) {
-            mark_rows(arena, id, &wave, keys, rows);
+            mark_rows(arena, id, &wave, keys, marks, count);
         }
         arena_release(&scratch);
     }

@@ -17,8 +17,22 @@
 struct slice case_marks_key(struct arena *arena, struct slice serial, uint64_t mid,
                             struct slice sender);
 
-/* Set `casebook` in a list of struct rpc_record. */
-MUST_USE struct status case_marks_set(struct store *store, struct arena *arena,
-                                      struct codec_list rows);
+/* A message to look up. One without a MID is skipped. */
+struct case_mark {
+    struct slice serial;
+    uint64_t mid;
+    /* The MID that the message was split or rewritten from, or 0. */
+    uint64_t original_mid;
+    struct slice sender;
+    uint64_t start_ms;
+    /* The result, in the arena: the case that calls the message phishing, or empty. */
+    struct slice casebook;
+};
+
+/* Borrows from the record. */
+struct case_mark case_mark_of(const struct message_record *record);
+
+MUST_USE struct status case_marks_find(struct store *store, struct arena *arena,
+                                       struct case_mark *marks, size_t count);
 
 #endif

@@ -22,9 +22,9 @@
 #define PAGE_SIZE_MAX RPC_FORWARD_SIZE_MAX
 #define PAGE_VALUES_MAX (RPC_VALUES_MAX - 100)
 
-/* A row gets the name and value of `case` after it was measured. */
-#define CASE_SIZE 16U
-#define CASE_VALUE_COUNT 2U
+/* A row gets the names and values of `case` and `dangerous` after it was measured. */
+#define CASE_SIZE 27U
+#define CASE_VALUE_COUNT 4U
 
 /* Recipients of a large mailing that a row shows because the search names them. */
 #define ASKED_MAX 20U
@@ -223,13 +223,29 @@ struct status record_page_add(struct record_page *page, const struct message_sto
 
 /* ---- The worker thread, and back ---- */
 
+static struct status judge_rows(struct read_job *job, struct rpc_record *rows, size_t count)
+{
+    struct case_mark *marks = arena_alloc(job->arena, count, sizeof *marks);
+    for (size_t i = 0; i < count; i++) {
+        marks[i] = case_mark_of(&rows[i].record);
+    }
+    const struct status status = case_marks_find(job->store, job->arena, marks, count);
+    for (size_t i = 0; i < count; i++) {
+        rows[i].casebook = marks[i].casebook;
+        rows[i].dangerous = marks[i].mid != 0 &&
+                            danger_is_known(danger_of_record(&rows[i].record, marks[i].casebook));
+    }
+    return status;
+}
+
 static struct status run(struct read_job *job)
 {
     struct record_page *page = (struct record_page *)job;
     page->view = (struct rpc_records){.records.items = page->view.records.items};
     page->size = page->value_count = 0;
     const struct status status = page->read(page);
-    return failed(status) ? status : case_marks_set(job->store, job->arena, page->view.records);
+    return failed(status) ? status
+                          : judge_rows(job, page->view.records.items, page->view.records.count);
 }
 
 static struct status reply(struct read_job *job)

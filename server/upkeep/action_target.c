@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "merge/message_inherit.h"
 #include "merge/message_merge.h"
 #include "merge/message_story.h"
 #include "merge/record_revision.h"
@@ -15,6 +16,7 @@
 #include "protocol/delivery.h"
 #include "protocol/header_address.h"
 #include "protocol/record_action.h"
+#include "protocol/record_danger.h"
 
 /* A log may be read in a wrong zone. */
 #define ZONE_MS UINT64_C(86400000)
@@ -22,7 +24,7 @@
 #define ARRIVAL_MS UINT64_C(120000)
 #define CANDIDATES_MAX 500U
 
-enum fit { FIT_NONE, FIT_ALIKE, FIT_NUMBER, FIT_NUMBER_AND_RECIPIENT };
+enum fit { FIT_NONE, FIT_ALIKE, FIT_NUMBER, FIT_NUMBER_AND_RECIPIENT, FIT_SPAM_NUMBER };
 
 struct search {
     struct store *store;
@@ -85,23 +87,32 @@ static bool came_within(const struct search *search, const struct message_record
 static bool is_numbered_by_mid(const struct action_view *action,
                                const struct message_record *message)
 {
-    return action->serial.size > 0 && message->mid == action->mid;
+    return action->serial.size > 0 && action->gateway_host.size == 0 && message->mid == action->mid;
 }
 
-static enum fit judge_spam(struct search *search, const struct message_story *story)
+/* Only the quarantine's own number is what the gateway acts on. The MID of a batch is merely its caller's word. */
+static enum fit judge_spam(struct search *search, const struct message_story *story,
+                           bool has_recipient)
 {
+    const struct action_view *action = search->action;
     const struct message_record *message = &story->whole;
-    const struct slice sender = search->action->value;
     if (!record_answers(message, RECORD_KEY_QUARANTINE, slice_of(MESSAGE_SPAM_QUARANTINE))) {
         return FIT_NONE;
     }
-    if (is_numbered_by_mid(search->action, message) ||
-        answered_with(search, story, search->acceptance).count > 0) {
+    if ((has_recipient || search->recipient.size == 0) &&
+        (is_numbered_by_mid(action, message) ||
+         answered_with(search, story, search->acceptance).count > 0)) {
+        return FIT_SPAM_NUMBER;
+    }
+    if (message->mid == action->gateway_mid && has_recipient) {
+        return FIT_NUMBER_AND_RECIPIENT;
+    }
+    if (message->mid == action->gateway_mid && has_sender(message, action->value)) {
         return FIT_NUMBER;
     }
-    const bool is_alike = came_within(search, message, ARRIVAL_MS) &&
-                          (has_sender(message, sender) ||
-                           slice_compare_caseless(header_address(message->from), sender) == 0);
+    const bool is_alike = has_recipient && came_within(search, message, ARRIVAL_MS) &&
+                          (has_sender(message, action->value) ||
+                           slice_equal_caseless(header_address(message->from), action->value));
     return is_alike && answered_with(search, story, slice_of(" accepted")).count == 0 ? FIT_ALIKE
                                                                                       : FIT_NONE;
 }
@@ -115,11 +126,13 @@ static enum fit judge(struct search *search, const struct message_story *story)
         return FIT_NONE;
     }
     const bool has_recipient = record_answers(message, RECORD_KEY_RECIPIENT, search->recipient);
-    if (message->mid == action->gateway_mid &&
-        (has_sender(message, action->value) || (is_spam(action) && has_recipient))) {
-        return has_recipient ? FIT_NUMBER_AND_RECIPIENT : FIT_NUMBER;
+    if (is_spam(action)) {
+        return judge_spam(search, story, has_recipient);
     }
-    return is_spam(action) && has_recipient ? judge_spam(search, story) : FIT_NONE;
+    if (message->mid != action->gateway_mid || !has_sender(message, action->value)) {
+        return FIT_NONE;
+    }
+    return has_recipient ? FIT_NUMBER_AND_RECIPIENT : FIT_NUMBER;
 }
 
 /* ---- Candidates ---- */
@@ -142,6 +155,9 @@ static struct status consider(struct search *search, struct archive_reach *reach
             search->is_tied = false;
         } else if (fit != FIT_NONE && fit == search->fit) {
             search->is_tied |= story->newest.sequence != search->best->newest.sequence;
+            if (danger_verdict_of(&story->whole) > danger_verdict_of(&search->best->whole)) {
+                search->best = story;
+            }
         }
     }
     return status;
@@ -190,8 +206,13 @@ static struct status find(struct search *search, struct archive_reach *reach, bo
         status = is_named ? consider(search, NULL, action->serial, mid)
                           : consider_all(search, RECORD_KEY_MID, mid);
     }
-    if (!failed(status) && search->best == NULL && is_spam(action)) {
-        status = consider_all(search, RECORD_KEY_RECIPIENT, action->recipient);
+    if (!failed(status) && is_spam(action) && search->fit < FIT_SPAM_NUMBER &&
+        action->serial.size > 0) {
+        status = consider(search, NULL, action->serial,
+                          view_text(&search->arena, "%llu", (unsigned long long)action->mid));
+    }
+    if (!failed(status) && is_spam(action) && search->fit < FIT_SPAM_NUMBER) {
+        status = consider_all(search, RECORD_KEY_RECIPIENT, search->recipient);
     }
     *is_archived = !failed(status) && search->best == NULL && is_named;
     return *is_archived ? consider(search, reach, action->serial, mid) : status;
@@ -285,9 +306,7 @@ static struct status make_part(struct search *search, bool is_archived, struct a
     return codec_keep(&message_record_codec, out, arena, &size);
 }
 
-struct status action_target_part(struct store *store, struct archive_reach *reach,
-                                 const struct action_view *action, struct arena *arena,
-                                 struct message_record *out)
+static struct search begin_search(struct store *store, const struct action_view *action)
 {
     struct search search = {.store = store,
                             .action = action,
@@ -299,6 +318,36 @@ struct status action_target_part(struct store *store, struct archive_reach *reac
     }
     search.acceptance =
         view_text(&search.arena, "Message %llu accepted", (unsigned long long)action->mid);
+    return search;
+}
+
+struct status action_target_find(struct store *store, struct archive_reach *reach,
+                                 const struct action_view *action, struct arena *arena,
+                                 struct action_target *out)
+{
+    struct search search = begin_search(store, action);
+    bool is_archived = false;
+    const struct status status = find(&search, reach, &is_archived);
+    *out = (struct action_target){0};
+    if (!failed(status) && search.best != NULL) {
+        const struct message_record *message = &search.best->whole;
+        *out = (struct action_target){.serial = arena_copy(arena, message->serial),
+                                      .mid = message->mid,
+                                      .original_mid = message_original(message),
+                                      .sender = arena_copy(arena, message->sender),
+                                      .start_ms = message->start_ms,
+                                      .verdict = danger_verdict_of(message),
+                                      .is_tied = search.is_tied};
+    }
+    arena_release(&search.arena);
+    return status;
+}
+
+struct status action_target_part(struct store *store, struct archive_reach *reach,
+                                 const struct action_view *action, struct arena *arena,
+                                 struct message_record *out)
+{
+    struct search search = begin_search(store, action);
     bool is_archived = false;
     *out = (struct message_record){0};
     struct status status = find(&search, reach, &is_archived);

@@ -1,10 +1,11 @@
 /*
- * Finding the logged message that a release or deletion was about, and the part that tells it so.
+ * Finding the logged message that a release or deletion is about, and the part that tells it so.
  *
  * A gateway uses a MID again after a reset, and a management appliance may name no gateway. So the MID counts only
  * together with time and sender. The spam quarantine tells no envelope sender, so there the recipient counts instead,
- * and the quarantine's number is the MID, or stands in the log as "ok: Message 7 accepted". A CEF log lacks that line;
- * then the message is the spam of that minute with the same sender and recipient. If two fit equally, none is taken.
+ * and the quarantine's number is the MID, or stands in the log as "ok: Message 7 accepted". That number outranks a
+ * MID that the action names. A CEF log lacks that line; then the message is the spam of that minute with the same
+ * sender and recipient. If two fit equally, neither is told of the action.
  *
  * Spam may have several copies. The log tells whose copy a number is; without that line, the quarantine does.
  *
@@ -14,7 +15,24 @@
 #define SERVER_ACTION_TARGET_H
 
 #include "archive/archive_reach.h"
-#include "protocol/record.h"
+#include "protocol/record_danger.h"
+
+struct action_target {
+    struct slice serial;
+    /* 0 if no stored or archived message fits. */
+    uint64_t mid;
+    uint64_t original_mid;
+    struct slice sender;
+    uint64_t start_ms;
+    enum danger_verdict verdict;
+    /* Several messages fit equally, and this is the one with the worst verdict. */
+    bool is_tied;
+};
+
+/* On a worker thread, also for an action that is not stored yet. The texts of `*out` lie in `arena`. */
+MUST_USE struct status action_target_find(struct store *store, struct archive_reach *reach,
+                                          const struct action_view *action, struct arena *arena,
+                                          struct action_target *out);
 
 /*
  * On a worker thread. `*out` lies in `arena`, and is to be submitted; its MID is 0 if the message has the action

@@ -405,28 +405,30 @@ static const struct codec_field remedies_ask_fields[] = {
 };
 COMMAND_CODEC(remedies_ask);
 
-/* Failed actions give way, the oldest first, so that a large batch can be tried again in its case. Nothing is
- * changed if that is not enough. */
-static bool make_room_in_case(struct txn *txn, uint64_t casebook, size_t count)
+/* Failed actions give way, the oldest first, so that a large batch can be tried again in its case. */
+static bool has_room_in_case(struct txn *txn, uint64_t casebook, size_t count)
+{
+    struct codec_list filed;
+    case_action_list(txn, casebook, &filed);
+    const struct action_view *all = filed.items;
+    for (size_t i = 0; i < filed.count; i++) {
+        count += all[i].state != ACTION_FAILED;
+    }
+    return count <= STORE_CASE_ACTIONS_MAX;
+}
+
+static void make_room_in_case(struct txn *txn, uint64_t casebook, size_t count)
 {
     struct codec_list filed;
     case_action_list(txn, casebook, &filed);
     const struct action_view *all = filed.items;
     size_t total = filed.count + count;
-    size_t failed_count = 0;
-    for (size_t i = 0; i < filed.count; i++) {
-        failed_count += all[i].state == ACTION_FAILED;
-    }
-    if (total - failed_count > STORE_CASE_ACTIONS_MAX) {
-        return false;
-    }
     for (size_t i = 0; i < filed.count && total > STORE_CASE_ACTIONS_MAX; i++) {
         if (all[i].state == ACTION_FAILED) {
             case_action_delete(txn, &all[i]);
             total--;
         }
     }
-    return true;
 }
 
 static bool is_valid_batch(const struct remedy_ask *items, size_t count)
@@ -440,32 +442,84 @@ static bool is_valid_batch(const struct remedy_ask *items, size_t count)
     return count > 0;
 }
 
+static enum refusal check_room(struct txn *txn, const struct remedies_ask *batch, uint64_t casebook)
+{
+    if (displaces_waiting(txn, batch->items.count)) {
+        return REFUSAL_ACTIONS_WAITING;
+    }
+    if (!has_room_for_expiries(txn, batch->items.items, batch->items.count)) {
+        return REFUSAL_EXPIRIES_FULL;
+    }
+    return has_room_in_case(txn, casebook, batch->items.count) ? REFUSAL_NONE : REFUSAL_CASE_FULL;
+}
+
+static void add_batch(struct apply *apply, const struct remedies_ask *batch, uint64_t casebook)
+{
+    const struct remedy_ask *items = batch->items.items;
+    const uint64_t first = action_row_last(apply->txn) + 1;
+    make_room_in_case(apply->txn, casebook, batch->items.count);
+    for (size_t i = 0; i < batch->items.count; i++) {
+        struct command item = {.type = COMMAND_REMEDY_ASK, .body.remedy_ask = items[i]};
+        item.body.remedy_ask.casebook = casebook;
+        add_remedy(apply, &item.body.remedy_ask, first);
+        audit_item(apply, &item);
+    }
+    apply->value = (uint32_t)first;
+}
+
 enum refusal apply_remedies_ask(struct apply *apply, const struct remedies_ask *batch)
 {
     const struct remedy_ask *items = batch->items.items;
-    const size_t count = batch->items.count;
-    if (!is_valid_batch(items, count)) {
+    if (!is_valid_batch(items, batch->items.count)) {
         return REFUSAL_FIELD;
     }
     if (action_row_find(apply->txn, items->ask.request_id) != 0) {
         return REFUSAL_NONE;
     }
-    if (displaces_waiting(apply->txn, count)) {
-        return REFUSAL_ACTIONS_WAITING;
+    const enum refusal refusal = check_room(apply->txn, batch, items->casebook);
+    if (refusal == REFUSAL_NONE) {
+        add_batch(apply, batch, items->casebook);
     }
-    if (!has_room_for_expiries(apply->txn, items, count)) {
-        return REFUSAL_EXPIRIES_FULL;
+    return refusal;
+}
+
+static const struct codec_field containment_fields[] = {
+    CODEC_NESTED_OPTIONAL(struct containment, 1, opening, CODEC_MESSAGE, 0, &case_contain_codec),
+    CODEC_NESTED_OPTIONAL(struct containment, 2, addition, CODEC_MESSAGE, 0, &case_add_codec),
+    CODEC_NESTED(struct containment, 3, batch, CODEC_MESSAGE, 0, &remedies_ask_codec),
+};
+COMMAND_CODEC(containment);
+
+/* A refusal must have written nothing. So the batch is checked first, and added last. */
+enum refusal apply_containment(struct apply *apply, const struct containment *containment)
+{
+    const struct remedies_ask *batch = &containment->batch;
+    const struct remedy_ask *items = batch->items.items;
+    uint64_t casebook = containment->addition.casebook;
+    struct action_view known;
+    if (!is_valid_batch(items, batch->items.count)) {
+        return REFUSAL_FIELD;
     }
-    if (!make_room_in_case(apply->txn, items->casebook, count)) {
-        return REFUSAL_CASE_FULL;
+    if (action_row_get(apply->txn, action_row_find(apply->txn, items->ask.request_id), &known)) {
+        apply->value = (uint32_t)known.casebook;
+        return REFUSAL_NONE;
     }
-    const uint64_t first = action_row_last(apply->txn) + 1;
-    for (size_t i = 0; i < count; i++) {
-        add_remedy(apply, &items[i], first);
-        audit_item(apply,
-                   &(struct command){.type = COMMAND_REMEDY_ASK, .body.remedy_ask = items[i]});
+    enum refusal refusal = check_room(apply->txn, batch, casebook);
+    struct command filing = {.type = COMMAND_CASE_ADD, .body.case_add = containment->addition};
+    if (refusal == REFUSAL_NONE && casebook != 0) {
+        refusal = apply_case_add(apply, &containment->addition);
+    } else if (refusal == REFUSAL_NONE) {
+        filing = (struct command){.type = COMMAND_CASE_CONTAIN,
+                                  .body.case_contain = containment->opening};
+        refusal = apply_case_contain(apply, &containment->opening);
+        casebook = apply->value;
     }
-    apply->value = (uint32_t)first;
+    if (refusal != REFUSAL_NONE) {
+        return refusal;
+    }
+    audit_item(apply, &filing);
+    add_batch(apply, batch, casebook);
+    apply->value = (uint32_t)casebook;
     return REFUSAL_NONE;
 }
 

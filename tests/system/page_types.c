@@ -12,6 +12,7 @@
 
 #include "client/json_view.h"
 #include "protocol/protocol.h"
+#include "protocol/wave.h"
 
 #define CODECS_MAX 1024
 
@@ -19,6 +20,8 @@
 struct codecs {
     const struct codec *items[CODECS_MAX];
     size_t count;
+    /* This message is never added. */
+    const struct codec *skipped;
 };
 
 static bool has_codec(const struct codecs *codecs, const struct codec *codec)
@@ -35,7 +38,7 @@ static bool has_codec(const struct codecs *codecs, const struct codec *codec)
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static void add_codec(struct codecs *codecs, const struct codec *codec)
 {
-    if (codec == NULL || has_codec(codecs, codec)) {
+    if (codec == NULL || codec == codecs->skipped || has_codec(codecs, codec)) {
         return;
     }
     assert(codecs->count < CODECS_MAX);
@@ -90,7 +93,8 @@ static void print_field(const struct codec_field *field, bool is_sent)
 
 static void print_messages(void)
 {
-    static struct codecs sent;
+    /* A plan is sent back as it came, so it keeps every field. */
+    static struct codecs sent = {.skipped = &rpc_wave_plan_codec};
     static struct codecs all;
     for (size_t i = 0; i < RPC_METHOD_COUNT; i++) {
         if (rpc_methods[i].web) {

@@ -122,14 +122,15 @@ def test_a_threat_is_named_before_its_release(world: World, node: Node, feed: Fe
     wait_for_level(node)
     gateway = Appliance(world, "mx", "MX")
     gateway.add_rest(node)
-    feed.mail("MX", lines(1, "ann", "MID 1 antivirus positive 'Test-Worm'\n" + HELD, subject=MARK)
-              + lines(2, "ben", HELD, subject=MARK))
+    feed.mail("MX", lines(1, "ann", HELD, subject=MARK) + lines(2, "ben", HELD, subject=MARK))
+    numbers = [ask(node, *one)["alert"] for one in ((1, "ann"), (2, "ben"))]
+    feed.mail("MX", "MID 1 antivirus positive 'Test-Worm'\nMessage finished MID 1 done", START_S + 600)
     gateway.state(quarantined=[row(1, 1, "ann"), row(2, 2, "ben")])
-    threat, harmless = (run(world, "muster", "--socket", node.socket, "alert", "release", ask(node, *one)["alert"])
-                        for one in ((1, "ann"), (2, "ben")))
-    contains(threat.stderr, "Warning: this message is a threat. Held in the quarantine Policy. Flagged: virus.")
+    threat, harmless = (run(world, "muster", "--socket", node.socket, "alert", "release", number)
+                        for number in numbers)
+    contains(threat.stderr, "Warning: Malware: do not open.", "Held in the quarantine Policy. Flagged: virus.")
     contains(harmless.stderr, "Held in the quarantine Policy.")
-    assert "threat" not in harmless.stderr
+    assert "Warning" not in harmless.stderr
 
 
 def test_a_request_ends_with_its_records(node: Node, feed: Feed) -> None:
@@ -161,7 +162,7 @@ def test_a_follower_takes_it_and_the_next_leader_settles_it(cluster: Cluster) ->
     leader = cluster.leader()
     other = next(one for one in cluster.nodes if one is not leader)
     hana = add_help_desk(leader, other)
-    held = mail(1, MARK, "7", [("ann.lee@corp.example", "quarantined", 'quarantined to "Policy"')])
+    held = {**mail(1, MARK, "7", [("ann.lee@corp.example", "quarantined", 'quarantined to "Policy"')]), "verdicts": []}
     cluster.call("records.submit", {"feed": "test", "records": [held]})
     wait_for("she asks", lambda: other.muster(*hana, "delivery", "ask", "ESA1", "1", "ann.lee@corp.example"), 30,
              (Failure,))

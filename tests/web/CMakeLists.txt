@@ -12,6 +12,10 @@ function(add_browser_test name depth)
     set_property(GLOBAL APPEND PROPERTY TEST_FILES ${files})
 endfunction()
 
+# The mock has no rules of containment: it runs this program.
+add_executable(muster-decide mock/decide_main.c)
+target_link_libraries(muster-decide PRIVATE client room_flags)
+
 add_browser_test(main_flows run COST 300 SITE helpdesk cloud contain)
 add_browser_test(views ci COST 700 SITE views)
 add_browser_test(searching ci COST 750 SITE messages search_box composition overview reports waiting daily manual)

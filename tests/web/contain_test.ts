@@ -9,13 +9,15 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import type { Item } from '../../client/web/page/src/casebook/contain_choice';
+import type { Params } from '../../client/web/page/src/wire/types';
+import choices from './contain_choices.json';
 import { dropFile } from './dropping';
 import { atRest } from './hands';
 import { stage } from './harness';
 import { note } from './mock/notes';
 import { sketch } from './mock/sketch';
 import { reportedMail } from './mock/triage';
+import { decide } from './mock/wave';
 
 const HELD = { who: 'analyst', at: 'cases', state: 'held mail' };
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -35,8 +37,10 @@ async function openPlan(page: Page, name = 'Contain the campaign') {
   return page.locator('dialog').first();
 }
 
-const batchesOf = (method: string) => stage.calls(method).map(one => one.items as Item[]);
-const sent = (method: string) => batchesOf(method).map(items => items.map(one => one.id ?? one.value));
+type Items = NonNullable<Params<'remedy.start'>['items']>;
+const namesOf = (items: Items = []) => items.map(one => `${one.what} ${one.id || one.value}`);
+const decisions = () => stage.calls('case.confirm').map(one => decide(one as unknown as Params<'case.decide'>));
+const confirmed = () => decisions().map(one => namesOf(one.items));
 
 async function confirm(page: Page): Promise<void> {
   await page.locator('dialog .filing .chip').first().click();
@@ -64,6 +68,43 @@ for (const [when, gap, code, said] of [
   });
 }
 
+/* The plan that tests/system/contain_choice_test.py gets for its campaign. */
+async function routeCampaign(page: Page): Promise<void> {
+  await page.route(/case.plan/, async route => {
+    const response = await route.fetch();
+    const json = await response.json();
+    const [found, other] = [json.copies[0], json.copies.at(-1)];
+    json.copies = [22, 21, 13, 12, 11].map(mid => ({ ...(mid > 20 ? other : found), mid, id: mid }));
+    json.blocks = [{ type: 'url', value: 'link', messages: 4, earlier: 0, suggested: true }];
+    await route.fulfill({ response, json });
+  });
+}
+
+test('contain: the page decides as the tool and the RPC do', async () => {
+  const labels: Record<string, string> = { own: 'like the reported email', other: 'another sender', link: ': link' };
+  for (const { name, held, ticks, items } of choices) {
+    await stage.visit(HELD, async page => {
+      await routeCampaign(page);
+      await page.route('**/call/case.confirm', route =>
+        route.fulfill({ json: { case: { id: '1', title: '' }, progress: {} } }),
+      );
+      const dialog = await openPlan(page);
+      for (const group of await dialog.getByRole('button', { name: /copies ticked/ }).all()) {
+        await group.click();
+      }
+      await dialog.getByRole('radio', { name: new RegExp(`^${held === 'keep' ? 'leave' : held}`, 'i') }).check();
+      for (const [, row, on] of ticks) {
+        await atRest(page);
+        await dialog.getByRole('checkbox', { name: labels[`${row}`] ?? `MID ${row}` }).setChecked(Boolean(on));
+      }
+      await atRest(page);
+      const request = page.waitForRequest('**/call/case.confirm');
+      await (items.length > 0 ? confirm(page) : dialog.locator('[type=submit]').click());
+      assert.deepEqual(namesOf(decide((await request).postDataJSON()).items).sort(), items, name);
+    });
+  }
+});
+
 test('contain: a gateway that fails and copies that are left are told, also in the report', async () => {
   await stage.visit(HELD, async page => {
     const dialog = await openPlan(page);
@@ -73,7 +114,7 @@ test('contain: a gateway that fails and copies that are left are told, also in t
     await dialog.getByText('2 of 3 actions completed. 1 completed on some gateways only.').waitFor();
     assert.match(await dialog.innerText(), /billing@evil.example\s+failed\s+down\s+failed\s+it does not answer/);
     await dialog.getByText(/^\d other cop\w+ \w+ left alone/).waitFor();
-    assert.deepEqual(sent('remedy.delete'), [['billing@evil.example', 11, 13]]);
+    assert.deepEqual(confirmed(), [['block billing@evil.example', 'delete 11', 'delete 13']]);
     await dialog.getByRole('link', { name: 'Report' }).click();
     await page.getByText(/^At least \d held messages? w\w+ not deleted or released/).waitFor();
     await atRest(page);
@@ -106,7 +147,7 @@ test('contain: it says what one step leaves, and deletes a message from one quar
     await dialog.getByLabel('Delete 2 held copies').check();
     await confirm(page);
     await dialog.getByText('2 of 3 actions completed.').waitFor();
-    await dialog.getByText('than one step can block').waitFor();
+    await dialog.getByText('more links than one step lists').waitFor();
   });
 });
 
@@ -121,7 +162,7 @@ test('contain: a release blocks nothing, and a copy that only looks the same nee
     assert.ok(await dialog.getByLabel('MID 506').isDisabled());
     await confirm(page);
     await dialog.getByText('3 of 3 actions completed.').waitFor();
-    assert.deepEqual([sent('remedy.start'), sent('remedy.delete')], [[[11, 13, 22]], []]);
+    assert.deepEqual(confirmed(), [['release 11', 'release 13', 'release 22']]);
   });
 });
 
@@ -142,11 +183,11 @@ test('contain: malware is not released, and the case learns what was left', asyn
     );
     const dialog = await openPlan(page);
     await dialog.getByLabel('Release 1 held copy').check();
-    await dialog.getByText('1 copy: possible malware is not released here').waitFor();
+    await dialog.getByText('1 copy: it has a malware verdict or an unclear one').waitFor();
     assert.match(await dialog.innerText(), /Verdict: virus\s+Held in: Policy · Virus\s+A tick releases/);
     await confirm(page);
     await dialog.getByText(/^1 of 1 action/).waitFor();
-    assert.deepEqual([sent('remedy.start'), stage.calls('case.contain')[0]?.left], [[[11]], ['key 12']]);
+    assert.deepEqual([confirmed(), decisions()[0]?.left?.filter(Boolean)], [[['release 11']], ['key 12']]);
   });
 });
 
@@ -167,23 +208,25 @@ test('contain: a group opens to copies and headers, and mail that is left takes 
     await dialog.getByLabel('Title of the case').fill('Payroll');
     await confirm(page);
     await dialog.getByText('2 of 2 actions completed.').waitFor();
-    assert.deepEqual([sent('remedy.delete'), stage.calls('case.contain')[0]?.title], [[[11, 12]], 'Payroll']);
+    assert.deepEqual(confirmed(), [['delete 11', 'delete 12']]);
+    assert.equal(stage.mock.world.cases.filter(one => one.title === 'Payroll').length, 1);
   });
 });
 
-test('contain: without the password nothing is deleted, and a second try makes no second case', async () => {
+test('contain: without the password nothing is stored, and a second try makes one case', async () => {
   await stage.visit(HELD, async page => {
     const dialog = await openPlan(page);
     const held = stage.mock.world.held?.length;
+    const cases = stage.mock.world.cases.length;
     stage.mock.world.faults.confirm = true;
     await confirm(page);
     await page.getByLabel('Password for').press('Escape');
-    await dialog.getByText('Nothing is confirmed at the gateways yet.').waitFor();
-    assert.equal(stage.mock.world.held?.length, held);
+    await atRest(page);
+    assert.deepEqual([stage.mock.world.held?.length, stage.mock.world.cases.length], [held, cases]);
     stage.mock.world.faults.confirm = false;
     await confirm(page);
     await dialog.getByText('2 of 3 actions completed.').waitFor();
-    assert.equal(stage.calls('case.contain').length, 1);
+    assert.equal(stage.mock.world.cases.length, cases + 1);
   });
 });
 
@@ -192,7 +235,7 @@ test('contain: a lost answer is asked for under the same request id', async () =
     const dialog = await openPlan(page);
     let lost = '';
     await page.route(
-      '**/call/remedy.delete',
+      '**/call/case.confirm',
       async route => {
         lost = route.request().postDataJSON().request_id;
         await route.fulfill({ status: 503, json: { code: 7, message: 'the leader changed' } });
@@ -202,7 +245,7 @@ test('contain: a lost answer is asked for under the same request id', async () =
     await confirm(page);
     await dialog.getByText('2 of 3 actions completed.').waitFor();
     assert.deepEqual(
-      stage.calls('remedy.delete').map(one => one.request_id),
+      stage.calls('case.confirm').map(one => one.request_id),
       [lost],
     );
   });
@@ -224,7 +267,7 @@ test('contain: it goes on watching without a quorum, and the case shows the outc
     await dialog.getByRole('link', { name: 'Open the case' }).click();
     await page.reload();
     await page.getByRole('region', { name: 'Latest containment' }).getByText('it does not answer').waitFor();
-    assert.equal(sent('remedy.delete').length, 1);
+    assert.equal(confirmed().length, 1);
   });
 });
 
@@ -237,7 +280,10 @@ test('contain: another try sends only what has failed', async () => {
     world.entries = world.entries.filter(one => one.name !== 'down');
     await dialog.getByRole('button', { name: 'Try again' }).click();
     await dialog.getByText('3 of 3 actions completed.').waitFor();
-    assert.deepEqual(sent('remedy.start'), [['billing@evil.example']]);
+    assert.deepEqual(
+      stage.calls('remedy.start').map(one => namesOf(one.items as Items)),
+      [['block billing@evil.example']],
+    );
   });
 });
 

@@ -41,7 +41,7 @@ enum codec_kind {
 };
 
 #define CODEC_TEXTS_SIZE_MAX 2048 /* Bytes: the longest URL that trackers and browsers agree on. */
-#define CODEC_DEPTH_MAX 6         /* Messages within messages. */
+#define CODEC_DEPTH_MAX 7         /* Messages within messages. */
 
 enum codec_dialect {
     CODEC_TAGS,

@@ -16,7 +16,6 @@
 #include "protocol/search_answers.h"
 #include "protocol/wave.h"
 #include "remedy_call.h"
-#include "result_text.h"
 
 /* All pages, as one. */
 static int read_alerts(struct cli *cli, struct rpc_alerts *out)
@@ -243,13 +242,7 @@ static int print_findings(struct cli *cli, const struct rpc_alert *alert, struct
     }
     const struct rpc_record *row = found.records.items;
     const struct slice *findings = row->findings.items;
-    if (row->casebook.size > 0) {
-        (void)fprintf(stderr, "%s\n",
-                      output_safe(&cli->arena, result_contained_text(cli, row->casebook)));
-    }
-    (void)fprintf(stderr, "%sHeld in the quarantine %s",
-                  record_is_threat(&row->record) ? "Warning: this message is a threat. " : "",
-                  output_safe(&cli->arena, quarantine));
+    (void)fprintf(stderr, "Held in the quarantine %s", output_safe(&cli->arena, quarantine));
     for (size_t i = 0; i < row->findings.count; i++) {
         (void)fprintf(stderr, "%s%s", i == 0 ? ". Flagged: " : ", ",
                       output_safe(&cli->arena, findings[i]));

@@ -1,7 +1,7 @@
 /*
  * `muster case contain`: one plan and one confirmation for a case, its held copies and its blocks.
  *
- *     case.plan ─► ticks and the question ─► case.contain ─► one batch for the leader ─► its progress
+ *     case.plan ─► ticks and the question ─► case.confirm ─► the progress of its batch
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -20,6 +20,18 @@
 #include "remedy_call.h"
 #include "remedy_progress.h"
 
+/* A block or a held copy, as the table of outcomes and -o json show it. */
+struct contain_item {
+    /* block, delete, release or keep. */
+    struct slice what;
+    struct slice target;
+    /* planned, left; then done, failed or unknown. */
+    struct slice state;
+    struct slice detail;
+    /* The id of its response action. */
+    struct slice action;
+};
+
 static const struct codec_field item_fields[] = {
     CODEC_FIELD(struct contain_item, 1, what, CODEC_TEXT, 0),
     CODEC_FIELD(struct contain_item, 2, target, CODEC_TEXT, 0),
@@ -30,19 +42,19 @@ static const struct codec_field item_fields[] = {
 static const struct codec item_codec = CODEC(struct contain_item, "item", item_fields);
 
 /* What -o json prints. */
-struct containment {
+struct outcomes {
     struct slice casebook;
     struct rpc_wave_plan plan;
     struct codec_list items; /* struct contain_item */
 };
 
 static const struct codec_field containment_fields[] = {
-    CASE_OPTIONAL(struct containment, 1),
-    CODEC_NESTED(struct containment, 2, plan, CODEC_MESSAGE, 0, &rpc_wave_plan_codec),
-    CODEC_NESTED(struct containment, 3, items, CODEC_LIST, 0, &item_codec),
+    CASE_OPTIONAL(struct outcomes, 1),
+    CODEC_NESTED(struct outcomes, 2, plan, CODEC_MESSAGE, 0, &rpc_wave_plan_codec),
+    CODEC_NESTED(struct outcomes, 3, items, CODEC_LIST, 0, &item_codec),
 };
 static const struct codec containment_codec =
-    CODEC(struct containment, "containment", containment_fields);
+    CODEC(struct outcomes, "containment", containment_fields);
 
 static const char *safe(struct cli *cli, struct slice text)
 {
@@ -82,35 +94,86 @@ static void print_plan(struct cli *cli, const struct contain_choice *choice)
     contain_view_print_limits(cli, plan);
 }
 
-/* Mail outside the campaign is listed only if it was chosen. */
-static struct codec_list list_items(struct cli *cli, const struct contain_choice *choice)
+/* `answer` is NULL unless the row's item was sent. */
+static struct contain_item make_item(struct cli *cli, struct contain_item item,
+                                     const struct rpc_decided_row *row,
+                                     const struct rpc_pivot_answer *answer)
 {
-    const struct contain_item *items = choice->items.items;
-    struct contain_item *listed = arena_alloc(&cli->arena, choice->items.count, sizeof *listed);
-    size_t count = 0;
-    for (size_t i = 0; i < choice->items.count; i++) {
-        struct contain_item item = items[i];
-        if (!item.is_ticked && item.detail.size == 0) {
+    if (answer == NULL) {
+        item.state = slice_of(row->planned ? "planned" : "left");
+        if (!row->ticked && item.detail.size == 0) {
             item.detail = slice_of("not ticked");
         }
-        if (!contain_choice_is_aside(choice, &item) || item.is_ticked) {
-            listed[count++] = item;
-        }
+        return item;
     }
-    return (struct codec_list){listed, count};
+    const struct slice detail = remedy_progress_detail(cli, answer);
+    item.action = answer->id;
+    item.state = answer->state;
+    if (slice_is(answer->state, "asked")) {
+        item.state = slice_of("unknown");
+        item.detail = slice_of("it still waits; see `muster case progress`");
+    } else if (slice_is(answer->state, "done") && row->warns) {
+        item.detail = record_text(cli, "%.*s%s%s", SLICE_ARG(item.detail),
+                                  detail.size > 0 ? "; " : "", safe(cli, detail));
+    } else {
+        item.detail = detail;
+    }
+    return item;
 }
 
-/* `casebook` is empty after --check. */
-static int print_outcomes(struct cli *cli, const struct contain_choice *choice,
-                          const struct rpc_case *casebook)
+static struct slice name_copy(struct cli *cli, const struct rpc_held_copy *copy)
 {
+    const struct slice place =
+        copy->quarantine.size > 0 ? copy->quarantine : slice_of("a quarantine");
+    return record_text(cli, "MID %llu of %.*s in %.*s, to %.*s", (unsigned long long)copy->mid,
+                       SLICE_ARG(copy->appliance), SLICE_ARG(place), SLICE_ARG(copy->recipient));
+}
+
+/* Mail outside the campaign is listed only if it was chosen. `actions` are those of the planned rows, if any. */
+static struct codec_list list_items(struct cli *cli, const struct contain_choice *choice,
+                                    struct codec_list actions)
+{
+    const union decided_rows blocks = choice->decision.blocks;
+    const union decided_rows copies = choice->decision.copies;
+    const struct rpc_pivot_answer *answers = actions.items;
+    struct contain_item *items =
+        arena_alloc(&cli->arena, blocks.count + copies.count, sizeof *items);
+    size_t count = 0;
+    size_t taken = 0;
+    for (size_t i = 0; i < blocks.count + copies.count; i++) {
+        const bool is_block = i < blocks.count;
+        const struct rpc_decided_row *row =
+            is_block ? &blocks.items[i] : &copies.items[i - blocks.count];
+        struct contain_item item = {.what = choice->choice.held, .detail = row->detail.text};
+        if (is_block) {
+            item = (struct contain_item){.what = slice_of("block"),
+                                         .target = contain_view_name_block(cli, choice, i),
+                                         .detail = contain_view_explain_block(cli, choice, i)};
+        } else {
+            item.target = name_copy(cli, containment_find_copy(&choice->plan, i - blocks.count));
+        }
+        const struct rpc_pivot_answer *answer =
+            row->planned && taken < actions.count ? &answers[taken++] : NULL;
+        if (!row->aside || row->ticked) {
+            items[count++] = make_item(cli, item, row, answer);
+        }
+    }
+    return (struct codec_list){items, count};
+}
+
+/* `confirmed` is empty after --check. */
+static int print_outcomes(struct cli *cli, const struct contain_choice *choice,
+                          const struct rpc_confirmed *confirmed)
+{
+    const struct rpc_case *casebook = &confirmed->casebook;
     static const struct column columns[] = {
         {"WHAT", "what", COLUMN_TEXT},
         {"TARGET", "target", COLUMN_TEXT},
         {"STATE", "state", COLUMN_TEXT},
         {"DETAIL", "detail", COLUMN_TEXT},
     };
-    const struct containment containment = {casebook->id, choice->plan, list_items(cli, choice)};
+    const struct outcomes containment = {casebook->id, choice->plan,
+                                         list_items(cli, choice, confirmed->progress.actions)};
     int exit_code = 0;
     if (output_json(cli, &containment_codec, &containment, &exit_code) || casebook->id.size == 0) {
         return exit_code;
@@ -128,12 +191,13 @@ static void advise_on_unticked(struct cli *cli, const struct contain_choice *cho
                                struct slice casebook)
 {
     const struct rpc_wave_group *groups = choice->plan.groups.items;
-    const bool has_acted = contain_choice_count_copies(choice) > 0;
+    const bool has_acted = choice->decision.copy_count > 0;
     bool has_unticked = false;
     (void)fflush(stdout);
     for (size_t i = 0; i < choice->plan.groups.count; i++) {
         const struct rpc_wave_group *group = &groups[i];
-        const bool is_unticked = group->held > 0 && !group->nearby && !choice->is_group_ticked[i];
+        const bool is_unticked =
+            group->held > 0 && !group->nearby && !choice->decision.groups.items[i].ticked;
         has_unticked |= is_unticked;
         if (is_unticked && !has_acted && group->subjects.count > 0 && group->senders.count > 0) {
             (void)fprintf(stderr, "Not ticked: group %s, %llu held, such as \"%s\" from <%s>\n",
@@ -152,143 +216,37 @@ static void advise_on_unticked(struct cli *cli, const struct contain_choice *cho
 
 /* ---- Acting ---- */
 
-static struct slice new_request_id(struct cli *cli)
+static int submit_choice(struct cli *cli, const struct contain_choice *choice,
+                         struct rpc_wave_query query)
 {
     uint8_t id[PIVOT_REQUEST_SIZE];
     random_bytes(id, sizeof id);
-    return arena_copy(&cli->arena, (struct slice){id, sizeof id});
-}
-
-static struct codec_list list_remedies(struct cli *cli, const struct contain_choice *choice)
-{
-    const struct contain_item *items = choice->items.items;
-    struct rpc_remedy_item *remedies =
-        arena_alloc(&cli->arena, choice->items.count, sizeof *remedies);
-    size_t count = 0;
-    for (size_t i = 0; i < choice->items.count; i++) {
-        const struct rpc_held_copy *copy = items[i].copy;
-        if (items[i].is_planned && copy == NULL) {
-            remedies[count++] = (struct rpc_remedy_item){.what = items[i].what,
-                                                         .type = items[i].block->type,
-                                                         .value = items[i].block->value,
-                                                         .expires_ms = choice->expires_ms};
-        } else if (items[i].is_planned) {
-            remedies[count++] = (struct rpc_remedy_item){.what = items[i].what,
-                                                         .search = copy->search,
-                                                         .id = copy->id,
-                                                         .generation = copy->generation,
-                                                         .appliance = copy->appliance,
-                                                         .mid = copy->mid,
-                                                         .sender = copy->sender};
-        }
-    }
-    return (struct codec_list){remedies, count};
-}
-
-static void take_outcome(struct cli *cli, const struct contain_choice *choice,
-                         const struct rpc_pivot_answer *answer, struct contain_item *item)
-{
-    const struct slice detail = remedy_progress_detail(cli, answer);
-    item->action = answer->id;
-    item->state = answer->state;
-    if (slice_is(answer->state, "asked")) {
-        item->state = slice_of("unknown");
-        item->detail = slice_of("it still waits; see `muster case progress`");
-    } else if (slice_is(answer->state, "done") && contain_choice_stays_held(choice, item)) {
-        item->detail = record_text(cli, "%.*s%s%s", SLICE_ARG(item->detail),
-                                   detail.size > 0 ? "; " : "", safe(cli, detail));
-    } else {
-        item->detail = detail;
-    }
-}
-
-/* The exit code for the planned items, each of which gets its outcome. */
-static int run_batch(struct cli *cli, struct contain_choice *choice,
-                     const struct rpc_remedy_batch *batch)
-{
-    const bool deletes = choice->held == CONTAIN_DELETE && contain_choice_count_copies(choice) > 0;
-    struct rpc_remedy_progress progress = {0};
-    struct connection_error error = {0};
-    const struct status status = remedy_progress_start(
-        cli, deletes ? RPC_REMEDY_DELETE : RPC_REMEDY_START, batch, &progress, &error);
-    if (failed(status)) {
-        (void)cli_explain(cli, &error);
-    } else if (!cli->json) {
-        (void)fprintf(
-            stderr,
-            "The cluster carries this out, even if you leave. See `muster case progress %s`.\n",
-            safe(cli, batch->casebook));
-    }
-    remedy_progress_watch(cli, &progress);
-
-    const bool is_refused = failed(status) && status.code != STATUS_UNKNOWN;
-    const bool is_answered = progress.actions.count == batch->items.count;
-    const struct rpc_pivot_answer unanswered = {
-        .state = slice_of(is_refused ? "failed" : "unknown"),
-        .error = record_text(cli, "%.*s", (int)strcspn(error.message, "\n"), error.message)};
-    const struct rpc_pivot_answer *next = progress.actions.items;
-    struct contain_item *items = choice->items.items;
-    for (size_t i = 0; i < choice->items.count; i++) {
-        if (items[i].is_planned) {
-            take_outcome(cli, choice, is_answered ? next++ : &unanswered, &items[i]);
-        }
-    }
-    if (is_answered) {
-        return remedy_progress_exit_code(&progress);
-    }
-    return is_refused ? CLI_EXIT_ERROR : CLI_EXIT_UNKNOWN;
-}
-
-static struct codec_list list_ticked_groups(struct cli *cli, const struct contain_choice *choice)
-{
-    struct slice *ids = arena_alloc(&cli->arena, choice->plan.groups.count, sizeof *ids);
-    size_t count = 0;
-    for (size_t i = 0; i < choice->plan.groups.count; i++) {
-        if (choice->is_group_ticked[i]) {
-            ids[count++] = ((const struct rpc_wave_group *)choice->plan.groups.items)[i].id;
-        }
-    }
-    return (struct codec_list){ids, count};
-}
-
-static int submit_choice(struct cli *cli, struct contain_choice *choice,
-                         struct rpc_wave_query query)
-{
-    struct rpc_remedy_batch batch = {.items = list_remedies(cli, choice),
-                                     .reason = cli_value(cli, "--reason"),
-                                     .request_id = new_request_id(cli)};
-    struct rpc_case_change change = {0};
-    int exit_code = 0;
-    if (batch.items.count > 0) {
-        /* A cluster that is not upgraded refuses here, before a case is made in vain. */
-        exit_code = remedy_progress_read(cli, &(struct rpc_remedy_query){0},
-                                         &(struct rpc_remedy_progress){0});
-    }
-    query.search.until_ms = choice->plan.until_ms;
-    query.request_id = new_request_id(cli);
     query.casebook = choice->casebook;
-    query.left = contain_choice_list_left(cli, choice);
-    query.has_left = true;
-    query.groups = list_ticked_groups(cli, choice);
-    query.releases = choice->held == CONTAIN_RELEASE;
-    if (exit_code == 0) {
-        exit_code = cli_call(cli, RPC_CASE_CONTAIN, &query, &change);
-    }
+    const struct rpc_confirmation confirmation = {.query = query,
+                                                  .plan = choice->plan,
+                                                  .choice = choice->choice,
+                                                  .reason = cli_value(cli, "--reason"),
+                                                  .request_id = {id, sizeof id}};
+    struct rpc_confirmed confirmed = {0};
+    int exit_code = remedy_progress_confirm(cli, &confirmation, &confirmed);
     if (exit_code != 0) {
         return exit_code;
     }
-    batch.casebook = change.casebook.id;
-    if (batch.items.count > 0) {
-        exit_code = run_batch(cli, choice, &batch);
-    } else if (choice->plan.no_actions.size > 0) {
-        exit_code = CLI_EXIT_REFUSED;
+    if (confirmed.progress.actions.count > 0 && !cli->json) {
+        (void)fprintf(
+            stderr,
+            "The cluster carries this out, even if you leave. See `muster case progress %s`.\n",
+            safe(cli, confirmed.casebook.id));
     }
-    if (exit_code == 0 && contain_choice_is_partial(cli, choice)) {
+    remedy_progress_watch(cli, &confirmed.progress);
+    exit_code = choice->plan.no_actions.size > 0 ? CLI_EXIT_REFUSED
+                                                 : remedy_progress_exit_code(&confirmed.progress);
+    if (exit_code == 0 && choice->decision.partial) {
         exit_code = CLI_EXIT_WARNING;
     }
-    const int printing = print_outcomes(cli, choice, &change.casebook);
-    if (exit_code == CLI_EXIT_WARNING && !cli->json && choice->held != CONTAIN_KEEP) {
-        advise_on_unticked(cli, choice, change.casebook.id);
+    const int printing = print_outcomes(cli, choice, &confirmed);
+    if (exit_code == CLI_EXIT_WARNING && !cli->json && !slice_is(choice->choice.held, "keep")) {
+        advise_on_unticked(cli, choice, confirmed.casebook.id);
     }
     return printing != 0 ? printing : exit_code;
 }
@@ -354,9 +312,11 @@ int cmd_contain(struct cli *cli, struct rpc_wave_query query)
     choice.casebook = choose_case(cli, &choice.plan.contained);
     if (!cli->json || (!cli_has(cli, "--yes") && !cli_has(cli, "--check"))) {
         print_plan(cli, &choice);
+    } else {
+        contain_view_print_warnings(cli, &choice);
     }
     if (cli_has(cli, "--check")) {
-        return print_outcomes(cli, &choice, &(struct rpc_case){0});
+        return print_outcomes(cli, &choice, &(struct rpc_confirmed){0});
     }
     return contain_question_ask(cli, &choice, &exit_code) ? submit_choice(cli, &choice, query)
                                                           : exit_code;

@@ -46,8 +46,11 @@ static struct shown_result describe_result(struct cli *cli, const struct rpc_del
                                          .aliases = one->aliases,
                                          .disarmed = one->disarmed};
     struct slice what = result_text(cli, &(struct message_record){.mid = message->mid}, &result);
-    if (message->casebook.size > 0) {
-        const struct slice warning = result_contained_text(cli, message->casebook);
+    /* A leader before 0.7.0 names only the case. */
+    if (message->danger.text.size > 0 || message->casebook.size > 0) {
+        const struct slice warning = message->danger.text.size > 0
+                                         ? message->danger.text
+                                         : result_contained_text(cli, message->casebook);
         what = record_text(cli, "%.*s %.*s", SLICE_ARG(warning), SLICE_ARG(what));
     }
     return (struct shown_result){message->at_ms, message->serial, message->mid, message->sender,
@@ -113,6 +116,13 @@ static int run_delivery_search(struct cli *cli)
 
 static int show_requests(struct cli *cli, const struct codec_list *requests)
 {
+    const struct rpc_release *all = requests->items;
+    for (size_t i = 0; i < requests->count; i++) {
+        if (all[i].danger.text.size > 0) {
+            (void)fprintf(stderr, "Warning for alert %llu: %s\n", (unsigned long long)all[i].alert,
+                          output_safe(&cli->arena, all[i].danger.text));
+        }
+    }
     static const struct column columns[] = {
         {"ALERT", "alert", COLUMN_TEXT},  {"ASKED", "asked_ms", COLUMN_TIME},
         {"MID", "mid", COLUMN_TEXT},      {"FROM", "sender", COLUMN_TEXT},

@@ -46,6 +46,7 @@ struct shown_message {
     struct slice to;
     /* Empty if the quarantine does not tell it. */
     struct slice logged_mid;
+    struct slice warning;
 };
 
 static struct slice mid_of(struct cli *cli, const struct rpc_quarantine_message *message)
@@ -59,7 +60,7 @@ static int show_messages(struct cli *cli, const struct codec_list *messages)
 {
     const struct rpc_quarantine_message *all = messages->items;
     const bool is_header = messages->count > 0 && all[0].from_header && !cli->csv;
-    const struct column columns[] = {
+    struct column columns[10] = {
         {"APPLIANCE", "appliance", COLUMN_TEXT},
         {"NUMBER", "id", COLUMN_TEXT},
         {"MID", "logged_mid", COLUMN_TEXT},
@@ -67,25 +68,32 @@ static int show_messages(struct cli *cli, const struct codec_list *messages)
         {is_header ? "FROM HEADER" : "FROM", "sender", COLUMN_TEXT},
         {"TO", "to", COLUMN_TEXT},
         {"SUBJECT", "subject", COLUMN_TEXT},
-        /* Only if a message is in a central quarantine. */
-        {"GATEWAY", "gateway", COLUMN_TEXT},
-        {"SERIAL", "serial", COLUMN_TEXT},
     };
-    const size_t central_count = sizeof columns / sizeof columns[0];
-    size_t column_count = central_count - 2;
+    size_t column_count = 7;
+    bool has_central = false;
+    bool has_danger = false;
     static const struct codec_field more[] = {
         CODEC_FIELD(struct shown_message, 47, to, CODEC_TEXT, 0),
         CODEC_FIELD(struct shown_message, 48, logged_mid, CODEC_TEXT, 0),
+        CODEC_FIELD(struct shown_message, 49, warning, CODEC_TEXT, 0),
     };
     struct codec_field fields[CODEC_FIELDS_MAX];
     struct shown_message rows[REMEDY_MESSAGES_MAX];
     const struct codec codec =
-        output_extend(&rpc_quarantine_message_codec, more, 2, sizeof rows[0], fields);
+        output_extend(&rpc_quarantine_message_codec, more, 3, sizeof rows[0], fields);
     for (size_t i = 0; i < messages->count; i++) {
-        rows[i] = (struct shown_message){all[i], recipients_of(cli, &all[i]), mid_of(cli, &all[i])};
-        if (all[i].gateway.size > 0) {
-            column_count = central_count;
-        }
+        rows[i] = (struct shown_message){all[i], recipients_of(cli, &all[i]), mid_of(cli, &all[i]),
+                                         all[i].danger.text};
+        has_central |= all[i].gateway.size > 0;
+        has_danger |= all[i].danger.text.size > 0;
+    }
+    if (has_central) {
+        columns[column_count++] = (struct column){"GATEWAY", "gateway", COLUMN_TEXT};
+        columns[column_count++] = (struct column){"SERIAL", "serial", COLUMN_TEXT};
+    }
+    /* Released scripts read the columns of CSV. */
+    if (has_danger && !cli->csv) {
+        columns[column_count++] = (struct column){"WARNING", "warning", COLUMN_TEXT};
     }
     return output_list(cli, &codec, &(struct codec_list){rows, messages->count}, columns,
                        column_count,
@@ -185,6 +193,9 @@ int cmd_quarantine_act(struct cli *cli, enum rpc_method method, struct rpc_quara
                        const struct rpc_quarantine_message *message)
 {
     int exit_code = 0;
+    if (method == RPC_QUARANTINE_RELEASE && message->danger.text.size > 0) {
+        (void)fprintf(stderr, "Warning: %s\n", output_safe(&cli->arena, message->danger.text));
+    }
     warn_of_other_quarantines(cli, method, act->search.quarantine, message->quarantines);
     return confirm_message(cli, method, message, &exit_code)
                ? remedy_call_act(cli, method, act, &act->request_id)

@@ -25,9 +25,10 @@
 
 enum answer { ANSWER_YES, ANSWER_NO, ANSWER_OTHER };
 
-/* What a number of the plan names: an item, or else a group. */
+/* What a number of the plan names: as in struct rpc_tick, and the group unless it is a block. */
 struct row {
-    struct contain_item *item;
+    enum { ROW_GROUP, ROW_COPY, ROW_BLOCK } kind;
+    size_t index;
     size_t group;
 };
 
@@ -44,60 +45,64 @@ static bool read_index(char **text, size_t count, size_t *out)
 static bool find_row(const struct contain_choice *choice, char *text, struct row *out)
 {
     const struct rpc_wave_group *groups = choice->plan.groups.items;
-    size_t index = 0;
+    size_t position = 0;
     *out = (struct row){0};
     if (*text == 'b') {
         text++;
-        if (read_index(&text, choice->plan.blocks.count, &index)) {
-            out->item = (struct contain_item *)choice->items.items + index;
-        }
-        return out->item != NULL && *text == '\0';
+        out->kind = ROW_BLOCK;
+        return read_index(&text, choice->plan.blocks.count, &out->index) && *text == '\0';
     }
     if (!read_index(&text, choice->plan.groups.count, &out->group)) {
         return false;
     }
+    out->index = out->group;
     if (*text == '\0') {
         return true;
     }
-    if (*text++ == '.' && read_index(&text, choice->items.count, &index)) {
-        out->item = contain_choice_find_copy(choice, groups[out->group].id, index);
+    if (*text++ != '.' || !read_index(&text, choice->decision.copies.count, &position)) {
+        return false;
     }
-    return out->item != NULL && *text == '\0';
+    out->kind = ROW_COPY;
+    out->index = contain_choice_find_copy(choice, groups[out->group].id, position);
+    return out->index != SIZE_MAX && *text == '\0';
 }
 
 static void toggle_row(struct cli *cli, struct contain_choice *choice, struct row row)
 {
-    if (row.item == NULL) {
-        contain_choice_tick_group(cli, choice, row.group, !choice->is_group_ticked[row.group]);
-    } else if (row.item->block != NULL) {
-        row.item->is_explicit = true;
-        row.item->is_ticked = !row.item->is_ticked;
-    } else {
-        contain_choice_tick_message(choice, row.item->copy, !row.item->is_ticked);
-    }
+    static const char *const words[] = {
+        [ROW_GROUP] = "group", [ROW_COPY] = "copy", [ROW_BLOCK] = "block"};
+    const struct rpc_decision *decision = &choice->decision;
+    const union decided_rows rows = row.kind == ROW_BLOCK ? decision->blocks : decision->copies;
+    const bool is_on = row.kind == ROW_GROUP ? decision->groups.items[row.index].ticked
+                                             : rows.items[row.index].ticked;
+    /* A failure is explained, and leaves the ticks as they are shown next. */
+    (void)contain_choice_tick(cli, choice, words[row.kind], row.index, !is_on);
 }
 
 static void show_copies(struct cli *cli, struct contain_choice *choice, struct row row)
 {
-    if (row.item != NULL && row.item->block != NULL) {
+    if (row.kind == ROW_BLOCK) {
         (void)fputs(HELP, stderr);
         return;
     }
     contain_view_print_copies(cli, choice, row.group);
 }
 
-/* Of a group: those of its first copy. */
+/* A group shows the headers of its first copy. */
 static void show_headers(struct cli *cli, struct contain_choice *choice, struct row row)
 {
     const struct rpc_wave_group *groups = choice->plan.groups.items;
-    const struct contain_item *item =
-        row.item != NULL ? row.item : contain_choice_find_copy(choice, groups[row.group].id, 0);
-    if (item == NULL || item->copy == NULL || !contain_choice_is_located(item->copy)) {
+    const size_t index = row.kind == ROW_GROUP
+                             ? contain_choice_find_copy(choice, groups[row.group].id, 0)
+                             : row.index;
+    if (row.kind == ROW_BLOCK || index == SIZE_MAX ||
+        !choice->decision.copies.items[index].located) {
         (void)fputs("Only a copy that was found in a quarantine has headers to show.\n", stderr);
         return;
     }
+    const struct rpc_held_copy *held = containment_find_copy(&choice->plan, index);
     const struct rpc_quarantine_copy copy = {
-        .search = item->copy->search, .id = item->copy->id, .generation = item->copy->generation};
+        .search = held->search, .id = held->id, .generation = held->generation};
     struct rpc_quarantine_headers headers = {0};
     if (remedy_call(cli, RPC_QUARANTINE_HEADERS, &copy, &headers) == 0) {
         remedy_call_print_headers(cli, stderr, "  | ", &headers);
@@ -133,7 +138,6 @@ static enum answer take_answer(struct cli *cli, struct contain_choice *choice, c
         word = strtok_r(NULL, SEPARATORS, &rest);
     }
     if (act == toggle_row && count > 0) {
-        contain_choice_update(cli, choice);
         contain_view_print_ticks(cli, choice);
     }
     if (word != NULL) {
@@ -148,7 +152,7 @@ static enum answer take_answer(struct cli *cli, struct contain_choice *choice, c
 
 static struct slice describe_blocks(struct cli *cli, const struct contain_choice *choice)
 {
-    const size_t count = contain_choice_count_blocks(choice);
+    const size_t count = choice->decision.block_count;
     const size_t gateways = choice->plan.gateways.count;
     char time[OUTPUT_TEXT_SIZE];
     if (count == 0) {
@@ -156,13 +160,14 @@ static struct slice describe_blocks(struct cli *cli, const struct contain_choice
     }
     return record_text(
         cli, " Add %zu %s to the blocklist of %zu %s%s%s.", count, count == 1 ? "entry" : "entries",
-        gateways, gateways == 1 ? "gateway" : "gateways", choice->expires_ms != 0 ? ", until " : "",
-        choice->expires_ms != 0 ? output_time(choice->expires_ms, time) : "");
+        gateways, gateways == 1 ? "gateway" : "gateways",
+        choice->choice.expires_ms != 0 ? ", until " : "",
+        choice->choice.expires_ms != 0 ? output_time(choice->choice.expires_ms, time) : "");
 }
 
 static const char *describe_choice(struct cli *cli, const struct contain_choice *choice)
 {
-    const size_t count = contain_choice_count_copies(choice);
+    const size_t count = choice->decision.copy_count;
     const struct slice filing =
         choice->casebook.size > 0
             ? record_text(cli, "Add to case %.*s.", SLICE_ARG(choice->casebook))
@@ -172,7 +177,7 @@ static const char *describe_choice(struct cli *cli, const struct contain_choice 
     struct slice copies = slice_of("");
     if (count > 0) {
         copies = record_text(cli, " %s %zu held %s; this cannot be undone.",
-                             choice->held == CONTAIN_RELEASE ? "Release" : "Delete", count,
+                             choice->decision.deletes ? "Delete" : "Release", count,
                              count == 1 ? "copy" : "copies");
     }
     return output_safe(&cli->arena, record_text(cli, "%.*s%.*s%.*s", SLICE_ARG(filing),
@@ -181,7 +186,8 @@ static const char *describe_choice(struct cli *cli, const struct contain_choice 
 
 bool contain_question_ask(struct cli *cli, struct contain_choice *choice, int *exit_code)
 {
-    if (cli_has(cli, "--yes") || isatty(STDIN_FILENO) == 0 || choice->items.count == 0) {
+    if (cli_has(cli, "--yes") || isatty(STDIN_FILENO) == 0 ||
+        choice->decision.blocks.count + choice->decision.copies.count == 0) {
         return cli_confirm(cli, exit_code, "%s", describe_choice(cli, choice));
     }
     enum answer answer = ANSWER_OTHER;

@@ -8,7 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/cli_output.h"
+#include "cmd_records_search.h"
 
 /* Of the further lines of a row. */
 #define INDENT "        "
@@ -46,33 +48,24 @@ static void print_exit(const struct rpc_wave_group *group)
                   output_time(group->exit_ms, time));
 }
 
-static char mark_group(const struct contain_choice *choice, size_t index)
+static char mark_group(const struct rpc_decided_group *group)
 {
-    const struct rpc_wave_group *groups = choice->plan.groups.items;
-    const struct contain_item *items = choice->items.items;
-    size_t located = 0;
-    size_t ticked = 0;
-    for (size_t i = choice->plan.blocks.count; i < choice->items.count; i++) {
-        if (slice_equal(items[i].copy->group, groups[index].id)) {
-            located += contain_choice_is_located(items[i].copy);
-            ticked += items[i].is_ticked;
-        }
-    }
-    if (ticked == 0 && !choice->is_group_ticked[index]) {
+    if (!group->ticked) {
         return ' ';
     }
-    return ticked == located ? 'x' : '-';
+    return group->ticked_count == group->located_count ? 'x' : '-';
 }
 
-static void print_held(struct cli *cli, enum contain_held held, const struct rpc_wave_group *group)
+static void print_held(struct cli *cli, struct slice held, const struct rpc_wave_group *group)
 {
-    static const char *const effects[] = {
-        [CONTAIN_DELETE] = "deletes its held copies for good",
-        [CONTAIN_RELEASE] =
-            "releases its held copies to their recipients, unless they have malware",
-        [CONTAIN_KEEP] = "leaves its copies in quarantine"};
+    const char *effect = "deletes its held copies for good";
+    if (slice_is(held, "release")) {
+        effect = "releases its held copies to their recipients, unless they have malware";
+    } else if (slice_is(held, "keep")) {
+        effect = "leaves its copies in quarantine";
+    }
     print_examples(cli, "held in:", group->quarantines, 0);
-    (void)fprintf(stderr, INDENT "a tick %s\n", effects[held]);
+    (void)fprintf(stderr, INDENT "a tick %s\n", effect);
 }
 
 static void print_group(struct cli *cli, const struct contain_choice *choice, size_t index)
@@ -80,7 +73,8 @@ static void print_group(struct cli *cli, const struct contain_choice *choice, si
     const struct rpc_wave_group *group =
         (const struct rpc_wave_group *)choice->plan.groups.items + index;
     const struct coded *differences = group->differences.items;
-    (void)fprintf(stderr, "\n[%c] %-3zu ", mark_group(choice, index), index + 1);
+    (void)fprintf(stderr, "\n[%c] %-3zu ", mark_group(&choice->decision.groups.items[index]),
+                  index + 1);
     for (size_t i = 0; i < group->differences.count; i++) {
         (void)fprintf(stderr, "%s%s", i > 0 ? "; " : "", safe(cli, differences[i].text));
     }
@@ -94,8 +88,8 @@ static void print_group(struct cli *cli, const struct contain_choice *choice, si
     }
     print_examples(cli, "verdict:", group->findings, 0);
     if (group->held > 0) {
-        print_held(cli, choice->held, group);
-    } else if (group->delivered > 0 && choice->held != CONTAIN_RELEASE) {
+        print_held(cli, choice->choice.held, group);
+    } else if (group->delivered > 0 && !slice_is(choice->choice.held, "release")) {
         (void)fprintf(stderr, INDENT "a tick marks it as known phishing\n");
     }
     if (group->exit_ms != 0) {
@@ -106,12 +100,13 @@ static void print_group(struct cli *cli, const struct contain_choice *choice, si
 static void print_copies(struct cli *cli, const struct contain_choice *choice, struct slice group,
                          size_t number)
 {
-    const struct contain_item *item;
-    for (size_t i = 0; (item = contain_choice_find_copy(choice, group, i)) != NULL; i++) {
-        const struct rpc_held_copy *copy = item->copy;
+    size_t index;
+    for (size_t i = 0; (index = contain_choice_find_copy(choice, group, i)) != SIZE_MAX; i++) {
+        const struct rpc_held_copy *copy = containment_find_copy(&choice->plan, index);
+        const struct rpc_decided_row *row = &choice->decision.copies.items[index];
         char time[OUTPUT_TEXT_SIZE];
         (void)fprintf(stderr, "    [%c] %zu.%zu %s to %s, in %s (ID %s:%llu)\n",
-                      item->is_ticked ? 'x' : ' ', number, i + 1, output_time(copy->at_ms, time),
+                      row->ticked ? 'x' : ' ', number, i + 1, output_time(copy->at_ms, time),
                       safe(cli, copy->recipient),
                       copy->quarantine.size > 0 ? safe(cli, copy->quarantine) : "a quarantine",
                       safe(cli, copy->appliance), (unsigned long long)copy->mid);
@@ -119,8 +114,11 @@ static void print_copies(struct cli *cli, const struct contain_choice *choice, s
                       safe(cli, copy->sender));
         print_examples(cli, "    link:", copy->links, copy->link_count);
         print_examples(cli, "    file:", copy->files, copy->file_count);
-        if (item->detail.size > 0) {
-            (void)fprintf(stderr, INDENT "    %s\n", safe(cli, item->detail));
+        if (copy->danger.text.size > 0) {
+            (void)fprintf(stderr, INDENT "    %s\n", safe(cli, copy->danger.text));
+        }
+        if (row->detail.text.size > 0) {
+            (void)fprintf(stderr, INDENT "    %s\n", safe(cli, row->detail.text));
         }
     }
 }
@@ -132,15 +130,14 @@ void contain_view_print_copies(struct cli *cli, const struct contain_choice *cho
     print_copies(cli, choice, groups[index].id, index + 1);
 }
 
-/* The copies before `end` that have the group and the detail of this one. */
-static size_t count_alike(const struct contain_choice *choice, const struct contain_item *item,
-                          size_t end)
+/* The group's copies before `end` that have this detail. */
+static size_t count_alike(const struct contain_choice *choice, struct slice group,
+                          struct slice detail, size_t end)
 {
-    const struct contain_item *items = choice->items.items;
     size_t count = 0;
-    for (size_t i = choice->plan.blocks.count; i < end; i++) {
-        count += slice_equal(items[i].copy->group, item->copy->group) &&
-                 slice_equal(items[i].detail, item->detail);
+    for (size_t i = 0; i < end; i++) {
+        count += slice_equal(containment_find_copy(&choice->plan, i)->group, group) &&
+                 slice_equal(choice->decision.copies.items[i].detail.text, detail);
     }
     return count;
 }
@@ -149,21 +146,57 @@ static size_t count_alike(const struct contain_choice *choice, const struct cont
 static void print_exceptions(struct cli *cli, const struct contain_choice *choice,
                              struct slice group)
 {
-    const struct contain_item *items = choice->items.items;
-    for (size_t i = choice->plan.blocks.count; i < choice->items.count; i++) {
-        if (items[i].detail.size > 0 && slice_equal(items[i].copy->group, group) &&
-            count_alike(choice, &items[i], i) == 0) {
-            const size_t count = count_alike(choice, &items[i], choice->items.count);
+    const union decided_rows rows = choice->decision.copies;
+    for (size_t i = 0; i < rows.count; i++) {
+        const struct slice detail = rows.items[i].detail.text;
+        if (detail.size > 0 && slice_equal(containment_find_copy(&choice->plan, i)->group, group) &&
+            count_alike(choice, group, detail, i) == 0) {
+            const size_t count = count_alike(choice, group, detail, rows.count);
             (void)fprintf(stderr, INDENT "%zu %s: %s\n", count, count == 1 ? "copy" : "copies",
-                          safe(cli, items[i].detail));
+                          safe(cli, detail));
         }
+    }
+}
+
+struct slice contain_view_name_block(struct cli *cli, const struct contain_choice *choice,
+                                     size_t index)
+{
+    const struct rpc_wave_block *block =
+        (const struct rpc_wave_block *)choice->plan.blocks.items + index;
+    return record_text(cli, "%s %.*s", contain_choice_kind_name(block->type),
+                       SLICE_ARG(block->value));
+}
+
+struct slice contain_view_explain_block(struct cli *cli, const struct contain_choice *choice,
+                                        size_t index)
+{
+    const struct rpc_wave_block *block =
+        (const struct rpc_wave_block *)choice->plan.blocks.items + index;
+    const struct slice reason = choice->decision.blocks.items[index].detail.text;
+    char room[OUTPUT_TEXT_SIZE];
+    if (block->refusal.size > 0) {
+        return block->refusal;
+    }
+    if (block->listed_ms != 0) {
+        return record_text(cli, "blocked since %s", output_time(block->listed_ms, room));
+    }
+    return record_text(cli, "messages: %llu of the campaign, %s before it%s%s",
+                       (unsigned long long)block->messages,
+                       block->earlier == UINT64_MAX ? "an unknown number"
+                                                    : output_count(block->earlier, room),
+                       reason.size > 0 ? "; " : "", safe(cli, reason));
+}
+
+void contain_view_print_warnings(struct cli *cli, const struct contain_choice *choice)
+{
+    for (size_t i = 0; i < choice->decision.warnings.count; i++) {
+        (void)fprintf(stderr, "%s\n", safe(cli, choice->decision.warnings.items[i].text));
     }
 }
 
 void contain_view_print_ticks(struct cli *cli, const struct contain_choice *choice)
 {
     const struct rpc_wave_group *groups = choice->plan.groups.items;
-    const struct contain_item *items = choice->items.items;
     for (size_t i = 0; i < choice->plan.groups.count; i++) {
         if (cli_has(cli, "--copies")) {
             contain_view_print_copies(cli, choice, i);
@@ -176,10 +209,12 @@ void contain_view_print_ticks(struct cli *cli, const struct contain_choice *choi
     print_copies(cli, choice, (struct slice){0}, 0);
     for (size_t i = 0; i < choice->plan.blocks.count; i++) {
         (void)fprintf(stderr, "%s[%c] b%-2zu block %s\n" INDENT "%s\n", i == 0 ? "\n" : "",
-                      items[i].is_planned ? 'x' : ' ', i + 1, safe(cli, items[i].target),
-                      safe(cli, items[i].detail));
+                      choice->decision.blocks.items[i].planned ? 'x' : ' ', i + 1,
+                      safe(cli, contain_view_name_block(cli, choice, i)),
+                      safe(cli, contain_view_explain_block(cli, choice, i)));
     }
     (void)fputc('\n', stderr);
+    contain_view_print_warnings(cli, choice);
 }
 
 /* Its second line, if any, is the remedy. */
@@ -197,19 +232,8 @@ static void print_refusal(struct cli *cli, struct slice refusal)
 
 void contain_view_print_limits(struct cli *cli, const struct rpc_wave_plan *plan)
 {
-    const struct slice *types = plan->more_blocks.items;
     if (plan->caution.text.size > 0) {
         (void)fprintf(stderr, "%s\n", safe(cli, plan->caution.text));
-    }
-    for (size_t i = 0; i < plan->more_blocks.count; i++) {
-        (void)fprintf(stderr,
-                      "The campaign has more %ss than one step lists. Contain the rest with a "
-                      "narrower search.\n",
-                      contain_choice_kind_name(types[i]));
-    }
-    if (plan->more_copies) {
-        (void)fprintf(stderr,
-                      "More copies are held than one step takes. Run it again for the rest.\n");
     }
     if (plan->no_actions.size > 0) {
         print_refusal(cli, plan->no_actions);

@@ -17,4 +17,13 @@ void contain_view_print_copies(struct cli *cli, const struct contain_choice *cho
 /* What the plan cannot tell or do. */
 void contain_view_print_limits(struct cli *cli, const struct rpc_wave_plan *plan);
 
+/* The end of contain_view_print_ticks(). */
+void contain_view_print_warnings(struct cli *cli, const struct contain_choice *choice);
+
+/* "envelope sender ann@example.org", and what speaks for or against blocking that. */
+struct slice contain_view_name_block(struct cli *cli, const struct contain_choice *choice,
+                                     size_t index);
+struct slice contain_view_explain_block(struct cli *cli, const struct contain_choice *choice,
+                                        size_t index);
+
 #endif

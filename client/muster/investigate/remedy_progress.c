@@ -20,17 +20,21 @@
 /* Many times what a silent gateway costs the leader. A script must not wait for ever. */
 #define STANDSTILL_MAX_MS 300000U
 
+static int explain(struct cli *cli, const struct connection_error *error)
+{
+    if (error->code == RPC_UNKNOWN_METHOD || strcmp(error->name, CODE_LEADER_OUTDATED) == 0) {
+        return cli_explain_status(cli, fail_as(STATUS_REFUSED, CODED_REMEDY_BATCH_NEEDS_UPGRADE()));
+    }
+    return cli_explain(cli, error);
+}
+
 int remedy_progress_read(struct cli *cli, const struct rpc_remedy_query *query,
                          struct rpc_remedy_progress *out)
 {
     struct connection_error error = {0};
-    if (!failed(cli_try_patiently(cli, RPC_REMEDY_PROGRESS, query, out, &error))) {
-        return 0;
-    }
-    if (error.code == RPC_UNKNOWN_METHOD || strcmp(error.name, CODE_LEADER_OUTDATED) == 0) {
-        return cli_explain_status(cli, fail_as(STATUS_REFUSED, CODED_REMEDY_BATCH_NEEDS_UPGRADE()));
-    }
-    return cli_explain(cli, &error);
+    return failed(cli_try_patiently(cli, RPC_REMEDY_PROGRESS, query, out, &error))
+               ? explain(cli, &error)
+               : 0;
 }
 
 static bool may_pass(const struct connection_error *error)
@@ -42,7 +46,7 @@ static bool may_pass(const struct connection_error *error)
 
 /* Also for a batch: its request id keeps it from being stored twice. */
 static struct status call_through_election(struct cli *cli, enum rpc_method method,
-                                           const void *params, struct rpc_remedy_progress *out,
+                                           const void *params, void *out,
                                            struct connection_error *error)
 {
     const uint64_t deadline_ms =
@@ -63,11 +67,18 @@ static struct status call_through_election(struct cli *cli, enum rpc_method meth
     }
 }
 
-struct status remedy_progress_start(struct cli *cli, enum rpc_method method,
-                                    const struct rpc_remedy_batch *batch,
-                                    struct rpc_remedy_progress *out, struct connection_error *error)
+int remedy_progress_confirm(struct cli *cli, const struct rpc_confirmation *confirmation,
+                            struct rpc_confirmed *out)
 {
-    return call_through_election(cli, method, batch, out, error);
+    struct connection_error error = {0};
+    const struct status status =
+        call_through_election(cli, RPC_CASE_CONFIRM, confirmation, out, &error);
+    if (!failed(status)) {
+        return 0;
+    }
+    const int exit_code = explain(cli, &error);
+    /* An earlier try may have been stored, whatever the last one said. */
+    return status.code == STATUS_UNKNOWN ? CLI_EXIT_UNKNOWN : exit_code;
 }
 
 /* False after saying why there is no answer. An answer without news takes no memory. */

@@ -7,17 +7,15 @@
 #define REMEDY_PROGRESS_H
 
 #include "cli/cli.h"
-#include "protocol/remedy_batch.h"
+#include "protocol/containment.h"
 
-/* Read it once. An empty query only checks that the cluster takes batches. The exit code. */
+/* Read it once. The exit code. */
 int remedy_progress_read(struct cli *cli, const struct rpc_remedy_query *query,
                          struct rpc_remedy_progress *out);
 
-/* Send the batch, and wait out a change of leader. STATUS_UNKNOWN if the cluster may have it. */
-MUST_USE struct status remedy_progress_start(struct cli *cli, enum rpc_method method,
-                                             const struct rpc_remedy_batch *batch,
-                                             struct rpc_remedy_progress *out,
-                                             struct connection_error *error);
+/* Call case.confirm, and wait out a change of leader. The exit code. */
+int remedy_progress_confirm(struct cli *cli, const struct rpc_confirmation *confirmation,
+                            struct rpc_confirmed *out);
 
 /* Until nothing waits, or the cluster is silent or stands still. `progress` is the last that was seen. */
 void remedy_progress_watch(struct cli *cli, struct rpc_remedy_progress *progress);

@@ -66,6 +66,10 @@ struct rpc_delivery {
     struct codec_list findings; /* Texts: record_findings(). */
     /* As in struct rpc_record. The title of the case stays hidden, because it may quote the subject. */
     struct slice casebook;
+    /* See record_danger.h. */
+    struct coded danger;
+    /* release.ask would refuse the message for its danger. */
+    bool barred;
 };
 
 /* A name in the question. */
@@ -137,6 +141,8 @@ struct rpc_release {
     struct slice done_by;
     /* What the operator who declined it wrote for the help desk. */
     struct slice reason;
+    /* As it is judged now, while the message may still be released: see record_danger.h. */
+    struct coded danger;
 };
 extern const struct codec rpc_release_codec;
 

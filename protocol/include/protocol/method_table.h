@@ -461,6 +461,13 @@
         rpc_wave_query, rpc_wave_plan, OPERATOR, LEADER, WEB, NO, NONE, NEVER, WAVE,               \
         "What it takes to contain the mail of a search: its counts, the held copies as the "       \
         "gateways show them, and what can be listed. Changes nothing.")                            \
+    ROW(RPC_CASE_DECIDE, case_decide, "case.decide",                                               \
+        rpc_plan_choice, rpc_decision, OPERATOR, HERE, WEB, NO, NONE, NEVER, UNLOGGED,             \
+        "What a choice in a plan of case.plan comes to. Reads and changes nothing.")               \
+    ROW(RPC_CASE_CONFIRM, case_confirm, "case.confirm",                                            \
+        rpc_confirmation, rpc_confirmed, OPERATOR, LEADER, WEB, PASSWORD, NONE, NEVER, WAVE,       \
+        "Contain a campaign as chosen: store its case and its batch together. Only a choice that " \
+        "deletes mail needs the password.")                                                        \
     ROW(RPC_CASE_CONTAIN, case_contain, "case.contain",                                            \
         rpc_wave_query, rpc_case_change, OPERATOR, LEADER, WEB, NO, NONE, NEVER, WAVE,             \
         "Create a case that keeps the messages and people of a search. It acts on no gateway.")    \

@@ -210,6 +210,8 @@ struct rpc_pivot_answer {
     uint64_t expires_ms;
     /* Of an item of a batch (remedy_batch.h). */
     struct slice batch;
+    /* Only in the first answer of quarantine.release: see record_danger.h. The title names it for good. */
+    struct coded danger;
 };
 extern const struct codec rpc_pivot_answer_codec;
 

@@ -28,6 +28,7 @@
 #include "protocol/host_messages.h"
 #include "protocol/method_table.h"
 #include "protocol/record.h"
+#include "protocol/record_danger.h"
 
 #define RPC_PROTOCOL_VERSION 1
 #define RPC_FRAME_SIZE_MAX (1U << 20U) /* Bytes of one message; a longer one ends the connection. */
@@ -797,6 +798,8 @@ struct rpc_record {
     struct codec_list findings;
     /* `case` on the wire: the case that has contained the message's campaign, or empty. */
     struct slice casebook;
+    /* The message's verdicts or its case speak against a release: see record_danger.h. */
+    bool dangerous;
 };
 extern const struct codec rpc_record_codec;
 

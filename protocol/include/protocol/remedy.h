@@ -99,6 +99,8 @@ struct rpc_quarantine_message {
     bool from_header;
     /* When it leaves the quarantine by itself; 0 if that is not told. */
     uint64_t exit_ms;
+    /* See record_danger.h. Empty also if no logged message fits. */
+    struct coded danger;
 };
 extern const struct codec rpc_quarantine_message_codec;
 

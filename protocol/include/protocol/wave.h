@@ -1,10 +1,10 @@
 /*
  * Messages of the admin RPC about containing a wave: the mail that one search finds (docs/reference/casebook.md).
  *
- *     case.plan ─► a person ticks groups and blocks ─► case.contain ─► remedy.start or remedy.delete
+ *     case.plan ─► a person ticks groups and blocks ─► case.confirm (containment.h)
  *
  * Each item is a response action of its own, so every rule for actions holds, and a copy that arrives
- * after the plan is not touched.
+ * after the plan is not touched. case.contain stores only the case, for programs that make their own batch.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -196,6 +196,8 @@ struct rpc_held_copy {
     bool malware;
     /* Its message's name in `left`. */
     struct slice key;
+    /* See record_danger.h. */
+    struct coded danger;
 };
 extern const struct codec rpc_held_copy_codec;
 
@@ -204,6 +206,10 @@ struct rpc_wave_group {
     /* A digest of what its messages share, so the next plan has it too. */
     struct slice id;
     bool ticked;
+    /* The group lacks its tick only because some of it was released, which does not speak against another release. */
+    bool ticked_for_release;
+    /* The group lacks its tick because the search finds several groups with held mail. */
+    bool needs_choice;
     /* It has the reported mail. */
     bool reported;
     /* It is outside the wave, but shares a sender, subject, link or file with the reported mail. */

@@ -1008,6 +1008,14 @@ struct case_contain {
     struct slice wave; /* Opaque, like the body of a record. */
 };
 
+/* A case and its batch: both are stored, or neither, each with its own lines in the audit. The case is new unless
+ * `addition` names one. The batch's items get that case, whatever they say. The outcome's value is the case's id. */
+struct containment {
+    struct case_contain opening;
+    struct case_add addition;
+    struct remedies_ask batch;
+};
+
 #define STORE_OWN_DOMAINS_SIZE_MAX 4096
 
 struct own_domains_set {

@@ -171,10 +171,11 @@
     ROW(COMMAND_CLUSTER_RESUME,           133, cluster_resume,          4, ALONE,  -)              \
     ROW(COMMAND_RECORDS_REFUSE,       137, records_refuse,          5, NONE,   -)              \
     ROW(COMMAND_RECORDS_UNDO,         138, records_undo,            5, OWN,    -)              \
-    /* 140, 141, 152 and 153: remedies. */                                                         \
+    /* 140, 141 and 152 to 154: remedies. */                                                       \
     ROW(COMMAND_REMEDY_ASK,               140, remedy_ask,              3, OWN,    -)              \
     ROW(COMMAND_REMEDY_SETTLE,            141, remedy_settle,           3, OWN,    -)              \
     ROW(COMMAND_REMEDIES_ASK,             152, remedies_ask,            5, NONE,   -)              \
+    ROW(COMMAND_CONTAINMENT,              154, containment,             7, NONE,   -)              \
     ROW(COMMAND_REMEDIES_SETTLE,          153, remedies_settle,         5, NONE,   -)              \
     /* 142 to 149: backups. */                                                                     \
     ROW(COMMAND_RECOVERY_KEY_ADD,         142, recovery_key_add,        4, TEXT,   id)             \

@@ -340,6 +340,13 @@
        .term_id = TEXT("h"), .expires_ms = 9}}, 1}}},
     "019884010102a26d6503a56c6f63616c04a377687981019187018701c4016902a17403a17604a16d05a16106a16c07a172"
     "02040391a16e0aa1730b8401a16602a172030104020cc401680d09"},
+{{.type = COMMAND_CONTAINMENT, .body.containment = {
+      .addition = {.casebook = 7, .wave = TEXT("w")},
+      .batch = {{(struct remedy_ask[]){
+          {{TEXT("i"), TEXT("t"), TEXT("v"), TEXT("m"), TEXT("a"), TEXT("l"), TEXT("r")}, REMEDY_DELETE,
+           .appliances = {(struct slice[]){TEXT("n")}, 1}}}, 1}}}},
+    "019a84010102a26d6503a56c6f63616c04a3776879820282020704c40177038101918301"
+    "8701c4016902a17403a17604a16d05a16106a16c07a17202040391a16e"},
 {{.type = COMMAND_REMEDIES_SETTLE,
   .body.remedies_settle = {{(struct remedy_settle[]){
       {7, {TEXT("n"), .state = ACTION_ASKED}, {(struct slice[]){TEXT("r")}, 1}}}, 1}}},

@@ -54,6 +54,13 @@ static const char *const plain_fields[] = {
     "remedy_ask.ask.request_id",
     "remedies_ask.items.ask.request_id",
     "remedies_ask.items.term_id",
+    "containment.opening.opening.request",
+    "containment.opening.opening.key",
+    "containment.opening.wave",
+    "containment.addition.request",
+    "containment.addition.wave",
+    "containment.batch.items.ask.request_id",
+    "containment.batch.items.term_id",
     "records_put.records.body",
     "records_put.records.keys.value",
     "records_put.records.packed_keys",
@@ -547,6 +554,13 @@ static void live_actions(struct life *life)
     struct remedy_settle listed = {3, .outcome = {slice_of("esa1"), .state = ACTION_DONE}};
     STEP(life, REMEDIES_ASK, .remedies_ask = {{&block, 1}});
     STEP(life, REMEDIES_SETTLE, .remedies_settle = {{&listed, 1}});
+    block.ask.request_id = slice_of("a batch and case");
+    STEP(life, CONTAINMENT,
+         .containment = {.opening = {{.key = slice_of("its key"),
+                                      .title = slice_of("Payroll"),
+                                      .tlp = TLP_AMBER},
+                                     slice_of("its wave")},
+                         .batch = {{&block, 1}}});
     STEP(life, APPLIANCES_NOTE,
          .appliances_note = {
              {(struct appliance_arrival[]){{slice_of("A"), slice_of("esa1"), 2, 3, 40, 1, true, 0},

@@ -621,6 +621,7 @@ const notAudited = [
   'case.find',
   'quarantine.search',
   'case.plan',
+  'case.decide',
 ];
 
 /* What holds for every method: its role, a leader, a quorum; and a changing one is written to the audit. */

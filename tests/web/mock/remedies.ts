@@ -6,7 +6,7 @@
 import type { Observable, Params, PivotAnswer, QuarantineSearch } from '../../../client/web/page/src/wire/types';
 import { Refusal } from './methods';
 import { type Sketch, sketch } from './sketch';
-import { waveMethods } from './wave';
+import { decide, waveMethods } from './wave';
 import { ago, type Person, type World } from './world';
 
 const DOWN = 'it does not answer';
@@ -78,7 +78,7 @@ export function remedyMethods(world: World) {
     ({ items = [], reason, ...rest }: Params<'remedy.start'>, who: Person) => {
       checkPassword(action);
       const actions = items.map(({ what, type = '', value = '', search, id = 0 }) =>
-        search
+        what !== 'block' && search
           ? { ...act(what)(sketch({ search, id, reason }), who), quarantine: search.quarantine, number: id }
           : record('list', 'Gateways', gateways(), { type, value, reason }, who),
       );
@@ -86,8 +86,18 @@ export function remedyMethods(world: World) {
       batches.unshift({ batch, case: rest.case, actions });
       return { batch, waiting: actions.length, actions: actions.map(one => ({ ...one, state: 'asked' as const })) };
     };
+  const waves = waveMethods(world);
+  const confirm = ({ query, plan, choice = {}, reason = '' }: Params<'case.confirm'>, who: Person) => {
+    const { items = [], deletes } = decide({ plan, choice });
+    const action = deletes ? 'delete' : 'release';
+    checkPassword(action);
+    const made = waves['case.contain'](query, who).case;
+    return { case: made, progress: items.length > 0 ? start(action)({ items, reason, case: made.id }, who) : {} };
+  };
   return {
-    ...waveMethods(world),
+    ...waves,
+    'case.decide': decide,
+    'case.confirm': confirm,
     'remedy.start': start('release'),
     'remedy.delete': start('delete'),
     'remedy.progress': (query: Params<'remedy.progress'>) => {

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import { execFileSync } from 'node:child_process';
 import type { HeldCopy, Params, Result, Wave, WaveGroup } from '../../../client/web/page/src/wire/types';
 import { makeMethods } from './methods';
 import { type Sketch, sketch } from './sketch';
@@ -95,6 +96,12 @@ const copiesByMid: Record<string, HeldCopy[]> = {
   504: [copy('found', 504, 13)],
   505: [copy('guessed', 505, 22, 'spam')],
 };
+
+/* The product's own function, from the build. */
+export function decide(params: Params<'case.decide'>): Result<'case.decide'> {
+  const program = `${process.env.MUSTER_BUILD}/tests/web/muster-decide`;
+  return JSON.parse(execFileSync(program, { input: JSON.stringify(params), encoding: 'utf8' }));
+}
 
 export function waveMethods(world: World) {
   const kept = new Map<string | undefined, Wave>();

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import type { Item } from '../../../client/web/page/src/casebook/contain_choice';
+import type { Params, RemedyProgress } from '../../../client/web/page/src/wire/types';
 import { findings } from '../axe';
 import { dropFile } from '../dropping';
 import { hands } from '../hands';
@@ -49,7 +49,7 @@ for (const { name: by, press } of hands) {
       await dialog.getByLabel('Delete 3 held copies').waitFor();
       assert.equal(await dialog.getByLabel('Title of the case').inputValue(), SUBJECT);
       assert.equal(await dialog.getByLabel('Reason').inputValue(), '');
-      assert.deepEqual(site.calls('case.contain'), []);
+      assert.deepEqual(site.calls('case.confirm'), []);
 
       await press(dialog.getByRole('button', { name: 'Phishing' }));
       await press(dialog.getByRole('button', { name: 'Contain', exact: true }));
@@ -58,7 +58,8 @@ for (const { name: by, press } of hands) {
       assert.equal((await blocklists('muster_senders')).length, 3);
       assert.equal((await blocklists('muster_urls')).length, 3);
       assert.equal(site.calls('case.plan').length, 1);
-      assert.ok(site.calls('case.contain').every(one => (one.message as { mid?: number }).mid && !one.title));
+      const queries = site.calls('case.confirm').map(one => one.query as Params<'case.plan'>);
+      assert.ok(queries.length === 1 && queries.every(one => one.message?.mid && !one.title));
 
       await press(dialog.getByRole('link', { name: 'Report' }));
       await page.getByRole('region', { name: 'What was done' }).getByText('Deleted 3 held copies').waitFor();
@@ -93,10 +94,10 @@ test('contain: a second report adds to the first case, and a link is blocked for
     await dialog.getByRole('button', { name: 'Contain', exact: true }).click();
     await completed(page, 2);
     await dialog.getByText('Saved in case 1').waitFor();
-    const items = site.calls('remedy.start')[0]?.items as Item[];
-    const days = ({ expires }: Item) => expires && Math.round((Date.parse(expires) - site.now()) / 86_400_000);
+    const { actions = [] }: RemedyProgress = JSON.parse(await site.muster(['case', 'progress', '1', '-o', 'json']));
+    const days = (at?: string | null) => (at ? Math.round((Date.parse(at) - site.now()) / 86_400_000) : undefined);
     assert.deepEqual(
-      items.map(one => [one.type, days(one)]),
+      actions.map(one => [one.type, days(one.expires)]),
       [
         ['email', undefined],
         ['url', 90],

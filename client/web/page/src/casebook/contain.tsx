@@ -4,41 +4,30 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { has } from '../live/cluster';
 import { Button, Dialog, Field, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { NoteList } from '../show/note_list';
-import { failure, type Notice } from '../show/notice';
+import { failure, type Notice, tell } from '../show/notice';
 import { address } from '../show/route';
-import { CallError, call, randomId } from '../wire/call';
+import { call, randomId } from '../wire/call';
 import { exists } from '../wire/session';
-import {
-  type Case,
-  code,
-  type Observable,
-  type PivotAnswer,
-  type RemedyProgress,
-  type TriageGuess,
-  type TriageMember,
-  type WaveBlock,
-  type WavePlan,
+import type {
+  Case,
+  DecidedRow,
+  Observable,
+  Params,
+  PivotAnswer,
+  RemedyProgress,
+  TriageGuess,
+  TriageMember,
+  WaveBlock,
 } from '../wire/types';
 import { codedText } from '../words/coded';
 import { errorWords, outcomeText } from '../words/trouble';
 import { number, t } from '../words/words';
-import {
-  type Choice,
-  type ChoiceProps,
-  chosenBlocks,
-  chosenCopies,
-  daysOf,
-  firstChoice,
-  type Item,
-  itemsOf,
-  leftCopies,
-  leftKeys,
-} from './contain_choice';
+import { awaited, type Choice, type ChoiceProps, type Decided, shortPlan, useChoice } from './contain_choice';
 import { Groups } from './contain_groups';
 import { isTrouble, Progress, useProgress } from './contain_progress';
 import { took } from './current';
@@ -71,13 +60,13 @@ interface Filing {
 }
 
 interface FilingProps {
-  choice: Choice;
+  decided: Decided;
   filing: Filing;
   file: (change: Partial<Filing>) => void;
 }
 
-function CaseFields({ choice, filing: { isNew, title }, file }: FilingProps) {
-  const { contained } = choice.plan;
+function CaseFields({ decided: { plan }, filing: { isNew, title }, file }: FilingProps) {
+  const { contained } = plan;
   return (
     <div class="grid tighter">
       {contained?.case &&
@@ -96,7 +85,7 @@ function CaseFields({ choice, filing: { isNew, title }, file }: FilingProps) {
           name={t('contain_case_title')}
           value={title}
           onValue={text => file({ title: text })}
-          help={!title.includes(choice.plan.title) && has('casebook') && t('contain_title_leaves')}
+          help={!title.includes(plan.title) && has('casebook') && t('contain_title_leaves')}
           maxLength={1024}
           required
         />
@@ -105,7 +94,7 @@ function CaseFields({ choice, filing: { isNew, title }, file }: FilingProps) {
   );
 }
 
-function Reason({ choice, filing, file }: FilingProps) {
+function Reason({ decided: { choice }, filing, file }: FilingProps) {
   const usual = choice.held === 'release' ? (['harmless'] as const) : (['phishing', 'malware', 'fraud'] as const);
   return (
     <div>
@@ -123,20 +112,16 @@ function Reason({ choice, filing, file }: FilingProps) {
   );
 }
 
-function Held({ choice, choose }: ChoiceProps) {
+function Held({ decided: { decision }, wanted, hold }: ChoiceProps) {
+  const counts = { delete: decision.delete_count, release: decision.release_count, keep: 0 };
   return (
     <fieldset class="choice">
       <legend>{t('contain_copies')}</legend>
       <div class="alternatives">
         {(['delete', 'release', 'keep'] as const).map(held => (
           <label class="tick">
-            <input
-              type="radio"
-              name="held"
-              checked={choice.held === held}
-              onChange={() => choose({ ...choice, held })}
-            />
-            {t(`contain_${held}`, { n: chosenCopies({ ...choice, held }).length })}
+            <input type="radio" name="held" checked={wanted.held === held} onChange={() => hold(held)} />
+            {t(`contain_${held}`, { n: counts[held] })}
           </label>
         ))}
       </div>
@@ -144,56 +129,62 @@ function Held({ choice, choose }: ChoiceProps) {
   );
 }
 
-function explainBlock({ refusal, refusal_coded, messages, earlier, reason }: WaveBlock): string {
+function explainBlock({ refusal, refusal_coded, messages, earlier }: WaveBlock, { detail }: DecidedRow): string {
   if (refusal) {
     return outcomeText(refusal, refusal_coded);
   }
   const counts = t('contain_block', { n: messages, earlier: earlier === null ? '?' : number(earlier) });
-  return reason?.code ? `${counts} · ${codedText(reason)}` : counts;
+  return detail?.code ? `${counts} · ${codedText(detail)}` : counts;
 }
 
-function Blocks({ choice, choose }: ChoiceProps) {
-  const { blocks = [], gateways = [] } = choice.plan;
-  const chosen = chosenBlocks(choice);
+function Block({ of, row, index, ...props }: ChoiceProps & { of: WaveBlock; row: DecidedRow; index: number }) {
+  const { tick } = props;
+  return (
+    <div class="row wrap">
+      <label class="tick">
+        <input
+          type="checkbox"
+          disabled={!row.can_tick}
+          checked={awaited(props, 'block', index)?.on ?? Boolean(row.planned)}
+          onChange={event => tick({ what: 'block', index, on: event.currentTarget.checked })}
+        />
+        <span>
+          {kindName(of.type)}: <Foreign text={of.value} max={200} />
+          <div class={row.planned && !of.suggested ? 'done-already' : 'dim'}>{explainBlock(of, row)}</div>
+        </span>
+      </label>
+      {row.planned && (
+        <select
+          aria-label={t('contain_expiry', { value: plain(of.value) })}
+          value={awaited(props, 'expiry', index)?.days ?? row.days ?? 0}
+          onChange={event => tick({ what: 'expiry', index, days: Number(event.currentTarget.value) })}
+        >
+          {EXPIRY_DAYS.map(n => (
+            <option value={n}>{n > 0 ? t('contain_days', { n }) : t('contain_no_expiry')}</option>
+          ))}
+        </select>
+      )}
+    </div>
+  );
+}
+
+function Blocks(props: ChoiceProps) {
+  const { plan, decision } = props.decided;
+  const { blocks = [], gateways = [] } = plan;
   return (
     <fieldset class="choice blocks">
       <legend>{t('remedy_list')}</legend>
-      {blocks.map(one => (
-        <div class="row wrap">
-          <label class="tick">
-            <input
-              type="checkbox"
-              disabled={Boolean(one.refusal)}
-              checked={chosen.includes(one)}
-              onChange={() => choose({ ...choice, blocks: new Map(choice.blocks).set(one, !chosen.includes(one)) })}
-            />
-            <span>
-              {kindName(one.type)}: <Foreign text={one.value} max={200} />
-              <div class={chosen.includes(one) && !one.suggested ? 'done-already' : 'dim'}>{explainBlock(one)}</div>
-            </span>
-          </label>
-          {chosen.includes(one) && (
-            <select
-              aria-label={t('contain_expiry', { value: plain(one.value) })}
-              value={daysOf(choice, one)}
-              onChange={event =>
-                choose({ ...choice, days: new Map(choice.days).set(one, Number(event.currentTarget.value)) })
-              }
-            >
-              {EXPIRY_DAYS.map(n => (
-                <option value={n}>{n > 0 ? t('contain_days', { n }) : t('contain_no_expiry')}</option>
-              ))}
-            </select>
-          )}
-        </div>
-      ))}
+      {decision.blocks?.map((row, index) => {
+        const block = blocks[index];
+        return block && <Block of={block} row={row} index={index} {...props} />;
+      })}
       <p class="dim">{t('remedy_where', { gateways: plain(gateways.join(', '), 400) })}</p>
     </fieldset>
   );
 }
 
 function Plan(props: ChoiceProps) {
-  const { wave, blocks = [], no_actions, no_actions_coded } = props.choice.plan;
+  const { wave, blocks = [], no_actions, no_actions_coded } = props.decided.plan;
   return (
     <>
       {no_actions && (
@@ -204,39 +195,17 @@ function Plan(props: ChoiceProps) {
       <NoteList notes={wave.gaps?.notes} />
       {Boolean(wave.malware?.length) && <dl class="kv mid">{examplesOf(t('wave_malware'), wave.malware)}</dl>}
       <Groups {...props} />
-      {props.choice.copies.size > 0 && <Held {...props} />}
+      {props.decided.decision.copies?.some(one => one.located) && <Held {...props} />}
       {blocks.length > 0 && <Blocks {...props} />}
     </>
   );
 }
 
-/* What the step cannot do. It stays in view beside the outcomes. */
-function Remainder({ choice }: { choice: Choice }) {
-  const { wave, more_copies, more_blocks = [] } = choice.plan;
-  const staying = choice.held === 'release' ? chosenCopies(choice).filter(one => one.also_in) : [];
-  return (
-    <>
-      {staying.map(({ recipient, mid, also_in = '' }) => (
-        <p class="danger">
-          {t('contain_also_in', { name: plain(`MID ${mid} (${recipient})`), quarantine: plain(also_in) })}
-        </p>
-      ))}
-      {!wave.complete && <p class="danger">{t('affected_incomplete')}</p>}
-      {more_copies && <p class="danger">{t('contain_more')}</p>}
-      {more_blocks.length > 0 && (
-        <p class="danger">{t('contain_more_blocks', { kinds: more_blocks.map(type => kindName(type)).join(', ') })}</p>
-      )}
-    </>
-  );
-}
-
 /* Beside the button, because the ticks may be scrolled out of sight. */
-function summaryOf(choice: Choice): string {
-  const blocks = chosenBlocks(choice).length;
-  const n = chosenCopies(choice).length;
+function summaryOf({ decision: { block_count, copy_count, deletes } }: Decided): string {
   const parts = [
-    blocks > 0 && t('contain_will_block', { n: blocks }),
-    n > 0 && t(choice.held === 'delete' ? 'contain_will_delete' : 'contain_will_release', { n }),
+    block_count > 0 && t('contain_will_block', { n: block_count }),
+    copy_count > 0 && t(deletes ? 'contain_will_delete' : 'contain_will_release', { n: copy_count }),
   ];
   return parts.filter(Boolean).join(' ') || t('contain_only_case');
 }
@@ -244,27 +213,16 @@ function summaryOf(choice: Choice): string {
 /* ---- After the confirmation ---- */
 
 interface Batch {
-  params: { items: Item[]; case: string; reason: string };
+  params: Params<'remedy.start'>;
   first: RemedyProgress;
   /* Of the batches before "Try again". */
   settled: PivotAnswer[];
 }
 
 /* Only a deletion needs the password. */
-async function start(params: Batch['params'], request_id: string, settled: PivotAnswer[] = []): Promise<Batch> {
-  const method = params.items.some(one => one.what === 'delete') ? 'remedy.delete' : 'remedy.start';
+async function restart(params: Batch['params'], request_id: string, settled: PivotAnswer[]): Promise<Batch> {
+  const method = params.items?.some(one => one.what === 'delete') ? 'remedy.delete' : 'remedy.start';
   return { params, settled, first: await call(method, params, { request_id }) };
-}
-
-/* A cluster that is not upgraded refuses here, before a case is made in vain. */
-async function checkUpgrade({ groups }: WavePlan): Promise<void> {
-  if (!groups?.length) {
-    throw new CallError(code.internal, codedText({ code: 'remedy_batch_needs_upgrade' }), '', '', 0, {
-      name: 'remedy_batch_needs_upgrade',
-      values: [],
-    });
-  }
-  await call('remedy.progress', {});
 }
 
 const mayRetry = (one?: PivotAnswer) =>
@@ -273,11 +231,11 @@ const mayRetry = (one?: PivotAnswer) =>
 function BatchProgress({ of: { params, first, settled }, next }: { of: Batch; next: (batch: Batch) => void }) {
   const { actions, isWaiting, error } = useProgress({ batch: first.batch }, first);
   const [request_id] = useState(randomId);
-  const items = params.items.filter((_, at) => mayRetry(actions[at]));
+  const items = params.items?.filter((_, at) => mayRetry(actions[at])) ?? [];
   const all = [...settled, ...actions];
   const retry = async () =>
     next(
-      await start(
+      await restart(
         { ...params, items },
         request_id,
         all.filter(one => !mayRetry(one)),
@@ -309,84 +267,74 @@ function Filed({ of: { id, title } }: { of: Case }) {
 /* ---- The dialog ---- */
 
 function useContainment({ search, since, until, message, guesses, observables }: ContainProps) {
-  const [choice, choose] = useState<Choice>();
   const [problem, setProblem] = useState<Notice | null>(null);
+  const explain = (error: unknown) => failure(error) ?? { text: t('held_not_asked') };
+  const { decided, wanted, begin, tick, hold, settled } = useChoice(error =>
+    decided ? tell(explain(error)) : setProblem(explain(error)),
+  );
   const [filing, setFiling] = useState<Filing>({ isNew: true, title: '', reason: '' });
   const [filed, setFiled] = useState<Case>();
-  /* Null if only the case was asked for. */
-  const [batch, setBatch] = useState<Batch | null>();
+  const [batch, setBatch] = useState<Batch>();
   const file = (change: Partial<Filing>) => setFiling(before => ({ ...before, ...change }));
   /* As it was when the dialog opened. */
-  const [queryUntil] = useState(() => (end: string | null | undefined) => ({
-    search: { key: 'query', value: search, ...(since ? { since } : {}), ...(end ? { until: end } : {}) },
+  const [query] = useState({
+    search: { key: 'query', value: search, ...(since ? { since } : {}), ...(until ? { until } : {}) },
     message,
     guesses,
     observables: observables.slice(0, 100).map(({ type, value }) => ({ type, value })),
-  }));
+  });
   useEffect(() => {
-    call('case.plan', queryUntil(until), { reads: true }).then(
+    call('case.plan', query, { reads: true }).then(
       plan => {
-        choose(firstChoice(plan));
+        begin(plan);
         file({ isNew: !plan.contained?.case, title: plan.title });
       },
-      error => setProblem(failure(error) ?? { text: t('held_not_asked') }),
+      error => setProblem(explain(error)),
     );
   }, []);
-  /* One case, and one batch for the same ticks, however often they are confirmed. */
-  const [caseRequest] = useState(randomId);
-  const sentTicks = useRef('');
-  const batchRequest = useMemo(randomId, [choice]);
-  const items = useMemo(() => (choice ? itemsOf(choice) : []), [choice]);
-  const confirm = async (chosen: Choice) => {
-    const { plan } = chosen;
-    if (items.length > 0) {
-      await checkUpgrade(plan);
-    }
+  /* One case and one batch for the same choice, however often it is confirmed. */
+  const sent = useRef<{ choice: Choice; request_id: string } | undefined>(undefined);
+  const confirm = async (shown: Decided) => {
+    const { plan, choice, decision } = await settled(shown);
+    const { isNew, title, reason } = filing;
+    const request_id = sent.current?.choice === choice ? sent.current.request_id : randomId();
+    sent.current = { choice, request_id };
     /* Only a title that the analyst wrote may go to the cloud. */
-    const title = filing.title === plan.title ? {} : { title: filing.title };
-    const groups = [...chosen.groups].map(one => one.id);
-    const ticks = { left: leftKeys(chosen), has_left: true, groups, releases: chosen.held === 'release' };
-    const query = { ...queryUntil(plan.until), ...ticks };
-    const place = filing.isNew ? title : { case: plan.contained?.case };
-    /* The ticks may have changed since a first try, and the case must know what is left now. */
-    if (filed && JSON.stringify(ticks) !== sentTicks.current) {
-      await call('case.contain', { ...query, case: filed.id });
+    const place = isNew ? { title: title === plan.title ? '' : title } : { case: plan.contained?.case };
+    const params = { query: { ...query, ...place }, plan: shortPlan(plan), choice, reason };
+    const answer = await call('case.confirm', params, { request_id });
+    setFiled(took(answer));
+    if (answer.progress.batch) {
+      setBatch({
+        params: { items: decision.items, case: answer.case.id, reason },
+        first: answer.progress,
+        settled: [],
+      });
     }
-    const made = filed ?? took(await call('case.contain', { ...query, ...place }, { request_id: caseRequest }));
-    sentTicks.current = JSON.stringify(ticks);
-    setFiled(made);
-    setBatch(items.length > 0 ? await start({ items, case: made.id, reason: filing.reason }, batchRequest) : null);
   };
-  return { choice, choose, problem, filing, file, filed, items, batch, setBatch, confirm };
+  return { decided, wanted, tick, hold, problem, filing, file, filed, batch, setBatch, confirm };
 }
 
 type Containment = ReturnType<typeof useContainment>;
 
-function Question({ of: { choose, filing, file, filed }, choice }: { of: Containment; choice: Choice }) {
-  const fields = { choice, filing, file };
+function Question({ of: { wanted, tick, hold, filing, file }, decided }: { of: Containment; decided: Decided }) {
+  const fields = { decided, filing, file };
   return (
     <>
       <div class="filing">
-        {filed ? (
-          <div>
-            <Filed of={filed} />
-            <p class="dim">{t('contain_unsent')}</p>
-          </div>
-        ) : (
-          <CaseFields {...fields} />
-        )}
-        {/* It keeps its place, so that a tick does not move the table. */}
-        <fieldset disabled={itemsOf(choice).length === 0}>
+        <CaseFields {...fields} />
+        {/* The reason keeps its place, so that a tick does not move the table. */}
+        <fieldset disabled={!decided.decision.items?.length}>
           <Reason {...fields} />
         </fieldset>
       </div>
-      <Plan choice={choice} choose={choose} />
+      <Plan decided={decided} wanted={wanted} tick={tick} hold={hold} />
     </>
   );
 }
 
-function Result({ of: { filed, batch, setBatch }, choice }: { of: Containment; choice: Choice }) {
-  const n = leftCopies(choice).length;
+function Result({ of: { filed, batch, setBatch }, decided }: { of: Containment; decided: Decided }) {
+  const n = decided.decision.left_count;
   return (
     <>
       {filed && <Filed of={filed} />}
@@ -398,21 +346,21 @@ function Result({ of: { filed, batch, setBatch }, choice }: { of: Containment; c
 
 function Containing({ onClose, ...props }: ContainProps & { onClose: () => void }) {
   const containment = useContainment(props);
-  const { choice, problem, items, batch, confirm } = containment;
-  const isAsking = choice && batch === undefined;
+  const { decided, problem, filed, confirm } = containment;
+  const isAsking = decided && !filed;
   const buttons = isAsking
     ? {
         ok: t('contain_ok'),
-        does: 'case.contain' as const,
+        does: 'case.confirm' as const,
         stays: true,
-        danger: items.some(one => one.what === 'delete'),
-        foot: summaryOf(choice),
-        onOk: () => confirm(choice),
+        danger: decided.decision.deletes,
+        foot: summaryOf(decided),
+        onOk: () => confirm(decided),
       }
     : { ok: t('close'), only: true, onOk: () => undefined };
   const close = () => {
     onClose();
-    if (containment.filed) {
+    if (filed) {
       props.onContained();
     }
   };
@@ -420,9 +368,12 @@ function Containing({ onClose, ...props }: ContainProps & { onClose: () => void 
   return (
     <Dialog title={t('contain')} {...buttons} onClose={close}>
       <div class="containment">
-        {!choice && (problem ? <Problem {...problem} /> : <p role="status">{t('contain_asking')}</p>)}
-        {choice && <Body of={containment} choice={choice} />}
-        {choice && <Remainder choice={choice} />}
+        {!decided && (problem ? <Problem {...problem} /> : <p role="status">{t('contain_asking')}</p>)}
+        {decided && <Body of={containment} decided={decided} />}
+        {/* What the step cannot do stays in view beside the outcomes. */}
+        {decided?.decision.warnings?.map(one => (
+          <p class="danger">{codedText(one)}</p>
+        ))}
       </div>
     </Dialog>
   );

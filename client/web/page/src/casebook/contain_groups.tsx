@@ -9,20 +9,25 @@ import { Button, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { Moment, moment } from '../show/time';
-import type { HeldCopy, WaveGroup } from '../wire/types';
+import type { DecidedRow, HeldCopy, WaveGroup } from '../wire/types';
 import { codedText, isJapanese } from '../words/coded';
-import { errorWords, outcomeText } from '../words/trouble';
+import { errorWords } from '../words/trouble';
 import { number, t, word } from '../words/words';
-import {
-  type Choice,
-  type ChoiceProps,
-  copiesOf,
-  isBarred,
-  isLocated,
-  isTicked,
-  tickCopy,
-  tickGroup,
-} from './contain_choice';
+import { awaited, type ChoiceProps, type Decided } from './contain_choice';
+
+interface CopyRow {
+  copy: HeldCopy;
+  row: DecidedRow;
+  /* As a tick counts. */
+  index: number;
+}
+
+function rowsOf({ plan: { copies = [], nearby_copies = [] }, decision }: Decided, { id }: WaveGroup): CopyRow[] {
+  return [...copies, ...nearby_copies].flatMap((copy, index) => {
+    const row = decision.copies?.[index];
+    return row && copy.group === id ? [{ copy, row, index }] : [];
+  });
+}
 
 function Headers({ of: { search, id, generation } }: { of: HeldCopy }) {
   const { value, error } = useSideReply('quarantine.headers', { search, id, generation });
@@ -63,17 +68,9 @@ function Examples({
   );
 }
 
-/* Why the tick of its group does not take it. */
-function obstacleOf(choice: Choice, copy: HeldCopy): string {
-  if (isBarred(choice, copy)) {
-    return t('contain_barred');
-  }
-  return copy.sure ? '' : outcomeText(copy.error, copy.error_coded) || word('copy', copy.state);
-}
-
-function Copy({ of, group, choice, choose }: ChoiceProps & { of: HeldCopy; group: WaveGroup }) {
+function Copy({ copy: of, row, index, group, ...props }: ChoiceProps & CopyRow & { group: WaveGroup }) {
+  const { tick } = props;
   const [isOpen, setOpen] = useState(false);
-  const isOn = isTicked(choice, of);
   const { subjects = [], senders = [] } = group;
   return (
     <li>
@@ -81,9 +78,9 @@ function Copy({ of, group, choice, choose }: ChoiceProps & { of: HeldCopy; group
         <label class="tick sp">
           <input
             type="checkbox"
-            disabled={!isLocated(of) || isBarred(choice, of)}
-            checked={isOn}
-            onChange={() => choose(tickCopy(choice, of, !isOn))}
+            disabled={!row.can_tick}
+            checked={awaited(props, 'copy', index)?.on ?? Boolean(row.ticked)}
+            onChange={event => tick({ what: 'copy', index, on: event.currentTarget.checked })}
           />
           <span>
             <Moment at={of.at} /> <Foreign text={of.recipient} max={200} />{' '}
@@ -92,7 +89,7 @@ function Copy({ of, group, choice, choose }: ChoiceProps & { of: HeldCopy; group
             </span>
           </span>
         </label>
-        {isLocated(of) && (
+        {row.located && (
           <Button kind="link" does="quarantine.headers" aria-expanded={isOpen} onPress={() => setOpen(!isOpen)}>
             {t('contain_headers')}
           </Button>
@@ -103,7 +100,8 @@ function Copy({ of, group, choice, choose }: ChoiceProps & { of: HeldCopy; group
         {senders.length > 1 && <Examples name={t('remedy_envelope')} texts={[of.sender || '<>']} />}
         <Examples name={t('contain_links')} texts={of.links} count={of.link_count} />
         <Examples name={t('contain_files')} texts={of.files} count={of.file_count} />
-        <div class="done-already">{obstacleOf(choice, of)}</div>
+        <div class="danger">{codedText(of.danger ?? {})}</div>
+        <div class="done-already">{codedText(row.detail ?? {})}</div>
         {isOpen && <Headers of={of} />}
       </div>
     </li>
@@ -119,21 +117,18 @@ function Exit({ of: { exit, exit_action }, isLeft }: { of: WaveGroup; isLeft: bo
   ) : null;
 }
 
-function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
+function Group({ of, index, ...props }: ChoiceProps & { of: WaveGroup; index: number }) {
+  const { decided, tick } = props;
   const id = useId();
   const [isOpen, setOpen] = useState(false);
-  const copies = copiesOf(choice.plan, of);
-  const located = copies.filter(isLocated).length;
-  const ticked = copies.filter(one => isTicked(choice, one)).length;
-  const isOn = ticked > 0 || (choice.groups.has(of) && !copies.some(one => one.sure));
-  const obstacles = copies
-    .filter(one => !isTicked(choice, one))
-    .map(one => obstacleOf(choice, one))
-    .filter(Boolean);
-  const toggle = () => {
-    choose(tickGroup(choice, of, !isOn));
-    /* What the tick does not take comes into view. */
-    setOpen(isOpen || (!isOn && copies.some(one => isLocated(one) && !one.sure)));
+  const { choice, decision } = decided;
+  const copies = rowsOf(decided, of);
+  const { ticked: isOn = false, located_count: located = 0, ticked_count: ticked = 0 } = decision.groups?.[index] ?? {};
+  const obstacles = copies.flatMap(({ row }) => (row.ticked ? [] : codedText(row.detail ?? {}) || []));
+  const toggle = (on: boolean) => {
+    tick({ what: 'group', index, on });
+    /* The copies that are only possible matches come into view. */
+    setOpen(isOpen || (on && copies.some(({ copy, row }) => row.located && !copy.sure)));
   };
   return (
     <tbody>
@@ -144,9 +139,9 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
               type="checkbox"
               aria-describedby={id}
               disabled={located === 0 && !of.ticked && !of.delivered}
-              checked={isOn}
+              checked={awaited(props, 'group', index)?.on ?? isOn}
               indeterminate={isOn && ticked < located}
-              onChange={toggle}
+              onChange={event => toggle(event.currentTarget.checked)}
             />
             <b class="foreign">{of.differences?.map(codedText).join(isJapanese() ? '、' : '; ')}</b>
           </label>
@@ -165,7 +160,7 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
             <Examples name={t('verdict')} texts={of.findings?.map(one => word('finding', one))} />
             <div class="sender">
               <Examples name={t('contain_held_in')} texts={of.quarantines} />
-              {located > 0 && <span class="dim">{t(`contain_tick_${choice.held}`)}</span>}
+              {located > 0 && <span class="dim">{word('contain_tick', choice.held ?? '')}</span>}
               {located === 0 && !!of.delivered && choice.held !== 'release' && (
                 <span class="dim">{t('contain_tick_marks')}</span>
               )}
@@ -191,7 +186,7 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
           <td colSpan={3}>
             <ul class="beside-tick grid tighter">
               {copies.map(one => (
-                <Copy of={one} group={of} choice={choice} choose={choose} />
+                <Copy {...one} group={of} {...props} />
               ))}
             </ul>
           </td>
@@ -202,7 +197,7 @@ function Group({ of, choice, choose }: ChoiceProps & { of: WaveGroup }) {
 }
 
 export function Groups(props: ChoiceProps) {
-  const { groups = [], caution } = props.choice.plan;
+  const { groups = [], caution } = props.decided.plan;
   return groups.length === 0 ? null : (
     <div>
       <div class="panel">
@@ -214,8 +209,8 @@ export function Groups(props: ChoiceProps) {
               <th class="num">{t('contain_held')}</th>
             </tr>
           </thead>
-          {groups.map(one => (
-            <Group of={one} {...props} />
+          {groups.map((one, index) => (
+            <Group of={one} index={index} {...props} />
           ))}
         </table>
       </div>

@@ -47,7 +47,7 @@ export function follow(chosen: Case): void {
 }
 
 /* A case as an answer has it; the widget follows if it is the current one. */
-export function took(change: CaseChange): Case {
+export function took(change: Pick<CaseChange, 'case'>): Case {
   if (change.case.current || change.case.id === current.value?.id) {
     follow(change.case);
   }

@@ -7,8 +7,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import { applianceName } from '../live/cluster';
 import { refreshReplies } from '../live/reply';
-import { Contained, HeldFindings } from '../pages/result_text';
+import { HeldFindings } from '../pages/result_text';
 import { Dialog, Problem } from '../show/controls';
+import { Danger } from '../show/danger';
 import { Foreign, plain } from '../show/foreign';
 import { failure, type Notice, tell } from '../show/notice';
 import { address } from '../show/route';
@@ -23,10 +24,9 @@ import {
   type QuarantineSearch,
   type WavePlan,
 } from '../wire/types';
-import { codedWords } from '../words/coded';
+import { codedText, codedWords } from '../words/coded';
 import { outcomeText } from '../words/trouble';
 import { t, word } from '../words/words';
-import { isLocated } from './contain_choice';
 import { EarlierCase } from './earlier_case';
 import { type Hold, isSame } from './holds';
 import { ReasonField, useRestEntries } from './remedy';
@@ -84,7 +84,7 @@ function Facts({ of, search }: { of: QuarantineMessage; search: QuarantineSearch
 async function send(act: Act, search: QuarantineSearch, message: QuarantineMessage, reason: string): Promise<void> {
   const { appliance, id, generation } = message;
   const params = { search: { ...search, appliance }, id, generation, reason };
-  const { state, error, error_coded }: Pick<PivotAnswer, 'state'> & Partial<PivotAnswer> = await call(
+  const { state, error, error_coded, danger }: Pick<PivotAnswer, 'state'> & Partial<PivotAnswer> = await call(
     `quarantine.${act}`,
     params,
   ).catch(lost => {
@@ -102,7 +102,7 @@ async function send(act: Act, search: QuarantineSearch, message: QuarantineMessa
       : `${plain(appliance)}: ${word('remedy', act)} – ${word('action', state)}`;
   tell({
     text: error ? `${text}: ${outcomeText(error, error_coded)}` : text,
-    helps: state === 'unknown' || state === 'asked' ? t('held_not_repeated') : '',
+    helps: state === 'unknown' || state === 'asked' ? t('held_not_repeated') : codedText(danger ?? {}),
     bad: state !== 'done',
   });
   if (state === 'done') {
@@ -137,11 +137,12 @@ export function ConfirmHeld(props: ConfirmProps) {
       about={about}
       ok={word('held', act)}
       does={`quarantine.${act}`}
-      danger={act === 'delete'}
+      danger={act === 'delete' || Boolean(message.danger?.code)}
       onOk={() => send(act, search, message, reason).then(done)}
       onClose={onClose}
     >
       {act === 'release' && !contained?.closed && <EarlierCase of={contained} onLeave={onClose} />}
+      <Danger of={message.danger} />
       {children}
       {!isSure && <p class="note">{t('held_choose')}</p>}
       <Facts of={message} search={search} />
@@ -162,7 +163,6 @@ export interface RecordAct {
   act: Act;
   record: MessageRecord;
   findings: string[] | undefined;
-  caseId: string | undefined;
   hold: Hold;
   /* Of holdersOf(). */
   appliances: string[];
@@ -215,13 +215,13 @@ async function lookUp(of: RecordAct): Promise<Found | Notice> {
     return codedWords({ ...no_actions_coded, text: no_actions });
   }
   const own = copies.filter(one => one.mid === mid && isSame(one.quarantine, of.hold.quarantine));
-  for (const copy of own.filter(isLocated)) {
+  for (const copy of own.filter(one => one.id)) {
     const found = await readCopy(copy);
     if (found && !('search' in found && lacksRecipient(found.message, of.recipient))) {
       return 'search' in found ? { ...found, contained } : found;
     }
   }
-  const open = own.find(one => !isLocated(one) && one.state !== 'gone');
+  const open = own.find(one => !one.id && one.state !== 'gone');
   return explainAbsence(of, open);
 }
 
@@ -248,7 +248,6 @@ export function ActOnRecord({ of, onClose }: { of: RecordAct; onClose: () => voi
   if (found && 'search' in found) {
     return (
       <ConfirmHeld act={act} {...found} about={about} suggestedReason={of.reason} onClose={onClose}>
-        <Contained id={of.caseId} />
         <HeldFindings findings={of.findings} quarantine={hold.quarantine} />
       </ConfirmHeld>
     );

@@ -51,7 +51,7 @@ export function HeldActions({ of }: { of: StoredRecord }) {
     acts.map(act => (
       <Button
         kind={act === 'release' ? 'primary' : ''}
-        onPress={() => choose({ act, record: of.record, findings: of.findings, caseId: of.case, hold, appliances })}
+        onPress={() => choose({ act, record: of.record, findings: of.findings, hold, appliances })}
       >
         {word('held', act)}
         {holds.length > 1 && `: ${plain(hold.quarantine, 24)}`}
@@ -75,7 +75,7 @@ export function HeldActions({ of }: { of: StoredRecord }) {
 }
 
 function Actions({ of, next }: ActionsProps) {
-  const { record, findings, case: caseId } = of;
+  const { record, findings } = of;
   const { holds, appliances, why } = useHolds(of);
   if (why) {
     return <p>{why}</p>;
@@ -83,10 +83,7 @@ function Actions({ of, next }: ActionsProps) {
   const items = holds.map(hold =>
     hold.quarantine ? (
       acts.map(act => (
-        <Item
-          icon={act === 'release' ? 'check' : 'stop'}
-          act={() => next({ act, record, findings, caseId, hold, appliances })}
-        >
+        <Item icon={act === 'release' ? 'check' : 'stop'} act={() => next({ act, record, findings, hold, appliances })}>
           {word('remedy', act)}: {plain(hold.quarantine, 64)} …
         </Item>
       ))

@@ -9,6 +9,7 @@ import { ActOnRecord, type RecordAct } from '../casebook/held_act';
 import { takeNotes } from '../live/notes';
 import { useReply } from '../live/reply';
 import { Button, Dialog, Field, Select } from '../show/controls';
+import { DangerLine } from '../show/danger';
 import { Foreign } from '../show/foreign';
 import { tell } from '../show/notice';
 import { address, refine, route } from '../show/route';
@@ -107,6 +108,7 @@ function WhatFound({ alert }: { alert: Alert }) {
     <td class="lead alert-what">
       <a href={messagesOf(alert)}>{title ? t(title as 'alert_malware') : <Foreign text={alert.what} max={512} />}</a>
       <div class={kind === 'release' ? 'dim request' : 'dim'}>{facts.map((fact, at) => [at > 0 && ' · ', fact])}</div>
+      <DangerLine of={release?.danger} />
     </td>
   );
 }

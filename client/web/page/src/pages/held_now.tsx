@@ -8,6 +8,7 @@ import { type Act, acts, ConfirmHeld, senderName } from '../casebook/held_act';
 import { FieldValue } from '../casebook/observable';
 import { useRestEntries } from '../casebook/remedy';
 import { Button, Field } from '../show/controls';
+import { DangerLine } from '../show/danger';
 import { Foreign, plain } from '../show/foreign';
 import { attempt } from '../show/notice';
 import { rangeOf } from '../show/range';
@@ -56,6 +57,7 @@ function Messages({ messages, pick }: { messages: QuarantineMessage[]; pick: (pi
             </td>
             <td class="cut lead">
               <Foreign text={message.subject} />
+              <DangerLine of={message.danger} />
             </td>
             <td class="cut">
               <FieldValue field="sender" value={message.sender} />

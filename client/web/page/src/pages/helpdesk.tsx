@@ -8,6 +8,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { isSame } from '../casebook/holds';
 import { useReply } from '../live/reply';
 import { Button } from '../show/controls';
+import { Danger, DangerLine } from '../show/danger';
 import { Foreign, plain } from '../show/foreign';
 import { HelpLink } from '../show/help';
 import { Brand } from '../show/icon';
@@ -73,7 +74,7 @@ function Message({ message, requests, wanted }: { message: MailDelivery; request
         <Foreign text={message.recipients.join(', ')} />{' '}
         {message.findings.map(one => [<span class="tag">{word('finding', one)}</span>, ' '])}
       </p>
-      <Contained id={message.case} />
+      {message.danger?.code ? <Danger of={message.danger} /> : <Contained id={message.case} />}
       <div class="answer">
         {message.results.map(result => (
           <p>{sentenceOf(result, reasonOf(result), result.recipients.length)}</p>
@@ -85,7 +86,7 @@ function Message({ message, requests, wanted }: { message: MailDelivery; request
           </p>
         ))}
       </div>
-      {!message.case && <AskButton message={message} recipients={unasked} wanted={wanted} />}
+      {!message.barred && <AskButton message={message} recipients={unasked} wanted={wanted} />}
       <p class="dim">
         <Foreign
           text={[message.from, message.message_id, message.serial, message.mid && `MID ${message.mid}`]
@@ -162,6 +163,7 @@ function Requests({ of }: { of: Release[] }) {
                 <Foreign text={one.recipient} />
                 <br />
                 <span class="dim">{t('from')}</span> {one.sender ? <Foreign text={one.sender} /> : t('desk_no_sender')}
+                <DangerLine of={one.danger} />
                 <Reason of={one} />
               </td>
               <td class="trail">

@@ -15,7 +15,7 @@ import { address, go, route } from '../show/route';
 import { Moment, zone, zoneName } from '../show/time';
 import type { Entry, MessageRecord, StoredRecord } from '../wire/types';
 import { storedText } from '../words/stored';
-import { number, t } from '../words/words';
+import { number, t, word } from '../words/words';
 import { firstRecipient, otherRecipients, outcomeOf, senderOf, sizeText } from './message_facts';
 import { actedWord, Findings, ownState } from './result_text';
 
@@ -99,12 +99,13 @@ function Table({ records, open, cells, children }: TableProps) {
   );
 }
 
-/* A message in several quarantines is released once it is open, where each has its button. */
-function releaseOf(of: StoredRecord, entries: Entry[]): RecordAct | undefined {
+/* A message in several quarantines is acted on once it is open, where each has its buttons. A row has room for one
+ * button, and that of a dangerous message deletes it. Its menu still offers the release. */
+function actOf(of: StoredRecord, entries: Entry[]): RecordAct | undefined {
   const [hold, second] = holdsOf(of);
   const appliances = holdersOf(of.record, entries);
   return hold?.quarantine && !second && appliances.length > 0
-    ? { act: 'release', record: of.record, findings: of.findings, caseId: of.case, hold, appliances }
+    ? { act: of.dangerous ? 'delete' : 'release', record: of.record, findings: of.findings, hold, appliances }
     : undefined;
 }
 
@@ -130,10 +131,10 @@ function Title({ record, showsFiles }: { record: MessageRecord; showsFiles: bool
 export function MailRows({ records, open, showsFiles }: RowsProps & { showsFiles: boolean }) {
   const entries = useRestEntries();
   const [chosen, choose] = useState<RecordAct | null>(null);
-  const hasButtons = !open && records.some(one => releaseOf(one, entries));
+  const hasButtons = !open && records.some(one => actOf(one, entries));
   const cells = (of: StoredRecord) => {
     const { record } = of;
-    const release = hasButtons && releaseOf(of, entries);
+    const offered = hasButtons && actOf(of, entries);
     const recipient = firstRecipient(record);
     return (
       <>
@@ -159,9 +160,9 @@ export function MailRows({ records, open, showsFiles }: RowsProps & { showsFiles
               <Outcome of={of} />
               {(holdsOf(of).length > 0 || hasLeftQuarantine(of)) && <MessageButton of={of} />}
             </div>
-            {release && (
-              <Button kind="compact wide" does="quarantine.release" onPress={() => choose(release)}>
-                {t('held_release')}
+            {offered && (
+              <Button kind="compact wide" does={`quarantine.${offered.act}`} onPress={() => choose(offered)}>
+                {word('held', offered.act)}
               </Button>
             )}
           </div>

@@ -106,8 +106,8 @@ async function prepareRelease({ search, since, until, release, number, note }: A
     return hold ? t('held_no_rest', { appliance: applianceName(serial) }) : t('held_no_longer');
   }
   const reason = [t('request_reason', { n: `${number}` }), note].filter(Boolean).join(': ');
-  const { record, findings, case: caseId } = stored;
-  return { act: 'release', record, findings, caseId, hold: { ...hold, recipient }, appliances, recipient, reason };
+  const { record, findings } = stored;
+  return { act: 'release', record, findings, hold: { ...hold, recipient }, appliances, recipient, reason };
 }
 
 export function ReleaseButton({ alert, confirm }: { alert: Alert; confirm: (act: RecordAct) => void }) {

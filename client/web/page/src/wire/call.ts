@@ -17,7 +17,7 @@ const SLOW_AFTER_MS = 300;
 /* Those that carry a request_id: the same id again gives the first answer, so a lost answer can be asked for. */
 const repeatable: ReadonlySet<Method> = new Set<Method>([
   'case.new',
-  'case.contain',
+  'case.confirm',
   'case.add',
   'case.drop',
   'case.edit',
@@ -44,7 +44,7 @@ const patience: Partial<Record<Method, number>> = {
   'pivot.observe': 95_000,
   'pivot.act': 65_000,
   'case.plan': 65_000,
-  'case.contain': 65_000,
+  'case.confirm': 65_000,
   'report.indicators': 30_000,
   'dictionary.add': 65_000,
   'dictionary.remove': 65_000,

@@ -402,6 +402,7 @@ export interface Tables {
     findings: string[];
     tls_in: string;
     case: string;
+    dangerous: boolean;
   };
   message_record: {
     serial: string;
@@ -931,6 +932,7 @@ export interface Tables {
     done: Time;
     done_by: string;
     reason: string;
+    danger: Coded;
   };
   alert_reports: {
     count: number;
@@ -1027,6 +1029,8 @@ export interface Tables {
     results: DeliveryResult[];
     findings: string[];
     case: string;
+    danger: Coded;
+    barred: boolean;
   };
   delivery_result: {
     disposition: string;
@@ -1212,6 +1216,7 @@ export interface Tables {
     error_coded: CodedField;
     expires: Time;
     batch: string;
+    danger: Coded;
   };
   action_outcome: {
     appliance: string;
@@ -1510,6 +1515,7 @@ export interface Tables {
     file_count: number;
     malware: boolean;
     key: string;
+    danger: Coded;
     exit: Time;
     exit_action: string;
   };
@@ -1552,6 +1558,91 @@ export interface Tables {
     history: Coded;
     quarantines: string[];
     findings: string[];
+    ticked_for_release: boolean;
+    needs_choice: boolean;
+  };
+  plan_choice: {
+    plan: WavePlan;
+    choice?: Choice;
+  };
+  choice: {
+    held?: string;
+    starts_empty?: boolean;
+    guessed?: boolean;
+    has_block_types?: boolean;
+    block_types?: string[];
+    expires?: Time;
+    links_expire?: boolean;
+    ticks?: Tick[];
+  };
+  tick: {
+    what: string;
+    index?: number;
+    on?: boolean;
+    days?: number;
+  };
+  decision: {
+    groups: DecidedGroup[];
+    blocks: DecidedRow[];
+    copies: DecidedRow[];
+    items: RemedyItem[];
+    block_count: number;
+    copy_count: number;
+    delete_count: number;
+    release_count: number;
+    left_count: number;
+    deletes: boolean;
+    partial: boolean;
+    warnings: Coded[];
+    left: string[];
+    group_ids: string[];
+  };
+  decided_group: {
+    ticked: boolean;
+    located_count: number;
+    ticked_count: number;
+  };
+  decided_row: {
+    can_tick: boolean;
+    ticked: boolean;
+    planned: boolean;
+    located: boolean;
+    aside: boolean;
+    detail: Coded;
+    warns: boolean;
+    days: number;
+  };
+  remedy_item: {
+    what: string;
+    type?: string;
+    value?: string;
+    expires?: Time;
+    search?: QuarantineSearch;
+    id?: number;
+    generation?: number;
+    appliance?: string;
+    mid?: number;
+    sender?: string;
+  };
+  confirmation: {
+    query: WaveQuery;
+    plan: WavePlan;
+    choice?: Choice;
+    reason?: string;
+    request_id?: string;
+  };
+  confirmed: {
+    case: Case;
+    progress: RemedyProgress;
+  };
+  remedy_progress: {
+    batch: string;
+    waiting: number;
+    done: number;
+    failed: number;
+    unknown: number;
+    actions: PivotAnswer[];
+    freshness: Freshness;
   };
   case_wave: {
     wave: Wave;
@@ -1843,6 +1934,7 @@ export interface Tables {
     gateway: string;
     from_header: boolean;
     exit: Time;
+    danger: Coded;
   };
   quarantine_copy: {
     search: QuarantineSearch;
@@ -1867,27 +1959,6 @@ export interface Tables {
     reason: string;
     request_id?: string;
     case?: string;
-  };
-  remedy_item: {
-    what: string;
-    type?: string;
-    value?: string;
-    expires?: Time;
-    search?: QuarantineSearch;
-    id?: number;
-    generation?: number;
-    appliance?: string;
-    mid?: number;
-    sender?: string;
-  };
-  remedy_progress: {
-    batch: string;
-    waiting: number;
-    done: number;
-    failed: number;
-    unknown: number;
-    actions: PivotAnswer[];
-    freshness: Freshness;
   };
   remedy_query: {
     batch?: string;
@@ -2178,6 +2249,16 @@ export type HeldCopy = Narrowed<'held_copy'>;
 export type QuarantineSearch = Narrowed<'quarantine_search'>;
 export type WaveBlock = Narrowed<'wave_block'>;
 export type WaveGroup = Narrowed<'wave_group'>;
+export type PlanChoice = Narrowed<'plan_choice'>;
+export type Choice = Narrowed<'choice'>;
+export type Tick = Narrowed<'tick'>;
+export type Decision = Narrowed<'decision'>;
+export type DecidedGroup = Narrowed<'decided_group'>;
+export type DecidedRow = Narrowed<'decided_row'>;
+export type RemedyItem = Narrowed<'remedy_item'>;
+export type Confirmation = Narrowed<'confirmation'>;
+export type Confirmed = Narrowed<'confirmed'>;
+export type RemedyProgress = Narrowed<'remedy_progress'>;
 export type CaseWave = Narrowed<'case_wave'>;
 export type CaseReportQuery = Narrowed<'case_report_query'>;
 export type CaseReport = Narrowed<'case_report'>;
@@ -2222,8 +2303,6 @@ export type QuarantineCopy = Narrowed<'quarantine_copy'>;
 export type QuarantineHeaders = Narrowed<'quarantine_headers'>;
 export type QuarantineAct = Narrowed<'quarantine_act'>;
 export type RemedyBatch = Narrowed<'remedy_batch'>;
-export type RemedyItem = Narrowed<'remedy_item'>;
-export type RemedyProgress = Narrowed<'remedy_progress'>;
 export type RemedyQuery = Narrowed<'remedy_query'>;
 export type Archive = Narrowed<'archive'>;
 export type MailboxEnable = Narrowed<'mailbox_enable'>;
@@ -2317,6 +2396,8 @@ export interface Methods {
   'case.show': [CaseId, Case];
   'case.new': [CaseNew, CaseChange];
   'case.plan': [WaveQuery, WavePlan];
+  'case.decide': [PlanChoice, Decision];
+  'case.confirm': [Confirmation, Confirmed];
   'case.contain': [WaveQuery, CaseChange];
   'case.wave': [CaseId, CaseWave];
   'case.report': [CaseReportQuery, CaseReport];
@@ -2411,6 +2492,8 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'node.check': 'operator',
   'case.new': 'operator',
   'case.plan': 'operator',
+  'case.decide': 'operator',
+  'case.confirm': 'operator',
   'case.contain': 'operator',
   'case.add': 'operator',
   'case.drop': 'operator',

@@ -1726,7 +1726,6 @@ export const sentences = {
   contain_tick_release: ['A tick releases', '選択すると解放'],
   contain_tick_marks: ['A tick marks it as known phishing', '選択すると既知のフィッシングとして表示'],
   contain_tick_keep: ['A tick leaves it held', '選択しても隔離したまま'],
-  contain_barred: ['possible malware is not released here', 'マルウェアの疑いがあるため、ここでは解放できません'],
   contain_obstacle: ['{n} {n:copy|copies}: {why}', '{n} 件: {why}'],
   contain_headers: ['Headers', 'ヘッダー'],
   contain_links: ['Links', 'リンク'],
@@ -1746,7 +1745,6 @@ export const sentences = {
     'Releases {n} held {n:copy|copies}, which cannot be undone.',
     '隔離中の {n} 件を解放します。取り消しはできません。',
   ],
-  contain_unsent: ['Nothing is confirmed at the gateways yet.', 'ゲートウェイでの操作はまだ確定していません。'],
   contain_only_case: ['Only the case is saved.', 'ケースの保存のみを行います。'],
   contain_progress: ['Latest containment', '直近の封じ込め'],
   contain_goes_on: [
@@ -1759,10 +1757,6 @@ export const sentences = {
   contain_release: ['Release {n} held {n:copy|copies}', '隔離中のコピー {n} 件を解放'],
   contain_keep: ['Leave them in quarantine', '隔離したままにする'],
   contain_left: ['{n} other {n:copy is|copies are} left alone.', 'ほかの {n} 件は操作しません。'],
-  contain_more: [
-    'More copies are held than one step takes.',
-    '隔離中のコピーが多いため、一度にすべては操作できません。',
-  ],
   contain_block: ['{n} of this campaign, {earlier} before it', '該当 {n} 件、それ以前 {earlier} 件'],
   contain_no_actions: ['Nothing can be done at the gateways:', 'ゲートウェイは操作できません:'],
   contain_summary: ['{done} of {n} {n:action|actions} completed.', '{n} 件中 {done} 件の操作が完了しました。'],
@@ -1770,14 +1764,6 @@ export const sentences = {
   contain_open: ['Open the case', 'ケースを開く'],
   copy_guessed: ['possible match', '一致の可能性あり'],
   copy_unsure: ['not identified', '特定できません'],
-  contain_also_in: [
-    '{name} stays held: the quarantine {quarantine} has it too.',
-    '{name} は隔離 {quarantine} にも入っているため、配信されません。',
-  ],
-  contain_more_blocks: [
-    'The campaign has more indicators than one step can block ({kinds}). Contain the rest with a narrower search.',
-    '件数が多いため、一度にすべては登録できません（{kinds}）。残りは検索を絞り込んで対処してください。',
-  ],
   triage_only_outgoing: [
     'This is outgoing mail, such as a forwarded report. Begin with the email that came in.',
     'これは転送された報告などの送信メールです。受信した元のメールから始めてください。',

@@ -1,0 +1,55 @@
+/*
+ * What makes a message dangerous to release or to open. Every list, question, request and alert shows this one
+ * judgement, and a batch obeys it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_RECORD_DANGER_H
+#define PROTOCOL_RECORD_DANGER_H
+
+#include "base/coded.h"
+#include "protocol/record.h"
+
+/* What the verdicts of a message say, late ones included. The worst stands last. */
+enum danger_verdict { DANGER_NONE, DANGER_THREAT, DANGER_UNCLEAR, DANGER_MALWARE };
+
+/* Zero-initialised says that nothing is known against the message. */
+struct danger {
+    enum danger_verdict verdict;
+    /* The case that has contained the message as phishing; empty if none has. */
+    struct slice casebook;
+};
+
+/* "malware", "virus" or NULL. A virus that the scanner has removed is none, nor is a link or a domain
+ * that a threat feed lists. */
+const char *malware_finding_of(const struct message_record *message);
+
+enum danger_verdict danger_verdict_of(const struct message_record *message);
+
+static inline struct danger danger_of_record(const struct message_record *message,
+                                             struct slice casebook)
+{
+    return (struct danger){danger_verdict_of(message), casebook};
+}
+
+static inline bool danger_is_known(struct danger danger)
+{
+    return danger.verdict != DANGER_NONE || danger.casebook.size > 0;
+}
+
+/* Only the release of one named copy sets such a message free. */
+bool danger_bars_batch(struct danger danger);
+
+/* The help desk cannot ask for the release of such a message. */
+bool danger_bars_request(struct danger danger);
+
+/* The `danger` of an answer: a whole sentence, or an empty code. */
+struct coded danger_warning(struct arena *arena, struct danger danger);
+
+/* An upper bound of what that field adds to an encoded answer. */
+#define DANGER_SIZE_MAX 320U
+
+#define DANGER_FIELD(type, tag)                                                                    \
+    CODEC_NESTED_OPTIONAL(type, tag, danger, CODEC_MESSAGE, 0, &coded_codec)
+
+#endif

@@ -1,0 +1,69 @@
+/*
+ * Judging a message by its verdicts and its case.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/record_danger.h"
+
+#include <string.h>
+
+#include "catalogue/containment.h"
+#include "catalogue/message_actions.h"
+#include "protocol/delivery.h"
+
+static bool says(struct slice verdict, const char *words)
+{
+    char text[MESSAGE_TEXT_SIZE_MAX + 1];
+    return slice_to_text(verdict, text, sizeof text) && strcasestr(text, words) != NULL;
+}
+
+const char *malware_finding_of(const struct message_record *message)
+{
+    const struct slice *verdicts = message->verdicts.items;
+    bool has_virus = false;
+    for (size_t i = 0; i < message->verdicts.count; i++) {
+        if (record_verdicts_have(&verdicts[i], 1, "malware") &&
+            !says(verdicts[i], "detected malicious URL") &&
+            !says(verdicts[i], "detected malicious domain")) {
+            return "malware";
+        }
+        has_virus |= record_verdicts_have(&verdicts[i], 1, "virus");
+    }
+    return has_virus && !record_is_repaired(message) ? "virus" : NULL;
+}
+
+enum danger_verdict danger_verdict_of(const struct message_record *message)
+{
+    if (malware_finding_of(message) != NULL) {
+        return DANGER_MALWARE;
+    }
+    if (record_verdicts_have(message->verdicts.items, message->verdicts.count, "unclear")) {
+        return DANGER_UNCLEAR;
+    }
+    return record_is_harmful(message) ? DANGER_THREAT : DANGER_NONE;
+}
+
+bool danger_bars_batch(struct danger danger)
+{
+    return danger.verdict >= DANGER_UNCLEAR;
+}
+
+/* A quarantine such as Outbreak holds much honest mail, so a mere suspicion is left to the operator. */
+bool danger_bars_request(struct danger danger)
+{
+    return danger.verdict == DANGER_MALWARE || danger.casebook.size > 0;
+}
+
+struct coded danger_warning(struct arena *arena, struct danger danger)
+{
+    const struct coded_draft *const drafts[] = {[DANGER_THREAT] = CODED_DANGER_THREAT(),
+                                                [DANGER_UNCLEAR] = CODED_DANGER_UNCLEAR(),
+                                                [DANGER_MALWARE] = CODED_DANGER_MALWARE()};
+    const struct coded_draft *verdict = drafts[danger.verdict];
+    if (danger.casebook.size == 0) {
+        return verdict != NULL ? coded_make(arena, verdict) : (struct coded){0};
+    }
+    return coded_make(arena, danger_bars_batch(danger)
+                                 ? CODED_DANGER_IN_CASE(verdict, danger.casebook)
+                                 : CODED_MESSAGE_CONTAINED(danger.casebook));
+}

@@ -1,0 +1,127 @@
+/*
+ * Handlers of case.decide and case.confirm (protocol/containment.h).
+ *
+ *     the decision ─► its items are checked (batch_request.h) ─► the campaign is read ─► case and batch, as one command
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "base/clock.h"
+#include "batch_request.h"
+#include "case_view.h"
+#include "catalogue/remedies.h"
+#include "handlers.h"
+#include "node/daemon.h"
+#include "protocol/containment.h"
+
+struct confirming {
+    struct batch_request items; /* First. */
+    struct rpc_wave_query query;
+    /* The case that is added to; 0 for a new one. */
+    uint64_t casebook;
+};
+
+struct status handle_case_decide(struct call *call, const struct rpc_plan_choice *in)
+{
+    struct rpc_decision decision;
+    const struct status status =
+        containment_decide(&in->plan, &in->choice, clock_now_ms(), &call->arena, &decision);
+    return failed(status) ? status : call_reply(call, &decision);
+}
+
+bool confirmation_deletes(struct call *call)
+{
+    struct arena arena = {0};
+    struct rpc_confirmation in;
+    struct rpc_decision decision;
+    const bool deletes = failed(codec_decode(&rpc_confirmation_codec, CODEC_NAMES,
+                                             buffer_slice(&call->params), &arena, &in)) ||
+                         failed(containment_decide(&in.plan, &in.choice, 0, &arena, &decision)) ||
+                         decision.deletes;
+    arena_release(&arena);
+    return deletes;
+}
+
+static struct status reply(struct call *call, uint64_t casebook, uint64_t batch)
+{
+    struct rpc_confirmed answer = {0};
+    struct status status = case_view(call, casebook, &answer.casebook);
+    if (!failed(status) && batch != 0) {
+        status = batch_progress_read(call, batch, &answer.progress);
+    }
+    return failed(status) ? status : call_reply(call, &answer);
+}
+
+static struct status reply_stored(struct call *call, const struct action_view *first)
+{
+    return first->batch == 0 || first->casebook == 0
+               ? fail_as(STATUS_INVALID, CODED_REMEDY_REQUEST_REUSED())
+               : reply(call, first->casebook, first->batch);
+}
+
+/* The case is stored by itself if there are no items, or if members of 0.6.0 still need two commands. */
+static struct status on_case_stored(struct call *call)
+{
+    struct confirming *state = call->state;
+    const uint64_t casebook = state->casebook != 0 ? state->casebook : call->applied_value;
+    struct command command = {.type = COMMAND_REMEDIES_ASK,
+                              .body.remedies_ask = state->items.batch};
+    struct remedy_ask *items = state->items.batch.items.items;
+    if (state->items.batch.items.count == 0) {
+        return reply(call, casebook, 0);
+    }
+    for (size_t i = 0; i < state->items.batch.items.count; i++) {
+        items[i].casebook = casebook;
+    }
+    return batch_request_propose(call, &command);
+}
+
+static struct status propose(struct call *call, struct command *filing)
+{
+    struct confirming *state = call->state;
+    struct command command = {.type = COMMAND_CONTAINMENT,
+                              .body.containment.batch = state->items.batch};
+    if (filing->type == COMMAND_CASE_ADD) {
+        command.body.containment.addition = filing->body.case_add;
+        state->casebook = filing->body.case_add.casebook;
+    } else {
+        command.body.containment.opening = filing->body.case_contain;
+    }
+    if (state->items.batch.items.count == 0 || !store_takes(call->daemon->store, command.type)) {
+        return call_propose(call, filing, on_case_stored);
+    }
+    return batch_request_propose(call, &command);
+}
+
+static struct status read_campaign(struct call *call)
+{
+    const struct confirming *state = call->state;
+    return wave_read_for_case(call, &state->query, propose);
+}
+
+struct status handle_case_confirm(struct call *call, const struct rpc_confirmation *in)
+{
+    struct rpc_decision decision;
+    const struct status status =
+        containment_decide(&in->plan, &in->choice, clock_now_ms(), &call->arena, &decision);
+    if (failed(status)) {
+        return status;
+    }
+    struct confirming *state = call->state = arena_alloc(&call->arena, 1, sizeof *state);
+    state->query = in->query;
+    /* Mail that has come since the plan stays out of the case. */
+    state->query.search.until_ms = in->plan.until_ms;
+    state->query.request_id = in->request_id;
+    state->query.left = decision.left.any;
+    state->query.has_left = true;
+    state->query.groups = decision.group_ids.any;
+    state->query.releases = slice_equal(in->choice.held, slice_of("release"));
+    if (decision.items.count == 0) {
+        return read_campaign(call);
+    }
+    state->items = (struct batch_request){
+        .request.reply = reply_stored,
+        .in = {.items = decision.items.any, .reason = in->reason, .request_id = in->request_id},
+        .may_delete = true,
+        .checked = read_campaign};
+    return batch_request_begin(call);
+}

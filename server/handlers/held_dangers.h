@@ -1,0 +1,35 @@
+/*
+ * Judging held copies for a call: each copy's logged message is found (upkeep/action_target.h), and then its case.
+ *
+ * A copy is described as the action that would release it, so a list, a release and the later record of that release
+ * all take it for the same message.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_HELD_DANGERS_H
+#define SERVER_HELD_DANGERS_H
+
+#include "store/alerts.h"
+#include "store/store.h"
+#include "upkeep/action_target.h"
+
+struct call;
+
+struct held_danger {
+    struct action_target logged;
+    struct danger danger;
+};
+
+/* Both borrow from their last argument. An alert gives an empty copy unless it asks for mail that is still held. */
+struct action_view held_dangers_copy_of(const struct remedy_ask *remedy);
+struct action_view held_dangers_copy_of_request(struct arena *arena,
+                                                const struct alert_view *alert);
+
+/* `judged` has one for each copy, and lies in the call's arena. The function returns as a handler does. */
+typedef struct status (*held_dangers_judged)(struct call *call, const struct held_danger *judged);
+
+/* The copies must live as long as the call. An empty one has no danger. If all are empty, no thread is waited for. */
+MUST_USE struct status held_dangers_judge(struct call *call, const struct action_view *copies,
+                                          size_t count, held_dangers_judged next);
+
+#endif

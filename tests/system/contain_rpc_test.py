@@ -1,0 +1,172 @@
+"""The node decides a containment, and judges each held copy, whoever calls and whatever they send.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+from pathlib import Path
+
+import pytest
+
+from contain_choice_test import BAIT, Campaign
+from testenv.cluster import PASSING, Node, World
+from testenv.feed import Feed
+from testenv.log_lines import HELD, LINK, SENDER, START_S, lines
+from testenv.page import Browser, new_script
+from testenv.rpc import RpcError
+from testenv.wait import check, check_equal, contains, wait_for
+
+EXIT_REFUSED = 3
+VIRUS = "MID {mid} antivirus positive 'Troj/A'\n"
+AS_SPAM = "ISQ: Tagging MID {mid} for quarantine\nISQ: Quarantined MID {mid}"
+CHOICES = Path(__file__).resolve().parents[1] / "web/contain_choices.json"
+QUERY = {"search": {"key": "url", "value": LINK}}
+
+
+@pytest.fixture
+def campaign(world: World, node: Node) -> Campaign:
+    return Campaign(world, node)
+
+
+def hold(campaign: Campaign, mid: int, end: str, quarantine: str = "Policy") -> None:
+    """A copy of the bait. The spam quarantine has no name, and its number for a copy is the MID."""
+    Feed(campaign.node).mail("MX1", lines(mid, f"user{mid}", end, subject=BAIT), START_S + mid)
+    held = campaign.gateway.state()["quarantined"]
+    campaign.gateway.state(quarantined=[*held, {
+        **held[0], "quarantine": quarantine, "mid": mid + 100 if quarantine else mid, "esa_mid": mid,
+        "recipients": [f"user{mid}@corp.example"]}])
+
+
+def item(what: str, mid: int, **changes: object) -> dict:
+    return {"what": what, "search": {"quarantine": "Policy", "appliance": "mx1"}, "id": mid + 100, "generation": 1,
+            "appliance": "mx1", "mid": mid, "sender": SENDER, **changes}
+
+
+def finish(node: Node, progress: dict) -> dict:
+    asked = {"batch": progress["batch"]}
+    wait_for("the batch has ended", lambda: not node.call("remedy.progress", asked)["waiting"], 60, PASSING)
+    return node.call("remedy.progress", asked)
+
+
+def refusal(node: Node, method: str, params: dict) -> str:
+    with pytest.raises(RpcError) as refused:
+        node.call(method, params, 60)
+    return str(refused.value)
+
+
+def test_the_tool_and_the_rpc_decide_alike(campaign: Campaign) -> None:
+    """tests/web/contain_test.ts gives the same table to the page."""
+    node = campaign.node
+    triage = json.loads(node.muster("triage", str(campaign.mail), "-o", "json"))
+    plan = node.call("case.plan", {
+        "search": {name: triage["search"][name] for name in ("key", "value")}, "observables": triage["observables"],
+        "message": {name: triage["message"][name] for name in ("serial", "mid", "sender", "subject")}}, 60)
+    ids = dict(zip(("own", "other"), (one["id"] for one in plan["groups"])))
+    rows = {"group": list(ids), "copy": [str(one["mid"]) for one in plan["copies"]],
+            "block": ["link" if one["value"] == LINK else "" for one in plan["blocks"]]}
+    for row in json.loads(CHOICES.read_text()):
+        shown = campaign.contain("--check", *(ids.get(one, one) for one in row["options"]))["items"]
+        check_equal(f"the tool: {row['name']}", sorted(
+            f"{one['what']} {one['target'].split()[one['what'] != 'block']}"
+            for one in shown if one["state"] == "planned"), row["items"])
+        ticks = [{"what": what, "index": rows[what].index(name), "on": on} for what, name, on in row["ticks"]]
+        decision = node.call("case.decide", {"plan": plan, "choice": {"held": row["held"], "ticks": ticks}})
+        check_equal(f"the RPC: {row['name']}", sorted(
+            f"{one['what']} {'link' if one.get('value') == LINK else one['mid']}"
+            for one in decision.get("items", [])), row["items"])
+
+
+def test_a_case_and_its_batch_are_one_entry(campaign: Campaign) -> None:
+    node = campaign.node
+    wait_for("the feature level", lambda: node.status()["level"] >= 7, 30, PASSING)
+    params = {"query": QUERY, "plan": node.call("case.plan", QUERY, 60), "reason": "Phishing", "request_id": b"r" * 16}
+    first = node.call("case.confirm", params, 60)
+    finish(node, first["progress"])
+    again = node.call("case.confirm", params, 60)
+    check_equal("a repeated call", (again["case"]["id"], again["progress"]["batch"]), ("1", first["progress"]["batch"]))
+    check_equal("deleted", campaign.deleted(), [11, 12, 13])
+    audit = [one for one in node.call("audit.list")["lines"] if one["command"] in ("case_contain", "remedy_ask")]
+    check_equal("the audit's lines and their stamps", (len(audit), len({one["at_ms"] for one in audit})),
+                (1 + len(first["progress"]["actions"]), 1))
+
+
+def test_what_no_client_sends_changes_nothing(campaign: Campaign) -> None:
+    node = campaign.node
+    hold(campaign, 14, VIRUS + HELD)
+    plan = node.call("case.plan", QUERY, 60)
+    infected = [one["mid"] for one in plan["copies"]].index(14)
+    cleared = {**plan, "copies": [{**one, "malware": False, "danger": {}} for one in plan["copies"]]}
+    release = {"held": "release", "ticks": [{"what": "copy", "index": infected, "on": True}]}
+    own = {**plan, "blocks": [{**plan["blocks"][0], "type": "domain", "value": "corp.example", "suggested": True}]}
+    for changes, said in (
+            ({"plan": cleared, "choice": release}, "releases no mail with a malware verdict"),
+            ({"plan": own, "choice": {"has_block_types": True, "block_types": ["domain"]}}, "own"),
+            ({"plan": {**plan, "copies": plan["copies"] * 2}, "choice": {"guessed": True}}, "item"),
+            ({"choice": {"ticks": [{"what": "copy", "index": 999, "on": True}]}}, "tick 1 names no"),
+            ({"choice": {"ticks": [{"what": "everything", "on": True}]}}, "tick 1 names no"),
+            ({"choice": {"held": "Release"}}, "delete, release or keep"),
+            ({"choice": {"guessed": True, "has_block_types": True, "block_types": ["url"], "expires_ms": 5}}, "item 1"),
+            ({"choice": {"guessed": True}, "reason": " "}, "reason"),
+            ({"choice": {"guessed": True}, "query": {**QUERY, "case": "77"}}, "case")):
+        contains(refusal(node, "case.confirm", {"query": QUERY, "plan": plan, "reason": "r", **changes}), said)
+    for method in "remedy.start", "remedy.delete":
+        for changes in {}, {"appliance": "elsewhere"}, {"appliance": ""}, {"sender": SENDER.upper()}:
+            contains(refusal(node, method, {"reason": "r", "items": [item("release", 11), item("release", 14, **changes)]}),
+                     "item 2: a batch releases no mail with a malware verdict")
+    for changes in {"mid": 11}, {"sender": "other@evil.example"}:
+        begun = node.call("remedy.start", {"reason": "r", "items": [{**item("release", 14), **changes}]})
+        check_equal(f"failed with {changes}", finish(node, begun)["failed"], 1)
+    check_equal("cases, and what left the quarantine", (
+        node.call("case.list").get("cases", []), campaign.deleted(), campaign.gateway.state()["released"]), ([], [], []))
+
+
+def test_spam_is_known_by_its_number(campaign: Campaign) -> None:
+    node = campaign.node
+    for mid, end in (31, AS_SPAM), (32, AS_SPAM), (33, VIRUS + AS_SPAM):
+        hold(campaign, mid, end, "")
+    spam = {"quarantine": "spam", "appliance": "mx1"}
+    contains(refusal(node, "remedy.start", {"reason": "r", "items": [item("release", 32, search=spam, id=33)]}), "malware")
+    done = finish(node, node.call("remedy.delete", {"reason": "r", "items": [item("delete", 32, search=spam, id=31)]}))
+    check_equal("the action's MID", [(one["mid"], one["state"], one.get("error")) for one in done["actions"]],
+                [(31, "done", None)])
+    rows = node.call("records.search", {"key": "query", "value": "result:deleted"})["records"]
+    check_equal("recorded as deleted", [one["record"]["mid"] for one in rows], [31])
+
+
+def test_every_view_names_the_danger(campaign: Campaign) -> None:
+    node = campaign.node
+    hold(campaign, 14, VIRUS + HELD)
+
+    def said(*words: str) -> str:
+        code, out, err = campaign.world.muster(node, *words)
+        check_equal(out + err, code, 0)
+        return out + err
+    ask = "delivery", "ask", "MX1"
+    contains(node.muster(*ask, "14", "user14@corp.example", expect=EXIT_REFUSED), "Malware")
+    contains(node.muster("delivery", "search", "--to", "user14@corp.example"), "Malware: do not open")
+    node.muster(*ask, "11", "user11@corp.example")
+    check("phishing" not in node.muster("alert", "list"), "a warning before anything is known")
+    campaign.contain("--yes", "--held", "keep", "--block", "none")
+    contains(node.muster(*ask, "12", "user12@corp.example", expect=EXIT_REFUSED), "Known phishing")
+    for words in ("alert", "list"), ("alert", "show", "1"), ("delivery", "requests"):
+        contains(said(*words), "Known phishing")
+    held = node.call("quarantine.search", {"quarantine": "Policy"}, 60)["messages"]
+    check_equal("the quarantine's list", {one["mid"]: one.get("danger", {}).get("code") for one in held},
+                {11: "message_contained", 12: "message_contained", 13: "message_contained", 14: "danger_in_case",
+                 21: None, 22: None})
+    release = "quarantine", "release", "Policy", "mx1"
+    contains(said(*release, "114", "--reason", "A false positive", "--yes"), "Warning: Malware", "despite malware")
+    check("Warning" not in said(*release, "121", "--reason", "Expected", "--yes"), "honest mail has a warning")
+    contains(said("case", "contain", f"url:{LINK}", "--held", "release", "--guessed", "--reason", "r", "--yes"),
+             "3 of the copies to release are known phishing")
+    contains(node.muster("audit", "list"), "despite malware", "despite known phishing")
+
+
+def test_only_a_deletion_needs_the_password(campaign: Campaign, page: Browser) -> None:
+    """A token has no password. The plan goes through JSON and back, and a token's unknown field would be refused."""
+    script = new_script(campaign.node, page.address, "soar", "operator")
+    params = {"query": QUERY, "plan": script.call("case.plan", QUERY)[1], "reason": "Phishing"}
+    answers = [script.call("case.confirm", {**params, "choice": {"held": held}}) for held in ("delete", "release")]
+    check_equal(f"the statuses of {answers}", [status for status, _ in answers], [403, 200])
+    finish(campaign.node, answers[1][1]["progress"])
+    check_equal("deleted and released", (campaign.deleted(), sorted(campaign.gateway.state()["released"])),
+                ([], [111, 112, 113]))
