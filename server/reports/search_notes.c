@@ -26,8 +26,8 @@
 #include "search_tls.h"
 #include "search_unkeyed.h"
 
-/* The answer waits so long for each look. If the time runs out, it gets no note. */
-#define LOOKING_MS_MAX 500U
+/* The answer waits so long for all looks together. */
+#define LOOKING_MS_MAX 2000U
 
 /* ---- Connections that were rejected before they named a sender ---- */
 
@@ -303,20 +303,33 @@ static void (*const looks[])(struct report *report, const struct search_answer *
     search_hand_over_note,
 };
 
-struct status search_notes_add(const struct search_answer *answer)
+struct status search_notes_add_within(const struct search_answer *answer, uint64_t budget_ms)
 {
     struct status status = search_note_gaps(answer->reach, answer->plan, answer->ranked,
                                             answer->store, answer->freshness);
+    const uint64_t end_at_ms = clock_monotonic_ms() + budget_ms;
+    bool is_cut = false;
+    /* Some looks read nothing, so each is still called when the time is up. */
     for (size_t i = 0; !failed(status) && i < sizeof looks / sizeof looks[0]; i++) {
-        struct report report = {.store = answer->store,
-                                .end_at_ms = clock_monotonic_ms() + LOOKING_MS_MAX};
+        struct report report = {.store = answer->store, .end_at_ms = end_at_ms};
         looks[i](&report, answer);
         arena_release(&report.arena);
-        if (report.status.code != STATUS_BUSY) {
+        if (report.status.code == STATUS_BUSY) {
+            is_cut = true;
+        } else {
             status = report.status;
         }
     }
+    /* A walk that runs out of time ends without a failure. */
+    if (is_cut || clock_monotonic_ms() >= end_at_ms) {
+        note_list_add(&answer->freshness->notes, answer->arena, CODED_CHECKS_SKIPPED());
+    }
     return status;
+}
+
+struct status search_notes_add(const struct search_answer *answer)
+{
+    return search_notes_add_within(answer, LOOKING_MS_MAX);
 }
 
 void search_notes_add_to_report(struct report *report, struct search_answer answer)

@@ -35,8 +35,11 @@ static inline bool search_answer_is_typed(const struct search_answer *answer)
     return answer->plan->terms.plain.size > 0;
 }
 
-/* After the answer was read. */
+/* After the answer was read. The checks share one budget of time; if it runs out, the answer gets the note
+ * `checks_skipped`. */
 MUST_USE struct status search_notes_add(const struct search_answer *answer);
+MUST_USE struct status search_notes_add_within(const struct search_answer *answer,
+                                               uint64_t budget_ms);
 
 /* The same for the answer of a report, unless that has failed. The store, the reach, the arena and a failure are the report's. */
 void search_notes_add_to_report(struct report *report, struct search_answer answer);

@@ -45,6 +45,7 @@ add_unit_test(server inspector_test run ci NEEDS store_fixture PkgConfig::LMDB)
 target_include_directories(inspector_test PRIVATE $<TARGET_PROPERTY:store,ROOM_FOLDERS>)
 target_link_options(inspector_test PRIVATE LINKER:--wrap=setpriority)
 add_unit_test(server search_agreement_test run ci NEEDS store_fixture)
+add_unit_test(server search_notes_test run ci NEEDS store_fixture)
 add_unit_test(server views_test run ci NEEDS store_fixture)
 add_unit_test(server chore_test run ci NEEDS PkgConfig::UV)
 target_link_options(chore_test PRIVATE LINKER:--wrap=daemon_propose LINKER:--wrap=store_flush

@@ -1,0 +1,81 @@
+/*
+ * The checks of a search share one budget of time, and the answer says when that ran out.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "merge/record_puts.h"
+#include "protocol/note_list.h"
+#include "reports/search_notes.h"
+#include "store_fixture.h"
+
+#define START_MS UINT64_C(1700000000000)
+#define HOUR_MS 3600000U
+
+static struct fixture fixture;
+static struct arena arena;
+
+static void apply(struct command command)
+{
+    CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
+}
+
+static void store_subject(const char *subject)
+{
+    struct command init = cluster_init_command();
+    struct command put = {.type = COMMAND_RECORDS_PUT};
+    struct message_record record = {.serial = slice_of("A"),
+                                    .mid = 1,
+                                    .revision = START_MS,
+                                    .start_ms = START_MS,
+                                    .last_ms = START_MS,
+                                    .disposition = slice_of("delivered"),
+                                    .subject = slice_of(subject)};
+    struct buffer bodies = {0};
+    struct record_batch batch = {0};
+    const struct record_puts_options options = {.store = fixture.store,
+                                                .level = STORE_LEVEL,
+                                                .arena = &arena,
+                                                .bodies = &bodies,
+                                                .size_max = UINT32_MAX};
+    init.body.cluster_init.member.level = STORE_LEVEL;
+    apply(init);
+    apply((struct command){.type = COMMAND_INDEX_CONVERT,
+                           .body.index_convert = {7, STORE_CONVERT_MAX}});
+    apply((struct command){.type = COMMAND_INDEX_REKEY,
+                           .body.index_rekey = {.steps = 1, .level = STORE_KEY_LEVEL_MAX}});
+    CHECK_OK(record_puts_make(&options, &(struct codec_list){&record, 1}, &batch,
+                              &put.body.records_put.records));
+    apply(put);
+    CHECK_OK(store_flush(fixture.store));
+    buffer_release(&bodies);
+}
+
+static struct slice only_note(const char *text, uint64_t budget_ms)
+{
+    const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY), .value = slice_of(text)};
+    struct search_plan plan;
+    struct rpc_freshness freshness = {0};
+    const struct search_answer answer = {
+        .plan = &plan, .store = fixture.store, .freshness = &freshness, .arena = &arena};
+    CHECK_OK(search_plan_of(&search, &arena, &plan));
+    CHECK_OK(search_notes_add_within(&answer, budget_ms));
+    CHECK_U64(freshness.notes.count, 1);
+    return ((const struct rpc_note *)freshness.notes.items)->code;
+}
+
+static void test_no_warning_is_dropped_in_silence(void **state)
+{
+    (void)state;
+    fixture_open(&fixture);
+    store_subject("July invoice");
+    CHECK_SLICE(only_note("subject:\"invoice july\"", HOUR_MS), slice_of("words_in_any_order"));
+    CHECK_SLICE(only_note("subject:\"invoice july\"", 0), slice_of("checks_skipped"));
+    fixture_close(&fixture);
+    arena_release(&arena);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_no_warning_is_dropped_in_silence)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
