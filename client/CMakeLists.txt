@@ -111,7 +111,6 @@ add_library(tool STATIC
     muster/site/cmd_archive.c
     muster/site/cmd_domain.c
     muster/site/cmd_retention.c
-    muster/access/audit_text.c
     muster/access/cmd_access.c
     muster/access/cmd_api_token.c
     muster/access/cmd_audit.c

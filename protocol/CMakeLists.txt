@@ -107,12 +107,16 @@ add_room(protocol
         extract/stix_pattern.c
         extract/text_links.c
         notes/answer_notes.c
+        notes/answer_words.c
+        notes/audit_line.c
+        notes/result_words.c
     DOOR
         access_messages.h
         affected.h
         alert_messages.h
         answer_gaps.h
         answer_notes.h
+        answer_words.h
         note_list.h
         appliances.h
         archiving.h

@@ -27,6 +27,7 @@
 #include "base/skim.h"
 #include "known_nodes.h"
 #include "protocol/answer_notes.h"
+#include "protocol/answer_words.h"
 #include "protocol/rpc_failure.h"
 #include "protocol/rpc_frame.h"
 #include "protocol/rpc_level.h"
@@ -537,6 +538,9 @@ struct status connection_call(struct connection *connection,
     const struct rpc_freshness *freshness = answer_freshness_find(request->method, result);
     if (!failed(status) && (freshness == NULL || freshness->notes.count == 0)) {
         answer_notes_add(request->method, request->params, result, arena);
+    }
+    if (!failed(status) && result != NULL) {
+        answer_words_add(request->method, result, arena);
     }
     return status;
 }

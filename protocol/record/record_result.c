@@ -34,6 +34,12 @@ static const struct codec_field result_fields[] = {
     CODEC_OPTIONAL(struct record_result, 13, state, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct record_result, 14, aliases, CODEC_TEXTS, MESSAGE_ALIASES_MAX),
     CODEC_OPTIONAL(struct record_result, 15, disarmed, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct record_result, 16, what, CODEC_MESSAGE, 0, &coded_codec),
+    CODEC_NESTED_OPTIONAL(struct record_result, 17, why, CODEC_MESSAGE, 0, &coded_codec),
+    CODEC_NESTED_OPTIONAL(struct record_result, 18, remarks, CODEC_LIST, RECORD_REMARKS_MAX,
+                          &coded_codec),
+    CODEC_OPTIONAL(struct record_result, 19, held, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct record_result, 20, held_in, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
 };
 const struct codec record_result_codec = CODEC(struct record_result, "result", result_fields);
 

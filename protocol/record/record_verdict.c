@@ -163,6 +163,25 @@ bool record_verdict_is_class(struct slice word)
     return false;
 }
 
+enum verdict_blank record_verdict_blank(struct slice verdict)
+{
+    struct slice rest = slice_strip(verdict, "", " \t");
+    if (slice_is_caseless(rest, "antivirus negative") ||
+        slice_is_caseless(rest, "anti-virus: negative")) {
+        return VERDICT_NO_VIRUS;
+    }
+    if (slice_is_caseless(rest, "anti-spam: negative") ||
+        slice_is_caseless(rest, "Brightmail negative") ||
+        slice_is_caseless(slice_after_first(rest, ' '), "spam negative")) {
+        return VERDICT_NO_SPAM;
+    }
+    (void)(slice_skip(&rest, "AMP: ") || slice_skip(&rest, "AMP file reputation verdict : ") ||
+           slice_skip(&rest, "AMP file reputation verdict: "));
+    (void)(slice_skip(&rest, "FILE ") || slice_skip(&rest, "VERDICT "));
+    return slice_is(slice_before_any(rest, " (,.:;"), "UNKNOWN") ? VERDICT_UNKNOWN_FILE
+                                                                 : VERDICT_OTHER;
+}
+
 struct slice record_verdict_from_domain(struct slice verdict)
 {
     const struct slice prefix = slice_of("DMARC: Message from domain ");

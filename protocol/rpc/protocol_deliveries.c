@@ -45,6 +45,10 @@ static const struct codec_field result_fields[] = {
     CODEC_OPTIONAL(struct rpc_delivery_result, 12, state, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_delivery_result, 13, aliases, CODEC_TEXTS, MESSAGE_ALIASES_MAX),
     CODEC_OPTIONAL(struct rpc_delivery_result, 14, disarmed, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_delivery_result, 15, what, CODEC_MESSAGE, 0, &coded_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_delivery_result, 16, why, CODEC_MESSAGE, 0, &coded_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_delivery_result, 17, remarks, CODEC_LIST, RECORD_REMARKS_MAX,
+                          &coded_codec),
 };
 static const struct codec result_codec =
     CODEC(struct rpc_delivery_result, "delivery_result", result_fields);

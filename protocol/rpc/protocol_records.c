@@ -86,6 +86,9 @@ static const struct codec_field record_fields[] = {
     CODEC_OPTIONAL(struct rpc_record, 9, findings, CODEC_TEXTS, RECORD_FINDINGS_MAX),
     CODEC_OPTIONAL(struct rpc_record, 10, tls_in, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CASE_OPTIONAL(struct rpc_record, 11),
+    CODEC_OPTIONAL(struct rpc_record, 12, main_finding, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_record, 13, scan, CODEC_LIST, RECORD_REMARKS_MAX,
+                          &coded_codec),
 };
 const struct codec rpc_record_codec = CODEC(struct rpc_record, "record", record_fields);
 
@@ -263,6 +266,8 @@ static const struct codec_field audit_line_fields[] = {
     CODEC_FIELD(struct rpc_audit_line, 7, outcome, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_FIELD(struct rpc_audit_line, 8, comment, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_FIELD(struct rpc_audit_line, 9, hash, CODEC_TEXT, RPC_FINGERPRINT_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_audit_line, 10, deed, CODEC_MESSAGE, 0, &coded_codec),
+    CODED_FIELD(struct rpc_audit_line, 11, comment_coded),
 };
 const struct codec rpc_audit_line_codec =
     CODEC(struct rpc_audit_line, "audit_line", audit_line_fields);

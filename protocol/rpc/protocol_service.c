@@ -30,6 +30,17 @@ static const struct codec_field registrant_fields[] = {
 const struct codec rpc_registrant_codec =
     CODEC(struct rpc_registrant, "registrant", registrant_fields);
 
+static const struct codec_field method_fields[] = {
+    CODEC_FIELD(struct rpc_registration_method, 1, name, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_registration_method, 2, is_recorded, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_registration_method, 3, is_module, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_registration_method, 4, needs_token, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_registration_method, 5, is_movable, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_registration_method, 6, enables_export, CODEC_BOOL, 1),
+};
+static const struct codec method_codec =
+    CODEC(struct rpc_registration_method, "registration_method", method_fields);
+
 static const struct codec_field registration_fields[] = {
     CODEC_FIELD(struct rpc_registration, 1, state, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_FIELD(struct rpc_registration, 2, region, CODEC_TEXT, RPC_WORD_SIZE_MAX),
@@ -60,6 +71,8 @@ static const struct codec_field registration_fields[] = {
     CODEC_OPTIONAL(struct rpc_registration, 25, misplaced, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct rpc_registration, 26, appliances, CODEC_LIST, RPC_REGISTRANTS_MAX,
                           &rpc_registrant_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_registration, 27, methods, CODEC_LIST,
+                          RPC_REGISTRATION_METHODS_MAX, &method_codec),
 };
 const struct codec rpc_registration_codec =
     CODEC(struct rpc_registration, "registration", registration_fields);

@@ -21,6 +21,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/answer_words.h"
 #include "protocol/deliveries.h"
 #include "protocol/delivery_query.h"
 #include "protocol/note_list.h"
@@ -162,6 +163,9 @@ static void copy_results(struct codec_list results, struct arena *arena, struct 
             join_result(&shown[at], &one, arena);
         }
     }
+    for (size_t i = 0; i < out->count; i++) {
+        result_words_add_for_helpdesk(&shown[i], arena);
+    }
 }
 
 static void copy_message(const struct rpc_record *row, struct arena *arena,
@@ -225,6 +229,7 @@ static struct status reply(struct call *call, const void *result)
     struct rpc_note *notes = found->freshness.notes.items;
     for (size_t i = 0; i < found->freshness.notes.count; i++) {
         if (slice_equal(notes[i].code, slice_of(CODE_CONNECTIONS_REJECTED)) ||
+            slice_equal(notes[i].code, slice_of(CODE_CHECKS_SKIPPED)) ||
             slice_equal(notes[i].code, slice_of(CODE_MAIL_REFUSED))) {
             note_list_merge(&view.notes, &call->arena, (struct codec_list){&notes[i], 1});
         }

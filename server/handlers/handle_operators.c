@@ -16,9 +16,11 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/issue.h"
+#include "protocol/answer_words.h"
 
 #define OPERATOR_DAYS_DEFAULT 365
 #define PAGE_LIMIT_DEFAULT 100
+#define AUDIT_PAGE_SIZE_MAX (RPC_FORWARD_SIZE_MAX - 65536) /* The rest is for the notes. */
 #define DAY_MS UINT64_C(86400000)
 
 static bool role_parse(struct slice name, uint64_t *out)
@@ -280,7 +282,9 @@ struct status handle_audit_list(struct call *call, const struct rpc_audit_query 
     }
     struct rpc_audit_line *rows = arena_alloc(&call->arena, lines.count, sizeof *rows);
     const struct audit_view *all = lines.items;
-    for (size_t i = 0; i < lines.count; i++) {
+    size_t answer_size = 0;
+    for (size_t i = 0; i < lines.count && !failed(status); i++) {
+        size_t size = 0;
         rows[i] = (struct rpc_audit_line){
             .sequence = all[i].sequence,
             .at_ms = all[i].at_ms,
@@ -292,13 +296,21 @@ struct status handle_audit_list(struct call *call, const struct rpc_audit_query 
             .comment = all[i].comment,
             .hash = hex_text(call, (struct slice){.data = all[i].hash, .size = STORE_HASH_SIZE}),
         };
+        audit_line_word(&rows[i], &call->arena);
+        status = codec_keep(&rpc_audit_line_codec, &rows[i], &call->arena, &size);
+        answer_size += size;
+        /* Long lines fill a message before the limit is reached. */
+        if (answer_size > AUDIT_PAGE_SIZE_MAX) {
+            lines.count = i;
+            next = rows[i - 1].sequence;
+        }
     }
     const struct rpc_audit view = {
         .lines = {.items = rows, .count = lines.count},
         .next = next,
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    return call_reply(call, &view);
+    return failed(status) ? status : call_reply(call, &view);
 }
 
 static void on_verified(struct call *call, const struct deep_read *read)

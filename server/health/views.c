@@ -18,6 +18,7 @@
 #include "protocol/record.h"
 #include "protocol/sighting.h"
 #include "registration/registration_doubts.h"
+#include "store/registration_method.h"
 
 struct slice view_recovery(const struct cluster_view *cluster, struct arena *arena)
 {
@@ -172,6 +173,19 @@ struct status view_member_named(struct daemon *daemon, struct arena *arena, stru
     return fail_as(STATUS_NOT_FOUND, CODED_MEMBER_NAME_UNKNOWN(slice_cut(name, RPC_NAME_SIZE_MAX)));
 }
 
+static union rpc_registration_methods view_methods(struct arena *arena)
+{
+    struct rpc_registration_method *all =
+        arena_alloc(arena, REGISTRATION_METHOD_COUNT, sizeof *all);
+    for (size_t i = 0; i < REGISTRATION_METHOD_COUNT; i++) {
+        const struct registration_method *method = &registration_methods[i];
+        all[i] = (struct rpc_registration_method){slice_of(method->name), method->is_recorded,
+                                                  method->is_module,      method->needs_token,
+                                                  method->is_movable,     method->enables_export};
+    }
+    return (union rpc_registration_methods){{all, REGISTRATION_METHOD_COUNT}};
+}
+
 struct status view_registration(struct daemon *daemon, struct arena *arena,
                                 struct rpc_registration *out)
 {
@@ -199,6 +213,7 @@ struct status view_registration(struct daemon *daemon, struct arena *arena,
         .through = view.through,
         .unconfirmed = view.unconfirmed,
         .url = view.url,
+        .methods = view_methods(arena),
     };
     return registration_doubts_view(daemon->store, arena, &view, out);
 }

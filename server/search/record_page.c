@@ -12,6 +12,7 @@
 #include "message_copies.h"
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
+#include "protocol/answer_words.h"
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_result.h"
@@ -159,6 +160,7 @@ static struct status encode_row(struct record_page *page, struct rpc_record *row
     } else {
         row->results = delivery_results(deliveries, &arena);
     }
+    result_words_add(row, &arena);
     record_add_caption(&row->record, &arena);
     buffer_clear(&page->scratch);
     const struct status status = codec_encode(&rpc_record_codec, CODEC_NAMES, row, &page->scratch);

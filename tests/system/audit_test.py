@@ -136,3 +136,18 @@ def test_the_audit_of_two_nodes(world: World) -> None:
     snapshot(cluster, world)
     trimming(cluster)
     journal(cluster)
+
+
+def test_long_lines_come_in_several_pages(world: World) -> None:
+    """With their sentences, a thousand of these lines are more than one message holds."""
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node = cluster.leader()
+    titles = [f"{number} ".ljust(250, "x") for number in range(900)]
+    for title in titles:
+        node.call("case.new", {"title": title, "comment": "c" * 500})
+    first = node.call("audit.list", {"method": "case_new", "limit": 1000})
+    check(first["next"] == first["lines"][-1]["sequence"], "the first page does not say where to go on")
+    lines = listed(node, "--method", "case_new", "--limit", "1000")["lines"]
+    check([line["deed"]["text"] for line in lines] == [f'created the case "{title}"' for title in titles],
+          f"{len(lines)} lines")

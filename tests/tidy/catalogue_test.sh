@@ -56,6 +56,8 @@ fails generate 's/page_overview/page_fire/' '{@page_fire} is no label'
 fails generate 's/on_fire/no_leader/' 'has this code already'
 fails generate 's/ja help/jp help/' 'this line cannot be read'
 fails generate 's/Put it out/Ask again/' 'retry: at once'
+fails generate 's/on_fire/did_fire/' 'must begin with a verb in two forms'
+fails generate 's/on_fire/did_fire/' 'the stored form cannot fill the holes'
 fails generate 's/on_fire/problem.on_fire/; s/Put it out./{node}/' 'explain it in a line "manual"'
 fails generate 's/en help: Put it out./advice: phrase.water/' 'the advice phrase.water is no row'
 

@@ -44,11 +44,11 @@ RETIRED_IN_CATALOGUE = {
     r"(?<!muster[ -])\bsnapshots?\b(?! of OpenSearch)|(?<!OpenSearch の)スナップショット": "backup, バックアップ",
 }
 # The `en` of these areas and rows is stored, or recognised by its words, so it stays as it was released.
-STORED_AREAS = ("cloud_calls", "stored", "stored_records")
+STORED_AREAS = ("audit", "cloud_calls", "stored", "stored_records")
 RECOGNISED_ROWS = ("credential_refused", "pivot_not_leader")
 SOURCES = ("client/muster/**/*.c", "client/web/*.c", "server/handlers/*.c", "server/health/*.c",
            "protocol/include/protocol/method_table.h")
-TERMINAL = "client/muster/access/audit_text.c"
+AUDIT = "catalogue/audit.txt"
 PAGE = "client/web/page/src/words/sentences.ts"
 C_TOKEN = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])'|((?:"(?:\\.|[^"\\\n])*"[\s\\]*)+)""", re.DOTALL)
 
@@ -67,7 +67,7 @@ def changeable_sentences(area: str, source: str) -> Iterator[str]:
     """The sentences of a catalogue file, without the English that programs depend on."""
     for code, lines in re.findall(r"^([\w.]+).*\n((?: .*\n)+)", source, re.MULTILINE):
         for key, sentence in re.findall(r"^ +([a-z ]+): (.*)", lines, re.MULTILINE):
-            if key != "en" or not (area in STORED_AREAS or code in RECOGNISED_ROWS):
+            if key not in ("en", "stored") or not (area in STORED_AREAS or code in RECOGNISED_ROWS):
                 yield sentence
 
 
@@ -78,33 +78,22 @@ def retired(texts: Iterable[str], terms: dict[str, str] = RETIRED | RETIRED_JAPA
                 yield f'"{text}": say "{instead}"'
 
 
-def unworded(commands: str, terminal: str, page: str) -> Iterator[str]:
+def unworded(commands: str, audit: str) -> Iterator[str]:
+    worded = re.findall(r"^did_(\w+)", audit, re.MULTILINE)
     for name, target in re.findall(r"ROW\(COMMAND_\w+, +\d+, (\w+), +\d+, (\w+),", commands):
-        if target == "NONE" or name == "next_probe":
-            continue
-        if f'{{"{name}",' not in terminal:
-            yield f"{name} has no sentence in {TERMINAL}"
-        if f" did_{name}:" not in page:
-            yield f"{name} has no sentence in {PAGE}"
-
-
-def without_infinitive(terminal: str) -> Iterator[str]:
-    verbs = tuple(re.findall(r'\{"([^"]+)", "[^"]+"\}', terminal))
-    for sentence in re.findall(r'\{"\w+", "[^"]+",\s+"(.+)"\},', terminal):
-        if not sentence.startswith(verbs):
-            yield f'"{sentence}" begins with none of the verbs of {TERMINAL}'
+        if target != "NONE" and name != "next_probe" and name not in worded:
+            yield f"{name} has no row in {AUDIT}"
 
 
 def can_fail() -> bool:
     wrong = c_texts('/* "given up" */ f("it is under "\n  "way", \'"\', "fine");')
     wrong += page_texts("a: ['What helps', '保持期間'], b: ['Scroll', 'スクロール'],")
     rows = "ROW(COMMAND_A, 1, a, 1, TEXT, name) ROW(COMMAND_B, 2, b, 1, NONE, -)"
-    verbs = '{"a", "*", "ran *"},\n{"b", "*", "took *"},\n{"took", "take"},'
     row = ("a(b)\n  en: The cloud is down\n  en help: Save a snapshot.\n  ja: スナップショット\n"
            "  page help: Enable the cloud service, and run `muster snapshot save`.\n")
-    checks = [retired(wrong), unworded(rows, "", ""), without_infinitive(verbs)]
+    checks = [retired(wrong), unworded(rows, "did_ab(target)")]
     checks += [retired(changeable_sentences(area, row), RETIRED_IN_CATALOGUE) for area in ("problems", "stored")]
-    return [len(list(found)) for found in checks] == [3, 2, 1, 3, 2]
+    return [len(list(found)) for found in checks] == [3, 1, 3, 2]
 
 
 def main(tree: pathlib.Path) -> int:
@@ -121,8 +110,7 @@ def main(tree: pathlib.Path) -> int:
         found += [f"{path}: {what}" for what in retired(re.findall(r"^ +[a-z ]+: (.*)", read(path), re.MULTILINE))]
         sentences = changeable_sentences(path.stem, read(path))
         found += [f"{path}: {what}" for what in retired(sentences, RETIRED_IN_CATALOGUE)]
-    found += unworded(read("store/include/store/command_table.h"), read(TERMINAL), read(PAGE))
-    found += without_infinitive(read(TERMINAL))
+    found += unworded(read("store/include/store/command_table.h"), read(AUDIT))
     print("\n".join(found))
     return 1 if found else 0
 

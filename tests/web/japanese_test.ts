@@ -11,7 +11,7 @@ import type { Problem } from '../../client/web/page/src/wire/types';
 import { englishOn } from './english';
 import { atRest } from './hands';
 import { stage } from './harness';
-import { note } from './mock/notes';
+import { coded, note } from './mock/notes';
 import { type Sketch, sketch } from './mock/sketch';
 
 const ja = { language: 'ja' } as const;
@@ -294,24 +294,19 @@ test('the notes on what is not stored are Japanese', async () => {
 
 test('Japanese: the audit log words what muster stored, and leaves what users wrote', async () => {
   const rows = [
-    ['entry_see', 'mx1: not_registered', /mx1 \(未登録\)/],
-    ['member_remove', 'b (forced)', /b \(強制\)/],
-    ['registration_choose', 'relay (EUROPE)', /リレー \(ヨーロッパ\)/],
-    ['export_omit', 'omitted 3', /件名、受信者/],
-    ['retention_set', 'blocked 30d', /ブロックされた Web リクエストは 30 日/],
-    ['deletion_confirm', '12 records: records_max 5000', /上限を超過した 12 件/],
-    ['key_rotate', 'key epoch 3: c is no longer a member', /3 \(c が離脱/],
-    ['archive_expire', '9 documents of 2020-01 to 2020-03, older than 90d', /2020-01 から 2020-03 の 9 件/],
-    ['remedy_ask', 'List this URL: https://a.example/x', /a.example\/x をブロックリストに追加/],
-    ['remedy_ask', 'Delete message 8 (MID 7 of mx1) in the quarantine 保留: e@a.example', /mx1 の MID 7.*を削除/],
-    ['join_refuse', 'd', /mx1: 登録済み/, 'the appliance mx1 is registered (the menu offers DEREGISTER)'],
-    ['case_contain', 'Email campaign, 2020-03-15 11:00 UTC', /「2020-03-15 11:00 UTC のキャンペーン」/],
-    ['case_contain', 'Wave of mail, 2020-03-15 10:00 UTC', /「2020-03-15 10:00 UTC のキャンペーン」/],
-    ['case_new', 'b (forced)', /「b \(forced\)」/],
+    ['entry_see', coded('did_entry_see', { name: 'mx1', sight: 'not_registered' }), /mx1 \(未登録\)/],
+    ['export_omit', coded('did_export_omit', { target: 'subjects,recipients' }), /件名、受信者/],
+    ['join_refuse', coded('did_join_refuse', { target: 'd' }), /mx1: 登録済み/],
+    ['case_new', coded('did_case_new', { target: 'b (forced)', refused: 1 }), /「b \(forced\)」を作成 \(未実行\)/],
   ] as const;
+  const seen = { name: 'mx1', sight: 'registered', detail: 'the menu offers DEREGISTER' };
+  const join = {
+    comment: 'the appliance mx1 is registered (the menu offers DEREGISTER)',
+    comment_coded: coded('join_comment.seen', seen),
+  };
   const who = { actor: 'token ci1', origin: '192.0.2.1, API on a', at: '2020-03-15T12:00:00Z' };
-  const lines = rows.map(([command, target, , comment], sequence) => ({
-    ...{ ...who, sequence, command, target, comment },
+  const lines = rows.map(([command, deed], sequence) => ({
+    ...{ ...who, sequence, command, deed, ...(command === 'join_refuse' && join) },
     outcome: command === 'case_new' ? 'paused' : 'done',
   }));
   await stage.visit({ at: 'audit', ...ja }, async page => {

@@ -9,13 +9,11 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { holdsOf } from '../../client/web/page/src/casebook/holds';
 import { dayRuns, joinDays } from '../../client/web/page/src/pages/flow_days';
 import { anyOfLines, criterion, narrowed, queryOfText } from '../../client/web/page/src/pages/search_key';
 import { decodeHost } from '../../client/web/page/src/show/punycode';
-import type { Flow, StoredRecord } from '../../client/web/page/src/wire/types';
-import { auditSentence, infinitive, isRefusal, shortActor } from '../../client/web/page/src/words/audit_sentence';
-import { sentences } from '../../client/web/page/src/words/sentences';
+import type { Flow } from '../../client/web/page/src/wire/types';
+import { shortActor } from '../../client/web/page/src/words/audit_text';
 import { dist } from './harness';
 import { sketch } from './mock/sketch';
 
@@ -76,36 +74,9 @@ test('punycode is decoded for tooltips, and what is none stays', () => {
   }
 });
 
-test('entries of the audit log read as sentences', () => {
-  const rows: [string, string, string][] = [
-    ['export_consent', 'enable', 'enabled the export'],
-    ['export_consent', 'disable', 'disabled the export'],
-    ['export_pause', 'resume', 'resumed the export'],
-    ['export_omit', 'omitted 9', 'set the export to omit subjects,web-urls'],
-    ['export_omit', 'omitted 0', 'set the export to omit nothing'],
-    ['action_settle', 'action 1: done', 'Response action 1 completed'],
-    ['action_settle', 'action 2: failed', 'Response action 2 failed'],
-    ['action_settle', 'action 3: outcome unknown', 'Response action 3 has an unknown outcome'],
-    ['case_add', 'casebook 7', 'added observables to case 7'],
-    ['case_new', 'wave 2', 'created the case “wave 2”'],
-    ['pending_discard', 'up to 40', 'discarded the pending records up to 40'],
-    ['member_quarantine', 'mx2 (back)', 'returned the member mx2 to service'],
-  ];
-  for (const [command, target, expected] of rows) {
-    const [name, text] = auditSentence(command, target);
-    assert.equal(sentences[`did_${name}` as 'did_case_add'][0].replace('{target}', text), expected);
-  }
+test('a user named root or muster is told apart', () => {
   const actors = ['uid 0', 'uid 1000', 'operator admin', 'operator root', 'operator muster', 'muster'];
   assert.deepEqual(actors.map(shortActor), ['root', 'uid 1000', 'admin', 'operator root', 'operator muster', 'muster']);
-});
-
-test('a refused command is not worded as done', () => {
-  assert.deepEqual(['', 'done', 'failed', 'voters'].map(isRefusal), [false, false, false, true]);
-  assert.equal(infinitive('deleted the API client x'), 'delete the API client x');
-  assert.equal(infinitive('added or updated the user x'), 'add or update the user x');
-  for (const [name, [english]] of Object.entries(sentences)) {
-    assert.ok(!name.startsWith('did_') || english.startsWith('set ') || infinitive(english) !== english, name);
-  }
 });
 
 test('lock files name no registry', () => {
@@ -185,10 +156,4 @@ test('a row of a report keeps a search by the same key', () => {
     class: 'spam',
     q: 'to:bob a.pdf',
   });
-});
-
-test('a held message in a policy quarantine called Spam is not sought in the spam quarantine', () => {
-  const results = [{ disposition: 'quarantined', quarantine: 'Spam', cause: 'filter' }];
-  const record = { quarantine_events: [{ action: 'quarantined', text: 'quarantined to "Spam" (content filter:A)' }] };
-  assert.equal(holdsOf({ record, results } as StoredRecord)[0]?.quarantine, 'policy:Spam');
 });

@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "audit_text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
+#include "protocol/answer_words.h"
 #include "protocol/rpc_level.h"
 
 #define AUDIT_LIMIT_DEFAULT 100
@@ -66,9 +66,14 @@ static int show_audit(struct cli *cli, struct codec_list *lines)
     _Static_assert(sizeof screen == sizeof csv, "both have as many columns");
     struct rpc_audit_line *rows = lines->items;
     for (size_t i = 0; i < lines->count && !cli->csv; i++) {
-        rows[i].target =
-            audit_sentence(&cli->arena, rows[i].command, rows[i].target, rows[i].outcome);
-        rows[i].outcome = audit_outcome(&cli->arena, rows[i].outcome);
+        char refused[sizeof "refused []" + RPC_TEXT_SIZE_MAX];
+        if (rows[i].deed.text.size > 0) {
+            rows[i].target = rows[i].deed.text;
+        }
+        if (audit_line_is_refused(&rows[i])) {
+            (void)snprintf(refused, sizeof refused, "refused [%.*s]", SLICE_ARG(rows[i].outcome));
+            rows[i].outcome = arena_copy(&cli->arena, slice_of(refused));
+        }
     }
     return output_list(cli, &rpc_audit_line_codec, lines, cli->csv ? csv : screen,
                        sizeof csv / sizeof csv[0], "No matching entries in the audit log.");

@@ -32,20 +32,7 @@ static const struct codec shown_codec = CODEC(struct shown_result, "result", sho
 static struct shown_result describe_result(struct cli *cli, const struct rpc_delivery *message,
                                            const struct rpc_delivery_result *one)
 {
-    const struct record_result result = {.disposition = one->disposition,
-                                         .recipients = one->recipients,
-                                         .quarantine = one->quarantine,
-                                         .cause = one->cause,
-                                         .name = one->name,
-                                         .response = one->code,
-                                         .unlisted = one->unlisted,
-                                         .action = one->action,
-                                         .central = one->central,
-                                         .reason = one->reason,
-                                         .state = one->state,
-                                         .aliases = one->aliases,
-                                         .disarmed = one->disarmed};
-    struct slice what = result_text(cli, &(struct message_record){.mid = message->mid}, &result);
+    struct slice what = result_text(cli, &one->what, &one->why, one->remarks);
     if (message->casebook.size > 0) {
         const struct slice warning = result_contained_text(cli, message->casebook);
         what = record_text(cli, "%.*s %.*s", SLICE_ARG(warning), SLICE_ARG(what));

@@ -364,7 +364,8 @@ static void print_message(struct cli *cli, const struct rpc_record *row)
     }
     for (size_t i = 0; i < row->results.count && !record_is_file_verdict(record); i++) {
         const struct record_result *result = (const struct record_result *)row->results.items + i;
-        (void)printf("  %s\n", output_safe(&cli->arena, result_text(cli, record, result)));
+        const struct slice text = result_text(cli, &result->what, &result->why, result->remarks);
+        (void)printf("  %s\n", output_safe(&cli->arena, text));
     }
     if (record_form_of(record)->kind == RECORD_WEB) {
         print_request(cli, row);

@@ -13,8 +13,8 @@
 struct slice result_cause_text(struct cli *cli, struct slice cause, struct slice name);
 
 /* "Held for ann@example.com in the quarantine Policy: the filter Bad_Links matched." */
-struct slice result_text(struct cli *cli, const struct message_record *record,
-                         const struct record_result *result);
+struct slice result_text(struct cli *cli, const struct coded *what, const struct coded *why,
+                         union coded_list remarks);
 
 /* What became of the whole message, for a list or a heading. */
 struct slice result_word(const struct cli *cli, const struct rpc_record *row);

@@ -213,7 +213,9 @@ static struct slice describe_mail(struct cli *cli, const struct rpc_record *row)
         shown = slice_equal(results[i].disposition, slice_of("delivered")) ? i : shown;
     }
     const struct slice result =
-        results != NULL ? result_text(cli, record, &results[shown]) : record->disposition;
+        results != NULL
+            ? result_text(cli, &results[shown].what, &results[shown].why, results[shown].remarks)
+            : record->disposition;
     const struct slice from = record->sender.size > 0 ? record->sender : record->from;
     const bool is_clean = slice_equal(row->class, slice_of("clean"));
     return record_text(cli, "%.*s from %.*s, \"%.*s%s\": %.*s",

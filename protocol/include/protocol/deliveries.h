@@ -10,6 +10,7 @@
 #define PROTOCOL_DELIVERIES_H
 
 #include "protocol/protocol.h"
+#include "protocol/record_result.h"
 
 #define RPC_DELIVERIES_MAX 50 /* Of one answer. */
 #define RPC_DELIVERY_WORDS_MAX 4
@@ -52,6 +53,9 @@ struct rpc_delivery_result {
     struct slice state;
     union codec_texts aliases;
     struct slice disarmed;
+    struct coded what;
+    struct coded why;
+    union coded_list remarks;
 };
 
 struct rpc_delivery {

@@ -253,6 +253,19 @@ struct rpc_registrant {
 };
 extern const struct codec rpc_registrant_codec;
 
+#define RPC_REGISTRATION_METHODS_MAX 16
+
+/* What clients must know of a registration method. store/registration_method.h explains the properties. */
+struct rpc_registration_method {
+    struct slice name;
+    bool is_recorded;
+    bool is_module;
+    bool needs_token;
+    bool is_movable;
+    bool enables_export;
+};
+CODEC_LIST_OF(rpc_registration_methods, struct rpc_registration_method);
+
 struct rpc_registration {
     struct slice state; /* disabled, enabled, registering, registered, deregistering, failed */
     struct slice region;
@@ -283,6 +296,7 @@ struct rpc_registration {
     struct slice appliance; /* Its name, with the method "appliance". */
     bool misplaced;         /* It was recorded for a server; registration.register corrects that. */
     struct codec_list appliances; /* rpc_registrant; not in cluster.status. */
+    union rpc_registration_methods methods;
 };
 extern const struct codec rpc_registration_codec;
 
@@ -795,6 +809,9 @@ struct rpc_record {
     /* Of record_results() and record_findings(). */
     struct codec_list results;
     struct codec_list findings;
+    /* Of result_words_add(): the worst of `findings`, and the scanners' verdicts in sentences (struct coded). */
+    struct slice main_finding;
+    struct codec_list scan;
     /* `case` on the wire: the case that has contained the message's campaign, or empty. */
     struct slice casebook;
 };
@@ -1010,6 +1027,9 @@ struct rpc_audit_line {
     struct slice outcome;
     struct slice comment;
     struct slice hash; /* Hex. */
+    /* Of audit_line_word(): what was done or tried, and the comment if muster wrote it. */
+    struct coded deed;
+    struct coded comment_coded;
 };
 extern const struct codec rpc_audit_line_codec;
 

@@ -8,7 +8,10 @@
 #ifndef PROTOCOL_RECORD_RESULT_H
 #define PROTOCOL_RECORD_RESULT_H
 
+#include "base/coded.h"
 #include "protocol/delivery.h"
+
+CODEC_LIST_OF(coded_list, struct coded);
 
 /* The deliveries that read alike. */
 struct record_result {
@@ -44,7 +47,17 @@ struct record_result {
     union codec_texts aliases;
     /* Of mail that has arrived: record_disarmed(), or empty. */
     struct slice disarmed;
+
+    /* Only the results of an answer have the following (answer_words.h). They read "WHAT: WHY. REMARKS", and `why` may
+     * be empty. */
+    struct coded what;
+    struct coded why;
+    union coded_list remarks;
+    /* A quarantine holds the message, or may; and its name as quarantine.release takes it, if the log gives one. */
+    bool held;
+    struct slice held_in;
 };
+#define RECORD_REMARKS_MAX 8
 extern const struct codec record_result_codec;
 
 #define RECORD_CAUSES                                                                              \

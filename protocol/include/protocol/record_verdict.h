@@ -20,4 +20,15 @@
 /* Whether record_verdict_class() gives this word for any verdict. */
 bool record_verdict_is_class(struct slice word);
 
+/* The verdicts by which a scanner says that it has found nothing. */
+enum verdict_blank {
+    VERDICT_OTHER,
+    VERDICT_NO_SPAM,
+    VERDICT_NO_VIRUS,
+    VERDICT_UNKNOWN_FILE,
+};
+#define VERDICT_BLANK_COUNT (VERDICT_UNKNOWN_FILE + 1)
+
+enum verdict_blank record_verdict_blank(struct slice verdict);
+
 #endif

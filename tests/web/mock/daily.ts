@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import type { Affected, AffectedList, HeldPlace, StoredRecord } from '../../../client/web/page/src/wire/types';
+import { coded } from './notes';
 import { sketch } from './sketch';
 
 const isWeb = (one: StoredRecord) => one.record.direction === 'web';
@@ -11,12 +12,14 @@ const isWeb = (one: StoredRecord) => one.record.direction === 'web';
 export function explained(one: StoredRecord): StoredRecord {
   const { disposition, recipients = [], response = '' } = one.record;
   const causes: Record<string, object> = {
-    quarantined: { quarantine: 'Policy', cause: 'filter', name: 'Hold_Files' },
-    dropped: isWeb(one) ? { cause: 'category', category: 'games', response: 'BLOCK_WEBCAT_12' } : { cause: 'spam' },
-    rejected: { response },
+    quarantined: { held: true, held_in: 'Policy', why: coded('cause.filter', { name: 'Hold_Files' }) },
+    dropped: { why: coded('because', { cause: isWeb(one) ? 'category' : 'spam' }), category: 'games' },
+    rejected: { why: coded('because_logged', { response }) },
   };
+  const what = isWeb(one) ? coded('web_result', { disposition }) : coded(`result.${disposition}`, { whom: 'named' });
   const findings = { threat: ['malware'], spam: ['spam'], graymail: ['marketing'] }[one.class as string] ?? [];
-  return { ...one, findings, results: one.results ?? [{ disposition, recipients, ...causes[disposition] }] };
+  const results = one.results ?? [{ disposition, recipients, what, ...causes[disposition] }];
+  return { ...one, findings, main_finding: findings[0] ?? '', scan: findings.map(() => coded('scan_found')), results };
 }
 
 export function affected(found: StoredRecord[]): Affected {

@@ -3,8 +3,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { QuarantineMessage, RecordResult } from '../../../client/web/page/src/wire/types';
+import type { QuarantineMessage } from '../../../client/web/page/src/wire/types';
 import { clock } from './mail';
+import { coded } from './notes';
 import { sketch } from './sketch';
 import type { World } from './world';
 
@@ -32,9 +33,10 @@ export const heldMessage = (id: number, minutes: number, more: Partial<Held>): H
   });
 
 export function addHeldMail(world: World): void {
-  const log = (subject: string, serial: string, mid: number, result: Partial<RecordResult> = {}) => {
+  const log = (subject: string, serial: string, mid: number, quarantine = 'Policy') => {
     const at = minutesAgo(30);
-    const { disposition = 'quarantined' } = result;
+    const disposition = 'quarantined';
+    const what = coded('result.held_in', { whom: 'named', quarantine });
     const mail = { sender: SENDER, recipients: [ANN], subject, message_id: '<same@evil.example>' };
     world.mail.push(
       sketch({
@@ -42,15 +44,15 @@ export function addHeldMail(world: World): void {
         fate: 'pending',
         external_id: '',
         stored_at: at,
-        results: [{ disposition, recipients: [ANN], quarantine: 'Policy', ...result }],
+        results: [{ disposition, recipients: [ANN], what, held: true, held_in: quarantine }],
         record: { serial, mid, revision: 1, start: at, last: at, disposition, direction: 'incoming', ...mail },
       }),
     );
   };
   log('Wanted', ESA1.toLowerCase(), 501);
   log('Expired', ESA1, 502);
-  log('From CEF, in another zone', ESA1, 504, { quarantine: 'POLICY' });
-  log('Lottery', ESA1, 505, { quarantine: 'Spam' });
+  log('From CEF, in another zone', ESA1, 504);
+  log('Lottery', ESA1, 505, 'spam');
   world.held = [
     /* Its number is the MID of the next one. */
     heldMessage(501, 29, { mid: 777, subject: 'Wanted' }),

@@ -22,6 +22,7 @@ import type {
 import type { Disposition, Role } from '../../../client/web/page/src/wire/unions';
 import { addHeldMail, type Held, heldMessage } from './held';
 import { addRequests, clock, makeMail, payUrl, pdf, wave } from './mail';
+import { coded } from './notes';
 import { sketch } from './sketch';
 
 const MINUTE_MS = 60_000;
@@ -123,7 +124,8 @@ export function client(name: string, more: Partial<Credential> = {}): Credential
 let lines = 0;
 
 export function line(actor: string, command: string, target: string, backMs: number, origin: string): AuditLine {
-  return sketch({ sequence: ++lines, at: ago(backMs), actor, origin, command, target, outcome: 'done', comment: '' });
+  const deed = coded(command === 'export_pause' ? `did_${command}.${target}` : `did_${command}`, { target });
+  return sketch({ sequence: ++lines, at: ago(backMs), actor, origin, command, target, deed, outcome: 'done' });
 }
 
 function appliance(name: string, serial: string, more: Partial<Appliance> = {}): Appliance {
@@ -252,6 +254,12 @@ export function makeWorld(messages = 4000): World {
       version: '0.2.0',
       members,
       registration: {
+        methods: [
+          { name: 'appliance', is_recorded: true },
+          { name: 'connector', needs_token: true },
+          { name: 'relay', is_module: true, is_movable: true },
+          { name: '', needs_token: true, is_movable: true, enables_export: true },
+        ],
         state: 'registered',
         region: 'EUROPE',
         mode: 'machine',

@@ -39,8 +39,8 @@ export type Region = keyof typeof regions;
 export const regionOf = (name: string | undefined) => (regions[name as Region] ? (name as Region) : undefined);
 
 /* The host that a registration there talks to. */
-export const hostOf = (region: Region, through?: string) =>
-  (through !== 'relay' && regions[region].exchange) || regions[region].visibility;
+export const hostOf = (region: Region, { is_module = false } = {}) =>
+  (!is_module && regions[region].exchange) || regions[region].visibility;
 
 export const portalOf = (region: Region) => portalUrl.value || `https://${regions[region].portal}`;
 

@@ -6,7 +6,7 @@
 import { Foreign } from '../show/foreign';
 import { address } from '../show/route';
 import type { Triage } from '../wire/types';
-import { shortActor } from '../words/audit_sentence';
+import { shortActor } from '../words/audit_text';
 import { codedText } from '../words/coded';
 
 export function EarlierCase({ of, onLeave }: { of: Triage['contained'] | undefined; onLeave?: () => void }) {

@@ -5,9 +5,6 @@
  */
 import type { Entry, MessageRecord, StoredRecord } from '../wire/types';
 
-/* CEF logs write every name in capitals. */
-const builtIn = ['Policy', 'Virus', 'Outbreak'];
-
 export const isSame = (one = '', other = '') => one.toLowerCase() === other.toLowerCase();
 
 /* What a log says of a message and one quarantine. */
@@ -16,22 +13,10 @@ export interface Hold {
   recipient: string /* One for whom it is held. */;
 }
 
-/* Results call the spam quarantine "Spam", too. The log has only a policy quarantine's name in quotes. */
-function nameOf(logged: string, { quarantine_events = [] }: MessageRecord): string {
-  if (isSame(logged, 'spam')) {
-    const last = quarantine_events.filter(one => one.text?.includes(`"${logged}"`)).pop();
-    return last?.action === 'quarantined' ? `policy:${logged}` : 'spam';
-  }
-  return builtIn.find(name => name.toUpperCase() === logged) ?? logged;
-}
-
-export function holdsOf({ record, results = [] }: StoredRecord): Hold[] {
+export function holdsOf({ results = [] }: StoredRecord): Hold[] {
   const holds = results
-    .filter(one => one.disposition === 'quarantined' || one.state === 'maybe_held')
-    .map(({ quarantine = '', recipients = [] }) => ({
-      quarantine: nameOf(quarantine, record),
-      recipient: recipients[0] ?? '',
-    }));
+    .filter(one => one.held)
+    .map(({ held_in = '', recipients = [] }) => ({ quarantine: held_in, recipient: recipients[0] ?? '' }));
   return holds.filter(one => one === holds.find(other => other.quarantine === one.quarantine));
 }
 

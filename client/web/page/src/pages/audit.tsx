@@ -10,10 +10,11 @@ import { address, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { exists } from '../wire/session';
 import type { AuditLine, Time } from '../wire/types';
-import { auditSentence, infinitive, isRefusal } from '../words/audit_sentence';
-import { actorName, commentText, failureText, targetText } from '../words/audit_text';
+import { actorName } from '../words/audit_text';
+import { codedParts, codedText, isJapanese, rowOf } from '../words/coded';
 import { storedText } from '../words/stored';
-import { parts, sentenceFor, t } from '../words/words';
+import { valueName } from '../words/values';
+import { t } from '../words/words';
 import { Accesses } from './accesses';
 import { Failed, Freshness } from './freshness';
 import { TimeMenu } from './time_menu';
@@ -28,8 +29,7 @@ interface Filter {
 }
 
 /* A response action has the line of its request. The page adds its outcome at a gateway only if that is no success. */
-const isRoutine = ({ command, target = '', outcome }: AuditLine) =>
-  outcome === 'done' && auditSentence(command, target)[0] === 'remedy_settle';
+const isRoutine = ({ deed, outcome }: AuditLine) => outcome === 'done' && deed?.code === 'did_remedy_settle.done';
 
 /* The method tells the oldest first; what is newest stands at the end of its last page. */
 async function newestFirst(filter: Filter): Promise<{ lines: AuditLine[]; more: boolean }> {
@@ -46,17 +46,25 @@ async function newestFirst(filter: Filter): Promise<{ lines: AuditLine[]; more: 
   return { lines: lines.reverse(), more: after > 0 };
 }
 
-/* "saved the API client main", or "tried to save ..." if it was refused; a command without a sentence is named as it is. */
-export function Deed({ line }: { line: AuditLine }) {
-  const [name, text] = auditSentence(line.command, line.target ?? '');
-  const sentence = sentenceFor('did', name) as 'did_credential_put' | undefined;
-  const target = <Foreign text={targetText(line.command, text)} max={200} />;
-  const [start, ...rest] = sentence ? parts(sentence, { target }) : [`${line.command.replaceAll('_', ' ')} `, target];
+/* Empty for what was done. Any other outcome is the name of a refusal. */
+function failureText(outcome: string): string {
+  if (['', 'done', 'failed'].includes(outcome)) {
+    return outcome === 'failed' ? t('was_failed') : '';
+  }
+  const code = `refusal.${outcome}`;
+  return t('was_refused', { name: isJapanese() && rowOf(code) ? codedText({ code }) : outcome });
+}
+
+/* "saved the API client main", or "tried to save ..." if it was refused. A line without a code is shown as it is stored. */
+function Deed({ line }: { line: AuditLine }) {
+  const { command, target, deed, comment, comment_coded } = line;
+  const show = (_: string, text = '') => (
+    <Foreign text={command === 'export_omit' ? valueName('omitted', text) : text} max={200} />
+  );
   const failure = failureText(line.outcome);
-  const refused = isRefusal(line.outcome);
   return (
     <>
-      {refused ? parts('tried_to', { deed: [infinitive(String(start)), ...rest] }) : [start, ...rest]}
+      {deed?.code ? codedParts(deed, show) : [`${command.replaceAll('_', ' ')} `, show('target', target)]}
       {failure && (
         <>
           {': '}
@@ -65,10 +73,10 @@ export function Deed({ line }: { line: AuditLine }) {
           </span>
         </>
       )}
-      {line.comment && (
+      {comment && (
         <span class="dim">
           {' – '}
-          <Foreign text={commentText(line)} max={200} />
+          <Foreign text={comment_coded?.code ? codedText(comment_coded) : comment} max={200} />
         </span>
       )}
     </>

@@ -27,14 +27,12 @@ import { address } from '../show/route';
 import { fullDay, Moment } from '../show/time';
 import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
-import type { Credential, Finding, Registration } from '../wire/types';
+import type { Credential, Finding, Registration, RegistrationMethod } from '../wire/types';
 import { errorWords, findingWords, keptWords, registrationWords } from '../words/trouble';
 import { scopeNames } from '../words/values';
 import { t, word } from '../words/words';
 import { Failed } from './freshness';
-import { explainRefusal, Gone, Misplaced, type Registrant, timeToLook, useRegistrant } from './registrant';
-
-const ways = ['appliance', 'relay', 'connector'];
+import { explainRefusal, Gone, Misplaced, methodOf, type Registrant, timeToLook, useRegistrant } from './registrant';
 
 const clientInUse = () => apiClients.value?.find(client => client.selected);
 
@@ -78,7 +76,10 @@ function Step({
 /* The fields for the server and the way to register, and the call that saves them. */
 function useChoice(registration: Registration) {
   const [region, setRegion] = useState<string>(regionOf(registration.region) ?? 'AMERICAS');
-  const [through, setThrough] = useState(registration.through || 'appliance');
+  /* The test protocol has no name, and is not offered. */
+  const ways = registration.methods.flatMap(one => one.name || []);
+  const [through, setThrough] = useState(registration.through || (ways[0] ?? ''));
+  const method = methodOf(registration, through);
   const [url, setUrl] = useState(registration.url ?? '');
   const fields = (
     <>
@@ -86,7 +87,7 @@ function useChoice(registration: Registration) {
         name={t('server')}
         value={region}
         onValue={setRegion}
-        choices={Object.keys(regions).map(key => [key, `${word('region', key)} (${hostOf(key as Region, through)})`])}
+        choices={Object.keys(regions).map(key => [key, `${word('region', key)} (${hostOf(key as Region, method)})`])}
         help={!regions[region as Region].devices && t('region_relay_only')}
       />
       <Select
@@ -96,7 +97,7 @@ function useChoice(registration: Registration) {
         choices={ways.map(way => [way, word('through', way)])}
         help={word('gives', through)}
       />
-      {through === 'relay' && (
+      {method.is_module && (
         <Field name={t('relay_url')} value={url} onValue={setUrl} class="mono" required maxLength={256} />
       )}
     </>
@@ -105,7 +106,7 @@ function useChoice(registration: Registration) {
     call('registration.enable', {
       region,
       through,
-      ...(through === 'relay' ? { url: url.trim() } : {}),
+      ...(method.is_module ? { url: url.trim() } : {}),
     });
   return { fields, save, choice: `${region} ${through} ${url}` };
 }
@@ -177,7 +178,7 @@ function EnableStep({
         }
       >
         <p class="dim">
-          {t('server_is', { region: word('region', region), host: hostOf(region, registration.through) })}
+          {t('server_is', { region: word('region', region), host: hostOf(region, methodOf(registration)) })}
         </p>
         {registration.through && <p class="dim">{wayOf(registration)}</p>}
         {appliance?.field}
@@ -262,8 +263,8 @@ function WayStep({ region, open, appliance }: { region: Region | undefined; open
   );
 }
 
-function Instructions({ way, node }: { way: string | undefined; node: string }) {
-  if (way === 'relay') {
+function Instructions({ method, node }: { method: Partial<RegistrationMethod>; node: string }) {
+  if (method.is_module) {
     const hasClient = clientInUse()?.features?.some(one => one.feature === 'relay' && one.available);
     return (
       <>
@@ -272,7 +273,7 @@ function Instructions({ way, node }: { way: string | undefined; node: string }) 
       </>
     );
   }
-  if (way === 'appliance') {
+  if (method.is_recorded) {
     return (
       <>
         <p class="dim">{node ? t('register_appliance', { node }) : t('register_appliance_any')}</p>
@@ -284,7 +285,7 @@ function Instructions({ way, node }: { way: string | undefined; node: string }) 
   return (
     <>
       <p class="dim">{t('step_register_about', { node })}</p>
-      {way ? <p class="dim">{t('connector_first', { node })}</p> : <p>{t('register_exports')}</p>}
+      {method.enables_export ? <p>{t('register_exports')}</p> : <p class="dim">{t('connector_first', { node })}</p>}
     </>
   );
 }
@@ -294,7 +295,7 @@ function ModuleHelp({ registration, name }: { registration: Registration; name: 
   const region = regionOf(registration.region);
   return (
     <p class="dim narrow">
-      {t(registration.through === 'relay' ? 'module_relay' : 'module_device')}{' '}
+      {t(methodOf(registration).is_module ? 'module_relay' : 'module_device')}{' '}
       {name && `${t('appliance_module', { name })} `}
       {region && <Outside href={portalOf(region)}>{t('open_portal')}</Outside>}
     </p>
@@ -338,8 +339,8 @@ function RegisterStep({
   const [problem, setProblem] = useState<Notice | null>(null);
   const node = appliance?.name ?? here.value;
   const busy = registration.state === 'registering' || registration.state === 'deregistering';
-  const way = registration.through;
-  const tokenless = way === 'appliance' || way === 'relay';
+  const method = methodOf(registration);
+  const tokenless = !method.needs_token;
   const [confirmed, setConfirmed] = useState(false);
   const title = t(appliance || !open ? 'step_register_any' : 'step_register');
   const missing = appliance?.serial ? !confirmed && t('register_confirm_first') : t('choose_appliance_first');
@@ -368,7 +369,7 @@ function RegisterStep({
     >
       {open && (
         <div class="narrow">
-          {!busy && <Instructions way={way} node={node} />}
+          {!busy && <Instructions method={method} node={node} />}
           {registration.state === 'failed' && (
             <Problem {...registrationWords(registration)} helps={tokenless ? '' : t('new_token')} />
           )}
@@ -386,7 +387,7 @@ function RegisterStep({
             </>
           ) : tokenless ? (
             <div class="gap">
-              {way === 'appliance' && mayCall('registration.register') && (
+              {method.is_recorded && mayCall('registration.register') && (
                 <label class="tick">
                   <input type="checkbox" checked={confirmed} onChange={() => setConfirmed(!confirmed)} />
                   {t('register_confirm')}
@@ -617,7 +618,7 @@ function Deregister({ registration, onClose }: { registration: Registration; onC
   return (
     <Dialog
       title={t('deregister_title')}
-      about={t(registration.through === 'appliance' ? 'deregister_appliance' : 'deregister_about')}
+      about={t(methodOf(registration).is_recorded ? 'deregister_appliance' : 'deregister_about')}
       ok={t('deregister')}
       danger
       does="registration.deregister"
@@ -637,9 +638,12 @@ function Deregister({ registration, onClose }: { registration: Registration; onC
 function Registered({ registration }: { registration: Registration }) {
   const [asked, ask] = useState<'hand over' | 'deregister' | null>(null);
   const region = regionOf(registration.region);
-  const movable = !registration.through || registration.through === 'relay';
+  const movable = methodOf(registration).is_movable;
   const rows: [string, ComponentChildren][] = [
-    [t('server'), region ? `${word('region', region)}, ${hostOf(region, registration.through)}` : registration.region],
+    [
+      t('server'),
+      region ? `${word('region', region)}, ${hostOf(region, methodOf(registration))}` : registration.region,
+    ],
     [
       t('registered_machine_name'),
       t('machine_serial', { machine: registration.appliance || registration.machine, serial: registration.serial }),
@@ -694,7 +698,7 @@ function Doubts({ registration }: { registration: Registration }) {
     ...(registration.outdated ? [t('registration_outdated')] : []),
     ...(registration.unconfirmed ? [t('registration_unconfirmed')] : []),
     ...(registration.leftovers ?? []).map(({ through, machine, serial, region, tenant }) =>
-      through === 'relay'
+      methodOf(registration, through).is_module
         ? t('leftover_module', { region: word('region', region), organisation: tenant ?? '–' })
         : t('leftover_device', { region: word('region', region), machine, serial }),
     ),
@@ -726,12 +730,13 @@ function Doubts({ registration }: { registration: Registration }) {
 }
 
 /* The export, cases and the pivot menu follow the API client, not the registration. */
-function Mismatch({ registration: { state, region, through, tenant } }: { registration: Registration }) {
+function Mismatch({ registration }: { registration: Registration }) {
+  const { state, region, tenant } = registration;
   const client = clientInUse();
   if (!client || state === 'disabled') {
     return null;
   }
-  if (through === 'relay' && tenant && client.organisation && client.organisation !== tenant) {
+  if (methodOf(registration).is_module && tenant && client.organisation && client.organisation !== tenant) {
     return <Problem text={t('module_elsewhere', { organisation: tenant })} helps={t('module_elsewhere_helps')} />;
   }
   return client.region === region ? null : (

@@ -29,8 +29,8 @@ const POLL_COUNT = 120;
 const DONE_SHOWN = 10;
 
 /* With the status code, which the other side's postmaster will ask for. */
-function reasonOf({ cause, name, quarantine, reason = '', code }: DeliveryResult): string {
-  const why = whyOf({ cause, name, quarantine, reason });
+function reasonOf({ cause, reason, why: said, code }: DeliveryResult): string {
+  const why = cause || reason ? whyOf(said) : '';
   if (!code) {
     return why;
   }

@@ -21,7 +21,7 @@ import type { MessageRecord, StoredRecord } from '../wire/types';
 import { storedText } from '../words/stored';
 import { sentenceFor, t, word } from '../words/words';
 import { isWeb, otherRecipients, outcomeOf, recipientsOf, related, senderOf, sizeText } from './message_facts';
-import { actedWord, actionText, Contained, Results } from './result_text';
+import { actionText, Contained, laterWord, Results } from './result_text';
 
 /* A recipient that was delayed, and whose end the log does not name, was pending at the time of the delay. */
 const stepOf = (of: MessageRecord, disposition: string, response?: string) =>
@@ -55,7 +55,9 @@ function Happened({ of }: { of: StoredRecord }) {
   ];
   /* A copy may be made days after the connection, as at a release. */
   const connected = related(record, 'rewritten_from') ? null : record.start;
-  const acted = of.results?.filter(actedWord).flatMap(one => one.recipients) ?? [];
+  const acted =
+    of.results?.filter(one => ['deleted', 'released'].includes(laterWord(one) ?? '')).flatMap(one => one.recipients) ??
+    [];
   const outcomes = record.outcomes?.filter(one => !acted.includes(one.recipient)) ?? [];
   const lines: Step[] = [
     [connected, t('connection_from', { from: plain([from || '?', ...rest.filter(Boolean)].join(', '), 400) })],

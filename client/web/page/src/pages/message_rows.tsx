@@ -17,16 +17,16 @@ import type { Entry, MessageRecord, StoredRecord } from '../wire/types';
 import { storedText } from '../words/stored';
 import { number, t } from '../words/words';
 import { firstRecipient, otherRecipients, outcomeOf, senderOf, sizeText } from './message_facts';
-import { actedWord, Findings, ownState } from './result_text';
+import { Findings, laterWord } from './result_text';
 
 /* A threat that was delivered is the only outcome in colour. */
 function Outcome({ of }: { of: StoredRecord }) {
-  const reached = of.results?.filter(one => one.disposition === 'delivered' && !ownState(one)) ?? [];
+  const reached = of.results?.filter(one => one.disposition === 'delivered' && !laterWord(one)) ?? [];
   if (reached.length > 0 && reached.every(one => one.cause === 'removed')) {
     return <span>{t('outcome_removed')}</span>;
   }
   const [main] = of.results?.filter(one => one.disposition === of.record.disposition) ?? [];
-  const later = main && reached.length === 0 ? (ownState(main) ?? actedWord(main)) : undefined;
+  const later = main && reached.length === 0 ? laterWord(main) : undefined;
   const name = outcomeOf(of.record, later ?? (main?.disarmed ? 'disarmed' : of.record.disposition));
   return (of.class === 'threat' && reached.some(one => !one.disarmed)) || (of.case && reached.length > 0) ? (
     <span class="tag bad" title={t('delivered_threat')}>

@@ -12,7 +12,6 @@ import { codedText } from '../words/coded';
 import { number, t } from '../words/words';
 import { Failed } from './freshness';
 import { HeldNow } from './held_now';
-import { whyOf } from './result_text';
 import { searchOf } from './search_key';
 import { TimeMenu } from './time_menu';
 
@@ -26,13 +25,18 @@ function messages(q: string): string {
   return address('messages', '', { q, ...periodOf(route.value.query) });
 }
 
+/* Without a cause, the name is the log's own words. */
+function reasonText(cause: string, name: string): string {
+  const values = Object.entries({ cause, name, response: name }).map(([name, text]) => ({ name, text }));
+  return codedText({ code: cause ? 'because' : 'because_logged', values });
+}
+
 function Reasons({ of }: { of: HeldPlace }) {
   return (
     <ul>
       {of.reasons?.map(({ cause, name, messages }) => (
         <li>
-          {whyOf({ cause, name: cause === 'filter' ? name : '', response: name }) || t('held_no_reason')}{' '}
-          <span class="dim">({number(messages)})</span>
+          {cause || name ? reasonText(cause, name) : t('held_no_reason')} <span class="dim">({number(messages)})</span>
         </li>
       ))}
       {of.answer && (

@@ -7,8 +7,12 @@ import { useState } from 'preact/hooks';
 import { Button, Field, Problem, Select } from '../show/controls';
 import { attempt, failure, type Notice } from '../show/notice';
 import { CallError, call } from '../wire/call';
-import type { Registration } from '../wire/types';
+import type { Registration, RegistrationMethod } from '../wire/types';
 import { t } from '../words/words';
+
+/* The properties of the chosen method, or of another. */
+export const methodOf = ({ methods, through = '' }: Registration, name = through): Partial<RegistrationMethod> =>
+  methods?.find(one => one.name === name) ?? {};
 
 /* The leader may look at the appliances first. */
 export const timeToLook = ({ through }: Registration) => (through ? { deadline_ms: 30_000 } : {});
@@ -19,10 +23,11 @@ export type Registrant = ReturnType<typeof useRegistrant>;
 const OTHER = ' ';
 
 /* The node's suggestion holds until a person chooses. Other methods have no appliance. */
-export function useRegistrant({ through, appliances = [] }: Registration) {
+export function useRegistrant(registration: Registration) {
+  const { appliances = [] } = registration;
   const [picked, pick] = useState('');
   const [typed, setTyped] = useState('');
-  if (through !== 'appliance') {
+  if (!methodOf(registration).is_recorded) {
     return undefined;
   }
   const isOther = picked === OTHER || appliances.length === 0;

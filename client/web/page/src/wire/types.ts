@@ -126,6 +126,7 @@ export interface Tables {
     appliance: string;
     misplaced: boolean;
     appliances: Registrant[];
+    methods: RegistrationMethod[];
   };
   freshness: {
     index: number;
@@ -186,6 +187,14 @@ export interface Tables {
     serial: string;
     registration: string;
     suggested: boolean;
+  };
+  registration_method: {
+    name: string;
+    is_recorded: boolean;
+    is_module: boolean;
+    needs_token: boolean;
+    is_movable: boolean;
+    enables_export: boolean;
   };
   export: {
     produced: number;
@@ -402,6 +411,8 @@ export interface Tables {
     findings: string[];
     tls_in: string;
     case: string;
+    main_finding: string;
+    scan: Coded[];
   };
   message_record: {
     serial: string;
@@ -529,6 +540,16 @@ export interface Tables {
     state: string;
     aliases: string[];
     disarmed: string;
+    what: Coded;
+    why: Coded;
+    remarks: Coded[];
+    held: boolean;
+    held_in: string;
+  };
+  coded: {
+    code: string;
+    values: CodedValue[];
+    text: string;
   };
   explanation: {
     terms: Term[];
@@ -697,11 +718,6 @@ export interface Tables {
     at: Time;
     closed: boolean;
     summary: Coded[];
-  };
-  coded: {
-    code: string;
-    values: CodedValue[];
-    text: string;
   };
   held: {
     places: HeldPlace[];
@@ -1043,6 +1059,9 @@ export interface Tables {
     state: string;
     aliases: string[];
     disarmed: string;
+    what: Coded;
+    why: Coded;
+    remarks: Coded[];
   };
   delivery_action: {
     at: Time;
@@ -1249,6 +1268,8 @@ export interface Tables {
     outcome: string;
     comment: string;
     hash: string;
+    deed: Coded;
+    comment_coded: CodedField;
   };
   audit_verified: {
     lines: number;
@@ -2010,6 +2031,7 @@ export type Deleted = Narrowed<'deleted'>;
 export type AnswerNote = Narrowed<'answer_note'>;
 export type Leftover = Narrowed<'leftover'>;
 export type Registrant = Narrowed<'registrant'>;
+export type RegistrationMethod = Narrowed<'registration_method'>;
 export type Export = Narrowed<'export'>;
 export type Problem = Narrowed<'problem'>;
 export type Backup = Narrowed<'backup'>;
@@ -2054,6 +2076,7 @@ export type MessageAction = Narrowed<'message_action'>;
 export type Alias = Narrowed<'alias'>;
 export type WebRequest = Narrowed<'web_request'>;
 export type RecordResult = Narrowed<'result'>;
+export type Coded = Narrowed<'coded'>;
 export type Explanation = Narrowed<'explanation'>;
 export type Term = Narrowed<'term'>;
 export type Offer = Narrowed<'offer'>;
@@ -2072,7 +2095,6 @@ export type TriageMember = Narrowed<'triage_member'>;
 export type TriageFeature = Narrowed<'triage_feature'>;
 export type TriageGuess = Narrowed<'triage_guess'>;
 export type Contained = Narrowed<'contained'>;
-export type Coded = Narrowed<'coded'>;
 export type Held = Narrowed<'held'>;
 export type HeldPlace = Narrowed<'held_place'>;
 export type HeldReason = Narrowed<'held_reason'>;

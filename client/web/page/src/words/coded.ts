@@ -4,6 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import type { ComponentChildren } from 'preact';
 import { plain } from '../show/foreign';
 import { language } from '../show/settings';
 import { moment, whole } from '../show/time';
@@ -39,7 +40,11 @@ interface Row {
   jaHelp?: string;
 }
 
+/* What stands in a hole of text instead of the plain value, such as an element; or undefined. */
+export type Show = (name: string, text: string) => ComponentChildren;
+
 interface Wording {
+  show?: Show;
   row: Row;
   values: Value[];
   details: string[];
@@ -48,7 +53,7 @@ interface Wording {
 
 const VALUE_MAX = 512;
 const DEPTH_MAX = 4;
-const HOLE = /\{(\w+)(?::([^}]*))?\}/g;
+const HOLE = /(\{[^}]*\})/;
 
 export const isJapanese = () => language.value === 'ja';
 
@@ -58,13 +63,13 @@ const table: Record<Code, Row> = rows;
 /* Codes come from the network: "constructor" is none. */
 export const rowOf = (code = ''): Row | undefined => (Object.hasOwn(table, code) ? table[code as Code] : undefined);
 
-function textOf(text: string, family: string | undefined, outer: Wording): string {
+function textOf(name: string, text: string, family: string | undefined, outer: Wording): ComponentChildren {
   const row = family && rowOf(`${family}.${text.replaceAll(/[^a-z0-9]/gi, '_').toLowerCase()}`);
   if (row && outer.depth < DEPTH_MAX) {
-    return fill(isJapanese() ? row.ja : (row.pageHelp ?? row.en), { ...outer, row, depth: outer.depth + 1 });
+    return pieces(isJapanese() ? row.ja : (row.pageHelp ?? row.en), { ...outer, row, depth: outer.depth + 1 });
   }
   /* An id is searched for, so it must not be shortened. */
-  return /^[0-9a-f]+$/.test(text) ? text : plain(text, VALUE_MAX);
+  return outer.show?.(name, text) ?? (/^[0-9a-f]+$/.test(text) ? text : plain(text, VALUE_MAX));
 }
 
 /* English that has no code leaves a Japanese sentence, and is added to the details. */
@@ -89,8 +94,14 @@ function causeOf({ name, code, text = '' }: Value, outer: Wording): string {
   return '';
 }
 
-function fill(sentence: string, wording: Wording): string {
-  return sentence.replaceAll(HOLE, (_, name: string, form?: string) => {
+const fill = (sentence: string, wording: Wording) => pieces(sentence, wording).join('');
+
+function pieces(sentence: string, wording: Wording): ComponentChildren[] {
+  return sentence.split(HOLE).flatMap(part => {
+    const [, name, form] = /^\{(\w+)(?::(.*))?\}$/.exec(part) ?? [];
+    if (!name) {
+      return part;
+    }
     const value = wording.values.find(one => one.name === name) ?? { name };
     const { text = '', count = 0, at } = value;
     switch (wording.row.holes?.[name]) {
@@ -107,7 +118,7 @@ function fill(sentence: string, wording: Wording): string {
       case 'cause':
         return causeOf(value, wording);
       default:
-        return textOf(text, form, wording);
+        return textOf(name, text, form, wording);
     }
   });
 }
@@ -148,6 +159,13 @@ export function asSentence(words: Words, { code, values = [] }: Said): Words {
 export function codedText(said: Said): string {
   const { text, detail } = codedWords(said);
   return detail ? `${text} (${plain(detail, VALUE_MAX)})` : text;
+}
+
+/* As codedText(), with elements in its holes. */
+export function codedParts(said: Said, show: Show): ComponentChildren {
+  const row = rowOf(said.code);
+  const wording = row && { show, row, values: said.values ?? [], details: [], depth: 0 };
+  return wording ? pieces(isJapanese() ? row.ja : row.en, wording) : codedText(said);
 }
 
 /* Takes the values of `code` from the front of an error's texts: its own, then each cause's code and values. */

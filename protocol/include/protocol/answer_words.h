@@ -1,0 +1,33 @@
+/*
+ * The codes of the catalogue that an answer carries, so that clients only word them: of audit lines, of results, and of
+ * what the scanners found.
+ *
+ * The node calls these functions for the rows that it builds. A node before 0.7.0 sends no such codes, so
+ * connection_call() adds them to its answers with answer_words_add(). Everything that is added lies in `arena`.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_ANSWER_WORDS_H
+#define PROTOCOL_ANSWER_WORDS_H
+
+#include "protocol/deliveries.h"
+
+/* Set `deed` and `comment_coded`, by the stored forms in catalogue/audit.txt. Either stays empty if no form fits. */
+void audit_line_word(struct rpc_audit_line *line, struct arena *arena);
+
+/* Whether the outcome is the name of a refusal. */
+bool audit_line_is_refused(const struct rpc_audit_line *line);
+
+/* Set `scan` and `main_finding`, and the codes and the hold of each result. The recipients must be final. */
+void result_words_add(struct rpc_record *row, struct arena *arena);
+
+/* The same for a result of the help desk, from nothing but the fields that this role is shown. */
+void result_words_add_for_helpdesk(struct rpc_delivery_result *result, struct arena *arena);
+
+/* "the filter Bad_Links matched", for one of RECORD_CAUSES and what it is about. Empty without a cause. */
+struct coded result_words_cause(struct slice cause, struct slice name, struct arena *arena);
+
+/* Add to a decoded result what an older node has left out, also the registration methods. */
+void answer_words_add(enum rpc_method method, void *result, struct arena *arena);
+
+#endif

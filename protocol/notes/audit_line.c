@@ -1,0 +1,110 @@
+/*
+ * Reading a stored line of the audit log as a code with values. catalogue/audit.txt has the forms.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/answer_words.h"
+
+#include <stdio.h>
+
+#include "base/array.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "catalogue/audit.h"
+#include "protocol/withheld.h"
+
+static const struct {
+    const char *family;
+    const char *code;
+    const char *form;
+} forms[] = {STORED_FORMS};
+
+/* Whether the text has the form; `out` then has its values. A hole ends where the words after it first occur, and the
+ * last hole takes all that the form's end leaves. */
+static bool read_form(struct slice form, struct slice text, struct arena *arena,
+                      struct coded_argument out[CODED_VALUES_MAX], size_t *count)
+{
+    *count = 0;
+    if (!slice_skip(&text, arena_copy(arena, slice_take_until(&form, "{")).data)) {
+        return false;
+    }
+    while (form.size > 0) {
+        const char *name = arena_copy(arena, slice_take_until(&form, "}")).data;
+        const struct slice words = arena_copy(arena, slice_take_until(&form, "{"));
+        if (form.size == 0) {
+            out[(*count)++] = coded_argument_slice(
+                name, slice_part(text, 0, (size_t)number_minus(text.size, words.size)));
+            return slice_ends(text, words.data);
+        }
+        if (!slice_contains(text, words)) {
+            return false;
+        }
+        out[(*count)++] = coded_argument_slice(name, slice_take_until(&text, words.data));
+    }
+    return text.size == 0;
+}
+
+/* The first row of the family that fits; its code is NULL if none does. */
+static struct coded_draft read_text(struct slice family, struct slice text, struct arena *arena,
+                                    struct coded_argument values[CODED_VALUES_MAX])
+{
+    size_t count = 0;
+    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+        if (slice_is(family, forms[i].family) &&
+            read_form(slice_of(forms[i].form), text, arena, values, &count)) {
+            return (struct coded_draft){forms[i].code, values, count};
+        }
+    }
+    return (struct coded_draft){0};
+}
+
+bool audit_line_is_refused(const struct rpc_audit_line *line)
+{
+    return line->outcome.size > 0 && !slice_is(line->outcome, "done") &&
+           !slice_is(line->outcome, "failed");
+}
+
+static struct coded read_deed(const struct rpc_audit_line *line, struct arena *arena)
+{
+    char family[CODED_CODE_SIZE_MAX + 1];
+    char omissions[SIGHTING_OMITTED_SIZE];
+    struct coded_argument values[CODED_VALUES_MAX];
+    uint64_t bits = 0;
+    (void)snprintf(family, sizeof family, "did_%.*s", SLICE_ARG(line->command));
+    struct coded_draft deed = read_text(slice_of(family), line->target, arena, values);
+    if (deed.code == NULL) {
+        return (struct coded){0};
+    }
+    if (strcmp(deed.code, CODE_DID_EXPORT_OMIT) == 0 &&
+        number_parse(values[0].value.text, UINT64_MAX, &bits)) {
+        values[0].value.text = slice_of(sighting_omitted_words(bits, omissions));
+    }
+    values[deed.count++] = coded_argument_count("refused", audit_line_is_refused(line));
+    return coded_make(arena, &deed);
+}
+
+/* muster writes the comment of a join. Any other is a user's, and stays text. */
+static struct coded read_comment(const struct rpc_audit_line *line, struct arena *arena)
+{
+    const struct slice family = slice_of("join_comment");
+    struct coded_argument values[CODED_VALUES_MAX];
+    struct coded_argument first_values[CODED_VALUES_MAX];
+    const struct coded_draft comment = read_text(family, line->comment, arena, values);
+    struct coded_draft first = {0};
+    if (comment.code == NULL) {
+        return (struct coded){0};
+    }
+    if (strcmp(comment.code, CODE_JOIN_COMMENT_AND_LEFTOVER) == 0) {
+        first = read_text(family, values[0].value.text, arena, first_values);
+        values[0].draft = first.code != NULL ? &first : NULL;
+    }
+    return coded_make(arena, &comment);
+}
+
+void audit_line_word(struct rpc_audit_line *line, struct arena *arena)
+{
+    line->deed = read_deed(line, arena);
+    if (slice_is(line->command, "member_admit") || slice_is(line->command, "join_refuse")) {
+        line->comment_coded = read_comment(line, arena);
+    }
+}

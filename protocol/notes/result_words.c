@@ -1,0 +1,298 @@
+/*
+ * Choosing the sentences of catalogue/results.txt: what became of a message, why, and what the scanners found.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/answer_words.h"
+
+#include <stdio.h>
+
+#include "base/array.h"
+#include "base/text.h"
+#include "catalogue/message_actions.h"
+#include "catalogue/results.h"
+#include "catalogue/undelivered.h"
+#include "protocol/record_action.h"
+#include "protocol/record_outcome.h"
+#include "protocol/record_verdict.h"
+#include "protocol/remedy.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define ADDRESSES_SHOWN 3
+/* A longer value would be cut, and lose its "and 12 more". */
+#define ADDRESSES_SIZE_MAX (CODED_VALUE_SIZE_MAX - 32)
+
+static void append(union coded_list *list, struct arena *arena, const struct coded_draft *draft)
+{
+    if (list->items == NULL) {
+        list->items = arena_alloc(arena, RECORD_REMARKS_MAX, sizeof *list->items);
+    }
+    list->items[list->count++] = coded_make(arena, draft);
+}
+
+/* "a, b, c and 12 more". */
+static struct slice join_texts(struct codec_list list, size_t count_max, uint64_t unlisted,
+                               struct arena *arena)
+{
+    const struct slice *texts = list.items;
+    struct buffer text = {0};
+    size_t count = 0;
+    for (; count < list.count && count < count_max &&
+           text.size + texts[count].size <= ADDRESSES_SIZE_MAX;
+         count++) {
+        buffer_print(&text, "%s%.*s", count > 0 ? ", " : "", SLICE_ARG(texts[count]));
+    }
+    const unsigned long long more = list.count - count + unlisted;
+    if (more > 0) {
+        buffer_print(&text, " and %llu more", more);
+    }
+    const struct slice joined = arena_copy(arena, buffer_slice(&text));
+    buffer_release(&text);
+    return joined;
+}
+
+/* ---- Results ---- */
+
+static bool has_state(const struct record_result *result, enum delivery_state state)
+{
+    return slice_is(result->state, delivery_state_name(state));
+}
+
+/* The remark about muster's own action then gives the cause. */
+static bool is_caused_by_action(const struct record_result *result)
+{
+    return result->action.at_ms != 0 && slice_equal(result->cause, result->action.action);
+}
+
+/* What has happened since the logged disposition, which would misname it. NULL if nothing has. */
+static const char *later_code(const struct record_result *result)
+{
+    if (has_state(result, DELIVERY_MAYBE_HELD)) {
+        return CODE_RESULT_MAYBE_HELD;
+    }
+    if (has_state(result, DELIVERY_MAYBE_EXPIRED)) {
+        return CODE_RESULT_MAYBE_EXPIRED;
+    }
+    if (has_state(result, DELIVERY_HANDED_ON)) {
+        return CODE_RESULT_HANDED_ON;
+    }
+    if (slice_is(result->cause, "expired")) {
+        return result->quarantine.size > 0 ? CODE_RESULT_EXPIRED_IN : CODE_RESULT_EXPIRED;
+    }
+    return slice_is(result->cause, "removed") ? CODE_RESULT_REMOVED : NULL;
+}
+
+static const char *disposition_code(const struct record_result *result)
+{
+    const bool is_own = is_caused_by_action(result);
+    enum message_disposition disposition = MESSAGE_FINISHED;
+    (void)message_disposition_parse(result->disposition, &disposition);
+    switch (disposition) {
+    case MESSAGE_PENDING:
+        return result->reason.size > 0 ? CODE_RESULT_DELAYED : CODE_RESULT_PENDING;
+    case MESSAGE_DELIVERED: return CODE_RESULT_DELIVERED;
+    case MESSAGE_PARTIAL: return CODE_RESULT_PARTIAL;
+    case MESSAGE_DROPPED: return is_own ? CODE_RESULT_DELETED : CODE_RESULT_DROPPED;
+    case MESSAGE_QUARANTINED:
+        return result->quarantine.size > 0 ? CODE_RESULT_HELD_IN : CODE_RESULT_QUARANTINED;
+    case MESSAGE_BOUNCED: return CODE_RESULT_BOUNCED;
+    case MESSAGE_REJECTED: return CODE_RESULT_REJECTED;
+    case MESSAGE_ABORTED: return CODE_RESULT_ABORTED;
+    case MESSAGE_SPLIT:
+        /* For the help desk, a message whose copy is not stored has no known end. */
+        return has_state(result, DELIVERY_UNKNOWN) ? CODE_RESULT_FINISHED : CODE_RESULT_SPLIT;
+    case MESSAGE_FINISHED:
+    case MESSAGE_DISPOSITION_COUNT: break;
+    }
+    return is_own ? CODE_RESULT_RELEASED : CODE_RESULT_FINISHED;
+}
+
+struct coded result_words_cause(struct slice cause, struct slice name, struct arena *arena)
+{
+    if (slice_is(cause, "filter")) {
+        return coded_make(arena, CODED_CAUSE_FILTER(name));
+    }
+    if (cause.size == 0) {
+        return (struct coded){0};
+    }
+    return coded_make(arena,
+                      name.size > 0 ? CODED_BECAUSE_NAMED(cause, name) : CODED_BECAUSE(cause));
+}
+
+static struct coded why_of(const struct record_result *result, struct arena *arena)
+{
+    const bool has_left =
+        slice_is(result->cause, MESSAGE_RELEASED) || slice_is(result->cause, MESSAGE_DELETED);
+    const struct slice response = result->response;
+    struct slice rest = response;
+    if (result->reason.size > 0) {
+        return coded_make(arena, response.size > 0
+                                     ? CODED_UNDELIVERED_WITH_ANSWER(result->reason, response)
+                                     : CODED_UNDELIVERED_BECAUSE(result->reason));
+    }
+    if (result->cause.size > 0 || response.size == 0) {
+        return result_words_cause(result->cause, has_left ? result->quarantine : result->name,
+                                  arena);
+    }
+    if (slice_skip(&rest, "quarantined to \"") &&
+        slice_before_any(rest, "\"").size + 1 == rest.size) {
+        return coded_make(arena, CODED_BECAUSE_REPEATED(response));
+    }
+    return coded_make(arena, CODED_BECAUSE_LOGGED(response));
+}
+
+static union coded_list remarks_of(const struct record_result *result, struct arena *arena)
+{
+    const struct message_action *own = &result->action;
+    union coded_list list = {0};
+    if (result->disarmed.size > 0) {
+        append(&list, arena, CODED_MESSAGE_DISARMED(result->disarmed));
+    }
+    if (result->aliases.count > 0) {
+        const struct slice aliases = join_texts(result->aliases.any, ADDRESSES_SHOWN, 0, arena);
+        append(&list, arena, CODED_MESSAGE_ALIASES(aliases));
+    }
+    if (has_state(result, DELIVERY_MAYBE_HELD)) {
+        append(&list, arena, CODED_MESSAGE_MAYBE_HELD());
+    } else if (own->casebook.size > 0) {
+        append(&list, arena,
+               CODED_MESSAGE_ACTED_IN_CASE(own->action, own->quarantine, own->by, own->at_ms,
+                                           own->casebook));
+    } else if (own->at_ms != 0) {
+        append(&list, arena,
+               CODED_MESSAGE_ACTED(own->action, own->quarantine, own->by, own->at_ms));
+    }
+    if (result->central) {
+        append(&list, arena, CODED_MESSAGE_HELD_CENTRALLY());
+    }
+    return list;
+}
+
+static void word_mail(struct record_result *result, struct arena *arena)
+{
+    const char *later = later_code(result);
+    const struct slice who =
+        join_texts(result->recipients, ADDRESSES_SHOWN, result->unlisted, arena);
+    const struct coded_argument values[] = {CODED_TEXT("whom", who.size > 0 ? "named" : ""),
+                                            CODED_TEXT("who", who),
+                                            CODED_TEXT("quarantine", result->quarantine)};
+    const char *code = later != NULL ? later : disposition_code(result);
+    result->what = coded_make(arena, &(struct coded_draft){code, values, COUNT(values)});
+    if (later == NULL && !is_caused_by_action(result)) {
+        result->why = why_of(result, arena);
+    }
+    result->remarks = remarks_of(result, arena);
+}
+
+void result_words_add_for_helpdesk(struct rpc_delivery_result *result, struct arena *arena)
+{
+    struct record_result shown = {.disposition = result->disposition,
+                                  .recipients = result->recipients,
+                                  .quarantine = result->quarantine,
+                                  .cause = result->cause,
+                                  .name = result->name,
+                                  .response = result->code,
+                                  .unlisted = result->unlisted,
+                                  .action = result->action,
+                                  .central = result->central,
+                                  .reason = result->reason,
+                                  .state = result->state,
+                                  .aliases = result->aliases,
+                                  .disarmed = result->disarmed};
+    word_mail(&shown, arena);
+    result->what = shown.what;
+    result->why = shown.why;
+    result->remarks = shown.remarks;
+}
+
+/* ---- Holds ---- */
+
+/* Results call the spam quarantine "Spam", too. The log has only a policy quarantine's name in quotes. */
+static struct slice name_spam_hold(const struct message_record *record, struct slice logged,
+                                   struct arena *arena)
+{
+    char text[sizeof QUARANTINE_POLICY_MARK REMEDY_SPAM];
+    bool is_policy = false;
+    (void)snprintf(text, sizeof text, "\"%.*s\"", SLICE_ARG(logged));
+    for (size_t i = 0; i < record->quarantine_events.count; i++) {
+        if (slice_has(record->quarantine_events.items[i].text, text)) {
+            is_policy = slice_is(record->quarantine_events.items[i].action, "quarantined");
+        }
+    }
+    (void)snprintf(text, sizeof text, QUARANTINE_POLICY_MARK "%.*s", SLICE_ARG(logged));
+    return is_policy ? arena_copy(arena, slice_of(text)) : slice_of(REMEDY_SPAM);
+}
+
+static struct slice name_hold(const struct message_record *record, struct slice logged,
+                              struct arena *arena)
+{
+    /* CEF logs write every name in capitals. */
+    static const char *const built_in[][2] = {
+        {"POLICY", "Policy"}, {"VIRUS", "Virus"}, {"OUTBREAK", "Outbreak"}};
+    for (size_t i = 0; i < COUNT(built_in); i++) {
+        if (slice_is(logged, built_in[i][0])) {
+            return slice_of(built_in[i][1]);
+        }
+    }
+    return slice_is_caseless(logged, REMEDY_SPAM) ? name_spam_hold(record, logged, arena) : logged;
+}
+
+/* ---- The scanners ---- */
+
+/* The worst stands first. Beside any of these, no sentence says that nothing was found. */
+static const char *const alarming[] = {"virus", "malware", "phishing",  "outbreak", "link",
+                                       "spam",  "suspect", "unscanned", "unclear"};
+
+static struct slice find_alarming(struct codec_list findings)
+{
+    for (size_t i = 0; i < COUNT(alarming); i++) {
+        if (slices_have(findings.items, findings.count, slice_of(alarming[i]))) {
+            return slice_of(alarming[i]);
+        }
+    }
+    return (struct slice){0};
+}
+
+/* "None found" needs a scanner that has said so. */
+static void add_scan(struct rpc_record *row, struct arena *arena)
+{
+    const struct slice alarm = find_alarming(row->findings);
+    bool said[VERDICT_BLANK_COUNT] = {0};
+    union coded_list list = {0};
+    for (size_t i = 0; alarm.size == 0 && i < row->record.verdicts.count; i++) {
+        said[record_verdict_blank(row->record.verdicts.items[i])] = true;
+    }
+    if (said[VERDICT_NO_SPAM]) {
+        append(&list, arena,
+               said[VERDICT_NO_VIRUS] ? CODED_SCAN_NO_SPAM_VIRUS() : CODED_SCAN_NO_SPAM());
+    } else if (said[VERDICT_NO_VIRUS]) {
+        append(&list, arena, CODED_SCAN_NO_VIRUS());
+    }
+    if (row->findings.count > 0) {
+        row->main_finding = alarm.size > 0 ? alarm : *(const struct slice *)row->findings.items;
+        append(&list, arena, CODED_SCAN_FOUND(join_texts(row->findings, SIZE_MAX, 0, arena)));
+    }
+    if (said[VERDICT_UNKNOWN_FILE]) {
+        append(&list, arena, CODED_SCAN_UNKNOWN_FILE(row->record.attachments.count));
+    }
+    row->scan = list.any;
+}
+
+void result_words_add(struct rpc_record *row, struct arena *arena)
+{
+    add_scan(row, arena);
+    for (size_t i = 0; i < row->results.count; i++) {
+        struct record_result *result = (struct record_result *)row->results.items + i;
+        if (record_form_of(&row->record)->kind == RECORD_WEB) {
+            result->what = coded_make(arena, CODED_WEB_RESULT(result->disposition));
+            result->why = result_words_cause(result->cause, result->name, arena);
+            continue;
+        }
+        word_mail(result, arena);
+        result->held = message_disposition_is(result->disposition, MESSAGE_QUARANTINED) ||
+                       has_state(result, DELIVERY_MAYBE_HELD);
+        if (result->held) {
+            result->held_in = name_hold(&row->record, result->quarantine, arena);
+        }
+    }
+}
