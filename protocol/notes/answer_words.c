@@ -26,16 +26,21 @@ static void add_to_records(struct rpc_records *found, struct arena *arena)
     }
 }
 
+static void add_to_delivery(const struct rpc_delivery *message, struct arena *arena)
+{
+    struct rpc_delivery_result *results = message->results.items;
+    for (size_t i = 0; i < message->results.count; i++) {
+        if (results[i].what.code.size == 0) {
+            result_words_add_for_helpdesk(&results[i], arena);
+        }
+    }
+}
+
 static void add_to_deliveries(struct rpc_deliveries *found, struct arena *arena)
 {
     const struct rpc_delivery *messages = found->messages.items;
     for (size_t i = 0; i < found->messages.count; i++) {
-        struct rpc_delivery_result *results = messages[i].results.items;
-        for (size_t k = 0; k < messages[i].results.count; k++) {
-            if (results[k].what.code.size == 0) {
-                result_words_add_for_helpdesk(&results[k], arena);
-            }
-        }
+        add_to_delivery(&messages[i], arena);
     }
 }
 

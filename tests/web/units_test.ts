@@ -13,7 +13,7 @@ import { dayRuns, joinDays } from '../../client/web/page/src/pages/flow_days';
 import { anyOfLines, criterion, narrowed, queryOfText } from '../../client/web/page/src/pages/search_key';
 import { decodeHost } from '../../client/web/page/src/show/punycode';
 import type { Flow } from '../../client/web/page/src/wire/types';
-import { shortActor } from '../../client/web/page/src/words/audit_text';
+import { shortActor } from '../../client/web/page/src/words/short_actor';
 import { dist } from './harness';
 import { sketch } from './mock/sketch';
 

@@ -6,8 +6,8 @@
 import { Foreign } from '../show/foreign';
 import { address } from '../show/route';
 import type { Triage } from '../wire/types';
-import { shortActor } from '../words/audit_text';
 import { codedText } from '../words/coded';
+import { shortActor } from '../words/short_actor';
 
 export function EarlierCase({ of, onLeave }: { of: Triage['contained'] | undefined; onLeave?: () => void }) {
   if (!of?.case) {
