@@ -20,7 +20,7 @@ import { NoticeLine, Person } from './frame';
 import { Failed } from './freshness';
 import { Addresses, noQuestion, type Question, QuestionForm, searchOf } from './helpdesk_form';
 import { AskButton, RequestState, RequestStep } from './release_request';
-import { Contained, sentenceOf, whyOf } from './result_text';
+import { sentenceOf, whyOf } from './result_text';
 import { PasswordDialog } from './sign_in';
 
 /* The help desk gets no events, so the page asks again while a request waits. It stops when nobody uses it, so that
@@ -30,8 +30,8 @@ const POLL_COUNT = 120;
 const DONE_SHOWN = 10;
 
 /* With the status code, which the other side's postmaster will ask for. */
-function reasonOf({ cause, name, quarantine, reason = '', code }: DeliveryResult): string {
-  const why = whyOf({ cause, name, quarantine, reason });
+function reasonOf({ cause, reason, why: said, code }: DeliveryResult): string {
+  const why = cause || reason ? whyOf(said) : '';
   if (!code) {
     return why;
   }
@@ -74,7 +74,7 @@ function Message({ message, requests, wanted }: { message: MailDelivery; request
         <Foreign text={message.recipients.join(', ')} />{' '}
         {message.findings.map(one => [<span class="tag">{word('finding', one)}</span>, ' '])}
       </p>
-      {message.danger?.code ? <Danger of={message.danger} /> : <Contained id={message.case} />}
+      <Danger of={message.danger} />
       <div class="answer">
         {message.results.map(result => (
           <p>{sentenceOf(result, reasonOf(result), result.recipients.length)}</p>
