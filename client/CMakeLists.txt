@@ -141,6 +141,7 @@ add_library(tool STATIC
     muster/investigate/cmd_quarantine.c
     muster/investigate/cmd_records_follow.c
     muster/investigate/cmd_records_import.c
+    muster/investigate/cmd_records_gap.c
     muster/investigate/cmd_records_search.c
     muster/investigate/cmd_records_show.c
     muster/investigate/cmd_report.c

@@ -288,6 +288,7 @@ add_room(server
         health/problems_entries.c
         health/problems_registration.c
         health/problems_intake.c
+        health/problems_gaps.c
         health/problems_left.c
         health/problems_mail.c
         health/problems_web.c

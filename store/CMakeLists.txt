@@ -18,6 +18,7 @@ add_room(store
         rows/misdated_row.c
         rows/import_row.c
         rows/refused_row.c
+        rows/gap_row.c
         rows/directory_row.c
         rows/web_access_row.c
         rows/block_cache.c
@@ -78,6 +79,7 @@ add_room(store
         apply/organisation.c
         apply/apply_deletion.c
         apply/apply_import.c
+        apply/apply_gap.c
         apply/apply_deregistration.c
         apply/apply_entry.c
         apply/apply_export.c
@@ -111,6 +113,7 @@ add_room(store
         query_backup.c
         query_deletion.c
         query_import.c
+        query_gap.c
         query_directory.c
         query_web_access.c
         query_widening.c
@@ -148,7 +151,7 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    alert_commands.h alerts.h block_expiry.h mailbox.h mailbox_commands.h
+    DOOR    alert_commands.h alerts.h block_expiry.h mailbox.h mailbox_commands.h gap_commands.h gaps.h
             appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
             deletion_view.h directory.h domain_list.h entry.h habit.h imports.h piece.h retention_view.h
             retention_class.h seal.h selection.h setup_view.h store.h transfer.h web_access.h widening.h

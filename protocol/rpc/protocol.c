@@ -124,7 +124,7 @@ bool rpc_role_allows(enum rpc_role caller, enum rpc_method method)
     }
     if (caller == RPC_ROLE_FEED) {
         return method == RPC_RECORDS_SUBMIT || method == RPC_APPLIANCE_REPORT ||
-               method == RPC_NODE_VERSION;
+               method == RPC_GAPS_REPORT || method == RPC_NODE_VERSION;
     }
     if (caller == RPC_ROLE_HELPDESK) {
         return method == RPC_DELIVERY_SEARCH || method == RPC_DELIVERY_ADDRESSES ||

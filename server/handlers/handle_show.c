@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/number.h"
+#include "catalogue/gaps.h"
 #include "catalogue/imports.h"
 #include "catalogue/records.h"
 #include "handlers.h"
@@ -192,6 +193,16 @@ static struct status explain_absence(const struct show *show)
     if (refused.count > 0) {
         return fail_as(STATUS_NOT_FOUND,
                        CODED_MESSAGE_MAYBE_REFUSED(refused.oldest_ms, refused.newest_ms));
+    }
+    struct refused_period gaps;
+    status = search_refused_sum_gaps(show->page.job.store, show->page.job.arena, &plan,
+                                     show->asked.mid != 0 ? ARCHIVE_MAIL : ARCHIVE_ALL, &gaps);
+    if (failed(status)) {
+        return status;
+    }
+    if (gaps.count > 0) {
+        return fail_as(STATUS_NOT_FOUND,
+                       CODED_MESSAGE_MAYBE_IN_GAP(gaps.oldest_ms, gaps.newest_ms));
     }
     char deleted[RPC_DELETED_TEXT_SIZE];
     return rpc_deleted_text(reach->deleted, deleted)

@@ -5,6 +5,7 @@
  */
 
 #include "base/clock.h"
+#include "campaign/triage_identify.h"
 #include "campaign/triage_wave.h"
 #include "campaign/wave_case.h"
 #include "catalogue/requests.h"
@@ -15,7 +16,11 @@
 #include "node/daemon.h"
 #include "protocol/answer_gaps.h"
 #include "reports/report_read.h"
+#include "reports/search_refused.h"
 #include "search/reads.h"
+
+/* How far the time of a reported mail may be from that of its lines. */
+#define MAIL_SLACK_MS (26 * REPORT_HOUR_MS)
 
 struct triage_job {
     struct read_job read; /* First. */
@@ -25,6 +30,22 @@ struct triage_job {
     struct rpc_triage view;
     uint64_t casebook;
 };
+
+/* A mail that was not found has no campaign whose search would get the note, but it may lie in a gap itself. */
+static void note_gaps_around(struct triage_job *job)
+{
+    const struct rpc_reported_mail *mails = job->view.mails.items;
+    const uint64_t at_ms = triage_time_of(&mails[job->view.reported]);
+    struct period around = {0};
+    if (at_ms > MAIL_SLACK_MS) {
+        around = (struct period){at_ms - MAIL_SLACK_MS, at_ms + MAIL_SLACK_MS};
+    }
+    const struct search_plan plan = search_plan_all(around, RECORD_CLASS_MAIL);
+    search_refused_note_gaps(&job->report,
+                             &(struct search_answer){.plan = &plan,
+                                                     .freshness = &job->view.freshness,
+                                                     .arena = &job->report.arena});
+}
 
 static struct status run(struct read_job *read)
 {
@@ -39,6 +60,9 @@ static struct status run(struct read_job *read)
         }
     }
     triage_mail(&job->report, &job->asked, &job->own, &job->view);
+    if (!job->view.found && !failed(job->report.status)) {
+        note_gaps_around(job);
+    }
     job->casebook = wave_case_find(&job->report, &job->view.message);
     return job->report.status;
 }

@@ -6,6 +6,7 @@
 #include "feed_troubles.h"
 
 #include "base/text.h"
+#include "catalogue/gaps.h"
 #include "catalogue/imports.h"
 #include "problem_list.h"
 #include "store/appliance.h"
@@ -31,8 +32,10 @@ void feed_troubles_note(struct feed_troubles *troubles, const struct rpc_feed_he
     place->health = *health;
     place->health.source = (struct slice){0};
     place->health.unnamed_host = (struct slice){0};
+    place->health.unread_host = (struct slice){0};
     place->health.shifted_serial = (struct slice){0};
     (void)slice_to_text(health->unnamed_host, place->unnamed_host, sizeof place->unnamed_host);
+    (void)slice_to_text(health->unread_host, place->unread_host, sizeof place->unread_host);
     (void)slice_to_text(health->shifted_serial, place->shifted_serial,
                         sizeof place->shifted_serial);
     place->until_ms = rpc_feed_is_well(health) ? 0 : monotonic_ms + FEED_TROUBLES_LAST_MS;
@@ -56,6 +59,13 @@ static void list_trouble(const struct feed_trouble *one, struct problem_list *li
         add(list, CODE_PROBLEM_FEED_SERIAL,
             VALUES(.feed = slice_of(one->source), .name = slice_of(one->unnamed_host),
                    .part = one->unnamed_host[0] != '\0' ? CODE_PHRASE_UNNAMED_HOST : NULL));
+    }
+    if (health->lines_unread > 0) {
+        topic_of(list, "feed-unread", slice_of(one->source));
+        add(list, CODE_PROBLEM_FEED_UNREAD,
+            VALUES(.feed = slice_of(one->source), .count = health->lines_unread,
+                   .name = slice_of(one->unread_host),
+                   .part = one->unread_host[0] != '\0' ? CODE_PHRASE_UNNAMED_HOST : NULL));
     }
     if (health->shift_minutes > 0) {
         const unsigned minutes = (unsigned)health->shift_minutes;

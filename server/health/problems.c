@@ -447,6 +447,7 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
     problems_appliances(&list, appliances, clock_now_ms());
     problems_left(daemon, &list, out, appliances);
     problems_feeds(daemon, &list);
+    problems_gaps(daemon, &list);
     problems_entries(daemon, &list);
     list.about = "mail";
     problems_mail(daemon, &list, out);

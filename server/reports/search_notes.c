@@ -299,6 +299,7 @@ static void (*const looks[])(struct report *report, const struct search_answer *
     note_files,
     search_unkeyed_note,
     search_refused_note,
+    search_refused_note_gaps,
     search_refused_note_misread,
     search_hand_over_note,
 };

@@ -1,5 +1,5 @@
 /*
- * Which refused periods bear on a question: those of its kind, period and appliances.
+ * Which refused periods and gaps in logs bear on a question: those of its kind, period and appliances.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -7,12 +7,15 @@
 
 #include <sys/param.h>
 
+#include "base/clock.h"
+#include "catalogue/gaps.h"
 #include "catalogue/imports.h"
 #include "catalogue/search_notes.h"
 #include "protocol/note_list.h"
 #include "search/search_archive.h"
 #include "store/appliance.h"
 #include "store/entry.h"
+#include "store/gaps.h"
 
 static bool rules_out(const struct search_term *term, struct slice serial)
 {
@@ -88,6 +91,56 @@ void search_refused_note(struct report *report, const struct search_answer *answ
     }
     if (scope != ARCHIVE_MAIL && !answer->plan->hides_requests && !failed(report->status)) {
         note_kind(report, answer, ARCHIVE_WEB);
+    }
+}
+
+struct status search_refused_sum_gaps(struct store *store, struct arena *arena,
+                                      const struct search_plan *plan, enum archive_scope scope,
+                                      struct refused_period *out)
+{
+    const uint64_t now_ms = clock_now_ms();
+    struct codec_list list = {0};
+    const struct status status = store_gaps_flushed(store, arena, &list);
+    const struct log_gap *gaps = list.items;
+    *out = (struct refused_period){.oldest_ms = UINT64_MAX};
+    for (size_t i = 0; i < list.count; i++) {
+        const struct refused_period period = {.serial = gaps[i].span.serial,
+                                              .oldest_ms = gaps[i].open_from_ms,
+                                              .newest_ms = gaps[i].open_until_ms};
+        if (!gap_is_told(&gaps[i], now_ms) ||
+            scope == (gaps[i].is_web ? ARCHIVE_MAIL : ARCHIVE_WEB) || !bears_on(&period, plan)) {
+            continue;
+        }
+        const bool has_one_serial = out->count == 0 || slice_equal(out->serial, period.serial);
+        out->serial = has_one_serial ? period.serial : (struct slice){0};
+        out->count++;
+        out->oldest_ms = MIN(out->oldest_ms, period.oldest_ms);
+        out->newest_ms = MAX(out->newest_ms, period.newest_ms);
+    }
+    return status;
+}
+
+void search_refused_note_gaps(struct report *report, const struct search_answer *answer)
+{
+    const struct search_plan *plan = answer->plan;
+    enum archive_scope scope = search_archive_scope(plan);
+    /* A watch is about what is still to come. */
+    if (answer->is_watched) {
+        return;
+    }
+    if (scope == ARCHIVE_ALL && plan->hides_requests) {
+        scope = ARCHIVE_MAIL;
+    }
+    /* A link's requests are read even if the plan itself finds only mail. */
+    if (scope == ARCHIVE_MAIL && answer->follows_links && !plan->hides_requests) {
+        scope = ARCHIVE_ALL;
+    }
+    struct refused_period sum;
+    report->status = search_refused_sum_gaps(report->store, &report->arena, plan, scope, &sum);
+    if (sum.count > 0) {
+        const struct slice name = sum.serial.size > 0 ? sum.serial : slice_of("any");
+        note_list_add(&answer->freshness->notes, answer->arena,
+                      CODED_LOG_GAP(name, sum.count, sum.oldest_ms, sum.newest_ms));
     }
 }
 

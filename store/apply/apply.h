@@ -53,6 +53,9 @@ extern const struct codec compressed_block_codec;
 void import_note_stored(struct apply *apply, const struct records_put *put,
                         const struct record_put **records, size_t count);
 
+/* In apply_gap.c: take back the gaps and covers that an undone import has reported. */
+void gaps_undo(struct apply *apply, const struct records_undo *undo);
+
 /* In apply_own_domains.c: what own_domains_set stored. */
 struct slice own_domains_get(struct txn *txn);
 

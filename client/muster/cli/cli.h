@@ -161,7 +161,7 @@ struct slice cli_argument(const struct cli *cli, size_t index);    /* Empty if n
 /* A number of an option; `otherwise` if not given. False, after saying so, if it is none. */
 bool cli_number(const struct cli *cli, const char *option, uint64_t otherwise, uint64_t *out);
 
-/* The number of an "alert" or a "case". False, after saying so, if it is none. */
+/* The number of an "alert", a "case" or a "records gap". False, after saying so, if it is none. */
 bool cli_listed_number(const struct cli *cli, const char *text, const char *what, uint64_t *out);
 
 /* A span of an option, "90", "90s", "15m", "2h", "7d", in seconds. As above. */

@@ -84,8 +84,9 @@ bool cli_listed_number(const struct cli *cli, const char *text, const char *what
     const size_t size = strlen(text);
     *out = size < 19 && strspn(text, "0123456789") == size ? strtoull(text, NULL, 10) : 0;
     if (*out == 0) {
-        (void)cli_usage(cli, "%s is given by its number, as `muster %s list` shows it",
-                        strcmp(what, "alert") == 0 ? "an alert" : "a case", what);
+        const char *noun = strchr(what, ' ') != NULL ? strchr(what, ' ') + 1 : what;
+        (void)cli_usage(cli, "%s %s is given by its number, as `muster %s list` shows it",
+                        noun[0] == 'a' ? "an" : "a", noun, what);
     }
     return *out != 0;
 }

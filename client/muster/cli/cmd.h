@@ -38,6 +38,7 @@ extern const struct cli_command domain_commands[];
 extern const struct cli_command entry_commands[];
 extern const struct cli_command export_commands[];
 extern const struct cli_command follow_commands[];
+extern const struct cli_command gap_commands[];
 extern const struct cli_command import_commands[];
 extern const struct cli_command indicator_commands[];
 extern const struct cli_command join_commands[];

@@ -1,5 +1,7 @@
 /*
- * Messages of gaps.report: a feed tells the cluster which periods of a log it lacks, and which it has whole.
+ * Messages of gaps.list, gaps.accept and gaps.report.
+ *
+ * With gaps.report, a feed tells the cluster which periods of a log it lacks, and which it has whole.
  *
  * Times are those of the log's lines, in UTC, as records have them. Both bounds are included.
  *
@@ -78,5 +80,46 @@ struct rpc_gap_report {
     struct codec_list covers;
 };
 extern const struct codec rpc_gap_report_codec;
+
+#define RPC_GAPS_MAX 128
+
+struct rpc_gap_query {
+    /* Also those that are filled or accepted. */
+    bool all;
+};
+extern const struct codec rpc_gap_query_codec;
+
+/* Where gaps have become one, a text that differed is empty. */
+struct rpc_gap {
+    uint64_t id;
+    /* open, filled or accepted; waiting in the first seconds, in which a second receiver may still fill it. */
+    struct slice state;
+    struct slice serial;
+    struct slice log;
+    /* What is not filled; of a filled gap, all of it. */
+    uint64_t from_ms;
+    uint64_t until_ms;
+    /* These three as in struct rpc_log_gap. */
+    struct slice reason;
+    uint64_t lines;
+    uint64_t line_size;
+    /* The service that has reported it; empty for an import. */
+    struct slice feed;
+    /* When it last grew. */
+    uint64_t noted_ms;
+};
+extern const struct codec rpc_gap_codec;
+
+struct rpc_gaps {
+    /* rpc_gap, the newest first. */
+    struct codec_list gaps;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_gaps_codec;
+
+struct rpc_gap_id {
+    uint64_t id;
+};
+extern const struct codec rpc_gap_id_codec;
 
 #endif

@@ -33,6 +33,7 @@
 #include "store/compress.h"
 #include "store/deletion.h"
 #include "store/entry.h"
+#include "store/gap_commands.h"
 #include "store/mailbox_commands.h"
 
 /* Limits, in bytes unless a name says otherwise. */

@@ -142,6 +142,8 @@
     /* 100 to 109: appliances. */                                                                  \
     ROW(COMMAND_APPLIANCES_NOTE,          100, appliances_note,         3, NONE,   -)              \
     ROW(COMMAND_APPLIANCE_FORGET,         101, appliance_forget,        3, TEXT,   serial)         \
+    ROW(COMMAND_GAPS_NOTE,                107, gaps_note,               7, NONE,   -)              \
+    ROW(COMMAND_GAP_ACCEPT,               108, gap_accept,              7, NUMBER, gap)            \
     ROW(COMMAND_ENTRY_PUT,                102, entry_put,               3, TEXT,   access.name)    \
     ROW(COMMAND_ENTRY_REMOVE,             103, entry_remove,            3, TEXT,   name)           \
     ROW(COMMAND_ENTRY_SEE,                104, entry_see,               3, OWN,    -)              \

@@ -91,6 +91,8 @@ static void test_roles(void **state)
         {"gateway sees the archive", RPC_ROLE_GATEWAY, RPC_ARCHIVE_STATUS, true},
         {"operator enables no archive", RPC_ROLE_OPERATOR, RPC_ARCHIVE_ENABLE, false},
         {"feed reports its lines", RPC_ROLE_FEED, RPC_APPLIANCE_REPORT, true},
+        {"feed reports its gaps", RPC_ROLE_FEED, RPC_GAPS_REPORT, true},
+        {"feed accepts no gap", RPC_ROLE_FEED, RPC_GAPS_ACCEPT, false},
         {"feed forgets no appliance", RPC_ROLE_FEED, RPC_APPLIANCE_FORGET, false},
         {"gateway searches not", RPC_ROLE_GATEWAY, RPC_RECORDS_SEARCH, false},
         {"gateway removes not", RPC_ROLE_GATEWAY, RPC_CLUSTER_REMOVE, false},

@@ -288,6 +288,13 @@
     "015384010102a26d6503a56c6f63616c04a377687982010702a141"},
 {{.type = COMMAND_OWN_DOMAINS_SET, .body.own_domains_set = {.domains = TEXT("a.b")}},
     "015484010102a26d6503a56c6f63616c04a37768798101a3612e62"},
+{{.type = COMMAND_GAPS_NOTE,
+  .body.gaps_note = {{TEXT("l"), TEXT("f"), TEXT("r")}, true, {(struct log_span[]){{TEXT("s"), 1, 2, TEXT("w"), 3, 4}}, 1},
+                     {(struct log_span[]){{.serial = TEXT("s"), .from_ms = 5, .until_ms = 6}}, 1}}},
+    "016b84010102a26d6503a56c6f63616c04a377687984018301a16c02a16603a17202c3"
+    "03918601a1730201030204a1770503060404918301a17302050306"},
+{{.type = COMMAND_GAP_ACCEPT, .body.gap_accept = {7}},
+    "016c84010102a26d6503a56c6f63616c04a3776879810107"},
 {{.type = COMMAND_APPLIANCE_FORGET, .body.appliance_forget = {.serial = TEXT("S")}},
     "016584010102a26d6503a56c6f63616c04a37768798101a153"},
 {{.type = COMMAND_RETENTION_SET, .body.retention_set = {2, 90}},

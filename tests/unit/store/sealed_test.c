@@ -553,6 +553,9 @@ static void live_actions(struct life *life)
                                            {.serial = slice_of("B")}},
               2},
              {&(struct appliance_source){slice_of("A"), 2, slice_of("mx1:/spool")}, 1}});
+    struct log_span gap = {.serial = slice_of("B"), .from_ms = 1, .until_ms = UINT64_MAX / 2};
+    STEP(life, GAPS_NOTE, .gaps_note = {.reader.log = slice_of("cef"), .gaps = {&gap, 1}});
+    STEP(life, GAP_ACCEPT, .gap_accept = {1});
     STEP(life, APPLIANCE_FORGET, .appliance_forget = {slice_of("B")});
     STEP(life, RETENTION_SET, .retention_set = {0, 90});
     STEP(life, RECORDS_EXPIRE, .records_expire = {0});

@@ -1,0 +1,422 @@
+/*
+ * Noting, filling and accepting gaps in logs. store/gaps.h has the overview.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <string.h>
+#include <sys/param.h>
+
+#include "apply.h"
+#include "rows/gap_row.h"
+
+/* Logs have whole seconds, so a file that ends at 10:00:00 is continued by one that begins at 10:00:01. */
+#define JOINT_MS 1000U
+
+/* Both rows, with room for one item more than is stored. */
+struct ledger {
+    struct log_gap *gaps;
+    size_t gap_count;
+    uint64_t last_id;
+    struct log_cover *covers;
+    size_t cover_count;
+    uint64_t now_ms;
+};
+
+static void *with_room(struct txn *txn, struct codec_list list, size_t count_max, size_t size)
+{
+    void *items = arena_alloc(txn->arena, count_max + 1, size);
+    if (list.count > 0) {
+        memcpy(items, list.items, list.count * size);
+    }
+    return items;
+}
+
+static struct ledger ledger_get(struct apply *apply)
+{
+    const struct gap_row row = gap_row_get(apply->txn);
+    const struct codec_list covers = cover_row_get(apply->txn);
+    return (struct ledger){
+        .gaps = with_room(apply->txn, row.gaps, GAPS_MAX, sizeof(struct log_gap)),
+        .gap_count = row.gaps.count,
+        .last_id = row.last_id,
+        .covers = with_room(apply->txn, covers, COVERS_MAX, sizeof(struct log_cover)),
+        .cover_count = covers.count,
+        .now_ms = apply->stamp->at_ms,
+    };
+}
+
+static void ledger_put(struct apply *apply, const struct ledger *ledger)
+{
+    gap_row_put(apply->txn, &(struct gap_row){{ledger->gaps, ledger->gap_count}, ledger->last_id});
+    cover_row_put(apply->txn, (struct codec_list){ledger->covers, ledger->cover_count});
+}
+
+static void remove_gap(struct ledger *ledger, size_t index)
+{
+    ledger->gap_count--;
+    memmove(&ledger->gaps[index], &ledger->gaps[index + 1],
+            (ledger->gap_count - index) * sizeof *ledger->gaps);
+}
+
+static void remove_cover(struct ledger *ledger, size_t index)
+{
+    ledger->cover_count--;
+    memmove(&ledger->covers[index], &ledger->covers[index + 1],
+            (ledger->cover_count - index) * sizeof *ledger->covers);
+}
+
+static bool overlaps(const struct log_span *span, uint64_t from_ms, uint64_t until_ms)
+{
+    return span->from_ms <= until_ms && from_ms <= span->until_ms;
+}
+
+static bool is_same_reader(const struct log_reader *one, const struct log_reader *other)
+{
+    return slice_equal(one->log, other->log) && slice_equal(one->source, other->source) &&
+           slice_equal(one->run, other->run);
+}
+
+/* ---- Filling ---- */
+
+/* Whether the cover is another reader's, of the gap's appliance and kind of log. */
+static bool may_fill(const struct log_cover *cover, const struct log_gap *gap)
+{
+    return slice_equal(cover->span.serial, gap->span.serial) &&
+           slice_equal(cover->reader.log, gap->reader.log) &&
+           !is_same_reader(&cover->reader, &gap->reader);
+}
+
+/* The cover spans all that is open. But two receivers that lose the same second both have covers up to that second, so
+ * the gap stays open where the cover's reader has one too. */
+static void fill_rest(const struct ledger *ledger, const struct log_cover *cover,
+                      struct log_gap *gap)
+{
+    uint64_t from_ms = UINT64_MAX;
+    uint64_t until_ms = 0;
+    for (size_t i = 0; i < ledger->gap_count; i++) {
+        const struct log_gap *own = &ledger->gaps[i];
+        if (is_same_reader(&own->reader, &cover->reader) &&
+            slice_equal(own->span.serial, cover->span.serial) &&
+            overlaps(&own->span, gap->open_from_ms, gap->open_until_ms)) {
+            from_ms = MIN(from_ms, own->span.from_ms);
+            until_ms = MAX(until_ms, own->span.until_ms);
+        }
+    }
+    if (from_ms > until_ms) {
+        gap->state = GAP_FILLED;
+        return;
+    }
+    gap->open_from_ms = MAX(gap->open_from_ms, from_ms);
+    gap->open_until_ms = MIN(gap->open_until_ms, until_ms);
+}
+
+static void fill_start(const struct ledger *ledger, struct log_gap *gap)
+{
+    for (size_t i = 0; i < ledger->cover_count && gap->state == GAP_OPEN; i++) {
+        const struct log_cover *cover = &ledger->covers[i];
+        const uint64_t joint_ms = gap->open_from_ms > gap->span.from_ms ? JOINT_MS : 0;
+        if (cover->span.from_ms > gap->open_from_ms + joint_ms || !may_fill(cover, gap)) {
+            continue;
+        }
+        if (cover->span.until_ms < gap->open_until_ms) {
+            gap->open_from_ms = MAX(gap->open_from_ms, cover->span.until_ms);
+        } else {
+            fill_rest(ledger, cover, gap);
+        }
+    }
+}
+
+static void fill_end(const struct ledger *ledger, struct log_gap *gap)
+{
+    for (size_t i = ledger->cover_count; i-- > 0 && gap->state == GAP_OPEN;) {
+        const struct log_cover *cover = &ledger->covers[i];
+        const uint64_t joint_ms = gap->open_until_ms < gap->span.until_ms ? JOINT_MS : 0;
+        if (cover->span.until_ms + joint_ms >= gap->open_until_ms &&
+            cover->span.from_ms > gap->open_from_ms && may_fill(cover, gap)) {
+            gap->open_until_ms = MIN(gap->open_until_ms, cover->span.from_ms);
+        }
+    }
+}
+
+/* The covers are sorted by their start, so one pass from each end finds all that join. */
+static void fill(const struct ledger *ledger, struct log_gap *gap)
+{
+    fill_end(ledger, gap);
+    fill_start(ledger, gap);
+}
+
+/* ---- Covers ---- */
+
+static size_t find_stalest_cover(const struct ledger *ledger)
+{
+    size_t stalest = 0;
+    for (size_t i = 1; i < ledger->cover_count; i++) {
+        if (ledger->covers[i].noted_at_ms < ledger->covers[stalest].noted_at_ms) {
+            stalest = i;
+        }
+    }
+    return stalest;
+}
+
+static void add_cover(struct ledger *ledger, const struct log_reader *reader,
+                      const struct log_span *span)
+{
+    size_t place = 0;
+    for (; place < ledger->cover_count && ledger->covers[place].span.from_ms <= span->from_ms;
+         place++) {
+        struct log_cover *known = &ledger->covers[place];
+        if (known->span.from_ms == span->from_ms && is_same_reader(&known->reader, reader) &&
+            slice_equal(known->span.serial, span->serial)) {
+            known->span.until_ms = MAX(known->span.until_ms, span->until_ms);
+            known->noted_at_ms = ledger->now_ms;
+            return;
+        }
+    }
+    memmove(&ledger->covers[place + 1], &ledger->covers[place],
+            (ledger->cover_count - place) * sizeof *ledger->covers);
+    ledger->covers[place] = (struct log_cover){*reader, *span, ledger->now_ms};
+    if (++ledger->cover_count > COVERS_MAX) {
+        remove_cover(ledger, find_stalest_cover(ledger));
+    }
+}
+
+/* ---- The limit on gaps ---- */
+
+static struct slice common(struct slice one, struct slice other)
+{
+    return slice_equal(one, other) ? one : (struct slice){0};
+}
+
+static void merge(struct log_gap *gap, const struct log_gap *other)
+{
+    gap->reader.log = common(gap->reader.log, other->reader.log);
+    gap->reader.source = common(gap->reader.source, other->reader.source);
+    gap->reader.run = common(gap->reader.run, other->reader.run);
+    gap->span.serial = common(gap->span.serial, other->span.serial);
+    gap->span.reason = common(gap->span.reason, other->span.reason);
+    gap->span.from_ms = gap->open_from_ms = MIN(gap->open_from_ms, other->open_from_ms);
+    gap->span.until_ms = gap->open_until_ms = MAX(gap->open_until_ms, other->open_until_ms);
+    gap->span.lines += MIN(other->span.lines, UINT64_MAX - gap->span.lines);
+    gap->span.line_size = MAX(gap->span.line_size, other->span.line_size);
+    gap->noted_at_ms = MAX(gap->noted_at_ms, other->noted_at_ms);
+    gap->settling_since_ms = MIN(gap->settling_since_ms, other->settling_since_ms);
+}
+
+/* The time between two gaps. No import can fill a gap of several logs, so those are further apart than any times. */
+static uint64_t merge_cost(const struct log_gap *one, const struct log_gap *other)
+{
+    const uint64_t far_ms = UINT64_MAX / 4;
+    if (one->is_web != other->is_web) {
+        return UINT64_MAX;
+    }
+    const uint64_t later_start_ms = MAX(one->open_from_ms, other->open_from_ms);
+    const uint64_t earlier_end_ms = MIN(one->open_until_ms, other->open_until_ms);
+    const uint64_t between_ms = later_start_ms - MIN(later_start_ms, earlier_end_ms);
+    const bool is_same_log = slice_equal(one->span.serial, other->span.serial) &&
+                             slice_equal(one->reader.log, other->reader.log);
+    return MIN(between_ms, far_ms) + (is_same_log ? 0 : far_ms);
+}
+
+static void merge_closest(struct ledger *ledger)
+{
+    size_t kept = 0;
+    size_t merged = 1;
+    uint64_t least = UINT64_MAX;
+    for (size_t i = 0; i < ledger->gap_count; i++) {
+        for (size_t k = i + 1; k < ledger->gap_count; k++) {
+            const uint64_t cost = merge_cost(&ledger->gaps[i], &ledger->gaps[k]);
+            if (cost < least) {
+                least = cost;
+                kept = i;
+                merged = k;
+            }
+        }
+    }
+    merge(&ledger->gaps[kept], &ledger->gaps[merged]);
+    remove_gap(ledger, merged);
+}
+
+static void make_room(struct ledger *ledger)
+{
+    for (size_t i = 0; i < ledger->gap_count; i++) {
+        if (ledger->gaps[i].state != GAP_OPEN) {
+            remove_gap(ledger, i);
+            return;
+        }
+    }
+    merge_closest(ledger);
+}
+
+/* ---- Gaps ---- */
+
+static void open_gap(const struct ledger *ledger, struct log_gap *gap, uint64_t from_ms,
+                     uint64_t until_ms)
+{
+    gap->state = GAP_OPEN;
+    gap->open_from_ms = from_ms;
+    gap->open_until_ms = until_ms;
+    gap->noted_at_ms = ledger->now_ms;
+    gap->settling_since_ms = 0;
+    for (size_t i = 0; gap->reader.source.size > 0 && i < ledger->cover_count; i++) {
+        if (ledger->covers[i].reader.source.size > 0 && may_fill(&ledger->covers[i], gap)) {
+            gap->settling_since_ms = ledger->now_ms;
+        }
+    }
+}
+
+/* What was filled or accepted stays so, and what is new is open. */
+static void grow(const struct ledger *ledger, struct log_gap *gap, const struct log_span *span)
+{
+    const bool is_earlier = span->from_ms < gap->span.from_ms;
+    const bool is_later = span->until_ms > gap->span.until_ms;
+    gap->span.lines = MAX(gap->span.lines, span->lines);
+    if (!is_earlier && !is_later) {
+        return;
+    }
+    if (gap->state != GAP_OPEN) {
+        const uint64_t edge_ms = is_later ? gap->span.until_ms : gap->span.from_ms;
+        open_gap(ledger, gap, edge_ms, edge_ms);
+    }
+    if (is_earlier) {
+        gap->span.from_ms = gap->open_from_ms = span->from_ms;
+    }
+    if (is_later) {
+        gap->span.until_ms = gap->open_until_ms = span->until_ms;
+    }
+    if (span->line_size != 0) {
+        gap->span.line_size = span->line_size;
+    }
+    gap->noted_at_ms = ledger->now_ms;
+}
+
+/* The newest gap that this report is about, or NULL. Two imports of one file report the same gap. */
+static struct log_gap *find_gap(const struct ledger *ledger, const struct log_reader *reader,
+                                const struct log_span *span)
+{
+    for (size_t i = ledger->gap_count; i-- > 0;) {
+        struct log_gap *gap = &ledger->gaps[i];
+        if (overlaps(&gap->span, span->from_ms, span->until_ms) &&
+            slice_equal(gap->span.serial, span->serial) &&
+            slice_equal(gap->span.reason, span->reason) &&
+            slice_equal(gap->reader.log, reader->log) &&
+            slice_equal(gap->reader.source, reader->source)) {
+            return gap;
+        }
+    }
+    return NULL;
+}
+
+static void add_gap(struct ledger *ledger, const struct gaps_note *note,
+                    const struct log_span *span)
+{
+    struct log_gap *gap = find_gap(ledger, &note->reader, span);
+    if (gap != NULL) {
+        gap->reader.run = note->reader.run;
+        grow(ledger, gap, span);
+        return;
+    }
+    gap = &ledger->gaps[ledger->gap_count++];
+    *gap = (struct log_gap){
+        .id = ++ledger->last_id, .reader = note->reader, .span = *span, .is_web = note->is_web};
+    open_gap(ledger, gap, span->from_ms, span->until_ms);
+    fill(ledger, gap);
+    if (ledger->gap_count > GAPS_MAX) {
+        make_room(ledger);
+    }
+}
+
+/* ---- The commands ---- */
+
+static const struct codec_field gaps_note_fields[] = {
+    CODEC_NESTED(struct gaps_note, 1, reader, CODEC_MESSAGE, 0, &log_reader_codec),
+    CODEC_OPTIONAL(struct gaps_note, 2, is_web, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct gaps_note, 3, gaps, CODEC_LIST, STORE_NOTED_SPANS_MAX,
+                          &log_span_codec),
+    CODEC_NESTED_OPTIONAL(struct gaps_note, 4, covers, CODEC_LIST, STORE_NOTED_SPANS_MAX,
+                          &log_span_codec),
+};
+COMMAND_CODEC(gaps_note);
+
+enum refusal apply_gaps_note(struct apply *apply, const struct gaps_note *note)
+{
+    const struct log_span *gaps = note->gaps.items;
+    const struct log_span *covers = note->covers.items;
+    struct ledger ledger = ledger_get(apply);
+    for (size_t i = 0; i < note->gaps.count; i++) {
+        add_gap(&ledger, note, &gaps[i]);
+    }
+    for (size_t i = 0; i < note->covers.count; i++) {
+        add_cover(&ledger, &note->reader, &covers[i]);
+    }
+    for (size_t i = 0; i < ledger.gap_count; i++) {
+        fill(&ledger, &ledger.gaps[i]);
+    }
+    ledger_put(apply, &ledger);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field gap_accept_fields[] = {
+    CODEC_FIELD(struct gap_accept, 1, gap, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(gap_accept);
+
+enum refusal apply_gap_accept(struct apply *apply, const struct gap_accept *accept)
+{
+    const struct gap_row row = gap_row_get(apply->txn);
+    struct log_gap *gaps = row.gaps.items;
+    apply->is_repetition = true;
+    for (size_t i = 0; i < row.gaps.count; i++) {
+        if (gaps[i].id == accept->gap && gaps[i].state == GAP_OPEN) {
+            gaps[i].state = GAP_ACCEPTED;
+            apply->is_repetition = false;
+            gap_row_put(apply->txn, &row);
+        }
+    }
+    return REFUSAL_NONE;
+}
+
+/* ---- Undoing an import ---- */
+
+static bool is_undone(const struct records_undo *undo, const struct log_reader *reader,
+                      const struct log_span *span)
+{
+    return slice_equal(reader->run, undo->run) &&
+           (undo->serial.size == 0 || slice_equal(span->serial, undo->serial));
+}
+
+static void reopen(const struct ledger *ledger, const struct log_cover *cover)
+{
+    for (size_t i = 0; i < ledger->gap_count; i++) {
+        struct log_gap *gap = &ledger->gaps[i];
+        if (gap->state != GAP_ACCEPTED && may_fill(cover, gap) &&
+            overlaps(&gap->span, cover->span.from_ms, cover->span.until_ms)) {
+            open_gap(ledger, gap, gap->span.from_ms, gap->span.until_ms);
+            gap->settling_since_ms = 0;
+        }
+    }
+}
+
+void gaps_undo(struct apply *apply, const struct records_undo *undo)
+{
+    struct ledger ledger = ledger_get(apply);
+    const size_t count = ledger.gap_count + ledger.cover_count;
+    for (size_t i = ledger.gap_count; i-- > 0;) {
+        if (is_undone(undo, &ledger.gaps[i].reader, &ledger.gaps[i].span)) {
+            remove_gap(&ledger, i);
+        }
+    }
+    for (size_t i = ledger.cover_count; i-- > 0;) {
+        if (is_undone(undo, &ledger.covers[i].reader, &ledger.covers[i].span)) {
+            reopen(&ledger, &ledger.covers[i]);
+            remove_cover(&ledger, i);
+        }
+    }
+    /* Below level 7 nothing is found, and nothing may be written. */
+    if (ledger.gap_count + ledger.cover_count == count) {
+        return;
+    }
+    for (size_t i = 0; i < ledger.gap_count; i++) {
+        fill(&ledger, &ledger.gaps[i]);
+    }
+    ledger_put(apply, &ledger);
+}

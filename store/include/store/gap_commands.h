@@ -1,0 +1,54 @@
+/*
+ * The commands about gaps in logs. gaps.h has the overview.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_GAP_COMMANDS_H
+#define STORE_GAP_COMMANDS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/codec.h"
+
+/* Of gaps, and of covers, in one command. */
+#define STORE_NOTED_SPANS_MAX 256
+#define STORE_GAP_REASON_SIZE_MAX 32
+
+/* Who has read a log. */
+struct log_reader {
+    /* The kind of log, as a feed names it. */
+    struct slice log;
+    /* A service, as in struct appliance_source; empty for a single run. */
+    struct slice source;
+    /* Of a single run, as in struct records_put. */
+    struct slice run;
+};
+
+/* A period of an appliance's log. Both bounds are included. */
+struct log_span {
+    /* Only a gap may have none: it is then of any appliance. */
+    struct slice serial;
+    uint64_t from_ms;
+    uint64_t until_ms;
+    /* The rest is only of a gap: why, how many lines at least, and at which length they were cut. */
+    struct slice reason;
+    uint64_t lines;
+    uint64_t line_size;
+};
+
+struct gaps_note {
+    struct log_reader reader;
+    /* The log has web requests, not mail. */
+    bool is_web;
+    /* Both of struct log_span. */
+    struct codec_list gaps;
+    struct codec_list covers;
+};
+
+/* Changes nothing unless the gap is open. */
+struct gap_accept {
+    uint64_t gap;
+};
+
+#endif

@@ -1,0 +1,36 @@
+/*
+ * Rows of the meta table for gaps in logs (store/gaps.h): "gaps" and "covers".
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_GAP_ROW_H
+#define STORE_GAP_ROW_H
+
+#include "db/txn.h"
+#include "store/gaps.h"
+
+extern const struct codec log_reader_codec;
+extern const struct codec log_span_codec;
+
+struct gap_row {
+    /* Of struct log_gap, by id. */
+    struct codec_list gaps;
+    uint64_t last_id;
+};
+
+struct log_cover {
+    struct log_reader reader;
+    struct log_span span;
+    /* When it last grew. */
+    uint64_t noted_at_ms;
+};
+
+/* Without the gaps whose records are deleted. */
+struct gap_row gap_row_get(struct txn *txn);
+void gap_row_put(struct txn *txn, const struct gap_row *row);
+
+/* A list of struct log_cover, by their start. */
+struct codec_list cover_row_get(struct txn *txn);
+void cover_row_put(struct txn *txn, struct codec_list covers);
+
+#endif
