@@ -39,6 +39,27 @@ static bool is_in_group(const struct log_gap *gap, const struct gap_group *group
            is_cut(gap) == is_cut(group->newest);
 }
 
+/* False if the gap needs a new group, and there is no room. */
+static bool join_group(struct gap_group groups[GAP_PROBLEMS_MAX], size_t *count,
+                       const struct log_gap *gap)
+{
+    size_t at = 0;
+    while (at < *count && !is_in_group(gap, &groups[at])) {
+        at++;
+    }
+    if (at == GAP_PROBLEMS_MAX) {
+        return false;
+    }
+    if (at == *count) {
+        groups[(*count)++] = (struct gap_group){.newest = gap, .from_ms = UINT64_MAX};
+    }
+    groups[at].count++;
+    groups[at].lines += MIN(gap->span.lines, UINT32_MAX);
+    groups[at].from_ms = MIN(groups[at].from_ms, gap->open_from_ms);
+    groups[at].until_ms = MAX(groups[at].until_ms, gap->open_until_ms);
+    return true;
+}
+
 static void add_group(struct problem_list *list, const struct gap_group *group)
 {
     const struct log_gap *gap = group->newest;
@@ -79,24 +100,9 @@ void problems_gaps(struct daemon *daemon, struct problem_list *list)
     size_t group_count = 0;
     uint64_t left_out = 0;
     for (size_t i = stored.count; i-- > 0;) {
-        if (!gap_is_told(&gaps[i], now_ms) || gaps[i].noted_at_ms + GAP_NEW_MS <= now_ms) {
-            continue;
+        if (gap_is_told(&gaps[i], now_ms) && gaps[i].noted_at_ms + GAP_NEW_MS > now_ms) {
+            left_out += !join_group(groups, &group_count, &gaps[i]);
         }
-        size_t at = 0;
-        while (at < group_count && !is_in_group(&gaps[i], &groups[at])) {
-            at++;
-        }
-        if (at == GAP_PROBLEMS_MAX) {
-            left_out++;
-            continue;
-        }
-        if (at == group_count) {
-            groups[group_count++] = (struct gap_group){.newest = &gaps[i], .from_ms = UINT64_MAX};
-        }
-        groups[at].count++;
-        groups[at].lines += MIN(gaps[i].span.lines, UINT32_MAX);
-        groups[at].from_ms = MIN(groups[at].from_ms, gaps[i].open_from_ms);
-        groups[at].until_ms = MAX(groups[at].until_ms, gaps[i].open_until_ms);
     }
     for (size_t i = 0; i < group_count; i++) {
         add_group(list, &groups[i]);

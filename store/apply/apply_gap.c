@@ -217,23 +217,30 @@ static uint64_t merge_cost(const struct log_gap *one, const struct log_gap *othe
     return MIN(between_ms, far_ms) + (is_same_log ? 0 : far_ms);
 }
 
-static void merge_closest(struct ledger *ledger)
+struct gap_pair {
+    size_t older;
+    size_t newer;
+    uint64_t cost;
+};
+
+static void find_closer(const struct ledger *ledger, size_t older, struct gap_pair *closest)
 {
-    size_t kept = 0;
-    size_t merged = 1;
-    uint64_t least = UINT64_MAX;
-    for (size_t i = 0; i < ledger->gap_count; i++) {
-        for (size_t k = i + 1; k < ledger->gap_count; k++) {
-            const uint64_t cost = merge_cost(&ledger->gaps[i], &ledger->gaps[k]);
-            if (cost < least) {
-                least = cost;
-                kept = i;
-                merged = k;
-            }
+    for (size_t newer = older + 1; newer < ledger->gap_count; newer++) {
+        const uint64_t cost = merge_cost(&ledger->gaps[older], &ledger->gaps[newer]);
+        if (cost < closest->cost) {
+            *closest = (struct gap_pair){older, newer, cost};
         }
     }
-    merge(&ledger->gaps[kept], &ledger->gaps[merged]);
-    remove_gap(ledger, merged);
+}
+
+static void merge_closest(struct ledger *ledger)
+{
+    struct gap_pair closest = {0, 1, UINT64_MAX};
+    for (size_t i = 0; i < ledger->gap_count; i++) {
+        find_closer(ledger, i, &closest);
+    }
+    merge(&ledger->gaps[closest.older], &ledger->gaps[closest.newer]);
+    remove_gap(ledger, closest.newer);
 }
 
 static void make_room(struct ledger *ledger)

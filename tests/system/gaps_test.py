@@ -30,7 +30,8 @@ def span(first: int, last: int, serial: str = "S", **more: object) -> dict[str, 
 
 
 def lose(node: Node, first: int, last: int, source: str = A, feed: str = "mail_logs", **more: Any) -> None:
-    node.call("gaps.report", {"feed": feed, "source": source, "gaps": [span(first, last, **{"reason": "dropped", **more})]})
+    gap = span(first, last, **{"reason": "dropped", **more})
+    node.call("gaps.report", {"feed": feed, "source": source, "gaps": [gap]})
 
 
 def cover(node: Node, first: int, last: int, serial: str = "S", **reader: str) -> None:
@@ -109,7 +110,8 @@ def test_a_repeated_report_counts_once(node: Node) -> None:
 
 @pytest.mark.parametrize(("covers", "left"), [
     ([(100, 200)], []), ([(0, 150)], [(150, 200)]), ([(150, 900)], [(100, 150)]), ([(101, 199)], [(100, 200)]),
-    ([(140, 160), (161, 300), (0, 139)], []), ([(0, 140), (142, 300)], [(140, 142)]), ([(0, 99), (201, 300)], [(100, 200)])])
+    ([(140, 160), (161, 300), (0, 139)], []), ([(0, 140), (142, 300)], [(140, 142)]),
+    ([(0, 99), (201, 300)], [(100, 200)])])
 @pytest.mark.parametrize("is_gap_first", [True, False])
 def test_an_import_fills_what_it_covers(node: Node, covers: list[tuple[int, int]], left: list[tuple[int, int]],
                                         is_gap_first: bool) -> None:
