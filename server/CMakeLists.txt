@@ -288,6 +288,7 @@ add_room(server
         health/problems_entries.c
         health/problems_registration.c
         health/problems_intake.c
+        health/problems_gaps.c
         health/problems_left.c
         health/problems_mail.c
         health/problems_web.c
@@ -311,6 +312,7 @@ add_room(server
         handlers/handle_admit.c
         handlers/handle_alert.c
         handlers/handle_appliance.c
+        handlers/handle_gaps.c
         handlers/handle_archive.c
         handlers/handle_archive_fetch.c
         handlers/handle_case_cloud.c
