@@ -227,8 +227,9 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     if (!failed(report->status)) {
         affected_people_of_wave(report, &plan, &page, &wave, &people);
     }
-    search_notes_add_to_report(report,
-                               (struct search_answer){.plan = &plan, .freshness = &out->freshness});
+    search_notes_add_to_report(
+        report,
+        (struct search_answer){.plan = &plan, .freshness = &out->freshness, .follows_links = true});
     triage->has_hidden_link = wave.has_hidden_link;
     note_list_merge(&out->freshness.notes, &report->arena, people.freshness.notes);
     out->lists = people.lists;

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "case_view.h"
 #include "catalogue/containment.h"
+#include "catalogue/gaps.h"
 #include "catalogue/helpdesk.h"
 #include "catalogue/imports.h"
 #include "catalogue/message_actions.h"
@@ -236,6 +237,7 @@ static struct status reply(struct call *call, const void *result)
     for (size_t i = 0; i < found->freshness.notes.count; i++) {
         if (slice_equal(notes[i].code, slice_of(CODE_CONNECTIONS_REJECTED)) ||
             slice_equal(notes[i].code, slice_of(CODE_CHECKS_SKIPPED)) ||
+            slice_equal(notes[i].code, slice_of(CODE_LOG_GAP)) ||
             slice_equal(notes[i].code, slice_of(CODE_MAIL_REFUSED))) {
             note_list_merge(&view.notes, &call->arena, (struct codec_list){&notes[i], 1});
         }

@@ -193,6 +193,8 @@ async function readCopy({ search, id, generation, state, sure }: HeldCopy): Prom
   return more ? { text: t('held_too_many', { appliance, quarantine: plain(search.quarantine) }) } : undefined;
 }
 
+const isLocated = ({ state }: HeldCopy) => state === 'found' || state === 'guessed';
+
 const lacksRecipient = ({ recipients = [], recipient_count = 0 }: QuarantineMessage, recipient?: string) =>
   Boolean(recipient) && recipient_count <= recipients.length && !recipients.some(one => isSame(one, recipient));
 
@@ -215,13 +217,13 @@ async function lookUp(of: RecordAct): Promise<Found | Notice> {
     return codedWords({ ...no_actions_coded, text: no_actions });
   }
   const own = copies.filter(one => one.mid === mid && isSame(one.quarantine, of.hold.quarantine));
-  for (const copy of own.filter(one => one.id)) {
+  for (const copy of own.filter(isLocated)) {
     const found = await readCopy(copy);
     if (found && !('search' in found && lacksRecipient(found.message, of.recipient))) {
       return 'search' in found ? { ...found, contained } : found;
     }
   }
-  const open = own.find(one => !one.id && one.state !== 'gone');
+  const open = own.find(one => !isLocated(one) && one.state !== 'gone');
   return explainAbsence(of, open);
 }
 
