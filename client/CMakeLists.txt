@@ -64,6 +64,7 @@ add_room(client
         tail/log_folder.c
         tail/log_follow.c
         tail/log_layers.c
+        tail/log_rotation.c
         tail/log_scratch.c
         tail/log_stage.c
         tail/log_survey.c

@@ -55,9 +55,9 @@ void feed_losses_report(void *context, const char *name, enum log_keep reason)
     losses->unreadable += reason == LOG_KEEP_UNREADABLE;
     if (reason == LOG_KEEP_OLD || reason == LOG_KEEP_DELETED) {
         (void)fprintf(stderr, "muster-feed: %s/%s is moved to " LOG_FOLDER_KEPT_NAME "/: %s\n",
-                      losses->options->path, name, explain(losses, reason));
+                      losses->folder, name, explain(losses, reason));
     } else if (removes || (reason & only_for_removal) == 0) {
-        (void)fprintf(stderr, "muster-feed: %s/%s%s: %s\n", losses->options->path, name,
+        (void)fprintf(stderr, "muster-feed: %s/%s%s: %s\n", losses->folder, name,
                       removes ? " is not removed" : "", explain(losses, reason));
     }
 }
@@ -75,21 +75,15 @@ void feed_losses_report_skip(void *context, const char *path, enum log_skip skip
                   path[0] == '\0' ? "" : "/", path, why);
 }
 
-void feed_losses_report_gaps(struct feed_losses *losses, const struct log_follow_counts *files)
+bool feed_losses_report_holes(struct feed_losses *losses, const struct log_follow_counts *files)
 {
-    const char *path = losses->options->path;
-    if (files->gaps > losses->gaps) {
-        (void)fprintf(
-            stderr,
-            "muster-feed: %s: a file that the last run was reading is gone; lines may be missing\n",
-            path);
+    if (files->holes == losses->holes) {
+        return false;
     }
-    if (files->truncations > losses->truncations) {
-        (void)fprintf(stderr, "muster-feed: %s was truncated; its last lines may be missing\n",
-                      path);
-    }
-    losses->gaps = files->gaps;
-    losses->truncations = files->truncations;
+    losses->holes = files->holes;
+    (void)fprintf(stderr, "muster-feed: %s: %s; lines may be missing\n", losses->options->path,
+                  files->last_hole);
+    return true;
 }
 
 void feed_losses_report_zones(struct feed_losses *losses, const struct mail_logs_counts *counts)

@@ -21,6 +21,7 @@ struct feed_losses {
     /* That of struct log_follow_counts. A file is reported before the next one is read. */
     const struct status *last_cut;
     const struct feed_options *options;
+    const char *folder; /* That has the log's files. */
     /* The reader's counts at the last call of feed_losses_note(). */
     uint64_t lines_unknown;
     uint64_t lines_no_serial;
@@ -37,8 +38,7 @@ struct feed_losses {
     uint64_t unreadable_parts;
     bool is_staged; /* The log is a single one of those. */
     /* As last reported. */
-    uint64_t gaps;
-    uint64_t truncations;
+    uint64_t holes;
     bool has_told_zones;
 };
 
@@ -48,8 +48,8 @@ void feed_losses_report(void *context, const char *name, enum log_keep reason);
 /* For log_folder_options.on_skip, likewise. */
 void feed_losses_report_skip(void *context, const char *path, enum log_skip skip, const char *why);
 
-/* Report files that disappeared or were truncated since the last call. */
-void feed_losses_report_gaps(struct feed_losses *losses, const struct log_follow_counts *files);
+/* Whether the log has got a hole since the last call, which is then reported. */
+bool feed_losses_report_holes(struct feed_losses *losses, const struct log_follow_counts *files);
 
 /* If zones are given for single appliances, name the first that has none, once: its name may be misspelt. */
 void feed_losses_report_zones(struct feed_losses *losses, const struct mail_logs_counts *counts);

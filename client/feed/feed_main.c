@@ -49,7 +49,6 @@
 #include "parse/log_kind.h"
 #include "parse/time_zone.h"
 #include "syslog_server.h"
-#include "tail/log_files.h"
 #include "tail/log_follow.h"
 
 #define SAVE_EVERY_MS 1000
@@ -485,6 +484,10 @@ static struct status take_chunk(struct feed *feed, struct slice chunk)
     if (feed->follow != NULL && log_follow_begins_file(feed->follow, chunk)) {
         input_begin_file(feed->input);
     }
+    /* The first records may wait for the cluster. Without a checkpoint, a restart would not look for rotated files. */
+    if (!failed(status) && feed->options.follow && feed->saved_position == UINT64_MAX) {
+        status = save(feed);
+    }
     if (!failed(status)) {
         status = input_read(feed->input, chunk);
     }
@@ -584,7 +587,6 @@ static struct status catch_up(struct feed *feed)
         status = remove_files(feed, true);
     }
     if (!failed(status)) {
-        feed_losses_report_gaps(&feed->losses, log_follow_counts(feed->follow));
         feed_old_tell(&feed->link.old, false);
         warn_of_file(feed);
         wait_for_more(feed);
@@ -600,6 +602,7 @@ static struct status read_file(struct feed *feed)
         if (failed(status)) {
             return status;
         }
+        (void)feed_losses_report_holes(&feed->losses, log_follow_counts(feed->follow));
         if (chunk.size == 0 && !feed->options.follow && !may_arrive(feed)) {
             break;
         }
@@ -688,12 +691,12 @@ static struct status run(struct feed *feed)
 
 static void watch_folder(struct feed *feed)
 {
-    struct log_files files;
     feed->watch = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
-    if (feed->watch < 0 || failed(log_files_init(&files, feed->options.path, NULL))) {
+    if (feed->watch < 0) {
         return; /* We look once a second anyway. */
     }
-    (void)inotify_add_watch(feed->watch, files.folder, IN_MODIFY | IN_CREATE | IN_MOVED_TO);
+    (void)inotify_add_watch(feed->watch, log_follow_folder(feed->follow),
+                            IN_MODIFY | IN_CREATE | IN_MOVED_TO);
 }
 
 /* A service waits for the first file of its folder. Anybody may send syslog, so that has no say. */
@@ -752,9 +755,9 @@ static struct status open_file(struct feed *feed, const char *path, struct buffe
     if (failed(status)) {
         return status;
     }
+    feed->losses.folder = log_follow_folder(feed->follow);
     feed->losses.last_cut = &log_follow_counts(feed->follow)->last_cut;
     if (feed->options.follow) {
-        log_follow_series(feed->follow);
         watch_folder(feed);
     }
     if (feed->is_format_open) {

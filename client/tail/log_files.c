@@ -1,11 +1,10 @@
 /*
- * Finding the files of a log in its folder.
+ * Names and identities of a log's files.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "log_files.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -15,10 +14,6 @@
 
 #include "base/clock.h"
 #include "base/crc32c.h"
-#include "log_unpack.h"
-
-/* Fewer bytes than this are no proof by themselves. */
-#define HEAD_PROOF_SIZE_MIN 64
 
 #define CURRENT_SUFFIX ".current"
 #define SERIES_MARK ".@"
@@ -139,20 +134,7 @@ uint64_t log_files_order_ms(const char *name, uint64_t mtime_ms)
     return clock_parse(slice_of(text), &at_ms) ? at_ms : mtime_ms;
 }
 
-static bool is_compressed(const char *name)
-{
-    static const char *const suffixes[] = {".gz", ".bz2", ".xz", ".zst", ".lz4", ".Z", ".zip"};
-    size_t size = strlen(name);
-    for (size_t i = 0; i < sizeof(suffixes) / sizeof(suffixes[0]); i++) {
-        size_t suffix_size = strlen(suffixes[i]);
-        if (size > suffix_size && strcmp(name + size - suffix_size, suffixes[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The checkpoint, its lock and its temporary file. */
+/* The checkpoint and the feed's gaps, with the lock and the temporary files. */
 bool log_files_is_own(const struct log_files *files, const char *name)
 {
     size_t size = strlen(files->own);
@@ -160,154 +142,59 @@ bool log_files_is_own(const struct log_files *files, const char *name)
         return false;
     }
     const char *rest = name + size;
+    rest +=
+        strncmp(rest, LOG_GAPS_SUFFIX, strlen(LOG_GAPS_SUFFIX)) == 0 ? strlen(LOG_GAPS_SUFFIX) : 0;
     return rest[0] == '\0' || strcmp(rest, ".lock") == 0 || strcmp(rest, ".new") == 0;
 }
 
-static bool is_of_log(const struct log_files *files, const char *name)
+bool log_files_is_live(const struct log_files *files, const char *name)
 {
-    size_t stem_size = strlen(files->stem);
-    if (strcmp(name, files->name) == 0) {
-        return true;
+    return !files->is_folder && !files->is_series && strcmp(name, files->name) == 0;
+}
+
+static bool has_readable_compression(int folder, const char *name)
+{
+    static const struct {
+        const char *suffix;
+        bool is_readable;
+    } rows[] = {{".gz", true},   {".bz2", true}, {".xz", true},  {".zst", true},
+                {".lz4", false}, {".Z", false},  {".zip", false}};
+    char original[NAME_MAX + 1];
+    const char *suffix = strrchr(name, '.');
+    for (size_t i = 0; suffix != NULL && i < sizeof(rows) / sizeof(rows[0]); i++) {
+        if (strcmp(suffix, rows[i].suffix) == 0) {
+            (void)snprintf(original, sizeof(original), "%.*s", (int)(suffix - name), name);
+            return rows[i].is_readable && faccessat(folder, original, F_OK, 0) != 0;
+        }
     }
-    if (strncmp(name, files->stem, stem_size) != 0 || is_compressed(name) ||
-        log_files_is_own(files, name)) {
+    return true;
+}
+
+bool log_files_is_rotated(const struct log_files *files, int folder, const char *name)
+{
+    const size_t stem_size = strlen(files->stem);
+    if (strncmp(name, files->stem, stem_size) != 0) {
         return false;
     }
     const char *rest = name + stem_size;
-    bool is_rotated = (rest[0] == '.' || rest[0] == '-') &&
-                      ((rest[1] >= '0' && rest[1] <= '9') || rest[1] == '@');
-    return is_rotated;
+    return (rest[0] == '.' || rest[0] == '-') &&
+           ((rest[1] >= '0' && rest[1] <= '9') || rest[1] == '@') &&
+           has_readable_compression(folder, name);
 }
 
-static int open_plain(int folder, const char *name, struct stat *info)
+static bool is_path(const struct log_files *files, const char *name)
+{
+    return !files->is_folder && strcmp(name, files->name) == 0;
+}
+
+bool log_files_stat(const struct log_files *files, int folder, const char *name, struct stat *out)
+{
+    return fstatat(folder, name, out, is_path(files, name) ? 0 : AT_SYMLINK_NOFOLLOW) == 0;
+}
+
+int log_files_open(const struct log_files *files, int folder, const char *name)
 {
     /* O_NONBLOCK: a pipe of that name must not hold us up. */
-    int file = openat(folder, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
-    if (file >= 0 && (fstat(file, info) != 0 || !S_ISREG(info->st_mode))) {
-        close(file);
-        return -1;
-    }
-    return file;
-}
-
-/* ------------------------------------------------------------------------------------- searching */
-
-/* What is looked for, and the best found so far. */
-struct search {
-    const struct log_files *files;
-    const struct log_file_identity *identity; /* Of log_files_find(). */
-    uint64_t size_min;
-    const struct log_file_identity *known; /* Of log_files_next(). */
-    size_t known_count;
-    struct timespec since;
-    struct timespec best_time;
-    int best; /* Open file, -1: none yet. */
-    bool is_sure;
-};
-
-typedef void (*consider_fn)(struct search *search, const char *name, int file,
-                            const struct stat *info);
-
-static void keep(struct search *search, int file)
-{
-    if (search->best >= 0) {
-        close(search->best);
-    }
-    search->best = fcntl(file, F_DUPFD_CLOEXEC, 0);
-}
-
-static void each_file(struct search *search, consider_fn consider)
-{
-    DIR *folder = opendir(search->files->folder);
-    if (folder == NULL) {
-        return;
-    }
-    for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
-        struct stat info;
-        int file = open_plain(dirfd(folder), entry->d_name, &info);
-        if (file >= 0) {
-            consider(search, entry->d_name, file, &info);
-            close(file);
-        }
-    }
-    closedir(folder);
-}
-
-static void consider_identity(struct search *search, const char *name, int file,
-                              const struct stat *info)
-{
-    const struct log_file_identity *identity = search->identity;
-    if (search->is_sure || !log_identity_head_matches(file, identity) ||
-        ((uint64_t)info->st_size < search->size_min && !log_unpack_is_packed(file))) {
-        return;
-    }
-    bool same_inode = info->st_dev == identity->device && info->st_ino == identity->inode;
-    bool is_copy = identity->head_size >= HEAD_PROOF_SIZE_MIN && is_of_log(search->files, name);
-    if (same_inode || (is_copy && search->best < 0)) {
-        keep(search, file);
-        search->is_sure = same_inode;
-    }
-}
-
-int log_files_find(const struct log_files *files, const struct log_file_identity *identity,
-                   uint64_t size_min)
-{
-    struct search search = {.files = files, .identity = identity, .size_min = size_min, .best = -1};
-    each_file(&search, consider_identity);
-    return search.best;
-}
-
-static bool is_known(const struct search *search, const struct stat *info)
-{
-    for (size_t i = 0; i < search->known_count; i++) {
-        if (search->known[i].device == info->st_dev && search->known[i].inode == info->st_ino) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool is_before(struct timespec left, struct timespec right)
-{
-    return left.tv_sec != right.tv_sec ? left.tv_sec < right.tv_sec : left.tv_nsec < right.tv_nsec;
-}
-
-static void consider_next(struct search *search, const char *name, int file,
-                          const struct stat *info)
-{
-    if (!is_of_log(search->files, name) || is_known(search, info) ||
-        is_before(info->st_mtim, search->since)) {
-        return;
-    }
-    /* The live file is the last of them, whatever its time says. */
-    bool is_live = strcmp(name, search->files->name) == 0;
-    if (!is_live && info->st_size == 0) {
-        return; /* Nothing will come to it any more. */
-    }
-    struct timespec time = info->st_mtim;
-    if (is_live) {
-        time.tv_sec = LONG_MAX;
-    }
-    if (search->best < 0 || is_before(time, search->best_time)) {
-        keep(search, file);
-        search->best_time = time;
-    }
-}
-
-int log_files_next(const struct log_files *files, int current,
-                   const struct log_file_identity *known, size_t known_count)
-{
-    struct stat info;
-    if (fstat(current, &info) != 0) {
-        return -1;
-    }
-    struct search search = {
-        .files = files,
-        .known = known,
-        .known_count = known_count,
-        .since = info.st_mtim,
-        .best = -1,
-    };
-    each_file(&search, consider_next);
-    return search.best;
+    return openat(folder, name,
+                  O_RDONLY | O_CLOEXEC | O_NONBLOCK | (is_path(files, name) ? 0 : O_NOFOLLOW));
 }

@@ -1,5 +1,5 @@
 /*
- * Which files belong to a log: telling them apart, finding them again, and what comes after one.
+ * Which files belong to a log: their names, and telling them apart by their first bytes.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,14 +8,17 @@
 
 #include <limits.h>
 #include <stdbool.h>
+#include <sys/stat.h>
 
 #include "log_checkpoint.h"
 
 #define LOG_HEAD_SIZE_MAX                                                                          \
     1024 /* Bytes that tell a file from another: header lines with their time. */
 
+#define LOG_GAPS_SUFFIX ".gaps" /* Behind the checkpoint's name, for the file of the feed's gaps. */
+
 /* A log is a file and its rotated predecessors in the same folder: "mail.log", "mail.log.1",
- * "mail.log-20200302", and for the appliance's own "mail.current" also "mail.@20200302T100000.s". */
+ * "mail.log-20200302.gz", and for the appliance's own "mail.current" also "mail.@20200302T100000.s". */
 struct log_files {
     char path[PATH_MAX];
     char folder[PATH_MAX];
@@ -44,15 +47,27 @@ MUST_USE struct status log_identity_read(int file, uint64_t head_size_max,
 /* Whether an open file begins as the identity says. */
 bool log_identity_head_matches(int file, const struct log_file_identity *identity);
 
-/* Open the file of an identity, whatever its name: by inode and first bytes, else, for copies, by
- * first bytes alone among the log's own names. It must have `size_min` bytes at least. -1 if it is
- * not there. */
-int log_files_find(const struct log_files *files, const struct log_file_identity *identity,
-                   uint64_t size_min);
+/* Whether this is the name under which a rotated log is written. A folder and a series have none. */
+bool log_files_is_live(const struct log_files *files, const char *name);
 
-/* Open the file that was begun after the open file `current`: the one changed first among those
- * changed no earlier, leaving out the `known` ones. -1 if there is none. */
-int log_files_next(const struct log_files *files, int current,
-                   const struct log_file_identity *known, size_t known_count);
+/* Whether a name in the open folder is that of a rotated file. A compressed file counts only once its original is gone,
+ * because until then it may be unfinished. */
+bool log_files_is_rotated(const struct log_files *files, int folder, const char *name);
+
+/* Both take a name in the open folder, and follow a link only if it is the log's own path. The second returns -1 and sets
+ * errno as open() does. */
+bool log_files_stat(const struct log_files *files, int folder, const char *name, struct stat *out);
+int log_files_open(const struct log_files *files, int folder, const char *name);
+
+static inline uint64_t log_files_mtime_ns(const struct stat *info)
+{
+    return (uint64_t)info->st_mtim.tv_sec * 1000000000U + (uint64_t)info->st_mtim.tv_nsec;
+}
+
+static inline bool log_identity_has_inode(const struct log_file_identity *identity,
+                                          const struct stat *info)
+{
+    return identity->device == info->st_dev && identity->inode == info->st_ino;
+}
 
 #endif

@@ -42,11 +42,6 @@ struct look {
     struct stat info;
 };
 
-static uint64_t mtime_ns(const struct stat *info)
-{
-    return (uint64_t)info->st_mtim.tv_sec * 1000000000U + (uint64_t)info->st_mtim.tv_nsec;
-}
-
 static uint64_t ctime_ns(const struct stat *info)
 {
     return (uint64_t)info->st_ctim.tv_sec * 1000000000U + (uint64_t)info->st_ctim.tv_nsec;
@@ -67,7 +62,7 @@ static size_t place_of(const struct log_folder *folder, uint64_t device, uint64_
     return low;
 }
 
-static struct log_read_file *find(struct log_folder *folder, uint64_t device, uint64_t inode)
+struct log_read_file *log_folder_find(struct log_folder *folder, uint64_t device, uint64_t inode)
 {
     size_t place = place_of(folder, device, inode);
     struct log_read_file *file = &folder->files[place];
@@ -81,7 +76,7 @@ struct status log_folder_entry(struct log_folder *folder, const struct log_file_
 {
     size_t place = place_of(folder, identity->device, identity->inode);
     struct log_read_file *at = &folder->files[place];
-    if (find(folder, identity->device, identity->inode) == NULL) {
+    if (log_folder_find(folder, identity->device, identity->inode) == NULL) {
         if (folder->count == LOG_FOLDER_FILES_MAX) {
             return fail(STATUS_FULL,
                         "the folder has more than %d files: remove those that were read",
@@ -98,7 +93,7 @@ struct status log_folder_entry(struct log_folder *folder, const struct log_file_
 
 void log_folder_reset(struct log_folder *folder, const struct log_file_identity *identity)
 {
-    struct log_read_file *known = find(folder, identity->device, identity->inode);
+    struct log_read_file *known = log_folder_find(folder, identity->device, identity->inode);
     if (known != NULL) {
         *known = (struct log_read_file){.identity = known->identity};
     }
@@ -166,7 +161,8 @@ static bool is_remote(int file)
 static bool may_grow(int folder, const char *name, const struct stat *info, bool is_live)
 {
     struct stat now;
-    uint64_t changed_ns = mtime_ns(info) < ctime_ns(info) ? mtime_ns(info) : ctime_ns(info);
+    uint64_t changed_ns =
+        log_files_mtime_ns(info) < ctime_ns(info) ? log_files_mtime_ns(info) : ctime_ns(info);
     bool grows = changed_ns / 1000000 + LOG_FOLDER_STALL_MAX_MS > clock_now_ms();
     int file = openat(folder, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
     if (file < 0) {
@@ -224,11 +220,13 @@ static void report_kept(const struct log_folder_options *options, const char *na
     }
 }
 
-static bool may_be_log(const struct log_files *files, int folder, const char *name,
-                       struct stat *info)
+bool log_folder_may_be_log(const struct log_files *files, int folder, const char *name,
+                           struct stat *info)
 {
-    return !log_folder_is_partial(name) && !log_files_is_own(files, name) &&
-           fstatat(folder, name, info, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(info->st_mode) &&
+    const bool has_name = log_files_is_live(files, name) ||
+                          (!log_folder_is_partial(name) && !log_files_is_own(files, name) &&
+                           (files->is_folder || log_files_is_rotated(files, folder, name)));
+    return has_name && log_files_stat(files, folder, name, info) && S_ISREG(info->st_mode) &&
            info->st_size > 0;
 }
 
@@ -272,10 +270,10 @@ static void consider(struct look *look, int folder, const char *name)
 {
     const unsigned unread = LOG_KEEP_UNREADABLE | LOG_KEEP_AMBIGUOUS | LOG_KEEP_NO_SERIAL;
     struct stat info;
-    if (!may_be_log(look->files, folder, name, &info)) {
+    if (!log_folder_may_be_log(look->files, folder, name, &info)) {
         return;
     }
-    struct log_read_file *known = find(look->folder, info.st_dev, info.st_ino);
+    struct log_read_file *known = log_folder_find(look->folder, info.st_dev, info.st_ino);
     if (known != NULL) {
         look->seen[known - look->folder->files] = true;
         look->folder->unread += (known->reasons & unread) != 0;
@@ -286,7 +284,7 @@ static void consider(struct look *look, int folder, const char *name)
     }
     bool is_current = info.st_dev == look->current.st_dev && info.st_ino == look->current.st_ino;
     bool is_read = known != NULL && known->size == (uint64_t)info.st_size &&
-                   known->mtime_ns == mtime_ns(&info);
+                   known->mtime_ns == log_files_mtime_ns(&info);
     if (known != NULL && (is_current || is_read)) {
         report_kept(&look->folder->options, name, known);
     }
@@ -297,7 +295,12 @@ static void consider(struct look *look, int folder, const char *name)
         remove_read(look, folder, name, known, &info);
         return;
     }
-    uint64_t order_ms = log_files_order_ms(name, mtime_ns(&info) / 1000000);
+    const bool is_live = log_files_is_live(look->files, name);
+    const uint64_t changed_ns = log_files_mtime_ns(&info);
+    if (!is_live && changed_ns < look->folder->read_before_ns) {
+        return;
+    }
+    const uint64_t order_ms = is_live ? UINT64_MAX : log_files_order_ms(name, changed_ns / 1000000);
     if (look->name[0] == '\0' || order_ms < look->order_ms ||
         (order_ms == look->order_ms && wins_tie(look, folder, name, &info))) {
         (void)snprintf(look->name, sizeof(look->name), "%s", name);
@@ -335,7 +338,10 @@ static struct status look_through(struct look *look, DIR *folder)
     if (errno != 0) {
         return fail_errno(errno, "list %s", look->files->path);
     }
-    forget_gone(look);
+    /* A rotated file that is gone may come back as a copy. */
+    if (look->files->is_folder) {
+        forget_gone(look);
+    }
     return OK;
 }
 
@@ -408,7 +414,7 @@ static struct status skip_file(struct log_folder *folder, int file, const struct
     }
     assert(known != NULL);
     known->size = (uint64_t)info->st_size;
-    known->mtime_ns = mtime_ns(info);
+    known->mtime_ns = log_files_mtime_ns(info);
     if (reason != 0) {
         folder->others += reason != LOG_KEEP_AMBIGUOUS;
         known->stays = true;
@@ -422,7 +428,8 @@ static struct status skip_file(struct log_folder *folder, int file, const struct
 static bool must_start_again(const struct log_read_file *known, int file)
 {
     const unsigned maybe_cut = LOG_KEEP_CUT | LOG_KEEP_UNFINISHED | LOG_KEEP_EARLIER;
-    return (known->reasons & maybe_cut) != 0 || !log_identity_head_matches(file, &known->identity);
+    return (known->reasons & maybe_cut) != 0 || known->identity.head_size == 0 ||
+           !log_identity_head_matches(file, &known->identity);
 }
 
 /* Whether there is something to be read in a file that is whole; if not, it is noted. */
@@ -430,7 +437,7 @@ static struct status judge(const struct look *look, int file, const struct stat 
                            uint64_t *offset, bool *is_next)
 {
     struct log_folder *folder = look->folder;
-    struct log_read_file *known = find(folder, info->st_dev, info->st_ino);
+    struct log_read_file *known = log_folder_find(folder, info->st_dev, info->st_ino);
     struct log_head head = {.kind = LOG_KIND_UNKNOWN};
     if (known != NULL) {
         known->reasons &= ~(unsigned)LOG_KEEP_UNREADABLE;
@@ -455,7 +462,7 @@ static struct status judge(const struct look *look, int file, const struct stat 
 static bool is_being_written(const struct stat *info)
 {
     uint64_t now_ms = clock_now_ms();
-    uint64_t changed_ms = mtime_ns(info) / 1000000;
+    uint64_t changed_ms = log_files_mtime_ns(info) / 1000000;
     return changed_ms + LOG_FOLDER_QUIET_MS > now_ms && changed_ms < now_ms + AHEAD_MAX_MS;
 }
 
@@ -467,11 +474,11 @@ static struct status note_unreadable(const struct look *look, int folder, int er
     if (error != EACCES && error != EPERM && error != EIO) {
         return fail_errno(error, "open %s", look->name);
     }
-    if (fstatat(folder, look->name, &info, AT_SYMLINK_NOFOLLOW) != 0) {
+    if (!log_files_stat(look->files, folder, look->name, &info)) {
         return OK;
     }
     const struct log_file_identity identity = {.device = info.st_dev, .inode = info.st_ino};
-    known = find(look->folder, info.st_dev, info.st_ino);
+    known = log_folder_find(look->folder, info.st_dev, info.st_ino);
     struct status status = known != NULL ? OK : log_folder_entry(look->folder, &identity, &known);
     if (!failed(status)) {
         assert(known != NULL);
@@ -488,7 +495,7 @@ static struct status take_best(struct look *look, int folder, struct log_folder_
 {
     struct stat info;
     bool is_next = false;
-    int file = openat(folder, look->name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
+    int file = log_files_open(look->files, folder, look->name);
     if (file < 0) {
         *again = errno != ENOENT;
         return *again ? note_unreadable(look, folder, errno) : OK;
@@ -561,7 +568,7 @@ bool log_folder_survey(const struct log_files *files, const char *subfolder, con
     for (const struct dirent *entry = readdir(listing); entry != NULL && *out != LOG_KIND_MAIL;
          entry = readdir(listing)) {
         struct stat info;
-        if (!may_be_log(files, dirfd(listing), entry->d_name, &info)) {
+        if (!log_folder_may_be_log(files, dirfd(listing), entry->d_name, &info)) {
             continue;
         }
         int file =

@@ -1,5 +1,7 @@
 /*
- * A folder that appliances push their logs into: which files were read, and which one comes next.
+ * The folder of a log: which files were read, and which one comes next. The log is either all files that appliances push
+ * into the folder, or one file with its rotated predecessors (log_files.h). That file comes last, and none of such a
+ * log's files is waited for or removed; log_rotation.h recognises their copies.
  *
  * The next file is the oldest one, by the time in its name ("mail.@20200302T100000.s") or else by its
  * last change. It is whole when it did not change for LOG_FOLDER_QUIET_MS; those after it wait for it. If
@@ -80,7 +82,9 @@ struct log_folder_options {
         subfolder; /* Of archives; NULL: all. If it is given, a folder's own subfolders are not named. */
     const char *charset; /* Of names in archives; NULL: it is guessed. */
     enum siem_date_order date_order;
-    bool is_followed; /* A single file of JSON lines may grow for ever, and is read as it comes. */
+    /* A single file is followed across rotations, or into the later files of its series. A file of JSON lines may grow
+     * for ever, and is read as it comes. */
+    bool is_followed;
     const volatile sig_atomic_t *stop; /* Ends the unpacking of an archive. May be NULL. */
     log_skip_fn on_skip;               /* Its path is relative to the log's. May be NULL. */
 };
@@ -116,6 +120,9 @@ struct log_folder {
     /* For one look: the cluster has deleted no mail from this time on. NULL: not known. */
     const uint64_t *mail_from_ms;
 
+    /* Rotated files that were last changed before this time count as read, and need no entry. */
+    uint64_t read_before_ns;
+
     struct log_read_file files[LOG_FOLDER_FILES_MAX]; /* By device and inode. */
     size_t count;
     struct log_folder_begin begins[LOG_FOLDER_FILES_MAX]; /* By the rest of the inode's number. */
@@ -126,6 +133,9 @@ struct log_folder {
 MUST_USE struct status log_folder_entry(struct log_folder *folder,
                                         const struct log_file_identity *identity,
                                         struct log_read_file **out);
+
+/* NULL if the file has no entry. The entry is valid as above. */
+struct log_read_file *log_folder_find(struct log_folder *folder, uint64_t device, uint64_t inode);
 
 /* Count a file as not read, if it has an entry. */
 void log_folder_reset(struct log_folder *folder, const struct log_file_identity *identity);
@@ -143,6 +153,10 @@ bool log_folder_survey(const struct log_files *files, const char *subfolder, con
 
 /* Whether a file is not read because of its name. */
 bool log_folder_is_partial(const char *name);
+
+/* Whether a name in the open folder is a file of the log, and not empty. If so, `*info` describes the file. */
+bool log_folder_may_be_log(const struct log_files *files, int folder, const char *name,
+                           struct stat *info);
 
 /* Name the entries of the folder that are never read. */
 void log_folder_list_ignored(const struct log_files *files, bool names_subfolders, void *context,

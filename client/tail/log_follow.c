@@ -7,7 +7,8 @@
  * A file leaves the list when a checkpoint lies behind it. A file that ends within a line is given
  * one more byte, a line end, which counts in the stream but in no file.
  *
- * A folder's stream begins with /dev/null, so that there is always a file.
+ * Where no file is being read, as at the start of a folder or behind a hole, /dev/null stands in, so that there is
+ * always a file.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -28,6 +29,7 @@
 #include "log_ends.h"
 #include "log_files.h"
 #include "log_folder.h"
+#include "log_rotation.h"
 #include "log_stage.h"
 #include "log_survey.h"
 #include "log_unpack.h"
@@ -35,6 +37,9 @@
 
 #define LINE_WAIT_S 60         /* After that, the file was just saved without a last line end. */
 #define RESTAGE_AFTER_MS 60000 /* For a file that is never quiet. */
+#define NO_FILE "/dev/null"
+/* No log is rotated twice within this time. */
+#define ROTATION_MIN_MS 10000
 
 struct segment {
     struct log_file_identity identity;
@@ -55,10 +60,13 @@ struct log_follow {
     uint64_t staged_ms;
     bool has_lost_part;
     struct log_folder_options options;
-    struct log_folder *folder; /* NULL: the log is no folder. */
-    uint64_t offset;           /* In it. */
-    bool in_line;              /* The last byte given ended no line. */
-    bool in_series;            /* No file is the live one; the next may come at any time. */
+    struct log_folder *folder;
+    bool is_alone;    /* No file comes after the first. */
+    uint64_t offset;  /* In the file. */
+    uint64_t excess;  /* Bytes that were read of a file, and that its copy lacks. */
+    bool in_line;     /* The last byte given ended no line. */
+    uint64_t last_ms; /* Monotonic: when the file was last seen to have no successor. */
+    uint64_t synced;  /* The position up to which a spool is on disk. */
 
     struct segment segments[LOG_CHECKPOINT_FILES_MAX];
     size_t segment_count;
@@ -105,9 +113,8 @@ static bool note_cut(struct log_follow *follow)
 const struct log_follow_counts *log_follow_counts(struct log_follow *follow)
 {
     follow->counts.cuts = follow->cuts + note_cut(follow);
-    follow->counts.others =
-        follow->other_parts + (follow->folder == NULL ? 0 : follow->folder->others);
-    follow->counts.unread = follow->folder == NULL ? 0 : follow->folder->unread;
+    follow->counts.others = follow->other_parts + follow->folder->others;
+    follow->counts.unread = follow->folder->unread;
     return &follow->counts;
 }
 
@@ -148,7 +155,7 @@ static void on_skip(void *context, const char *member, enum log_skip skip, const
     struct buffer path = {0};
     follow->has_lost_part |= skip != LOG_SKIP_ASIDE;
     follow->other_parts += skip == LOG_SKIP_OTHER_FORMAT;
-    if (follow->folder != NULL) {
+    if (follow->files.is_folder) {
         name_file(follow, &path);
     }
     buffer_append(&path, "/", path.size > 0 && member[0] != '\0');
@@ -165,7 +172,7 @@ static bool needs_stage(struct log_follow *follow)
     if (follow->options.kind == LOG_KIND_UNKNOWN) {
         return false;
     }
-    if (follow->folder != NULL) {
+    if (follow->files.is_folder) {
         return log_kind_has_parts(last_segment(follow)->head.kind);
     }
     const bool is_streamed = follow->options.is_followed && follow->unpack == NULL;
@@ -185,7 +192,8 @@ static struct status stage_if_needed(struct log_follow *follow)
         .kind = follow->options.kind,
         .subfolder = follow->options.subfolder,
         .has_one_serial = follow->options.has_one_serial,
-        .follows_serial = folder != NULL && (folder->serial_hash != 0 || folder->follows_stage),
+        .follows_serial =
+            follow->files.is_folder && (folder->serial_hash != 0 || folder->follows_stage),
         .stop = follow->options.stop,
         .charset = follow->options.charset,
         .date_order = follow->options.date_order,
@@ -197,7 +205,7 @@ static struct status stage_if_needed(struct log_follow *follow)
     follow->has_lost_part = false;
     segment->is_staged = needs_stage(follow);
     if (!segment->is_staged) {
-        if (folder != NULL && segment->head.serial_hash != 0) {
+        if (segment->head.serial_hash != 0) {
             folder->follows_stage = false;
         }
         return OK;
@@ -209,7 +217,7 @@ static struct status stage_if_needed(struct log_follow *follow)
     follow->staged_ms = clock_monotonic_ms();
     (void)fstat(follow->file, &follow->staged_info); /* Cannot fail: it is open. */
     struct status status = log_stage_create(follow->file, &options, &follow->stage);
-    if (!failed(status) && folder != NULL && log_stage_size(follow->stage) > 0) {
+    if (!failed(status) && log_stage_size(follow->stage) > 0) {
         folder->follows_stage = true;
     }
     /* Other subfolders may have been passed over. */
@@ -233,6 +241,72 @@ static bool is_stage_stale(const struct log_follow *follow)
 
 /* ------------------------------------------------------------------------------------- segments */
 
+static void count_hole(struct log_follow *follow, const char *why)
+{
+    follow->counts.holes++;
+    follow->counts.last_hole = why;
+}
+
+static void count_gone(struct log_follow *follow)
+{
+    follow->counts.gaps++;
+    count_hole(follow, "a file that the last run was reading is gone");
+}
+
+static struct status describe_file(struct log_follow *follow, int file, struct segment *out)
+{
+    const struct status status = log_identity_read(file, LOG_HEAD_SIZE_MAX, &out->identity);
+    if (failed(status) || !follow->files.is_folder) {
+        return status;
+    }
+    return log_folder_read_head(follow->folder, file, &out->head);
+}
+
+/* `file` becomes ours, and is read from `offset` of its text on. */
+static void set_file(struct log_follow *follow, int file, uint64_t offset)
+{
+    struct stat info = {0};
+    log_unpack_close(follow->unpack);
+    if (follow->file >= 0 && follow->file != file) {
+        close(follow->file);
+    }
+    follow->unpack = log_unpack_open(file);
+    follow->file = file;
+    follow->offset = offset;
+    (void)fstat(file, &info); /* Cannot fail: it is open. */
+    const bool is_short = follow->unpack == NULL && (uint64_t)info.st_size < offset;
+    follow->excess = is_short ? offset - (uint64_t)info.st_size : 0;
+}
+
+/* `file` becomes ours, and the file of the last segment. */
+static struct status replace_file(struct log_follow *follow, int file, uint64_t offset)
+{
+    set_file(follow, file, offset);
+    return describe_file(follow, file, last_segment(follow));
+}
+
+/* The same for a file that stands for `original`. A copy must stay if its original had to. */
+static struct status continue_in(struct log_follow *follow, int file,
+                                 struct log_file_identity original, uint64_t offset)
+{
+    struct log_read_file *entry = log_folder_find(follow->folder, original.device, original.inode);
+    struct status status = replace_file(follow, file, offset);
+    const struct log_file_identity *found = &last_segment(follow)->identity;
+    if (failed(status) || entry == NULL || !follow->files.is_folder ||
+        (found->device == original.device && found->inode == original.inode)) {
+        return status;
+    }
+    struct log_read_file moved = *entry;
+    moved.identity = *found;
+    moved.size = 0;
+    log_folder_reset(follow->folder, &original);
+    status = log_folder_entry(follow->folder, found, &entry);
+    if (!failed(status)) {
+        *entry = moved;
+    }
+    return status;
+}
+
 /* Begin to read `file`, which becomes ours, at the stream's position, from `offset` of its text on. */
 static struct status begin_segment(struct log_follow *follow, int file, uint64_t offset)
 {
@@ -241,22 +315,13 @@ static struct status begin_segment(struct log_follow *follow, int file, uint64_t
                     LOG_CHECKPOINT_FILES_MAX);
     }
     struct segment next = {0};
-    struct status status = log_identity_read(file, LOG_HEAD_SIZE_MAX, &next.identity);
-    if (!failed(status) && follow->folder != NULL) {
-        status = log_folder_read_head(follow->folder, file, &next.head);
-    }
+    struct status status = describe_file(follow, file, &next);
     if (failed(status)) {
         return status;
     }
     next.begin = log_follow_position(follow);
     next.base = next.begin - offset;
-    log_unpack_close(follow->unpack);
-    if (follow->file != file) {
-        close(follow->file);
-    }
-    follow->unpack = log_unpack_open(file);
-    follow->file = file;
-    follow->offset = offset;
+    set_file(follow, file, offset);
     follow->segments[follow->segment_count] = next;
     follow->segment_count++;
     return stage_if_needed(follow);
@@ -277,17 +342,19 @@ static bool was_truncated(struct log_follow *follow)
 {
     struct stat info;
     return follow->stage == NULL && fstat(follow->file, &info) == 0 &&
-           ((follow->unpack == NULL && (uint64_t)info.st_size < follow->offset) ||
+           ((follow->unpack == NULL && (uint64_t)info.st_size + follow->excess < follow->offset) ||
             !log_identity_head_matches(follow->file, &last_segment(follow)->identity));
 }
 
-static bool is_live(const struct log_follow *follow)
+/* Whether an open file is the one that the log's path names, and so the last. */
+static bool is_live(const struct log_follow *follow, int file)
 {
     struct stat ours;
     struct stat live;
-    return !follow->in_series && fstat(follow->file, &ours) == 0 &&
-           stat(follow->files.path, &live) == 0 && ours.st_dev == live.st_dev &&
-           ours.st_ino == live.st_ino;
+    const bool has_live =
+        !follow->files.is_folder && !(follow->files.is_series && follow->options.is_followed);
+    return has_live && fstat(file, &ours) == 0 && stat(follow->files.path, &live) == 0 &&
+           ours.st_dev == live.st_dev && ours.st_ino == live.st_ino;
 }
 
 static size_t list_held(const struct log_follow *follow,
@@ -299,55 +366,90 @@ static size_t list_held(const struct log_follow *follow,
     return follow->segment_count;
 }
 
+/* The next of the checkpoint's files that is still there; -1 if there is none. */
+static int find_successor(struct log_follow *follow)
+{
+    while (follow->successor_next < follow->successor_count) {
+        const struct log_file_identity *wanted = &follow->successors[follow->successor_next++];
+        if (wanted->head_size == 0) {
+            continue;
+        }
+        const int file = log_rotation_find(&follow->files, wanted, 0);
+        if (file >= 0) {
+            return file;
+        }
+        count_gone(follow);
+    }
+    return -1;
+}
+
+static struct status next_rotated(struct log_follow *follow, struct log_folder_file *out)
+{
+    const struct log_read_file read = {.identity = last_segment(follow)->identity,
+                                       .size = follow->offset,
+                                       .offset = follow->offset};
+    struct status status = OK;
+    if (!follow->is_alone && (follow->folder->unread > 0 || !is_live(follow, follow->file))) {
+        status = log_rotation_next(follow->folder, &follow->files, follow->file, &read, out);
+    }
+    if (out->file < 0) {
+        follow->last_ms = clock_monotonic_ms();
+    }
+    return status;
+}
+
 /* The file after the one that is read to its end, -1 if there is none yet, and where it begins. */
 static struct status next_file(struct log_follow *follow, struct log_folder_file *out)
 {
-    struct log_file_identity known[LOG_CHECKPOINT_FILES_MAX];
-    *out = (struct log_folder_file){.file = -1};
-    while (follow->successor_next < follow->successor_count) {
-        const struct log_file_identity *wanted = &follow->successors[follow->successor_next];
-        int file = log_files_find(&follow->files, wanted, 0);
-        follow->successor_next++;
-        if (file >= 0) {
-            out->file = file;
-            return OK;
-        }
-        follow->counts.gaps++;
-    }
-    if (is_live(follow)) {
+    struct log_file_identity held[LOG_CHECKPOINT_FILES_MAX];
+    *out = (struct log_folder_file){.file = find_successor(follow)};
+    if (out->file >= 0) {
         return OK;
     }
-    size_t count = list_held(follow, known);
-    if (follow->folder != NULL) {
-        return log_folder_next(follow->folder, &follow->files, follow->file, known, count, out);
+    if (!follow->files.is_folder) {
+        return next_rotated(follow, out);
     }
-    int file = log_files_next(&follow->files, follow->file, known, count);
-    struct stat info;
-    if (file >= 0 && fstat(file, &info) == 0 && info.st_size == 0) {
-        close(file); /* Whoever writes the log may not have moved on to it yet. */
-        file = -1;
-    }
-    out->file = file;
-    return OK;
+    const size_t count = list_held(follow, held);
+    return log_folder_next(follow->folder, &follow->files, follow->file, held, count, out);
 }
 
-/* A folder remembers which of its files were read to their end, as they were before that was seen. */
+/* An open file can be read to its end even after rotations have deleted it. But they may have deleted the files behind
+ * it too, unless the live file has only just followed it. */
+static bool may_skip_files(struct log_follow *follow, int next)
+{
+    const struct log_file_identity *identity = &last_segment(follow)->identity;
+    if (follow->files.is_folder || follow->files.is_series || identity->head_size == 0 ||
+        follow->stage != NULL ||
+        (is_live(follow, next) && clock_monotonic_ms() - follow->last_ms < ROTATION_MIN_MS)) {
+        return false;
+    }
+    const int file = log_rotation_find(&follow->files, identity, 0);
+    if (file >= 0) {
+        close(file);
+    }
+    return file < 0;
+}
+
+/* The folder remembers which of its files were read to their end, as they were before that was seen. */
 static struct status leave_file(struct log_follow *follow, const struct stat *before)
 {
     const unsigned of_the_end = LOG_KEEP_CUT | LOG_KEEP_UNFINISHED;
     struct log_read_file *file = NULL;
     bool is_cut = note_cut(follow);
     follow->cuts += is_cut;
-    if (follow->folder == NULL || !S_ISREG(before->st_mode)) {
+    if (!S_ISREG(before->st_mode)) {
         return OK;
+    }
+    /* A pushed file can come again. */
+    if (is_cut && !follow->files.is_folder) {
+        count_hole(follow, "a compressed file is damaged");
     }
     struct status status = log_folder_entry(follow->folder, &last_segment(follow)->identity, &file);
     if (failed(status)) {
         return status;
     }
     file->size = (uint64_t)before->st_size;
-    file->mtime_ns =
-        (uint64_t)before->st_mtim.tv_sec * 1000000000U + (uint64_t)before->st_mtim.tv_nsec;
+    file->mtime_ns = log_files_mtime_ns(before);
     file->offset = file->stays && file->offset == 0 ? 0 : follow->offset;
     file->reasons &= ~of_the_end;
     if (is_cut) {
@@ -401,7 +503,7 @@ struct status log_follow_keep(struct log_follow *follow, uint64_t first, uint64_
 {
     struct status status = OK;
     /* The spool would fill up: anybody can send a line that is not understood. */
-    if (follow->folder == NULL || follow->folder->options.is_live) {
+    if (follow->folder->options.is_live) {
         return OK;
     }
     for (size_t i = 0; !failed(status) && i < follow->segment_count; i++) {
@@ -416,7 +518,7 @@ struct status log_follow_note_mail(struct log_follow *follow, uint64_t first, ui
                                    uint64_t start_ms)
 {
     struct status status = OK;
-    if (follow->folder == NULL || follow->folder->options.is_live) {
+    if (follow->folder->options.is_live) {
         return OK;
     }
     for (size_t i = 0; !failed(status) && i < follow->segment_count; i++) {
@@ -433,7 +535,7 @@ struct status log_follow_note_mail(struct log_follow *follow, uint64_t first, ui
 
 bool log_follow_awaits_cluster(const struct log_follow *follow, bool is_all_read)
 {
-    return follow->folder != NULL && follow->folder->awaits_cluster &&
+    return follow->folder->awaits_cluster &&
            (is_all_read || follow->folder->count > LOG_FOLDER_KEPT_MAX);
 }
 
@@ -449,7 +551,7 @@ struct status log_follow_sweep(struct log_follow *follow)
 {
     struct log_file_identity held[LOG_CHECKPOINT_FILES_MAX];
     struct log_folder_file next = {.file = -1};
-    if (follow->folder == NULL) {
+    if (!follow->files.is_folder) {
         return OK;
     }
     size_t count = list_held(follow, held);
@@ -510,21 +612,54 @@ static struct status move_on(struct log_follow *follow, int file, uint64_t offse
 /* The last file of a folder is not left, and must be reported all the same. */
 static struct status keep_if_cut(struct log_follow *follow)
 {
-    if (follow->folder != NULL && follow->has_lost_part) {
+    if (follow->files.is_folder && follow->has_lost_part) {
         return keep_file(follow->folder, last_segment(follow), LOG_KEEP_PART);
     }
-    return follow->folder != NULL && note_cut(follow)
+    return follow->files.is_folder && note_cut(follow)
                ? keep_file(follow->folder, last_segment(follow), LOG_KEEP_CUT)
                : OK;
 }
 
-/* Goes on to the next file at most once. */
+static struct status open_no_file(int *out)
+{
+    *out = open(NO_FILE, O_RDONLY | O_CLOEXEC);
+    return *out < 0 ? fail_errno(errno, "open " NO_FILE) : OK;
+}
+
+/* Go on in the copy of a file that was truncated. The file itself counts as a new one. */
+static struct status leave_truncated(struct log_follow *follow, struct slice *out)
+{
+    const struct log_file_identity original = last_segment(follow)->identity;
+    int file = follow->is_alone ? -1 : log_rotation_find(&follow->files, &original, follow->offset);
+    follow->counts.truncations++;
+    if (file >= 0) {
+        return continue_in(follow, file, original, follow->offset);
+    }
+    log_folder_reset(follow->folder, &original);
+    /* In a folder, that is how a file is pushed again. */
+    if (!follow->files.is_folder) {
+        count_hole(follow, "it was truncated, and its folder has no copy");
+    }
+    if (follow->is_alone) {
+        return move_on(follow, follow->file, 0, out);
+    }
+    struct status status = open_no_file(&file);
+    if (failed(status)) {
+        return status;
+    }
+    status = move_on(follow, file, 0, out);
+    if (file != follow->file) {
+        close(file);
+    }
+    return status;
+}
+
+/* Goes on to another file at most once. */
 static struct status read_once(struct log_follow *follow, struct slice *out)
 {
     *out = (struct slice){.data = follow->chunk};
     if (was_truncated(follow)) {
-        follow->counts.truncations++;
-        return move_on(follow, follow->file, 0, out);
+        return leave_truncated(follow, out);
     }
     struct status status = read_here(follow, out);
     if (failed(status) || out->size > 0) {
@@ -549,6 +684,9 @@ static struct status read_once(struct log_follow *follow, struct slice *out)
         return status;
     }
     follow->counts.rotations += S_ISREG(before.st_mode);
+    if (may_skip_files(follow, next.file)) {
+        count_hole(follow, "rotated files were deleted or moved away while the feed waited");
+    }
     status = leave_file(follow, follow->stage != NULL ? &follow->staged_info : &before);
     if (!failed(status)) {
         status = move_on(follow, next.file, next.offset, out);
@@ -566,8 +704,8 @@ struct status log_follow_read(struct log_follow *follow, struct slice *out)
         size_t held = follow->segment_count;
         uint64_t truncations = follow->counts.truncations;
         struct status status = read_once(follow, out);
-        if (failed(status) || out->size > 0 || follow->segment_count == held ||
-            follow->counts.truncations != truncations) {
+        if (failed(status) || out->size > 0 ||
+            (follow->segment_count == held && follow->counts.truncations == truncations)) {
             return status;
         }
     }
@@ -593,15 +731,17 @@ struct status log_follow_save(struct log_follow *follow, uint64_t position, stru
     if (follow->checkpoint_path[0] == '\0') {
         return OK;
     }
-    struct log_checkpoint checkpoint = {
+    /* The spool's writer has synced the earlier files, and reports a sync that fails. */
+    if (follow->options.is_live && position > follow->synced) {
+        follow->synced = log_follow_position(follow);
+        (void)fdatasync(follow->file);
+    }
+    const struct log_checkpoint checkpoint = {
         .files = {.items = files, .count = list_held(follow, files)},
         .offset = follow->segments[0].is_staged ? 0 : position - follow->segments[0].base,
         .context = context,
+        .read = {.items = follow->folder->files, .count = follow->folder->count},
     };
-    if (follow->folder != NULL) {
-        checkpoint.read =
-            (struct codec_list){.items = follow->folder->files, .count = follow->folder->count};
-    }
     return log_checkpoint_save(follow->checkpoint_path, &checkpoint);
 }
 
@@ -625,19 +765,53 @@ static struct status lock_checkpoint(struct log_follow *follow, const char *chec
     return OK;
 }
 
-static struct status open_live(struct log_follow *follow)
+static struct status begin_without_file(struct log_follow *follow)
+{
+    int file = -1;
+    const struct status status = open_no_file(&file);
+    return failed(status) ? status : replace_file(follow, file, 0);
+}
+
+static struct status begin_at_path(struct log_follow *follow)
 {
     struct stat info;
-    const char *path = follow->folder != NULL ? "/dev/null" : follow->files.path;
+    const char *path = follow->files.path;
     follow->file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (follow->file < 0 || fstat(follow->file, &info) != 0) {
         return fail_errno(errno, "open %s", path);
     }
-    if (!S_ISREG(info.st_mode) && follow->folder == NULL) {
-        return fail(STATUS_INVALID, "%s is not a file; to read a pipe, use - as the file",
-                    follow->files.path);
+    if (!S_ISREG(info.st_mode)) {
+        return fail(STATUS_INVALID, "%s is not a file; to read a pipe, use - as the file", path);
     }
-    return OK;
+    return replace_file(follow, follow->file, 0);
+}
+
+/*
+ * Begin to remember a rotated log's files. Those before the open file count as read. Without an open file, the time of
+ * the checkpoint decides: releases before 0.7.0 kept no entries for a rotated log.
+ */
+static struct status follow_rotations(struct log_follow *follow)
+{
+    struct stat info = {0};
+    struct log_read_file *entry = NULL;
+    (void)fstat(follow->file, &info); /* Cannot fail: it is open. */
+    if (!S_ISREG(info.st_mode) && stat(follow->checkpoint_path, &info) != 0) {
+        return fail_errno(errno, "stat %s", follow->checkpoint_path);
+    }
+    const bool is_last = !follow->files.is_series && is_live(follow, follow->file);
+    struct status status = log_rotation_skip_older(
+        follow->folder, &follow->files, is_last ? UINT64_MAX : log_files_mtime_ns(&info));
+    follow->is_alone = false;
+    follow->last_ms = clock_monotonic_ms();
+    /* An empty file has no first bytes by which its copy could be found. */
+    if (!failed(status) && info.st_size == 0) {
+        status = begin_without_file(follow);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    /* With this entry, no later checkpoint looks like one of those releases. */
+    return log_folder_entry(follow->folder, &last_segment(follow)->identity, &entry);
 }
 
 static bool is_same_file(const struct log_file_identity *one, const struct log_file_identity *other)
@@ -647,8 +821,9 @@ static bool is_same_file(const struct log_file_identity *one, const struct log_f
 
 /* The files after the checkpoint's first one count as not read. Otherwise a checkpoint that is
  * saved before they are read again would say that they are stored. */
-static void resume_folder(struct log_folder *folder, const struct log_checkpoint *checkpoint)
+static void resume_folder(struct log_follow *follow, const struct log_checkpoint *checkpoint)
 {
+    struct log_folder *folder = follow->folder;
     const struct log_file_identity *held = checkpoint->files.items;
     const struct log_read_file *read = checkpoint->read.items;
     folder->count = checkpoint->read.count;
@@ -662,48 +837,73 @@ static void resume_folder(struct log_folder *folder, const struct log_checkpoint
         if (!is_same_file(&held[i], &held[0])) {
             log_folder_reset(folder, &held[i]);
         }
+        if (!follow->files.is_folder) {
+            log_rotation_reset(folder, &held[i]);
+        }
     }
 }
 
-/* The oldest of the log's files that were written after the checkpoint; -1 if there is none. */
-static int find_unread(const struct log_follow *follow)
+/* A rotated log's first file tells its format, so it is opened before the first read. */
+static struct status begin_at_unread(struct log_follow *follow)
 {
-    if (follow->folder != NULL || follow->files.is_series) {
-        return -1;
+    struct log_folder_file next = {.file = -1};
+    const struct status status = next_rotated(follow, &next);
+    if (failed(status)) {
+        return status;
     }
-    const int checkpoint = open(follow->checkpoint_path, O_RDONLY | O_CLOEXEC);
-    if (checkpoint < 0) {
-        return -1;
+    if (next.file >= 0) {
+        return replace_file(follow, next.file, next.offset);
     }
-    const int file = log_files_next(&follow->files, checkpoint, NULL, 0);
-    close(checkpoint);
-    return file;
+    const char *path = follow->files.path;
+    return access(path, R_OK) == 0 ? OK : fail_errno(errno, "open %s", path);
 }
 
-/* Go to where the checkpoint says; if its file is gone, to the oldest one of those after it that is
- * there, or to the live one's beginning. */
+/* Go to where the checkpoint says; if its file is gone, to the first one after it that is there. */
+static struct status find_checkpoint(struct log_follow *follow,
+                                     const struct log_checkpoint *checkpoint)
+{
+    const struct log_file_identity *first = checkpoint->files.items;
+    if (first->head_size > 0) {
+        const int file = log_rotation_find(&follow->files, first, checkpoint->offset);
+        if (file >= 0) {
+            const struct status status = continue_in(follow, file, *first, checkpoint->offset);
+            if (follow->excess > 0) {
+                count_hole(follow, "the copy of a file lacks its last lines");
+            }
+            return status;
+        }
+        count_gone(follow);
+        log_folder_reset(follow->folder, first);
+    }
+    const int file = find_successor(follow);
+    return file >= 0 ? replace_file(follow, file, 0) : begin_without_file(follow);
+}
+
 static struct status resume(struct log_follow *follow, const struct log_checkpoint *checkpoint)
 {
     const struct log_file_identity *files = checkpoint->files.items;
-    bool is_unread = follow->folder != NULL && files[0].head_size == 0; /* /dev/null */
-    if (follow->folder != NULL) {
-        resume_folder(follow->folder, checkpoint);
-    }
+    resume_folder(follow, checkpoint);
+    follow->is_alone = false;
     follow->successor_count = checkpoint->files.count - 1;
     memcpy(follow->successors, files + 1, follow->successor_count * sizeof(*files));
-    follow->file = log_files_find(&follow->files, &files[0], checkpoint->offset);
-    if (follow->file >= 0) {
-        follow->offset = checkpoint->offset;
-        return OK;
+    struct status status = find_checkpoint(follow, checkpoint);
+    if (failed(status) || follow->files.is_folder) {
+        return status;
     }
-    follow->counts.gaps += !is_unread;
-    while (follow->file < 0 && follow->successor_next < follow->successor_count) {
-        follow->file =
-            log_files_find(&follow->files, &follow->successors[follow->successor_next], 0);
-        follow->successor_next++;
+    if (checkpoint->read.count == 0) {
+        status = follow_rotations(follow);
     }
-    follow->file = follow->file >= 0 ? follow->file : find_unread(follow);
-    return follow->file >= 0 ? OK : open_live(follow);
+    const bool has_file = last_segment(follow)->identity.head_size > 0;
+    return failed(status) || has_file ? status : begin_at_unread(follow);
+}
+
+static struct status begin(struct log_follow *follow)
+{
+    if (follow->files.is_folder) {
+        return begin_without_file(follow);
+    }
+    const struct status status = begin_at_path(follow);
+    return failed(status) || follow->checkpoint_path[0] == '\0' ? status : follow_rotations(follow);
 }
 
 static struct status open_at(struct log_follow *follow, const char *checkpoint_path,
@@ -720,7 +920,7 @@ static struct status open_at(struct log_follow *follow, const char *checkpoint_p
         status = log_checkpoint_load(checkpoint_path, &arena, &checkpoint);
     }
     if (status.code == STATUS_NOT_FOUND) {
-        status = open_live(follow);
+        status = begin(follow);
     } else if (!failed(status)) {
         status = resume(follow, &checkpoint);
         if (!failed(status)) {
@@ -731,31 +931,18 @@ static struct status open_at(struct log_follow *follow, const char *checkpoint_p
     return status;
 }
 
-/* The open file is the first of the stream. */
-static struct status begin_stream(struct log_follow *follow)
-{
-    struct segment *first = &follow->segments[0];
-    follow->segment_count = 1;
-    struct status status = log_identity_read(follow->file, LOG_HEAD_SIZE_MAX, &first->identity);
-    if (!failed(status) && follow->folder != NULL) {
-        status = log_folder_read_head(follow->folder, follow->file, &first->head);
-    }
-    follow->unpack = log_unpack_open(follow->file);
-    return status;
-}
-
 static struct status open_all(struct log_follow *follow, const char *path,
                               const char *checkpoint_path, struct buffer *context)
 {
-    struct status status = log_files_init(&follow->files, path, checkpoint_path);
-    if (!failed(status) && follow->files.is_folder) {
-        follow->in_series = true;
-        follow->folder = alloc_zeroed(1, sizeof(*follow->folder));
+    const struct status status = log_files_init(&follow->files, path, checkpoint_path);
+    if (failed(status)) {
+        return status;
     }
-    if (!failed(status)) {
-        status = open_at(follow, checkpoint_path, context);
-    }
-    return failed(status) ? status : begin_stream(follow);
+    follow->segment_count = 1;
+    follow->is_alone = !follow->files.is_folder;
+    follow->folder = alloc_zeroed(1, sizeof(*follow->folder));
+    follow->folder->options.is_live = !follow->files.is_folder;
+    return open_at(follow, checkpoint_path, context);
 }
 
 struct status log_follow_open(const char *path, const char *checkpoint_path, struct buffer *context,
@@ -773,14 +960,14 @@ struct status log_follow_open(const char *path, const char *checkpoint_path, str
     return OK;
 }
 
-void log_follow_series(struct log_follow *follow)
-{
-    follow->in_series = follow->in_series || follow->files.is_series;
-}
-
 bool log_follow_is_folder(const struct log_follow *follow)
 {
-    return follow->folder != NULL;
+    return follow->files.is_folder;
+}
+
+const char *log_follow_folder(const struct log_follow *follow)
+{
+    return follow->files.folder;
 }
 
 bool log_follow_survey(const struct log_follow *follow, const char *subfolder, const char *charset,
@@ -788,7 +975,7 @@ bool log_follow_survey(const struct log_follow *follow, const char *subfolder, c
 {
     /* A folder that is resumed keeps its kind, whatever else has come since. */
     *out = log_survey_kind(follow->file, subfolder, charset);
-    return follow->folder == NULL || *out != LOG_KIND_UNKNOWN ||
+    return !follow->files.is_folder || *out != LOG_KIND_UNKNOWN ||
            log_folder_survey(&follow->files, subfolder, charset, out);
 }
 
@@ -805,13 +992,24 @@ bool log_follow_has_parts(const struct log_follow *follow)
 /* Forget the checkpoint's position: all files that are not read come in their order. */
 static struct status rewind_folder(struct log_follow *follow)
 {
-    log_unpack_close(follow->unpack);
-    close(follow->file);
-    follow->unpack = NULL;
-    follow->offset = 0;
     follow->successor_count = 0;
-    struct status status = open_live(follow);
-    return failed(status) ? status : begin_stream(follow);
+    return begin_without_file(follow);
+}
+
+static struct status choose_file(struct log_follow *follow)
+{
+    follow->folder->options.on_kept = follow->options.on_kept;
+    follow->folder->options.context = follow->options.context;
+    struct status status =
+        follow->is_alone && follow->options.is_followed ? follow_rotations(follow) : OK;
+    if (!failed(status)) {
+        status = stage_if_needed(follow);
+    }
+    /* An archive or an export is replaced as a whole. */
+    if (follow->stage != NULL) {
+        follow->counts.holes = 0;
+    }
+    return status;
 }
 
 struct status log_follow_choose(struct log_follow *follow, const struct log_folder_options *options)
@@ -820,8 +1018,8 @@ struct status log_follow_choose(struct log_follow *follow, const struct log_fold
     struct stat current = {0};
     bool rewinds = false;
     follow->options = *options;
-    if (folder == NULL) {
-        return stage_if_needed(follow);
+    if (!follow->files.is_folder) {
+        return choose_file(follow);
     }
     folder->options = *options;
     if (options->on_skip != NULL && !options->is_live) {
@@ -844,13 +1042,13 @@ struct status log_follow_choose(struct log_follow *follow, const struct log_fold
 
 bool log_follow_waits(const struct log_follow *follow)
 {
-    return follow->folder != NULL && follow->folder->waits;
+    return follow->folder->waits;
 }
 
 bool log_follow_line_waits(const struct log_follow *follow, int64_t now_s)
 {
     struct stat info;
-    return follow->in_line && follow->checkpoint_path[0] != '\0' && follow->folder == NULL &&
+    return follow->in_line && follow->checkpoint_path[0] != '\0' && !follow->files.is_folder &&
            follow->unpack == NULL && fstat(follow->file, &info) == 0 &&
            info.st_mtime > now_s - LINE_WAIT_S && info.st_mtime < now_s + LINE_WAIT_S;
 }

@@ -1,21 +1,21 @@
 /*
- * Following a log file: its bytes as one stream, across rotations and restarts.
+ * Following a log: its bytes as one stream, across rotations and restarts.
  *
  * The stream is pulled: log_follow_read() gives the next bytes, or none when all that is there was
  * read; the caller decides when to ask again (the folder changed, or a second passed). Nothing here
- * waits, so nothing here needs a clock.
+ * waits.
  *
- * Rotation by renaming: the old file is read to its end before the new one is begun; after a
- * restart, the old file is found again by its inode and first bytes under whatever name it has in
- * the same folder, and files rotated in the meantime are read in the order of their times.
- * Rotation by copying and truncating: the file is begun again; what was written between our last
- * read and the truncation is only in the copy, and counted as a gap. Of rotated files, compressed ones are
- * not read; a file that is given is. A file that ends within a line has that line ended.
+ * A log is a folder that appliances push files into, or one file with its rotated predecessors. Both are read in the same
+ * way: a file is read to its end, and then comes the oldest one that is not read yet (log_folder.h). When the file is
+ * truncated, or after a restart, reading goes on in whichever file of the folder begins with the same bytes, be it
+ * renamed, copied or compressed (log_rotation.h). If there is none, the stream has a hole. A file that ends within a line
+ * has that line ended.
+ *
+ * Files that were rotated before the first run are not read. A file that is neither followed nor has a checkpoint is
+ * read alone.
  *
  * The bytes of an archive or an export are those of its stage (log_stage.h). Any change of the file may change all of
  * them, so it is read from its beginning after a change and after a restart.
- *
- * A folder is a log, too: that of the files which appliances push into it, see log_folder.h.
  *
  * Positions in the stream are counted from an arbitrary beginning, for one object only; a
  * checkpoint says which file and which byte of it.
@@ -35,9 +35,12 @@
 
 struct log_follow_counts {
     uint64_t rotations;
-    uint64_t truncations; /* Each may have lost lines. */
-    uint64_t gaps;        /* The file of the checkpoint was gone: lines may be missing. */
-    uint64_t cuts;        /* Compressed files that are cut, damaged, or too large when unpacked. */
+    uint64_t truncations;
+    uint64_t gaps; /* Files of the checkpoint that were gone. */
+    /* Places at which the stream may lack lines. Each is counted before the first line behind it is given. */
+    uint64_t holes;
+    const char *last_hole; /* Why, as a clause. */
+    uint64_t cuts;         /* Compressed files that are cut, damaged, or too large when unpacked. */
     struct status last_cut; /* Why the last of them was. */
     uint64_t others;        /* Files of a folder that are of another kind, and were left out. */
     uint64_t unread;        /* See log_folder.unread. */
@@ -57,13 +60,10 @@ MUST_USE struct status log_follow_open(const char *path, const char *checkpoint_
                                        struct buffer *context, struct log_follow **out);
 void log_follow_close(struct log_follow *follow); /* Takes NULL. Saves nothing. */
 
-/*
- * An appliance that pushes its log writes a new file each time, "mail.@20200302T100000.s". If the log
- * is one of these, go on with those that came later, as after a rotation. Nothing happens if not.
- */
-void log_follow_series(struct log_follow *follow);
-
 bool log_follow_is_folder(const struct log_follow *follow);
+
+/* The path of the folder that has the log's files. */
+const char *log_follow_folder(const struct log_follow *follow);
 
 /* The kind of the file at which reading begins, or log_folder_survey() of a folder. To be called
  * before the first read. */
@@ -76,7 +76,7 @@ bool log_follow_has_parts(const struct log_follow *follow);
 /* Whether the file being read has a stage. Known after log_follow_choose(). */
 bool log_follow_is_staged(const struct log_follow *follow);
 
-/* How to read a folder, and archives and exports. To be called before the first read.
+/* How to read the log. To be called before the first read.
  * Fails as fail_errno() says, or as log_stage_create(). */
 MUST_USE struct status log_follow_choose(struct log_follow *follow,
                                          const struct log_folder_options *options);
@@ -118,7 +118,7 @@ MUST_USE struct status log_follow_read(struct log_follow *follow, struct slice *
 bool log_follow_begins_file(const struct log_follow *follow, struct slice chunk);
 
 /* Remember that reading must go on at `position`, which must not be before that of the last call.
- * Nothing is written if there is no checkpoint file. Earlier files may be removed even if writing
+ * A spool is synced up to there first. Nothing is written if there is no checkpoint file. Earlier files may be removed even if writing
  * fails: on a full disk, that is what makes the next call succeed. */
 MUST_USE struct status log_follow_save(struct log_follow *follow, uint64_t position,
                                        struct slice context);

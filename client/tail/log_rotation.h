@@ -1,0 +1,36 @@
+/*
+ * Recognising a file after logrotate or the like has renamed, copied or compressed it.
+ *
+ * A renamed file keeps its inode. A copy does not, but its text begins with the same bytes. That serves twice: reading
+ * goes on in the copy of a file that is gone, and the copy of a file that was read is not taken for a new file.
+ *
+ * A rotated log remembers its last LOG_ROTATION_FILES_MAX files, even those that are gone. Files older than all of
+ * these count as read.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef LOG_ROTATION_H
+#define LOG_ROTATION_H
+
+#include "log_folder.h"
+
+#define LOG_ROTATION_FILES_MAX 256
+
+/* Open the file of an identity, whatever its name in the log's folder, or else its best copy. The file itself must have
+ * `size_min` bytes, but a copy may have been made before it had. -1 if there is neither. */
+int log_rotation_find(const struct log_files *files, const struct log_file_identity *identity,
+                      uint64_t size_min);
+
+/* Count the rotated files that were last changed before `before_ns` as read. Fails as log_folder_entry(). */
+MUST_USE struct status log_rotation_skip_older(struct log_folder *folder,
+                                               const struct log_files *files, uint64_t before_ns);
+
+/* Count a file and its copies as not read. */
+void log_rotation_reset(struct log_folder *folder, const struct log_file_identity *identity);
+
+/* As log_folder_next(), for a rotated log whose open file `current` was read as far as `read` says. */
+MUST_USE struct status log_rotation_next(struct log_folder *folder, const struct log_files *files,
+                                         int current, const struct log_read_file *read,
+                                         struct log_folder_file *out);
+
+#endif
