@@ -158,10 +158,10 @@ bool file_is_there(const char *folder, const char *name)
 struct status file_make_folder(const char *path)
 {
     int error = fault_fires(FAULT_FILE_MAKE_FOLDER) ? (errno = ENOSPC, -1) : mkdir(path, 0700);
-    if (error != 0 && errno != EEXIST) {
-        return fail_errno(errno, "make the folder %s", path);
+    if (error != 0) {
+        return errno == EEXIST ? OK : fail_errno(errno, "make the folder %s", path);
     }
-    return OK;
+    return file_sync_folder_of(path);
 }
 
 static int remove_one(const char *path, const struct stat *info, int kind, struct FTW *walk)

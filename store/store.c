@@ -21,6 +21,7 @@
 #include "apply/audit.h"
 #include "base/alloc.h"
 #include "base/fault.h"
+#include "base/file.h"
 #include "rows/block_table.h"
 #include "store_state.h"
 
@@ -287,6 +288,10 @@ struct status store_open(const struct store_options *options, struct store **out
     }
     if (!failed(status) && !options->read_only) {
         status = image_clean(store);
+    }
+    /* LMDB does not sync the name of a data file that it has made. */
+    if (!failed(status) && !options->read_only) {
+        status = file_sync_folder(store->directory);
     }
     if (failed(status)) {
         store_close(store);

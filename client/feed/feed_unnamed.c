@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "parse/text_scan.h"
 
 #define FILE_NAME ".no-serial" /* Hidden from the reader of the spool. */
@@ -204,6 +205,7 @@ struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct feed_option
     if (failed(status)) {
         (void)unlink(next); /* Else the next start empties it. */
     }
+    (void)failed(file_sync_folder(options->path)); /* Not every file system can. */
     return is_submitted && status.code == STATUS_FULL ? append_to_old(unnamed) : status;
 }
 

@@ -96,6 +96,7 @@ struct status syslog_spool_open(const char *folder, uint64_t size_max, uint64_t 
     if ((mkdir(folder, 0700) != 0 && errno != EEXIST) || statvfs(folder, &disk) != 0) {
         return fail_errno(errno, "create folder %s", folder);
     }
+    (void)failed(file_sync_folder_of(folder)); /* Not every file system can. */
     if (reserve == SYSLOG_RESERVE_OF_NODE) {
         uint64_t half = (uint64_t)disk.f_blocks * disk.f_frsize / 2;
         uint64_t wanted = 2 * node_reserve();

@@ -18,9 +18,9 @@
 
 #include "base/alloc.h"
 #include "base/fault.h"
+#include "base/file.h"
 
 #define LOCK_NAME "lock"
-#define DIRECTORY_MODE 0700
 #define FILE_MODE 0600
 
 struct real_disk {
@@ -225,8 +225,9 @@ static struct status real_begin(struct real_disk *real, const char *directory)
     if (real->path == NULL) {
         return fail(STATUS_NO_MEMORY, "open %s", directory);
     }
-    if (mkdir(directory, DIRECTORY_MODE) != 0 && errno != EEXIST) {
-        return fail_errno(errno, "make %s", directory);
+    const struct status status = file_make_folder(directory);
+    if (failed(status)) {
+        return status;
     }
     real->directory = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (real->directory < 0) {

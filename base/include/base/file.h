@@ -39,7 +39,7 @@ MUST_USE struct status file_write_synced(int fd, struct slice bytes, const char 
 /* Whether a folder has a file or folder of this name. */
 bool file_is_there(const char *folder, const char *name);
 
-/* Make a folder, mode 0700, if it is not there. Its parent must be. */
+/* Make a folder, mode 0700, if it is not there, and sync its parent. The parent must be there. */
 MUST_USE struct status file_make_folder(const char *path);
 
 /* A new file's name is on disk only when its folder is. The second takes the path of the file. */

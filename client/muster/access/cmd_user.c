@@ -28,8 +28,10 @@ static struct status write_new_file(const char *path, struct slice bytes)
     (void)close(fd);
     if (failed(status)) {
         (void)unlink(path);
+        return status;
     }
-    return status;
+    (void)failed(file_sync_folder_of(path)); /* Not every file system can. */
+    return OK;
 }
 
 static bool make_path(const struct cli *cli, const char *end, char out[PATH_SIZE])
