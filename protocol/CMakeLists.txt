@@ -68,6 +68,7 @@ add_room(protocol
         rpc/protocol_resume.c
         rpc/protocol_retention.c
         rpc/protocol_imports.c
+        rpc/protocol_gaps.c
         rpc/protocol_service.c
         rpc/recovery_key.c
         rpc/rpc_error.c
@@ -163,6 +164,7 @@ add_room(protocol
         resume_messages.h
         retention_messages.h
         import_messages.h
+        gap_messages.h
         roster.h
         rpc_failure.h
         rpc_frame.h

@@ -311,6 +311,7 @@ add_room(server
         handlers/handle_admit.c
         handlers/handle_alert.c
         handlers/handle_appliance.c
+        handlers/handle_gaps.c
         handlers/handle_archive.c
         handlers/handle_archive_fetch.c
         handlers/handle_case_cloud.c

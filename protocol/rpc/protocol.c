@@ -17,6 +17,7 @@
 #include "protocol/deliveries.h"
 #include "protocol/directory_messages.h"
 #include "protocol/entries.h"
+#include "protocol/gap_messages.h"
 #include "protocol/import_messages.h"
 #include "protocol/indicators.h"
 #include "protocol/mail_report.h"

@@ -11,6 +11,7 @@
 #define RPC_APPLIANCES_MAX 256
 #define RPC_APPLIANCE_LOGS_MAX 32
 #define RPC_FEED_SOURCE_SIZE_MAX 112
+#define RPC_FEED_UNREAD_LINES_MIN 20
 
 /* One kind of log, or one feed's copy of it, has stopped while more of the appliance arrived. */
 struct rpc_silent_log {
@@ -88,12 +89,12 @@ struct rpc_feed_health {
     uint64_t files_unread;
     /* Its syslog spool, or the spool's disk. */
     bool is_full;
-    /* Of syslog, since the last hour without a loss. */
+    /* Of syslog: losses that the cluster has not taken as gaps (gap_messages.h). Before 0.7.0: of the last hour. */
     uint64_t messages_lost;
     uint64_t connections_cut;
     /* Since its start, it has kept back or skipped lines of a host without a serial number. */
     bool lacks_serial;
-    /* Of its syslog spool, since the last hour without a loss. */
+    /* Of its syslog spool; counted like `messages_lost`. */
     uint64_t failed_syncs;
     /* The size of its subfolder "kept", if that is worth a warning. */
     uint64_t kept_mib;
@@ -103,6 +104,15 @@ struct rpc_feed_health {
     struct slice shifted_serial;
     uint64_t shift_minutes;
     bool is_ahead;
+    /*
+     * Lines of no known log, such as those behind an unknown prefix, with or without a serial number. A feed counts
+     * them for each host, from the last line of that host that it could read. It reports the highest count once that
+     * is RPC_FEED_UNREAD_LINES_MIN, and 0 before. Lines of other logs of an appliance, and a log's lines of unknown
+     * wording, do not count.
+     */
+    uint64_t lines_unread;
+    /* With `lines_unread`: the name or address of that host, if it is known. */
+    struct slice unread_host;
 };
 extern const struct codec rpc_feed_health_codec;
 
@@ -110,7 +120,7 @@ static inline bool rpc_feed_is_well(const struct rpc_feed_health *health)
 {
     return health->files_unread == 0 && !health->is_full && health->messages_lost == 0 &&
            health->connections_cut == 0 && !health->lacks_serial && health->failed_syncs == 0 &&
-           health->kept_mib == 0 && health->shift_minutes == 0;
+           health->kept_mib == 0 && health->shift_minutes == 0 && health->lines_unread == 0;
 }
 
 struct rpc_appliance_report {

@@ -527,6 +527,9 @@
         rpc_appliance_report, rpc_done, OPERATOR, LEADER, NO, NO, NONE, NEVER, UNLOGGED,           \
         "Called by a feed: the host name of each appliance, and the lines read since the last "    \
         "report.")                                                                                 \
+    ROW(RPC_GAPS_REPORT, gaps_report, "gaps.report",                                               \
+        rpc_gap_report, rpc_done, OPERATOR, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                 \
+        "Called by a feed: the periods of a log that it lacks, and those that it has whole.")      \
     ROW(RPC_RETENTION_STATUS, retention_status, "retention.status",                                \
         rpc_empty, rpc_retention, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                    \
         "How long each kind of record is kept, how far back it reaches, how many days fit, and "   \

@@ -1,0 +1,82 @@
+/*
+ * Messages of gaps.report: a feed tells the cluster which periods of a log it lacks, and which it has whole.
+ *
+ * Times are those of the log's lines, in UTC, as records have them. Both bounds are included.
+ *
+ * A GAP runs from the last line before the loss to the first line after it.
+ *   - Where a bound has no line, the feed takes its own clock. It waits up to a minute for the first line after.
+ *   - A feed that cannot tell whose lines were lost reports the gap for each appliance that it has been getting.
+ *     Only if it knows none is the serial number empty, which means any appliance.
+ *   - A gap may be sent again, also with a later end and a higher count. Gaps of one source, appliance and reason
+ *     that overlap are one gap, with the highest count. So `lines` is the gap's total, and a loss that touches the
+ *     last gap extends it. A loss that goes on, such as cut lines, is one growing gap.
+ *   - A service keeps a gap on its disk until a call with it has succeeded. The call fails below feature level 7, and
+ *     at a node before 0.7.0; the feed then tries again every 30 seconds, and never holds up records. Meanwhile, and
+ *     only meanwhile, the gap counts in `messages_lost`, `connections_cut` or `failed_syncs` of struct rpc_feed_health.
+ *   - An orderly restart, and a pause in the log, are no gap.
+ *
+ * A COVER runs from the first to the last line of a stretch in which the feed has missed no line of the appliance.
+ * It closes what it overlaps of other sources' gaps in the same kind of log, whether these come earlier or later.
+ *   - A cover is sent only after the cluster has accepted the records that ended in it.
+ *   - A stretch ends at each of the feed's own gaps, and when the feed stops. For syslog it also ends with the
+ *     connection that brought it. It spans two files only if the second is known to continue the first.
+ *   - A service sends its current stretch every 10 seconds if that has grown, with the same `from_ms`, and once more
+ *     when the stretch ends. Covers need not be kept on disk.
+ *   - A run that ends with its input sends its covers and gaps once, at its end, and ignores a failure. The first
+ *     and last line of a file count even if they give no record. A file that was not read whole gives no cover.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_GAP_MESSAGES_H
+#define PROTOCOL_GAP_MESSAGES_H
+
+#include "protocol/appliances.h"
+
+/* Of gaps, and of covers, in one call. */
+#define RPC_GAPS_REPORTED_MAX 256
+
+/* A receiver was killed, lost its power, or could not sync its spool. */
+#define RPC_GAP_UNCLEAN_END "unclean_end"
+/* A receiver dropped lines, or a connection broke within a line. */
+#define RPC_GAP_DROPPED "dropped"
+/* The rest of a rotated or truncated file was not found. */
+#define RPC_GAP_ROTATION "rotation"
+/* Lines arrived without their ends. The gap runs from the first such line to the last. */
+#define RPC_GAP_CUT_LINES "cut_lines"
+
+struct rpc_log_gap {
+    struct slice serial;
+    uint64_t from_ms;
+    uint64_t until_ms;
+    /* One of RPC_GAP_*. */
+    struct slice reason;
+    /* At least so many were lost or cut; 0 if that is not known. */
+    uint64_t lines;
+    /* With RPC_GAP_CUT_LINES: the length in bytes at which they end; 0 if that is not known. */
+    uint64_t line_size;
+};
+extern const struct codec rpc_log_gap_codec;
+
+struct rpc_log_cover {
+    /* Never empty. */
+    struct slice serial;
+    uint64_t from_ms;
+    uint64_t until_ms;
+};
+extern const struct codec rpc_log_cover_codec;
+
+struct rpc_gap_report {
+    /* The kind of log, as in records.submit. */
+    struct slice feed;
+    /* Of a service: as in struct rpc_feed_health, and the same after a restart. Empty for any other run. */
+    struct slice source;
+    /* Of an import: as in records.submit. */
+    struct slice run;
+    /* rpc_log_gap */
+    struct codec_list gaps;
+    /* rpc_log_cover */
+    struct codec_list covers;
+};
+extern const struct codec rpc_gap_report_codec;
+
+#endif

@@ -1,0 +1,35 @@
+/*
+ * The admin RPC's tables about gaps in logs. How they are written: see protocol_common.c.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/gap_messages.h"
+#include "protocol/import_messages.h"
+
+static const struct codec_field log_gap_fields[] = {
+    CODEC_OPTIONAL(struct rpc_log_gap, 1, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct rpc_log_gap, 2, from_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_log_gap, 3, until_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_log_gap, 4, reason, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_log_gap, 5, lines, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_log_gap, 6, line_size, CODEC_U64, UINT32_MAX),
+};
+const struct codec rpc_log_gap_codec = CODEC(struct rpc_log_gap, "log_gap", log_gap_fields);
+
+static const struct codec_field log_cover_fields[] = {
+    CODEC_FIELD(struct rpc_log_cover, 1, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct rpc_log_cover, 2, from_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_log_cover, 3, until_ms, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_log_cover_codec = CODEC(struct rpc_log_cover, "log_cover", log_cover_fields);
+
+static const struct codec_field report_fields[] = {
+    CODEC_FIELD(struct rpc_gap_report, 1, feed, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_gap_report, 2, source, CODEC_TEXT, RPC_FEED_SOURCE_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_gap_report, 3, run, CODEC_TEXT, RPC_RUN_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_gap_report, 4, gaps, CODEC_LIST, RPC_GAPS_REPORTED_MAX,
+                          &rpc_log_gap_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_gap_report, 5, covers, CODEC_LIST, RPC_GAPS_REPORTED_MAX,
+                          &rpc_log_cover_codec),
+};
+const struct codec rpc_gap_report_codec = CODEC(struct rpc_gap_report, "gap_report", report_fields);
