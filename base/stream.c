@@ -132,6 +132,23 @@ static void begin_end(struct stream *stream)
     stream_advance_end(stream);
 }
 
+void stream_half_close(struct stream *stream)
+{
+    uv_os_fd_t fd = -1;
+    if (stream->state != STREAM_OPEN || stream->is_half_closed) {
+        return;
+    }
+    stream->is_half_closed = true;
+    if (stream->ssl != NULL) {
+        ERR_clear_error();
+        (void)SSL_shutdown(stream->ssl);
+        ERR_clear_error();
+        stream_flush(stream);
+    } else if (uv_fileno((uv_handle_t *)&stream->socket.stream, &fd) == 0) {
+        (void)shutdown(fd, SHUT_WR);
+    }
+}
+
 void stream_shutdown(struct stream *stream)
 {
     if (stream->state < STREAM_OPEN || stream->write_failed) {
@@ -276,7 +293,7 @@ static void on_ended(struct stream *stream, int error)
     }
     if (error != UV_EOF) {
         stream_close_because(stream, fail(STATUS_IO, "receive: %s", uv_strerror(error)));
-    } else if (stream->ssl == NULL && stream->state == STREAM_OPEN) {
+    } else if ((stream->ssl == NULL || stream->is_half_closed) && stream->state == STREAM_OPEN) {
         stream_shutdown(stream);
     } else {
         stream_close_because(stream,

@@ -67,6 +67,7 @@ struct stream {
     uint64_t key_updates; /* That the other side has sent. */
     bool paused;
     bool ended; /* The other side's end was seen. */
+    bool is_half_closed;
 
     /* Sending: `output` collects, `sending` is with the system. */
     struct buffer early; /* Clear bytes written before the stream was open. */

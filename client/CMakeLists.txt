@@ -74,9 +74,13 @@ add_room(client
         tail/siem_sort.c
         tail/zip_end.c
         feed/feed_batch.c
+        feed/feed_gaps.c
+        feed/feed_gaps_file.c
         feed/feed_link.c
         feed/feed_old.c
         feed/feed_shifts.c
+        feed/feed_unread.c
+        feed/syslog_losses.c
     DOOR connection.h json_params.h json_view.h
     USES base protocol
     NEEDS OpenSSL::SSL PkgConfig::ARCHIVE PkgConfig::JANSSON PkgConfig::ZLIB PkgConfig::LZMA PkgConfig::ZSTD BZip2::BZip2)
@@ -238,7 +242,6 @@ add_program(muster-feed
         feed/feed_stdin.c
         feed/feed_summary.c
         feed/feed_unnamed.c
-        feed/syslog_losses.c
         feed/syslog_server.c
         feed/syslog_spool.c
         feed/syslog_tls.c

@@ -13,6 +13,8 @@
 #include "base/clock.h"
 
 #define REFUSALS_REPORTED_MAX 100 /* The summary counts all. */
+#define RETRY_SOON_MS 5000
+#define RETRY_LATER_MS 30000 /* If the node is of an older version, or does not answer. */
 
 void feed_link_close(struct feed_link *link)
 {
@@ -52,6 +54,13 @@ struct status feed_link_call(struct feed_link *link, enum rpc_method method, con
     }
     arena_release(&arena);
     return status;
+}
+
+uint64_t feed_link_retry_ms(struct status status)
+{
+    const bool is_soon = status.code == STATUS_UNREACHABLE || status.code == STATUS_UNKNOWN ||
+                         status.code == STATUS_NOT_LEADER || status.code == STATUS_NO_QUORUM;
+    return is_soon ? RETRY_SOON_MS : RETRY_LATER_MS;
 }
 
 static void report_recovery(struct feed_link *link)

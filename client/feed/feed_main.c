@@ -18,6 +18,8 @@
  * A message of which this receiver has missed the beginning is delayed a little, so that a second
  * receiver's whole record is stored first, and the part is a duplicate.
  *
+ * The cluster is also told which periods of the log are missing, and which are whole (feed_gaps.h).
+ *
  * With --print, records go to standard output instead, and nothing is remembered.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -36,6 +38,7 @@
 #include "base/clock.h"
 #include "client/json_view.h"
 #include "feed_batch.h"
+#include "feed_gaps_file.h"
 #include "feed_kept.h"
 #include "feed_link.h"
 #include "feed_losses.h"
@@ -46,7 +49,9 @@
 #include "feed_stdin.h"
 #include "feed_summary.h"
 #include "feed_unnamed.h"
+#include "feed_unread.h"
 #include "parse/log_kind.h"
+#include "parse/text_scan.h"
 #include "parse/time_zone.h"
 #include "syslog_server.h"
 #include "tail/log_follow.h"
@@ -86,7 +91,13 @@ struct feed {
     struct feed_mixture mixture;
     struct feed_report report;
     struct feed_shifts shifts;
-    int watch; /* inotify, -1: none. */
+    struct feed_gaps gaps;
+    struct feed_gaps_file gaps_file;
+    struct feed_unread unread;
+    const struct mail_logs_counts *counts; /* The input's, once it is read. */
+    uint64_t header_lines;                 /* Of those counts, at the last line. */
+    uint64_t blank_lines;                  /* Those that stood for marks of the spool. */
+    int watch;                             /* inotify, -1: none. */
     uint64_t start_ms;
     uint64_t saved_ms;
     uint64_t position_min;   /* Nothing before it may be read again. */
@@ -118,11 +129,9 @@ static void send_report(struct feed *feed, bool is_final)
 {
     struct rpc_feed_health *health = &feed->report.health;
     if (feed->syslog != NULL) {
-        struct syslog_loss loss = syslog_server_losses(feed->syslog);
         health->is_full = syslog_server_is_full(feed->syslog);
-        health->messages_lost = loss.messages;
-        health->connections_cut = loss.connections;
-        health->failed_syncs = loss.failed_syncs;
+        feed_gaps_report(&feed->gaps, health);
+        feed_unread_report(&feed->unread, clock_now_ms(), health);
         feed_shifts_report(&feed->shifts, clock_now_ms(), health);
     } else if (feed->follow != NULL) {
         health->files_unread = log_follow_counts(feed->follow)->unread;
@@ -133,6 +142,17 @@ static void send_report(struct feed *feed, bool is_final)
     health->lacks_serial = feed->unnamed.has_lines && health->files_unread == 0;
     health->unnamed_host = slice_of(feed->unnamed.host);
     feed_report_send(&feed->report, &feed->link, is_final);
+}
+
+/* The batch must have been submitted. */
+static void send_gaps(struct feed *feed, bool is_final)
+{
+    const struct feed_gaps_sending sending = {.source = slice_of(feed->report.source),
+                                              .has_covers = feed->parts.count == 0,
+                                              .is_final = is_final};
+    if (!feed->options.dry_run) {
+        feed_gaps_send(&feed->gaps, &feed->link, &sending);
+    }
 }
 
 static struct status submit_parts(struct feed *feed)
@@ -155,6 +175,9 @@ static struct status settle(struct feed *feed, struct feed_batch *batch)
     const uint64_t rejected = feed->link.rejected;
     const uint64_t too_old = count_too_old(feed);
     struct status status = feed->options.dry_run ? OK : feed_link_submit(&feed->link, batch);
+    if (feed->link.rejected > rejected || count_too_old(feed) > too_old) {
+        feed_gaps_drop_covers(&feed->gaps);
+    }
     if (!failed(status) && feed->link.rejected > rejected && feed->follow != NULL) {
         status = log_follow_keep(feed->follow, batch->position, batch->last, LOG_KEEP_REJECTED);
     }
@@ -262,12 +285,36 @@ static struct status on_record(void *context, const struct message_record *recor
     return log_follow_keep(feed->follow, position, feed->batch.last, LOG_KEEP_OLD);
 }
 
+static void on_line(void *context, const struct mail_line *line)
+{
+    struct feed *feed = context;
+    feed_report_on_line(&feed->report, line);
+    /* The kept lines of feed_unnamed.h come first, and have no place in the log. */
+    if (feed->counts == NULL) {
+        return;
+    }
+    const uint64_t headers = feed->counts->kinds[MAIL_VERSION] + feed->counts->kinds[MAIL_OFFSET];
+    if (headers == feed->header_lines) {
+        feed_gaps_note_line(&feed->gaps, line);
+    }
+    feed->header_lines = headers;
+}
+
+static void on_misread(void *context, struct slice serial)
+{
+    struct feed *feed = context;
+    feed_report_on_misread(&feed->report, serial);
+}
+
 /* -------------------------------------------------------------------------------- checkpoints */
 
 /* A service outlasts a full disk: without a checkpoint, a restart only reads some lines again. */
 static struct status write_checkpoint(struct feed *feed, uint64_t position, struct slice context)
 {
     struct status status = feed_unnamed_sync(&feed->unnamed);
+    if (!failed(status)) {
+        status = feed_gaps_file_save(&feed->gaps_file, &feed->gaps, stop != 0);
+    }
     status = failed(status) ? status : log_follow_save(feed->follow, position, context);
     if (failed(status) && (status.code != STATUS_FULL || !feed->options.follow)) {
         return status;
@@ -304,12 +351,16 @@ static struct status save(struct feed *feed)
     struct status status = input_checkpoint(feed->input, unsafe, &position, &bytes);
     position = position < feed->position_min ? feed->position_min : position;
     uint64_t now_ms = clock_monotonic_ms();
+    feed_gaps_note_checkpoint(&feed->gaps, position, log_follow_position(feed->follow));
     /* Writing the same again would also wake us up, if it lies in the log's folder. */
     bool is_due = position != feed->saved_position ||
                   (feed->is_unsaved && now_ms - feed->saved_ms >= SAVE_EVERY_MS);
     feed->saved_ms = now_ms;
     if (!failed(status) && is_due) {
         status = write_checkpoint(feed, position, buffer_slice(&bytes));
+    } else if (!feed->is_unsaved) {
+        /* A failure shows with the next checkpoint. */
+        (void)failed(feed_gaps_file_save(&feed->gaps_file, &feed->gaps, stop != 0));
     }
     buffer_release(&bytes);
     return status;
@@ -349,6 +400,7 @@ static struct feed_summary summary_of(struct feed *feed, struct status outcome)
         .log = input_counts(feed->input),
         .files = feed->follow != NULL ? log_follow_counts(feed->follow) : NULL,
         .link = feed->options.dry_run ? NULL : &feed->link,
+        .blank_lines = feed->blank_lines,
         .syslog = feed->syslog_counts,
         .ignores_others = feed->options.ignore >= FEED_IGNORE_FORMATS,
         .outcome = outcome,
@@ -475,21 +527,66 @@ static struct status note_mixture(struct feed *feed, struct slice chunk)
     return log_follow_keep(feed->follow, position, position, LOG_KEEP_MIXED);
 }
 
+/* The input counts positions, so it gets an empty line for each byte of a mark. */
+static struct status skip_mark(struct feed *feed, size_t size)
+{
+    struct status status = OK;
+    feed->blank_lines += size;
+    for (size_t i = 0; i < size && !failed(status); i++) {
+        status = input_read(feed->input, slice_of("\n"));
+    }
+    return status;
+}
+
+/* Line by line, because only the spool's own form of a line tells who has sent it. */
+static struct status read_spool(struct feed *feed, struct slice chunk)
+{
+    struct slice line;
+    while (scan_until(&chunk, "\n", &line)) {
+        struct syslog_mark mark;
+        const uint64_t bad = feed->counts->lines_bad;
+        const bool is_mark = syslog_mark_parse(line, &mark);
+        feed->gaps.spool_line = line;
+        const struct status status =
+            is_mark ? skip_mark(feed, line.size + 1)
+                    : input_read(feed->input, (struct slice){line.data, line.size + 1});
+        feed->gaps.spool_line = (struct slice){0};
+        if (failed(status)) {
+            return status;
+        }
+        if (is_mark) {
+            feed_gaps_note_mark(&feed->gaps, &mark);
+        } else {
+            feed_unread_note(&feed->unread, line, feed->counts->lines_bad == bad);
+        }
+    }
+    return input_read(feed->input, chunk);
+}
+
+static void begin_file(struct feed *feed)
+{
+    input_begin_file(feed->input);
+    if (!log_follow_is_continuous(feed->follow)) {
+        feed_gaps_note_file(&feed->gaps);
+    }
+}
+
 static struct status take_chunk(struct feed *feed, struct slice chunk)
 {
     struct status status = recognise(feed, chunk);
     if (!failed(status) && !feed->is_begun) {
         status = judge(feed, chunk);
     }
-    if (feed->follow != NULL && log_follow_begins_file(feed->follow, chunk)) {
-        input_begin_file(feed->input);
-    }
     /* The first records may wait for the cluster. Without a checkpoint, a restart would not look for rotated files. */
     if (!failed(status) && feed->options.follow && feed->saved_position == UINT64_MAX) {
         status = save(feed);
     }
+    if (feed->follow != NULL && log_follow_begins_file(feed->follow, chunk)) {
+        begin_file(feed);
+    }
+    feed->counts = input_counts(feed->input);
     if (!failed(status)) {
-        status = input_read(feed->input, chunk);
+        status = feed->syslog != NULL ? read_spool(feed, chunk) : input_read(feed->input, chunk);
     }
     feed->is_other_log = feed->is_other_log || status.code == STATUS_INVALID;
     status = failed(status) ? status : check_is_log(feed);
@@ -582,6 +679,9 @@ static struct status catch_up(struct feed *feed)
     }
     struct status status = submit(feed);
     status = failed(status) ? status : unblock_spool(feed);
+    if (!failed(status) && feed->options.follow) {
+        send_gaps(feed, false);
+    }
     status = failed(status) ? status : save(feed);
     if (!failed(status) && feed->options.follow && !may_arrive(feed)) {
         status = remove_files(feed, true);
@@ -602,7 +702,9 @@ static struct status read_file(struct feed *feed)
         if (failed(status)) {
             return status;
         }
-        (void)feed_losses_report_holes(&feed->losses, log_follow_counts(feed->follow));
+        if (feed_losses_report_holes(&feed->losses, log_follow_counts(feed->follow))) {
+            feed_gaps_note_hole(&feed->gaps);
+        }
         if (chunk.size == 0 && !feed->options.follow && !may_arrive(feed)) {
             break;
         }
@@ -656,6 +758,9 @@ static struct status finish(struct feed *feed)
 {
     feed->parts_due_ms = 0;
     struct status status = submit(feed);
+    if (!failed(status) && feed->options.follow) {
+        send_gaps(feed, true);
+    }
     if (!failed(status)) {
         status = save(feed);
     }
@@ -673,7 +778,15 @@ static struct status finish(struct feed *feed)
         return status;
     }
     send_report(feed, true);
-    return check_complete(feed);
+    status = check_complete(feed);
+    if (failed(status)) {
+        feed_gaps_drop_covers(&feed->gaps);
+    }
+    feed_gaps_finish(&feed->gaps);
+    send_gaps(feed, true);
+    /* After a failure, the next run only sends a gap again. */
+    (void)failed(feed_gaps_file_save(&feed->gaps_file, &feed->gaps, true));
+    return status;
 }
 
 static struct status run(struct feed *feed)
@@ -764,6 +877,9 @@ static struct status open_file(struct feed *feed, const char *path, struct buffe
         survey(feed);
     }
     status = choose_files(feed);
+    if (!failed(status) && !feed->options.dry_run) {
+        status = feed_gaps_file_open(&feed->gaps_file, feed->options.checkpoint_path, &feed->gaps);
+    }
     if (failed(status)) {
         return status;
     }
@@ -840,9 +956,9 @@ int main(int argc, char **argv)
     feed.mixture.offsets.is_overridden = feed.options.overrides_headers;
     feed.mixture.offsets.zones = &feed.options.mail_logs.zones;
     feed.losses.options = &feed.options;
-    feed.options.mail_logs.on_line = feed.options.dry_run ? NULL : feed_report_on_line;
-    feed.options.mail_logs.on_misread = feed.options.dry_run ? NULL : feed_report_on_misread;
-    feed.options.mail_logs.line_context = &feed.report;
+    feed.options.mail_logs.on_line = feed.options.dry_run ? NULL : on_line;
+    feed.options.mail_logs.on_misread = feed.options.dry_run ? NULL : on_misread;
+    feed.options.mail_logs.line_context = &feed;
     feed_batch_init(&feed.batch, feed.options.batch);
     feed_batch_init(&feed.sent, feed.options.batch);
     feed_batch_init(&feed.parts, feed.options.batch);

@@ -13,8 +13,6 @@
 #include "base/clock.h"
 
 #define REPORT_EVERY_MS 5000
-/* If the node is of an older version, or does not answer. */
-#define RETRY_AFTER_MS 30000
 
 void feed_report_name(struct feed_report *report, const char *path)
 {
@@ -54,7 +52,7 @@ static struct feed_tally *find_or_add(struct feed_report *report, struct slice s
     return tally;
 }
 
-void feed_report_on_line(void *report, const struct mail_line *line)
+void feed_report_on_line(struct feed_report *report, const struct mail_line *line)
 {
     struct feed_tally *tally = line->serial.size == 0 ? NULL : find_or_add(report, line->serial);
     if (tally == NULL || tally->counts.lines == UINT32_MAX) {
@@ -71,7 +69,7 @@ void feed_report_on_line(void *report, const struct mail_line *line)
     }
 }
 
-void feed_report_on_misread(void *report, struct slice serial)
+void feed_report_on_misread(struct feed_report *report, struct slice serial)
 {
     struct feed_tally *tally = find_or_add(report, serial);
     if (tally != NULL && tally->counts.misread < UINT32_MAX) {
@@ -100,7 +98,6 @@ void feed_report_send(struct feed_report *report, struct feed_link *link, bool i
     bool is_sent = !failed(status);
     report->has_told_trouble = is_sent ? has_trouble : report->has_told_trouble;
     report->count = is_sent ? 0 : report->count;
-    bool is_soon = is_sent || status.code == STATUS_UNREACHABLE || status.code == STATUS_UNKNOWN ||
-                   status.code == STATUS_NOT_LEADER || status.code == STATUS_NO_QUORUM;
-    report->next_at_ms = clock_monotonic_ms() + (is_soon ? REPORT_EVERY_MS : RETRY_AFTER_MS);
+    report->next_at_ms =
+        clock_monotonic_ms() + (is_sent ? REPORT_EVERY_MS : feed_link_retry_ms(status));
 }

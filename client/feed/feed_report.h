@@ -41,11 +41,11 @@ struct feed_report {
 /* The feed is a service that reads `path`. */
 void feed_report_name(struct feed_report *report, const char *path);
 
-/* For mail_logs_options.on_line, with a struct feed_report. */
-void feed_report_on_line(void *report, const struct mail_line *line);
+/* For mail_logs_options.on_line. */
+void feed_report_on_line(struct feed_report *report, const struct mail_line *line);
 
 /* For mail_logs_options.on_misread. */
-void feed_report_on_misread(void *report, struct slice serial);
+void feed_report_on_misread(struct feed_report *report, struct slice serial);
 
 /* Send what was counted, if the last report is a few seconds old or this is the final one. */
 void feed_report_send(struct feed_report *report, struct feed_link *link, bool is_final);

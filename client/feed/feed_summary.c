@@ -35,7 +35,7 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
         {"syslog_failed_syncs", "Failed syncs of the spool", summary->syslog.failed_syncs, true},
         {"syslog_broken", "Syslog connections cut", summary->syslog.broken, true},
         {"syslog_refused", "Syslog connections refused", summary->syslog.refused, true},
-        {"lines", "Lines read", log->lines, false},
+        {"lines", "Lines read", log->lines - summary->blank_lines, false},
         {"lines_bad", "  not log lines", log->lines_bad, true},
         {"lines_unknown", "  not understood", log->lines_unknown, true},
         {"lines_cut", "  too long, truncated", log->lines_cut, true},
@@ -137,7 +137,7 @@ void feed_progress(const struct feed_summary *summary, uint64_t remaining_bytes)
         return;
     }
     (void)fprintf(stderr, "\r%llu lines, %llu records, %llu submitted, %.1f MB to go \033[K",
-                  (unsigned long long)summary->log->lines,
+                  (unsigned long long)(summary->log->lines - summary->blank_lines),
                   (unsigned long long)summary->log->records,
                   (unsigned long long)(link != NULL ? link->accepted + link->duplicates : 0),
                   (double)remaining_bytes / 1e6);

@@ -1,5 +1,8 @@
 /*
- * The file of losses is one line: the time of the last loss, messages, connections, failed syncs.
+ * A mark is the line "#mark NUMBER MESSAGES CONNECTIONS FAILED_SYNCS UNCLEAN_ENDS IS_DROPPING HOST".
+ *
+ * The file of losses is one line with the first five of these numbers. While the receiver runs, the fifth counts that run
+ * as unclean. Releases before 0.7.0 wrote the first four, of which the first was the time of the last loss.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,20 +12,30 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
+#include <sys/file.h>
 #include <unistd.h>
 
+#include "base/clock.h"
+#include "base/file.h"
 #include "parse/text_scan.h"
 
-#define LINE_SIZE 84
+#define MARK "#mark"
+#define NUMBER_SIZE 21 /* With the blank or line end behind it. */
+#define LINE_SIZE (5 * NUMBER_SIZE)
+/* For so long, releases before 0.7.0 kept counts that they had reported. */
+#define OLD_COUNTS_MS UINT64_C(3600000)
 
-static void save(const struct syslog_losses *losses)
+void syslog_loss_add(struct syslog_loss *sum, const struct syslog_loss *loss)
 {
-    char line[LINE_SIZE + 1];
-    (void)snprintf(line, sizeof line, "%20" PRIu64 " %20" PRIu64 " %20" PRIu64 " %20" PRIu64 "\n",
-                   atomic_load(&losses->last_ms), atomic_load(&losses->messages),
-                   atomic_load(&losses->connections), atomic_load(&losses->failed_syncs));
-    /* The journal has the losses even if this fails. */
-    (void)!pwrite(losses->file, line, LINE_SIZE, 0);
+    sum->messages += loss->messages;
+    sum->connections += loss->connections;
+    sum->failed_syncs += loss->failed_syncs;
+    sum->unclean_ends += loss->unclean_ends;
+}
+
+bool syslog_loss_is_none(const struct syslog_loss *loss)
+{
+    return (loss->messages | loss->connections | loss->failed_syncs | loss->unclean_ends) == 0;
 }
 
 static uint64_t next_number(struct slice *rest)
@@ -32,45 +45,103 @@ static uint64_t next_number(struct slice *rest)
     return scan_number(rest, INT64_MAX, &number) ? number : 0;
 }
 
-void syslog_losses_open(struct syslog_losses *losses, const char *folder)
+static struct syslog_loss next_loss(struct slice *rest)
+{
+    struct syslog_loss loss;
+    loss.messages = next_number(rest);
+    loss.connections = next_number(rest);
+    loss.failed_syncs = next_number(rest);
+    loss.unclean_ends = next_number(rest);
+    return loss;
+}
+
+bool syslog_mark_parse(struct slice line, struct syslog_mark *out)
+{
+    if (!slice_skip(&line, MARK " ")) {
+        return false;
+    }
+    out->number = next_number(&line);
+    out->loss = next_loss(&line);
+    out->is_dropping = next_number(&line) != 0;
+    out->host = scan_trim(line);
+    return true;
+}
+
+static void save(const struct syslog_losses *losses, bool is_running)
+{
+    char line[LINE_SIZE + 1];
+    const struct syslog_loss *loss = &losses->unmarked;
+    (void)snprintf(line, sizeof line,
+                   "%20" PRIu64 " %20" PRIu64 " %20" PRIu64 " %20" PRIu64 " %20" PRIu64 "\n",
+                   losses->number, loss->messages, loss->connections, loss->failed_syncs,
+                   loss->unclean_ends + is_running);
+    /* The journal has the losses even if this fails. */
+    (void)!pwrite(losses->file, line, sizeof line - 1, 0);
+}
+
+bool syslog_losses_open(struct syslog_losses *losses, const char *folder)
 {
     char path[PATH_MAX];
     char line[LINE_SIZE];
-    bool fits = snprintf(path, sizeof path, "%s/.losses", folder) < (int)sizeof path;
-    losses->file = fits ? open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600) : -1;
-    bool is_read = losses->file >= 0 && read(losses->file, line, LINE_SIZE) == LINE_SIZE;
-    struct slice rest = {.data = line, .size = is_read ? LINE_SIZE : 0};
-    losses->last_ms = next_number(&rest);
-    losses->messages = next_number(&rest);
-    losses->connections = next_number(&rest);
-    losses->failed_syncs = next_number(&rest);
-    save(losses);
+    const bool fits = snprintf(path, sizeof path, "%s/.losses", folder) < (int)sizeof path;
+    *losses = (struct syslog_losses){
+        .file = fits ? open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600) : -1};
+    /* A second receiver on this spool is about to be refused, and must not speak for the first. */
+    if (losses->file >= 0 && flock(losses->file, LOCK_EX | LOCK_NB) != 0) {
+        close(losses->file);
+        losses->file = -1;
+    }
+    if (losses->file < 0) {
+        return false;
+    }
+    const ssize_t size = read(losses->file, line, sizeof line);
+    struct slice rest = {.data = line, .size = size > 0 ? (size_t)size : 0};
+    losses->number = next_number(&rest);
+    if (size == LINE_SIZE || clock_now_ms() < losses->number + OLD_COUNTS_MS) {
+        losses->unmarked = next_loss(&rest);
+    }
+    save(losses, true);
+    (void)fdatasync(losses->file);
+    (void)failed(file_sync_folder(folder)); /* Not every file system can. */
+    return size > 0;
 }
 
 void syslog_losses_close(struct syslog_losses *losses)
 {
     if (losses->file >= 0) {
+        save(losses, false);
         (void)fdatasync(losses->file);
         close(losses->file);
     }
 }
 
-struct syslog_loss syslog_losses_latest(const struct syslog_losses *losses, uint64_t now_ms)
+void syslog_losses_add(struct syslog_losses *losses, const struct syslog_loss *loss)
 {
-    return now_ms < losses->last_ms + SYSLOG_LOSSES_LAST_MS
-               ? (struct syslog_loss){losses->messages, losses->connections, losses->failed_syncs}
-               : (struct syslog_loss){0};
+    if (!syslog_loss_is_none(loss)) {
+        syslog_loss_add(&losses->unmarked, loss);
+        save(losses, true);
+    }
 }
 
-void syslog_losses_add(struct syslog_losses *losses, struct syslog_loss loss, uint64_t now_ms)
+struct syslog_loss syslog_losses_take(struct syslog_losses *losses)
 {
-    if (loss.messages == 0 && loss.connections == 0 && loss.failed_syncs == 0) {
-        return;
+    const struct syslog_loss loss = losses->unmarked;
+    losses->unmarked = (struct syslog_loss){0};
+    return loss;
+}
+
+void syslog_losses_mark(struct syslog_losses *losses, const struct syslog_mark *mark,
+                        struct buffer *lines)
+{
+    /* With the clock, numbers also rise if a power cut has undone the last saves. */
+    const uint64_t now_ms = clock_now_ms();
+    const struct syslog_loss *loss = &mark->loss;
+    losses->number = now_ms > losses->number ? now_ms : losses->number + 1;
+    buffer_print(lines,
+                 MARK " %" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " %d %.*s\n",
+                 losses->number, loss->messages, loss->connections, loss->failed_syncs,
+                 loss->unclean_ends, mark->is_dropping, SLICE_ARG(mark->host));
+    if (!syslog_loss_is_none(loss)) {
+        save(losses, true);
     }
-    struct syslog_loss before = syslog_losses_latest(losses, now_ms);
-    losses->messages = before.messages + loss.messages;
-    losses->connections = before.connections + loss.connections;
-    losses->failed_syncs = before.failed_syncs + loss.failed_syncs;
-    losses->last_ms = now_ms;
-    save(losses);
 }

@@ -1,19 +1,25 @@
 /*
- * The latest losses of a syslog receiver, kept in the file ".losses" of its spool.
+ * How a syslog receiver tells the reader of its spool where lines are missing.
  *
- * Most losses happen when the receiver stops, or while the cluster is away. The file lets the next run
- * report them. Its space is taken at the start, so it can be written on a full disk.
+ * The receiver writes a mark between the lines, wherever a connection has ended or lines were lost. So the reader learns
+ * of a loss at its place in the log, however late it reads. No sender can write a mark, because each received line begins
+ * with a time.
+ *
+ * Losses without a mark yet are kept in the spool's file ".losses", together with whether the receiver is running. The
+ * next run makes a mark of what it finds there. The file's space is taken at the start, so it can be written on a full
+ * disk.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SYSLOG_LOSSES_H
 #define SYSLOG_LOSSES_H
 
-#include <stdatomic.h>
+#include <stdbool.h>
 #include <stdint.h>
 
-/* Losses add up, and are reported, until there has been none for so long. */
-#define SYSLOG_LOSSES_LAST_MS UINT64_C(3600000)
+#include "base/slice.h"
+
+#define SYSLOG_MARK_HOST_SIZE_MAX 128
 
 struct syslog_loss {
     uint64_t messages;
@@ -21,23 +27,46 @@ struct syslog_loss {
     uint64_t connections;
     /* Of the spool. What they should have written may be lost. */
     uint64_t failed_syncs;
+    /* Runs that were killed, or lost their power. */
+    uint64_t unclean_ends;
 };
 
-/* One thread adds, any thread reads. */
+void syslog_loss_add(struct syslog_loss *sum, const struct syslog_loss *loss);
+bool syslog_loss_is_none(const struct syslog_loss *loss);
+
+struct syslog_mark {
+    /* Rises from mark to mark, also across runs. */
+    uint64_t number;
+    /* All zero: a connection or a run has ended in order. */
+    struct syslog_loss loss;
+    /* Datagrams may be missing anywhere up to the next mark. */
+    bool is_dropping;
+    /* The host in the lines that the mark is about; empty for all lines. */
+    struct slice host;
+};
+
+/* False if a line of the spool, without its end, is no mark. `out->host` borrows from the line. */
+bool syslog_mark_parse(struct slice line, struct syslog_mark *out);
+
+/* Belongs to the receiver's thread. */
 struct syslog_losses {
-    int file; /* -1: none. */
-    _Atomic uint64_t last_ms;
-    _Atomic uint64_t messages;
-    _Atomic uint64_t connections;
-    _Atomic uint64_t failed_syncs;
+    int file;        /* -1: none. */
+    uint64_t number; /* Of the last mark. */
+    struct syslog_loss unmarked;
 };
 
-/* Without a file, losses are remembered by this run only. */
-void syslog_losses_open(struct syslog_losses *losses, const char *folder);
+/* Returns whether the spool has had an earlier run. Without a file, losses are remembered by this run only. */
+bool syslog_losses_open(struct syslog_losses *losses, const char *folder);
+
+/* The run has ended in order, and its spool is synced. */
 void syslog_losses_close(struct syslog_losses *losses);
 
-void syslog_losses_add(struct syslog_losses *losses, struct syslog_loss loss, uint64_t now_ms);
+/* Remember a loss until syslog_losses_take(). */
+void syslog_losses_add(struct syslog_losses *losses, const struct syslog_loss *loss);
+struct syslog_loss syslog_losses_take(struct syslog_losses *losses);
 
-struct syslog_loss syslog_losses_latest(const struct syslog_losses *losses, uint64_t now_ms);
+/* Append the mark as a line, with the next number. */
+void syslog_losses_mark(struct syslog_losses *losses, const struct syslog_mark *mark,
+                        struct buffer *lines);
 
 #endif

@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 #include <uv.h>
@@ -30,6 +31,7 @@
 
 #define TICK_MS 250
 #define REPORT_EVERY_MS 10000
+#define HALF_CLOSE_MS 2000               /* Before the end of the drain. */
 #define UDP_BUFFER_SIZE (4 << 20)        /* Bytes that the system keeps for us, if it lets us. */
 #define LINES_SIZE_MAX ((size_t)1 << 20) /* Bytes that wait for the end of a turn. */
 
@@ -53,6 +55,8 @@ struct sender {
     bool has_sent;      /* A whole message. */
     uint64_t read_tick; /* When bytes came last. */
     char host[ADDRESS_SIZE];
+    /* The host in its lines; empty if they have several. */
+    char line_host[SYSLOG_MARK_HOST_SIZE_MAX + 1];
 };
 
 /* A kind of loss: its count, and how much of that was reported. */
@@ -81,7 +85,9 @@ struct syslog_server {
     int sync_file; /* -1: no sync is in progress. */
     uint64_t ticks;
     uint64_t read_tick;      /* When a connection or bytes came last. */
+    uint64_t datagram_tick;  /* When a datagram came last. */
     uint64_t drain_until_ms; /* 0: not stopping. */
+    bool has_datagrams;      /* In this turn. */
     char datagram[65536];
 
     atomic_bool is_full; /* Read by other threads. */
@@ -93,8 +99,9 @@ struct syslog_server {
     struct loss refused;
     struct loss failed_syncs;
     struct syslog_losses losses;
-    uint64_t messages_noted; /* In `losses`. */
-    uint64_t cuts_unnoted;
+    uint64_t drops_noted; /* In `losses`. */
+    bool is_dropping;     /* As in the last mark. */
+    uint64_t marked_ms;   /* Monotonic: when losses were last marked. */
 };
 
 /* ---------------------------------------------------------------------------------------- losses */
@@ -118,16 +125,67 @@ static void report_loss(struct loss *loss, const char *what, bool is_last)
     }
 }
 
-static void report_losses(struct syslog_server *server, bool is_last)
+static void note_losses(struct syslog_server *server)
 {
-    uint64_t lost = server->drops.count + server->unwritten.count;
-    const struct syslog_loss news = {lost - server->messages_noted, server->cuts_unnoted,
-                                     server->spool.failed_syncs - server->failed_syncs.count};
-    syslog_losses_add(&server->losses, news, clock_now_ms());
-    server->messages_noted = lost;
-    server->cuts_unnoted = 0;
+    const struct syslog_loss news = {.messages = server->drops.count - server->drops_noted,
+                                     .failed_syncs =
+                                         server->spool.failed_syncs - server->failed_syncs.count};
+    syslog_losses_add(&server->losses, &news);
+    server->drops_noted = server->drops.count;
     server->failed_syncs.count = server->spool.failed_syncs;
     server->failed_syncs.last = server->spool.last_failed_sync;
+}
+
+static void put_mark(struct syslog_server *server, struct syslog_loss loss, const char *host)
+{
+    const struct syslog_mark mark = {
+        .loss = loss, .is_dropping = server->is_dropping, .host = slice_of(host)};
+    syslog_losses_mark(&server->losses, &mark, &server->spool.lines);
+}
+
+static void mark_losses(struct syslog_server *server, bool is_dropping)
+{
+    note_losses(server);
+    server->is_dropping = is_dropping;
+    server->marked_ms = clock_monotonic_ms();
+    put_mark(server, syslog_losses_take(&server->losses), "");
+}
+
+/* What the system dropped because its buffer was full. Returns whether datagrams wait there. */
+static bool count_system_drops(struct door *door)
+{
+    uint32_t info[SK_MEMINFO_VARS] = {0};
+    socklen_t size = sizeof(info);
+    uv_os_fd_t file = -1;
+    int waiting = 0;
+    if (uv_fileno((uv_handle_t *)&door->udp, &file) != 0) {
+        return false;
+    }
+    if (getsockopt(file, SOL_SOCKET, SO_MEMINFO, info, &size) == 0) {
+        door->server->drops.count += info[SK_MEMINFO_DROPS] - door->system_drops;
+        door->system_drops = info[SK_MEMINFO_DROPS];
+    }
+    return door->server->is_dropping && ioctl(file, FIONREAD, &waiting) == 0 && waiting > 0;
+}
+
+/* The system drops datagrams behind those that wait in its buffer. So the loss lies between the turn in which the count
+ * rises and the turn in which the buffer is empty. */
+static void mark_drops(struct syslog_server *server)
+{
+    const uint64_t before = server->drops.count;
+    bool goes_on = server->is_dropping && atomic_load(&server->is_full);
+    for (size_t i = 0; i < server->door_count; i++) {
+        goes_on |= count_system_drops(&server->doors[i]);
+    }
+    goes_on |= server->drops.count != before;
+    if (goes_on != server->is_dropping) {
+        mark_losses(server, goes_on);
+    }
+}
+
+static void report_losses(struct syslog_server *server, bool is_last)
+{
+    note_losses(server);
     report_loss(&server->failed_syncs, "spool syncs failed, and messages may be lost", is_last);
     report_loss(&server->unwritten, "messages were lost for lack of space", is_last);
     report_loss(&server->drops, "messages over UDP were dropped", is_last);
@@ -153,6 +211,21 @@ static void set_full(struct syslog_server *server, bool is_full, const char *why
     }
 }
 
+/* The next run marks what these lines and their marks stand for. */
+static void drop_lines(struct syslog_server *server)
+{
+    struct syslog_loss sum = {0};
+    struct slice rest = buffer_slice(&server->spool.lines);
+    struct slice line;
+    while (scan_until(&rest, "\n", &line)) {
+        struct syslog_mark mark = {.loss.messages = 1};
+        server->unwritten.count += !syslog_mark_parse(line, &mark);
+        syslog_loss_add(&sum, &mark.loss);
+    }
+    syslog_losses_add(&server->losses, &sum);
+    buffer_clear(&server->spool.lines);
+}
+
 /* While stopping, nobody can wait: after the first failure, lines are only counted. */
 static void write_lines(struct syslog_server *server)
 {
@@ -161,7 +234,7 @@ static void write_lines(struct syslog_server *server)
     bool is_stopping = server->drain_until_ms != 0;
     if (is_stopping && failed(status)) {
         server->unwritten.last = status;
-        server->unwritten.count += syslog_spool_drop(&server->spool);
+        drop_lines(server);
     }
     set_full(server, failed(status) && !is_stopping, status.message);
 }
@@ -169,6 +242,10 @@ static void write_lines(struct syslog_server *server)
 static void on_turn(uv_prepare_t *prepare)
 {
     struct syslog_server *server = prepare->data;
+    if (server->has_datagrams || server->is_dropping) {
+        mark_drops(server);
+    }
+    server->has_datagrams = false;
     if (!atomic_load(&server->is_full) && server->spool.lines.size > 0) {
         write_lines(server);
     }
@@ -235,15 +312,19 @@ static void on_datagram(uv_udp_t *socket, ssize_t size, const uv_buf_t *bytes,
         return;
     }
     host_of(name, host);
-    server->read_tick = server->ticks;
+    server->read_tick = server->datagram_tick = server->ticks;
+    server->has_datagrams = true;
     struct slice message = {.data = bytes->base, .size = (size_t)size};
     if (server->spool.lines.size > LINES_SIZE_MAX) {
         write_lines(server);
     }
-    if (atomic_load(&server->is_full)) {
-        server->drops.count++;
-    } else {
+    if (!atomic_load(&server->is_full)) {
         take_message(server, host, message);
+        return;
+    }
+    server->drops.count++;
+    if (!server->is_dropping) {
+        mark_losses(server, true);
     }
 }
 
@@ -254,27 +335,22 @@ static void on_datagram_room(uv_handle_t *socket, size_t suggested, uv_buf_t *ou
     *out = uv_buf_init(door->server->datagram, sizeof(door->server->datagram));
 }
 
-/* What the system dropped because its buffer was full. */
-static void count_system_drops(struct door *door)
-{
-    uint32_t info[SK_MEMINFO_VARS] = {0};
-    socklen_t size = sizeof(info);
-    uv_os_fd_t file = -1;
-    if (door->listener != NULL || uv_fileno((uv_handle_t *)&door->udp, &file) != 0 ||
-        getsockopt(file, SOL_SOCKET, SO_MEMINFO, info, &size) != 0) {
-        return;
-    }
-    door->server->drops.count += info[SK_MEMINFO_DROPS] - door->system_drops;
-    door->system_drops = info[SK_MEMINFO_DROPS];
-}
-
 /* -------------------------------------------------------------------------------------- TCP, TLS */
 
 static void on_message(void *context, struct slice message)
 {
     struct sender *sender = context;
-    sender->has_sent = true;
+    const struct buffer *lines = &sender->server->spool.lines;
+    const size_t before = lines->size;
     take_message(sender->server, sender->host, message);
+    const struct slice line = {.data = lines->data + before, .size = lines->size - before};
+    const struct slice host = slice_cut(syslog_line_host(line), SYSLOG_MARK_HOST_SIZE_MAX);
+    if (!sender->has_sent) {
+        (void)slice_to_text(host, sender->line_host, sizeof sender->line_host);
+    } else if (!slice_is(host, sender->line_host)) {
+        sender->line_host[0] = '\0';
+    }
+    sender->has_sent = true;
 }
 
 static void on_open(struct stream *stream, void *context)
@@ -336,8 +412,10 @@ static void on_close(struct stream *stream, void *context, struct status reason)
     struct syslog_server *server = sender->server;
     (void)stream;
     reason = finish_sender(sender, reason);
+    if (sender->has_sent) {
+        put_mark(server, (struct syslog_loss){.connections = failed(reason)}, sender->line_host);
+    }
     if (failed(reason)) {
-        server->cuts_unnoted += sender->has_sent;
         count_loss(sender->is_open ? &server->broken : &server->refused,
                    wrap(reason, "from %s", sender->host));
     }
@@ -407,14 +485,26 @@ static bool is_idle(const struct syslog_server *server, uint64_t read_tick)
     return server->ticks > read_tick + 1;
 }
 
-static void close_all(struct syslog_server *server)
+static void close_listeners(struct syslog_server *server)
 {
     for (size_t i = 0; i < server->door_count; i++) {
         struct door *door = &server->doors[i];
         if (door->listener != NULL) {
             listener_close(door->listener, NULL, NULL);
+            door->listener = NULL;
         }
-        close_handle((uv_handle_t *)&door->udp);
+    }
+}
+
+static void close_all(struct syslog_server *server)
+{
+    close_listeners(server);
+    for (size_t i = 0; i < server->door_count; i++) {
+        close_handle((uv_handle_t *)&server->doors[i].udp);
+    }
+    /* Datagrams that have come without a pause go on coming. */
+    if (server->datagram_tick != 0 && !is_idle(server, server->datagram_tick)) {
+        syslog_losses_add(&server->losses, &(struct syslog_loss){.connections = 1});
     }
     for (struct sender *sender = server->senders; sender != NULL; sender = sender->next) {
         struct status reason = OK;
@@ -428,19 +518,35 @@ static void close_all(struct syslog_server *server)
     close_handle((uv_handle_t *)&server->stopper);
 }
 
+static void drain(struct syslog_server *server)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    if (is_idle(server, server->read_tick) || now_ms >= server->drain_until_ms) {
+        close_all(server);
+    } else if (now_ms + HALF_CLOSE_MS >= server->drain_until_ms) {
+        close_listeners(server);
+        for (struct sender *sender = server->senders; sender != NULL; sender = sender->next) {
+            stream_half_close(sender->stream);
+        }
+    }
+}
+
 static void on_tick(uv_timer_t *timer)
 {
     struct syslog_server *server = timer->data;
     server->ticks++;
+    mark_drops(server);
+    report_losses(server, false);
+    /* A full spool is not filled further with a mark at each tick. */
+    if (!syslog_loss_is_none(&server->losses.unmarked) &&
+        (!atomic_load(&server->is_full) ||
+         clock_monotonic_ms() - server->marked_ms >= REPORT_EVERY_MS)) {
+        mark_losses(server, server->is_dropping);
+    }
     write_lines(server);
     start_sync(server);
-    for (size_t i = 0; i < server->door_count; i++) {
-        count_system_drops(&server->doors[i]);
-    }
-    report_losses(server, false);
-    if (server->drain_until_ms != 0 &&
-        (is_idle(server, server->read_tick) || clock_monotonic_ms() >= server->drain_until_ms)) {
-        close_all(server);
+    if (server->drain_until_ms != 0) {
+        drain(server);
     }
 }
 
@@ -532,13 +638,20 @@ bool syslog_options_have_port(const struct syslog_options *options, bool is_tls)
 
 static void recover_spool(struct syslog_server *server)
 {
-    const struct syslog_loss loss = {.messages = syslog_spool_recover(&server->spool)};
-    if (loss.messages > 0) {
+    const bool has_run = syslog_losses_open(&server->losses, server->spool.folder);
+    struct syslog_loss *loss = &server->losses.unmarked;
+    if (syslog_spool_recover(&server->spool) > 0) {
+        loss->unclean_ends = 1;
         (void)fputs("muster-feed: the spool ended within a line, as after a power cut; the last "
                     "syslog messages before that are lost\n",
                     stderr);
+    } else if (loss->unclean_ends > 0) {
+        (void)fputs("muster-feed: the last run did not end in order; syslog messages may be lost\n",
+                    stderr);
     }
-    syslog_losses_add(&server->losses, loss, clock_now_ms());
+    if (has_run || !syslog_loss_is_none(loss)) {
+        mark_losses(server, false);
+    }
 }
 
 static struct status open_all(struct syslog_server *server, const struct syslog_options *options,
@@ -550,7 +663,6 @@ static struct status open_all(struct syslog_server *server, const struct syslog_
     struct status status =
         syslog_spool_open(folder, options->spool_size_max, options->disk_reserve, &server->spool);
     if (!failed(status)) {
-        syslog_losses_open(&server->losses, folder);
         status = gate_create(&one, &server->gate);
     }
     if (!failed(status) && syslog_options_have_port(options, true)) {
@@ -621,6 +733,7 @@ void syslog_server_stop(struct syslog_server *server, struct syslog_counts *out)
     } else {
         close_all(server);
         (void)uv_run(&server->loop, UV_RUN_DEFAULT);
+        drop_lines(server);
     }
     *out = (struct syslog_counts){
         .messages = server->messages,
@@ -637,11 +750,6 @@ void syslog_server_stop(struct syslog_server *server, struct syslog_counts *out)
     tls_context_destroy(server->tls);
     gate_destroy(server->gate);
     free(server);
-}
-
-struct syslog_loss syslog_server_losses(const struct syslog_server *server)
-{
-    return syslog_losses_latest(&server->losses, clock_now_ms());
 }
 
 bool syslog_server_is_full(const struct syslog_server *server)

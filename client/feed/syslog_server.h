@@ -10,7 +10,10 @@
  *
  * Senders regard what our system has acknowledged as received. So the server reads on when it is
  * stopped, until all senders are idle or SYSLOG_DRAIN_MAX_MS have passed. What the disk cannot take
- * then is read all the same, and counted.
+ * then is read all the same, and counted. A sender that does not pause is asked to close its connection,
+ * so that it knows which messages have arrived.
+ *
+ * Each loss, and the end of each connection, is marked in the spool (syslog_losses.h).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -63,9 +66,6 @@ void syslog_server_stop(struct syslog_server *server, struct syslog_counts *out)
 
 /* Whether one of the ports is a TLS port, or one is not. */
 bool syslog_options_have_port(const struct syslog_options *options, bool is_tls);
-
-/* What was lost lately, also by the run before. Any thread. */
-struct syslog_loss syslog_server_losses(const struct syslog_server *server);
 
 /* Whether senders wait for space. Any thread. */
 bool syslog_server_is_full(const struct syslog_server *server);

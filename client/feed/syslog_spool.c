@@ -282,16 +282,6 @@ void syslog_spool_relax(struct syslog_spool *spool)
     spool->reserve /= 2;
 }
 
-uint64_t syslog_spool_drop(struct syslog_spool *spool)
-{
-    uint64_t count = 0;
-    for (size_t i = 0; i < spool->lines.size; i++) {
-        count += spool->lines.data[i] == '\n';
-    }
-    buffer_clear(&spool->lines);
-    return count;
-}
-
 int syslog_spool_take_unsynced(struct syslog_spool *spool)
 {
     int copy = spool->is_unsynced ? fcntl(spool->file, F_DUPFD_CLOEXEC, 0) : -1;

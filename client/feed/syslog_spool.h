@@ -4,6 +4,8 @@
  *
  *     syslog.@20260302T100000.123    up to SYSLOG_FILE_SIZE; then the next one is begun
  *
+ * Between the lines stand marks of what is missing (syslog_losses.h).
+ *
  * The reader goes by the names. It removes the files that it is done with, but never the one that it
  * has read last, nor the one that is being written, which is locked with flock(). That is all both
  * sides know of each other. Belongs to one thread.
@@ -73,9 +75,6 @@ MUST_USE struct status syslog_spool_write(struct syslog_spool *spool);
 /* For the last messages before the program stops: no maximum size, half the reserve, and
  * SYSLOG_DRAIN_SIZE_MAX in any case. */
 void syslog_spool_relax(struct syslog_spool *spool);
-
-/* Drop `lines`, and return how many there were. */
-uint64_t syslog_spool_drop(struct syslog_spool *spool);
 
 /* A descriptor for the caller to sync and close, in any thread; -1 if there is nothing to sync. */
 int syslog_spool_take_unsynced(struct syslog_spool *spool);

@@ -73,7 +73,8 @@ static struct status unseal(const char *path, struct slice whole, struct slice *
                 path);
 }
 
-struct status log_checkpoint_load(const char *path, struct arena *arena, struct log_checkpoint *out)
+struct status log_state_load(const char *path, const struct codec *codec, struct arena *arena,
+                             void *out)
 {
     struct buffer whole = {0};
     struct slice body = {0};
@@ -82,7 +83,7 @@ struct status log_checkpoint_load(const char *path, struct arena *arena, struct 
         status = unseal(path, buffer_slice(&whole), &body);
     }
     if (!failed(status)) {
-        status = codec_decode(&checkpoint_codec, CODEC_TAGS, arena_copy(arena, body), arena, out);
+        status = codec_decode(codec, CODEC_TAGS, arena_copy(arena, body), arena, out);
     }
     if (status.code == STATUS_INVALID) { /* What was saved was valid. */
         status.code = STATUS_CORRUPT;
@@ -138,11 +139,11 @@ static struct status replace(const char *path, struct slice bytes)
     return file_sync_folder_of(path);
 }
 
-struct status log_checkpoint_save(const char *path, const struct log_checkpoint *checkpoint)
+struct status log_state_save(const char *path, const struct codec *codec, const void *value)
 {
     struct buffer body = {0};
     struct buffer whole = {0};
-    struct status status = codec_encode(&checkpoint_codec, CODEC_TAGS, checkpoint, &body);
+    struct status status = codec_encode(codec, CODEC_TAGS, value, &body);
     if (!failed(status)) {
         buffer_print(&whole, MAGIC "%08x", crc32c(0, buffer_slice(&body)));
         buffer_append(&whole, body.data, body.size);
@@ -151,4 +152,14 @@ struct status log_checkpoint_save(const char *path, const struct log_checkpoint 
     buffer_release(&body);
     buffer_release(&whole);
     return status;
+}
+
+struct status log_checkpoint_load(const char *path, struct arena *arena, struct log_checkpoint *out)
+{
+    return log_state_load(path, &checkpoint_codec, arena, out);
+}
+
+struct status log_checkpoint_save(const char *path, const struct log_checkpoint *checkpoint)
+{
+    return log_state_save(path, &checkpoint_codec, checkpoint);
 }

@@ -73,4 +73,10 @@ MUST_USE struct status log_checkpoint_load(const char *path, struct arena *arena
 MUST_USE struct status log_checkpoint_save(const char *path,
                                            const struct log_checkpoint *checkpoint);
 
+/* The same two for another file of the feed's state, whose value `codec` describes. */
+MUST_USE struct status log_state_load(const char *path, const struct codec *codec,
+                                      struct arena *arena, void *out);
+MUST_USE struct status log_state_save(const char *path, const struct codec *codec,
+                                      const void *value);
+
 #endif

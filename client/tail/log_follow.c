@@ -565,6 +565,16 @@ struct status log_follow_sweep(struct log_follow *follow)
 
 /* ------------------------------------------------------------------------------------- reading */
 
+/* A line that is longer than a chunk comes in pieces. */
+static size_t whole_lines_size(struct slice chunk)
+{
+    const char *end = memrchr(chunk.data, '\n', chunk.size);
+    if (end == NULL) {
+        return chunk.size == LOG_FOLLOW_CHUNK_SIZE ? chunk.size : 0;
+    }
+    return (size_t)(end + 1 - (const char *)chunk.data);
+}
+
 static struct status read_here(struct log_follow *follow, struct slice *out)
 {
     *out = (struct slice){.data = follow->chunk};
@@ -587,6 +597,9 @@ static struct status read_here(struct log_follow *follow, struct slice *out)
             return fail_errno(errno, "read %s", follow->files.path);
         }
         out->size = (size_t)got;
+    }
+    if (follow->options.is_live && follow->unpack == NULL) {
+        out->size = whole_lines_size(*out);
     }
     if (out->size > 0) {
         follow->offset += out->size;
@@ -963,6 +976,11 @@ struct status log_follow_open(const char *path, const char *checkpoint_path, str
 bool log_follow_is_folder(const struct log_follow *follow)
 {
     return follow->files.is_folder;
+}
+
+bool log_follow_is_continuous(const struct log_follow *follow)
+{
+    return follow->folder->options.is_live && !follow->files.is_series && follow->stage == NULL;
 }
 
 const char *log_follow_folder(const struct log_follow *follow)

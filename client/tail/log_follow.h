@@ -62,6 +62,9 @@ void log_follow_close(struct log_follow *follow); /* Takes NULL. Saves nothing. 
 
 bool log_follow_is_folder(const struct log_follow *follow);
 
+/* Whether each file continues the one before it, unless a hole is counted. So it is in a rotated log and a spool. */
+bool log_follow_is_continuous(const struct log_follow *follow);
+
 /* The path of the folder that has the log's files. */
 const char *log_follow_folder(const struct log_follow *follow);
 
@@ -110,7 +113,7 @@ bool log_follow_line_waits(const struct log_follow *follow, int64_t now_s);
 /* In the stream, of the next byte to be read. */
 uint64_t log_follow_position(const struct log_follow *follow);
 
-/* The next bytes, valid until the next call; empty if there are none now. Fails as fail_errno()
+/* The next bytes, valid until the next call; empty if there are none now. A spool gives whole lines. Fails as fail_errno()
  * says, or with STATUS_FULL if the last checkpoint lies LOG_CHECKPOINT_FILES_MAX files back. */
 MUST_USE struct status log_follow_read(struct log_follow *follow, struct slice *out);
 

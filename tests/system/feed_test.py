@@ -286,7 +286,7 @@ def test_syslog_outlasts_a_kill(site: Site) -> None:
         for name in os.listdir(site.path("spool")):
             if name.startswith("syslog."):
                 with open(site.path("spool/" + name), "rb") as file:
-                    size += file.read().count(b"\n")
+                    size += file.read().count(b" -: ")
         return size
     send(0, half)
     wait_until("the first half", lambda: spooled() == 2 * half, process)

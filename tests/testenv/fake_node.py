@@ -124,6 +124,9 @@ class FakeStore(FakeNode):
         self.requests = 0
         self.health: dict = {}  # Of the last report.
         self.takes_reports = False
+        self.takes_gaps = False
+        self.gaps: list[dict] = []  # As they were reported, each time.
+        self.covers: list[dict] = []
         self.trouble = trouble
         self.owes_answer = False  # The last request failed, and will come again.
         self.rng = random.Random(7)
@@ -135,6 +138,12 @@ class FakeStore(FakeNode):
             self.health = params.get("health", {})
             # A node of 0.2.0 lacks the method; the feed must go on.
             return {"message": "counted"} if self.takes_reports else [2, "no such method"]
+        if method == "gaps.report":
+            if not self.takes_gaps:
+                return [2, "no such method"]
+            self.gaps += params.get("gaps", [])
+            self.covers += params.get("covers", [])
+            return {"message": "noted"}
         assert method == "records.submit", method
         with self.lock:
             self.requests += 1

@@ -123,6 +123,10 @@ void stream_resume(struct stream *stream);
  */
 void stream_shutdown(struct stream *stream);
 
+/* Tell the other side that nothing more is written, and read on until it ends too, with or without a TLS close
+ * message. For a stream that has nothing unsent. Again, or unless the stream is open: nothing. */
+void stream_half_close(struct stream *stream);
+
 /* End at once; what is unsent is lost. The reason given to on_close is STATUS_OK unless the stream
  * had failed already. Again: nothing. */
 void stream_close(struct stream *stream);

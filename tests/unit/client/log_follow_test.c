@@ -1,5 +1,5 @@
 /*
- * Following files: growth, rotation, truncation, restarts, damaged checkpoints.
+ * Following files: growth, each kind of rotation, restarts, damaged checkpoints.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,9 +11,15 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <zlib.h>
 
 #include "base/crc32c.h"
+#include "base/file.h"
+#include "log_rotation.h"
 #include "scratch.h"
+
+/* Long enough to tell a file from another. */
+#define LINE(text) "Mon Mar  2 10:00:00 2020 Info: " text ", as one of the lines of this file\n"
 
 struct place {
     char folder[SCRATCH_PATH_SIZE];
@@ -111,7 +117,7 @@ static void test_pushed_files(void **state)
     check_reads(follow, "one\n");
     write_file(next, "two\n", 0, 110);
     check_reads(follow, ""); /* Read alone, a file is all there is. */
-    log_follow_series(follow);
+    CHECK_OK(log_follow_choose(follow, &(struct log_folder_options){.is_followed = true}));
     check_reads(follow, "two\n");
     CHECK_OK(log_follow_save(follow, 8, slice_of("context")));
     log_follow_close(follow);
@@ -121,7 +127,7 @@ static void test_pushed_files(void **state)
     (void)snprintf(next, sizeof(next), "%.4000s/mail.@20200302T220000.s", place.folder);
     write_file(next, "three\n", 0, 120);
     follow = open_follow(&place, "context");
-    log_follow_series(follow);
+    CHECK_OK(log_follow_choose(follow, &(struct log_folder_options){.is_followed = true}));
     check_reads(follow, "three\n");
     log_follow_close(follow);
     scratch_remove(place.folder);
@@ -136,13 +142,12 @@ static void test_truncation(void **state)
     struct log_follow *follow = open_follow(&place, NULL);
     check_reads(follow, "one\ntwo\n");
     write_file(place.log, "uno\n", O_TRUNC, 110);
-    check_reads(follow, ""); /* Begun again; the next read has it. */
     check_reads(follow, "uno\n");
     /* Longer than before at once: only its first bytes tell. */
     write_file(place.log, "a longer text than what stood there\n", O_TRUNC, 120);
-    check_reads(follow, "");
     check_reads(follow, "a longer text than what stood there\n");
     CHECK_U64(log_follow_counts(follow)->truncations, 2);
+    CHECK_U64(log_follow_counts(follow)->holes, 2);
     log_follow_close(follow);
     scratch_remove(place.folder);
 }
@@ -163,10 +168,10 @@ static void test_restart(void **state)
     check_reads(follow, "two\n");
     log_follow_close(follow);
 
-    /* Rotated twice while we were away, and a compressed neighbour that is not read. */
+    /* Rotated twice while we were away, and a neighbour in a compression that is not read. */
     char compressed[PATH_MAX];
-    (void)snprintf(compressed, sizeof(compressed), "%.4000s/mail.log.3.gz", place.folder);
-    write_file(compressed, "\x1f\x8b", 0, 105);
+    (void)snprintf(compressed, sizeof(compressed), "%.4000s/mail.log.3.lz4", place.folder);
+    write_file(compressed, "\x04\x22\x4d\x18", 0, 105);
     CHECK(rename(place.log, place.older) == 0);
     write_file(place.old, "three\n", 0, 110);
     write_file(place.log, "four\n", 0, 120);
@@ -190,7 +195,7 @@ static void test_restart(void **state)
     scratch_remove(place.folder);
 }
 
-/* The log was rotated on while nobody read it, and the checkpoint's file was deleted or compressed. */
+/* The log was rotated on while nobody read it, and the checkpoint's file was deleted. */
 static void test_files_after_a_gap(void **state)
 {
     (void)state;
@@ -226,6 +231,226 @@ static void test_reused_inode_is_another_file(void **state)
     follow = open_follow(&place, "context");
     check_reads(follow, "other bytes\n");
     CHECK_U64(log_follow_counts(follow)->gaps, 1);
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
+/* ---- As logrotate does it ---- */
+
+enum style { RENAME, COPY_TRUNCATE };
+
+struct rotation {
+    enum style style;
+    unsigned packed_age; /* From which number on files are compressed; 0: never. */
+    unsigned age_max;
+};
+
+static const char *aged(const struct place *place, unsigned age, bool is_packed, char out[PATH_MAX])
+{
+    (void)snprintf(out, PATH_MAX, "%.4000s.%u%s", place->log, age, is_packed ? ".gz" : "");
+    return out;
+}
+
+static void compress_file(const char *path, const char *packed_path, time_t at_s)
+{
+    struct buffer text = {0};
+    CHECK_OK(file_read(path, 1 << 20, &text));
+    gzFile file = gzopen(packed_path, "wb");
+    CHECK(file != NULL && gzwrite(file, text.data, (unsigned)text.size) == (int)text.size);
+    CHECK(gzclose(file) == Z_OK && unlink(path) == 0);
+    write_file(packed_path, "", 0, at_s);
+    buffer_release(&text);
+}
+
+/* A compressed file gets a new time, so that only its first bytes can tell whether it was read. */
+static void rotate(const struct place *place, const struct rotation *rotation, time_t at_s)
+{
+    char from[PATH_MAX];
+    char to[PATH_MAX];
+    for (unsigned i = 2 * rotation->age_max + 1; i >= 2; i--) {
+        (void)rename(aged(place, i / 2, i % 2, from), aged(place, i / 2 + 1, i % 2, to));
+    }
+    if (rotation->style == RENAME) {
+        CHECK(rename(place->log, place->old) == 0);
+    } else {
+        struct buffer text = {0};
+        CHECK_OK(file_read(place->log, 1 << 20, &text));
+        buffer_append(&text, "", 1);
+        write_file(place->old, text.data, O_EXCL, at_s);
+        buffer_release(&text);
+    }
+    write_file(place->log, "", O_TRUNC, at_s);
+    if (access(aged(place, rotation->packed_age, false, from), F_OK) == 0) {
+        compress_file(from, aged(place, rotation->packed_age, true, to), at_s - 1);
+    }
+    (void)unlink(aged(place, rotation->age_max + 1, false, from));
+    (void)unlink(aged(place, rotation->age_max + 1, true, from));
+}
+
+static void save_all(struct log_follow *follow)
+{
+    CHECK_OK(log_follow_save(follow, log_follow_position(follow), slice_of("context")));
+}
+
+static struct log_follow *restart(const struct place *place, struct log_follow *follow)
+{
+    log_follow_close(follow);
+    return open_follow(place, "context");
+}
+
+/* As releases before 0.7.0 wrote it: without the files that were read. */
+static void make_checkpoint_old(const struct place *place)
+{
+    struct arena arena = {0};
+    struct log_checkpoint checkpoint;
+    CHECK_OK(log_checkpoint_load(place->checkpoint, &arena, &checkpoint));
+    checkpoint.read = (struct codec_list){0};
+    CHECK_OK(log_checkpoint_save(place->checkpoint, &checkpoint));
+    arena_release(&arena);
+}
+
+enum pause { PAUSE_WAITING, PAUSE_STOPPED, PAUSE_UPGRADED };
+
+static void check_three_rotations(const struct rotation *rotation, enum pause pause)
+{
+    struct place place;
+    place_make(&place);
+    write_file(place.log, LINE("before the first run"), 0, 80);
+    rotate(&place, rotation, 90);
+    write_file(place.log, LINE("one"), O_APPEND, 100);
+    if (pause == PAUSE_UPGRADED && rotation->packed_age == 2) {
+        CHECK(unlink(place.old) == 0); /* Such a checkpoint knows it only by its time. */
+    }
+    struct log_follow *follow = open_follow(&place, NULL);
+    check_reads(follow, LINE("one"));
+    save_all(follow);
+    if (pause == PAUSE_UPGRADED) {
+        make_checkpoint_old(&place);
+    }
+
+    const char *const lines[] = {LINE("two"), LINE("three"), LINE("four")};
+    for (time_t i = 0; i < 3; i++) {
+        write_file(place.log, lines[i], O_APPEND, 110 + 20 * i);
+        rotate(&place, rotation, 120 + 20 * i);
+    }
+    write_file(place.log, LINE("five"), O_APPEND, 170);
+    follow = pause == PAUSE_WAITING ? follow : restart(&place, follow);
+    check_reads(follow, LINE("two") LINE("three") LINE("four") LINE("five"));
+
+    /* Nothing comes again when the files that were read are compressed. */
+    rotate(&place, rotation, 180);
+    check_reads(follow, "");
+    save_all(follow);
+    rotate(&place, rotation, 190);
+    write_file(place.log, LINE("six"), O_APPEND, 200);
+    follow = pause == PAUSE_WAITING ? follow : restart(&place, follow);
+    check_reads(follow, LINE("six"));
+    CHECK_U64(log_follow_counts(follow)->holes, 0);
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
+static void test_rotated_files_are_found(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *name;
+        struct rotation rotation;
+    } rows[] = {
+        {"create", {RENAME, 0, 9}},
+        {"compress", {RENAME, 1, 9}},
+        {"delaycompress", {RENAME, 2, 9}},
+        {"copytruncate", {COPY_TRUNCATE, 0, 9}},
+        {"copytruncate and compress", {COPY_TRUNCATE, 1, 9}},
+        {"copytruncate and delaycompress", {COPY_TRUNCATE, 2, 9}},
+    };
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        check_row(rows[i].name);
+        check_three_rotations(&rows[i].rotation, PAUSE_WAITING);
+        check_three_rotations(&rows[i].rotation, PAUSE_STOPPED);
+        check_three_rotations(&rows[i].rotation, PAUSE_UPGRADED);
+    }
+}
+
+/* The open file is read to its end, but the one behind it is gone. */
+static void test_rotated_too_often(void **state)
+{
+    (void)state;
+    struct place place;
+    const char *const lines[] = {LINE("two"), LINE("three"), LINE("four")};
+    place_make(&place);
+    write_file(place.log, LINE("one"), 0, 100);
+    struct log_follow *follow = open_follow(&place, NULL);
+    check_reads(follow, LINE("one"));
+    for (time_t i = 0; i < 3; i++) {
+        write_file(place.log, lines[i], O_APPEND, 110 + 20 * i);
+        rotate(&place, &(struct rotation){RENAME, 1, 1}, 120 + 20 * i);
+    }
+    check_reads(follow, LINE("two") LINE("four"));
+    CHECK_U64(log_follow_counts(follow)->holes, 1);
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
+/* An empty file has no first bytes. */
+static void test_copy_of_a_file_that_was_empty(void **state)
+{
+    (void)state;
+    struct place place;
+    place_make(&place);
+    write_file(place.log, "", 0, 100);
+    struct log_follow *follow = open_follow(&place, NULL);
+    save_all(follow);
+    write_file(place.log, LINE("one"), O_APPEND, 110);
+    rotate(&place, &(struct rotation){COPY_TRUNCATE, 0, 9}, 120);
+    write_file(place.log, LINE("two"), O_APPEND, 130);
+    follow = restart(&place, follow);
+    check_reads(follow, LINE("one") LINE("two"));
+    CHECK_U64(log_follow_counts(follow)->holes, 0);
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
+/* A line was written and read between the copying and the truncation. */
+static void test_copy_is_shorter(void **state)
+{
+    (void)state;
+    struct place place;
+    char first[LOG_HEAD_SIZE_MAX + 2] = "";
+    memset(first, '\n', sizeof(first) - 1);
+    place_make(&place);
+    write_file(place.log, first, 0, 100);
+    struct log_follow *follow = open_follow(&place, NULL);
+    check_reads(follow, first);
+    write_file(place.old, first, 0, 110);
+    write_file(place.log, LINE("two"), O_APPEND, 111);
+    check_reads(follow, LINE("two"));
+    write_file(place.log, LINE("three"), O_TRUNC, 112);
+    check_reads(follow, LINE("three"));
+    CHECK_U64(log_follow_counts(follow)->holes, 0);
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
+/* More files than are remembered: none of them is read, however often the log is rotated. */
+static void test_many_old_files(void **state)
+{
+    (void)state;
+    struct place place;
+    char path[PATH_MAX];
+    place_make(&place);
+    for (unsigned age = 3; age < 2 * LOG_ROTATION_FILES_MAX; age++) {
+        write_file(aged(&place, age, false, path), "old\n", 0, 1000 - (time_t)age);
+    }
+    write_file(place.log, LINE("one"), 0, 1000);
+    struct log_follow *follow = open_follow(&place, NULL);
+    check_reads(follow, LINE("one"));
+    save_all(follow);
+    CHECK(rename(place.log, place.older) == 0);
+    write_file(place.old, LINE("two"), 0, 1010);
+    write_file(place.log, LINE("three"), 0, 1020);
+    follow = restart(&place, follow);
+    check_reads(follow, LINE("two") LINE("three"));
     log_follow_close(follow);
     scratch_remove(place.folder);
 }
@@ -299,6 +524,11 @@ int main(void)
         cmocka_unit_test(test_restart),
         cmocka_unit_test(test_files_after_a_gap),
         cmocka_unit_test(test_reused_inode_is_another_file),
+        cmocka_unit_test(test_rotated_files_are_found),
+        cmocka_unit_test(test_rotated_too_often),
+        cmocka_unit_test(test_copy_of_a_file_that_was_empty),
+        cmocka_unit_test(test_copy_is_shorter),
+        cmocka_unit_test(test_many_old_files),
         cmocka_unit_test(test_refusals),
         cmocka_unit_test(test_damaged_checkpoint),
     };

@@ -1,0 +1,451 @@
+/*
+ * Turning lines and losses into gaps and covers, and sending those.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "feed_gaps.h"
+
+#include <string.h>
+
+#include "base/clock.h"
+#include "parse/syslog.h"
+
+#define SEND_EVERY_MS 10000
+/* A file continues another if it begins so soon after the end of that. Appliances roll their logs over less often. */
+#define FILE_STEP_MAX_MS 30000
+/* Cut lines that are further apart are two gaps. */
+#define CUT_STEP_MAX_MS 600000
+/* An appliance that has sent nothing for so long has no share in a loss. */
+#define ABSENCE_MAX_MS (7 * UINT64_C(86400000))
+
+static const char *const reason_names[FEED_GAP_REASON_COUNT] = {
+    [FEED_GAP_UNCLEAN_END] = RPC_GAP_UNCLEAN_END,
+    [FEED_GAP_DROPPED] = RPC_GAP_DROPPED,
+    [FEED_GAP_ROTATION] = RPC_GAP_ROTATION,
+    [FEED_GAP_CUT_LINES] = RPC_GAP_CUT_LINES,
+};
+
+/* ---------------------------------------------------------------------------------------- covers */
+
+static struct rpc_log_cover cover_of(const struct feed_appliance *appliance)
+{
+    return (struct rpc_log_cover){slice_of(appliance->serial), appliance->from_ms,
+                                  appliance->until_ms};
+}
+
+static bool has_new_cover(const struct feed_appliance *appliance)
+{
+    return appliance->from_ms != 0 && appliance->until_ms > appliance->told_ms;
+}
+
+static void keep_cover(struct feed_gaps *gaps, struct rpc_log_cover cover)
+{
+    if (gaps->cover_count < RPC_GAPS_REPORTED_MAX) {
+        gaps->covers[gaps->cover_count++] = cover;
+        return;
+    }
+    struct rpc_log_cover *shortest = &cover;
+    for (size_t i = 0; i < gaps->cover_count; i++) {
+        struct rpc_log_cover *one = &gaps->covers[i];
+        if (one->until_ms - one->from_ms < shortest->until_ms - shortest->from_ms) {
+            shortest = one;
+        }
+    }
+    *shortest = cover;
+}
+
+static void end_stretch(struct feed_gaps *gaps, struct feed_appliance *appliance)
+{
+    if (has_new_cover(appliance)) {
+        keep_cover(gaps, cover_of(appliance));
+    }
+    appliance->from_ms = 0;
+}
+
+static void extend_stretch(struct feed_gaps *gaps, struct feed_appliance *appliance, uint64_t at_ms)
+{
+    if (appliance->file != gaps->file &&
+        (at_ms > appliance->until_ms + FILE_STEP_MAX_MS || at_ms < appliance->from_ms)) {
+        end_stretch(gaps, appliance);
+    }
+    appliance->file = gaps->file;
+    if (appliance->from_ms == 0) {
+        appliance->from_ms = at_ms;
+        appliance->until_ms = at_ms;
+        appliance->told_ms = 0;
+    } else if (at_ms > appliance->until_ms) {
+        appliance->until_ms = at_ms;
+    }
+}
+
+void feed_gaps_drop_covers(struct feed_gaps *gaps)
+{
+    gaps->cover_count = 0;
+    for (size_t i = 0; i < gaps->appliance_count; i++) {
+        gaps->appliances[i].from_ms = 0;
+    }
+}
+
+/* ------------------------------------------------------------------------------------------ gaps */
+
+static void widen(struct feed_gaps *gaps, struct feed_gap *gap, uint64_t at_ms)
+{
+    gap->from_ms = at_ms < gap->from_ms ? at_ms : gap->from_ms;
+    gap->until_ms = at_ms > gap->until_ms ? at_ms : gap->until_ms;
+    gap->is_changed = true;
+    gaps->must_save = true;
+}
+
+/* The newest gap of an appliance for a reason; NULL if it has none. */
+static struct feed_gap *find_gap(struct feed_gaps *gaps, const char *serial,
+                                 enum feed_gap_reason reason)
+{
+    for (size_t i = gaps->count; i > 0; i--) {
+        struct feed_gap *gap = &gaps->items[i - 1];
+        if (gap->reason == reason && strcmp(gap->serial, serial) == 0) {
+            return gap;
+        }
+    }
+    return NULL;
+}
+
+/* Forget the oldest gap that the cluster has. False if there is none. */
+static bool make_room(struct feed_gaps *gaps)
+{
+    for (size_t i = 0; i < gaps->count; i++) {
+        if (!gaps->items[i].is_changed) {
+            gaps->count--;
+            memmove(&gaps->items[i], &gaps->items[i + 1], (gaps->count - i) * sizeof(*gaps->items));
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The gap for a loss at `at_ms`: the last one if the loss touches it, else a new one. Without room, a gap grows. */
+static struct feed_gap *gap_at(struct feed_gaps *gaps, const char *serial,
+                               enum feed_gap_reason reason, uint64_t at_ms)
+{
+    const uint64_t step_ms = reason == FEED_GAP_CUT_LINES ? CUT_STEP_MAX_MS : 0;
+    struct feed_gap *gap = find_gap(gaps, serial, reason);
+    const bool touches =
+        gap != NULL &&
+        (gap->is_open || (at_ms + step_ms >= gap->from_ms && at_ms <= gap->until_ms + step_ms));
+    if (!touches && (gaps->count < FEED_GAPS_MAX || make_room(gaps))) {
+        gap = &gaps->items[gaps->count++];
+        *gap = (struct feed_gap){.reason = reason, .from_ms = at_ms, .until_ms = at_ms};
+        (void)slice_to_text(slice_of(serial), gap->serial, sizeof gap->serial);
+    } else if (gap == NULL) {
+        gap = &gaps->items[gaps->count - 1];
+        gap->serial[0] = '\0';
+    }
+    widen(gaps, gap, at_ms);
+    return gap;
+}
+
+static bool is_concerned(const struct feed_appliance *appliance, struct slice host)
+{
+    return (host.size == 0 || slice_is(host, appliance->host)) &&
+           clock_now_ms() < appliance->seen_ms + ABSENCE_MAX_MS;
+}
+
+/* Lines are missing here. They are of `host`, or of anybody if that is empty. */
+static void open_gaps(struct feed_gaps *gaps, enum feed_gap_reason reason, struct slice host,
+                      uint64_t lines)
+{
+    struct feed_gap *gap = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < gaps->appliance_count; i++) {
+        struct feed_appliance *appliance = &gaps->appliances[i];
+        if (is_concerned(appliance, host)) {
+            end_stretch(gaps, appliance);
+            appliance->has_open_gap = true;
+            gap = gap_at(gaps, appliance->serial, reason, appliance->last_ms);
+            gap->is_open = true;
+            gap->is_resumed = false;
+            gap->wait_until_ms = clock_monotonic_ms() + FEED_GAP_WAIT_MS;
+            count++;
+        }
+    }
+    if (count == 0 && host.size == 0) {
+        gap = gap_at(gaps, "", reason, gaps->since_ms);
+        widen(gaps, gap, clock_now_ms());
+    }
+    /* Of several appliances, each may have lost none. */
+    if (gap != NULL && count <= 1) {
+        gap->lines += lines;
+    }
+}
+
+/* The appliance has a line behind its open gaps. */
+static void close_gaps(struct feed_gaps *gaps, struct feed_appliance *appliance, uint64_t at_ms)
+{
+    appliance->has_open_gap = false;
+    for (size_t i = 0; i < gaps->count; i++) {
+        struct feed_gap *gap = &gaps->items[i];
+        if (!gap->is_open ||
+            (gap->serial[0] != '\0' && strcmp(gap->serial, appliance->serial) != 0)) {
+            continue;
+        }
+        if (!gap->is_resumed || at_ms > gap->until_ms) {
+            widen(gaps, gap, at_ms);
+            gap->is_open = gaps->is_dropping;
+            gap->wait_until_ms = 0;
+        }
+        appliance->has_open_gap |= gap->is_open;
+    }
+}
+
+/* Open gaps that have waited until `monotonic_ms` end at the clock's time, unless a later line comes. */
+static void end_waits(struct feed_gaps *gaps, uint64_t monotonic_ms)
+{
+    for (size_t i = 0; i < gaps->count; i++) {
+        struct feed_gap *gap = &gaps->items[i];
+        if (gap->wait_until_ms != 0 && gap->wait_until_ms <= monotonic_ms) {
+            gap->wait_until_ms = 0;
+            widen(gaps, gap, clock_now_ms() > gap->until_ms ? clock_now_ms() : gap->until_ms);
+        }
+    }
+}
+
+void feed_gaps_finish(struct feed_gaps *gaps)
+{
+    end_waits(gaps, UINT64_MAX);
+}
+
+/* ------------------------------------------------------------------------------ lines and losses */
+
+/* NULL if there is no room for another appliance. */
+static struct feed_appliance *find_or_add(struct feed_gaps *gaps, struct slice serial)
+{
+    if (slice_is(serial, gaps->appliances[gaps->last].serial)) {
+        return &gaps->appliances[gaps->last];
+    }
+    for (size_t i = 0; i < gaps->appliance_count; i++) {
+        if (slice_is(serial, gaps->appliances[i].serial)) {
+            gaps->last = i;
+            return &gaps->appliances[i];
+        }
+    }
+    if (gaps->appliance_count == RPC_APPLIANCES_MAX || !slice_is_text(serial)) {
+        return NULL;
+    }
+    struct feed_appliance *appliance = &gaps->appliances[gaps->appliance_count];
+    if (!slice_to_text(serial, appliance->serial, sizeof appliance->serial)) {
+        return NULL;
+    }
+    gaps->last = gaps->appliance_count++;
+    return appliance;
+}
+
+static void note_time(struct feed_gaps *gaps, struct feed_appliance *appliance, uint64_t at_ms)
+{
+    if (appliance->last_ms == 0) {
+        appliance->stored_ms = at_ms;
+        appliance->sample_ms = at_ms;
+        gaps->must_save = true;
+    }
+    appliance->last_ms = at_ms;
+    appliance->seen_ms = clock_now_ms();
+    if (gaps->spool_line.size > 0) {
+        (void)slice_to_text(
+            slice_cut(syslog_line_host(gaps->spool_line), SYSLOG_MARK_HOST_SIZE_MAX),
+            appliance->host, sizeof appliance->host);
+    }
+    if (appliance->has_open_gap) {
+        close_gaps(gaps, appliance, at_ms);
+    }
+    if (!gaps->is_dropping) {
+        extend_stretch(gaps, appliance, at_ms);
+    }
+}
+
+static void note_cut(struct feed_gaps *gaps, struct feed_appliance *appliance,
+                     const struct mail_line *line)
+{
+    const uint64_t since_ms = line->cut_since_ms != 0 ? line->cut_since_ms : line->at_ms;
+    struct feed_gap *gap = gap_at(gaps, appliance->serial, FEED_GAP_CUT_LINES, since_ms);
+    widen(gaps, gap, line->at_ms);
+    gap->lines++;
+    gap->line_size = line->cut_size;
+    /* The stretch ends before the first cut line. */
+    if (appliance->from_ms < since_ms) {
+        appliance->until_ms = appliance->until_ms < since_ms ? appliance->until_ms : since_ms - 1;
+        end_stretch(gaps, appliance);
+    }
+    appliance->from_ms = 0;
+}
+
+void feed_gaps_note_line(struct feed_gaps *gaps, const struct mail_line *line)
+{
+    struct feed_appliance *appliance =
+        line->serial.size == 0 || line->at_ms == 0 ? NULL : find_or_add(gaps, line->serial);
+    if (appliance == NULL) {
+        return;
+    }
+    /* A line without a time has that of the line before it, so only a new time says something. */
+    if (line->at_ms != appliance->last_ms) {
+        note_time(gaps, appliance, line->at_ms);
+    }
+    if (line->cut_size > 0) {
+        note_cut(gaps, appliance, line);
+    }
+}
+
+void feed_gaps_note_file(struct feed_gaps *gaps)
+{
+    gaps->file++;
+}
+
+void feed_gaps_note_hole(struct feed_gaps *gaps)
+{
+    open_gaps(gaps, FEED_GAP_ROTATION, (struct slice){0}, 0);
+}
+
+void feed_gaps_note_mark(struct feed_gaps *gaps, const struct syslog_mark *mark)
+{
+    const struct syslog_loss *loss = &mark->loss;
+    for (size_t i = 0; i < gaps->appliance_count; i++) {
+        if (mark->host.size == 0 || slice_is(mark->host, gaps->appliances[i].host)) {
+            end_stretch(gaps, &gaps->appliances[i]);
+        }
+    }
+    /* The last datagrams may have been dropped behind the last line. */
+    for (size_t i = 0; gaps->is_dropping && !mark->is_dropping && i < gaps->count; i++) {
+        if (gaps->items[i].is_open) {
+            gaps->items[i].wait_until_ms = clock_monotonic_ms() + FEED_GAP_WAIT_MS;
+        }
+    }
+    gaps->is_dropping = mark->is_dropping;
+    if (syslog_loss_is_none(loss) || mark->number <= gaps->mark_number) {
+        return;
+    }
+    gaps->mark_number = mark->number;
+    gaps->must_save = true;
+    syslog_loss_add(&gaps->untaken, loss);
+    if (loss->unclean_ends > 0 || loss->failed_syncs > 0) {
+        open_gaps(gaps, FEED_GAP_UNCLEAN_END, mark->host, 0);
+    }
+    if (loss->messages > 0 || loss->connections > 0) {
+        open_gaps(gaps, FEED_GAP_DROPPED, mark->host, loss->messages);
+    }
+}
+
+/* Only the times at one earlier position are remembered, so `stored_ms` can lag behind the checkpoint. */
+void feed_gaps_note_checkpoint(struct feed_gaps *gaps, uint64_t position, uint64_t end)
+{
+    if (position < gaps->sample_position) {
+        return;
+    }
+    for (size_t i = 0; i < gaps->appliance_count; i++) {
+        struct feed_appliance *appliance = &gaps->appliances[i];
+        const uint64_t stored_ms = position == end ? appliance->last_ms : appliance->sample_ms;
+        gaps->should_save |= stored_ms != appliance->stored_ms;
+        appliance->stored_ms = stored_ms;
+        appliance->sample_ms = appliance->last_ms;
+    }
+    gaps->sample_position = end;
+}
+
+/* --------------------------------------------------------------------------------------- sending */
+
+static bool is_ready(const struct feed_gap *gap)
+{
+    return gap->is_changed && gap->wait_until_ms == 0;
+}
+
+/* A new loss is told at once. For one that still waits for its end, that shows whether the cluster takes gaps. */
+static bool has_news(const struct feed_gaps *gaps)
+{
+    for (size_t i = 0; i < gaps->count; i++) {
+        if (is_ready(&gaps->items[i]) && !gaps->items[i].is_known) {
+            return true;
+        }
+    }
+    return !syslog_loss_is_none(&gaps->untaken);
+}
+
+static size_t list_gaps(const struct feed_gaps *gaps, struct rpc_log_gap out[FEED_GAPS_MAX])
+{
+    size_t count = 0;
+    for (size_t i = 0; i < gaps->count; i++) {
+        const struct feed_gap *gap = &gaps->items[i];
+        if (is_ready(gap)) {
+            out[count++] = (struct rpc_log_gap){.serial = slice_of(gap->serial),
+                                                .from_ms = gap->from_ms,
+                                                .until_ms = gap->until_ms,
+                                                .reason = slice_of(reason_names[gap->reason]),
+                                                .lines = gap->lines,
+                                                .line_size = gap->line_size};
+        }
+    }
+    return count;
+}
+
+/* The current stretches are sent like those that have ended, and go on. */
+static void collect_covers(struct feed_gaps *gaps)
+{
+    for (size_t i = 0; i < gaps->appliance_count; i++) {
+        struct feed_appliance *appliance = &gaps->appliances[i];
+        if (has_new_cover(appliance)) {
+            keep_cover(gaps, cover_of(appliance));
+            appliance->told_ms = appliance->until_ms;
+        }
+    }
+}
+
+static void note_taken(struct feed_gaps *gaps)
+{
+    gaps->must_save |= !syslog_loss_is_none(&gaps->untaken);
+    gaps->untaken = (struct syslog_loss){0};
+    for (size_t i = 0; i < gaps->count; i++) {
+        struct feed_gap *gap = &gaps->items[i];
+        if (is_ready(gap)) {
+            gap->is_changed = false;
+            gap->is_known = true;
+            gaps->must_save = true;
+        }
+    }
+}
+
+void feed_gaps_send(struct feed_gaps *gaps, struct feed_link *link,
+                    const struct feed_gaps_sending *sending)
+{
+    struct rpc_log_gap items[FEED_GAPS_MAX];
+    const uint64_t now_ms = clock_monotonic_ms();
+    end_waits(gaps, now_ms);
+    if (!sending->is_final &&
+        (now_ms < gaps->retry_at_ms || (now_ms < gaps->next_at_ms && !has_news(gaps)))) {
+        return;
+    }
+    if (sending->has_covers) {
+        collect_covers(gaps);
+    }
+    const struct rpc_gap_report report = {
+        .feed = link->feed,
+        .source = sending->source,
+        .run = link->run,
+        .gaps = {.items = items, .count = list_gaps(gaps, items)},
+        .covers = {.items = gaps->covers, .count = sending->has_covers ? gaps->cover_count : 0},
+    };
+    if (report.gaps.count == 0 && report.covers.count == 0 && !has_news(gaps)) {
+        return;
+    }
+    const struct status status = feed_link_call(link, RPC_GAPS_REPORT, &report);
+    gaps->is_refused = failed(status);
+    if (failed(status)) {
+        gaps->retry_at_ms = clock_monotonic_ms() + feed_link_retry_ms(status);
+        return;
+    }
+    gaps->cover_count -= report.covers.count;
+    gaps->next_at_ms = clock_monotonic_ms() + SEND_EVERY_MS;
+    note_taken(gaps);
+}
+
+void feed_gaps_report(const struct feed_gaps *gaps, struct rpc_feed_health *health)
+{
+    const struct syslog_loss loss = gaps->is_refused ? gaps->untaken : (struct syslog_loss){0};
+    health->messages_lost = loss.messages;
+    health->connections_cut = loss.connections + loss.unclean_ends;
+    health->failed_syncs = loss.failed_syncs;
+}
