@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "parse/syslog.h"
 
 #define SEND_EVERY_MS 10000

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "parse/line_kind.h"
 #include "parse/syslog.h"
 

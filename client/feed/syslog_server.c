@@ -24,6 +24,7 @@
 #include "base/clock.h"
 #include "base/gate.h"
 #include "base/stream.h"
+#include "base/text.h"
 #include "parse/syslog.h"
 #include "parse/text_scan.h"
 #include "syslog_spool.h"

@@ -251,18 +251,19 @@ static const char *aged(const struct place *place, unsigned age, bool is_packed,
     return out;
 }
 
-static void compress_file(const char *path, const char *packed_path, time_t at_s)
+static void compress_file(const char *path, const char *packed_path)
 {
+    struct stat info;
+    CHECK(stat(path, &info) == 0);
     struct buffer text = {0};
     CHECK_OK(file_read(path, 1 << 20, &text));
     gzFile file = gzopen(packed_path, "wb");
     CHECK(file != NULL && gzwrite(file, text.data, (unsigned)text.size) == (int)text.size);
     CHECK(gzclose(file) == Z_OK && unlink(path) == 0);
-    write_file(packed_path, "", 0, at_s);
+    write_file(packed_path, "", 0, info.st_mtime);
     buffer_release(&text);
 }
 
-/* A compressed file gets a new time, so that only its first bytes can tell whether it was read. */
 static void rotate(const struct place *place, const struct rotation *rotation, time_t at_s)
 {
     char from[PATH_MAX];
@@ -281,7 +282,7 @@ static void rotate(const struct place *place, const struct rotation *rotation, t
     }
     write_file(place->log, "", O_TRUNC, at_s);
     if (access(aged(place, rotation->packed_age, false, from), F_OK) == 0) {
-        compress_file(from, aged(place, rotation->packed_age, true, to), at_s - 1);
+        compress_file(from, aged(place, rotation->packed_age, true, to));
     }
     (void)unlink(aged(place, rotation->age_max + 1, false, from));
     (void)unlink(aged(place, rotation->age_max + 1, true, from));
@@ -318,9 +319,6 @@ static void check_three_rotations(const struct rotation *rotation, enum pause pa
     write_file(place.log, LINE("before the first run"), 0, 80);
     rotate(&place, rotation, 90);
     write_file(place.log, LINE("one"), O_APPEND, 100);
-    if (pause == PAUSE_UPGRADED && rotation->packed_age == 2) {
-        CHECK(unlink(place.old) == 0); /* Such a checkpoint knows it only by its time. */
-    }
     struct log_follow *follow = open_follow(&place, NULL);
     check_reads(follow, LINE("one"));
     save_all(follow);
