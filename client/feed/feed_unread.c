@@ -71,7 +71,8 @@ void feed_unread_note(struct feed_unread *unread, struct slice line, bool is_rea
     }
     host->lines++;
     host->last_ms = clock_now_ms();
-    if (host->lines == RPC_FEED_UNREAD_LINES_MIN) {
+    if (host->lines == RPC_FEED_UNREAD_LINES_MIN && !host->is_told) {
+        host->is_told = true;
         (void)fprintf(stderr,
                       "muster-feed: warning: the lines of %s cannot be read, and are not stored. "
                       "Check --format, and what a relay puts in front of them\n",

@@ -18,6 +18,7 @@ struct feed_unread_host {
     uint64_t lines;
     uint64_t last_ms; /* When the last of them was counted. */
     bool was_read;
+    bool is_told; /* On standard error. */
 };
 
 /* Zero-initialised is empty. A further host replaces the one with the fewest lines. */
