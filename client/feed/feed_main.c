@@ -694,6 +694,13 @@ static struct status catch_up(struct feed *feed)
     return status;
 }
 
+static void note_holes(struct feed *feed)
+{
+    if (feed_losses_report_holes(&feed->losses, log_follow_counts(feed->follow))) {
+        feed_gaps_note_hole(&feed->gaps);
+    }
+}
+
 static struct status read_file(struct feed *feed)
 {
     while (stop == 0) {
@@ -702,9 +709,7 @@ static struct status read_file(struct feed *feed)
         if (failed(status)) {
             return status;
         }
-        if (feed_losses_report_holes(&feed->losses, log_follow_counts(feed->follow))) {
-            feed_gaps_note_hole(&feed->gaps);
-        }
+        note_holes(feed);
         if (chunk.size == 0 && !feed->options.follow && !may_arrive(feed)) {
             break;
         }

@@ -20,8 +20,7 @@
 #include "parse/text_scan.h"
 
 #define MARK "#mark"
-#define NUMBER_SIZE 21 /* With the blank or line end behind it. */
-#define LINE_SIZE (5 * NUMBER_SIZE)
+#define LINE_SIZE 105 /* Five numbers of 20 digits, each with a blank or line end. */
 /* For so long, releases before 0.7.0 kept counts that they had reported. */
 #define OLD_COUNTS_MS UINT64_C(3600000)
 

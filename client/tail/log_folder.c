@@ -266,6 +266,23 @@ static bool wins_tie(const struct look *look, int folder, const char *name, cons
     return own_ms != best_ms ? own_ms < best_ms : strcmp(name, look->name) < 0;
 }
 
+static void consider_unread(struct look *look, int folder, const char *name,
+                            const struct stat *info)
+{
+    const bool is_live = log_files_is_live(look->files, name);
+    const uint64_t changed_ns = log_files_mtime_ns(info);
+    if (!is_live && changed_ns < look->folder->read_before_ns) {
+        return;
+    }
+    const uint64_t order_ms = is_live ? UINT64_MAX : log_files_order_ms(name, changed_ns / 1000000);
+    if (look->name[0] == '\0' || order_ms < look->order_ms ||
+        (order_ms == look->order_ms && wins_tie(look, folder, name, info))) {
+        (void)snprintf(look->name, sizeof(look->name), "%s", name);
+        look->order_ms = order_ms;
+        look->info = *info;
+    }
+}
+
 static void consider(struct look *look, int folder, const char *name)
 {
     const unsigned unread = LOG_KEEP_UNREADABLE | LOG_KEEP_AMBIGUOUS | LOG_KEEP_NO_SERIAL;
@@ -295,18 +312,7 @@ static void consider(struct look *look, int folder, const char *name)
         remove_read(look, folder, name, known, &info);
         return;
     }
-    const bool is_live = log_files_is_live(look->files, name);
-    const uint64_t changed_ns = log_files_mtime_ns(&info);
-    if (!is_live && changed_ns < look->folder->read_before_ns) {
-        return;
-    }
-    const uint64_t order_ms = is_live ? UINT64_MAX : log_files_order_ms(name, changed_ns / 1000000);
-    if (look->name[0] == '\0' || order_ms < look->order_ms ||
-        (order_ms == look->order_ms && wins_tie(look, folder, name, &info))) {
-        (void)snprintf(look->name, sizeof(look->name), "%s", name);
-        look->order_ms = order_ms;
-        look->info = info;
-    }
+    consider_unread(look, folder, name, &info);
 }
 
 /* Files that are gone need not be remembered; their inodes are used again. */

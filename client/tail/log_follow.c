@@ -876,19 +876,20 @@ static struct status find_checkpoint(struct log_follow *follow,
                                      const struct log_checkpoint *checkpoint)
 {
     const struct log_file_identity *first = checkpoint->files.items;
-    if (first->head_size > 0) {
-        const int file = log_rotation_find(&follow->files, first, checkpoint->offset);
-        if (file >= 0) {
-            const struct status status = continue_in(follow, file, *first, checkpoint->offset);
-            if (follow->excess > 0) {
-                count_hole(follow, "the copy of a file lacks its last lines");
-            }
-            return status;
+    int file =
+        first->head_size == 0 ? -1 : log_rotation_find(&follow->files, first, checkpoint->offset);
+    if (file >= 0) {
+        const struct status status = continue_in(follow, file, *first, checkpoint->offset);
+        if (follow->excess > 0) {
+            count_hole(follow, "the copy of a file lacks its last lines");
         }
+        return status;
+    }
+    if (first->head_size > 0) {
         count_gone(follow);
         log_folder_reset(follow->folder, first);
     }
-    const int file = find_successor(follow);
+    file = find_successor(follow);
     return file >= 0 ? replace_file(follow, file, 0) : begin_without_file(follow);
 }
 

@@ -55,7 +55,8 @@ class Site:
         return service
 
     def stored(self, serial: str, mid: int) -> None:
-        wait_for(f"MID {mid} of {serial} is stored", lambda: any(key[:2] == (serial, mid) for key in list(self.node.records)))
+        wait_for(f"MID {mid} of {serial} is stored",
+                 lambda: any(key[:2] == (serial, mid) for key in list(self.node.records)))
 
     def send(self, host: str, *mids: int) -> socket.socket:
         link = connect(self.port)
