@@ -96,6 +96,7 @@ struct status syslog_spool_open(const char *folder, uint64_t size_max, uint64_t 
     if ((mkdir(folder, 0700) != 0 && errno != EEXIST) || statvfs(folder, &disk) != 0) {
         return fail_errno(errno, "create folder %s", folder);
     }
+    (void)failed(file_sync_folder_of(folder)); /* Not every file system can. */
     if (reserve == SYSLOG_RESERVE_OF_NODE) {
         uint64_t half = (uint64_t)disk.f_blocks * disk.f_frsize / 2;
         uint64_t wanted = 2 * node_reserve();
@@ -279,16 +280,6 @@ void syslog_spool_relax(struct syslog_spool *spool)
     spool->size_max = UINT64_MAX;
     spool->size_free = spool->size + SYSLOG_DRAIN_SIZE_MAX;
     spool->reserve /= 2;
-}
-
-uint64_t syslog_spool_drop(struct syslog_spool *spool)
-{
-    uint64_t count = 0;
-    for (size_t i = 0; i < spool->lines.size; i++) {
-        count += spool->lines.data[i] == '\n';
-    }
-    buffer_clear(&spool->lines);
-    return count;
 }
 
 int syslog_spool_take_unsynced(struct syslog_spool *spool)
