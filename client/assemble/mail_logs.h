@@ -57,6 +57,11 @@ struct mail_line {
     /* Of the appliance's last line that had a time; else 0. */
     uint64_t at_ms;
     bool is_understood;
+    /* The length in bytes at which the line was cut on its way; 0 if the line is whole. */
+    size_t cut_size;
+    /* If the line was cut: the time from which lines have lost their ends. That is `at_ms`, or earlier
+     * if only this line shows that earlier lines of the same length were cut too. */
+    uint64_t cut_since_ms;
 };
 
 struct mail_logs_options {
