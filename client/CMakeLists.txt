@@ -11,6 +11,7 @@ add_room(client
         parse/access_line.c
         parse/access_w3c.c
         parse/cef_line.c
+        parse/charset.c
         parse/encoded_words.c
         parse/html_escapes.c
         parse/line_kind.c

@@ -19,6 +19,7 @@
 #include "mime_parse.h"
 #include "mime_quote.h"
 #include "mime_text.h"
+#include "parse/charset.h"
 #include "parse/encoded_words.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -360,7 +361,7 @@ static const char *charset_of(GMimeObject *part)
 {
     const char *name = g_mime_object_get_content_type_parameter(part, "charset");
     const char *known = name != NULL ? text_charset(name, strlen(name)) : NULL;
-    return known != NULL ? known : name;
+    return known != NULL || name == NULL ? known : g_mime_charset_iconv_name(name);
 }
 
 /* In UTF-8, and without zero bytes, which would end it early. The caller frees it. */
@@ -375,25 +376,20 @@ static char *decode_text(struct body *body, GMimeObject *part, struct slice cont
         charset = "CP932";
         content = (struct slice){shifted, shifted_size};
     }
-    GMimeFilter *filter = charset != NULL ? g_mime_filter_charset_new(charset, "UTF-8") : NULL;
-    GMimeStream *memory = g_mime_stream_mem_new();
-    GMimeStream *stream = g_mime_stream_filter_new(memory);
-    if (filter != NULL) {
-        add_filter(stream, filter);
+    struct buffer converted = {0};
+    if (charset != NULL &&
+        charset_convert(NULL, charset, content, is_wide ? 2 : 1, &converted) != CHARSET_UNKNOWN) {
+        content = buffer_slice(&converted);
     }
-    (void)g_mime_stream_write(stream, content.data, content.size);
-    (void)g_mime_stream_flush(stream);
-    g_free(shifted);
-    const GByteArray *bytes = g_mime_stream_mem_get_byte_array(GMIME_STREAM_MEM(memory));
-    char *text = g_malloc0((size_t)bytes->len + 1);
+    char *text = g_malloc0(content.size + 1);
     size_t size = 0;
-    for (size_t i = 0; i < bytes->len && size < MIME_TEXT_SIZE_MAX; i++) {
-        text[size] = (char)bytes->data[i];
+    for (size_t i = 0; i < content.size && size < MIME_TEXT_SIZE_MAX; i++) {
+        text[size] = ((const char *)content.data)[i];
         size += text[size] != '\0';
     }
     body->mail->cut = body->mail->cut || size == MIME_TEXT_SIZE_MAX;
-    g_object_unref(stream);
-    g_object_unref(memory);
+    buffer_release(&converted);
+    g_free(shifted);
     typed_text_blank(text, size);
     return text;
 }
@@ -641,12 +637,11 @@ static void read_saved_file(struct walk *walk, struct slice file)
 {
     const char *bytes = file.data;
     if (file.size > 2 && (memcmp(bytes, "\xFF\xFE", 2) == 0 || memcmp(bytes, "\xFE\xFF", 2) == 0)) {
-        gsize size = 0;
-        char *text = g_convert(bytes, (gssize)file.size, "UTF-8", "UTF-16", NULL, &size, NULL);
-        if (text != NULL) {
-            read_file(walk, (struct slice){text, size});
+        struct buffer text = {0};
+        if (charset_convert(NULL, "UTF-16", file, 0, &text) == CHARSET_WHOLE) {
+            read_file(walk, buffer_slice(&text));
         }
-        g_free(text);
+        buffer_release(&text);
     } else if (file.size > 3 && memcmp(bytes, "\xEF\xBB\xBF", 3) == 0) {
         read_file(walk, (struct slice){bytes + 3, file.size - 3});
     } else if (file.size > 0) {

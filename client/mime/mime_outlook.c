@@ -15,6 +15,7 @@
 
 #include "base/text.h"
 #include "mime_parse.h"
+#include "parse/charset.h"
 #include "protocol/triage.h"
 
 #define NUMBERS_STREAM "__properties_version1.0"
@@ -144,27 +145,16 @@ static GByteArray *read_bytes(const struct storage *storage, enum property prope
 /* Zero bytes and wrong characters are dropped, so that they hide nothing behind them. The caller frees the result. */
 static char *convert_text(const GByteArray *bytes, const char *charset, size_t unit_size)
 {
-    GIConv converter = g_iconv_open("UTF-8", charset);
-    if ((intptr_t)converter == -1) {
+    struct buffer converted = {0};
+    if (charset_convert(NULL, charset, (struct slice){bytes->data, bytes->len}, unit_size,
+                        &converted) == CHARSET_UNKNOWN) {
         return g_utf8_make_valid((const char *)bytes->data, bytes->len);
     }
     GString *text = g_string_new("");
-    char *from = (char *)bytes->data;
-    for (gsize from_size = bytes->len; from_size >= unit_size;) {
-        char block[4096];
-        char *to = block;
-        gsize to_size = sizeof block;
-        const char *before = from;
-        (void)g_iconv(converter, &from, &from_size, &to, &to_size);
-        if (from == before) {
-            from += unit_size;
-            from_size -= unit_size;
-        }
-        for (const char *at = block; at < to; at++) {
-            g_string_append_len(text, at, *at != '\0');
-        }
+    for (size_t i = 0; i < converted.size; i++) {
+        g_string_append_len(text, &converted.data[i], converted.data[i] != '\0');
     }
-    (void)g_iconv_close(converter);
+    buffer_release(&converted);
     return g_string_free(text, FALSE);
 }
 

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "mime_block.h"
 #include "mime_date.h"
+#include "parse/charset.h"
 #include "parse/encoded_words.h"
 
 /* Of the line above a reply's quote: a date, a long name, and an address that may stand twice. */
@@ -204,15 +205,16 @@ void mime_quote_find_saved(struct mime_reading *reading, struct slice file)
 {
     static const char subject_in_cp932[] = "\x8C\x8F\x96\xBC";
     static const struct rpc_reported_mail none;
-    char *converted = NULL;
+    struct buffer converted = {0};
     if (!g_utf8_validate_len(file.data, file.size, NULL)) {
         const bool is_japanese =
             memmem(file.data, file.size, subject_in_cp932, strlen(subject_in_cp932)) != NULL;
-        converted = g_convert(file.data, (gssize)file.size, "UTF-8",
-                              is_japanese ? "CP932" : "WINDOWS-1252", NULL, NULL, NULL);
+        if (charset_convert(NULL, is_japanese ? "CP932" : "WINDOWS-1252", file, 0, &converted) ==
+            CHARSET_WHOLE) {
+            file = (struct slice){converted.data, strnlen(converted.data, converted.size)};
+        }
     }
-    const struct slice text =
-        mime_text_keep(reading, converted != NULL ? slice_of(converted) : file, SIZE_MAX);
-    g_free(converted);
+    const struct slice text = mime_text_keep(reading, file, SIZE_MAX);
+    buffer_release(&converted);
     mime_quote_find(reading, text.data, (struct mime_quoting){.mail = &none});
 }

@@ -9,8 +9,6 @@
  */
 #include "encoded_words.h"
 
-#include <errno.h>
-#include <iconv.h>
 #include <string.h>
 #include <strings.h>
 
@@ -88,9 +86,8 @@ struct word {
 
 void text_decoder_release(struct text_decoder *decoder)
 {
-    if (decoder->conversion != NULL) {
-        (void)iconv_close(decoder->conversion);
-    }
+    charset_converter_release(&decoder->converter);
+    buffer_release(&decoder->converted);
     buffer_release(&decoder->bytes);
     buffer_release(&decoder->text);
     *decoder = (struct text_decoder){0};
@@ -193,20 +190,6 @@ static void append_base64(struct buffer *out, struct slice text)
     out->size += base64_decode_mime(&decoder, text, (uint8_t *)out->data + out->size);
 }
 
-static bool open_conversion(struct text_decoder *decoder, const char *charset)
-{
-    if (decoder->charset == charset) {
-        return decoder->conversion != NULL;
-    }
-    if (decoder->conversion != NULL) {
-        (void)iconv_close(decoder->conversion);
-    }
-    iconv_t conversion = iconv_open("UTF-8", charset);
-    decoder->charset = charset;
-    decoder->conversion = conversion == (iconv_t)-1 ? NULL : conversion;
-    return decoder->conversion != NULL;
-}
-
 /* The joined bytes as clean UTF-8, after what `text` holds. False if they are not of
  * their character set. */
 static bool convert(struct text_decoder *decoder, const char *charset)
@@ -216,28 +199,20 @@ static bool convert(struct text_decoder *decoder, const char *charset)
         text_append_clean(&decoder->text, bytes);
         return true;
     }
-    char room[TEXT_SIZE_MAX * 4];
-    char *in = decoder->bytes.data;
-    size_t in_left = bytes.size;
-    char *out = room;
-    size_t out_left = sizeof(room);
     unsigned char shifted[TEXT_SIZE_MAX];
     const size_t shifted_size = text_jis_to_cp932(charset, bytes, shifted);
     if (shifted_size > 0) {
         charset = "CP932";
-        in = (char *)shifted;
-        in_left = shifted_size;
+        bytes = (struct slice){shifted, shifted_size};
     }
-    const bool is_known = open_conversion(decoder, charset);
-    if (!is_known || in_left == 0) {
-        return is_known;
-    }
-    (void)iconv(decoder->conversion, NULL, NULL, NULL, NULL); /* Back to its first state. */
-    size_t result = iconv(decoder->conversion, &in, &in_left, &out, &out_left);
-    if (result == (size_t)-1 && (errno != EINVAL || out == room)) { /* EINVAL: it was cut. */
+    struct buffer *converted = &decoder->converted;
+    buffer_clear(converted);
+    const enum charset_result result =
+        charset_convert(&decoder->converter, charset, bytes, 0, converted);
+    if (result != CHARSET_WHOLE && (result != CHARSET_CUT || converted->size == 0)) {
         return false;
     }
-    text_append_clean(&decoder->text, (struct slice){room, sizeof(room) - out_left});
+    text_append_clean(&decoder->text, buffer_slice(converted));
     return true;
 }
 

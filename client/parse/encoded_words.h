@@ -12,11 +12,12 @@
 #include <stdbool.h>
 
 #include "base/slice.h"
+#include "charset.h"
 
-/* Keeps the last conversion open: opening one costs more than using it. Zero-initialised is ready. */
+/* Zero-initialised is ready. */
 struct text_decoder {
-    const char *charset; /* A name of our table, or NULL. */
-    void *conversion;    /* iconv_t */
+    struct charset_converter converter;
+    struct buffer converted;
     struct buffer bytes; /* Of the words being joined. */
     struct buffer text;
 };

@@ -6,7 +6,6 @@
  */
 #include "line_reader.h"
 
-#include <iconv.h>
 #include <string.h>
 
 #include "line_kind.h"
@@ -34,10 +33,7 @@ void line_reader_release(struct line_reader *reader)
     buffer_release(&reader->recoded);
     buffer_release(&reader->unwrapped);
     html_escapes_release(&reader->escapes);
-    if (reader->conversion != NULL) {
-        (void)iconv_close(reader->conversion);
-        reader->conversion = NULL;
-    }
+    charset_converter_release(&reader->converter);
 }
 
 static bool is_control(unsigned char byte)
@@ -130,24 +126,10 @@ static void recode(struct line_reader *reader, struct slice *text)
         (reader->charset_is_guess && has_utf8(*text))) {
         return;
     }
-    if (reader->conversion == NULL) {
-        iconv_t conversion = iconv_open("UTF-8", reader->charset);
-        if (conversion == (iconv_t)-1) {
-            reader->charset = NULL; /* This system lacks it: such lines count as repaired. */
-            return;
-        }
-        reader->conversion = conversion;
-    }
-    size_t in_left = text->size;
-    size_t out_left = 4 * text->size;
-    buffer_reserve(&reader->recoded, out_left);
-    char *in = (char *)(uintptr_t)text->data; /* iconv() does not write there. */
-    char *out = reader->recoded.data;
-    bool is_whole = iconv(reader->conversion, &in, &in_left, &out, &out_left) != (size_t)-1;
-    (void)iconv(reader->conversion, NULL, NULL, &out, &out_left); /* It may hold a letter back. */
-    if (is_whole) {
-        *text = slice_cut((struct slice){reader->recoded.data, 4 * text->size - out_left},
-                          LINE_SIZE_MAX);
+    buffer_clear(&reader->recoded);
+    if (charset_convert(&reader->converter, reader->charset, *text, 0, &reader->recoded) ==
+        CHARSET_WHOLE) {
+        *text = slice_cut(buffer_slice(&reader->recoded), LINE_SIZE_MAX);
         reader->lines_recoded++;
     }
 }

@@ -20,6 +20,7 @@
 
 #include "base/slice.h"
 #include "base/status.h"
+#include "charset.h"
 #include "html_escapes.h"
 
 #define LINE_SIZE_MAX ((size_t)64 << 10) /* Bytes, line end not counted. */
@@ -39,7 +40,7 @@ struct line_reader {
     struct buffer clean;   /* Room for repaired text. */
     const char *charset;   /* As iconv calls it, or NULL. To be set before the first read. */
     bool charset_is_guess; /* Then a line with some UTF-8 in it is taken for damaged UTF-8. */
-    void *conversion;      /* iconv_t, once it was needed. */
+    struct charset_converter converter;
     struct buffer recoded;
     /* Appends the lines that are wrapped in a row of JSON; false for any other line. May be NULL. */
     bool (*unwrap)(struct slice line, struct buffer *out);

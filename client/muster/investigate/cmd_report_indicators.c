@@ -5,7 +5,6 @@
  */
 #include "cmd_report_indicators.h"
 
-#include <iconv.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -15,6 +14,7 @@
 #include "cli/cli_search.h"
 #include "cli/cmd.h"
 #include "cmd_records_search.h"
+#include "parse/charset.h"
 #include "protocol/indicators.h"
 
 #define FILE_SIZE_MAX ((size_t)64 << 20)
@@ -55,21 +55,16 @@ static const char *utf16_name(const struct buffer *bytes)
 static struct status convert(const char *encoding, struct buffer *text)
 {
     struct buffer converted = {0};
-    iconv_t converter = iconv_open("UTF-8", encoding);
-    if ((intptr_t)converter == -1) {
-        return fail(STATUS_INVALID, "the list is in UTF-16\nSave it as UTF-8.");
-    }
-    size_t from_size = text->size;
-    size_t to_size = 2 * text->size;
-    bool done = buffer_try_reserve(&converted, to_size);
-    char *from = text->data;
-    char *to = converted.data;
-    done = done && iconv(converter, &from, &from_size, &to, &to_size) != (size_t)-1;
-    (void)iconv_close(converter);
-    converted.size = done ? (size_t)(to - converted.data) : 0;
+    const enum charset_result result =
+        charset_convert(NULL, encoding, buffer_slice(text), 0, &converted);
     buffer_release(text);
     *text = converted;
-    return done ? OK : fail(STATUS_INVALID, "the list is no text\nSave it as CSV in UTF-8.");
+    if (result == CHARSET_UNKNOWN) {
+        return fail(STATUS_INVALID, "the list is in UTF-16\nSave it as UTF-8.");
+    }
+    return result == CHARSET_WHOLE
+               ? OK
+               : fail(STATUS_INVALID, "the list is no text\nSave it as CSV in UTF-8.");
 }
 
 static struct status read_text(const char *path, struct buffer *out)

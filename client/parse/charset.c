@@ -1,0 +1,82 @@
+/*
+ * The one place that converts with iconv.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "charset.h"
+
+#include <errno.h>
+#include <iconv.h>
+#include <string.h>
+
+#define BLOCK_SIZE 4096
+
+void charset_converter_release(struct charset_converter *converter)
+{
+    if (converter->conversion != NULL) {
+        (void)iconv_close(converter->conversion);
+    }
+    *converter = (struct charset_converter){0};
+}
+
+static bool open_conversion(struct charset_converter *converter, const char *name)
+{
+    if (strcmp(converter->name, name) != 0) {
+        charset_converter_release(converter);
+        if (slice_to_text(slice_of(name), converter->name, sizeof converter->name)) {
+            iconv_t conversion = iconv_open("UTF-8", name);
+            converter->conversion = (intptr_t)conversion == -1 ? NULL : conversion;
+        }
+    }
+    return converter->conversion != NULL;
+}
+
+/* Convert as much as fills a block; with `in` NULL, end the text. Returns 0 or an errno. */
+static int convert_block(iconv_t conversion, char **in, size_t *in_left, struct buffer *out)
+{
+    char block[BLOCK_SIZE];
+    char *end = block;
+    size_t room = sizeof block;
+    const int error = iconv(conversion, in, in_left, &end, &room) == (size_t)-1 ? errno : 0;
+    buffer_append(out, block, sizeof block - room);
+    return error;
+}
+
+static enum charset_result convert(iconv_t conversion, struct slice text, size_t skip_size,
+                                   struct buffer *out)
+{
+    enum charset_result result = CHARSET_WHOLE;
+    char *in = (char *)(uintptr_t)text.data; /* iconv() does not write there. */
+    size_t in_left = text.size;
+    while (in_left > 0) {
+        const char *before = in;
+        const int error = convert_block(conversion, &in, &in_left, out);
+        if (error == 0 || error == E2BIG) {
+            continue;
+        }
+        result = error == EINVAL && result != CHARSET_INVALID ? CHARSET_CUT : CHARSET_INVALID;
+        if (skip_size == 0 || skip_size > in_left) {
+            break;
+        }
+        /* Some converters step over wrong bytes themselves. */
+        if (in == before) {
+            in += skip_size;
+            in_left -= skip_size;
+        }
+    }
+    /* Hebrew and Vietnamese converters hold a letter back in case a vowel sign or an accent follows. */
+    (void)convert_block(conversion, NULL, NULL, out);
+    return result;
+}
+
+enum charset_result charset_convert(struct charset_converter *converter, const char *name,
+                                    struct slice text, size_t skip_size, struct buffer *out)
+{
+    struct charset_converter single = {0};
+    struct charset_converter *used = converter != NULL ? converter : &single;
+    const enum charset_result result = open_conversion(used, name)
+                                           ? convert(used->conversion, text, skip_size, out)
+                                           : CHARSET_UNKNOWN;
+    charset_converter_release(&single);
+    return result;
+}
