@@ -454,6 +454,11 @@ static void join(struct message_outcome *known, const struct message_outcome *ot
     if (both.response.size == 0 && rest->at_ms == 0) { /* An answer, and nothing it was said to. */
         both.response = rest->response;
     }
+    /* A copy that has lost the line of the connection lacks the host. */
+    if (both.host.size == 0 && ranks[disposition_of(&both)].is_final &&
+        slice_equal(both.disposition, rest->disposition)) {
+        both.host = rest->host;
+    }
     both.recipient = both.recipient.size > 0 ? both.recipient : rest->recipient;
     both.rid = both.rid < rest->rid ? both.rid : rest->rid;
     *known = both;

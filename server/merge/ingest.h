@@ -16,6 +16,8 @@
  *   below, no part is lost as a false duplicate, and the last record that the cloud gets has the
  *   final state. A late part that has neither a result nor anything new, such as the head of a
  *   message from a second feed, is a duplicate.
+ *   More facts always win: a copy of a whole message is raised if merging it changes anything but
+ *   an order, or a time by a few seconds. So an import supplies a line that syslog has lost or cut.
  *
  * How do parts combine?
  *   message_merge() has a rule for each field that depends neither on order nor on repetition, and
@@ -81,10 +83,7 @@
  *   - 512 KiB are compared in one turn of the loop; then other work goes first.
  *   - Each round raises one part of a message, and there are at most 32 rounds. A message is raised
  *     at most 2 s above its last line. Beyond either, a part of the same second is dropped.
- *   - A complete record of a message that has all its results, and any part of one whose lists were
- *     cut, is not raised for a detail (see differ_in_substance()); the former is, if an incomplete
- *     part has its identity. A supplement is never raised, nor is a record whose revision is not
- *     a time.
+ *   - A supplement is never raised, nor is a record whose revision is not a time.
  *   - Below level 2 nothing is raised, because stored bodies lack fields and cannot be compared.
  *
  * SPDX-License-Identifier: Apache-2.0

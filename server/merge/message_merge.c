@@ -13,8 +13,10 @@
 
 #include "base/array.h"
 #include "base/number.h"
+#include "base/text.h"
 #include "protocol/record_outcome.h"
 #include "protocol/record_tls.h"
+#include "protocol/record_verdict.h"
 #include "protocol/roster.h"
 #include "store/store.h"
 
@@ -656,9 +658,107 @@ static bool is_bare_scan(const struct message_record *part)
            part->overall.disposition.size == 0;
 }
 
+/* ---- Parts that lack a line, or the end of one ---- */
+
+static bool has_text(const union codec_texts *list, const char *text)
+{
+    const struct slice wanted = slice_of(text);
+    return list_includes(&recipient_rules, &list->any, &wanted);
+}
+
+/* Whether `whole` tells of the same time as `part`, from lines that are not cut, and has all that `part` has. */
+static bool replaces_cut_lines(const struct message_record *whole,
+                               const struct message_record *part)
+{
+    return !whole->supplement && !has_text(&whole->verdicts, RECORD_VERDICT_LINE_CUT) &&
+           (was_started(whole) || !was_started(part)) &&
+           (was_finished(whole) || !was_finished(part)) &&
+           whole->start_ms <= part->start_ms + MESSAGE_SKEW_MAX_MS &&
+           whole->last_ms + MESSAGE_SKEW_MAX_MS >= part->last_ms &&
+           list_includes_all(&recipient_rules, &whole->recipients.any, &part->recipients.any) &&
+           list_includes_all(&attachment_rules, &whole->attachments.any, &part->attachments.any) &&
+           list_includes_all(&observable_rules, &whole->observables.any, &part->observables.any);
+}
+
+/* Take off the mark of a cut line, the recipient that was counted for its missing end, and half a subject. */
+static void unmark_cut(struct message_record *part, const struct message_record *whole,
+                       struct arena *arena)
+{
+    struct slice *verdicts = arena_alloc(arena, part->verdicts.count, sizeof *verdicts);
+    size_t count = 0;
+    for (size_t i = 0; i < part->verdicts.count; i++) {
+        if (!slice_is(part->verdicts.items[i], RECORD_VERDICT_LINE_CUT)) {
+            verdicts[count++] = part->verdicts.items[i];
+        }
+    }
+    part->verdicts = (union codec_texts){{verdicts, count}};
+    part->cut = false;
+    part->recipient_count = part->recipients.count;
+    if (whole->subject.size > 0) {
+        part->subject = part->subject_raw = (struct slice){0};
+    }
+}
+
+/* A connection whose line about TLS was lost looks unencrypted. Whether `other` has seen TLS on each of them. */
+static bool disproves_plain_delivery(const struct message_record *other,
+                                     const struct message_record *part)
+{
+    bool covers = part->deliveries.count > 0 && other->tls_out.count > 0 &&
+                  has_text(&part->tls_out, MESSAGE_WITHOUT_TLS) &&
+                  !has_text(&other->tls_out, MESSAGE_WITHOUT_TLS);
+    for (size_t i = 0; covers && i < part->deliveries.count; i++) {
+        const struct message_delivery connection = {.dcid = part->deliveries.items[i].dcid};
+        covers = list_includes(&delivery_rules, &other->deliveries.any, &connection);
+    }
+    return covers;
+}
+
+/* `part` without what `other` shows to be the effect of a lost or cut line. */
+static const struct message_record *corrected(const struct message_record *part,
+                                              const struct message_record *other,
+                                              struct arena *arena)
+{
+    const bool is_replaced = part->cut && has_text(&part->verdicts, RECORD_VERDICT_LINE_CUT) &&
+                             replaces_cut_lines(other, part);
+    const bool had_tls = disproves_plain_delivery(other, part);
+    if (!is_replaced && !had_tls) {
+        return part;
+    }
+    struct message_record *copy = arena_alloc(arena, 1, sizeof *copy);
+    *copy = *part;
+    if (is_replaced) {
+        unmark_cut(copy, other, arena);
+    }
+    if (had_tls) {
+        copy->tls_out = other->tls_out;
+    }
+    return copy;
+}
+
+/* ---- Records ---- */
+
+static void keep_order(const struct item_rules *rules, const struct codec_list *part,
+                       struct codec_list *merged)
+{
+    if (merged->count == part->count && list_includes_all(rules, part, merged)) {
+        *merged = *part;
+    }
+}
+
+void message_keep_order(const struct message_record *part, struct message_record *merged)
+{
+    keep_order(&recipient_rules, &part->recipients.any, &merged->recipients.any);
+    keep_order(&verdict_rules, &part->verdicts.any, &merged->verdicts.any);
+    keep_order(&attachment_rules, &part->attachments.any, &merged->attachments.any);
+    keep_order(&observable_rules, &part->observables.any, &merged->observables.any);
+}
+
 void message_merge(const struct message_record *one, const struct message_record *other,
                    struct arena *arena, struct message_record *out)
 {
+    const struct message_record *first = one;
+    one = corrected(one, other, arena);
+    other = corrected(other, first, arena);
     struct codec_list events[2];
     events_of(one, other, arena, &events[0]);
     events_of(other, one, arena, &events[1]);

@@ -52,9 +52,13 @@ bool message_continues(const struct message_record *earlier, const struct messag
 /*
  * Two parts of a message as one record: all that either knows and, of what changes with time, the
  * latest. The result does not depend on the order of the parts, nor on how often one is merged.
+ * What a part says only because a line was lost or cut, such as "without TLS", gives way to the whole copy.
  * `out` borrows texts and lists from both; new lists are allocated from `arena`.
  */
 void message_merge(const struct message_record *one, const struct message_record *other,
                    struct arena *arena, struct message_record *out);
+
+/* Give `merged` those lists of `part` to which merging has added nothing but another order. */
+void message_keep_order(const struct message_record *part, struct message_record *merged);
 
 #endif

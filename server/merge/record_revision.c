@@ -5,10 +5,9 @@
  */
 #include "record_revision.h"
 
-#include <string.h>
-
 #include "message_merge.h"
 #include "revision_walk.h"
+#include "second_copy.h"
 
 /* How far above the time of its last line a message is raised. */
 #define RAISE_MAX_MS 2000U
@@ -16,57 +15,8 @@
 /* Supplements, and revisions of later messages with the same MID, that are skipped. */
 #define SKIPPED_MAX 16U
 
-/* The message has ended, but the part with a recipient's result has not arrived. */
-static bool lacks_result(const struct message_record *record)
-{
-    const struct message_outcome *outcomes = record->outcomes.items;
-    for (size_t i = 0; i < record->outcomes.count; i++) {
-        if (disposition_of_name(outcomes[i].disposition) == MESSAGE_FINISHED) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* When a log is read again, a settled message is not stored again for a detail, such as a field
- * that an older feed did not know. A mere part may fill a gap in its middle, though. Where lists
- * are cut, details might never agree. */
-static bool accepts_details(const struct message_record *stored,
-                            const struct message_record *record)
-{
-    return !stored->cut &&
-           (!record->complete || message_may_change(stored) || lacks_result(stored));
-}
-
-static bool has_new_finding(const struct message_record *before, const struct message_record *after)
-{
-    const struct slice *verdicts = after->verdicts.items;
-    for (size_t i = 0; i < after->verdicts.count; i++) {
-        const char *finding = record_verdict_class(verdicts[i]);
-        if (finding != NULL &&
-            !record_verdicts_have(before->verdicts.items, before->verdicts.count, finding)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool differ_in_substance(const struct message_record *before,
-                                const struct message_record *after)
-{
-    return before->started != after->started || before->finished != after->finished ||
-           before->actions.count != after->actions.count ||
-           (before->sender_ip.size == 0) != (after->sender_ip.size == 0) ||
-           (before->sender.size == 0) != (after->sender.size == 0) ||
-           (before->subject.size == 0) != (after->subject.size == 0) ||
-           (before->recipient_count == 0) != (after->recipient_count == 0) ||
-           (before->roster.size > 0 && !slice_equal(before->roster, after->roster)) ||
-           strcmp(record_class(before), record_class(after)) != 0 || has_new_finding(before, after);
-}
-
-static struct status compare_details(struct revision_reader *reader,
-                                     const struct message_record *one,
-                                     const struct message_record *other, bool *differ)
+static struct status compare_bytes(struct revision_reader *reader, const struct message_record *one,
+                                   const struct message_record *other, bool *differ)
 {
     struct buffer bytes[2] = {{0}};
     struct status status = codec_encode(&message_record_codec, CODEC_TAGS, one, &bytes[0]);
@@ -80,18 +30,16 @@ static struct status compare_details(struct revision_reader *reader,
     return status;
 }
 
-/* For a list that merging only adds items to: a union of the same length differs at most in order. */
-static void ignore_order(const struct codec_list *before, struct codec_list *after)
-{
-    if (after->count == before->count) {
-        *after = *before;
-    }
-}
-
-/* Whether `record` adds to `stored`: in substance, or with `in_detail` anything. */
+/* Whether `record` adds anything to `stored` that the cluster can store. Another order, or times that are a little
+ * apart, add nothing. */
 static struct status compare(struct revision_reader *reader, const struct message_record *stored,
-                             const struct message_record *record, bool in_detail, bool *adds)
+                             const struct message_record *record, bool *adds)
 {
+    uint64_t level = 0;
+    const struct status status = store_level(reader->store, &level);
+    if (failed(status)) {
+        return status;
+    }
     /* Merging also sorts lists, so the stored record is merged with itself. */
     struct message_record before;
     struct message_record after;
@@ -101,12 +49,13 @@ static struct status compare(struct revision_reader *reader, const struct messag
     if (!record->started) {
         after.passed_on = before.passed_on;
     }
-    /* It follows from the revisions, and older records lack it. */
+    /* The absence of TLS follows from the revisions, and older records lack it. */
     after.tls_absence = before.tls_absence;
-    *adds = differ_in_substance(&before, &after);
-    ignore_order(&before.observables.any, &after.observables.any);
-    ignore_order(&before.verdicts.any, &after.verdicts.any);
-    return *adds || !in_detail ? OK : compare_details(reader, &before, &after, adds);
+    message_keep_order(&before, &after);
+    second_copy_take_times(&after, &before, reader->arena);
+    message_record_reduce(&before, level);
+    message_record_reduce(&after, level);
+    return compare_bytes(reader, &before, &after, adds);
 }
 
 /* The highest revision of a message that is no supplement. */
@@ -195,11 +144,11 @@ static struct status choose(struct revision_reader *reader, uint64_t sequence_be
     /* A copy that was stored before its original inherits when its log is read again. */
     is_raised = is_raised || (has_inherited && highest.record.sender_ip.size == 0);
     if (!failed(status) && !is_raised) {
-        /* If a mere part has taken the record's identity, the rest of its log may be new, even
-         * though another log has settled the message. */
-        const bool is_displaced = own_sequence != 0 && !own.complete && !highest.record.cut;
-        status = compare(reader, &highest.record, record,
-                         is_displaced || accepts_details(&highest.record, record), &is_raised);
+        status = compare(reader, &highest.record, record, &is_raised);
+        /* Full lists keep only some items of each part. A part that was stored, and then merged, has had its turn. */
+        if (!failed(status) && is_raised && highest.record.cut && own_sequence != 0) {
+            status = compare(reader, &own, record, &is_raised);
+        }
     }
     if (failed(status) || !is_raised) {
         return status;
@@ -208,7 +157,7 @@ static struct status choose(struct revision_reader *reader, uint64_t sequence_be
      * its identity is newer than the submission and includes it. */
     bool adds = true;
     if (own_sequence > sequence_before) {
-        status = compare(reader, &own, record, accepts_details(&own, record), &adds);
+        status = compare(reader, &own, record, &adds);
     }
     *out = (struct revision_choice){.revision = highest.top + REVISION_STEP, .was_stored = !adds};
     return status;
@@ -254,7 +203,7 @@ struct status record_revision_of_late(struct revision_reader *reader,
     }
     struct status status = find_highest(reader, record, &highest);
     if (!failed(status)) {
-        status = compare(reader, &highest.record, record, true, &adds);
+        status = compare(reader, &highest.record, record, &adds);
     }
     if (!failed(status) && !adds) {
         *revision = highest.record.revision;

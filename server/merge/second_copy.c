@@ -23,10 +23,13 @@ static void take_time(uint64_t *at_ms, uint64_t first_ms)
     *at_ms = are_near(*at_ms, first_ms) ? first_ms : *at_ms;
 }
 
-/* The lists are copied, because `copy` shares them with the submitted record. */
-static void take_times(struct message_record *copy, const struct message_record *first,
-                       struct arena *arena)
+void second_copy_take_times(struct message_record *copy, const struct message_record *first,
+                            struct arena *arena)
 {
+    if (first->outcomes.count != copy->outcomes.count ||
+        first->quarantine_events.count != copy->quarantine_events.count) {
+        return;
+    }
     struct message_outcome *outcomes = arena_alloc(arena, copy->outcomes.count, sizeof *outcomes);
     struct quarantine_event *events =
         arena_alloc(arena, copy->quarantine_events.count, sizeof *events);
@@ -83,7 +86,7 @@ static struct status align(struct revision_reader *reader, struct arena *arena,
     struct message_record copy = *record;
     struct buffer before = {0};
     struct buffer after = {0};
-    take_times(&copy, first, arena);
+    second_copy_take_times(&copy, first, arena);
     record_tls_set_plain(&copy, record_tls_is_plain(record));
     struct status status = encode_merged(first, first, reader->arena, &before);
     status = failed(status) ? status : encode_merged(first, &copy, reader->arena, &after);

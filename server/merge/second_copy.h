@@ -19,6 +19,11 @@
 
 #define SECOND_COPY_SKEW_MAX_MS MESSAGE_SKEW_MAX_MS
 
+/* Give `copy` the end and the revision of `first`, and its other times if they are near. Nothing changes unless both
+ * have equally many outcomes and quarantine events. The changed lists are allocated from `arena`. */
+void second_copy_take_times(struct message_record *copy, const struct message_record *first,
+                            struct arena *arena);
+
 /* Changes `records` (struct message_record), with lists from `arena`. `in_flight` is the oldest batch
  * in flight, or NULL. On the thread that applies. */
 MUST_USE struct status second_copy_align(struct store *store, const struct record_batch *in_flight,

@@ -392,6 +392,52 @@ static void test_middle_comes_last(void **state)
     close_store();
 }
 
+static void test_more_facts_win(void **state)
+{
+    (void)state;
+    struct slice recipient = slice_of("bob@corp.test");
+    struct record_observable link = {.type = slice_of("url"), .value = slice_of("http://a.test/")};
+    struct message_attachment file = {.name = slice_of("a.pdf")};
+    for (size_t i = 0; i < 8; i++) {
+        open_at_level(STORE_LEVEL);
+        struct message_record poor = complete_delivery(2000);
+        poor.cut = i >= 4;
+        struct message_record rich = poor;
+        rich.recipients = (union codec_texts){{&recipient, i % 4 == 0}};
+        rich.recipient_count = rich.recipients.count;
+        rich.observables = (union record_observable_list){{&link, i % 4 == 1}};
+        rich.attachments = (union message_attachment_list){{&file, i % 4 == 2}};
+        rich.message_id = slice_of(i % 4 == 3 ? "<1@a.test>" : "");
+        submit(&poor, 1, "PD", 1);
+        submit(&rich, 1, "PPD", 1);
+        submit(&rich, 1, "PD", 0);
+        submit(&poor, 1, "PD", 0);
+        check_revisions("2000 delivered, 2016 delivered");
+        close_store();
+    }
+}
+
+static void test_copy_without_news(void **state)
+{
+    (void)state;
+    check_row("its lines were stamped at other times");
+    open_at_level(STORE_LEVEL);
+    struct message_record copies[] = {complete_delivery(5000), complete_delivery(5000)};
+    copies[0].outcomes.items[0].at_ms = 4000;
+    copies[1].start_ms = 500;
+    submit(&copies[0], 1, "PD", 1);
+    submit(&copies[1], 1, "PD", 0);
+    close_store();
+
+    check_row("it has a field that the cluster cannot store yet");
+    open_at_level(MESSAGE_ROUTE_LEVEL - 1);
+    copies[0] = complete_delivery(5000);
+    copies[0].reply_to = slice_of("ann@example.com");
+    submit(&copies[0], 1, "PD", 1);
+    submit(&copies[0], 1, "PD", 0);
+    close_store();
+}
+
 static void test_accepted(void **state)
 {
     (void)state;
@@ -645,6 +691,8 @@ int main(void)
         cmocka_unit_test(test_final_state_is_last),
         cmocka_unit_test(test_complete_record_is_merged),
         cmocka_unit_test(test_middle_comes_last),
+        cmocka_unit_test(test_more_facts_win),
+        cmocka_unit_test(test_copy_without_news),
         cmocka_unit_test(test_accepted),
         cmocka_unit_test(test_nothing_raised_at_level_1),
         cmocka_unit_test(test_failures),
