@@ -14,12 +14,14 @@ add_room(client
         parse/charset.c
         parse/encoded_words.c
         parse/html_escapes.c
+        parse/line_cuts.c
         parse/line_kind.c
         parse/gateway_list.c
         parse/line_reader.c
         parse/log_kind.c
         parse/mail_appliances.c
         parse/mail_logs_connection.c
+        parse/mail_logs_cut.c
         parse/mail_logs_event.c
         parse/mail_logs_file.c
         parse/mail_logs_frame.c

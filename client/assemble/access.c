@@ -16,7 +16,8 @@
 
 #define TUNNEL "tunnel://"
 #define VERDICT_LABEL_SIZE_MAX 16
-#define VERDICTS_MAX 5
+#define VERDICTS_MAX 6
+#define LINE_CUT "The log's line was cut: the link and verdicts may be missing"
 
 /* Room for one record. */
 struct access {
@@ -109,7 +110,7 @@ static void add_file(struct access *access, const struct access_line *line)
     }
 }
 
-/* Of a tunnel, or of a URL that is too long or has no scheme, the host is all that can be looked up. */
+/* Of a tunnel, or of a URL that is cut, too long or has no scheme, the host is all that can be looked up. */
 static void add_host(struct observables *list, struct slice url)
 {
     char room[sizeof(TUNNEL) + RECORD_KEY_SIZE_MAX];
@@ -130,12 +131,12 @@ static bool has_domain(const struct observables *list)
     return list->count > 0 && slice_is(list->items[list->count - 1].type, "domain");
 }
 
-static void add_observables(struct access *access, const struct access_line *line)
+static void add_observables(struct access *access, const struct access_line *line, bool is_url_cut)
 {
     struct observables list = {.items = access->observables, .arena = &access->arena};
     observables_add(&list, RECORD_KEY_IP, line->client);
     access->record.sender_ip = list.count > 0 ? list.items[0].value : (struct slice){0};
-    if (slice_begins(line->url, TUNNEL) || !observables_add_url(&list, line->url)) {
+    if (is_url_cut || slice_begins(line->url, TUNNEL) || !observables_add_url(&list, line->url)) {
         add_host(&list, line->url);
     }
     if (!has_domain(&list)) {
@@ -164,8 +165,14 @@ static struct proxy_request request_of(const struct access_line *line)
 }
 
 static struct status on_request(struct line_log *log, struct access *access,
-                                const struct access_line *line)
+                                struct access_line *line)
 {
+    const bool is_open =
+        line->ends_in_brackets || (line->lacks_fields && log->line.size >= LINE_LIMIT_MIN);
+    const bool is_cut = line_cuts_check(&log->cuts, log->host, log->line, is_open);
+    log->is_cut = is_cut;
+    const bool is_url_cut =
+        is_cut && access_line_trim(line, (const char *)line->text.data + line->text.size);
     enum message_disposition disposition = disposition_of(line);
     uint64_t at_ms = 0;
     if (!line_log_time(log, &(struct mail_time){.kind = MAIL_TIME_UTC, .ms = line->at_ms},
@@ -188,7 +195,7 @@ static struct status on_request(struct line_log *log, struct access *access,
         .direction = slice_of(RECORD_DIRECTION_WEB),
         .size = line->size,
         .policy = slice_cut(line->policy, MESSAGE_TEXT_SIZE_MAX),
-        .cut = line->url.size > RECORD_KEY_SIZE_MAX,
+        .cut = is_cut || line->url.size > RECORD_KEY_SIZE_MAX,
         .request = request_of(line),
     };
     add_verdict(access, "decision ", line->decision);
@@ -196,8 +203,9 @@ static struct status on_request(struct line_log *log, struct access *access,
     add_verdict(access, line->threat.size > 0 ? "AMP: MALICIOUS " : "MALICIOUS ", malware_of(line));
     add_verdict(access, "site reputation ", threat_type_of(line));
     add_verdict(access, "", slice_of(log->has_implausible_date ? MAIL_IMPLAUSIBLE_DATE : ""));
+    add_verdict(access, "", slice_of(is_cut ? LINE_CUT : ""));
     add_file(access, line);
-    add_observables(access, line);
+    add_observables(access, line, is_url_cut);
     return line_log_give(log, &access->record);
 }
 
@@ -221,18 +229,16 @@ static struct slice scan_header(struct slice *line)
     struct slice rest = *line;
     struct slice host = {0};
     struct mail_time time = {0};
-    uint64_t priority = 0;
-    struct syslog_header header;
-    if (syslog_scan_new_header(line, &header)) {
-        return header.host;
-    }
-    if (slice_skip(&rest, "<") && scan_number(&rest, 191, &priority) && slice_skip(&rest, ">")) {
-        scan_blanks(&rest);
+    struct syslog_header mark;
+    if (syslog_scan_mark(line, &mark)) {
+        return mark.host;
     }
     bool has_time = mail_time_scan(&rest, &time);
     bool is_header = scan_label(&rest);
     if (has_time && !is_header && scan_word(&rest, &host)) {
-        is_header = time.kind == MAIL_TIME_NO_YEAR;
+        struct slice next = rest;
+        is_header = time.kind == MAIL_TIME_NO_YEAR || syslog_scan_mark(&next, &mark);
+        host = slice_is(host, SYSLOG_NO_HOST) ? (struct slice){0} : host;
     }
     while (!slice_begins(rest, "#") && scan_label(&rest)) {
         is_header = true;

@@ -3,8 +3,8 @@
  *
  * A line says in one what mail_logs say in many, so it is taken apart into the same events, and the
  * record is made of them in the same way. Names of fields changed between releases; both are known.
- * Lines may be cut anywhere on their way: what is there counts. Of a line that is known to be
- * cut, the record says that recipients and the outcome may be missing.
+ * Of a line that was cut on its way (parse/line_cuts.h), the whole values count, and the record says that
+ * recipients and the outcome may be missing.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -25,17 +25,16 @@
 
 #define EPOCH_MS_DIGITS 13
 
-/* A cut line may also have lost the beginning of a character, or what looked like a written line end. */
-#define CUT_SIZE_MIN (LINE_SIZE_MAX - 4)
-
 struct cef {
     struct cef_line line;
     struct mail_facts facts;
     struct buffer texts; /* Room for an unescaped value. */
     uint64_t at_ms;      /* Of the facts being added. */
-    uint64_t lines_cut;  /* The reader's count at the last line. */
-    /* The end of the line, if it was cut; else NULL. */
-    const char *cut_at;
+    bool is_cut;
+    /* The field in which the line was cut; empty if it was not, or between two fields. */
+    struct slice cut_key;
+    /* Some releases do not quote subjects. A quote at the beginning is then the sender's. */
+    bool has_bare_subjects;
     /* What was last not understood in the line, as a sample; empty if all was. */
     char unclear[MAIL_SAMPLE_SIZE];
     struct mail_draft draft;
@@ -146,21 +145,11 @@ static void add_origin(struct cef *cef)
                                  .text = plain(cef, cef_value(line, "suser", NULL))});
 }
 
-/* Whether the line was cut before the end of this value. */
-static bool is_cut(const struct cef *cef, struct slice value)
-{
-    if (cef->cut_at == NULL || value.size == 0) {
-        return cef->cut_at != NULL;
-    }
-    const char *end = (const char *)value.data + value.size;
-    return scan_trim((struct slice){end, (size_t)(cef->cut_at - end)}).size == 0;
-}
-
 /* How many are named. What is left of a cut address is nobody's, but counts as one more recipient. */
 static size_t add_recipients(struct cef *cef)
 {
     const struct slice logged = cef_value(&cef->line, "duser", NULL);
-    const bool lacks_some = is_cut(cef, logged);
+    const bool lacks_some = slice_is(cef->cut_key, "duser") || (cef->is_cut && logged.size == 0);
     struct slice rest = plain(cef, logged);
     size_t count = 0;
     while (rest.size > 0) {
@@ -243,7 +232,7 @@ static void add_files(struct cef *cef)
 {
     struct slice rest = plain(cef, cef_value(&cef->line, "ESAAttachmentDetails", NULL));
     struct cef_entry entry;
-    while (cef_entry_next(&rest, &entry)) {
+    while (cef_entry_next(&rest, &entry) && !entry.is_cut) {
         add(cef, (struct mail_event){.kind = MAIL_ATTACHMENT, .text = entry.name});
         add_digests(cef, &entry);
     }
@@ -298,6 +287,10 @@ static void add_urls(struct cef *cef)
     struct slice rest = plain(cef, cef_value(&cef->line, "ESAURLDetails", NULL));
     struct cef_entry entry;
     while (cef_entry_next(&rest, &entry)) {
+        if (entry.is_cut) {
+            add_domain(cef, line_cut_host(entry.name));
+            return;
+        }
         struct slice categories = cef_entry_find(entry.value, "Category");
         struct slice category;
         add(cef, (struct mail_event){.kind = MAIL_URL,
@@ -391,7 +384,8 @@ static void add_spf(struct cef *cef)
     while (cef_entry_next(&rest, &entry)) {
         struct slice result = known(cef_entry_text(entry.value, "result"));
         struct slice sender = cef_entry_text(entry.value, "sender");
-        if (result.size > 0) {
+        const bool lacks_sender = sender.size == 0 && slice_is(cef->cut_key, "ESASPFVerdict");
+        if (result.size > 0 && !lacks_sender) {
             (void)snprintf(
                 text, sizeof(text), "SPF: %s identity %s %s", as_word(entry.name, words[0]),
                 sender.size > 0 ? as_word(sender, words[1]) : "unknown", as_word(result, words[2]));
@@ -465,7 +459,7 @@ static void add_outcome(struct cef *cef, size_t recipients)
         note_unclear(cef, "action", act);
     }
     /* Without an action it is still in the queue, unless the action was cut off. */
-    if (act.size > 0 || cef->cut_at != NULL) {
+    if (act.size > 0 || cef->is_cut) {
         add(cef, (struct mail_event){.kind = MAIL_FINISHED});
     }
 }
@@ -572,11 +566,26 @@ static struct status give_out(struct line_log *log, struct cef *cef, uint64_t st
     record->last_ms = end_ms;
     record->revision = end_ms + RECORD_CEF_OFFSET_MS;
     const struct status status = line_log_give(log, record);
-    note_renamed(cef, log->line);
+    if (!cef->is_cut) {
+        note_renamed(cef, log->line);
+    }
     if (cef->unclear[0] != '\0') {
         line_log_misread(log, record->serial, slice_of(cef->unclear));
     }
     return status;
+}
+
+static void check_cut(struct line_log *log, struct cef *cef)
+{
+    const struct slice subject = cef_value(&cef->line, "msg", NULL);
+    const bool ends_in_subject = subject.data == cef->line.fields[cef->line.count - 1].value.data;
+    cef->has_bare_subjects |= subject.size > 0 && !slice_begins_among(subject, "'\"");
+    const bool is_open =
+        cef_line_is_open(&cef->line) && !(ends_in_subject && cef->has_bare_subjects);
+    log->is_cut = line_cuts_check(&log->cuts, cef_value(&cef->line, "deviceExternalId", NULL),
+                                  log->line, is_open);
+    cef->is_cut = log->is_cut;
+    cef->cut_key = cef->is_cut ? cef_line_trim(&cef->line) : (struct slice){0};
 }
 
 static struct status read_line(struct line_log *log, void *state, struct slice line)
@@ -584,14 +593,15 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     struct cef *cef = state;
     uint64_t start_ms = 0;
     uint64_t end_ms = 0;
-    const bool was_cut = line.size >= CUT_SIZE_MIN || log->reader.lines_cut != cef->lines_cut;
-    cef->lines_cut = log->reader.lines_cut;
-    cef->cut_at = was_cut ? (const char *)line.data + line.size : NULL;
     struct status status = line_log_from(log, (struct slice){0}); /* Each line has its serial. */
     if (failed(status)) {
         return status;
     }
-    if (!cef_line_parse(line, &cef->line) || number_of(cef, "ESAMID") == 0) {
+    if (!cef_line_parse(line, &cef->line)) {
+        return line_log_other(log, line);
+    }
+    check_cut(log, cef);
+    if (number_of(cef, "ESAMID") == 0) {
         return line_log_other(log, line);
     }
     choose_zone(log, cef);
@@ -600,16 +610,15 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
         return line_log_other(log, line);
     }
     buffer_clear(&cef->facts.bytes);
-    cef->facts = (struct mail_facts){.bytes = cef->facts.bytes, .cut = was_cut};
+    cef->facts = (struct mail_facts){.bytes = cef->facts.bytes};
     cef->unclear[0] = '\0';
     cef->at_ms = start_ms;
     add_origin(cef);
     if (cef_value(&cef->line, "startTime", "start").size > 0) {
         add(cef, (struct mail_event){.kind = MAIL_START, .icid = number_of(cef, "ESAICID")});
     }
-    if (was_cut) {
-        add(cef,
-            (struct mail_event){.kind = MAIL_VERDICT, .text = slice_of(RECORD_VERDICT_LINE_CUT)});
+    if (cef->is_cut) {
+        add(cef, (struct mail_event){.kind = MAIL_VERDICT, .is_cut = true});
     }
     add_texts(cef);
     size_t recipients = add_recipients(cef);

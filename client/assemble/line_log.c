@@ -128,7 +128,8 @@ static void report_line(struct line_log *log, bool has_record, bool is_understoo
 {
     struct slice host = log->host.size > 0 ? log->host : syslog_line_host(log->line);
     struct mail_line line = {.host = slice_cut(host, MAIL_HOST_SIZE_MAX),
-                             .is_understood = is_understood};
+                             .is_understood = is_understood,
+                             .cut_size = log->is_cut ? log->line.size : 0};
     const struct mail_appliance *known =
         has_record ? NULL : mail_appliances_known(&log->appliances, host);
     if (has_record) {
@@ -144,6 +145,7 @@ static void report_line(struct line_log *log, bool has_record, bool is_understoo
     if (line.serial.size == 0) {
         line.serial = mail_appliances_given(&log->appliances, host);
     }
+    line.cut_since_ms = line_cuts_date(&log->cuts, line.at_ms);
     log->options.on_line(log->options.line_context, &line);
 }
 
@@ -157,6 +159,7 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
     log->line = line;
     log->host = (struct slice){0};
     log->has_implausible_date = false;
+    log->is_cut = false;
     struct status status = line.size == 0 ? OK : log->format->read(log, log->state, line);
     bool is_stranger = log->counts.records == records &&
                        (status.code == STATUS_INVALID || status.code == STATUS_FULL);

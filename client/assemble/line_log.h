@@ -10,6 +10,7 @@
 #define LINE_LOG_H
 
 #include "mail_logs.h"
+#include "parse/line_cuts.h"
 #include "parse/line_reader.h"
 #include "parse/log_format_table.h"
 
@@ -31,6 +32,8 @@ struct line_log {
     struct slice line;
     struct slice host;         /* Set by line_log_from(). */
     bool has_implausible_date; /* Set by line_log_time(): the format marks the record. */
+    struct line_cuts cuts;
+    bool is_cut; /* The format sets it for the line being read, by line_cuts_check(). */
     struct mail_logs_options options;
     struct mail_appliances appliances;
     struct mail_appliance *appliance; /* Set by line_log_from(). */

@@ -281,6 +281,15 @@ static void mark_unclear(struct mail_facts *facts, const struct mail_event *even
     }
 }
 
+static void mark_cut(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
+{
+    if (event->is_cut) {
+        facts->cut = true;
+        pack(facts, &(struct fact_header){.at_ms = at_ms, .kind = MAIL_VERDICT},
+             (struct slice[TEXTS]){slice_of(RECORD_VERDICT_LINE_CUT)});
+    }
+}
+
 /* The members of an alias if a record cannot list them all; otherwise 0. */
 static uint64_t count_cut_alias(const struct mail_event *event)
 {
@@ -298,6 +307,7 @@ void mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
         return; /* That it was alive then is all there is to it. */
     }
     mark_unclear(facts, event, at_ms);
+    mark_cut(facts, event, at_ms);
     facts->has_scan |= event->by_scanner;
     facts->has_other |= !event->by_scanner;
     facts->release_count += event->kind == MAIL_RELEASED_TO;

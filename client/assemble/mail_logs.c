@@ -13,6 +13,7 @@
 #include "base/alloc.h"
 #include "inner_files.h"
 #include "mail_memory.h"
+#include "parse/line_cuts.h"
 #include "parse/line_reader.h"
 #include "parse/siem_line.h"
 #include "parse/syslog.h"
@@ -46,6 +47,10 @@ struct mail_logs {
     bool has_implausible_date;
     /* Whose file it is, only the next line says. */
     bool begins_file;
+    struct line_cuts cuts;
+    /* For the line that is being read, as in struct mail_line. */
+    size_t cut_size;
+    uint64_t cut_since_ms;
     struct stray_failure stray;
     struct inner_files inner_files;
 };
@@ -836,6 +841,18 @@ static void count_event(struct mail_logs *logs, const struct mail_event *event, 
     }
 }
 
+/* If the line was cut, replace its event by what is certain. */
+static void check_cut(struct mail_logs *logs, uint64_t at_ms, struct mail_event *event)
+{
+    const bool is_cut =
+        line_cuts_check(&logs->cuts, logs->host, logs->line, mail_text_is_open(logs->text, event));
+    logs->cut_since_ms = line_cuts_date(&logs->cuts, at_ms);
+    if (is_cut) {
+        logs->cut_size = logs->line.size;
+        *event = mail_event_parse_cut(logs->text);
+    }
+}
+
 static struct status on_appliance_line(struct mail_logs *logs, const struct mail_frame *frame,
                                        struct mail_event *event)
 {
@@ -853,6 +870,9 @@ static struct status on_appliance_line(struct mail_logs *logs, const struct mail
         logs->memory.counts.lines_bad++;
         mail_samples_add(&logs->memory.counts.samples, logs->line);
         return OK;
+    }
+    if (logs->line.size >= LINE_LIMIT_MIN && !is_header) {
+        check_cut(logs, at_ms, event);
     }
     count_event(logs, event, frame->text);
     if (event->kind >= MAIL_ICID_NEW) {
@@ -934,6 +954,7 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
     uint64_t not_understood = counts->lines_bad + counts->lines_unknown;
     (void)end;
     logs->begins_file = false;
+    logs->cut_size = 0;
     struct status status = read_line(logs, line, start);
     const struct mail_appliance *appliance =
         memory->options.on_line == NULL || line.size == 0 || logs->begins_file
@@ -945,6 +966,8 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
             .host = logs->host,
             .at_ms = appliance->now_ms,
             .is_understood = counts->lines_bad + counts->lines_unknown == not_understood,
+            .cut_size = logs->cut_size,
+            .cut_since_ms = logs->cut_since_ms,
         };
         memory->options.on_line(memory->options.line_context, &read);
     }

@@ -8,7 +8,9 @@
 #include <arpa/inet.h>
 
 #include "base/hex.h"
+#include "line_cuts.h"
 #include "mail_logs_line.h"
+#include "syslog.h"
 #include "text_scan.h"
 
 #define SECONDS_MIN 900000000U /* 1998: before it, a number is no time. */
@@ -17,7 +19,8 @@
 #define SHA256_DIGITS 64
 #define RING_SIZE 8         /* Fields in brackets that are remembered. */
 #define SQUID_FIELDS_MAX 12 /* Between user and brackets there are three, and a few custom ones. */
-#define TAG_PARTS_MIN 5     /* Names of policies that a decision has behind it, at least. */
+#define FIELDS_AFTER_USER_MIN 2 /* The server and the content type. */
+#define TAG_PARTS_MIN 5         /* Names of policies that a decision has behind it, at least. */
 
 /* Where the malware scanners name what they found, among the fields in brackets. */
 enum { FIELD_WEBROOT = 3, FIELD_MCAFEE = 12, FIELD_SOPHOS = 16 };
@@ -77,6 +80,7 @@ static bool scan_front(struct slice *rest, struct access_line *out)
 {
     struct mail_time time;
     struct slice word;
+    struct syslog_header mark;
     const char *first = rest->data;
     if (slice_begins(*rest, "<")) {
         (void)scan_until(rest, ">", &word);
@@ -84,6 +88,10 @@ static bool scan_front(struct slice *rest, struct access_line *out)
     for (;;) {
         scan_blanks(rest);
         if (mail_time_scan(rest, &time)) {
+            continue;
+        }
+        if (syslog_scan_mark(rest, &mark)) {
+            out->host = mark.host.size > 0 ? mark.host : out->host;
             continue;
         }
         out->text = *rest;
@@ -265,6 +273,7 @@ bool access_scan_verdicts(struct slice *rest, struct access_line *out)
             take_by_place(*field, i, &upload_field, out);
         }
     }
+    out->ends_in_brackets = at.size == 0 && !slice_has(*rest, ">") && !slice_has(*rest, "&gt;");
     *rest = at;
     scan_blanks(rest);
     return true;
@@ -287,6 +296,7 @@ static void take_decision(struct slice rest, struct access_line *out)
     for (size_t count = 0; !(has_tag && access_scan_verdicts(&rest, out)); count++) {
         if (!take_foreign(&rest, &word)) {
             out->has_unnamed_fields = count > SQUID_FIELDS_MAX && !slice_has(out->text, " <");
+            out->lacks_fields = count < FIELDS_AFTER_USER_MIN;
             return;
         }
         if (!has_tag && out->server.size == 0 && access_take_server(word, out)) {
@@ -417,7 +427,27 @@ static bool parse_apache(struct slice line, struct access_line *out)
         (struct slice){out->client.data, line.size - (size_t)((const char *)out->client.data -
                                                               (const char *)line.data)};
     take_decision(rest, out);
+    out->lacks_fields = false; /* This style may end with the result. */
     return true;
+}
+
+bool access_line_trim(struct access_line *line, const char *end)
+{
+    struct slice *const texts[] = {
+        &line->client,   &line->result,  &line->method,   &line->user,          &line->server,
+        &line->decision, &line->policy,  &line->identity, &line->category,      &line->reputation,
+        &line->threat,   &line->malware, &line->file,     &line->named_malware, &line->threat_type};
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        if (texts[i]->size > 0 && (const char *)texts[i]->data + texts[i]->size == end) {
+            texts[i]->size = 0;
+        }
+    }
+    const bool is_in_url =
+        line->url.size > 0 && (const char *)line->url.data + line->url.size == end;
+    if (is_in_url && line_cut_host(line->url).size == 0) {
+        line->url.size = 0;
+    }
+    return is_in_url;
 }
 
 bool access_line_parse(struct slice line, struct access_line *out)

@@ -35,6 +35,8 @@ struct access_line {
     struct slice identity;
     /* It only begins like a line of Squid style. The verdicts stand in columns of a W3C log, whose names are needed. */
     bool has_unnamed_fields;
+    bool ends_in_brackets;
+    bool lacks_fields; /* It ends before a field that its style or its columns have. */
 
     /* Of the part in angle brackets. */
     bool has_escaped_brackets;
@@ -50,6 +52,10 @@ struct access_line {
 
 /* A line in the style Squid or Apache. False if it is no line about a request. */
 bool access_line_parse(struct slice line, struct access_line *out);
+
+/* For a line that was cut at `end`: empty the texts that reach so far. True if the URL does. It stays if its host is
+ * whole. */
+bool access_line_trim(struct access_line *line, const char *end);
 
 /* ---- Fields that both forms have. Each is false if the text is no such field. ---- */
 

@@ -181,6 +181,7 @@ bool access_w3c_parse(const char *columns, struct slice line, struct access_line
             return false;
         }
     }
+    out->lacks_fields = columns[i] != '\0';
     bool has_surplus = line.size > 0 && i < MAIL_COLUMNS_MAX;
     return !has_surplus && out->url.size > 0 && (out->at_ms > 0 || take_date(&row));
 }

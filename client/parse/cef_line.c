@@ -11,6 +11,9 @@
 
 #define CLASS "|ESA_CONSOLIDATED_LOG_EVENT|"
 
+/* An address without a whole domain may be real, as "root@localhost" is. Near the usual limit of 1,024 bytes it is not. */
+#define ADDRESS_CUT_SIZE_MIN 900U
+
 /* Names beside those that begin with "ESA". */
 static const char *const keys[] = {
     "act",
@@ -142,30 +145,53 @@ static size_t skip_value(struct slice text, size_t at)
     return at;
 }
 
+static bool is_closed_at(struct slice text, size_t at, size_t end)
+{
+    const char *bytes = text.data;
+    return end > at + 1 && bytes[end - 1] == bytes[at];
+}
+
+static bool is_table(struct slice key)
+{
+    return slice_is(key, "ESAAttachmentDetails") || slice_is(key, "ESAURLDetails") ||
+           slice_is(key, "ESALogHeaders") || slice_is(key, "ESASPFVerdict") ||
+           slice_is(key, "ESAMARAction");
+}
+
 /*
- * Where to look for the next key. Not all releases escape equals signs, so a subject or a file's name may hold
- * what looks like a field. Only the appliance's own quotes and braces count: in other fields a sender could open
- * one to hide what follows.
+ * As cef_line.enclosed_size, of the value at `from`. Not all releases escape equals signs, so a subject or a file's name
+ * may hold what looks like a field. Only the appliance's own quotes and braces count: in other fields a sender could
+ * open one to hide what follows.
  */
-static size_t skip_enclosed(struct slice text, struct slice key, size_t from)
+static size_t measure_enclosed(struct slice text, struct slice key, size_t from)
 {
     const char *bytes = text.data;
     struct slice value = {.data = bytes + from, .size = text.size - from};
     if ((slice_begins(value, "'") || slice_begins(value, "\"")) &&
         (slice_is(key, "msg") || slice_is(key, "cs4"))) {
-        size_t end = skip_quoted(text, from);
-        return end == text.size || bytes[end] == ' ' ? end : from;
+        const size_t end = skip_quoted(text, from);
+        if (!is_closed_at(text, from, end)) {
+            return SIZE_MAX;
+        }
+        return end == text.size || bytes[end] == ' ' ? end - from : 0;
+    }
+    if (!slice_begins(value, "{") || !is_table(key)) {
+        return 0;
     }
     size_t at = from;
-    if (slice_begins(value, "{") &&
-        (slice_is(key, "ESAAttachmentDetails") || slice_is(key, "ESAURLDetails") ||
-         slice_is(key, "ESALogHeaders") || slice_is(key, "ESASPFVerdict") ||
-         slice_is(key, "ESAMARAction"))) {
-        do {
-            at = skip_value(text, at + 1);
-        } while (at < text.size && bytes[at] == ',');
+    do {
+        at = skip_value(text, at + 1);
+    } while (at < text.size && bytes[at] == ',');
+    return at < text.size ? at + 1 - from : SIZE_MAX;
+}
+
+/* Where to look for the next key. Fields may follow a table that was cut, but an open quote takes the rest. */
+static size_t skip_enclosed(struct slice text, size_t from, size_t enclosed_size)
+{
+    if (enclosed_size != SIZE_MAX) {
+        return from + enclosed_size;
     }
-    return at < text.size ? at : from; /* Fields may follow a table that was cut. */
+    return ((const char *)text.data)[from] == '{' ? from : text.size;
 }
 
 /* A relay takes "CEF:" for the name of a program. It puts a blank behind it, or moves it into its header. */
@@ -212,7 +238,8 @@ bool cef_line_parse(struct slice line, struct cef_line *out)
         struct cef_field *field = &out->fields[out->count];
         size_t from = (size_t)(at + 1 - bytes);
         field->key = key;
-        at = next_key(line, skip_enclosed(line, key, from), &key);
+        out->enclosed_size = measure_enclosed(line, key, from);
+        at = next_key(line, skip_enclosed(line, from, out->enclosed_size), &key);
         size_t to = at == NULL ? line.size : (size_t)((const char *)key.data - bytes);
         field->value = scan_trim((struct slice){.data = bytes + from, .size = to - from});
         out->count++;
@@ -220,6 +247,72 @@ bool cef_line_parse(struct slice line, struct cef_line *out)
         *slot = *slot == 0 ? (uint8_t)out->count : *slot; /* The first of a name counts. */
     }
     return out->count > 0;
+}
+
+static bool is_start_of_key(struct slice word)
+{
+    bool found = slice_equal(slice_cut(word, strlen("ESA")), slice_cut(slice_of("ESA"), word.size));
+    for (size_t i = 0; !found && i < sizeof(keys) / sizeof(keys[0]); i++) {
+        found = slice_equal(word, slice_cut(slice_of(keys[i]), word.size));
+    }
+    return found && word.size > 0 && slice_before_any(word, " =@").size == word.size;
+}
+
+/* A quote that a release has not escaped can make a whole table look open. Its braces still pair up. */
+static bool lacks_brace(struct slice table)
+{
+    const char *bytes = table.data;
+    size_t opened = 0;
+    size_t closed = 0;
+    for (size_t i = 0; i < table.size; i++) {
+        opened += bytes[i] == '{';
+        closed += bytes[i] == '}';
+    }
+    return opened > closed;
+}
+
+static bool lacks_domain(struct slice addresses)
+{
+    const struct slice last =
+        slice_has(addresses, ";") ? slice_after_last(addresses, ';') : addresses;
+    return last.size > 0 && !slice_has(slice_strip(slice_after_last(last, '@'), "", "."), ".");
+}
+
+bool cef_line_is_open(const struct cef_line *line)
+{
+    const struct cef_field *last = &line->fields[line->count - 1];
+    if (line->enclosed_size == SIZE_MAX) {
+        return !slice_begins(last->value, "{") || lacks_brace(last->value);
+    }
+    if (line->enclosed_size > 0) {
+        return is_start_of_key(scan_trim(slice_after(last->value, line->enclosed_size)));
+    }
+    const size_t size = (size_t)((const char *)last->value.data - (const char *)line->before.data);
+    return size >= ADDRESS_CUT_SIZE_MIN &&
+           (slice_is(last->key, "duser") || slice_is(last->key, "suser")) &&
+           lacks_domain(last->value);
+}
+
+struct slice cef_line_trim(struct cef_line *line)
+{
+    struct cef_field *last = &line->fields[line->count - 1];
+    struct slice *value = &last->value;
+    const struct slice word = slice_after_last(*value, ' ');
+    if (line->enclosed_size > 0 && line->enclosed_size != SIZE_MAX) {
+        *value = slice_part(*value, 0, line->enclosed_size);
+        return (struct slice){0};
+    }
+    if (line->enclosed_size == 0 && is_start_of_key(word)) {
+        *value = scan_trim(slice_part(*value, 0, value->size - word.size));
+        return (struct slice){0};
+    }
+    if (slice_begins(*value, "{") && is_table(last->key) && !slice_is(last->key, "ESAMARAction")) {
+        *value = slice_strip(*value, "", "-.0123456789");
+    } else if (!slice_is(last->key, "duser") && !slice_is(last->key, "msg") &&
+               !slice_is(last->key, "act")) {
+        value->size = 0;
+    }
+    return last->key;
 }
 
 struct slice cef_value(const struct cef_line *line, const char *key, const char *other)
@@ -268,7 +361,7 @@ static struct slice quoted_at(struct slice text, size_t at, size_t *end)
 {
     const char *bytes = text.data;
     *end = skip_quoted(text, at);
-    size_t last = *end > at + 1 && bytes[*end - 1] == bytes[at] ? *end - 1 : *end;
+    size_t last = is_closed_at(text, at, *end) ? *end - 1 : *end;
     return (struct slice){.data = bytes + at + 1, .size = last - at - 1};
 }
 
@@ -281,6 +374,7 @@ bool cef_entry_next(struct slice *rest, struct cef_entry *out)
         return false;
     }
     out->name = quoted_at(*rest, at, &end);
+    out->is_cut = !is_closed_at(*rest, at, end);
     size_t next = skip_value(*rest, end);
     out->value = (struct slice){.data = bytes + end, .size = next - end};
     *rest = (struct slice){.data = bytes + next, .size = rest->size - next};
@@ -307,7 +401,11 @@ bool cef_item_next(struct slice *rest, struct slice *out)
         return false;
     }
     if (is_quote(bytes[at])) {
-        *out = quoted_at(*rest, at, &end);
+        const struct slice text = quoted_at(*rest, at, &end);
+        if (!is_closed_at(*rest, at, end)) {
+            return false;
+        }
+        *out = text;
     } else {
         while (end < rest->size && bytes[end] != ',' && bytes[end] != ']') {
             end++;

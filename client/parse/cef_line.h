@@ -23,6 +23,8 @@ struct cef_line {
     struct slice before; /* What stands in front of "CEF:": a syslog header. */
     struct cef_field fields[CEF_FIELDS_MAX];
     size_t count;
+    /* Of the last value: the size of its quotes or braces with their content; 0 if it has none, SIZE_MAX if they stay open. */
+    size_t enclosed_size;
     uint8_t slots[CEF_SLOTS]; /* A hash table of the keys: 1 + the index of a field, or 0. */
 };
 
@@ -32,6 +34,13 @@ bool cef_line_find(struct slice line, struct slice *before);
 /* False if it is no consolidated event. Values hold blanks and equals signs that nothing escapes, so
  * a field ends where the next known key begins. */
 bool cef_line_parse(struct slice line, struct cef_line *out);
+
+/* Whether the last field ends inside quotes or braces, or half a key follows them (line_cuts.h). */
+bool cef_line_is_open(const struct cef_line *line);
+
+/* For a line that was cut: take off what may be half a value. Tables, lists and texts keep their beginning. Returns the
+ * key of a field that may lack its end, or an empty text. */
+struct slice cef_line_trim(struct cef_line *line);
 
 /* The value of the first of two names that the line has; empty if it has neither. */
 struct slice cef_value(const struct cef_line *line, const char *key, const char *other);
@@ -43,6 +52,7 @@ struct slice cef_labelled(const struct cef_line *line, const char *label);
 struct cef_entry {
     struct slice name;  /* Unquoted, with its escapes. */
     struct slice value; /* What is within its braces. */
+    bool is_cut;        /* The name lacks its end. */
 };
 
 /* Take the first entry off; false if there is none. An entry that was cut has what is left. */
@@ -51,7 +61,7 @@ bool cef_entry_next(struct slice *rest, struct cef_entry *out);
 /* The value of the entry with this name, in any letter case; empty if the table has none. */
 struct slice cef_entry_find(struct slice table, const char *name);
 
-/* Take the next text or number off an entry's value, which may be a list or a single one. */
+/* Take the next text or number off an entry's value, which may be a list or a single one. Half a text is none. */
 bool cef_item_next(struct slice *rest, struct slice *out);
 
 /* The first item of the entry with this name; empty if there is none. */

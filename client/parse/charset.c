@@ -23,7 +23,9 @@ static bool open_conversion(struct charset_converter *converter, const char *nam
 {
     if (strcmp(converter->name, name) != 0) {
         charset_converter_release(converter);
-        if (slice_to_text(slice_of(name), converter->name, sizeof converter->name)) {
+        /* To iconv, an empty name is the locale's character set. */
+        if (name[0] != '\0' &&
+            slice_to_text(slice_of(name), converter->name, sizeof converter->name)) {
             iconv_t conversion = iconv_open("UTF-8", name);
             converter->conversion = (intptr_t)conversion == -1 ? NULL : conversion;
         }

@@ -10,7 +10,10 @@
 #include "syslog.h"
 #include "text_scan.h"
 
-#define WORDS_MAX 6 /* Hosts, log names and process ids before the level. */
+#define WORDS_MAX                                                                                  \
+    6 /* Hosts, log names and process ids before the level, or before a relay's mark. */
+#define MARKS_MAX 8
+#define WORDS_BEFORE_MARK_MAX 2 /* Behind a time or a mark: a host and a program. */
 #define YEARLESS 2000
 #define DAY_MS UINT64_C(86400000)
 
@@ -367,19 +370,6 @@ static bool scan_level(struct slice *rest, struct slice *out)
     return false;
 }
 
-/* "<166>", and the "1 " that RFC 5424 puts after it. */
-static void scan_priority(struct slice *rest)
-{
-    struct slice at = *rest;
-    uint64_t priority = 0;
-    if (!slice_skip(&at, "<") || !scan_number(&at, 191, &priority) || !slice_skip(&at, ">")) {
-        return;
-    }
-    slice_skip(&at, "1 ");
-    scan_blanks(&at);
-    *rest = at;
-}
-
 /* A plain word of the frame: a host, unless it ends with a colon and is the log's name. The host
  * stands before that name; without a name, it is the first word behind the time. */
 static void take_word(struct slice word, struct slice *before, struct mail_frame *out)
@@ -421,39 +411,62 @@ static bool take_front(struct slice front, struct slice sender, struct mail_fram
     return !scan_is_wrapping(front);
 }
 
+static void take_mark(struct syslog_header mark, struct slice *before, struct slice *sender,
+                      struct mail_frame *out)
+{
+    struct mail_time time = {0};
+    if (mail_time_scan(&mark.time, &time)) {
+        take_time(time, *before, sender, out);
+        *before = (struct slice){0};
+    }
+    if (mark.host.size > 0) {
+        out->host = mark.host;
+        *before = (struct slice){0};
+    }
+}
+
 bool mail_frame_parse(struct slice line, struct mail_frame *out)
 {
     struct slice before = {0};
     struct slice sender = {0};
     struct slice front = {0}; /* From the first word that is no time to the last. */
+    unsigned words_left = WORDS_MAX;
+    unsigned marks_left = MARKS_MAX;
+    /* A mark counts only within a header. In another program's text, a stranger could have written it. */
+    int header_words_left = WORDS_BEFORE_MARK_MAX;
     *out = (struct mail_frame){0};
-    struct syslog_header header;
-    if (syslog_scan_new_header(&line, &header)) {
-        (void)mail_time_scan(&header.time, &out->time);
-        out->last_time = out->time;
-        out->host = header.host;
-    }
-    scan_priority(&line);
-    for (unsigned words = 0; words <= WORDS_MAX; words++) {
+    for (;;) {
+        struct syslog_header mark;
+        struct mail_time time = {0};
+        struct slice word;
         scan_blanks(&line);
         if (scan_level(&line, &out->level)) {
             out->text = scan_trim(line);
             out->older_host = out->host;
             return front.size == 0 || take_front(front, sender, out);
         }
-        struct mail_time time = {0};
+        if (header_words_left >= 0 && marks_left > 0 && syslog_scan_mark(&line, &mark)) {
+            take_mark(mark, &before, &sender, out);
+            marks_left--;
+            words_left = WORDS_MAX;
+            header_words_left = WORDS_BEFORE_MARK_MAX;
+            continue;
+        }
+        if (words_left-- == 0) {
+            return false;
+        }
         if (mail_time_scan(&line, &time)) {
             take_time(time, before, &sender, out);
             before = (struct slice){0};
+            header_words_left = WORDS_BEFORE_MARK_MAX;
             continue;
         }
-        struct slice word;
         if (!scan_word(&line, &word)) {
             return false;
         }
         front.data = front.size == 0 ? word.data : front.data;
         front.size = (size_t)((const char *)line.data - (const char *)front.data);
         take_word(word, &before, out);
+        header_words_left = before.size == 0 ? 0 : header_words_left - 1;
     }
-    return false;
 }

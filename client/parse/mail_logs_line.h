@@ -162,6 +162,7 @@ struct mail_event {
     bool by_scanner;    /* The line is one of the AMP or the anti-virus log. */
     bool is_inner_file; /* The file of a MAIL_FILE was extracted from an archive. */
     bool is_unclear;    /* The line gives a verdict or an outcome, in words that are not known. */
+    bool is_cut;        /* The line lacks its end. */
     struct slice text;
     struct slice more;
     struct slice third;
@@ -198,6 +199,12 @@ bool mail_event_is_release(const struct mail_event *event);
 /* What the text of a frame says. Slices borrow from `text`; those called "unquoted" above still
  * hold the escapes of a Python string, see mail_unescape(). */
 struct mail_event mail_event_parse(struct slice text);
+
+/* Whether a long text, of which mail_event_parse() has made `event`, ends where it must go on (line_cuts.h). */
+bool mail_text_is_open(struct slice text, const struct mail_event *event);
+
+/* As mail_event_parse(), for a text that lacks its end. The event has no part of an address, a link or a name. */
+struct mail_event mail_event_parse_cut(struct slice text);
 
 /* Append `text` with the escapes of a Python string literal resolved, then cleaned as
  * text_append_clean() does. */

@@ -13,6 +13,8 @@
 
 #define COUNT_MAX 9999999U /* Bytes of a message, as a sender may say them. */
 #define HOST_SIZE_MAX 255  /* RFC 5424, 6.2.4. */
+#define BYTE_ORDER_MARK "\xEF\xBB\xBF"
+#define KIWI_SENDER "Original Address="
 
 /* --------------------------------------------------------------------------------------- framing */
 
@@ -201,7 +203,7 @@ static void skip_structured(struct slice *rest)
     }
     (void)slice_skip(rest, "-");
     (void)slice_skip(rest, " ");
-    (void)slice_skip(rest, "\xEF\xBB\xBF");
+    (void)slice_skip(rest, BYTE_ORDER_MARK);
 }
 
 /* "1 2026-03-02T10:00:00Z esa1 mail_logs - - - text"; "-" is nothing. False if a part is missing. */
@@ -222,14 +224,57 @@ static bool read_new_header(struct slice *rest, struct syslog_header *out)
     return is_whole;
 }
 
-bool syslog_scan_new_header(struct slice *line, struct syslog_header *out)
+/* Take "1 " and the rest of an RFC 5424 header off, if the text begins with one. */
+static void skip_new_header(struct slice *rest, struct syslog_header *out)
 {
-    struct slice rest = *line;
+    struct slice at = *rest;
+    struct syslog_header header;
+    if (!slice_skip(&at, "1 ")) {
+        return;
+    }
+    *rest = at;
+    if (read_new_header(&at, &header)) {
+        *rest = at;
+        out->time = header.time;
+        out->host = header.host.size > 0 ? header.host : out->host;
+    }
+}
+
+static bool scan_host_behind(struct slice *rest, const char *label, struct slice *out)
+{
+    struct slice at = *rest;
+    struct slice host;
+    if (!slice_skip_caseless(&at, label) || !scan_word(&at, &host) || !syslog_is_host(host)) {
+        return false;
+    }
+    *rest = at;
+    *out = host;
+    return true;
+}
+
+static bool scan_priority(struct slice *rest)
+{
+    struct slice at = *rest;
     uint64_t priority = 0;
-    bool found = slice_skip(&rest, "<") && scan_number(&rest, 191, &priority) &&
-                 slice_skip(&rest, ">1 ") && read_new_header(&rest, out);
-    *line = found ? rest : *line;
-    return found;
+    if (!slice_skip(&at, "<") || !scan_number(&at, 191, &priority) || !slice_skip(&at, ">")) {
+        return false;
+    }
+    *rest = at;
+    return true;
+}
+
+bool syslog_scan_known_mark(struct slice *rest, struct syslog_header *out)
+{
+    *out = (struct syslog_header){{0}, {0}};
+    if (scan_priority(rest) || scan_host_behind(rest, KIWI_SENDER, &out->host)) {
+        skip_new_header(rest, out);
+    } else if (!slice_skip(rest, BYTE_ORDER_MARK) && !slice_skip(rest, SYSLOG_NO_HOST " ") &&
+               (slice_begins(*rest, "message: ") || !slice_skip(rest, "message:")) &&
+               !scan_host_behind(rest, "host:", &out->host)) {
+        return false;
+    }
+    scan_blanks(rest);
+    return true;
 }
 
 /* "Mar  2 10:00:00 esa1 mail_logs: text", of which any part may be missing. */
@@ -242,7 +287,8 @@ static void read_old_header(struct slice *rest, struct syslog_header *out)
         out->time = scan_trim((struct slice){.data = rest->data, .size = rest->size - at.size});
         *rest = at;
     }
-    if (!mail_time_scan(&at, &time) && scan_word(&at, &word) && syslog_is_host(word)) {
+    if (!slice_begins_caseless(at, KIWI_SENDER) && !mail_time_scan(&at, &time) &&
+        scan_word(&at, &word) && syslog_is_host(word)) {
         out->host = word;
         *rest = at;
     }
@@ -273,17 +319,17 @@ struct slice syslog_line_host(struct slice line)
 struct syslog_header syslog_scan_header(struct slice *message)
 {
     struct syslog_header header = {{0}, {0}};
-    uint64_t priority = 0;
     struct slice rest = *message;
-    if (!slice_skip(&rest, "<") || !scan_number(&rest, 191, &priority) || !slice_skip(&rest, ">")) {
-        rest = *message;
-    }
+    struct slice sender = {0};
+    (void)scan_priority(&rest);
     scan_blanks(&rest);
+    (void)scan_host_behind(&rest, KIWI_SENDER, &sender);
     if (slice_skip(&rest, "1 ")) {
         (void)read_new_header(&rest, &header);
     } else {
         read_old_header(&rest, &header);
     }
+    header.host = header.host.size > 0 ? header.host : sender;
     *message = rest;
     return header;
 }

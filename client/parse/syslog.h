@@ -63,8 +63,30 @@ struct slice syslog_collected_host(struct slice front, struct slice host);
 /* Take a header of either form off a message, as far as it has one. */
 struct syslog_header syslog_scan_header(struct slice *message);
 
-/* Take an RFC 5424 header off a line that a syslog server saved as it came. False if it has none. */
-bool syslog_scan_new_header(struct slice *line, struct syslog_header *out);
+/* What Logstash writes for a host that it does not know. */
+#define SYSLOG_NO_HOST "%{host}"
+
+bool syslog_scan_known_mark(struct slice *rest, struct syslog_header *out);
+
+/*
+ * Take one of the marks off that senders and relays put among the words in front of a line. `*out` gets what the mark
+ * says. False, with `*rest` unchanged, if there is none.
+ *
+ *     <22>                          a priority, or a whole header of RFC 5424. Logstash and Fluentd keep the inner one
+ *     U+FEFF                        RFC 5424's byte order mark, which rsyslog keeps
+ *     Original Address=192.0.2.1    Kiwi's note of the sender
+ *     %{host}                       see SYSLOG_NO_HOST
+ *     host:esa1, message:           fields of Fluentd's output to syslog, which is LTSV by default
+ */
+static inline bool syslog_scan_mark(struct slice *rest, struct syslog_header *out)
+{
+    /* Each word in front of each line comes here. */
+    const char *bytes = rest->data;
+    return rest->size > 2 &&
+           (bytes[0] == '<' || bytes[0] == '\xEF' || bytes[0] == '%' || bytes[1] == 'r' ||
+            bytes[2] == 's') &&
+           syslog_scan_known_mark(rest, out);
+}
 
 /*
  * Append a message as "TIME HOST -: TEXT", with a line end. What it does not say is when it came and from

@@ -146,7 +146,7 @@ static bool is_decimal_comma(struct slice text, size_t at)
            strchr(" +-Z", ((const char *)text.data)[end]) != NULL;
 }
 
-/* Outside of quotes. A syslog header has "<166>", and may have a comma between its words. */
+/* Outside of quotes. A syslog header has "<166>" or Logstash's "%{host}", and may have a comma between its words. */
 static bool is_mark_of_wrapping(struct slice front, size_t at)
 {
     const char *bytes = front.data;
@@ -154,6 +154,7 @@ static bool is_mark_of_wrapping(struct slice front, size_t at)
     switch (bytes[at]) {
     case '<': return !is_digit_at(front, at + 1);
     case ',': return !ends_word && !is_decimal_comma(front, at);
+    case '{': return at == 0 || bytes[at - 1] != '%';
     case ';': return !ends_word;
     case '\'': return at == 0 || bytes[at - 1] == '=' || bytes[at - 1] == '[';
     default: return true;

@@ -8,7 +8,7 @@
 
 #include "protocol/record.h"
 
-/* The verdict of a CEF line whose end is missing. It is stored, so it never changes. */
+/* The verdict of a record with a line whose end is missing. It is stored, so it never changes. */
 #define RECORD_VERDICT_LINE_CUT "The log's line was cut: recipients and the outcome may be missing"
 /* The same for a message of whose archives not all files are kept. */
 #define RECORD_VERDICT_FILES_CUT "Further files inside an archive are not stored"

@@ -8,6 +8,8 @@ add_unit_test(client mail_logs_test run ci SOURCES mail_logs_harness.c NEEDS mer
 add_unit_test(client mail_story_test run ci SOURCES mail_logs_harness.c NEEDS merge_harness)
 add_unit_test(client mail_line_test run ci)
 add_unit_test(client cef_test run ci SOURCES mail_logs_harness.c NEEDS merge_harness)
+add_unit_test(client line_cuts_test run ci SOURCES mail_logs_harness.c NEEDS merge_harness)
+add_unit_test(client charset_test run ci)
 add_unit_test(client cli_progress_test run ci NEEDS tool)
 add_unit_test(client cli_test run ci NEEDS tool)
 add_unit_test(client connection_test run ci NEEDS Threads::Threads)

@@ -45,8 +45,7 @@ static const struct {
     {"cut in the middle",
      BASE "- DIRECT/www.example.com text/html DEFAULT_CASE_11" TAG " <\"IW_comp",
      "delivered 192.0.2.7 |GET http://www.example.com/a||TCP_MISS/200 512  Staff/Office|decision "
-     "DEFAULT_CASE_11;category "
-     "IW_comp;||"},
+     "DEFAULT_CASE_11;The log's line was cut: the link and verdicts may be missing;||"},
     {"W3C fields in another order",
      "#Fields: cs-url x-acltag cs(User-Agent) sc-http-status c-ip x-amp-sha cs-username timestamp "
      "x-amp-filename sc-result-code x-wbrs-score cs-method\n"

@@ -107,6 +107,30 @@ static void test_hosts(void **state)
         {"2014-11-19 09:16:38 esa1 mail_logs: Info: x", "esa1"},
         {"<166>1 2014-11-19T09:16:38.000Z mx1 mail_logs 71 - - Info: x", "mx1"},
         {"Wed Nov 19 09:16:38 2014 Info: x", NULL},
+        /* Logstash: its line codec, and its output to syslog in both forms. */
+        {"2014-11-19T09:16:38.000Z 192.0.2.1 <22>Nov 19 09:16:38 esa1 mail_logs: Info: x", "esa1"},
+        {"2014-11-19T09:16:38.000Z 192.0.2.1 <22>Nov 19 09:16:38 mail_logs: Info: x", "192.0.2.1"},
+        {"<13>Nov 19 09:16:38 192.0.2.1 LOGSTASH[-]: 2014-11-19T09:16:38.000Z 192.0.2.1 <22>Nov 19 "
+         "09:16:38 esa1 mail_logs: Info: x",
+         "esa1"},
+        {"<13>Nov 19 09:16:38 %{host} LOGSTASH[-]: 2014-11-19T09:16:38.000Z %{host} <22>Nov 19 "
+         "09:16:38 mail_logs: Info: x",
+         NULL},
+        {"<13>1 2014-11-19T09:16:38.000+00:00 relay LOGSTASH - - - 2014-11-19T09:16:38.000Z relay "
+         "<22>1 2014-11-19T09:16:38Z esa1 mail_logs - - - Info: x",
+         "esa1"},
+        /* Fluentd's output to syslog. */
+        {"<13>Nov 19 09:16:38 relay fluentd: message:<22>Nov 19 09:16:38 esa1 mail_logs: Info: x",
+         "esa1"},
+        {"<13>Nov 19 09:16:38 relay fluentd: host:esa1 ident:mail_logs message:Info: x", "esa1"},
+        /* Kiwi, without and with a header of its own. */
+        {"<22>Original Address=192.0.2.1 Nov 19 09:16:38 mail_logs: Info: x", "192.0.2.1"},
+        {"<22>Original Address=192.0.2.1 Nov 19 09:16:38 esa1 mail_logs: Info: x", "esa1"},
+        {"<22>Nov 19 09:16:38 relay Kiwi original address=192.0.2.1 mail_logs: Info: x",
+         "192.0.2.1"},
+        {"Nov 19 09:16:38 esa1 mail_logs \xEF\xBB\xBFInfo: x", "esa1"},
+        /* A stranger's text in the line of another program names no host. */
+        {"Nov 19 09:16:38 www sshd: user host:esa1 Info: x", "www"},
     };
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         struct mail_frame frame;

@@ -42,6 +42,8 @@ static const struct {
      "2020-03-02T10:00:00.000Z esa1 -: \n"},
     {"a forged line", "<166>Mar  2 10:00:00 esa1 a: b\nMar  2 10:00:00 esa2 -: c\r\n",
      "Mar  2 10:00:00 esa1 -: a: b Mar  2 10:00:00 esa2 -: c\n"},
+    {"through Kiwi", "<166>Original Address=192.0.2.1 Mar  2 10:00:00 mail_logs: Info: MID 5",
+     "Mar  2 10:00:00 192.0.2.1 -: mail_logs: Info: MID 5\n"},
     {"no header at all", "<166>1 ", "2020-03-02T10:00:00.000Z 192.0.2.9 -: \n"},
 };
 

@@ -1,0 +1,63 @@
+"""An import mends messages whose lines were lost or cut on their way.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import pathlib
+import time
+
+from testenv.cluster import Cluster, Node, World
+from testenv.log_lines import DELIVERED, cef_line, lines, stamped
+from testenv.stored import alerts
+from testenv.wait import check, check_equal
+
+
+def read(node: Node, text: str) -> None:
+    path = pathlib.Path(node.world.directory, "log")
+    path.write_text(text)
+    node.muster("records", "import", "--serial=S", "--timezone=UTC", str(path))
+
+
+def count(node: Node, text: str) -> int:
+    return node.call("report.count", {"key": "query", "value": text}).get("count", 0)
+
+
+def imports(node: Node) -> list[dict]:
+    """Only those that stored something are listed."""
+    return node.call("records.imports", {}).get("imports", [])
+
+
+def notes(node: Node, text: str) -> set[str]:
+    found = node.call("records.search", {"key": "query", "value": text})
+    return {note["code"] for note in found["freshness"].get("notes", [])}
+
+
+def test_a_lost_link_is_found_and_alerts_once(world: World) -> None:
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node = cluster.leader()
+    node.muster("watch", "add", "link", "domain:login.evil.example")
+    node.muster("watch", "add", "sender", "from:bounce@evil.example")
+    whole = stamped(int(time.time()) - 600, lines(1, "ann", DELIVERED))
+    poor = "".join(line for line in whole.splitlines(keepends=True) if " URL " not in line)
+    read(node, poor)
+    check_equal("before", (count(node, "domain:login.evil.example"), len(alerts(cluster))), (0, 1))
+    for text in (whole, poor, whole):
+        read(node, text)
+        check_equal("by link and sender", [count(node, "domain:login.evil.example"), count(node, "from:bounce")], [1, 1])
+        check_equal("each watch counts it once", [alert["count"] for alert in alerts(cluster)], [1, 1])
+    check_equal("imports that stored something", len(imports(node)), 2)
+
+
+def test_a_whole_line_replaces_a_cut_one(node: Node) -> None:
+    whole = cef_line("S", 7)
+    cut = whole[:whole.index("cs4='<") + 20] + "\n"
+    read(node, cut)
+    check_equal("its recipient", count(node, "to:u7@corp.test"), 0)
+    check("recipients_cut" in notes(node, "to:u7@corp.test"), "the search says what it cannot know")
+    for text in (whole, cut):
+        read(node, text)
+        check_equal("its recipient", count(node, "to:u7@corp.test result:delivered"), 1)
+        check("recipients_cut" not in notes(node, "to:nobody@corp.test"), "nothing is missing any more")
+        found = node.call("records.search", {"key": "query", "value": "from:ann"})["records"]
+        check(len(found) == 1 and "was cut" not in json.dumps(found), f"one whole message: {found}")
