@@ -58,6 +58,15 @@ static bool ends_before_rating(struct slice text)
            !slice_ends_among(slice_strip(link, "", ".,"), "'\"");
 }
 
+/* Lists of logged headers, of recipients and their numbers, and of the lines of a server's answer. */
+static bool ends_in_list(struct slice text, enum mail_event_kind kind)
+{
+    const bool has_lists = kind == MAIL_DELIVERED || kind == MAIL_DELIVERY_START ||
+                           kind == MAIL_BOUNCED || kind == MAIL_DELAYED || kind == MAIL_ALIAS;
+    return has_lists && (ends_between(text, " [(", ")]") || ends_between(text, " [", "]") ||
+                         ends_between(text, ", ['", "]"));
+}
+
 bool mail_text_is_open(struct slice text, const struct mail_event *event)
 {
     const enum mail_event_kind kind = event->kind;
@@ -83,11 +92,7 @@ bool mail_text_is_open(struct slice text, const struct mail_event *event)
     if (kind == MAIL_URL || kind == MAIL_UNKNOWN) {
         return (event->has_mid && ends_before_rating(text)) || ends_between(text, " to RID [", "]");
     }
-    /* Lists of logged headers, of recipients and their numbers, and of the lines of a server's answer. */
-    const bool has_lists = kind == MAIL_DELIVERED || kind == MAIL_DELIVERY_START ||
-                           kind == MAIL_BOUNCED || kind == MAIL_DELAYED || kind == MAIL_ALIAS;
-    return has_lists && (ends_between(text, " [(", ")]") || ends_between(text, " [", "]") ||
-                         ends_between(text, ", ['", "]"));
+    return ends_in_list(text, kind);
 }
 
 /* The MID of a line such as "Message done DCID 7 MID 9 to RID [0, 1", of which nothing else is understood. */

@@ -425,6 +425,11 @@ static void take_mark(struct syslog_header mark, struct slice *before, struct sl
     }
 }
 
+static void extend_front(struct slice *front, struct slice word, struct slice rest)
+{
+    *front = slice_between(front->size == 0 ? word.data : front->data, rest.data);
+}
+
 bool mail_frame_parse(struct slice line, struct mail_frame *out)
 {
     struct slice before = {0};
@@ -441,9 +446,7 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
         struct slice word;
         scan_blanks(&line);
         if (scan_level(&line, &out->level)) {
-            out->text = scan_trim(line);
-            out->older_host = out->host;
-            return front.size == 0 || take_front(front, sender, out);
+            break;
         }
         if (header_words_left >= 0 && marks_left > 0 && syslog_scan_mark(&line, &mark)) {
             take_mark(mark, &before, &sender, out);
@@ -464,9 +467,11 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
         if (!scan_word(&line, &word)) {
             return false;
         }
-        front.data = front.size == 0 ? word.data : front.data;
-        front.size = (size_t)((const char *)line.data - (const char *)front.data);
+        extend_front(&front, word, line);
         take_word(word, &before, out);
         header_words_left = before.size == 0 ? 0 : header_words_left - 1;
     }
+    out->text = scan_trim(line);
+    out->older_host = out->host;
+    return front.size == 0 || take_front(front, sender, out);
 }

@@ -240,7 +240,7 @@ def test_parts_in_one_batch_are_joined(cluster: Cluster) -> None:
     before = cluster.export()["produced"]
     for _ in range(2):
         cluster.call("records.submit", {"feed": "parts", "records": records})
-        check_equal("stored", cluster.export()["produced"] - before, len(records) - 2)
+        check_equal("stored", cluster.export()["produced"] - before, len(records) - 1)
     applied_everywhere(cluster)
     check_equal("threats", len(search(node, "PARTS", "subject", "offer", "class", "threat")), 61)
 

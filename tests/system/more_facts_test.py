@@ -44,8 +44,9 @@ def test_a_lost_link_is_found_and_alerts_once(world: World) -> None:
     check_equal("before", (count(node, "domain:login.evil.example"), len(alerts(cluster))), (0, 1))
     for text in (whole, poor, whole):
         read(node, text)
-        check_equal("by link and sender", [count(node, "domain:login.evil.example"), count(node, "from:bounce")], [1, 1])
+        check_equal("link and sender", [count(node, "domain:login.evil.example"), count(node, "from:bounce")], [1, 1])
         check_equal("each watch counts it once", [alert["count"] for alert in alerts(cluster)], [1, 1])
+    check_equal("records for the export", cluster.export()["produced"], 2)
     check_equal("imports that stored something", len(imports(node)), 2)
 
 

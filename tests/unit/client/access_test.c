@@ -171,6 +171,33 @@ static void test_headers_are_kept(void **state)
     buffer_release(&out);
 }
 
+static void test_prefixes_of_relays(void **state)
+{
+    (void)state;
+    static const char *const prefixes[] = {
+        "2020-03-02T10:00:00.000Z 192.0.2.1 <38>Mar  2 10:00:00 wsa1 accesslogs: Info: ",
+        "2020-03-02T10:00:00.000Z wsa1 <38>Mar  2 10:00:00 accesslogs: Info: ",
+        "<13>Mar  2 10:00:00 %{host} LOGSTASH[-]: <38>Mar  2 10:00:00 wsa1 accesslogs: Info: ",
+        "<13>Mar  2 10:00:00 relay fluentd: message:<38>Mar  2 10:00:00 wsa1 accesslogs: Info: ",
+        "<38>Original Address=wsa1 Mar  2 10:00:00 accesslogs: Info: ",
+        "Mar  2 10:00:00 wsa1 accesslogs: \xEF\xBB\xBFInfo: ",
+    };
+    const struct mail_serial serial = {slice_of("wsa1"), slice_of("S1")};
+    const struct mail_logs_options options = {.serials = &serial, .serial_count = 1};
+    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
+        struct input *input = NULL;
+        struct buffer out = {0};
+        check_row(prefixes[i]);
+        CHECK_OK(input_create(&(struct input_start){.format = INPUT_ACCESS}, &options, &out,
+                              on_serial, &input));
+        CHECK_OK(input_read(input, slice_of(prefixes[i])));
+        CHECK_OK(input_read(input, slice_of(BASE "- DIRECT/www.example.com text/html\n")));
+        CHECK_SLICE(buffer_slice(&out), slice_of("S1 http://www.example.com/a;"));
+        input_destroy(input);
+        buffer_release(&out);
+    }
+}
+
 static void test_lines(void **state)
 {
     (void)state;
@@ -221,6 +248,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_lines),
+        cmocka_unit_test(test_prefixes_of_relays),
         cmocka_unit_test(test_cut_anywhere),
         cmocka_unit_test(test_skipped),
         cmocka_unit_test(test_headers_are_kept),

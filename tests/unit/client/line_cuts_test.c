@@ -224,8 +224,7 @@ static void test_equal_lengths(void **state)
 #define TILDE_SIZE(at) (100 * (at))
 
 static const char *const story[] = {
-    "New SMTP ICID 7 interface Data (192.0.2.1) address 203.0.113.9 reverse dns host a.example "
-    "verified yes",
+    "New SMTP ICID 7 interface In (192.0.2.1) address 203.0.113.9 reverse dns host a.example",
     "ICID 7 TLS success protocol TLSv1.2 cipher AES128-SHA",
     "Start MID 5 ICID 7",
     "MID 5 ICID 7 From: <eve@sender.example>",
@@ -234,10 +233,8 @@ static const char *const story[] = {
     "MID 5 Message-ID '<~@sender.example>'",
     "MID 5 Subject 'It\\'s ~ for you'",
     "MID 5 attachment '~ pay.pdf.exe'",
-    "MID 5 URL https://login.bank.example.net/~ has reputation -9.2 matched Condition: URL "
-    "Reputation Rule",
-    "MID 5 URL https://~@pay.bank.example.net/ has reputation -9.2 matched Condition: URL "
-    "Reputation Rule",
+    "MID 5 URL https://login.bank.example.net/~ has reputation -9.2 matched Condition: Rule",
+    "MID 5 URL https://~@pay.bank.example.net/ has reputation -9.2 matched Condition: Rule",
     "MID 5 rewritten URL u'https://other.example.net/~'",
     "New SMTP DCID 9 interface 192.0.2.1 address 192.0.2.25 port 25",
     "DCID 9 TLS success protocol TLSv1.2 cipher AES128-SHA",
@@ -346,28 +343,31 @@ static struct harness *read_request(const char *url, size_t size_max)
     return read_log(INPUT_ACCESS, &text);
 }
 
+static void check_request_cut(const char *url, bool names_host_first)
+{
+    struct harness *whole = read_request(url, SIZE_MAX);
+    CHECK_U64(told.count, 0);
+    for (size_t size = 540; size < 690; size++) {
+        struct harness *cut = read_request(url, size);
+        const struct message_record *record = harness_get(cut, 0);
+        /* Between the server and the brackets, a whole line of Squid's own style may end too. */
+        if (size <= 612 || (size >= 669 && size <= 684)) {
+            CHECK(is_marked(record));
+            CHECK_U64(told.size, size);
+        }
+        CHECK(!names_host_first || has_observable(record, slice_of("www.bank.example.net")));
+        check_nothing_invented(record, harness_get(whole, 0));
+        check_whole_or_empty(record->request.reputation, slice_of("-6.5"));
+        harness_destroy(cut);
+    }
+    harness_destroy(whole);
+}
+
 static void test_request_cut(void **state)
 {
     (void)state;
-    static const char *const urls[] = {"www.bank.example.net/", "@www.bank.example.net/"};
-    for (size_t i = 0; i < COUNT(urls); i++) {
-        struct harness *whole = read_request(urls[i], SIZE_MAX);
-        CHECK_U64(told.count, 0);
-        for (size_t size = 540; size < 690; size++) {
-            struct harness *cut = read_request(urls[i], size);
-            const struct message_record *record = harness_get(cut, 0);
-            /* Between the server and the brackets, a whole line of Squid's own style may end too. */
-            if (size <= 612 || (size >= 669 && size <= 684)) {
-                CHECK(is_marked(record));
-                CHECK_U64(told.size, size);
-            }
-            CHECK(i > 0 || has_observable(record, slice_of("www.bank.example.net")));
-            check_nothing_invented(record, harness_get(whole, 0));
-            check_whole_or_empty(record->request.reputation, slice_of("-6.5"));
-            harness_destroy(cut);
-        }
-        harness_destroy(whole);
-    }
+    check_request_cut("www.bank.example.net/", true);
+    check_request_cut("@www.bank.example.net/", false);
 }
 
 int main(void)
