@@ -75,23 +75,28 @@ bool access_take_epoch(struct slice word, struct access_line *out)
     return true;
 }
 
+static bool scan_mark(struct slice *rest, struct access_line *out)
+{
+    struct syslog_header mark = {{0}, {0}};
+    const bool found = syslog_scan_mark(rest, &mark);
+    if (mark.host.size > 0) {
+        out->host = mark.host;
+    }
+    return found;
+}
+
 /* What stands in front of the request: the host is the last word that is no name of a log. */
 static bool scan_front(struct slice *rest, struct access_line *out)
 {
     struct mail_time time;
     struct slice word;
-    struct syslog_header mark;
     const char *first = rest->data;
     if (slice_begins(*rest, "<")) {
         (void)scan_until(rest, ">", &word);
     }
     for (;;) {
         scan_blanks(rest);
-        if (mail_time_scan(rest, &time)) {
-            continue;
-        }
-        if (syslog_scan_mark(rest, &mark)) {
-            out->host = mark.host.size > 0 ? mark.host : out->host;
+        if (mail_time_scan(rest, &time) || scan_mark(rest, out)) {
             continue;
         }
         out->text = *rest;
