@@ -19,6 +19,7 @@ from events import File, Message
 from fates import DAY
 from installation import check, wait_for
 from life_alerts import close_alert, open_alerts, wait_alerter, watch_wave
+from life_backups import make_incremental, save_with_damage
 from life_cases import contain, containable
 from life_checks import ARCHIVE_MISSING
 from life_dead_letters import begin_refusal, end_refusal, retry
@@ -238,8 +239,8 @@ def snapshot(site: Site, chance: random.Random) -> str:
     saved, site.snapshot = site.snapshot, None
     if saved is None:
         site.check()
-        site.save_snapshot()
-        return "saved"
+        save_with_damage(site)
+        return "saved, damaged and healed"
     prefix = site.model.state.archive_prefix
     site.lose_all()
     site.pass_hours(3 * 24)  # So the requests of check_pause() are the newest, and no limit refuses them.
@@ -260,6 +261,9 @@ def upgrade(site: Site, _chance: random.Random) -> str:
     site.muster("retention", "set", "mail", str(days), "--yes")
     *others, last = site.nodes
     must_stay = not site.has_gate()
+    site.nights("nightly")
+    if site.has_gate():
+        site.back_up("nightly")
     site.world.build = site.current_build
     for node in others:
         site.restart([node])
@@ -283,6 +287,7 @@ def upgrade(site: Site, _chance: random.Random) -> str:
         if member["standing"] != "removed"))
     wait_for("the level has risen", site.has_answers)
     site.wait_level()
+    make_incremental(site)
     return f"with mail {days}"
 
 

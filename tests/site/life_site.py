@@ -20,6 +20,7 @@ from life_model import Model, Replicated
 from life_traffic import SUPPLIER, SUPPLIER_LINK, Appliances, Log, Wave
 from life_withheld import Transcript
 from testenv.cluster import Node
+from testenv.nights import Nights
 from testenv.wait import PATIENCE
 from registration_site import Equipment, Estate, Machine
 
@@ -288,19 +289,27 @@ class Site:
         self.model.allow()
         self.muster("archive", "disable", "--yes")
 
+    def nights(self, name: str) -> Nights:
+        """The backup folder of this name, and the node that saves there in this hour. As with setup, a new folder is
+        incremental unless an earlier release makes it."""
+        node = self.nodes[self.model.now // HOUR % len(self.nodes)]
+        nights = Nights(node, pathlib.Path(self.world.directory, f"{name}.backups"), self.key_path)
+        if not nights.folder.exists():
+            nights.folder.mkdir()
+            if self.is_upgraded:
+                nights.run("snapshot", "incremental", nights.folder)
+        return nights
+
     def back_up(self, name: str) -> str:
-        """Saves a night in an incremental folder of this name, and opens it with the cluster's first key.
-        An earlier release, or a lower level, saves a whole file there."""
-        folder = pathlib.Path(self.world.directory, f"{name}.backups")
-        (folder / "muster-pieces").mkdir(parents=True, exist_ok=True)
-        before = set(folder.iterdir())
+        """Saves a night in the folder of this name, and opens it with the cluster's first key."""
         if not self.key_path:
             self.key_path = f"{self.world.directory}/{self.model.now}.key"
             self.muster("cluster", "recovery-key", self.key_path)
-        node = self.nodes[self.model.now // HOUR % len(self.nodes)]
-        node.muster("snapshot", "save", str(folder), "--keep", "2")
-        (path,) = map(str, set(folder.iterdir()) - before)
-        node.muster("snapshot", "verify", path, "--recovery-key-file", self.key_path)
+        nights = self.nights(name)
+        before = set(nights.nights())
+        nights.node.muster("snapshot", "save", str(nights.folder), "--keep", "2")
+        (path,) = map(str, set(nights.nights()) - before)
+        nights.node.muster("snapshot", "verify", path, "--recovery-key-file", self.key_path)
         return path
 
     def save_snapshot(self) -> None:
