@@ -90,6 +90,8 @@ add_system_test(cloudsim run all COST 10)
 add_system_test(cloudsim_casebook run all COST 5)
 add_system_test(compress run all COST 10)
 add_system_test(connector ci all COST 180)
+add_python_test(system.conservation conservation_test.py::test_kills_and_full_disks ci all COST 60 SLOTS 2)
+add_system_test(conservation_check run - COST 5)
 add_system_test(contain run - COST 120)
 add_system_test(contain_choice run all COST 70)
 add_system_test(damage - ci COST 300 TIMEOUT 1920)
@@ -180,6 +182,11 @@ add_system_test(withheld run all COST 20)
 add_system_test(wrapped ci all COST 80)
 add_system_test(wrapped_site ci - COST 120)
 add_system_test(write_gate run all COST 40)
+
+foreach(seed RANGE 2 9)
+    add_python_test(explore.conservation_${seed} conservation_test.py::test_power_cuts_too all - COST 150 SLOTS 2
+        ENVIRONMENT MUSTER_SEED=${seed})
+endforeach()
 
 add_check(system.fetch_libraft ci -
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fetch_libraft_test.sh ${PROJECT_SOURCE_DIR}/deploy/fetch-libraft)

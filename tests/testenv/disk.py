@@ -1,20 +1,25 @@
-"""Disks that fill up or fail, in a mount namespace of the test's own.
+"""Disks that fill up, fail or lose their power, in a mount namespace of the test's own.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import ctypes
+import fcntl
 import os
+import pathlib
 import signal
+import struct
 import subprocess
 import time
 
 from testenv.privileges import require
-from testenv.wait import Failure, wait_for
+from testenv.wait import Failure, check, wait_for
 
 SIZE_MIB = 160
+HOST_SIZE_MIB = 256
 RESERVE_MIB = 16
 INODES = 200
 CLONE_NEWNS = 0x20000  # From <sched.h>.
+EXT4_IOC_SHUTDOWN, EXT4_GOING_FLAGS_NOLOGFLUSH = 0x8004587D, 2  # From <linux/ext4.h>.
 FILLER = "filler"
 
 
@@ -40,9 +45,9 @@ class Disk:
         info = os.statvfs(self.folder)
         return info.f_bavail * info.f_frsize
 
-    def fill(self, leave_mib=0):
+    def fill(self, leave_mib=0, name=FILLER):
         """Until no more than so much is left; others write meanwhile."""
-        path = os.path.join(self.folder, FILLER)
+        path = os.path.join(self.folder, name)
         end = time.monotonic() + 10
         with open(path, "wb") as file:
             while self.free() > leave_mib << 20 and time.monotonic() < end:
@@ -73,6 +78,44 @@ class Disk:
 
     def remount(self, how):
         run("mount", "-o", f"remount,{how}", self.folder)
+
+
+class HostDisk(Disk):
+    """A file system for several programs. One that can lose its power is ext4 in a file, which needs a loop device."""
+
+    def __init__(self, world, can_lose_power: bool) -> None:
+        self.folder, self.image = pathlib.Path(world.directory, "disk"), f"{world.directory}/disk.image"
+        self.folder.mkdir()
+        if can_lose_power:
+            require("loop devices")
+            run("mkfs.ext4", "-q", "-b", "4096", "-m", "0", self.image, f"{HOST_SIZE_MIB}m")
+            self.mount_image()
+        else:
+            run("mount", "-t", "tmpfs", "-o", f"size={HOST_SIZE_MIB}m", "tmpfs", str(self.folder))
+        world.cleanups.append(self.remove)
+
+    def mount_image(self) -> None:
+        """The journal is written only when a program asks for it."""
+        run("mount", "-o", "loop,commit=600", self.image, str(self.folder))
+
+    def keep_full(self) -> None:
+        """Takes what has become free since the last call."""
+        if self.free() > 0:
+            self.fill(name=f"{FILLER}{time.monotonic_ns()}")
+
+    def cut_power(self) -> None:
+        """What was not synced is lost, and every later call on this file system fails."""
+        check(self.folder.is_mount(), f"{self.folder} is not the test's own file system")
+        folder = os.open(self.folder, os.O_RDONLY)
+        try:
+            fcntl.ioctl(folder, EXT4_IOC_SHUTDOWN, struct.pack("I", EXT4_GOING_FLAGS_NOLOGFLUSH))
+        finally:
+            os.close(folder)
+
+    def restore_power(self) -> None:
+        """After all programs that used the disk have ended."""
+        run("umount", str(self.folder))
+        self.mount_image()
 
 
 class Strace:

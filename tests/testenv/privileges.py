@@ -9,6 +9,7 @@ import pytest
 # Each trial changes only namespaces that end with it.
 TRIALS = {
     "mounts": "unshare --mount mount -t tmpfs tmpfs /tmp",
+    "loop devices": "test -w /dev/loop-control",
     "network namespaces": "unshare --net --mount sh -ec "
                           "'ip link add type bridge; ip link add type veth; nft add table inet trial'",
     # muster's programs make themselves undumpable, so tracing them takes this capability.
