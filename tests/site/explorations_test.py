@@ -27,6 +27,8 @@ LIVES = {
     "withheld": "--seed 6 --steps 8 --also omit,snapshot,register --without wave",
     # With this seed, a case and a closed alert outlast a restore, and the deletion of their waves.
     "waves": "--seed 33394 --steps 7 --also retention,wave,contain,watch,done,snapshot --without dead-letters,copies",
+    "gaps": "--seed 3 --steps 6 --also rotation,gap,retention "
+            "--without dead-letters,records-max,node-clock,appliance-clock,drill,join-forgotten",
     "upgraded": "--seed 5 --steps 6 --previous 0.3.0 --also upgrade,retention",
     "upgraded_from_0_4": "--seed 5 --steps 6 --previous 0.4.0 --also upgrade,retention",
     "upgraded_from_previous": f"--seed 5 --steps 6 --previous {PREVIOUS} --also upgrade,retention",

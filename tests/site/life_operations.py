@@ -23,6 +23,7 @@ from life_backups import make_incremental, save_with_damage
 from life_cases import contain, containable
 from life_checks import ARCHIVE_MISSING
 from life_dead_letters import begin_refusal, end_refusal, retry
+from life_gaps import lose_rotated_file, rotate_while_stopped
 from life_model import KINDS, Outlet
 from life_pause import check_pause
 from life_site import Site
@@ -480,6 +481,11 @@ def keeps_new_mail(site: Site) -> bool:
     return has_right_dates(site) and not (model.limits_met and any(item.at > model.now for item in model.state.stored))
 
 
+def keeps_all_new_mail(site: Site) -> bool:
+    """No limit is near, and searches do not fail for the archive."""
+    return has_right_dates(site) and is_sound(site) and site.model.records_max == math.inf and not has_bulk(site)
+
+
 @dataclasses.dataclass(frozen=True)
 class Operation:
     name: str
@@ -504,6 +510,8 @@ OPERATIONS = (
     # 0.3.0 counts a scan for each use of its MID.
     Operation("reinstall", reinstall, 0.4, 0.7, lambda site: site.is_upgraded or not site.appliances.has_amp_log,
               is_harmless=True),
+    Operation("rotation", rotate_while_stopped, 0.15, 1, keeps_all_new_mail),
+    Operation("gap", lose_rotated_file, 0.15, 1, keeps_all_new_mail),
     Operation("backlog", backlog, 0.15, 1.5, lambda site: is_sound(site) and
               sum(log.items[0].key[0] == BULK.serial for log in site.logs if log.items) < BACKLOGS_MAX),
     Operation("retention", set_retention, 0.9, 2.5),
