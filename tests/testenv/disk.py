@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import contextlib
 import ctypes
 import fcntl
 import os
@@ -101,7 +102,8 @@ class HostDisk(Disk):
     def keep_full(self) -> None:
         """Takes what has become free since the last call."""
         if self.free() > 0:
-            self.fill(name=f"{FILLER}{time.monotonic_ns()}")
+            with contextlib.suppress(OSError):  # Another program may have taken the last block.
+                self.fill(name=f"{FILLER}{time.monotonic_ns()}")
 
     def cut_power(self) -> None:
         """What was not synced is lost, and every later call on this file system fails."""
