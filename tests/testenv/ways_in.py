@@ -259,13 +259,16 @@ class UdpLink(Link):
 
 class RelayLink(Link):
     """The relay is never disturbed, and keeps the lines while the receiver is down."""
-    # Otherwise a relay tries again only after 30 or 60 seconds.
-    HASTE = (("action.resumeRetryCount", 'action.resumeInterval="1" action.resumeRetryCount'),
-             ("source s_muster", "options { time-reopen(1); };\nsource s_muster"))
+    CHANGES = (
+        # Otherwise a relay tries again only after 30 or 60 seconds.
+        ("action.resumeRetryCount", 'action.resumeInterval="1" action.resumeRetryCount'),
+        ("source s_muster", "options { time-reopen(1); };\nsource s_muster"),
+        # rsyslog changes the order of lines once its queue spills to the disk, by default at 900 lines.
+        ('"LinkedList" queue.filename', '"LinkedList" queue.size="200000" queue.filename'))
 
     def __init__(self, receiver: Receiver) -> None:
         super().__init__(receiver)
-        self.socket = connect(start_relay(receiver.world, receiver.directory, receiver.port, self.HASTE))
+        self.socket = connect(start_relay(receiver.world, receiver.directory, receiver.port, self.CHANGES))
 
     def send(self, messages: list[bytes]) -> None:
         self.put(messages)
