@@ -49,6 +49,7 @@ ROWS = (
     Row("gap-as-excuse", without(""), {"lost without a cause", "gaps without a cause"}, False, (-1, 1)),
     Row("needless-gap", list, {"gaps without a cause"}, False, (-1, 1)),
     Row("wide-gap", without(""), {"gaps without a cause"}, True, (-DAY_S, 1)),
+    Row("endless-gap", without(""), {"gaps without a cause"}, True, (-1, DAY_S)),
     Row("half-address", replacing(f"{MID}@corp.test", f"{MID}@corp.te"), {"with false facts"}, True, (-1, 1)),
     Row("twice", lambda lines: lines + later(lines, 2 * DAY_S + 7), {"stored twice"}, True, (-1, 1)),
     Row("late", lambda lines: without("")(lines) + later(lines, 7), {"with a wrong time"}),

@@ -5,6 +5,7 @@ testenv/ways_in.py has the ways, and testenv/numbered_mail.py the rules. A round
 1. Mail flows, and the cluster stores it.
 2. The fault begins. More mail flows, and the followed files are rotated two or three times.
 3. The fault ends. Mail flows until the cluster has the newest message of each way.
+4. A gap must appear for what was lost. That is checked now, because a later round's gap may reach back over it.
 
 The verdict follows the last round. Then the whole logs are imported, which must complete every message and close every
 gap. MUSTER_SEED fixes the logs and the faults, but not their timing; see testenv/exploration.py. Needs root: it mounts,
@@ -26,11 +27,11 @@ from testenv.disk import HostDisk
 from testenv.exploration import SEED, draw_rounds
 from testenv.feed import write
 from testenv.log_lines import stamp
-from testenv.numbered_mail import ROUND_S, Verdict, has_newest, verdict_on
-from testenv.wait import check, wait_for
+from testenv.numbered_mail import SILENT, Gateway, Verdict, has_newest, verdict_on
+from testenv.wait import Failure, check, wait_for
 from testenv.ways_in import RESERVE_MIB, Daemon, Surroundings, Trouble, every_way
 
-TICK_S = 20  # By the log's clock. A checkpoint stays before a message for 10 seconds after its end.
+ROUND_S, TICK_S = 3600, 20  # By the log's clock. A checkpoint stays before a message for 10 seconds after its end.
 MESSAGES, BURST_MESSAGES = 6, 150  # Of each gateway, in a tick.
 
 pytestmark = pytest.mark.usefixtures("own_mounts")
@@ -106,6 +107,15 @@ class Intake:
             wait_for(f"MID {gateway.newest_mid} of {gateway.name} is stored",
                      lambda: self.check_alive() or has_newest(self.node, gateway), ignore=PASSING)
 
+    def await_gaps(self, since_s: int) -> None:
+        def check_noted(gateway: Gateway) -> bool:
+            verdict = verdict_on(self.node, gateway)
+            check(SILENT not in verdict.faults, str(verdict))
+            return True
+        for gateway in self.gateways:
+            if any(message.is_at_risk and message.last_s >= since_s for message in gateway.messages.values()):
+                wait_for("each lost message lies in a gap", lambda: check_noted(gateway), ignore=(Failure,), poll_s=0.2)
+
     def fill_disk(self) -> None:
         """Again and again, because the feeds make room."""
         def is_noticed() -> bool:
@@ -177,6 +187,7 @@ class Intake:
         self.trouble.is_on = self.trouble.is_killed = False
 
     def play(self, fault: Fault) -> None:
+        begin_s = self.now_s
         self.tick()
         self.await_storing()
         ended = self.begin(fault)
@@ -190,6 +201,7 @@ class Intake:
         self.await_arrival()
         self.tick(leaves_open=False)
         self.await_storing()
+        self.await_gaps(begin_s)
 
     def play_all(self) -> None:
         for way in self.ways:

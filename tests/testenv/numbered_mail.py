@@ -6,7 +6,8 @@ process that was then killed. The test knows that by itself, so a gap that muste
 1. No message is stored twice, none is invented, and no stored fact is false. Half an address is a false fact.
 2. A message that was not at risk is stored whole.
 3. A message that was at risk is stored whole, or a gap of its appliance touches it.
-4. Every gap lies near messages that were at risk.
+4. Every gap ends soon after a message that was at risk. It may begin much earlier: a feed saves the time of its last
+   line only every few seconds, in which the log's clock runs for hours.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -18,11 +19,11 @@ from collections.abc import Iterable, Iterator
 from testenv.cluster import Node
 from testenv.log_lines import stamp
 
-ROUND_S = 3600  # By the log's clock, from one round of faults to the next.
-# A gap may begin with the last line that was safely on disk, which can be one of the round before.
-GAP_LEAD_S, GAP_LAG_S = ROUND_S + 900, 900
+GAP_LAG_S = 900
+SILENT = "lost in silence"
 FIRST_MID = 100_000
 MANY_RECIPIENTS = 30
+NAMES = ("al", "bea", "carlos", "dominique", "evangelina.lee")
 
 Fact = tuple[str, object]
 Period = tuple[float, float]  # In seconds. Both bounds are included.
@@ -75,7 +76,7 @@ class Gateway:
 
     def receive(self, at_s: int, recipients: int) -> tuple[Message, list[str]]:
         mid = FIRST_MID + len(self.messages)
-        people = [f"person.{rid}.of.{mid}@corp.test" for rid in range(recipients)]
+        people = [f"{self.chance.choice(NAMES)}.{rid}.{mid}@corp.test" for rid in range(recipients)]
         texts, facts = self.tell(mid, at_s, people)
         facts |= {("sender", f"s{mid}@shop.test"), ("sender_ip", address_of(mid)), ("complete", True),
                   ("message_id", f"<{mid}@shop.test>"), ("subject", f"Order {mid} is on its way"),
@@ -181,16 +182,10 @@ def facts_of(record: dict) -> set[Fact]:
 
 # ---- The verdict ----
 
-def periods_at_risk(gateway: Gateway) -> list[Period]:
-    """Where gaps may lie."""
-    periods: list[Period] = []
-    for message in gateway.messages.values():
-        begin_s, end_s = message.first_s - GAP_LEAD_S, message.last_s + GAP_LAG_S
-        if message.is_at_risk and periods and begin_s <= periods[-1][1]:
-            periods[-1] = periods[-1][0], max(end_s, periods[-1][1])
-        elif message.is_at_risk:
-            periods.append((begin_s, end_s))
-    return periods
+def has_cause(gateway: Gateway, gap: Period) -> bool:
+    from_s, until_s = gap
+    return from_s >= gateway.lines[0].at_s - GAP_LAG_S and any(
+        one.is_at_risk and one.first_s <= until_s <= one.last_s + GAP_LAG_S for one in gateway.messages.values())
 
 
 class Verdict:
@@ -206,9 +201,8 @@ class Verdict:
             self.faults["invented"].append(f"MID {mid}")
         for message in gateway.messages.values():
             self.judge(message, stored[message.mid])
-        periods = periods_at_risk(gateway)
         for from_s, until_s in gaps:
-            if not any(begin_s <= from_s and until_s <= end_s for begin_s, end_s in periods):
+            if not has_cause(gateway, (from_s, until_s)):
                 self.faults["gaps without a cause"].append(f"{stamp(from_s)} to {stamp(until_s)}")
 
     def judge(self, message: Message, records: list[dict]) -> None:
@@ -226,7 +220,7 @@ class Verdict:
         if not message.is_at_risk:
             self.faults["lost without a cause"].append(name)
         elif not any(from_s <= message.last_s and message.first_s <= until_s for from_s, until_s in self.gaps):
-            self.faults["lost in silence"].append(name)
+            self.faults[SILENT].append(name)
         else:
             self.excused += 1
 
