@@ -4,17 +4,21 @@ If the rotated files are kept, nothing is lost. If one is deleted, searches note
 
 SPDX-License-Identifier: Apache-2.0
 """
+import calendar
 import gzip
 import random
 import re
+import time
 
 from life_meanings import note_codes
 from life_site import FEED_S, Site
-from life_traffic import GATEWAYS, Log
+from life_traffic import GATEWAYS, HANDLING_S, Log
+from testenv.log_lines import stamped
 from testenv.rotated_log import RotatedLog
 from testenv.wait import check, check_equal, wait_for
 
 NOTE = "log_gap"
+STARTED, FINISHED = re.compile(rb"Start MID (\d+)"), re.compile(rb"Message finished MID (\d+)")
 MODES = (("create",), ("copytruncate",), ("create", "compress"), ("create", "compress", "delaycompress"))
 
 
@@ -23,15 +27,16 @@ def lines_of(log: Log) -> list[bytes]:
         gzip.decompress(path.read_bytes()) if path.suffix == ".gz" else path.read_bytes()).splitlines(keepends=True)]
 
 
+def time_of(line: bytes) -> int:
+    """As if the gateway's zone were UTC."""
+    return calendar.timegm(time.strptime(line.partition(b" Info: ")[0].decode()))
+
+
 def quiet_places(lines: list[bytes]) -> list[int]:
-    """The numbers of the lines that open a connection while no message is on its way."""
-    places, open_mids = [], set()
-    for number, line in enumerate(lines):
-        if b"New SMTP ICID" in line and not open_mids:
-            places.append(number)
-        open_mids |= set(re.findall(rb"Start MID (\d+)", line))
-        open_mids -= set(re.findall(rb"Message finished MID (\d+)", line))
-    return places
+    """The numbers of the lines before which nothing is on its way, and some message has finished."""
+    first_end = next(number for number, line in enumerate(lines) if FINISHED.search(line))
+    return [number for number in range(first_end + 1, len(lines))
+            if time_of(lines[number]) > time_of(lines[number - 1]) + HANDLING_S]
 
 
 def next_log(site: Site, chance: random.Random) -> Log:
@@ -46,10 +51,10 @@ def next_log(site: Site, chance: random.Random) -> Log:
     return log
 
 
-def follow(site: Site, log: Log, file: RotatedLog, lines: list[bytes]) -> None:
-    """Appends the lines, and runs the feed until the cluster has the last message that ends in them."""
+def follow(site: Site, log: Log, file: RotatedLog, lines: list[bytes], awaited: re.Pattern[bytes]) -> None:
+    """Appends the lines, and runs the feed until the cluster has the last message that the pattern finds in them."""
     file.append(b"".join(lines))
-    mid = int(re.findall(rb"Message finished MID (\d+)", b"".join(lines))[-1])
+    mid = int(awaited.findall(b"".join(lines))[-1])
     serial, _, start_ms = next(item.key for item in log.items if item.key[1] == mid)
     feed = site.world.spawn([site.world.program("muster-feed"), "--socket", site.nodes[0].socket, "--follow", "--state",
                              str(file.folder / "state"), *log.options, str(file.path)], file.folder / "feed.log")
@@ -70,11 +75,12 @@ def follow_across_rotations(site: Site, log: Log, shift: int, *directives: str) 
     places = quiet_places(lines)
     first, second, third = (places[len(places) * quarter // 4] + shift for quarter in (1, 2, 3))
     file = RotatedLog(log.folder.with_name(f"{log.folder.name}-followed"), *directives)
-    follow(site, log, file, lines[:first])
+    follow(site, log, file, lines[:first], FINISHED)
     for part in lines[first:second], lines[second:third]:
         file.append(b"".join(part))
         file.rotate()
-    follow(site, log, file, lines[third:])
+    # A held message has no last line. The feed submits it when three later lines show that ten minutes have passed.
+    follow(site, log, file, lines[third:] + [stamped(time_of(lines[-1]) + 700, "ICID 1 close").encode()] * 3, STARTED)
 
 
 def has_note(site: Site, serial: str, **period: int) -> bool:
