@@ -4,7 +4,8 @@ testenv/ways_in.py has the ways, and testenv/numbered_mail.py the rules. A round
 
 1. Mail flows, and the cluster stores it.
 2. The fault begins. More mail flows, and the followed files are rotated two or three times.
-3. The fault ends. Mail flows until the cluster has the newest message of each way.
+3. The fault ends. After a burst, there is a lull in which the spool is cleared. Then mail flows until the cluster has
+   the newest message of each way.
 4. A gap must appear for what was lost. That is checked now, because a later round's gap may reach back over it.
 
 The verdict follows the last round. Then the whole logs are imported, which must complete every message and close every
@@ -31,7 +32,7 @@ from testenv.numbered_mail import SILENT, Gateway, Verdict, has_newest, verdict_
 from testenv.wait import Failure, check, wait_for
 from testenv.ways_in import RESERVE_MIB, Daemon, Surroundings, Trouble, every_way
 
-ROUND_S, TICK_S = 3600, 20  # By the log's clock. A checkpoint stays before a message for 10 seconds after its end.
+ROUND_S, TICK_S = 3600, 20  # By the log's clock.
 MESSAGES, BURST_MESSAGES = 6, 150  # Of each gateway, in a tick.
 
 pytestmark = pytest.mark.usefixtures("own_mounts")
@@ -96,6 +97,10 @@ class Intake:
     def await_arrival(self) -> None:
         for way in self.ways:
             way.await_arrival()
+
+    def rotate(self) -> None:
+        for way in self.ways:
+            way.rotate()
 
     def check_alive(self) -> None:
         for process in (self.node, *self.feeds):
@@ -168,12 +173,16 @@ class Intake:
             self.fill_disk()
         self.tick(has_long=fault.has_long_lines)
         self.await_arrival()
-        if fault.has_burst:
-            self.trouble.is_burst = True
-            self.tick(BURST_MESSAGES)
-            self.trouble.is_burst = False
-            self.await_arrival()
         return self.end_feeds(fault) if fault.feeds else []
+
+    def burst(self) -> None:
+        """No message is open before or after it, so that nothing holds a checkpoint back."""
+        self.tick(leaves_open=False)
+        self.await_arrival()
+        self.trouble.is_burst = True
+        self.tick(BURST_MESSAGES, leaves_open=False)
+        self.trouble.is_burst = False
+        self.await_arrival()
 
     def mend(self, fault: Fault, ended: list[Daemon]) -> None:
         if fault.cuts_power:
@@ -192,11 +201,15 @@ class Intake:
         self.await_storing()
         ended = self.begin(fault)
         for _ in range(self.chance.randint(2, 3)):
-            for way in self.ways:
-                way.rotate()
+            self.rotate()
             self.tick(has_long=fault.has_long_lines)
             self.await_arrival()
+        if fault.has_burst:
+            self.burst()
+            self.rotate()
         self.mend(fault, ended)
+        for way in self.ways if fault.has_burst else ():
+            way.await_cleanup()
         self.tick()
         self.await_arrival()
         self.tick(leaves_open=False)

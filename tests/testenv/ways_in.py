@@ -113,6 +113,9 @@ class Way:
     def await_relay(self) -> None:
         """A receiver that stops reads what its sockets have, but cannot wait for what a relay still holds."""
 
+    def await_cleanup(self) -> None:
+        """After a burst: until the feed has removed the files that it needs no more."""
+
     def rotate(self) -> None:
         """Only a followed file is rotated."""
 
@@ -194,6 +197,11 @@ class Receiver(Daemon):
         return False
 
 
+def end_of(message: bytes) -> bytes:
+    """The spool has another header in front of it."""
+    return message.rpartition(b": ")[2][-60:]
+
+
 class Link:
     """A gateway's connection to a receiver. While the receiver is down, lines wait. None is sent twice."""
 
@@ -222,11 +230,11 @@ class Link:
             self.close()
             self.socket, self.run = self.open(), self.receiver.runs
         self.put(self.queue)
-        self.queue, self.on_its_way = [], messages[-1].rpartition(b": ")[2]
+        self.queue, self.on_its_way = [], end_of(messages[-1])
 
     def await_arrival(self) -> None:
         if self.receiver.is_up and self.on_its_way:
-            wait_for(f"the spool of {self.receiver.name} has {self.on_its_way[:200]!r}",
+            wait_for(f"the spool of {self.receiver.name} has {self.on_its_way!r}",
                      lambda: self.receiver.has_spooled(self.on_its_way), ignore=(FileNotFoundError,))
         self.on_its_way = b""
 
@@ -272,14 +280,13 @@ class RelayLink(Link):
 
     def send(self, messages: list[bytes]) -> None:
         self.put(messages)
-        self.on_its_way = messages[-1].rpartition(b": ")[2]
+        self.on_its_way = end_of(messages[-1])
 
 
-def flood(lines: list[Line], chance: random.Random) -> list[Line]:
-    """With long lines about no message between them."""
-    size = 2 * FLOOD_SIZE // len(lines)
-    fillers = [Line(line.at_s, "SDS_CLIENT: " + "x" * (size // 2 + chance.randrange(1000))) for line in lines]
-    return [line for pair in zip(fillers, lines) for line in pair]
+def flood(at_s: int, count: int, chance: random.Random) -> list[Line]:
+    """Long lines about no message. Their lengths vary, so that they do not look cut."""
+    return [Line(at_s, f"SDS_CLIENT: {'x' * (FLOOD_SIZE // count + chance.randrange(1000))} {chance.random()}")
+            for _ in range(count)]
 
 
 class Syslog(Way):
@@ -322,9 +329,13 @@ class Tcp(Syslog):
         if not self.trouble.is_burst:
             super().carry(gateway, lines)
             return
-        super().carry(gateway, flood(lines, self.chance))
+        # A checkpoint stays before the messages of an appliance's last second, so the flood is later.
+        super().carry(gateway, lines + flood(lines[0].at_s + 15, len(lines), self.chance))
         self.await_arrival()
         self.set_time(lines[0].at_s - 300)
+
+    def await_cleanup(self) -> None:
+        wait_for("one file is left in the spool", lambda: len(list(self.feeds[0].spool.glob("syslog.@*"))) <= 1)
 
 
 class Tls(Syslog):
@@ -348,7 +359,8 @@ class Udp(Syslog):
     def carry(self, gateway: Gateway, lines: list[Line]) -> None:
         if self.trouble.is_burst:
             self.feeds[0].process.send_signal(signal.SIGSTOP)
-            super().carry(gateway, flood(lines, self.chance))
+            pairs = zip(flood(lines[0].at_s, len(lines), self.chance), lines)
+            super().carry(gateway, [line for pair in pairs for line in pair])
             self.feeds[0].process.send_signal(signal.SIGCONT)
             wait_for("the datagrams are read", lambda: self.links[0].unread_size() == 0)
         elif not self.trouble.is_killed:
