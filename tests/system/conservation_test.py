@@ -176,9 +176,12 @@ class Intake:
         return self.end_feeds(fault) if fault.feeds else []
 
     def burst(self) -> None:
-        """No message is open before or after it, so that nothing holds a checkpoint back."""
-        self.tick(leaves_open=False)
-        self.await_arrival()
+        """Nothing is open before or after the burst, so nothing holds a checkpoint back. A message or connection
+        whose end was lost in the round before expires after ten minutes, which must pass in smaller steps."""
+        for _ in range(2):
+            self.now_s += 400
+            self.tick(leaves_open=False)
+            self.await_arrival()
         self.trouble.is_burst = True
         self.tick(BURST_MESSAGES, leaves_open=False)
         self.trouble.is_burst = False
