@@ -9,10 +9,11 @@ add_library(test_support STATIC unit/support/pki.c unit/support/scratch.c)
 target_include_directories(test_support PUBLIC unit/support)
 target_link_libraries(test_support PUBLIC base PkgConfig::CMOCKA PRIVATE room_flags)
 
-# The program of a test, from NAME.c. A release builds only the programs that it runs: the others need fault points.
-function(add_test_program name released) # More sources follow.
-    add_executable(${name} ${name}.c ${ARGN})
-    set_property(GLOBAL APPEND PROPERTY TEST_FILES ${CMAKE_CURRENT_SOURCE_DIR}/${name}.c)
+# The program of a test, from PATH.c. A release builds only the programs that it runs: the others need fault points.
+function(add_test_program path released) # More sources follow.
+    get_filename_component(name ${path} NAME)
+    add_executable(${name} ${path}.c ${ARGN})
+    set_property(GLOBAL APPEND PROPERTY TEST_FILES ${CMAKE_CURRENT_SOURCE_DIR}/${path}.c)
     # Optimising a test's own code takes longer than it saves.
     target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1 -Wno-format-truncation>)
     if(NOT FAULTS AND released STREQUAL "-")
@@ -88,4 +89,4 @@ add_check(sso.client all - COST 60 REQUIRES apache COMMAND ${here}/sso/run-clien
 
 require_depths(${PROJECT_SOURCE_DIR})
 require_tests_of(*/*_test.c unit/*/*_test.c manual/*_test.py site/*_test.py system/*_test.py
-    web/*_test.ts web/site/*_test.ts)
+    system/*/*_test.py system/*/*_test.c web/*_test.ts web/site/*_test.ts)

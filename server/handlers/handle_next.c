@@ -1,6 +1,6 @@
 /*
  * Handlers that exist only in the build that poses as the next version, for
- * tests/system/upgrade_test.py.
+ * tests/system/cluster/upgrade_test.py.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,7 +1,7 @@
 /*
  * Fuzzing the reading of Outlook's .msg files: whatever is read can be sent to a node.
  *
- * Chance writes no compound file, so the seed is one that tests/system/outlook_file.py has written.
+ * Chance writes no compound file, so the seed is one that tests/system/campaign/outlook_file.py has written.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -28,7 +28,7 @@ def main() -> None:
         sys.exit("tests/manual/pictures.py: install pngquant and fonts-noto-cjk")
     with tempfile.TemporaryDirectory() as folder:
         photograph_demo(folder)
-        subprocess.run(["pytest-3", "--quiet", ROOT / "tests/system/guide_test.py"], check=True,
+        subprocess.run(["pytest-3", "--quiet", ROOT / "tests/system/web/guide_test.py"], check=True,
                        env=os.environ | {"MUSTER_BUILD": str(BUILD), "MUSTER_PICTURES": folder})
         for picture in pathlib.Path(folder).glob("*.png"):
             subprocess.run(["pngquant", "--force", "--strip", "--nofs", "--output",

@@ -57,6 +57,9 @@ PARTS = {
     "threads": ["tsan/*"],
 }
 
+# Each folder of tests/system is a feature, too. The core is joining, registration, credentials, export and RPC.
+FEATURE_GROUPS = {"core": ["cluster", "registration", "cloud", "rpc"]}
+
 LINTERS = re.compile(r"lint\.|tidy\.(tree|terms|options)$")  # These tests read only sources, and need no build.
 LINT_CHANGED = Job("lint.changed", ["tests/lint", "--changed"], "tests/lint --changed")
 QUICK_COST_MAX = 30
@@ -85,9 +88,29 @@ def by_patterns(patterns: list[str]) -> Choice:
                   lambda test: any(matches(test, pattern) for pattern in patterns), tuple(patterns))
 
 
+def stems_of_feature(name: str) -> set[str]:
+    """The names of the feature's files without "_test"; none if there is no such feature."""
+    names = FEATURE_GROUPS.get(name, [name])
+    folders = [folder for folder in (ROOT / "tests/system").iterdir() if folder.name in names]
+    return {file.stem.removesuffix("_test") for folder in folders for file in folder.glob("*_test.*")}
+
+
+def by_names(names: list[str]) -> Choice:
+    """A feature stands for those of its tests that CI runs, in either build."""
+    stems = set().union(*map(stems_of_feature, names))
+    named = by_patterns([name for name in names if not stems_of_feature(name)])
+
+    def is_of_feature(test: Job) -> bool:
+        suite, _, rest = test.name.rpartition("/")[2].partition(".")
+        return (suite == "system" and rest.partition(".")[0].removesuffix("_test") in stems
+                and test.depth in ("run", "ci") and build_of(test.name) in ("release", "asan"))
+    builds = [build for build in BUILDS if build in named.builds or (stems and build in ("release", "asan"))]
+    return Choice(builds, lambda test: named.wants(test) or is_of_feature(test), named.patterns)
+
+
 def choose(options: argparse.Namespace) -> Choice:
     if options.names:
-        return by_patterns(options.names)
+        return by_names(options.names)
     if options.all:
         return by_patterns([pattern for part in options.all for pattern in PARTS[part]])
     if options.all is not None:

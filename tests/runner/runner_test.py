@@ -136,3 +136,12 @@ def test_each_requirement_has_a_test_at_the_first_depth() -> None:
     rows = re.findall(r"^\| R(\d+) \|.*\| (`.*`) \|$", (ROOT / "docs/developers/testing.md").read_text(), re.M)
     assert [int(number) for number, _ in rows] == list(range(1, 22))
     assert {name for _, names in rows for name in re.findall("`(.+?)`", names)} <= first
+
+
+def test_a_feature_is_the_tests_of_its_folder() -> None:
+    def wanted(feature: str, name: str, depth: str = "run") -> bool:
+        return plan.by_names([feature]).wants(Job(name, [], "", depth=depth))
+    assert wanted("core", "system.refusal") and wanted("core", "asan/system.registration_rows_test", "ci")
+    assert wanted("response", "system.contain") and wanted("feed", "system.gaps_upgrade.previous_release", "ci")
+    assert not (wanted("core", "system.contain") or wanted("core", "system.twenty", "all"))
+    assert plan.by_names(["reponse"]).patterns == ("reponse",)

@@ -1,3 +1,12 @@
+# Each feature has a folder, which `tests/run FEATURE` runs. A test's name does not depend on its folder.
+function(find_test_file variable name)
+    file(GLOB found RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */${name})
+    if(NOT found)
+        message(FATAL_ERROR "No folder of tests/system has ${name}.")
+    endif()
+    set(${variable} ${found} PARENT_SCOPE)
+endfunction()
+
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # Files that programs print are kept in the tree. A test compares each, and the target `regenerate` remakes them all.
@@ -36,7 +45,9 @@ target_link_libraries(cloud_world
 add_dependencies(cloud_world muster-cloudsim)
 
 function(add_cloud_test name program released sanitized)
-    add_test_program(${program} ${released})
+    find_test_file(file ${program}.c)
+    string(REGEX REPLACE "[.]c$" "" file ${file})
+    add_test_program(${file} ${released})
     target_link_libraries(${program} PRIVATE cloud_world room_flags)
     add_check(system.${name} ${released} ${sanitized} ${ARGN} COMMAND ${program})
 endfunction()
@@ -62,7 +73,8 @@ target_compile_definitions(visible_close PRIVATE _GNU_SOURCE)
 # own (testenv/cluster.py). CI sanitizes those that need fault points, and those that send bytes from outside. Tests
 # that feed much or start many processes are never sanitized; the same code runs sanitized in others.
 function(add_system_test name)
-    add_python_test(system.${name} ${name}_test.py ${ARGN})
+    find_test_file(file ${name}_test.py)
+    add_python_test(system.${name} ${file} ${ARGN})
 endfunction()
 
 add_system_test(access run all COST 20)
@@ -90,7 +102,7 @@ add_system_test(cloudsim run all COST 10)
 add_system_test(cloudsim_casebook run all COST 5)
 add_system_test(compress run all COST 10)
 add_system_test(connector ci all COST 180)
-add_python_test(system.conservation conservation_test.py::test_kills_and_full_disks ci all COST 60 SLOTS 2)
+add_python_test(system.conservation feed/conservation_test.py::test_kills_and_full_disks ci all COST 60 SLOTS 2)
 add_system_test(conservation_check run - COST 5)
 add_system_test(contain run - COST 120)
 add_system_test(contain_choice run all COST 70)
@@ -189,15 +201,15 @@ add_system_test(wrapped_site ci - COST 120)
 add_system_test(write_gate run all COST 40)
 
 foreach(seed RANGE 2 9)
-    add_python_test(explore.conservation_${seed} conservation_test.py::test_power_cuts_too all - COST 150 SLOTS 2
+    add_python_test(explore.conservation_${seed} feed/conservation_test.py::test_power_cuts_too all - COST 150 SLOTS 2
         ENVIRONMENT MUSTER_SEED=${seed})
 endforeach()
 
 add_check(system.fetch_libraft ci -
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fetch_libraft_test.sh ${PROJECT_SOURCE_DIR}/deploy/fetch-libraft)
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/setup/fetch_libraft_test.sh ${PROJECT_SOURCE_DIR}/deploy/fetch-libraft)
 add_check(system.monitoring run -
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/monitoring_test.sh ${PROJECT_SOURCE_DIR}/deploy/monitoring
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/health/monitoring_test.sh ${PROJECT_SOURCE_DIR}/deploy/monitoring
         ${PROJECT_SOURCE_DIR}/client/web/web_metrics.c)
 add_check(system.units run -
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/units_test.sh ${PROJECT_SOURCE_DIR}/deploy
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/setup/units_test.sh ${PROJECT_SOURCE_DIR}/deploy
         $<TARGET_FILE:musterd> $<TARGET_FILE:muster-feed> $<TARGET_FILE:muster-web>)

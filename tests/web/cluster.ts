@@ -1,5 +1,5 @@
 /*
- * The page on a real cluster of one node, which tests/system/page_test.py has begun: every page, and the way of an
+ * The page on a real cluster of one node, which tests/system/web/page_test.py has begun: every page, and the way of an
  * administrator from signing in to signing out. Nothing that the page asks for may be refused.
  *
  * SPDX-License-Identifier: Apache-2.0

@@ -68,7 +68,7 @@ for (const [when, gap, code, said] of [
   });
 }
 
-/* The plan that tests/system/contain_choice_test.py gets for its campaign. */
+/* The plan that tests/system/response/contain_choice_test.py gets for its campaign. */
 async function routeCampaign(page: Page): Promise<void> {
   await page.route(/case.plan/, async route => {
     const response = await route.fetch();

@@ -1,5 +1,5 @@
 /*
- * The guide's steps in the web interface, for tests/system/guide_test.py. The guide must name each control that is
+ * The guide's steps in the web interface, for tests/system/web/guide_test.py. The guide must name each control that is
  * used here, and no view of the Japanese page may have English of muster's own.
  *
  * SPDX-License-Identifier: Apache-2.0

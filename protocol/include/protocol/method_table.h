@@ -33,7 +33,7 @@
 #define PROTOCOL_METHOD_TABLE_H
 
 /* clang-format off */
-#ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/upgrade_test.py. */
+#ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/cluster/upgrade_test.py. */
 #define RPC_METHODS_NEXT(ROW) \
     ROW(RPC_NEXT_PROBE, next_probe, "next.probe",                                                  \
         rpc_name, rpc_done, ADMIN, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                          \

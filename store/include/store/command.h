@@ -73,7 +73,7 @@
 
 /* The highest level of commands that this program knows. Raised, by one, in a release that adds a
  * command or a field of one; what it adds is of the new level (command_table.h). */
-#ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/upgrade_test.py. */
+#ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/cluster/upgrade_test.py. */
 #define STORE_LEVEL 8
 #else
 #define STORE_LEVEL 7

@@ -25,7 +25,7 @@
 #define STORE_COMMAND_TABLE_H
 
 /* clang-format off */
-#ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/upgrade_test.py. */
+#ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/cluster/upgrade_test.py. */
 #define COMMANDS_NEXT(ROW) \
     ROW(COMMAND_NEXT_PROBE,               200, next_probe,              8, TEXT,   text)
 #else

@@ -1,6 +1,6 @@
 /*
  * Links to the manual: the guide of each view, and the entry of a problem or a refusal. They open another tab, so that
- * a half-filled form stays. tests/system/manual_test.py follows every address in this file.
+ * a half-filled form stays. tests/system/web/manual_test.py follows every address in this file.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

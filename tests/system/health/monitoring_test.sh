@@ -156,4 +156,4 @@ tests:
           - {labels: '{alertname="MusterNotScraped"}', value: 1}
 END
 python3 -B "$(dirname "$0")/monitoring_dashboard.py" "$1/grafana.json" >>"$folder/test.yml"
-"$(dirname "$0")/promtool" test rules "$folder/test.yml"
+"$(dirname "$0")/../promtool" test rules "$folder/test.yml"

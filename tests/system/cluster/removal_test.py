@@ -19,7 +19,7 @@ MESSAGES = 20
 
 
 def write_log(path, seed, serial):
-    maker = os.path.join(os.path.dirname(os.path.abspath(__file__)), "make_mail_log.py")
+    maker = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "make_mail_log.py")
     command = [sys.executable, maker, "--messages", str(MESSAGES), "--seed", str(seed), "--serial", serial]
     lines = subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout
     with open(path, "ab") as log:

@@ -301,7 +301,7 @@ def test_metrics_are_well_formed(browser: Browser, node: Node) -> None:
                  f'muster_member_connected{{node="{node.name}"}} 1'):
         check(line + "\n" in text, f"{line} in the metrics")
     check(not any(name in text for name in PEOPLE), "no names of people in the metrics")
-    promtool = os.path.join(os.path.dirname(os.path.abspath(__file__)), "promtool")
+    promtool = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "promtool")
     said = subprocess.run([promtool, "check", "metrics"], input=text, capture_output=True, text=True, check=False)
     check_equal("what Prometheus says of them", (said.returncode, said.stdout + said.stderr), (0, ""))
 

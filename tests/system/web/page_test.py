@@ -14,7 +14,7 @@ from testenv.cluster import Cluster, Node, World
 from testenv.page import begin
 from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
 
-RUN = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "web", "run")
+RUN = os.path.join(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))), "web", "run")
 PASSWORD = "a long one for the page, 77ae"
 RECORD = {"mid": 4711, "revision": 1, "disposition": "delivered", "direction": "incoming", "sender": "eve@example.com",
           "recipients": ["ann@example.org"], "recipient_count": 1, "subject": "Minutes of the meeting",

@@ -122,7 +122,7 @@ def run_planted(world: World) -> Callable[..., str]:
     def run(body: str, expect: int, **environment: str) -> str:
         path = pathlib.Path(world.directory, "planted_test.py")
         path.write_text(PLANTED + textwrap.indent(textwrap.dedent(body), "    "))
-        tests = pathlib.Path(__file__).resolve().parent.parent
+        tests = pathlib.Path(__file__).resolve().parents[2]
         for file in ("../pytest.ini", "conftest.py"):
             shutil.copy(tests / file, world.directory)
         done = subprocess.run(

@@ -10,7 +10,7 @@ from testenv.appliance import Appliance
 from testenv.cluster import PASSING, Cluster, World
 from testenv.wait import check, check_equal, wait_for
 
-DEMO = Path(__file__).resolve().parents[2] / "deploy" / "demo-phishing"
+DEMO = Path(__file__).resolve().parents[3] / "deploy" / "demo-phishing"
 
 
 def test_the_demo_contains_its_campaign(world: World) -> None:

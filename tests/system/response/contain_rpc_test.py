@@ -18,7 +18,7 @@ from testenv.wait import check, check_equal, contains, wait_for
 EXIT_REFUSED = 3
 VIRUS = "MID {mid} antivirus positive 'Troj/A'\n"
 AS_SPAM = "ISQ: Tagging MID {mid} for quarantine\nISQ: Quarantined MID {mid}"
-CHOICES = Path(__file__).resolve().parents[1] / "web/contain_choices.json"
+CHOICES = Path(__file__).resolve().parents[2] / "web/contain_choices.json"
 QUERY = {"search": {"key": "url", "value": LINK}}
 
 

@@ -15,7 +15,7 @@ from testenv.ledger import record
 from testenv.rpc import INVALID, REFUSED, UNKNOWN_METHOD
 from testenv.wait import check, check_equal
 
-FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "foreign")
+FOLDER = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "foreign")
 CLIENTS = {"ruby": ["ruby", os.path.join(FOLDER, "client.rb")],
            "python": ["/usr/bin/python3", os.path.join(FOLDER, "client.py")]}
 CHANGING = {"uptime_ms", "freshness", "lag"}  # From one moment to the next.

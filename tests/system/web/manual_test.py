@@ -16,7 +16,7 @@ import pytest
 
 from testenv.page import Browser
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 SOURCES = {f"/manual/{source.relative_to(ROOT / 'docs').with_suffix('.html')}".replace("README", "index"): source
            for source in sorted((ROOT / "docs").rglob("*.md"))
            if ROOT / "docs/developers" not in source.parents or source.name == "benchmarks.md"}

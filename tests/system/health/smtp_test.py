@@ -147,7 +147,7 @@ def test_a_deferred_recipient_gets_the_notice_later(world: World, node: Node) ->
 def test_the_manuals_weekly_report(world: World, node: Node) -> None:
     relay = Relay(world)
     Feed(node).mail("A", bare_lines(1), time.time() - 3600)
-    guide = pathlib.Path(__file__).parents[2] / "docs/guides/notices.md"
+    guide = pathlib.Path(__file__).parents[3] / "docs/guides/notices.md"
     (script,) = re.findall(r"^#!/bin/sh\n.*?(?=^```)", guide.read_text(), re.M | re.S)
     path = f"{os.path.dirname(world.program('muster'))}:{os.defpath}"
     subprocess.run(["sh", "-c", script.replace("relay.example.com", relay.address)], check=True,

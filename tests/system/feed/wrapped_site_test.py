@@ -19,7 +19,7 @@ from testenv.cluster import World
 from testenv.feed import run
 from testenv.wait import check, check_equal
 
-MAKE_SITE = pathlib.Path(__file__).parent.parent / "site" / "make_site.py"
+MAKE_SITE = pathlib.Path(__file__).parents[2] / "site" / "make_site.py"
 Row = tuple[float, str, str]  # When, which host, and the line.
 
 

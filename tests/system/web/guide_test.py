@@ -20,7 +20,7 @@ from testenv.cluster import Cluster, World
 from testenv.page import begin
 from testenv.wait import PATIENCE, Failure, check, check_equal, wait_for
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 PASSWORD = "a long one for the guide, 31d9"
 DOMAINS = ("payroll-notice-center.example", "parcel-tracking.example", "invoice-desk.example")
 
