@@ -51,7 +51,6 @@
 #include "feed_unnamed.h"
 #include "feed_unread.h"
 #include "parse/log_kind.h"
-#include "parse/text_scan.h"
 #include "parse/time_zone.h"
 #include "syslog_server.h"
 #include "tail/log_follow.h"
@@ -541,9 +540,10 @@ static struct status skip_mark(struct feed *feed, size_t size)
 /* Line by line, because only the spool's own form of a line tells who has sent it. */
 static struct status read_spool(struct feed *feed, struct slice chunk)
 {
-    struct slice line;
-    while (scan_until(&chunk, "\n", &line)) {
+    for (const char *end; (end = memchr(chunk.data, '\n', chunk.size)) != NULL;) {
         struct syslog_mark mark;
+        const struct slice line = {chunk.data, (size_t)(end - (const char *)chunk.data)};
+        chunk = (struct slice){end + 1, chunk.size - line.size - 1};
         const uint64_t bad = feed->counts->lines_bad;
         const bool is_mark = syslog_mark_parse(line, &mark);
         feed->gaps.spool_line = line;

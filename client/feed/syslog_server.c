@@ -338,6 +338,15 @@ static void on_datagram_room(uv_handle_t *socket, size_t suggested, uv_buf_t *ou
 
 /* -------------------------------------------------------------------------------------- TCP, TLS */
 
+/* Whether a line is "TIME HOST -: TEXT". This is faster than syslog_line_host(), which reads the time. */
+static bool has_host(struct slice line, const char *host)
+{
+    const size_t size = strlen(host);
+    const char *end = memmem(line.data, line.size, " -: ", 4);
+    return end != NULL && (size_t)(end - (const char *)line.data) > size &&
+           *(end - size - 1) == ' ' && memcmp(end - size, host, size) == 0;
+}
+
 static void on_message(void *context, struct slice message)
 {
     struct sender *sender = context;
@@ -345,10 +354,10 @@ static void on_message(void *context, struct slice message)
     const size_t before = lines->size;
     take_message(sender->server, sender->host, message);
     const struct slice line = {.data = lines->data + before, .size = lines->size - before};
-    const struct slice host = slice_cut(syslog_line_host(line), SYSLOG_MARK_HOST_SIZE_MAX);
     if (!sender->has_sent) {
-        (void)slice_to_text(host, sender->line_host, sizeof sender->line_host);
-    } else if (!slice_is(host, sender->line_host)) {
+        (void)slice_to_text(slice_cut(syslog_line_host(line), SYSLOG_MARK_HOST_SIZE_MAX),
+                            sender->line_host, sizeof sender->line_host);
+    } else if (sender->line_host[0] != '\0' && !has_host(line, sender->line_host)) {
         sender->line_host[0] = '\0';
     }
     sender->has_sent = true;
