@@ -110,13 +110,14 @@ def test_what_no_client_sends_changes_nothing(campaign: Campaign) -> None:
         contains(refusal(node, "case.confirm", {"query": QUERY, "plan": plan, "reason": "r", **changes}), said)
     for method in "remedy.start", "remedy.delete":
         for changes in {}, {"appliance": "elsewhere"}, {"appliance": ""}, {"sender": SENDER.upper()}:
-            contains(refusal(node, method, {"reason": "r", "items": [item("release", 11), item("release", 14, **changes)]}),
+            items = [item("release", 11), item("release", 14, **changes)]
+            contains(refusal(node, method, {"reason": "r", "items": items}),
                      "item 2: a batch releases no mail with a malware verdict")
     for changes in {"mid": 11}, {"sender": "other@evil.example"}:
         begun = node.call("remedy.start", {"reason": "r", "items": [{**item("release", 14), **changes}]})
         check_equal(f"failed with {changes}", finish(node, begun)["failed"], 1)
-    check_equal("cases, and what left the quarantine", (
-        node.call("case.list").get("cases", []), campaign.deleted(), campaign.gateway.state()["released"]), ([], [], []))
+    check_equal("cases", node.call("case.list").get("cases", []), [])
+    check_equal("what left the quarantine", campaign.deleted() + campaign.gateway.state()["released"], [])
 
 
 def test_spam_is_known_by_its_number(campaign: Campaign) -> None:
@@ -124,7 +125,8 @@ def test_spam_is_known_by_its_number(campaign: Campaign) -> None:
     for mid, end in (31, AS_SPAM), (32, AS_SPAM), (33, VIRUS + AS_SPAM):
         hold(campaign, mid, end, "")
     spam = {"quarantine": "spam", "appliance": "mx1"}
-    contains(refusal(node, "remedy.start", {"reason": "r", "items": [item("release", 32, search=spam, id=33)]}), "malware")
+    contains(refusal(node, "remedy.start", {"reason": "r", "items": [item("release", 32, search=spam, id=33)]}),
+             "malware")
     done = finish(node, node.call("remedy.delete", {"reason": "r", "items": [item("delete", 32, search=spam, id=31)]}))
     check_equal("the action's MID", [(one["mid"], one["state"], one.get("error")) for one in done["actions"]],
                 [(31, "done", None)])
