@@ -146,6 +146,9 @@ static struct status on_judged(struct call *call, const struct held_danger *judg
         if (all[i].remedy == REMEDY_RELEASE && danger_bars_batch(judged[i].danger)) {
             return refuse_item(call, i, fail_as(STATUS_REFUSED, CODED_DANGER_IN_BATCH()));
         }
+        if (all[i].remedy == REMEDY_RELEASE && judged[i].is_unjudged) {
+            return refuse_item(call, i, fail_as(STATUS_REFUSED, CODED_DANGER_UNJUDGED()));
+        }
         correct_spam(call, &items[i], &judged[i].logged, &all[i]);
         remedy_name_danger(&call->arena, judged[i].danger, &all[i]);
     }

@@ -6,6 +6,7 @@
 #include "held_dangers.h"
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "node/call.h"
 #include "response/remedy_form.h"
 #include "search/case_marks.h"
@@ -68,6 +69,19 @@ static struct status find_logged(struct read_job *job, struct action_view copy,
     return action_target_find(job->store, &job->reach, &copy, job->arena, out);
 }
 
+/* Spam at a management appliance is found only by its recipient. */
+static void judge_unlogged(const struct read_job *job, const struct action_view *copy,
+                           struct held_danger *out)
+{
+    const bool lacks_key =
+        copy->quarantine.size == 0 && (copy->serial.size == 0 || copy->gateway_host.size > 0) &&
+        !slice_has(copy->recipient, "@") && !slice_has(copy->search.recipient, "@");
+    out->is_unjudged = lacks_key || failed(job->reach.status);
+    if (slice_is_caseless(copy->quarantine, "Virus")) {
+        out->danger.verdict = DANGER_UNCLEAR;
+    }
+}
+
 static struct status judge(struct read_job *job)
 {
     struct judging *judging = (struct judging *)job;
@@ -90,6 +104,9 @@ static struct status judge(struct read_job *job)
     }
     for (size_t i = 0; i < judging->count; i++) {
         judged[i].danger = (struct danger){judged[i].logged.verdict, marks[i].casebook};
+        if (!is_empty(&judging->copies[i]) && judged[i].logged.mid == 0) {
+            judge_unlogged(job, &judging->copies[i], &judged[i]);
+        }
     }
     judging->judged = judged;
     return status;

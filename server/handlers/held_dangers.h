@@ -18,6 +18,8 @@ struct call;
 struct held_danger {
     struct action_target logged;
     struct danger danger;
+    /* The copy's message may be logged, but could not be looked for. */
+    bool is_unjudged;
 };
 
 /* Both borrow from their last argument. An alert gives an empty copy unless it asks for mail that is still held. */

@@ -35,6 +35,9 @@ bool message_left_unheld_before(const struct message_record *message, uint64_t a
 bool message_hides_beginning(const struct message_record *stored,
                              const struct message_record *part);
 
+/* How far an appliance's clock may have been set back between a hold and its release. */
+#define MESSAGE_CLOCK_STEP_MAX_MS UINT64_C(3600000)
+
 /*
  * Whether two records with the same serial and MID are parts of one message. Appliances reuse MIDs
  * after a reset. `later` is another message if it was seen to start after the last line of

@@ -7,7 +7,8 @@ import pathlib
 import time
 
 from testenv.cluster import Cluster, Node, World
-from testenv.log_lines import DELIVERED, cef_line, lines, stamped
+from testenv.feed import Feed
+from testenv.log_lines import DELIVERED, HELD, START_S, cef_line, lines, stamped
 from testenv.stored import alerts
 from testenv.wait import check, check_equal
 
@@ -62,3 +63,12 @@ def test_a_whole_line_replaces_a_cut_one(node: Node) -> None:
         check("recipients_cut" not in notes(node, "to:nobody@corp.test"), "nothing is missing any more")
         found = node.call("records.search", {"key": "query", "value": "from:ann"})["records"]
         check(len(found) == 1 and "was cut" not in json.dumps(found), f"one whole message: {found}")
+
+
+def test_a_release_after_the_clock_was_set_back_is_of_the_same_message(node: Node, feed: Feed) -> None:
+    feed.mail("MX1", lines(7, "ann", HELD), START_S)
+    feed.mail("MX1", 'MID 7 released from quarantine "Policy" (manual) t=9\nMID 7 released from all quarantines\n'
+              + DELIVERED.format(mid=7) + "\nMessage finished MID 7 done", START_S - 600)
+    rows = node.call("records.search", {"key": "mid", "value": "7"})["records"]
+    assert [(row["record"]["disposition"], row["record"]["recipients"]) for row in rows] == [
+        ("delivered", ["ann@corp.example"])]

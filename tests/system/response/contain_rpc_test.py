@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from contain_choice_test import BAIT, Campaign
+from testenv.appliance import Appliance
 from testenv.cluster import PASSING, Node, World
 from testenv.feed import Feed
 from testenv.log_lines import HELD, LINK, SENDER, START_S, lines
@@ -132,6 +133,17 @@ def test_spam_is_known_by_its_number(campaign: Campaign) -> None:
                 [(31, "done", None)])
     rows = node.call("records.search", {"key": "query", "value": "result:deleted"})["records"]
     check_equal("recorded as deleted", [one["record"]["mid"] for one in rows], [31])
+
+
+def test_a_batch_releases_nothing_that_it_cannot_judge(world: World, node: Node) -> None:
+    manager = Appliance(world, "sma", "SMA")
+    held = {"sender": SENDER, "subject": BAIT, "recipients": ["ben@corp.example"], "received": START_S}
+    manager.state(product="sma", quarantined=[{**held, "quarantine": "", "mid": 70},
+                                              {**held, "quarantine": "Virus", "mid": 80, "esa_mid": 9}])
+    manager.add_rest(node, "--rest-url", manager.endpoint("rest") + "/sma")
+    for quarantine, number, mid, said in ("spam", 70, 0, "cannot look up the verdicts"), ("Virus", 80, 9, "malware"):
+        asked = item("release", mid, search={"quarantine": quarantine, "appliance": "sma"}, id=number, appliance="")
+        contains(refusal(node, "remedy.start", {"reason": "r", "items": [asked]}), said)
 
 
 def test_every_view_names_the_danger(campaign: Campaign) -> None:

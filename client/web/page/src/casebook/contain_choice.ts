@@ -32,7 +32,10 @@ export function shortPlan(plan: WavePlan): WavePlan {
 
 /* The row's tick that still waits for the node's answer, if there is one. */
 export const awaited = ({ decided, wanted }: ChoiceProps, what: string, index: number) =>
-  wanted.ticks?.slice(decided.choice.ticks?.length).findLast(one => one.what === what && one.index === index);
+  wanted.ticks
+    ?.slice(decided.choice.ticks?.length)
+    .filter(one => one.what === what && one.index === index)
+    .pop();
 
 export function useChoice(onError: (error: unknown) => void) {
   const [decided, show] = useState<Decided>();
