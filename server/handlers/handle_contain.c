@@ -743,6 +743,11 @@ static struct status use_wave(struct read_job *read)
 struct status wave_read_for_case(struct call *call, const struct rpc_wave_query *in,
                                  case_filing file)
 {
+    /* A release takes the mark of known phishing off the mail, even if it frees no copy. */
+    const struct status allowed = file != NULL && in->releases ? action_check_role(call) : OK;
+    if (failed(allowed)) {
+        return allowed;
+    }
     static const struct read_kind kind = {.run = run_job, .done = use_wave, .may_reach = true};
     struct containing *containing = arena_alloc(&call->arena, 1, sizeof *containing);
     *containing = (struct containing){.query = *in, .file = file, .earlier_state = call->state};

@@ -292,6 +292,8 @@ enum refusal apply_records_undo(struct apply *apply, const struct records_undo *
                                                         .stored_at_ms = apply->stamp->at_ms});
         refused_row_forget(apply->txn, false, undo->run, undo->serial);
         refused_row_forget(apply->txn, true, undo->run, undo->serial);
+    }
+    if (refusal == REFUSAL_NONE && undo->is_last) {
         gaps_undo(apply, undo);
     }
     return refusal;

@@ -384,10 +384,11 @@ enum refusal apply_gap_accept(struct apply *apply, const struct gap_accept *acce
 
 /* ---- Undoing an import ---- */
 
+/* An undo by appliance does not say which imports it has met, so all imports of that appliance count as undone. */
 static bool is_undone(const struct records_undo *undo, const struct log_reader *reader,
                       const struct log_span *span)
 {
-    return slice_equal(reader->run, undo->run) &&
+    return reader->run.size > 0 && (undo->run.size == 0 || slice_equal(reader->run, undo->run)) &&
            (undo->serial.size == 0 || slice_equal(span->serial, undo->serial));
 }
 
@@ -408,7 +409,7 @@ void gaps_undo(struct apply *apply, const struct records_undo *undo)
     struct ledger ledger = ledger_get(apply);
     const size_t count = ledger.gap_count + ledger.cover_count;
     for (size_t i = ledger.gap_count; i-- > 0;) {
-        if (is_undone(undo, &ledger.gaps[i].reader, &ledger.gaps[i].span)) {
+        if (undo->run.size > 0 && is_undone(undo, &ledger.gaps[i].reader, &ledger.gaps[i].span)) {
             remove_gap(&ledger, i);
         }
     }

@@ -171,6 +171,14 @@ def test_undoing_an_import_opens_its_gap_again(node: Node, feed: Feed) -> None:
     check_equal("undone", unfilled(node), [(120, 200)])
 
 
+def test_undoing_an_appliances_records_opens_its_gap_again(node: Node, feed: Feed) -> None:
+    feed.read("S", mail(1, 1000))
+    lose(node, 100, 200)
+    cover(node, 0, 300, run="an import")
+    node.muster("records", "undo", "--serial=S", "--stored-since=2h", "--live", "--yes")
+    check_equal("undone", unfilled(node), [(100, 200)])
+
+
 def test_an_administrator_accepts_a_gap(node: Node) -> None:
     lose(node, 100, 200)
     done = run(node.world, "muster", "--socket", node.socket, "records", "gap", "list", "-o", "json")
