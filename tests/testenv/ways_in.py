@@ -335,7 +335,9 @@ class Tcp(Syslog):
         self.set_time(lines[0].at_s - 300)
 
     def await_cleanup(self) -> None:
-        wait_for("one file is left in the spool", lambda: len(list(self.feeds[0].spool.glob("syslog.@*"))) <= 1)
+        wait_for("one file with lines is left in the spool",
+                 lambda: sum(path.stat().st_size > 0 for path in self.feeds[0].spool.glob("syslog.@*")) <= 1,
+                 ignore=(FileNotFoundError,))
 
 
 class Tls(Syslog):
