@@ -205,7 +205,7 @@ class Intake:
         ended = self.begin(fault)
         for _ in range(self.chance.randint(2, 3)):
             self.rotate()
-            self.tick(has_long=fault.has_long_lines)
+            self.tick()
             self.await_arrival()
         if fault.has_burst:
             self.burst()
