@@ -202,6 +202,8 @@ class Intake:
         begin_s = self.now_s
         self.tick()
         self.await_storing()
+        for way in self.ways:
+            way.await_recovery(self.now_s)
         ended = self.begin(fault)
         for _ in range(self.chance.randint(2, 3)):
             self.rotate()

@@ -15,7 +15,7 @@ import time
 from testenv.clock import Clock
 from testenv.cluster import Node
 from testenv.feed import connect, write
-from testenv.numbered_mail import CefGateway, Gateway, Line
+from testenv.numbered_mail import CefGateway, Gateway, Line, open_gaps
 from testenv.rotated_log import RotatedLog
 from testenv.syslog_relays import start_relay
 from testenv.tls import make_certificate, tls_to
@@ -116,6 +116,9 @@ class Way:
     def await_cleanup(self) -> None:
         """After a burst: until the feed has removed the files that it needs no more."""
 
+    def await_recovery(self, now_s: int) -> None:
+        """Between rounds: until the way can bear the next fault."""
+
     def rotate(self) -> None:
         """Only a followed file is rotated."""
 
@@ -181,10 +184,10 @@ class Receiver(Daemon):
                         f"--timezone={gateway.name}={gateway.zone_s // 3600:+03}:00")
         super().__init__(way.node, name, f"--listen={protocol}:127.0.0.1:{self.port}", f"--disk-reserve={RESERVE_MIB}",
                          f"--format={way.gateways[0].log}", *options, self.spool)
-        self.clock = Clock(self)
+        self.clock, self.skipped_s = Clock(self), 0
 
     def set_time(self, now_s: int) -> None:
-        self.clock.shift(now_s - int(time.time()))
+        self.clock.shift(now_s - int(time.time()), self.skipped_s)
 
     def has_spooled(self, text: bytes) -> bool:
         """At the end of one of its files."""
@@ -403,6 +406,16 @@ class TwoReceivers(Syslog):
         for link in self.links:
             if link.receiver.is_up:
                 link.send([gateway.as_syslog(line) for line in lines])
+
+    def await_recovery(self, now_s: int) -> None:
+        """Until one receiver has closed the other's gap. One that ended before that would forget what it had whole."""
+        def is_closed() -> bool:
+            """A receiver reports only every ten seconds, which are skipped."""
+            for receiver in self.feeds:
+                receiver.skipped_s += 2
+            self.set_time(now_s)
+            return not open_gaps(self.node, self.gateways[0].serial)
+        wait_for("two receivers leave no gap", is_closed)
 
 
 class CutCef(Syslog):
