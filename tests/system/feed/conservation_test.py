@@ -202,10 +202,12 @@ class Intake:
         begin_s = self.now_s
         self.tick()
         self.await_storing()
+        for way in self.ways:
+            way.await_recovery(self.now_s)
         ended = self.begin(fault)
         for _ in range(self.chance.randint(2, 3)):
             self.rotate()
-            self.tick(has_long=fault.has_long_lines)
+            self.tick()
             self.await_arrival()
         if fault.has_burst:
             self.burst()
