@@ -35,6 +35,8 @@ struct cef {
     struct slice cut_key;
     /* Some releases do not quote subjects. A quote at the beginning is then the sender's. */
     bool has_bare_subjects;
+    /* The serial number of the last whole line, if that line went on behind its recipients; otherwise empty. */
+    char serial_going_on[RECORD_SERIAL_SIZE_MAX + 1];
     /* What was last not understood in the line, as a sample; empty if all was. */
     char unclear[MAIL_SAMPLE_SIZE];
     struct mail_draft draft;
@@ -580,10 +582,16 @@ static void check_cut(struct line_log *log, struct cef *cef)
     const struct slice subject = cef_value(&cef->line, "msg", NULL);
     const bool ends_in_subject = subject.data == cef->line.fields[cef->line.count - 1].value.data;
     cef->has_bare_subjects |= subject.size > 0 && !slice_begins_among(subject, "'\"");
+    const struct slice serial = cef_value(&cef->line, "deviceExternalId", NULL);
+    const bool must_go_on = serial.size > 0 && slice_is(serial, cef->serial_going_on);
     const bool is_open =
-        cef_line_is_open(&cef->line) && !(ends_in_subject && cef->has_bare_subjects);
-    log->is_cut = line_cuts_check(&log->cuts, cef_value(&cef->line, "deviceExternalId", NULL),
-                                  log->line, is_open);
+        cef_line_is_open(&cef->line, must_go_on) && !(ends_in_subject && cef->has_bare_subjects);
+    log->is_cut = line_cuts_check(&log->cuts, serial, log->line, is_open);
+    if (!log->is_cut &&
+        (!cef_line_goes_on(&cef->line) ||
+         !slice_to_text(serial, cef->serial_going_on, sizeof cef->serial_going_on))) {
+        cef->serial_going_on[0] = '\0';
+    }
     cef->is_cut = log->is_cut;
     cef->cut_key = cef->is_cut ? cef_line_trim(&cef->line) : (struct slice){0};
 }

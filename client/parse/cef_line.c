@@ -278,7 +278,14 @@ static bool lacks_domain(struct slice addresses)
     return last.size > 0 && !slice_has(slice_strip(slice_after_last(last, '@'), "", "."), ".");
 }
 
-bool cef_line_is_open(const struct cef_line *line)
+/* One field proves nothing, because a gateway leaves out a field that has no value. */
+bool cef_line_goes_on(const struct cef_line *line)
+{
+    const size_t place = line->slots[slot_of(line, slice_of("duser"))];
+    return place != 0 && place + 2 <= line->count;
+}
+
+bool cef_line_is_open(const struct cef_line *line, bool must_go_on)
 {
     const struct cef_field *last = &line->fields[line->count - 1];
     if (line->enclosed_size == SIZE_MAX) {
@@ -288,9 +295,13 @@ bool cef_line_is_open(const struct cef_line *line)
         return is_start_of_key(scan_trim(slice_after(last->value, line->enclosed_size)));
     }
     const size_t size = (size_t)((const char *)last->value.data - (const char *)line->before.data);
-    return size >= ADDRESS_CUT_SIZE_MIN &&
-           (slice_is(last->key, "duser") || slice_is(last->key, "suser")) &&
-           lacks_domain(last->value);
+    if (size < ADDRESS_CUT_SIZE_MIN) {
+        return false;
+    }
+    if (slice_is(last->key, "duser")) {
+        return must_go_on || lacks_domain(last->value);
+    }
+    return slice_is(last->key, "suser") && lacks_domain(last->value);
 }
 
 struct slice cef_line_trim(struct cef_line *line)

@@ -35,8 +35,12 @@ bool cef_line_find(struct slice line, struct slice *before);
  * a field ends where the next known key begins. */
 bool cef_line_parse(struct slice line, struct cef_line *out);
 
-/* Whether the last field ends inside quotes or braces, or half a key follows them (line_cuts.h). */
-bool cef_line_is_open(const struct cef_line *line);
+/* Whether fields follow the recipients, as they then do in every line of this gateway. */
+bool cef_line_goes_on(const struct cef_line *line);
+
+/* Whether the last field ends inside quotes or braces, or half a key follows them (line_cuts.h). With `must_go_on`, a
+ * long line that ends in its recipients is open too. */
+bool cef_line_is_open(const struct cef_line *line, bool must_go_on);
 
 /* For a line that was cut: take off what may be half a value. Tables, lists and texts keep their beginning. Returns the
  * key of a field that may lack its end, or an empty text. */

@@ -192,6 +192,27 @@ static void test_cef_signs(void **state)
     }
 }
 
+static void test_cef_ends_in_recipients(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *whole_fields;
+        bool is_cut;
+    } rows[] = {
+        {"duser=ann@corp.test shost=a.example msg='Pay'", true},
+        {"shost=a.example duser=ann@corp.test msg='Pay'", false},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct buffer text = {0};
+        check_row(rows[i].whole_fields);
+        add_cef(&text, 1, 10, rows[i].whole_fields, SIZE_MAX);
+        add_cef(&text, 2, 800, "duser=bob@corp.te", SIZE_MAX);
+        struct harness *harness = read_log(INPUT_CEF, &text);
+        CHECK(is_marked(harness_get(harness, 2)) == rows[i].is_cut);
+        harness_destroy(harness);
+    }
+}
+
 static void test_equal_lengths(void **state)
 {
     (void)state;
@@ -375,6 +396,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_cef_cut_anywhere),
         cmocka_unit_test(test_cef_signs),
+        cmocka_unit_test(test_cef_ends_in_recipients),
         cmocka_unit_test(test_equal_lengths),
         cmocka_unit_test(test_mail_log_cut),
         cmocka_unit_test(test_half_link),
