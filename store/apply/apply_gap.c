@@ -12,6 +12,9 @@
 /* Logs have whole seconds, so a file that ends at 10:00:00 is continued by one that begins at 10:00:01. */
 #define JOINT_MS 1000U
 
+/* An import has one feed for each named file. As in a feed's folder, a file continues one that ended so shortly before. */
+#define FILE_STEP_MAX_MS 30000U
+
 /* Both rows, with room for one item more than is stored. */
 struct ledger {
     struct log_gap *gaps;
@@ -156,6 +159,33 @@ static size_t find_stalest_cover(const struct ledger *ledger)
         }
     }
     return stalest;
+}
+
+static bool has_lost(const struct ledger *ledger, const struct log_reader *reader)
+{
+    for (size_t i = 0; i < ledger->gap_count; i++) {
+        if (is_same_reader(&ledger->gaps[i].reader, reader)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Take the covers of the import's neighbouring files into `span`. */
+static void join_files(struct ledger *ledger, const struct log_reader *reader,
+                       struct log_span *span)
+{
+    for (size_t i = ledger->cover_count; i-- > 0;) {
+        const struct log_cover *known = &ledger->covers[i];
+        if (is_same_reader(&known->reader, reader) &&
+            slice_equal(known->span.serial, span->serial) &&
+            known->span.from_ms <= span->until_ms + FILE_STEP_MAX_MS &&
+            span->from_ms <= known->span.until_ms + FILE_STEP_MAX_MS) {
+            span->from_ms = MIN(span->from_ms, known->span.from_ms);
+            span->until_ms = MAX(span->until_ms, known->span.until_ms);
+            remove_cover(ledger, i);
+        }
+    }
 }
 
 static void add_cover(struct ledger *ledger, const struct log_reader *reader,
@@ -353,7 +383,11 @@ enum refusal apply_gaps_note(struct apply *apply, const struct gaps_note *note)
         add_gap(&ledger, note, &gaps[i]);
     }
     for (size_t i = 0; i < note->covers.count; i++) {
-        add_cover(&ledger, &note->reader, &covers[i]);
+        struct log_span span = covers[i];
+        if (note->reader.source.size == 0 && !has_lost(&ledger, &note->reader)) {
+            join_files(&ledger, &note->reader, &span);
+        }
+        add_cover(&ledger, &note->reader, &span);
     }
     for (size_t i = 0; i < ledger.gap_count; i++) {
         fill(&ledger, &ledger.gaps[i]);
@@ -404,6 +438,23 @@ static void reopen(const struct ledger *ledger, const struct log_cover *cover)
     }
 }
 
+/* A later import of the same lines has stored nothing, so its records have gone with those of the undone one. */
+static bool repeats_undone(const struct ledger *ledger, const struct records_undo *undo,
+                           const struct log_cover *cover)
+{
+    for (size_t i = 0; cover->reader.source.size == 0 && i < ledger->cover_count; i++) {
+        const struct log_cover *first = &ledger->covers[i];
+        if (is_undone(undo, &first->reader, &first->span) &&
+            first->noted_at_ms < cover->noted_at_ms &&
+            slice_equal(first->span.serial, cover->span.serial) &&
+            slice_equal(first->reader.log, cover->reader.log) &&
+            overlaps(&first->span, cover->span.from_ms, cover->span.until_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void gaps_undo(struct apply *apply, const struct records_undo *undo)
 {
     struct ledger ledger = ledger_get(apply);
@@ -413,8 +464,14 @@ void gaps_undo(struct apply *apply, const struct records_undo *undo)
             remove_gap(&ledger, i);
         }
     }
+    bool is_void[COVERS_MAX];
+    for (size_t i = 0; i < ledger.cover_count; i++) {
+        const struct log_cover *cover = &ledger.covers[i];
+        is_void[i] =
+            is_undone(undo, &cover->reader, &cover->span) || repeats_undone(&ledger, undo, cover);
+    }
     for (size_t i = ledger.cover_count; i-- > 0;) {
-        if (is_undone(undo, &ledger.covers[i].reader, &ledger.covers[i].span)) {
+        if (is_void[i]) {
             reopen(&ledger, &ledger.covers[i]);
             remove_cover(&ledger, i);
         }

@@ -118,7 +118,7 @@ def test_an_import_fills_what_it_covers(node: Node, covers: list[tuple[int, int]
     if is_gap_first:
         lose(node, 100, 200)
     for first, last in covers:
-        cover(node, first, last, run="r")
+        cover(node, first, last, run=f"from {first}")
     lose(node, 100, 200)
     check_equal("what is left", unfilled(node), left)
     check_equal("the note and the problem", (note(node) is not None, "log_gap" in problems(node)), (bool(left),) * 2)
@@ -160,12 +160,21 @@ def test_two_receivers(node: Node) -> None:
     check(note(node) is not None and "log_gap" not in problems(node), "after a week, only the note is left")
 
 
+def test_the_files_of_one_import_continue_each_other(node: Node) -> None:
+    lose(node, 100, 900)
+    for first, last in (420, 600), (0, 200), (210, 400), (700, 1000):
+        cover(node, first, last, run="an import")
+    check_equal("only the missing file", unfilled(node), [(600, 700)])
+
+
 def test_undoing_an_import_opens_its_gap_again(node: Node, feed: Feed) -> None:
     feed.read("S", mail(1, 1000))
     name = node.call("records.imports", {})["imports"][0]["id"]
     lose(node, 100, 200)
     cover(node, 0, 120, run="other")
     cover(node, 0, 300, run=name)
+    feed.read("S", mail(1, 1000))
+    cover(node, 0, 300, run="the same again")
     check_equal("filled", unfilled(node), [])
     node.muster("records", "undo", name, "--yes")
     check_equal("undone", unfilled(node), [(120, 200)])
@@ -189,7 +198,7 @@ def test_an_administrator_accepts_a_gap(node: Node) -> None:
     check_equal("accepted", (note(node), problems(node), [gap["state"] for gap in listed(node, all=True)]),
                 (None, {}, ["accepted"]))
     audit = node.call("audit.list", {"limit": 100})
-    check_equal("lines in the audit log", str(audit).count("gap_accept"), 1)
+    check_equal("lines in the audit log", sum("gap_accept" in str(line) for line in audit["lines"]), 1)
     lose(node, 100, 250)
     check_equal("what was lost since is open", unfilled(node), [(200, 250)])
     with pytest.raises(RpcError, match="there is no gap 99"):
@@ -216,7 +225,8 @@ def test_gaps_of_many_appliances_are_not_forgotten(node: Node) -> None:
 
 
 def test_a_gap_goes_with_its_records(node: Node, feed: Feed) -> None:
-    feed.read("S", mail(1, 1000) + mail(2, 9 * DAY_S))
+    feed.read("S", mail(1, 1000))
+    feed.read("S", mail(2, 9 * DAY_S))
     lose(node, 100, 200)
     lose(node, 8 * DAY_S, 8 * DAY_S + 5)
     node.muster("retention", "set", "mail", "5", "--yes")
