@@ -273,9 +273,7 @@ class RelayLink(Link):
     CHANGES = (
         # Otherwise a relay tries again only after 30 or 60 seconds.
         ("action.resumeRetryCount", 'action.resumeInterval="1" action.resumeRetryCount'),
-        ("source s_muster", "options { time-reopen(1); };\nsource s_muster"),
-        # rsyslog changes the order of lines once its queue spills to the disk, by default at 900 lines.
-        ('"LinkedList" queue.filename', '"LinkedList" queue.size="200000" queue.filename'))
+        ("source s_muster", "options { time-reopen(1); };\nsource s_muster"))
 
     def __init__(self, receiver: Receiver) -> None:
         super().__init__(receiver)
