@@ -16,6 +16,7 @@
 #include "base/crc32c.h"
 
 #define CURRENT_SUFFIX ".current"
+#define DIGITS "0123456789"
 #define SERIES_MARK ".@"
 #define STAMP "@00000000T000000" /* In the names of pushed files. */
 #define STAMP_FRACTION ".000"    /* Behind it, at the end of the spool's names. */
@@ -128,7 +129,7 @@ uint64_t log_files_order_ms(const char *name, uint64_t mtime_ms)
     }
     const char *rest = stamp + strlen(STAMP);
     const bool is_fraction = strlen(rest) == strlen(STAMP_FRACTION) && rest[0] == '.' &&
-                             strspn(rest + 1, "0123456789") == strlen(rest + 1);
+                             strspn(rest + 1, DIGITS) == strlen(rest + 1);
     (void)snprintf(text, sizeof(text), "%.4s-%.2s-%.2sT%.2s:%.2s:%.2s%.4sZ", stamp + 1, stamp + 5,
                    stamp + 7, stamp + 10, stamp + 12, stamp + 14, is_fraction ? rest : "");
     return clock_parse(slice_of(text), &at_ms) ? at_ms : mtime_ms;
@@ -152,22 +153,35 @@ bool log_files_is_live(const struct log_files *files, const char *name)
     return !files->is_folder && !files->is_series && strcmp(name, files->name) == 0;
 }
 
-static bool has_readable_compression(int folder, const char *name)
+struct compression {
+    const char *suffix;
+    bool is_readable;
+};
+
+/* NULL if the suffix is that of no compression. */
+static const struct compression *find_compression(const char *suffix)
 {
-    static const struct {
-        const char *suffix;
-        bool is_readable;
-    } rows[] = {{".gz", true},   {".bz2", true}, {".xz", true},  {".zst", true},
-                {".lz4", false}, {".Z", false},  {".zip", false}};
-    char original[NAME_MAX + 1];
-    const char *suffix = strrchr(name, '.');
-    for (size_t i = 0; suffix != NULL && i < sizeof(rows) / sizeof(rows[0]); i++) {
+    static const struct compression rows[] = {{".gz", true},  {".bz2", true},  {".xz", true},
+                                              {".zst", true}, {".lz4", false}, {".Z", false},
+                                              {".zip", false}};
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         if (strcmp(suffix, rows[i].suffix) == 0) {
-            (void)snprintf(original, sizeof(original), "%.*s", (int)(suffix - name), name);
-            return rows[i].is_readable && faccessat(folder, original, F_OK, 0) != 0;
+            return &rows[i];
         }
     }
-    return true;
+    return NULL;
+}
+
+static bool has_readable_compression(int folder, const char *name)
+{
+    char original[NAME_MAX + 1];
+    const char *suffix = strrchr(name, '.');
+    const struct compression *compression = suffix == NULL ? NULL : find_compression(suffix);
+    if (compression == NULL) {
+        return true;
+    }
+    (void)snprintf(original, sizeof(original), "%.*s", (int)(suffix - name), name);
+    return compression->is_readable && faccessat(folder, original, F_OK, 0) != 0;
 }
 
 bool log_files_is_rotated(const struct log_files *files, int folder, const char *name)
@@ -180,6 +194,38 @@ bool log_files_is_rotated(const struct log_files *files, int folder, const char 
     return (rest[0] == '.' || rest[0] == '-') &&
            ((rest[1] >= '0' && rest[1] <= '9') || rest[1] == '@') &&
            has_readable_compression(folder, name);
+}
+
+bool log_files_is_similar(const struct log_files *files, const char *name)
+{
+    const char *extension = strrchr(files->name, '.');
+    const size_t size = extension == NULL ? strlen(files->name) : (size_t)(extension - files->name);
+    return strncmp(name, files->name, size) == 0 && strcmp(name, files->name) != 0;
+}
+
+static bool is_name_end(const char *rest)
+{
+    return rest[0] == '\0' || find_compression(rest) != NULL;
+}
+
+bool log_files_are_siblings(const struct log_files *files, const char *one, const char *other)
+{
+    for (const char *own = files->name; *own != '\0' && *own == *one; own++) {
+        if (*one++ != *other++) {
+            return false;
+        }
+    }
+    while (!is_name_end(one) && !is_name_end(other)) {
+        const size_t digits = strspn(one, DIGITS);
+        const size_t other_digits = strspn(other, DIGITS);
+        if (digits > 0 && other_digits > 0) {
+            one += digits;
+            other += other_digits;
+        } else if (*one++ != *other++) {
+            return false;
+        }
+    }
+    return is_name_end(one) && is_name_end(other);
 }
 
 static bool is_path(const struct log_files *files, const char *name)

@@ -54,6 +54,13 @@ bool log_files_is_live(const struct log_files *files, const char *name);
  * because until then it may be unfinished. */
 bool log_files_is_rotated(const struct log_files *files, int folder, const char *name);
 
+/* Whether a name begins as the log's does, up to its extension, and is not the log's own. */
+bool log_files_is_similar(const struct log_files *files, const char *name);
+
+/* Whether two names differ only in their compression, and in numbers that are no part of the log's name. So do
+ * "mail.1.log" and "mail.2.log.gz". */
+bool log_files_are_siblings(const struct log_files *files, const char *one, const char *other);
+
 /* Both take a name in the open folder, and follow a link only if it is the log's own path. The second returns -1 and sets
  * errno as open() does. */
 bool log_files_stat(const struct log_files *files, int folder, const char *name, struct stat *out);

@@ -415,19 +415,21 @@ static struct status next_file(struct log_follow *follow, struct log_folder_file
 
 /* An open file can be read to its end even after rotations have deleted it. But they may have deleted the files behind
  * it too, unless the live file has only just followed it. */
-static bool may_skip_files(struct log_follow *follow, int next)
+static void count_skipped_files(struct log_follow *follow, int next)
 {
     const struct log_file_identity *identity = &last_segment(follow)->identity;
     if (follow->files.is_folder || follow->files.is_series || identity->head_size == 0 ||
-        follow->stage != NULL ||
-        (is_live(follow, next) && clock_monotonic_ms() - follow->last_ms < ROTATION_MIN_MS)) {
-        return false;
+        follow->stage != NULL) {
+        return;
     }
-    const int file = log_rotation_find(&follow->files, identity, 0);
-    if (file >= 0) {
-        close(file);
+    const bool has_just_followed =
+        is_live(follow, next) && clock_monotonic_ms() - follow->last_ms < ROTATION_MIN_MS;
+    const enum log_step step = log_rotation_step(&follow->files, identity, next);
+    if (step == LOG_STEP_SKIPS) {
+        count_hole(follow, "a rotated file has a name or a folder that the feed does not read");
+    } else if (step == LOG_STEP_UNKNOWN && !has_just_followed) {
+        count_hole(follow, "rotated files were deleted or moved away while the feed waited");
     }
-    return file < 0;
 }
 
 /* The folder remembers which of its files were read to their end, as they were before that was seen. */
@@ -697,9 +699,7 @@ static struct status read_once(struct log_follow *follow, struct slice *out)
         return status;
     }
     follow->counts.rotations += S_ISREG(before.st_mode);
-    if (may_skip_files(follow, next.file)) {
-        count_hole(follow, "rotated files were deleted or moved away while the feed waited");
-    }
+    count_skipped_files(follow, next.file);
     status = leave_file(follow, follow->stage != NULL ? &follow->staged_info : &before);
     if (!failed(status)) {
         status = move_on(follow, next.file, next.offset, out);

@@ -8,8 +8,8 @@
  * A log is a folder that appliances push files into, or one file with its rotated predecessors. Both are read in the same
  * way: a file is read to its end, and then comes the oldest one that is not read yet (log_folder.h). When the file is
  * truncated, or after a restart, reading goes on in whichever file of the folder begins with the same bytes, be it
- * renamed, copied or compressed (log_rotation.h). If there is none, the stream has a hole. A file that ends within a line
- * has that line ended.
+ * renamed, copied or compressed (log_rotation.h). If there is none, or a later file is passed over for its name or its
+ * folder, the stream has a hole. A file that ends within a line has that line ended.
  *
  * Files that were rotated before the first run are not read. A file that is neither followed nor has a checkpoint is
  * read alone.

@@ -10,6 +10,8 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -21,6 +23,7 @@
 /* Fewer bytes than this do not prove that a file is a copy. */
 #define PROOF_SIZE_MIN 64
 #define LISTINGS_MAX 8
+#define SUBFOLDERS_MAX 64
 
 /* The first bytes of a file as they are stored, and if it is compressed, also unpacked. */
 struct heads {
@@ -69,6 +72,8 @@ struct search {
     bool takes_copies;
     enum match match;
     int file; /* The best so far; -1: none. */
+    char subfolder[NAME_MAX + 1];
+    char name[NAME_MAX + 1];
 };
 
 static enum match match_of(const struct search *search, int file)
@@ -99,48 +104,164 @@ static bool is_candidate(const struct search *search, int folder, const char *na
     if (!log_files_stat(search->files, folder, name, &info) || !S_ISREG(info.st_mode)) {
         return false;
     }
-    if (!search->takes_copies) {
-        return log_identity_has_inode(search->identity, &info);
+    const bool has_inode = log_identity_has_inode(search->identity, &info);
+    if (has_inode || !search->takes_copies) {
+        return has_inode;
     }
     /* Other logs of the appliance can have the same header, so a strange name needs all the first bytes. */
     return log_folder_may_be_log(search->files, folder, name, &info) ||
            (search->identity->head_size == LOG_HEAD_SIZE_MAX && !log_folder_is_partial(name));
 }
 
-static void search_folder(struct search *search)
+/* An empty `subfolder` is the log's folder itself. NULL if it cannot be listed, or is a link. */
+static DIR *open_listing(const struct log_files *files, const char *subfolder)
 {
+    char path[PATH_MAX];
+    if (snprintf(path, sizeof(path), "%s/%s", files->folder, subfolder) >= (int)sizeof(path)) {
+        return NULL;
+    }
+    const int folder =
+        open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC | (subfolder[0] == '\0' ? 0 : O_NOFOLLOW));
+    DIR *listing = folder < 0 ? NULL : fdopendir(folder);
+    if (listing == NULL && folder >= 0) {
+        close(folder);
+    }
+    return listing;
+}
+
+static void consider(struct search *search, int folder, const char *subfolder, const char *name)
+{
+    /* Most subfolders belong to other programs, whose files are not opened. */
+    if ((subfolder[0] != '\0' && !log_files_is_similar(search->files, name)) ||
+        !is_candidate(search, folder, name)) {
+        return;
+    }
+    int file = log_files_open(search->files, folder, name);
+    const enum match match = file < 0 ? MATCH_NONE : match_of(search, file);
+    if (match > search->match) {
+        const int worse = search->file;
+        search->match = match;
+        search->file = file;
+        (void)snprintf(search->subfolder, sizeof(search->subfolder), "%s", subfolder);
+        (void)snprintf(search->name, sizeof(search->name), "%s", name);
+        file = worse;
+    }
+    if (file >= 0) {
+        close(file);
+    }
+}
+
+/* False if there is no such folder. */
+static bool search_folder(struct search *search, const char *subfolder)
+{
+    DIR *listing = open_listing(search->files, subfolder);
+    if (listing == NULL) {
+        return false;
+    }
+    for (const struct dirent *entry = readdir(listing); entry != NULL; entry = readdir(listing)) {
+        consider(search, dirfd(listing), subfolder, entry->d_name);
+    }
+    closedir(listing);
+    return true;
+}
+
+static void search_subfolders(struct search *search)
+{
+    size_t count = 0;
     DIR *listing = opendir(search->files->folder);
     if (listing == NULL) {
         return;
     }
-    for (const struct dirent *entry = readdir(listing); entry != NULL; entry = readdir(listing)) {
-        int file = is_candidate(search, dirfd(listing), entry->d_name)
-                       ? log_files_open(search->files, dirfd(listing), entry->d_name)
-                       : -1;
-        const enum match match = file < 0 ? MATCH_NONE : match_of(search, file);
-        if (match > search->match) {
-            const int worse = search->file;
-            search->match = match;
-            search->file = file;
-            file = worse;
-        }
-        if (file >= 0) {
-            close(file);
+    for (const struct dirent *entry = readdir(listing); entry != NULL && count < SUBFOLDERS_MAX;
+         entry = readdir(listing)) {
+        if ((entry->d_type == DT_DIR || entry->d_type == DT_UNKNOWN) &&
+            strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0) {
+            count += search_folder(search, entry->d_name);
         }
     }
     closedir(listing);
 }
 
+static struct search find(const struct log_files *files, const struct log_file_identity *identity,
+                          uint64_t size_min)
+{
+    struct search search = {.files = files, .identity = identity, .size_min = size_min, .file = -1};
+    (void)search_folder(&search, "");
+    search.takes_copies = true;
+    for (int i = 0; i < 2 && search.file < 0; i++) {
+        (void)search_folder(&search, "");
+        if (search.file < 0 && !files->is_folder && !files->is_series) {
+            search_subfolders(&search);
+        }
+    }
+    return search;
+}
+
 int log_rotation_find(const struct log_files *files, const struct log_file_identity *identity,
                       uint64_t size_min)
 {
-    struct search search = {.files = files, .identity = identity, .size_min = size_min, .file = -1};
-    search_folder(&search);
-    search.takes_copies = true;
-    for (int i = 0; i < 2 && search.file < 0; i++) {
-        search_folder(&search);
+    return find(files, identity, size_min).file;
+}
+
+/* ---------------------------------------------------------------------- files that are not read */
+
+/* Whether a file has text that is neither that of the file found nor that of `next`. A file that cannot be opened may. */
+static bool has_other_text(const struct search *found, int folder, const char *name,
+                           const struct log_file_identity *next)
+{
+    struct heads heads;
+    const int file = log_files_open(found->files, folder, name);
+    if (file < 0) {
+        return errno != ENOENT;
     }
-    return search.file;
+    read_heads(file, &heads);
+    close(file);
+    return (!heads.is_packed || heads.text_size > 0) && !is_copy(&heads, found->identity) &&
+           !is_copy(&heads, next);
+}
+
+/* Whether a sibling of the file found was last changed between that file and the open file `next`. */
+static bool has_sibling_before(const struct search *found, DIR *listing, int next)
+{
+    struct log_file_identity identity;
+    struct stat first;
+    struct stat last;
+    if (fstat(found->file, &first) != 0 || fstat(next, &last) != 0 ||
+        failed(log_identity_read(next, LOG_HEAD_SIZE_MAX, &identity))) {
+        return false;
+    }
+    for (const struct dirent *entry = readdir(listing); entry != NULL; entry = readdir(listing)) {
+        struct stat info;
+        if (log_files_are_siblings(found->files, found->name, entry->d_name) &&
+            log_files_stat(found->files, dirfd(listing), entry->d_name, &info) &&
+            S_ISREG(info.st_mode) && info.st_size > 0 &&
+            !log_identity_has_inode(&identity, &info) &&
+            log_files_mtime_ns(&info) > log_files_mtime_ns(&first) &&
+            log_files_mtime_ns(&info) <= log_files_mtime_ns(&last) &&
+            has_other_text(found, dirfd(listing), entry->d_name, &identity)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum log_step log_rotation_step(const struct log_files *files,
+                                const struct log_file_identity *identity, int next)
+{
+    const struct search found = find(files, identity, 0);
+    if (found.file < 0) {
+        return LOG_STEP_UNKNOWN;
+    }
+    DIR *listing = open_listing(files, found.subfolder);
+    const bool skips =
+        listing != NULL &&
+        (found.subfolder[0] != '\0' || !log_files_is_rotated(files, dirfd(listing), found.name)) &&
+        has_sibling_before(&found, listing, next);
+    if (listing != NULL) {
+        closedir(listing);
+    }
+    close(found.file);
+    return skips ? LOG_STEP_SKIPS : LOG_STEP_WHOLE;
 }
 
 /* ------------------------------------------------------------------------- files that were read */

@@ -7,6 +7,9 @@
  * A rotated log remembers its last LOG_ROTATION_FILES_MAX files, even those that are gone. Files older than all of
  * these count as read.
  *
+ * A file is also found under a name that log_files_is_rotated() rejects, and in a subfolder, as with logrotate's olddir.
+ * But no further files are read from there.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef LOG_ROTATION_H
@@ -16,10 +19,20 @@
 
 #define LOG_ROTATION_FILES_MAX 256
 
-/* Open the file of an identity, whatever its name in the log's folder, or else its best copy. The file itself must have
+/* Open the file of an identity, whatever its name, or else its best copy. The file itself must have
  * `size_min` bytes, but a copy may have been made before it had. -1 if there is neither. */
 int log_rotation_find(const struct log_files *files, const struct log_file_identity *identity,
                       uint64_t size_min);
+
+enum log_step {
+    LOG_STEP_WHOLE,
+    LOG_STEP_UNKNOWN, /* The first file is gone, and later ones may be. */
+    LOG_STEP_SKIPS, /* A file lies between the two, with a name or in a folder that is not read. */
+};
+
+/* What it means to go on from the file of an identity to the open file `next`. */
+enum log_step log_rotation_step(const struct log_files *files,
+                                const struct log_file_identity *identity, int next);
 
 /* Count the rotated files that were last changed before `before_ns` as read. Fails as log_folder_entry(). */
 MUST_USE struct status log_rotation_skip_older(struct log_folder *folder,

@@ -390,6 +390,141 @@ static void test_rotated_too_often(void **state)
     scratch_remove(place.folder);
 }
 
+/* ---- Names and folders that are not read ---- */
+
+struct naming {
+    const char *front; /* Before the number, and behind it. */
+    const char *back;
+    enum style style;
+    bool is_packed;
+};
+
+static void rotate_to(const struct place *place, const struct naming *naming, time_t at_s)
+{
+    char path[PATH_MAX];
+    char packed[PATH_MAX];
+    struct buffer text = {0};
+    (void)snprintf(path, sizeof(path), "%s/%s%ld%s", place->folder, naming->front, (long)at_s,
+                   naming->back);
+    if (naming->style == RENAME) {
+        CHECK(rename(place->log, path) == 0);
+    } else {
+        CHECK_OK(file_read(place->log, 1 << 20, &text));
+        buffer_append(&text, "", 1);
+        write_file(path, text.data, O_EXCL, at_s);
+    }
+    write_file(place->log, "", O_TRUNC, at_s);
+    if (naming->is_packed) {
+        (void)snprintf(packed, sizeof(packed), "%.4000s.gz", path);
+        compress_file(path, packed);
+    }
+    buffer_release(&text);
+}
+
+/* The copy of a file with a strange name is known only by all of LOG_HEAD_SIZE_MAX. */
+static const char *add_long_line(const struct place *place, time_t at_s)
+{
+    static char line[LOG_HEAD_SIZE_MAX + 2];
+    (void)snprintf(line, sizeof(line), "%*ld\n", LOG_HEAD_SIZE_MAX, (long)at_s);
+    write_file(place->log, line, O_APPEND, at_s);
+    return line;
+}
+
+static void check_naming(const struct naming *naming)
+{
+    struct place place;
+    char path[PATH_MAX];
+    place_make(&place);
+    (void)snprintf(path, sizeof(path), "%s/old", place.folder);
+    CHECK(mkdir(path, 0700) == 0);
+    const char *line = add_long_line(&place, 100);
+    struct log_follow *follow = open_follow(&place, NULL);
+    check_reads(follow, line);
+    rotate_to(&place, naming, 110);
+    check_reads(follow, add_long_line(&place, 120));
+    CHECK_U64(log_follow_counts(follow)->holes, 0);
+
+    /* Nothing is missing: the second file is empty, and the newer neighbour is of another log. */
+    save_all(follow);
+    write_file(place.log, LINE("rest"), O_APPEND, 125);
+    rotate_to(&place, naming, 130);
+    rotate_to(&place, naming, 140);
+    (void)snprintf(path, sizeof(path), "%s/%s145%s", place.folder, naming->front, naming->back);
+    strrchr(path, '/')[1] = 'n';
+    write_file(path, LINE("neighbour"), 0, 145);
+    follow = restart(&place, follow);
+    check_reads(follow, LINE("rest"));
+    check_reads(follow, add_long_line(&place, 150));
+    CHECK_U64(log_follow_counts(follow)->holes, 0);
+
+    /* Nor is it if the checkpoint knows the second file. */
+    CHECK_OK(log_follow_save(follow, log_follow_position(follow) - strlen(line) - 1,
+                             slice_of("context")));
+    rotate_to(&place, naming, 160);
+    follow = restart(&place, follow);
+    line = add_long_line(&place, 170);
+    char expected[3 * LOG_HEAD_SIZE_MAX];
+    (void)snprintf(expected, sizeof(expected), "\n%*d\n%s", LOG_HEAD_SIZE_MAX, 150, line);
+    check_reads(follow, expected);
+    CHECK_U64(log_follow_counts(follow)->holes, 0);
+
+    /* A whole file is passed over, and the log is still empty at the restart. */
+    save_all(follow);
+    rotate_to(&place, naming, 180);
+    (void)add_long_line(&place, 190);
+    rotate_to(&place, naming, 200);
+    follow = restart(&place, follow);
+    check_reads(follow, "");
+    check_reads(follow, add_long_line(&place, 210));
+    CHECK_U64(log_follow_counts(follow)->holes, 1);
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
+static void test_other_names_and_folders(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *name;
+        struct naming naming;
+    } rows[] = {
+        {"olddir", {"old/mail.log.", "", RENAME, false}},
+        {"olddir and compress", {"old/mail.log.", "", RENAME, true}},
+        {"olddir and copytruncate", {"old/mail.log.", "", COPY_TRUNCATE, false}},
+        {"dateformat and compress", {"mail.log_", "", RENAME, true}},
+        {"extension", {"mail.", ".log", RENAME, false}},
+        {"extension, olddir and compress", {"old/mail.", ".log", RENAME, true}},
+    };
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        check_row(rows[i].name);
+        check_naming(&rows[i].naming);
+    }
+}
+
+static void test_siblings(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *one;
+        const char *other;
+        bool are_siblings;
+    } rows[] = {
+        {"esa1.9.log", "esa1.10.log.gz", true},
+        {"esa1.log_2026-03-02.xz", "esa1.log_2026-03-03", true},
+        {"esa1.1.log", "esa2.1.log", false},
+        {"esa1.1.log", "esa10.1.log", false},
+        {"esa1.1.log", "esa1.log", false},
+        {"esa1.log_1", "esa1.log_1.state", false},
+        {"esa1.log_1", "e", false},
+    };
+    struct log_files files;
+    CHECK_OK(log_files_init(&files, "esa1.log", NULL));
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        check_row(rows[i].other);
+        CHECK(log_files_are_siblings(&files, rows[i].one, rows[i].other) == rows[i].are_siblings);
+    }
+}
+
 /* An empty file has no first bytes. */
 static void test_copy_of_a_file_that_was_empty(void **state)
 {
@@ -524,6 +659,8 @@ int main(void)
         cmocka_unit_test(test_reused_inode_is_another_file),
         cmocka_unit_test(test_rotated_files_are_found),
         cmocka_unit_test(test_rotated_too_often),
+        cmocka_unit_test(test_other_names_and_folders),
+        cmocka_unit_test(test_siblings),
         cmocka_unit_test(test_copy_of_a_file_that_was_empty),
         cmocka_unit_test(test_copy_is_shorter),
         cmocka_unit_test(test_many_old_files),
