@@ -150,10 +150,30 @@ static bool is_concerned(const struct feed_appliance *appliance, struct slice ho
            clock_now_ms() < appliance->seen_ms + ABSENCE_MAX_MS;
 }
 
-/* Lines are missing here. They are of `host`, or of anybody if that is empty. */
-static void open_gaps(struct feed_gaps *gaps, enum feed_gap_reason reason, struct slice host,
-                      uint64_t lines)
+static void note_handover(struct feed_appliance *appliance, uint64_t number)
 {
+    struct feed_handover *all = appliance->handovers;
+    memmove(all + 1, all, (FEED_HANDOVERS_MAX - 1) * sizeof(*all));
+    all[0] = (struct feed_handover){number, appliance->last_ms};
+}
+
+/* The time of the last line before a loss; see syslog_mark.since. */
+static uint64_t time_before(const struct feed_appliance *appliance, uint64_t since)
+{
+    uint64_t at_ms = appliance->last_ms;
+    for (size_t i = 0; since != 0 && i < FEED_HANDOVERS_MAX; i++) {
+        if (appliance->handovers[i].number >= since) {
+            at_ms = appliance->handovers[i].last_ms;
+        }
+    }
+    return at_ms;
+}
+
+/* Lines are missing up to here. They are of the mark's host, or of anybody if that is empty. */
+static void open_gaps(struct feed_gaps *gaps, enum feed_gap_reason reason,
+                      const struct syslog_mark *mark, uint64_t lines)
+{
+    const struct slice host = mark->host;
     struct feed_gap *gap = NULL;
     size_t count = 0;
     for (size_t i = 0; i < gaps->appliance_count; i++) {
@@ -161,7 +181,8 @@ static void open_gaps(struct feed_gaps *gaps, enum feed_gap_reason reason, struc
         if (is_concerned(appliance, host)) {
             end_stretch(gaps, appliance);
             appliance->has_open_gap = true;
-            gap = gap_at(gaps, appliance->serial, reason, appliance->last_ms);
+            gap = gap_at(gaps, appliance->serial, reason, time_before(appliance, mark->since));
+            widen(gaps, gap, appliance->last_ms);
             gap->is_open = true;
             gap->is_resumed = false;
             gap->wait_until_ms = clock_monotonic_ms() + FEED_GAP_WAIT_MS;
@@ -300,7 +321,7 @@ void feed_gaps_note_file(struct feed_gaps *gaps)
 
 void feed_gaps_note_hole(struct feed_gaps *gaps)
 {
-    open_gaps(gaps, FEED_GAP_ROTATION, (struct slice){0}, 0);
+    open_gaps(gaps, FEED_GAP_ROTATION, &(struct syslog_mark){0}, 0);
 }
 
 void feed_gaps_note_mark(struct feed_gaps *gaps, const struct syslog_mark *mark)
@@ -309,6 +330,9 @@ void feed_gaps_note_mark(struct feed_gaps *gaps, const struct syslog_mark *mark)
     for (size_t i = 0; i < gaps->appliance_count; i++) {
         if (mark->host.size == 0 || slice_is(mark->host, gaps->appliances[i].host)) {
             end_stretch(gaps, &gaps->appliances[i]);
+            if (mark->is_handover) {
+                note_handover(&gaps->appliances[i], mark->number);
+            }
         }
     }
     /* The last datagrams may have been dropped behind the last line. */
@@ -325,10 +349,10 @@ void feed_gaps_note_mark(struct feed_gaps *gaps, const struct syslog_mark *mark)
     gaps->must_save = true;
     syslog_loss_add(&gaps->untaken, loss);
     if (loss->unclean_ends > 0 || loss->failed_syncs > 0) {
-        open_gaps(gaps, FEED_GAP_UNCLEAN_END, mark->host, 0);
+        open_gaps(gaps, FEED_GAP_UNCLEAN_END, mark, 0);
     }
     if (loss->messages > 0 || loss->connections > 0) {
-        open_gaps(gaps, FEED_GAP_DROPPED, mark->host, loss->messages);
+        open_gaps(gaps, FEED_GAP_DROPPED, mark, loss->messages);
     }
 }
 

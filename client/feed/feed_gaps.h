@@ -23,6 +23,7 @@
 
 #define FEED_GAPS_MAX RPC_GAPS_REPORTED_MAX
 #define FEED_GAP_WAIT_MS 60000
+#define FEED_HANDOVERS_MAX 8
 
 /* Stored: add new ones at the end. */
 enum feed_gap_reason {
@@ -48,6 +49,12 @@ struct feed_gap {
     uint64_t wait_until_ms;
 };
 
+/* A mark of the spool at which a loss may later turn out to begin (syslog_losses.h). */
+struct feed_handover {
+    uint64_t number;  /* 0: none. */
+    uint64_t last_ms; /* The appliance's, at that mark. */
+};
+
 struct feed_appliance {
     char serial[RECORD_SERIAL_SIZE_MAX + 1];
     char host[SYSLOG_MARK_HOST_SIZE_MAX + 1]; /* In its last line of the spool. */
@@ -61,6 +68,7 @@ struct feed_appliance {
     uint64_t told_ms; /* The end that the cluster has. */
     uint64_t file;    /* feed_gaps.file at its last line. */
     bool has_open_gap;
+    struct feed_handover handovers[FEED_HANDOVERS_MAX]; /* The newest first. */
 };
 
 /* Zero-initialised is empty. Further appliances are not watched. */

@@ -7,7 +7,14 @@
  *
  * Losses without a mark yet are kept in the spool's file ".losses", together with whether the receiver is running. The
  * next run makes a mark of what it finds there. The file's space is taken at the start, so it can be written on a full
- * disk.
+ * disk. An orderly end also leaves its time there, and the hosts that have sent datagrams. Those do not wait for the
+ * receiver, so the next run marks a loss for each of them, unless it begins within SYSLOG_RESTART_MAX_MS.
+ *
+ * The break of a connection may show only after its host has gone on in a new one:
+ *
+ *     1. Connection A brings its last line, and dies unnoticed.
+ *     2. Connection B brings its first line. A mark before that line says that there is a handover.
+ *     3. The keep-alive ends A. The mark of that loss names the handover, because the lines are missing there.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -20,6 +27,8 @@
 #include "base/slice.h"
 
 #define SYSLOG_MARK_HOST_SIZE_MAX 128
+#define SYSLOG_RESTART_MAX_MS 10000
+#define SYSLOG_UDP_HOSTS_SIZE_MAX 3900
 
 struct syslog_loss {
     uint64_t messages;
@@ -37,8 +46,11 @@ bool syslog_loss_is_none(const struct syslog_loss *loss);
 struct syslog_mark {
     /* Rises from mark to mark, also across runs. */
     uint64_t number;
-    /* All zero: a connection or a run has ended in order. */
+    /* All zero: a connection or a run has ended in order, or there is a handover. */
     struct syslog_loss loss;
+    bool is_handover;
+    /* The number of the handover at which the loss begins; 0 if it begins here. */
+    uint64_t since;
     /* Datagrams may be missing anywhere up to the next mark. */
     bool is_dropping;
     /* The host in the lines that the mark is about; empty for all lines. */
@@ -53,10 +65,18 @@ struct syslog_losses {
     int file;        /* -1: none. */
     uint64_t number; /* Of the last mark. */
     struct syslog_loss unmarked;
+    /* The hosts of this run's datagrams, each with a blank behind it. */
+    char udp_hosts[SYSLOG_UDP_HOSTS_SIZE_MAX];
+    size_t udp_hosts_size;
+    bool has_more_udp_hosts;
 };
 
-/* Returns whether the spool has had an earlier run. Without a file, losses are remembered by this run only. */
-bool syslog_losses_open(struct syslog_losses *losses, const char *folder);
+/* Returns whether the spool has had an earlier run. The marks for datagrams that were missed since are appended to `lines`.
+ * Without a file, losses are remembered by this run only. */
+bool syslog_losses_open(struct syslog_losses *losses, const char *folder, struct buffer *lines);
+
+/* A datagram has come with this host in its line. */
+void syslog_losses_note_udp_host(struct syslog_losses *losses, struct slice host);
 
 /* The run has ended in order, and its spool is synced. */
 void syslog_losses_close(struct syslog_losses *losses);

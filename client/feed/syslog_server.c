@@ -58,6 +58,7 @@ struct sender {
     char host[ADDRESS_SIZE];
     /* The host in its lines; empty if they have several. */
     char line_host[SYSLOG_MARK_HOST_SIZE_MAX + 1];
+    uint64_t handover; /* The number of that mark, if one has come since its last line. */
 };
 
 /* A kind of loss: its count, and how much of that was reported. */
@@ -137,10 +138,9 @@ static void note_losses(struct syslog_server *server)
     server->failed_syncs.last = server->spool.last_failed_sync;
 }
 
-static void put_mark(struct syslog_server *server, struct syslog_loss loss, const char *host)
+static void put_mark(struct syslog_server *server, struct syslog_mark mark)
 {
-    const struct syslog_mark mark = {
-        .loss = loss, .is_dropping = server->is_dropping, .host = slice_of(host)};
+    mark.is_dropping = server->is_dropping;
     syslog_losses_mark(&server->losses, &mark, &server->spool.lines);
 }
 
@@ -149,7 +149,7 @@ static void mark_losses(struct syslog_server *server, bool is_dropping)
     note_losses(server);
     server->is_dropping = is_dropping;
     server->marked_ms = clock_monotonic_ms();
-    put_mark(server, syslog_losses_take(&server->losses), "");
+    put_mark(server, (struct syslog_mark){.loss = syslog_losses_take(&server->losses)});
 }
 
 /* What the system dropped because its buffer was full. Returns whether datagrams wait there. */
@@ -279,10 +279,20 @@ static void start_sync(struct syslog_server *server)
     }
 }
 
-static void take_message(struct syslog_server *server, const char *host, struct slice message)
+/* Returns the message's line, which is valid until the spool changes. */
+static struct slice take_message(struct syslog_server *server, const char *host,
+                                 struct slice message)
 {
+    struct buffer *lines = &server->spool.lines;
+    const size_t before = lines->size;
     server->messages++;
-    syslog_write_line(message, host, clock_now_ms(), &server->spool.lines);
+    syslog_write_line(message, host, clock_now_ms(), lines);
+    return (struct slice){.data = lines->data + before, .size = lines->size - before};
+}
+
+static struct slice host_in(struct slice line)
+{
+    return slice_cut(syslog_line_host(line), SYSLOG_MARK_HOST_SIZE_MAX);
 }
 
 /* -------------------------------------------------------------------------------------- UDP */
@@ -320,7 +330,7 @@ static void on_datagram(uv_udp_t *socket, ssize_t size, const uv_buf_t *bytes,
         write_lines(server);
     }
     if (!atomic_load(&server->is_full)) {
-        take_message(server, host, message);
+        syslog_losses_note_udp_host(&server->losses, host_in(take_message(server, host, message)));
         return;
     }
     server->drops.count++;
@@ -347,19 +357,36 @@ static bool has_host(struct slice line, const char *host)
            *(end - size - 1) == ' ' && memcmp(end - size, host, size) == 0;
 }
 
+/* Before a connection's first line. The older connections of its host, or of its relay, may be dead. */
+static void begin_lines(struct sender *sender, struct slice message)
+{
+    struct syslog_server *server = sender->server;
+    struct buffer line = {0};
+    syslog_write_line(message, sender->host, clock_now_ms(), &line);
+    (void)slice_to_text(host_in(buffer_slice(&line)), sender->line_host, sizeof sender->line_host);
+    buffer_release(&line);
+    for (struct sender *old = server->senders; old != NULL; old = old->next) {
+        if (old->has_sent && old->handover == 0 &&
+            (old->line_host[0] == '\0' ? strcmp(old->host, sender->host) == 0
+                                       : strcmp(old->line_host, sender->line_host) == 0)) {
+            put_mark(server,
+                     (struct syslog_mark){.is_handover = true, .host = slice_of(old->line_host)});
+            old->handover = server->losses.number;
+        }
+    }
+}
+
 static void on_message(void *context, struct slice message)
 {
     struct sender *sender = context;
-    const struct buffer *lines = &sender->server->spool.lines;
-    const size_t before = lines->size;
-    take_message(sender->server, sender->host, message);
-    const struct slice line = {.data = lines->data + before, .size = lines->size - before};
     if (!sender->has_sent) {
-        (void)slice_to_text(slice_cut(syslog_line_host(line), SYSLOG_MARK_HOST_SIZE_MAX),
-                            sender->line_host, sizeof sender->line_host);
-    } else if (sender->line_host[0] != '\0' && !has_host(line, sender->line_host)) {
+        begin_lines(sender, message);
+    }
+    const struct slice line = take_message(sender->server, sender->host, message);
+    if (sender->has_sent && sender->line_host[0] != '\0' && !has_host(line, sender->line_host)) {
         sender->line_host[0] = '\0';
     }
+    sender->handover = 0;
     sender->has_sent = true;
 }
 
@@ -423,7 +450,9 @@ static void on_close(struct stream *stream, void *context, struct status reason)
     (void)stream;
     reason = finish_sender(sender, reason);
     if (sender->has_sent) {
-        put_mark(server, (struct syslog_loss){.connections = failed(reason)}, sender->line_host);
+        put_mark(server, (struct syslog_mark){.loss.connections = failed(reason),
+                                              .since = sender->handover,
+                                              .host = slice_of(sender->line_host)});
     }
     if (failed(reason)) {
         count_loss(sender->is_open ? &server->broken : &server->refused,
@@ -648,7 +677,8 @@ bool syslog_options_have_port(const struct syslog_options *options, bool is_tls)
 
 static void recover_spool(struct syslog_server *server)
 {
-    const bool has_run = syslog_losses_open(&server->losses, server->spool.folder);
+    const bool has_run =
+        syslog_losses_open(&server->losses, server->spool.folder, &server->spool.lines);
     struct syslog_loss *loss = &server->losses.unmarked;
     if (syslog_spool_recover(&server->spool) > 0) {
         loss->unclean_ends = 1;

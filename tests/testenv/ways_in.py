@@ -347,14 +347,14 @@ class Tls(Syslog):
 
 
 class Udp(Syslog):
-    """The gateway is quiet during an orderly restart, because no receiver could know what it sends then."""
+    """The gateway also sends while the receiver is down. By the receiver's clock, that lasts for at least two ticks."""
 
     def __init__(self, around: Surroundings, name: str) -> None:
         super().__init__(around, name)
         self.listen(UdpLink, Receiver(self, name, around.disk, "udp"))
 
     def may_lose(self) -> bool:
-        return self.trouble.is_doomed or self.trouble.is_killed or self.trouble.is_full or self.trouble.is_burst
+        return self.trouble.is_doomed or not self.feeds[0].is_up or self.trouble.is_full or self.trouble.is_burst
 
     def carry(self, gateway: Gateway, lines: list[Line]) -> None:
         if self.trouble.is_burst:
@@ -363,7 +363,7 @@ class Udp(Syslog):
             super().carry(gateway, [line for pair in pairs for line in pair])
             self.feeds[0].process.send_signal(signal.SIGCONT)
             wait_for("the datagrams are read", lambda: self.links[0].unread_size() == 0)
-        elif not self.trouble.is_killed:
+        elif self.feeds[0].is_up:
             super().carry(gateway, lines)
         if self.may_lose():
             self.links[0].on_its_way = b""

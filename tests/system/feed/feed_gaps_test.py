@@ -141,6 +141,44 @@ def test_a_broken_connection_is_a_gap_of_its_appliance(site: Site) -> None:
     check(("B", begin_ms(1), end_ms(6)) in site.covers(), f"covers: {site.covers()}")
 
 
+@pytest.mark.parametrize("hosts", ["a", "ab"], ids=["appliance", "relay"])
+def test_a_break_that_shows_late_is_a_gap_from_its_last_line(site: Site, hosts: str) -> None:
+    """The sender has gone on in a new connection, and in a third, before the first one is found dead."""
+    receiver = site.listen()
+    with connect(site.port) as dead:
+        for first in (1, 20, 30):
+            link = dead if first == 1 else connect(site.port)
+            site.world.cleanups.append(link.close)
+            for host in hosts:
+                link.sendall(sent(host, first, first + 1))
+                site.stored(host.upper(), first + 1)
+        dead.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    receiver.says("connections were cut")
+    for host in hosts:
+        link.sendall(sent(host, 32))
+        site.stored(host.upper(), 32)
+    receiver.stop()
+    check_equal("gaps", site.gaps(), {(host.upper(), "dropped", end_ms(2), begin_ms(32)) for host in hosts})
+    check(not any(first < begin_ms(10) < last for _, first, last in site.covers()), "a cover spans the outage")
+
+
+@pytest.mark.parametrize("pause_s", [0, 60])
+def test_a_long_stop_is_a_gap_of_those_that_send_datagrams(site: Site, pause_s: int) -> None:
+    for mid in (1, 7):
+        receiver = site.listen()
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as link:
+            for line in sent("a", mid).splitlines():
+                link.sendto(line, ("127.0.0.1", site.port))
+        site.stored("A", mid)
+        site.send("b", mid)
+        receiver.stop()
+        losses = site.folder / "spool/.losses"
+        counts, stop = losses.read_text().splitlines()
+        stop_ms, hosts = stop.split(" ", 1)
+        losses.write_text(f"{counts}\n{int(stop_ms) - 1000 * pause_s} {hosts}\n")
+    check_equal("gaps", site.gaps(), {("A", "dropped", end_ms(1), begin_ms(7))} if pause_s else set())
+
+
 def test_dropped_datagrams_lie_in_a_gap(site: Site) -> None:
     receiver = site.listen()
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as link:
