@@ -294,7 +294,8 @@ bool cef_line_is_open(const struct cef_line *line, bool must_go_on)
     if (line->enclosed_size > 0) {
         return is_start_of_key(scan_trim(slice_after(last->value, line->enclosed_size)));
     }
-    const size_t size = (size_t)((const char *)last->value.data - (const char *)line->before.data);
+    const size_t size = (size_t)((const char *)last->value.data - (const char *)line->before.data) +
+                        last->value.size;
     if (size < ADDRESS_CUT_SIZE_MIN) {
         return false;
     }

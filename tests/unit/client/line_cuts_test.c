@@ -206,7 +206,8 @@ static void test_cef_ends_in_recipients(void **state)
         struct buffer text = {0};
         check_row(rows[i].whole_fields);
         add_cef(&text, 1, 10, rows[i].whole_fields, SIZE_MAX);
-        add_cef(&text, 2, 800, "duser=bob@corp.te", SIZE_MAX);
+        add_cef(&text, 2, 740, "duser=ann@corp.test;cid@corp.test;dan@corp.test;bob@corp.te",
+                SIZE_MAX);
         struct harness *harness = read_log(INPUT_CEF, &text);
         CHECK(is_marked(harness_get(harness, 2)) == rows[i].is_cut);
         harness_destroy(harness);
