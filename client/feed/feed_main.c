@@ -352,7 +352,7 @@ static struct status save(struct feed *feed)
     uint64_t now_ms = clock_monotonic_ms();
     feed_gaps_note_checkpoint(&feed->gaps, position, log_follow_position(feed->follow));
     /* Writing the same again would also wake us up, if it lies in the log's folder. */
-    bool is_due = position != feed->saved_position ||
+    bool is_due = position != feed->saved_position || log_follow_has_longer_head(feed->follow) ||
                   (feed->is_unsaved && now_ms - feed->saved_ms >= SAVE_EVERY_MS);
     feed->saved_ms = now_ms;
     if (!failed(status) && is_due) {
@@ -578,7 +578,9 @@ static struct status take_chunk(struct feed *feed, struct slice chunk)
         status = judge(feed, chunk);
     }
     /* The first records may wait for the cluster. Without a checkpoint, a restart would not look for rotated files. */
-    if (!failed(status) && feed->options.follow && feed->saved_position == UINT64_MAX) {
+    if (!failed(status) && feed->options.follow &&
+        (feed->saved_position == UINT64_MAX ||
+         (feed->follow != NULL && log_follow_has_longer_head(feed->follow)))) {
         status = save(feed);
     }
     if (feed->follow != NULL && log_follow_begins_file(feed->follow, chunk)) {

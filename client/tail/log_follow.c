@@ -61,12 +61,13 @@ struct log_follow {
     bool has_lost_part;
     struct log_folder_options options;
     struct log_folder *folder;
-    bool is_alone;    /* No file comes after the first. */
-    uint64_t offset;  /* In the file. */
-    uint64_t excess;  /* Bytes that were read of a file, and that its copy lacks. */
-    bool in_line;     /* The last byte given ended no line. */
-    uint64_t last_ms; /* Monotonic: when the file was last seen to have no successor. */
-    uint64_t synced;  /* The position up to which a spool is on disk. */
+    bool is_alone;            /* No file comes after the first. */
+    uint64_t offset;          /* In the file. */
+    uint64_t excess;          /* Bytes that were read of a file, and that its copy lacks. */
+    bool in_line;             /* The last byte given ended no line. */
+    uint64_t last_ms;         /* Monotonic: when the file was last seen to have no successor. */
+    uint64_t synced;          /* The position up to which a spool is on disk. */
+    uint64_t saved_head_size; /* How many first bytes of its last file the checkpoint covers. */
 
     struct segment segments[LOG_CHECKPOINT_FILES_MAX];
     size_t segment_count;
@@ -755,7 +756,14 @@ struct status log_follow_save(struct log_follow *follow, uint64_t position, stru
         .context = context,
         .read = {.items = follow->folder->files, .count = follow->folder->count},
     };
+    follow->saved_head_size = last_segment(follow)->identity.head_size;
     return log_checkpoint_save(follow->checkpoint_path, &checkpoint);
+}
+
+bool log_follow_has_longer_head(const struct log_follow *follow)
+{
+    return follow->checkpoint_path[0] != '\0' &&
+           follow->segments[follow->segment_count - 1].identity.head_size > follow->saved_head_size;
 }
 
 /* ------------------------------------------------------------------------------------- opening */

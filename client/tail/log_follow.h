@@ -131,6 +131,9 @@ void log_follow_forget(struct log_follow *follow, uint64_t position);
 
 const struct log_follow_counts *log_follow_counts(struct log_follow *follow);
 
+/* Whether a new checkpoint would know more first bytes of the newest file, by which that is found after a rotation. */
+bool log_follow_has_longer_head(const struct log_follow *follow);
+
 /* Files that a checkpoint needs now, up to LOG_CHECKPOINT_FILES_MAX. */
 size_t log_follow_held(const struct log_follow *follow);
 

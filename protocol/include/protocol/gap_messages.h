@@ -39,7 +39,7 @@
 
 /* A receiver was killed, lost its power, or could not sync its spool. */
 #define RPC_GAP_UNCLEAN_END "unclean_end"
-/* A receiver dropped lines, or a connection broke within a line. */
+/* A receiver dropped lines, a connection broke, or datagrams found no receiver. */
 #define RPC_GAP_DROPPED "dropped"
 /* The rest of a rotated or truncated file was not found. */
 #define RPC_GAP_ROTATION "rotation"

@@ -243,6 +243,23 @@ def test_a_rotation_that_is_not_found_is_a_gap(site: Site) -> None:
     check(begin_ms(1) <= first <= end_ms(3), f"the gap begins at {first}")
 
 
+def test_a_log_that_was_empty_at_the_start_is_remembered(site: Site) -> None:
+    """The last message is unfinished, so the checkpoint's position stays at the beginning."""
+    log, state = write(site.folder / "logs/mail.log", ""), site.folder / "state"
+    options = ("--follow", "--serial=A", "--state", state, log)
+    feed = site.start(*options)
+    wait_for("the feed has a checkpoint", state.exists)
+    with open(log, "a", encoding="utf-8") as file:
+        file.write(logged(1).splitlines(keepends=True)[0] + logged(2))
+    site.stored("A", 2)
+    kill(feed)
+    write(log, logged(9))
+    feed = site.start(*options)
+    site.stored("A", 9)
+    feed.stop()
+    check_equal("the reasons of the gaps", {reason for _, reason, _, _ in site.gaps()}, {"rotation"})
+
+
 def test_an_import_covers_what_its_files_have(site: Site) -> None:
     """The second file continues the first. One is missing before the third."""
     lines = logged(1, 2, 3).splitlines(keepends=True)
