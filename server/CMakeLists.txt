@@ -269,6 +269,7 @@ add_room(server
         mailbox/imap_link.c
         mailbox/imap_text.c
         mailbox/report_sorter.c
+        mailbox/waiting_reports.c
         health/appliance_list.c
         health/arrivals.c
         health/checks.c

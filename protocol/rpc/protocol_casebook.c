@@ -228,6 +228,7 @@ const struct codec rpc_cloud_case_codec =
 static const struct codec_field cloud_cases_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_cloud_cases, 1, cases, CODEC_LIST, RPC_CLOUD_CASES_MAX,
                           &rpc_cloud_case_codec),
+    CODEC_OPTIONAL(struct rpc_cloud_cases, 2, more, CODEC_BOOL, 1),
 };
 const struct codec rpc_cloud_cases_codec =
     CODEC(struct rpc_cloud_cases, "cloud_cases", cloud_cases_fields);

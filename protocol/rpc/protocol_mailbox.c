@@ -29,6 +29,14 @@ static const struct codec_field enable_fields[] = {
 const struct codec rpc_mailbox_enable_codec =
     CODEC(struct rpc_mailbox_enable, "mailbox_enable", enable_fields);
 
+static const struct codec_field trial_fields[] = {
+    CODEC_NESTED(struct rpc_mailbox_trial, 1, settings, CODEC_MESSAGE, 0,
+                 &rpc_mailbox_settings_codec),
+    CODEC_FIELD(struct rpc_mailbox_trial, 2, messages, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_mailbox_trial_codec =
+    CODEC(struct rpc_mailbox_trial, "mailbox_trial", trial_fields);
+
 static const struct codec_field mailbox_fields[] = {
     CODEC_FIELD(struct rpc_mailbox, 1, enabled, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct rpc_mailbox, 2, settings, CODEC_MESSAGE, 0,
@@ -40,5 +48,6 @@ static const struct codec_field mailbox_fields[] = {
     CODEC_FIELD(struct rpc_mailbox, 7, waiting, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_mailbox, 8, failure, CODEC_MESSAGE, 0, &coded_codec),
     CODEC_NESTED(struct rpc_mailbox, 9, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_OPTIONAL(struct rpc_mailbox, 10, paused_until_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_mailbox_codec = CODEC(struct rpc_mailbox, "mailbox", mailbox_fields);

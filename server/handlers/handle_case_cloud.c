@@ -6,7 +6,6 @@
  */
 #include <ctype.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "base/random.h"
 #include "case_view.h"
@@ -87,7 +86,7 @@ static struct status reply_found(struct call *call, const json_t *found)
     }
     size_t count = json_array_size(found);
     struct rpc_cloud_case *rows = arena_alloc(&call->arena, RPC_CLOUD_CASES_MAX, sizeof *rows);
-    struct rpc_cloud_cases view = {.cases.items = rows};
+    struct rpc_cloud_cases view = {.cases.items = rows, .more = count > RPC_CLOUD_CASES_MAX};
     for (size_t i = 0; i < count && view.cases.count < RPC_CLOUD_CASES_MAX; i++) {
         const json_t *one = json_array_get(found, i);
         struct case_content content;
@@ -121,11 +120,13 @@ static void on_found(void *argument, struct status status, struct slice body)
 
 struct status handle_case_find(struct call *call, const struct rpc_case_find *in)
 {
-    char path[CTIA_PATH_SIZE] = "/ctia/casebook/search?limit=20&simple_query=";
+    char path[CTIA_PATH_SIZE];
     if (in->text.size == 0 || in->text.size > FIND_TEXT_MAX) {
         return fail_as(STATUS_INVALID, CODED_CASE_FIND_TEXT_SIZE(FIND_TEXT_MAX));
     }
-    size_t size = strlen(path);
+    /* One casebook beyond the limit tells that the list is cut. */
+    size_t size = (size_t)snprintf(
+        path, sizeof path, "/ctia/casebook/search?limit=%d&simple_query=", RPC_CLOUD_CASES_MAX + 1);
     const unsigned char *bytes = in->text.data;
     for (size_t i = 0; i < in->text.size; i++) {
         size += (size_t)snprintf(path + size, sizeof path - size,

@@ -1,5 +1,6 @@
 /*
- * Handlers of mailbox.*. The login is tried before the settings are stored. The overview is in mailbox/collector.h.
+ * Handlers of mailbox.*. The login and the folders are tried before the settings are stored. The overview is in
+ * mailbox/collector.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -22,6 +23,20 @@ _Static_assert(RPC_MAILBOX_CA_SIZE_MAX <= STORE_PEM_SIZE_MAX &&
                    RPC_TEXT_SIZE_MAX <= STORE_MAILBOX_TEXT_SIZE_MAX,
                "the state takes what a caller may give");
 
+static struct rpc_mailbox_settings settings_of(const struct mailbox_place *place)
+{
+    return (struct rpc_mailbox_settings){.url = place->url,
+                                         .user = place->user,
+                                         .client_id = place->client_id,
+                                         .token_url = place->token_url,
+                                         .scope = place->scope,
+                                         .folder = place->folder,
+                                         .done_folder = place->done_folder,
+                                         .aside_folder = place->aside_folder,
+                                         .no_proxy = place->no_proxy,
+                                         .ca = place->ca_pem};
+}
+
 struct status handle_mailbox_status(struct call *call, const struct rpc_empty *in)
 {
     (void)in;
@@ -31,19 +46,9 @@ struct status handle_mailbox_status(struct call *call, const struct rpc_empty *i
     if (failed(status)) {
         return status;
     }
-    const struct mailbox_place *place = &view.place;
     struct rpc_mailbox answer = {
-        .enabled = place->url.size > 0,
-        .settings = {.url = place->url,
-                     .user = place->user,
-                     .client_id = place->client_id,
-                     .token_url = place->token_url,
-                     .scope = place->scope,
-                     .folder = place->folder,
-                     .done_folder = place->done_folder,
-                     .aside_folder = place->aside_folder,
-                     .no_proxy = place->no_proxy,
-                     .ca = place->ca_pem},
+        .enabled = view.place.url.size > 0,
+        .settings = settings_of(&view.place),
         .matched = view.matched,
         .not_junk = view.not_junk,
         .set_aside = view.set_aside,
@@ -53,6 +58,7 @@ struct status handle_mailbox_status(struct call *call, const struct rpc_empty *i
         answer.checked_ms = collector->checked_ms;
         answer.waiting = collector->waiting;
         answer.failure = coded_of_status(&call->arena, &collector->failure);
+        answer.paused_until_ms = collector_paused_until_ms(collector);
     }
     return call_reply(call, &answer);
 }
@@ -68,7 +74,12 @@ struct status handle_mailbox_collect(struct call *call, const struct rpc_empty *
     if (view.place.url.size == 0) {
         return fail_as(STATUS_REFUSED, CODED_MAILBOX_DISABLED());
     }
-    call->daemon->collector->is_wanted = true;
+    struct collector *collector = call->daemon->collector;
+    const uint64_t until_ms = collector_paused_until_ms(collector);
+    if (until_ms != 0 && collector->generation == view.generation) {
+        return fail_as(STATUS_REFUSED, CODED_MAILBOX_PAUSED(until_ms, &collector->failure));
+    }
+    collector->is_wanted = true;
     return call_done(call, "the check begins; `muster mailbox status` shows its result");
 }
 
@@ -155,21 +166,24 @@ static struct status check_place(const struct mailbox_place *place, struct slice
 struct trial {
     struct read_job read; /* First. */
     struct imap_link link;
+    /* The settings are to be stored. Otherwise nothing changes, not even at the mail server. */
+    bool enables;
     uint64_t count;
 };
 
-static struct status try_login(struct read_job *read)
+static struct status try_mailbox(struct read_job *read)
 {
     struct trial *trial = (struct trial *)read;
-    const struct status status = imap_link_open(&trial->link, &trial->count);
+    struct status status = imap_link_open(&trial->link, &trial->count);
+    if (!failed(status) && trial->enables) {
+        status = imap_link_try_targets(&trial->link);
+    }
     imap_link_close(&trial->link);
     return failed(status) ? fail_as(STATUS_REFUSED, CODED_MAILBOX_UNUSABLE(&status)) : OK;
 }
 
-static struct status store_place(struct read_job *read)
+static struct status store_place(struct call *call, const struct trial *trial)
 {
-    struct trial *trial = (struct trial *)read;
-    struct call *call = read->call;
     struct buffer sealed = {0};
     struct status status =
         call_seal(call, mailbox_seal_purpose(), secret_slice(&trial->link.password), &sealed);
@@ -187,16 +201,27 @@ static struct status store_place(struct read_job *read)
     return status;
 }
 
+static struct status finish_trial(struct read_job *read)
+{
+    const struct trial *trial = (struct trial *)read;
+    if (trial->enables) {
+        return store_place(read->call, trial);
+    }
+    struct rpc_mailbox_trial answer = {settings_of(&trial->link.place), trial->count};
+    return call_reply(read->call, &answer);
+}
+
 static void release_trial(struct read_job *read)
 {
     imap_link_release(&((struct trial *)read)->link);
 }
 
-struct status handle_mailbox_enable(struct call *call, const struct rpc_mailbox_enable *in)
+static struct status begin_trial(struct call *call, const struct rpc_mailbox_enable *in,
+                                 bool enables)
 {
     /* Like a question to the archive, the trial waits for another server, and must not hold up searches. */
     static const struct read_kind kind = {
-        .run = try_login, .done = store_place, .release = release_trial, .asks_archive = true};
+        .run = try_mailbox, .done = finish_trial, .release = release_trial, .asks_archive = true};
     if (!store_takes(call->daemon->store, COMMAND_MAILBOX_ENABLE)) {
         return call_refuse(call, REFUSAL_LEVEL);
     }
@@ -206,10 +231,23 @@ struct status handle_mailbox_enable(struct call *call, const struct rpc_mailbox_
         return status;
     }
     struct trial *trial = reads_create(call, &kind, sizeof *trial);
+    trial->enables = enables;
     trial->link =
         (struct imap_link){.place = place,
                            .proxy = call->daemon->config.proxy,
+                           .cloud_ca_file = call->daemon->config.cloud_ca_file,
+                           .gate = call->daemon->write_gate,
                            .is_stopping = &call->daemon->collector->is_stopping,
                            .end_at_ms = number_minus(reads_end_at_ms(call), DEADLINE_LEAD_MS)};
     return reads_begin(&trial->read, secret_copy(&trial->link.password, in->password));
+}
+
+struct status handle_mailbox_try(struct call *call, const struct rpc_mailbox_enable *in)
+{
+    return begin_trial(call, in, false);
+}
+
+struct status handle_mailbox_enable(struct call *call, const struct rpc_mailbox_enable *in)
+{
+    return begin_trial(call, in, true);
 }

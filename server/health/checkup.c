@@ -23,7 +23,6 @@
 #include "node/call.h"
 #include "node/daemon.h"
 
-#define CA_FILE_SIZE_MAX 1048576
 #define HOST_TIMEOUT_MS 8000
 
 struct host {
@@ -243,7 +242,7 @@ static struct status look_at_region(struct checkup *checkup, enum region region)
     const struct config *config = &checkup->daemon->config;
     struct status status = OK;
     if (config->cloud_ca_file[0] != '\0') {
-        status = typed_text_read(config->cloud_ca_file, CA_FILE_SIZE_MAX, &checkup->ca_pem);
+        status = typed_text_read(config->cloud_ca_file, HTTP_CA_FILE_SIZE_MAX, &checkup->ca_pem);
     }
     if (!failed(status)) {
         status = http_client_open(checkup->daemon->loop, "muster/" MUSTER_VERSION " (doctor)",

@@ -39,6 +39,7 @@ struct http_call;
     30 /* Less than a byte per second for so long ends a call, unless patient. */
 #define HTTP_TIMEOUT_DEFAULT_MS 30000
 #define HTTP_RESPONSE_SIZE_DEFAULT ((size_t)1 << 20) /* Bytes, decompressed. */
+#define HTTP_CA_FILE_SIZE_MAX 1048576
 #define HTTP_HOST_CONNECTIONS_MAX 8
 #define HTTP_RETRY_AFTER_S_MAX 3600 /* The cloud's window; more is not believed. */
 #define HTTP_LIMITED_S 60U          /* The pause after a 429 that does not say how long. */

@@ -13,14 +13,16 @@
 #include "node/daemon.h"
 #include "store/appliance.h"
 
-#define PAUSE_MS 30000U
+#define REST_MS 30000U
 /* A directory locks an account after a few wrong passwords in a short time. */
 #define LOGIN_PAUSE_MS 600000U
+/* The pause for a busy server that asks for less or names no time, and the longest one that is believed. */
+#define BUSY_PAUSE_MS_MIN 60000U
+#define BUSY_PAUSE_MS_MAX 86400000U
 #define ARCHIVE_MS 10000U
 /* A turn without a command is followed by a wait for the next tick, so it goes on reading for so long. */
 #define TURN_MS 1000U
 /* In one check. */
-#define RETRIES_MAX 10U
 #define RECOUNT_MS_MAX 1000U
 
 static void reset_sorter(struct collector *collector)
@@ -32,10 +34,15 @@ static void reset_sorter(struct collector *collector)
 
 /* ---- On the worker thread ---- */
 
-static void leave_waiting(struct mailbox_check *check, uint64_t uid)
+static struct status open_folder(struct collector *collector)
 {
-    check->waiting++;
-    check->waiting_uid = number_max(check->waiting_uid, uid);
+    struct mailbox_check *check = &collector->check;
+    const struct status status = imap_link_open(&collector->link, &check->unlisted);
+    if (failed(status)) {
+        return status;
+    }
+    return waiting_reports_begin(&collector->waiting_reports, collector->chore.daemon->store,
+                                 collector->link.validity, check->began_ms);
 }
 
 static struct status read_report(struct collector *collector, uint64_t uid)
@@ -55,19 +62,11 @@ static struct status read_report(struct collector *collector, uint64_t uid)
     }
     arena_release(&collector->sorter.report.arena);
     reset_sorter(collector);
-    leave_waiting(check, uid);
-    if (uid <= collector->waiting_uid) {
-        check->retry_count++;
-        collector->retried_uid = uid;
+    if (!failed(status)) {
+        waiting_reports_put(&collector->waiting_reports, uid, message.arrived_ms);
+        check->waiting++;
     }
     return status;
-}
-
-static bool is_due(const struct collector *collector, uint64_t uid)
-{
-    return uid > collector->waiting_uid ||
-           (collector->check.retry_count < RETRIES_MAX &&
-            (collector->retried_uid == 0 || uid < collector->retried_uid));
 }
 
 /* A message that is moved changes only the positions after its own, and those have been listed. */
@@ -76,20 +75,17 @@ static struct status read_next(struct collector *collector)
     struct mailbox_check *check = &collector->check;
     while (check->uid_count > 0) {
         const uint64_t uid = check->uids[--check->uid_count];
-        if (is_due(collector, uid)) {
+        if (!waiting_reports_keep(&collector->waiting_reports, uid)) {
             return read_report(collector, uid);
         }
-        leave_waiting(check, uid);
+        check->waiting++;
     }
     const uint64_t last = check->unlisted;
     if (last > 0) {
         check->unlisted = number_minus(last, IMAP_WINDOW_MAX);
         return imap_link_list(&collector->link, last, check->uids, &check->uid_count);
     }
-    collector->waiting_uid = check->waiting_uid;
-    if (check->retry_count < RETRIES_MAX) {
-        collector->retried_uid = 0;
-    }
+    waiting_reports_end(&collector->waiting_reports);
     imap_link_close(&collector->link);
     check->stage = CHECK_RECOUNTING;
     return OK;
@@ -122,7 +118,7 @@ static struct status work(struct chore *chore)
     }
     if (check->stage == CHECK_OPENING) {
         check->stage = CHECK_READING;
-        status = imap_link_open(&collector->link, &check->unlisted);
+        status = open_folder(collector);
     } else if (check->taken_uid != 0) {
         fault_step(FAULT_MAILBOX_MOVE);
         status = imap_link_move(&collector->link, check->taken_uid, check->is_set_aside);
@@ -147,6 +143,21 @@ static void drop_check(struct collector *collector)
     collector->check = (struct mailbox_check){0};
 }
 
+static uint64_t pause_after(const struct collector *collector, struct status status)
+{
+    if (failed_as(status, CODE_MAILBOX_BUSY)) {
+        return number_min(number_max(collector->link.backoff_ms, BUSY_PAUSE_MS_MIN),
+                          BUSY_PAUSE_MS_MAX);
+    }
+    return status.code == STATUS_UNAUTHORIZED ? LOGIN_PAUSE_MS : 0;
+}
+
+uint64_t collector_paused_until_ms(const struct collector *collector)
+{
+    const uint64_t left_ms = number_minus(collector->pause_end_ms, clock_monotonic_ms());
+    return left_ms > 0 ? clock_now_ms() + left_ms : 0;
+}
+
 static void end_check(struct collector *collector, struct status status)
 {
     if (!failed(status)) {
@@ -157,8 +168,9 @@ static void end_check(struct collector *collector, struct status status)
                   log_text("error", status.message));
     }
     collector->failure = status;
-    collector->chore.next_at_ms =
-        clock_monotonic_ms() + (status.code == STATUS_UNAUTHORIZED ? LOGIN_PAUSE_MS : PAUSE_MS);
+    const uint64_t now_ms = clock_monotonic_ms();
+    collector->pause_end_ms = now_ms + pause_after(collector, status);
+    collector->chore.next_at_ms = number_max(now_ms + REST_MS, collector->pause_end_ms);
     drop_check(collector);
 }
 
@@ -166,6 +178,7 @@ void collector_release(struct collector *collector)
 {
     drop_check(collector);
     imap_link_release(&collector->link);
+    waiting_reports_release(&collector->waiting_reports);
 }
 
 static void refresh(struct chore *chore, uint64_t now_ms)
@@ -184,10 +197,10 @@ static void refresh(struct chore *chore, uint64_t now_ms)
         collector->term = daemon->event.term;
         collector->generation = generation;
         collector->failure = OK;
-        collector->checked_ms = collector->waiting = collector->waiting_uid = 0;
+        collector->checked_ms = collector->waiting = collector->pause_end_ms = 0;
         collector->is_wanted = true;
     }
-    if (collector->is_wanted) {
+    if (collector->is_wanted && now_ms >= collector->pause_end_ms) {
         chore->next_at_ms = now_ms;
     }
 }
@@ -214,6 +227,7 @@ static struct status begin_check(struct collector *collector, struct daemon *dae
     check->site.login = view.place.user;
     collector->link.place = view.place;
     collector->link.proxy = daemon->config.proxy;
+    collector->link.cloud_ca_file = daemon->config.cloud_ca_file;
     collector->link.gate = daemon->write_gate;
     if (failed(keyring_open(&daemon->identity.keys, &purpose, view.place.sealed_password,
                             &collector->link.password))) {
@@ -291,7 +305,7 @@ void collector_init(struct collector *collector, struct chore_runner *runner)
                                          .needs_leader = true,
                                          .needs_resume = true,
                                          .needs_flush = true,
-                                         .retry_ms = PAUSE_MS,
+                                         .retry_ms = REST_MS,
                                          .refresh = refresh,
                                          .begin = begin,
                                          .work = work,

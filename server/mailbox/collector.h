@@ -13,8 +13,11 @@
  * After a crash or a change of leader before step 4, the report is fetched again, and step 3 changes nothing. Neither a
  * UID, which the server may renumber, nor a Message-ID, which anybody can forge, takes part in that.
  *
- * A report that waits for its logs stays in the folder. Each check tries only a few of those again, in rotation, so they
- * do not hold up new ones. At its end, a check counts the campaigns of open alerts again, because clicks come later.
+ * A report that waits for its logs stays in the folder, and is fetched again only when it is due (waiting_reports.h). At
+ * its end, a check counts the campaigns of open alerts again, because clicks come later.
+ *
+ * Any failure ends the check. A refused login or a busy server also begins a *pause*, which no caller can shorten. Only
+ * new settings or a new term end the pause early.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -24,6 +27,7 @@
 #include "archive/archive_reach.h"
 #include "node/chore.h"
 #include "report_sorter.h"
+#include "waiting_reports.h"
 
 enum check_stage { CHECK_NONE, CHECK_OPENING, CHECK_READING, CHECK_RECOUNTING, CHECK_OVER };
 
@@ -40,10 +44,8 @@ struct mailbox_check {
     uint64_t taken_uid;
     bool is_stored;
     bool is_set_aside;
-    /* The reports that stay, the highest UID among them, and how many of them were tried again. */
+    /* The reports that stay. */
     uint64_t waiting;
-    uint64_t waiting_uid;
-    unsigned retry_count;
     /* The time that counting campaigns again has taken. */
     uint64_t recount_ms;
 };
@@ -56,6 +58,8 @@ struct collector {
     uint64_t checked_ms;
     uint64_t waiting;
     struct status failure;
+    /* The monotonic end of the pause. */
+    uint64_t pause_end_ms;
     /* Somebody has asked for the next check to begin at once. */
     bool is_wanted;
 
@@ -66,14 +70,15 @@ struct collector {
     struct mailbox_check check;
     struct report_sorter sorter;
     struct archive_reach reach;
-    /* The reports up to this UID have waited before. Those from `retried_uid` up have had their turn, unless it is 0. */
-    uint64_t waiting_uid;
-    uint64_t retried_uid;
+    struct waiting_reports waiting_reports;
     /* The alert that was counted again last. */
     uint64_t recounted;
 };
 
 void collector_init(struct collector *collector, struct chore_runner *runner);
+
+/* When the pause ends, by the wall clock; 0 if there is none. */
+uint64_t collector_paused_until_ms(const struct collector *collector);
 
 /* While the chore is idle. */
 void collector_release(struct collector *collector);

@@ -13,6 +13,7 @@
 #include "base/fault.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/typed_text.h"
 #include "catalogue/mailbox.h"
 #include "https/http_setup.h"
 #include "https/json_read.h"
@@ -78,7 +79,6 @@ static bool prepare(struct imap_link *link, CURL *easy, struct http_call call)
     buffer_release(&link->call.received);
     secret_wipe_buffer(&link->responses);
     link->call = call;
-    link->call.ca_pem = link->place.ca_pem;
     link->call.patient = true;
     return easy != NULL &&
            http_setup(easy, &link->call, "muster/" MUSTER_VERSION,
@@ -99,10 +99,6 @@ static struct status explain(const struct imap_link *link, CURL *easy, CURLcode 
     }
     switch ((int)code) { /* libcurl has a hundred. */
     case CURLE_OK: return OK;
-    case CURLE_LOGIN_DENIED: return fail_as(STATUS_UNAUTHORIZED, CODED_MAILBOX_LOGIN_REFUSED());
-    case CURLE_QUOTE_ERROR:
-    case CURLE_REMOTE_FILE_NOT_FOUND:
-        return fail_as(STATUS_REFUSED, CODED_MAILBOX_COMMAND_REFUSED());
     case CURLE_ABORTED_BY_CALLBACK: return reason_of(CODED_LINK_SILENT());
     default: return reason_of_curl(code, words);
     }
@@ -132,12 +128,42 @@ static struct status read_token(struct imap_link *link, long code)
     return status;
 }
 
+/* CAs of the call's own switch the system's off. `cloud_ca_file` is to add to those, so their folder is named again. */
+static CURLcode request_token(struct imap_link *link, CURL *easy, struct http_call call)
+{
+    char *system_path = NULL;
+    const bool is_ready = prepare(link, easy, call) &&
+                          (link->place.ca_pem.size > 0 ||
+                           (curl_easy_getinfo(easy, CURLINFO_CAPATH, &system_path) == CURLE_OK &&
+                            curl_easy_setopt(easy, CURLOPT_CAPATH, system_path) == CURLE_OK));
+    return is_ready ? curl_easy_perform(easy) : CURLE_OUT_OF_MEMORY;
+}
+
+static struct status read_token_cas(struct imap_link *link, struct slice *out)
+{
+    struct buffer pem = {0};
+    struct status status = OK;
+    if (link->cloud_ca_file[0] != '\0') {
+        status = typed_text_read(link->cloud_ca_file, HTTP_CA_FILE_SIZE_MAX, &pem);
+        buffer_append(&pem, "\n", 1);
+    }
+    buffer_append(&pem, link->place.ca_pem.data, link->place.ca_pem.size);
+    *out = arena_copy(&link->arena, buffer_slice(&pem));
+    buffer_release(&pem);
+    return failed(status) ? reason_of(CODED_MAILBOX_TOKEN_UNREACHED(&status)) : OK;
+}
+
 static struct status renew_token(struct imap_link *link)
 {
     const struct mailbox_place *place = &link->place;
     if (place->token_url.size == 0 ||
         (link->token.size > 0 && clock_monotonic_ms() < link->token_until_ms)) {
         return OK;
+    }
+    struct slice ca_pem;
+    struct status status = read_token_cas(link, &ca_pem);
+    if (failed(status)) {
+        return status;
     }
     /* A buffer that grows would leave a copy of a secret behind, so both are reserved. */
     const size_t size_max = 4UL * OAUTH_TOKEN_SIZE_MAX;
@@ -149,12 +175,12 @@ static struct status renew_token(struct imap_link *link)
     struct http_call call = {.method = "POST",
                              .url = arena_copy(&link->arena, place->token_url).data,
                              .body = buffer_slice(&form),
+                             .ca_pem = ca_pem,
                              .response_size_max = size_max};
     buffer_reserve(&call.received, size_max);
     secret_release(&link->token);
     CURL *easy = curl_easy_init();
-    struct status status = explain(
-        link, easy, prepare(link, easy, call) ? curl_easy_perform(easy) : CURLE_OUT_OF_MEMORY);
+    status = explain(link, easy, request_token(link, easy, call));
     long code = 0;
     (void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &code);
     status =
@@ -182,15 +208,37 @@ static bool set_login(const struct imap_link *link)
                     slice_of(link->lacks_plain ? "AUTH=*" : "AUTH=PLAIN;AUTH=LOGIN"));
 }
 
-/* Without a command, the URL names what to fetch. A refusal by the server is STATUS_REFUSED. */
+/* The only place that says what a failed command means. libcurl's codes do not tell why the server has refused. */
+static struct status read_answer(struct imap_link *link, CURLcode code, bool is_fetch)
+{
+    if (code != CURLE_OK && imap_text_is_busy(buffer_slice(&link->responses), &link->backoff_ms)) {
+        return reason_of(CODED_MAILBOX_BUSY());
+    }
+    if (code == CURLE_LOGIN_DENIED) {
+        secret_release(&link->token);
+        /* libcurl has the same code for the SELECT that it sends by itself (imap_state_select_resp() in its imap.c). */
+        return strcmp(link->call.error, "Select failed") == 0
+                   ? reason_of(CODED_MAILBOX_FOLDER_CLOSED(link->place.folder))
+                   : fail_as(STATUS_UNAUTHORIZED, CODED_MAILBOX_LOGIN_REFUSED());
+    }
+    /* The last code is for "BODY[] NIL", for flags that precede the body, and for a NO that follows it. */
+    if (code == CURLE_QUOTE_ERROR || code == CURLE_REMOTE_FILE_NOT_FOUND ||
+        (is_fetch && code == CURLE_WEIRD_SERVER_REPLY)) {
+        return fail_as(STATUS_REFUSED, CODED_MAILBOX_COMMAND_REFUSED());
+    }
+    return explain(link, link->easy, code);
+}
+
+/* Without a command, the URL names what to fetch. A refusal that does not pass is STATUS_REFUSED. */
 static struct status perform(struct imap_link *link, const char *url, const char *command)
 {
     CURL *easy = link->easy;
     const struct http_call call = {.method = "GET",
                                    .url = url,
+                                   .ca_pem = link->place.ca_pem,
                                    .timeout_ms = command == NULL ? FETCH_TIMEOUT_MS : 0,
                                    .response_size_max = TRIAGE_FILE_SIZE_MAX};
-    struct status status = renew_token(link);
+    const struct status status = renew_token(link);
     if (failed(status)) {
         return status;
     }
@@ -207,13 +255,7 @@ static struct status perform(struct imap_link *link, const char *url, const char
         curl_easy_setopt(easy, CURLOPT_HEADERDATA, &link->responses) == CURLE_OK &&
         curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, command) == CURLE_OK;
     const CURLcode code = is_ready ? curl_easy_perform(easy) : CURLE_OUT_OF_MEMORY;
-    /* libcurl has this code for "BODY[] NIL", for flags that precede the body, and for a NO that follows it. */
-    const bool lacks_body = command == NULL && code == CURLE_WEIRD_SERVER_REPLY;
-    status = explain(link, easy, lacks_body ? CURLE_REMOTE_FILE_NOT_FOUND : code);
-    if (status.code == STATUS_UNAUTHORIZED) {
-        secret_release(&link->token);
-    }
-    return status;
+    return read_answer(link, code, command == NULL);
 }
 
 enum target { ASK_SERVER, ASK_FOLDER, CHANGE_FOLDER };
@@ -275,14 +317,14 @@ static struct status select_folder(struct imap_link *link, const char *folder, u
         return status;
     }
     const struct slice responses = buffer_slice(&link->responses);
-    const uint64_t validity = imap_text_number(responses, "[UIDVALIDITY ");
-    if (failed(status) || validity == 0 || slice_has_caseless(responses, "[READ-ONLY]")) {
+    link->validity = imap_text_number(responses, "[UIDVALIDITY ");
+    if (failed(status) || link->validity == 0 || slice_has_caseless(responses, "[READ-ONLY]")) {
         return reason_of(CODED_MAILBOX_FOLDER_CLOSED(link->place.folder));
     }
     struct buffer url = {0};
     buffer_print(&url, "%s", link->server_url);
     append_escaped(&url, "/", slice_of(folder));
-    buffer_print(&url, ";UIDVALIDITY=%llu", (unsigned long long)validity);
+    buffer_print(&url, ";UIDVALIDITY=%llu", (unsigned long long)link->validity);
     link->folder_url = arena_copy(&link->arena, buffer_slice(&url)).data;
     buffer_release(&url);
     *count = imap_text_exists(responses);
@@ -312,6 +354,37 @@ struct status imap_link_open(struct imap_link *link, uint64_t *count)
         return reason_of(CODED_MAILBOX_FOLDERS_SAME());
     }
     return select_folder(link, folder, count);
+}
+
+static struct status create_folder(struct imap_link *link, const char *folder)
+{
+    struct status status = run(link, CHANGE_FOLDER, "CREATE \"%s\"", folder);
+    if (failed(status)) {
+        return status;
+    }
+    /* Some mail programs show only the folders that are subscribed to. A server need not allow that. */
+    status = run(link, CHANGE_FOLDER, "SUBSCRIBE \"%s\"", folder);
+    return status.code == STATUS_REFUSED ? OK : status;
+}
+
+static struct status try_target(struct imap_link *link, const char *folder, struct slice name)
+{
+    struct status status = run(link, ASK_SERVER, "SELECT \"%s\"", folder);
+    if (!failed(status) && slice_has_caseless(buffer_slice(&link->responses), "[READ-ONLY]")) {
+        return reason_of(CODED_MAILBOX_FOLDER_CLOSED(name));
+    }
+    if (status.code == STATUS_REFUSED) {
+        status = create_folder(link, folder);
+    }
+    return failed_as(status, CODE_MAILBOX_COMMAND_REFUSED)
+               ? reason_of(CODED_MAILBOX_CREATE_REFUSED(name))
+               : status;
+}
+
+struct status imap_link_try_targets(struct imap_link *link)
+{
+    const struct status status = try_target(link, link->done_folder, link->place.done_folder);
+    return failed(status) ? status : try_target(link, link->aside_folder, link->place.aside_folder);
 }
 
 void imap_link_close(struct imap_link *link)
@@ -426,11 +499,11 @@ struct status imap_link_move(struct imap_link *link, uint64_t uid, bool is_set_a
 {
     const char *folder = is_set_aside ? link->aside_folder : link->done_folder;
     struct status status = transfer(link, uid, folder);
-    if (status.code == STATUS_REFUSED &&
-        !failed(run(link, CHANGE_FOLDER, "CREATE \"%s\"", folder))) {
-        /* Some mail programs show only the folders that are subscribed to. */
-        (void)!failed(run(link, CHANGE_FOLDER, "SUBSCRIBE \"%s\"", folder));
-        status = transfer(link, uid, folder);
+    if (status.code == STATUS_REFUSED) {
+        status = create_folder(link, folder);
+        if (!failed(status)) {
+            status = transfer(link, uid, folder);
+        }
     }
     if (!failed(status) && !link->has_move) {
         status = remove_original(link, uid);

@@ -3,6 +3,7 @@
  *
  * The rules of https/http_client.h hold for TLS and the proxy. Each command that changes a folder first passes the write
  * gate. No failure quotes the server, whose words could repeat the password. A refused login is STATUS_UNAUTHORIZED.
+ * A refusal that passes is CODE_MAILBOX_BUSY, whichever command met it, and no further command follows it.
  *
  * libcurl connects again when it finds the connection closed. Each command therefore names the folder's UIDVALIDITY, and
  * fails if a UID may have come to mean another message.
@@ -26,10 +27,16 @@ struct imap_link {
     struct mailbox_place place;
     struct secret password;
     const struct http_proxy *proxy;
+    /* The proxy may inspect the call for the token, so that call also trusts the CAs in this file. May be "". */
+    const char *cloud_ca_file;
     struct write_gate *gate;
     /* A call ends within a second of this flag, or of the monotonic `end_at_ms` unless that is 0. */
     const atomic_bool *is_stopping;
     uint64_t end_at_ms;
+
+    /* For the caller to read: the UIDVALIDITY of the open folder, and the wait that a busy server has asked for, or 0. */
+    uint64_t validity;
+    uint64_t backoff_ms;
 
     /* Private to imap_link.c. */
     CURL *easy;
@@ -57,6 +64,9 @@ struct imap_message {
 
 /* Log in and select the folder, which has `*count` messages. */
 MUST_USE struct status imap_link_open(struct imap_link *link, uint64_t *count);
+
+/* Make sure that both target folders exist and can be changed. The link must be closed afterwards. */
+MUST_USE struct status imap_link_try_targets(struct imap_link *link);
 
 /* The UIDs, in ascending order, of up to IMAP_WINDOW_MAX messages that end with the one at position `last`. */
 MUST_USE struct status imap_link_list(struct imap_link *link, uint64_t last,

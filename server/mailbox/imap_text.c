@@ -77,6 +77,49 @@ size_t imap_text_uids(struct slice responses, uint64_t *out, size_t count_max)
     return count;
 }
 
+/* ---- Refusals ---- */
+
+static bool is_passing_refusal(struct slice line)
+{
+    /* RFC 5530's two codes, and the words that users of Exchange Online and Gmail have published. */
+    static const char *const marks[] = {"[UNAVAILABLE]",
+                                        "[INUSE]",
+                                        "Request is throttled",
+                                        "Server Unavailable",
+                                        "[THROTTLED]",
+                                        "Too many simultaneous connections",
+                                        "exceeded command or bandwidth limits"};
+    const bool is_tagged = !slice_is(slice_take_until(&line, " "), "*");
+    const struct slice result = slice_take_until(&line, " ");
+    const bool refuses = is_tagged
+                             ? slice_is_caseless(result, "NO") || slice_is_caseless(result, "BAD")
+                             : slice_is_caseless(result, "BYE");
+    bool passes = false;
+    for (size_t i = 0; refuses && !passes && i < sizeof marks / sizeof marks[0]; i++) {
+        passes = slice_has_caseless(line, marks[i]);
+    }
+    return passes;
+}
+
+/* The refusal need not be the last line, because libcurl logs out after a failure. libcurl keeps only the literal of
+ * the first FETCH response out of the responses. What follows a later literal is a message, which anybody can write. */
+bool imap_text_is_busy(struct slice responses, uint64_t *backoff_ms)
+{
+    bool has_fetch = false;
+    while (responses.size > 0) {
+        const struct slice line = slice_strip(slice_take_until(&responses, "\n"), "", "\r");
+        if (is_passing_refusal(line)) {
+            *backoff_ms = imap_text_number(line, "Backoff Time: ");
+            return true;
+        }
+        if (has_fetch && slice_ends(line, "}")) {
+            break;
+        }
+        has_fetch = has_fetch || slice_has_caseless(line, " FETCH ");
+    }
+    return false;
+}
+
 /* ---- Folders ---- */
 
 bool imap_text_is_plain(struct slice text)

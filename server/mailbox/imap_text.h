@@ -25,6 +25,10 @@ bool imap_text_has_capability(struct slice responses, const char *name);
 /* The numbers of "* SEARCH", in ascending order. Returns how many `out` has got. */
 size_t imap_text_uids(struct slice responses, uint64_t *out, size_t count_max);
 
+/* Whether the server has refused a command, or the session, for a reason that passes. `*backoff_ms` is then the time
+ * that it asks the client to wait, or 0. */
+bool imap_text_is_busy(struct slice responses, uint64_t *backoff_ms);
+
 /* Whether a text can stand between quotation marks as it is. */
 bool imap_text_is_plain(struct slice text);
 

@@ -29,7 +29,6 @@
 #include "rpc/forward.h"
 #include "rpc/rpc_server.h"
 
-#define CA_FILE_SIZE_MAX 1048576
 #define MIB ((size_t)1 << 20U)
 
 static struct status open_store(struct daemon *daemon, bool read_only)
@@ -88,7 +87,7 @@ static struct status open_cloud(struct daemon *daemon)
     struct buffer ca = {0};
     struct status status = config->cloud_ca_file[0] == '\0'
                                ? OK
-                               : typed_text_read(config->cloud_ca_file, CA_FILE_SIZE_MAX, &ca);
+                               : typed_text_read(config->cloud_ca_file, HTTP_CA_FILE_SIZE_MAX, &ca);
     if (failed(status)) {
         return status;
     }

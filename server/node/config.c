@@ -84,7 +84,8 @@ const struct config_row config_rows[] = {
          "Deprecated. Enables muster's own test protocol for registering, which only its "
          "simulated cloud answers. Registering this way also allows the export."),
     TEXT(cloud_ca_file, CONFIG_PATH, "",
-         "File with CA certificates (PEM) to verify Cisco XDR with. Default: those of the system."),
+         "File with CA certificates (PEM) to verify Cisco XDR with. Default: those of the system. "
+         "The mailbox's token service is trusted with them, too."),
     TEXT(cloud_proxy, CONFIG_PROXY, "",
          "HTTP proxy for all calls to Cisco XDR and to the mailbox: http://host:port. It must "
          "support CONNECT. The proxy variables of the environment are ignored."),

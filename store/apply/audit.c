@@ -21,7 +21,8 @@
  * whole. It is plain ASCII, so that a cut is never within a character. */
 #define AUDIT_SOURCE_MAX 140
 
-#define FAILURES_LEVEL 2 /* The cluster's level from which on the audit says "failed". */
+#define MAILBOX_USER_LEVEL 7 /* From this level on, the audit says whose mailbox is collected. */
+#define FAILURES_LEVEL 2     /* The cluster's level from which on the audit says "failed". */
 
 static const struct codec_field audit_fields[] = {
     CODEC_FIELD(struct audit_view, 1, sequence, CODEC_U64, UINT64_MAX),
@@ -437,6 +438,21 @@ static void print_member_quarantine(struct txn *txn, const struct command *comma
 {
     const struct member_quarantine *quarantine = &command->body.member_quarantine;
     print_member(txn, quarantine->node_id, quarantine_note(quarantine->step), out);
+}
+
+/* Below MAILBOX_USER_LEVEL, members of an earlier release write the URL alone. The cuts leave room for all three. */
+static void print_mailbox_enable(struct txn *txn, const struct command *command,
+                                 char out[AUDIT_TARGET_SIZE])
+{
+    const struct mailbox_place *place = &command->body.mailbox_enable.place;
+    struct cluster_view cluster;
+    if (!cluster_row_get(txn, &cluster) || cluster.level < MAILBOX_USER_LEVEL) {
+        print_text(out, place->url, "");
+        return;
+    }
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s for %.*s, folder %.*s",
+                   SLICE_ARG(slice_cut(place->url, 80)), SLICE_ARG(slice_cut(place->user, 100)),
+                   SLICE_ARG(slice_cut(place->folder, 60)));
 }
 
 /* Below the ledger's level, members of an earlier release write the URLs alone. */

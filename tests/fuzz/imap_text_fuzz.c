@@ -21,6 +21,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         buffer_append(&text, data, size);
         const struct slice responses = buffer_slice(&text);
         (void)imap_text_number(responses, "* ");
+        (void)imap_text_is_busy(responses, &uids[0]);
         (void)imap_text_exists(responses);
         (void)imap_text_arrival_ms(responses);
         (void)imap_text_has_capability(responses, "MOVE");

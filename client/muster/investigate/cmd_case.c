@@ -609,8 +609,12 @@ static int run_case_find(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_cloud_cases_codec, &found, &exit_code)) {
         return exit_code;
     }
-    return output_list(cli, &rpc_cloud_case_codec, &found.cases, columns,
-                       sizeof columns / sizeof *columns, "The cloud has no such casebook.");
+    exit_code = output_list(cli, &rpc_cloud_case_codec, &found.cases, columns,
+                            sizeof columns / sizeof *columns, "The cloud has no such casebook.");
+    if (found.more) {
+        (void)fprintf(stderr, "More casebooks match. Give a longer text to find them.\n");
+    }
+    return exit_code;
 }
 
 static int run_case_mirror(struct cli *cli)

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdio.h>
+#include <unistd.h>
 
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -43,6 +44,10 @@ static int show_mailbox(struct cli *cli, const void *result, bool compact)
         (void)printf("The last attempt failed: %s\n",
                      output_safe(&cli->arena, mailbox->failure.text));
     }
+    if (mailbox->paused_until_ms != 0) {
+        char until[OUTPUT_TEXT_SIZE];
+        (void)printf("The next attempt is at %s.\n", output_time(mailbox->paused_until_ms, until));
+    }
     return exit_code;
 }
 
@@ -50,6 +55,36 @@ static int run_status(struct cli *cli)
 {
     struct rpc_mailbox mailbox = {0};
     return cmd_read(cli, RPC_MAILBOX_STATUS, &mailbox, show_mailbox);
+}
+
+/* A script is not asked, because this command needed no --yes in release 0.6.0. */
+static bool may_enable(struct cli *cli, const struct rpc_mailbox_enable *params, int *exit_code)
+{
+    struct rpc_mailbox_trial trial = {0};
+    struct connection_error error;
+    char count[OUTPUT_TEXT_SIZE];
+    if (cli_has(cli, "--yes") || isatty(STDIN_FILENO) == 0) {
+        return true;
+    }
+    const char *user = output_safe(&cli->arena, params->settings.user);
+    if (failed(cli_try_patiently(cli, RPC_MAILBOX_TRY, params, &trial, &error))) {
+        if (error.code == RPC_UNKNOWN_METHOD) {
+            /* A leader of release 0.6.0 cannot count the messages first. */
+            return cli_confirm(cli, exit_code,
+                               "muster will move every message out of the folder of %s.", user);
+        }
+        *exit_code = cli_explain(cli, &error);
+        return false;
+    }
+    (void)fprintf(stderr, "The folder %s of %s at %s holds %s message%s.\n",
+                  output_safe(&cli->arena, trial.settings.folder), user,
+                  output_safe(&cli->arena, trial.settings.url), output_count(trial.messages, count),
+                  trial.messages == 1 ? "" : "s");
+    return cli_confirm(cli, exit_code,
+                       "muster will move every message, now and later, to \"%s\" or \"%s\".\n"
+                       "Everybody who can read alerts may see their senders and subjects.",
+                       output_safe(&cli->arena, trial.settings.done_folder),
+                       output_safe(&cli->arena, trial.settings.aside_folder));
 }
 
 static int run_enable(struct cli *cli)
@@ -78,7 +113,9 @@ static int run_enable(struct cli *cli)
     }
     params.settings.ca = login.ca;
     params.password = secret_slice(&login.password);
-    exit_code = cli_call(cli, RPC_MAILBOX_ENABLE, &params, NULL);
+    if (may_enable(cli, &params, &exit_code)) {
+        exit_code = cli_call(cli, RPC_MAILBOX_ENABLE, &params, NULL);
+    }
     secret_release(&login.password);
     return exit_code;
 }
@@ -118,7 +155,8 @@ const struct cli_command mailbox_commands[] = {
             CLI_OPTION("--folder", "NAME", "Folder to collect (default INBOX)"),
             CLI_OPTION("--done-folder", "NAME", "Folder for collected reports (default Collected)"),
             CLI_OPTION("--aside-folder", "NAME",
-                       "Folder for reports that need a person (default \"Set aside\")")),
+                       "Folder for reports that need a person (default \"Set aside\")"),
+            CLI_FLAG("--yes", "Do not ask for confirmation at a terminal")),
         .run = run_enable,
     },
     {
@@ -129,7 +167,7 @@ const struct cli_command mailbox_commands[] = {
     },
     {
         .words = "mailbox collect",
-        .summary = "Check the mailbox now",
+        .summary = "Check the mailbox now, unless the server is busy or has refused the login",
         .example = "muster mailbox collect",
         .run = run_collect,
     },

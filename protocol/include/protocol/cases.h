@@ -226,6 +226,7 @@ extern const struct codec rpc_cloud_case_codec;
 
 struct rpc_cloud_cases {
     struct codec_list cases; /* struct rpc_cloud_case */
+    bool more;               /* Further casebooks fit the text. */
 };
 extern const struct codec rpc_cloud_cases_codec;
 

@@ -38,6 +38,14 @@ struct rpc_mailbox_enable {
 };
 extern const struct codec rpc_mailbox_enable_codec;
 
+struct rpc_mailbox_trial {
+    /* With the defaults filled in. */
+    struct rpc_mailbox_settings settings;
+    /* The messages in `settings.folder`. */
+    uint64_t messages;
+};
+extern const struct codec rpc_mailbox_trial_codec;
+
 struct rpc_mailbox {
     bool enabled;
     struct rpc_mailbox_settings settings;
@@ -50,6 +58,8 @@ struct rpc_mailbox {
     uint64_t checked_ms;
     uint64_t waiting;
     struct coded failure;
+    /* After a refused login, or while the server is busy: no check begins before this time. */
+    uint64_t paused_until_ms;
     struct rpc_freshness freshness;
 };
 extern const struct codec rpc_mailbox_codec;

@@ -634,6 +634,11 @@
     ROW(RPC_ARCHIVE_FORGET, archive_forget, "archive.forget",                                      \
         rpc_archive_forget, rpc_done, ADMIN, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                \
         "Give up the documents that the archive has lost.")                                        \
+    ROW(RPC_MAILBOX_TRY, mailbox_try, "mailbox.try",                                               \
+        rpc_mailbox_enable, rpc_mailbox_trial,                                                     \
+        ADMIN, LEADER, WEB, PASSWORD, PARAMS, NEVER, UNLOGGED,                                     \
+        "Try the login to an IMAP mailbox, and count the messages that `mailbox.enable` would "    \
+        "move. It changes nothing.")                                                               \
     ROW(RPC_MAILBOX_ENABLE, mailbox_enable, "mailbox.enable",                                      \
         rpc_mailbox_enable, rpc_done, ADMIN, LEADER, WEB, PASSWORD, PARAMS, NEVER, UNLOGGED,       \
         "Try the login to an IMAP mailbox, and collect the mail that people report to it.")        \

@@ -136,7 +136,7 @@
     ROW(COMMAND_RELEASE_DECLINE,          195, release_decline,         5, NUMBER, alert)          \
     ROW(COMMAND_RELEASE_SETTLE,           196, release_settle,          5, NONE,   -)              \
     /* 220 to 224: the mailbox for reported mail. */                                               \
-    ROW(COMMAND_MAILBOX_ENABLE,           220, mailbox_enable,          6, TEXT,   place.url)      \
+    ROW(COMMAND_MAILBOX_ENABLE,           220, mailbox_enable,          6, OWN,    -)              \
     ROW(COMMAND_MAILBOX_DISABLE,          221, mailbox_disable,         6, ALONE,  -)              \
     ROW(COMMAND_MAILBOX_TAKE,             222, mailbox_take,            6, NONE,   -)              \
     /* 100 to 109: appliances. */                                                                  \

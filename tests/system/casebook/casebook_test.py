@@ -179,3 +179,17 @@ def test_a_closed_case_is_not_current(node: Node) -> None:
     node.muster("case", "add", "e.example")
     values = sorted(one["value"] for one in node.call("case.show")["observables"])
     check(values == ["a.example", "d.example", "e.example"], f"{values}")
+
+
+def test_find_says_that_more_casebooks_match(world: World) -> None:
+    cluster = Cluster(world, 1)
+    cluster.form()
+    cluster.add_credentials()
+    node = cluster.nodes[0]
+    for number in range(21):
+        node.call("case.new", {"title": f"Invoice {'overdue' if number else 'paid'} {number}"})
+    found = wait_for("all are saved", lambda: (one := node.call("case.find", {"text": "Invoice"})).get("more") and one,
+                     90, PASSING, 1)
+    exact = node.call("case.find", {"text": "overdue"})
+    check((len(found["cases"]), len(exact["cases"]), exact.get("more")) == (20, 20, None), f"{found} {exact}")
+    check("More casebooks match" in world.muster(node, "case", "find", "Invoice")[2], "the terminal says so")

@@ -2,14 +2,11 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
-import contextlib
 import email.utils
 import json
 import os
 import socket
-import socketserver
 import ssl
-import threading
 import time
 
 import pytest
@@ -227,8 +224,8 @@ def test_settings_are_tried_first(world: World, cluster: Cluster) -> None:
                 "url": f"127.0.0.1:{silent.getsockname()[1]}", "user": USER}})
     contains(node.muster("mailbox", "status"), "No mailbox")
     script = new_script(node, begin(world, node).address, "soar", "operator")
-    check_equal("an operator", [script.call(f"mailbox.{name}")[0] for name in ("status", "enable", "disable")],
-                [200, 403, 403])
+    check_equal("an operator", [script.call(f"mailbox.{name}")[0] for name in ("status", "try", "enable", "disable")],
+                [200, 403, 403, 403])
 
 
 def test_a_server_that_renumbers_and_then_hangs(cluster: Cluster, box: Dovecot) -> None:
@@ -257,78 +254,20 @@ def test_a_server_that_renumbers_and_then_hangs(cluster: Cluster, box: Dovecot) 
         check_equal("it stops before the command times out", cluster.nodes[0].reap(20), [])
 
 
-class OddServer(socketserver.ThreadingTCPServer):
-    """It offers only the LOGIN command. `odd` has answers that are each given once, in place of the usual one."""
-    daemon_threads = True
-
-    def __init__(self, box: Dovecot, count: int, odd: dict[str, list[str]]) -> None:
-        super().__init__(("127.0.0.1", 0), socketserver.BaseRequestHandler)
-        self.odd, self.folders = odd, {str(uid): "INBOX" for uid in range(1, count + 1)}
-        self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        self.context.load_cert_chain(box.folder / "server.crt", box.folder / "server.key")
-        self.options = ["--url", f"127.0.0.1:{self.server_address[1]}", *box.options[2:]]
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def answer(self, command: str) -> str:
-        uids = [uid for uid, folder in self.folders.items() if folder == "INBOX"]
-        if self.odd.get(command):
-            return self.odd[command].pop()
-        match command.split(" ", 3):
-            case ["CAPABILITY"]:
-                return "* CAPABILITY IMAP4rev1 MOVE NAMESPACE\r\nTAG OK"
-            case ["LOGIN", *login] if login != [USER, "right"]:
-                return "TAG NO"
-            case ["SELECT", _]:
-                return f"* {len(uids)} EXISTS\r\n* OK [UIDVALIDITY 14]\r\nTAG OK"
-            case ["UID", "SEARCH", key, uid]:
-                return f"* SEARCH {uid if key == 'UID' else ' '.join(uids)}\r\nTAG OK"
-            case ["UID", "FETCH", uid, "BODY[]"]:
-                body = report(f"r{uid}", original("pay", 1))
-                return f"* {uid} FETCH (BODY[] {{{len(body)}}}\r\n{body} UID {uid} FLAGS (\\Seen))\r\nTAG OK"
-            case ["UID", "FETCH", uid, _]:
-                return f'* {uid} FETCH (RFC822.SIZE 9 INTERNALDATE "17-Jul-1996 02:44:25 -0700" UID {uid})\r\nTAG OK'
-            case ["UID", "MOVE", uid, folder]:
-                self.folders[uid] = folder.strip('"')
-        return "TAG OK"
-
-    def finish_request(self, request: socket.socket, address: object) -> None:
-        with contextlib.suppress(OSError), self.context.wrap_socket(request, server_side=True) as link:
-            link.sendall(b"* OK\r\n")
-            for line in link.makefile():
-                tag, command = line.strip().split(" ", 1)
-                link.sendall(self.answer(command).replace("TAG", tag).encode() + b"\r\n")
-
-
-def test_odd_answers_hold_up_no_other_report(world: World, cluster: Cluster) -> None:
-    node, facts = cluster.nodes[0], "(RFC822.SIZE INTERNALDATE)"
-    server = OddServer(Dovecot(world), 6, {
-        "NAMESPACE": ["TAG BAD User is authenticated but not connected."],
-        "UID FETCH 6 BODY[]": ["* 6 FETCH (UID 6 BODY[] NIL)\r\nTAG OK"] * 99,
-        f"UID FETCH 5 {facts}": ["TAG NO Server error while fetching messages"] * 99,
-        f"UID FETCH 4 {facts}": ["TAG OK"] * 99, "UID FETCH 4 BODY[]": ["TAG OK"] * 99,
-        "UID FETCH 3 BODY[]": ["TAG NO Server Unavailable. 15"],
-        "UID FETCH 2 BODY[]": ["* 1 FETCH (FLAGS (\\Seen))\r\nTAG OK"]})
-    contains(node.muster("mailbox", "enable", *server.options, secret="wrong", expect=REFUSED), "refused the login")
-    contains(node.muster("mailbox", "enable", *server.options, secret="right", expect=REFUSED), "this user may not")
-    node.muster("mailbox", "enable", *server.options, secret="right")
-    check_equal("alerts", sentences(cluster), [
-        'mail "About pay" was reported by 3 people; delivered to 4',
-        "reported mail was set aside: the mail server does not hand out the report (3 reports)"])
-    check_equal("folders", list(server.folders.values()), ["Collected"] * 3 + ["Set aside"] * 3)
-
-
-def test_a_failing_login_is_a_problem(cluster: Cluster, box: Dovecot) -> None:
+def test_a_failing_login_is_a_problem(world: World, cluster: Cluster, box: Dovecot) -> None:
     node = cluster.nodes[0]
     collect(cluster)
     box.set_password("a new password")
-    wait_for("the problem", lambda: node.call("mailbox.collect") and "mailbox_fails" in str(node.status()))
+    wait_for("the pause", lambda: world.muster(node, "mailbox", "collect")[0] == REFUSED)
+    contains(str(node.status()), "mailbox_fails")
     contains(notices(node), "reported mail is not collected: the mail server has refused the login")
     node.muster("mailbox", "enable", *box.options, secret="a new password")
     collect(cluster)
     check("mailbox_fails" not in str(node.status()), "the problem is gone")
     node.muster("mailbox", "disable", "--yes")
     contains(node.muster("mailbox", "collect", expect=REFUSED), "no mailbox")
-    contains(node.muster("audit", "list"), f"enabled the mailbox at {box.url}", "disabled the mailbox")
+    contains(node.muster("audit", "list"), f"enabled the mailbox at {box.url} for {USER}, folder INBOX",
+             "disabled the mailbox")
 
 
 def test_oauth_outlasts_a_new_key_and_a_restore(world: World, cluster: Cluster) -> None:

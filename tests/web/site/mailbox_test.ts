@@ -39,7 +39,13 @@ test('mailbox: three clicks lead from the alert to a contained campaign', async 
     await dialog.getByLabel('Password', { exact: true }).fill(box.password);
     await dialog.getByText('Folders, CA and proxy').click();
     await dialog.getByLabel('Certificate of a private CA').fill(box.ca);
-    await dialog.getByRole('button', { name: 'Test and save' }).click();
+    await dialog.getByRole('button', { name: 'Test the login' }).click();
+    const question = page.getByRole('dialog', { name: 'Collect this mailbox?' });
+    await completed(page, question.getByText(`The folder INBOX of ${box.user} holds 3 messages.`));
+    await question.getByRole('button', { name: 'Cancel' }).click();
+    assert.deepEqual(site.calls('mailbox.enable'), []);
+    await dialog.getByRole('button', { name: 'Test the login' }).click();
+    await question.getByRole('button', { name: 'Start collecting' }).click();
     await completed(page, page.getByRole('link', { name: title }));
     await page.getByRole('row', { name: /check by hand.*logs do not have this email.*<b>請求書<\/b>/ }).waitFor();
     assert.deepEqual(await findings(page), []);

@@ -15,7 +15,7 @@ import { address, go, route } from '../show/route';
 import { Moment } from '../show/time';
 import { CallError, call } from '../wire/call';
 import { exists, mayCall } from '../wire/session';
-import { type Case, type CaseBrief, type CloudCase, code, type Observable } from '../wire/types';
+import { type Case, type CaseBrief, type CloudCases, code, type Observable } from '../wire/types';
 import { number, t } from '../words/words';
 import { ClientDialog } from './client';
 import {
@@ -265,7 +265,8 @@ function ChooseCase({ observables }: { observables: Observable[] }) {
   const [text, setText] = useState('');
   const [chosen, setChosen] = useState(NEW_CASE);
   const title = text.trim();
-  const [theirs, setTheirs] = useState<CloudCase[]>();
+  const [found, setFound] = useState<CloudCases>();
+  const theirs = found?.cases;
   const ours: CaseBrief[] = useReply('case.list', { text, limit: 20 }, ['cases']).value?.cases ?? [];
   /* The case that was chosen may leave the list. */
   const retitle = (typed: string) => {
@@ -326,12 +327,13 @@ function ChooseCase({ observables }: { observables: Observable[] }) {
           ),
         )}
       </div>
+      {found?.more && <p class="dim">{t('more_cases_match')}</p>}
       {has('casebook') && (
         <p>
           <Button
             kind="link"
             off={!text.trim() && t('type_first')}
-            onPress={async () => setTheirs((await call('case.find', { text })).cases)}
+            onPress={async () => setFound(await call('case.find', { text }))}
           >
             {t('search_organisation')}
           </Button>

@@ -10,7 +10,7 @@ import { Foreign } from '../show/foreign';
 import { tell } from '../show/notice';
 import { Moment } from '../show/time';
 import { call } from '../wire/call';
-import type { MailboxSettings } from '../wire/types';
+import type { MailboxEnable, MailboxSettings, MailboxTrial } from '../wire/types';
 import { codedText } from '../words/coded';
 import { parts, t } from '../words/words';
 
@@ -26,6 +26,46 @@ type Login = keyof typeof fieldsOf;
 const folders = ['folder', 'done_folder', 'aside_folder'] as const;
 type Name = (typeof fieldsOf)[Login][number] | (typeof folders)[number];
 
+interface Tried {
+  params: MailboxEnable;
+  trial: MailboxTrial;
+}
+
+/* Stands above the form, so that a person who has named the wrong mailbox goes back to what was typed. */
+function ConfirmConnect({ params, trial, onDone, onClose }: Tried & { onDone: () => void; onClose: () => void }) {
+  const { user, url, folder, done_folder: done, aside_folder: aside } = trial.settings;
+  const enable = async () => {
+    await call('mailbox.enable', params);
+    tell({ text: t('mailbox_connected') });
+    onDone();
+  };
+  return (
+    <Dialog
+      title={t('mailbox_ask_title')}
+      ok={t('mailbox_start')}
+      danger={trial.messages > 0}
+      does="mailbox.enable"
+      onOk={enable}
+      onClose={onClose}
+    >
+      <p>
+        <b>
+          {parts('mailbox_holds', {
+            folder: <Foreign text={folder} />,
+            user: <Foreign text={user} />,
+            n: trial.messages,
+          })}
+        </b>
+        <br />
+        <span class="dim">
+          <Foreign text={url} />
+        </span>
+      </p>
+      <p>{parts('mailbox_will_move', { done: <Foreign text={done} />, aside: <Foreign text={aside} /> })}</p>
+    </Dialog>
+  );
+}
+
 function Connect({ stored, onClose }: { stored: Partial<MailboxSettings>; onClose: () => void }) {
   const id = useId();
   const [login, setLogin] = useState<Login>(stored.token_url ? 'oauth' : 'password');
@@ -37,6 +77,7 @@ function Connect({ stored, onClose }: { stored: Partial<MailboxSettings>; onClos
     ...stored,
   });
   const [password, setPassword] = useState('');
+  const [tried, setTried] = useState<Tried | null>(null);
   const change = (values: object) => setForm(old => ({ ...old, ...values }));
   const field = (name: Name) => (
     <Field
@@ -49,62 +90,66 @@ function Connect({ stored, onClose }: { stored: Partial<MailboxSettings>; onClos
       required={name !== 'scope'}
     />
   );
-  const enable = async () => {
+  const test = async () => {
     const names = [...fieldsOf[login], ...folders, 'ca' as const];
     const { tenant = '', ...texts } = Object.fromEntries(names.map(name => [name, form[name]?.trim() ?? '']));
-    await call('mailbox.enable', { settings: { ...texts, no_proxy: Boolean(form.no_proxy) }, tenant, password });
-    tell({ text: t('mailbox_connected') });
+    const params = { settings: { ...texts, no_proxy: Boolean(form.no_proxy) }, tenant, password };
+    setTried({ params, trial: await call('mailbox.try', params) });
   };
   return (
-    <Dialog
-      title={t('mailbox_connect')}
-      about={t('mailbox_moves')}
-      ok={t('mailbox_try')}
-      does="mailbox.enable"
-      onOk={enable}
-      onClose={onClose}
-    >
-      <Select
-        name={t('mailbox_login')}
-        value={login}
-        onValue={value => setLogin(value as Login)}
-        choices={(Object.keys(fieldsOf) as Login[]).map(one => [one, t(`mailbox_by_${one}`)])}
-      />
-      {fieldsOf[login].map(field)}
-      <Field
-        name={t(login === 'password' ? 'password' : 'mailbox_secret')}
-        type="password"
-        autocomplete="new-password"
-        value={password}
-        onValue={setPassword}
-        required
-      />
-      <details>
-        <summary>{t('mailbox_more')}</summary>
-        <div class="grid tighter gap">
-          {folders.map(field)}
-          <div>
-            <label for={id}>{t('mailbox_ca')}</label>
-            <textarea
-              id={id}
-              rows={3}
-              spellcheck={false}
-              value={form.ca ?? ''}
-              onInput={event => change({ ca: event.currentTarget.value })}
+    <>
+      <Dialog
+        title={t('mailbox_connect')}
+        about={t('mailbox_moves')}
+        ok={t('mailbox_try')}
+        stays
+        does="mailbox.try"
+        onOk={test}
+        onClose={onClose}
+      >
+        <Select
+          name={t('mailbox_login')}
+          value={login}
+          onValue={value => setLogin(value as Login)}
+          choices={(Object.keys(fieldsOf) as Login[]).map(one => [one, t(`mailbox_by_${one}`)])}
+        />
+        {fieldsOf[login].map(field)}
+        <Field
+          name={t(login === 'password' ? 'password' : 'mailbox_secret')}
+          type="password"
+          autocomplete="new-password"
+          value={password}
+          onValue={setPassword}
+          required
+        />
+        <details>
+          <summary>{t('mailbox_more')}</summary>
+          <div class="grid tighter gap">
+            {folders.map(field)}
+            <div>
+              <label for={id}>{t('mailbox_ca')}</label>
+              <textarea
+                id={id}
+                rows={3}
+                spellcheck={false}
+                value={form.ca ?? ''}
+                onInput={event => change({ ca: event.currentTarget.value })}
+              />
+            </div>
+            <Select
+              name={t('mailbox_route')}
+              value={form.no_proxy ? 'direct' : 'proxied'}
+              onValue={value => change({ no_proxy: value === 'direct' })}
+              choices={[
+                ['proxied', t('mailbox_proxied')],
+                ['direct', t('mailbox_direct')],
+              ]}
             />
           </div>
-          <Select
-            name={t('mailbox_route')}
-            value={form.no_proxy ? 'direct' : 'proxied'}
-            onValue={value => change({ no_proxy: value === 'direct' })}
-            choices={[
-              ['proxied', t('mailbox_proxied')],
-              ['direct', t('mailbox_direct')],
-            ]}
-          />
-        </div>
-      </details>
-    </Dialog>
+        </details>
+      </Dialog>
+      {tried && <ConfirmConnect {...tried} onDone={onClose} onClose={() => setTried(null)} />}
+    </>
   );
 }
 
@@ -119,6 +164,7 @@ export function MailboxPanel() {
     settings = {},
     checked,
     failure,
+    paused_until: pausedUntil,
     matched,
     waiting,
     set_aside: aside,
@@ -168,6 +214,7 @@ export function MailboxPanel() {
             })}
           </p>
           {failure?.text && <Problem text={codedText(failure)} />}
+          {pausedUntil && <p class="dim">{parts('mailbox_next_try', { at: <Moment at={pausedUntil} /> })}</p>}
         </div>
       ) : (
         <p class="body dim">{t('mailbox_about')}</p>

@@ -1733,6 +1733,7 @@ export interface Tables {
   };
   cloud_cases: {
     cases: CloudCase[];
+    more: boolean;
   };
   cloud_case: {
     cloud_id: string;
@@ -2022,6 +2023,10 @@ export interface Tables {
     no_proxy?: boolean;
     ca?: string;
   };
+  mailbox_trial: {
+    settings: MailboxSettings;
+    messages: number;
+  };
   mailbox: {
     enabled: boolean;
     settings: MailboxSettings;
@@ -2032,6 +2037,7 @@ export interface Tables {
     waiting: number;
     failure: Coded;
     freshness: Freshness;
+    paused_until: Time;
   };
   directory: {
     enabled: boolean;
@@ -2329,6 +2335,7 @@ export type RemedyQuery = Narrowed<'remedy_query'>;
 export type Archive = Narrowed<'archive'>;
 export type MailboxEnable = Narrowed<'mailbox_enable'>;
 export type MailboxSettings = Narrowed<'mailbox_settings'>;
+export type MailboxTrial = Narrowed<'mailbox_trial'>;
 export type Mailbox = Narrowed<'mailbox'>;
 export type Directory = Narrowed<'directory'>;
 export type DirectorySettings = Narrowed<'directory_settings'>;
@@ -2461,6 +2468,7 @@ export interface Methods {
   'remedy.delete': [RemedyBatch, RemedyProgress];
   'remedy.progress': [RemedyQuery, RemedyProgress];
   'archive.status': [Empty, Archive];
+  'mailbox.try': [MailboxEnable, MailboxTrial];
   'mailbox.enable': [MailboxEnable, Done];
   'mailbox.status': [Empty, Mailbox];
   'mailbox.collect': [Empty, Done];
@@ -2546,6 +2554,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'quarantine.delete': 'operator',
   'remedy.start': 'operator',
   'remedy.delete': 'operator',
+  'mailbox.try': 'admin',
   'mailbox.enable': 'admin',
   'mailbox.collect': 'operator',
   'mailbox.disable': 'admin',

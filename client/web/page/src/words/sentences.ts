@@ -379,7 +379,18 @@ export const sentences = {
     'muster moves every message out of the folder, and deletes none. Use a mailbox that receives only reports.',
     'フォルダ内のメッセージはすべて別のフォルダに移動します（削除はしません）。報告専用のメールボックスを使ってください。',
   ],
-  mailbox_try: ['Test and save', 'テストして保存'],
+  mailbox_try: ['Test the login', 'ログインをテスト'],
+  mailbox_ask_title: ['Collect this mailbox?', 'このメールボックスを収集しますか？'],
+  mailbox_holds: [
+    'The folder {folder} of {user} holds {n} {n:message|messages}.',
+    '{user} のフォルダ {folder} には {n} 件のメッセージがあります。',
+  ],
+  mailbox_will_move: [
+    'muster will move every message, now and later, to “{done}” or “{aside}”. Everybody who can read alerts may see their senders and subjects.',
+    '今後届くものも含め、すべてのメッセージを「{done}」または「{aside}」に移動します。その送信者と件名は、アラートを閲覧できるすべてのユーザーに表示されることがあります。',
+  ],
+  mailbox_start: ['Start collecting', '収集を開始'],
+  mailbox_next_try: ['Next attempt: {at}', '次回の試行: {at}'],
   mailbox_connected: [
     'The login works, and muster collects the mailbox.',
     'ログインに成功しました。メールボックスの収集を開始します。',
@@ -1807,6 +1818,10 @@ export const sentences = {
   case_name: ['Case title', 'ケースのタイトル'],
   choose_first: ['Choose a case first.', '先にケースを選んでください。'],
   type_first: ['Enter part of the title first.', '先にタイトルの一部を入力してください。'],
+  more_cases_match: [
+    'More cases match. Type a longer name, and search again.',
+    '該当するケースは他にもあります。名前をさらに入力して、もう一度検索してください。',
+  ],
   search_organisation: ['Search all cases in your organisation', '組織全体のケースを検索'],
   n_observables: ['{n} {n:observable|observables}', '観測対象 {n} 件'],
   found: ['Found in the text', '文章から見つかったもの'],
