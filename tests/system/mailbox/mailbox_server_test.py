@@ -57,7 +57,8 @@ class OddServer(socketserver.ThreadingTCPServer):
             case ["UID", "SEARCH", key, uid]:
                 return f"* SEARCH {uid if key == 'UID' else ' '.join(uids)}\r\nTAG OK"
             case ["UID", "FETCH", uid, "BODY[]"]:
-                body = report(f"r{uid}", original(*self.mails.get(uid, ("pay", 1))))
+                campaign, mid = self.mails.get(uid, ("pay", int(uid)))
+                body = report(f"u{mid}", original(campaign, mid))
                 return f"* {uid} FETCH (BODY[] {{{len(body)}}}\r\n{body} UID {uid} FLAGS (\\Seen))\r\nTAG OK"
             case ["UID", "FETCH", uid, _]:
                 date = imaplib.Time2Internaldate(self.arrived_s)
