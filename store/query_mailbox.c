@@ -17,12 +17,16 @@ struct status store_mailbox(struct store *store, struct arena *arena, struct mai
 }
 
 struct status store_alert_mails(struct store *store, struct arena *arena, uint64_t number,
-                                struct slice *out)
+                                struct alert_mails *out)
 {
     struct txn txn;
     struct head head;
     flushed_begin(&txn, store, arena, &head);
-    *out = arena_copy(arena, alert_mails_get(&txn, number));
+    *out = (struct alert_mails){0};
+    if (alert_row_get(&txn, number, &out->alert)) {
+        out->mails = arena_copy(arena, alert_mails_get(&txn, number));
+        out->claimed_mails = arena_copy(arena, alert_claim_get(&txn, number));
+    }
     return flushed_end(&txn, store);
 }
 

@@ -32,6 +32,12 @@ static const struct codec_field reports_fields[] = {
     CODEC_OPTIONAL(struct rpc_alert_reports, 5, at_least, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct rpc_alert_reports, 6, cause, CODEC_MESSAGE, 0, &coded_codec),
     CODEC_OPTIONAL(struct rpc_alert_reports, 7, has_mail, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_alert_reports, 8, graymail, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_alert_reports, 9, known_sender, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_alert_reports, 10, unconfirmed, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_alert_reports, 11, unconfirmed_by, CODEC_TEXTS,
+                   RPC_ALERT_UNCONFIRMED_MAX),
+    CODEC_OPTIONAL(struct rpc_alert_reports, 12, quiet, CODEC_BOOL, 1),
 };
 static const struct codec reports_codec =
     CODEC(struct rpc_alert_reports, "alert_reports", reports_fields);

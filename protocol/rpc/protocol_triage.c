@@ -32,6 +32,8 @@ static const struct codec_field mail_fields[] = {
     CODEC_OPTIONAL(struct rpc_reported_mail, 14, carried, CODEC_U64, TRIAGE_LINKS_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_reported_mail, 15, unread, CODEC_LIST, TRIAGE_UNREAD_MAX,
                           &rpc_unread_part_codec),
+    CODEC_OPTIONAL(struct rpc_reported_mail, 16, automatic, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_reported_mail, 17, holds_more, CODEC_BOOL, 1),
 };
 const struct codec rpc_reported_mail_codec =
     CODEC(struct rpc_reported_mail, "reported_mail", mail_fields);
@@ -45,6 +47,7 @@ static const struct codec_field query_fields[] = {
     CODEC_OPTIONAL(struct rpc_triage_query, 5, list, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_triage_query, 6, after, CODEC_TEXT, RPC_AFFECTED_PLACE_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_triage_query, 7, alert, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_triage_query, 8, senders, CODEC_TEXTS, TRIAGE_SENDERS_MAX),
 };
 const struct codec rpc_triage_query_codec =
     CODEC(struct rpc_triage_query, "triage_query", query_fields);

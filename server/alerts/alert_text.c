@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "catalogue/mailbox.h"
 #include "release_request.h"
 
 #define PART_SIZE_MAX 90U
@@ -16,6 +17,7 @@
 #define CAMPAIGN_MARGIN_MS UINT64_C(3600000)
 
 _Static_assert(RPC_ALERT_PEOPLE_MAX == STORE_ALERT_PEOPLE_MAX &&
+                   RPC_ALERT_UNCONFIRMED_MAX == STORE_ALERT_UNCONFIRMED_MAX &&
                    RPC_ALERT_SEARCH_SIZE_MAX == STORE_ALERT_SEARCH_SIZE_MAX,
                "an answer takes what is stored");
 
@@ -146,20 +148,35 @@ static void print_set_aside(struct buffer *out, const struct alert_finding *find
     buffer_print(out, "reported mail was set aside");
 }
 
+static bool is_quiet(const struct alert_view *alert)
+{
+    return coded_is(&alert->facts.cause, CODE_REPORT_OF_NOTHING);
+}
+
 /* No click may also mean that there are no web logs, so it is not mentioned. */
 static void print_reports(struct buffer *out, const struct alert_view *alert)
 {
     const struct report_facts *facts = &alert->facts;
     const char *bound = facts->is_partial ? "at least " : "";
+    if (is_quiet(alert)) {
+        buffer_clear(out);
+        print_part(out, "", facts->cause.text, "");
+        buffer_print(out, " (%llu)", (unsigned long long)alert->reports);
+        return;
+    }
     if (alert->finding.kind == ALERT_SET_ASIDE) {
         print_part(out, ": ", facts->cause.text, "");
         buffer_print(out, " (%llu report%s)", (unsigned long long)alert->reports,
                      alert->reports == 1 ? "" : "s");
         return;
     }
-    buffer_print(out, " by %llu %s; delivered to %s%llu", (unsigned long long)alert->reporters,
-                 alert->reporters == 1 ? "person" : "people", bound,
-                 (unsigned long long)facts->delivered);
+    if (alert_is_unconfirmed(alert)) {
+        buffer_print(out, ", but not by a recipient");
+    } else {
+        buffer_print(out, " by %llu %s", (unsigned long long)alert->reporters,
+                     alert->reporters == 1 ? "person" : "people");
+    }
+    buffer_print(out, "; delivered to %s%llu", bound, (unsigned long long)facts->delivered);
     if (facts->clicked > 0) {
         buffer_print(out, "; %s%llu clicked", bound, (unsigned long long)facts->clicked);
     }
@@ -256,7 +273,12 @@ void alert_describe(const struct alert_view *alert, struct arena *arena, struct 
                     .clicked = alert->facts.clicked,
                     .at_least = alert->facts.is_partial,
                     .cause = alert->facts.cause,
-                    .has_mail = alert->has_mails},
+                    .has_mail = alert->has_mails,
+                    .graymail = alert->facts.is_graymail,
+                    .known_sender = alert->facts.is_known_sender,
+                    .unconfirmed = alert->unconfirmed,
+                    .unconfirmed_by = alert->unconfirmed_by,
+                    .quiet = is_quiet(alert)},
     };
     buffer_release(&text);
 }

@@ -220,3 +220,18 @@ struct status handle_alert_reopen(struct call *call, const struct rpc_alert_numb
     struct command command = {.type = COMMAND_ALERT_REOPEN, .body.alert_reopen = {in->number}};
     return call_change(call, &command, "alert %llu is open", (unsigned long long)in->number);
 }
+
+struct status handle_alert_accept(struct call *call, const struct rpc_alert_number *in)
+{
+    struct alert_view alert = {0};
+    const struct status status = find_alert(call, in->number, &alert);
+    if (failed(status)) {
+        return status;
+    }
+    const unsigned long long number = alert.number;
+    if (alert.unconfirmed == 0) {
+        return call_done(call, "alert %llu has no report to accept", number);
+    }
+    struct command command = {.type = COMMAND_ALERT_ACCEPT, .body.alert_accept = {alert.number}};
+    return call_change(call, &command, "the reports of alert %llu are accepted", number);
+}

@@ -48,13 +48,13 @@ static void renew_time(struct report *report)
 struct status report_sorter_load(struct report *report, uint64_t alert, struct codec_list *out)
 {
     struct rpc_triage_query query = {0};
-    struct slice stored;
+    struct alert_mails stored;
     const struct status status = store_alert_mails(report->store, &report->arena, alert, &stored);
     if (failed(status)) {
         return status;
     }
-    if (failed(
-            codec_decode(&rpc_triage_query_codec, CODEC_NAMES, stored, &report->arena, &query)) ||
+    if (failed(codec_decode(&rpc_triage_query_codec, CODEC_NAMES, stored.mails, &report->arena,
+                            &query)) ||
         query.mails.count == 0) {
         return fail_as(STATUS_NOT_FOUND, CODED_ALERT_HAS_NO_MAIL(alert));
     }

@@ -6,6 +6,7 @@
 #include <openssl/evp.h>
 
 #include "apply.h"
+#include "base/array.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "rows/alert_row.h"
@@ -67,9 +68,28 @@ static void count_reporter(struct txn *txn, struct mailbox_view *row, struct ale
         !alert_finding_add(&alert->finding, &person, txn->arena)) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "count a reporter"));
     }
-    alert->reports++;
     alert->reporters += mailbox_seen_get(txn, digest) == MAILBOX_UNSEEN;
     mailbox_seen_put(txn, row, digest, MAILBOX_COUNTED);
+}
+
+static void count_unconfirmed(struct txn *txn, struct alert_view *alert, struct slice reporter)
+{
+    struct codec_list *named = &alert->unconfirmed_by;
+    alert->unconfirmed++;
+    if (reporter.size == 0 || named->count == STORE_ALERT_UNCONFIRMED_MAX ||
+        slices_have_caseless(named->items, named->count, reporter)) {
+        return;
+    }
+    struct slice *all = arena_try_alloc(txn->arena, named->count + 1, sizeof *all);
+    if (all == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "count a reporter"));
+        return;
+    }
+    for (size_t i = 0; i < named->count; i++) {
+        all[i] = ((const struct slice *)named->items)[i];
+    }
+    all[named->count++] = reporter;
+    named->items = all;
 }
 
 /* The figures never fall, because retention may have deleted some of the records. */
@@ -88,6 +108,31 @@ static void update_alert(struct txn *txn, struct alert_view *alert, const struct
         finding->search = take->finding.search;
         alert_mails_put(txn, alert->number, take->mails);
     }
+    if (take->mails.size + take->claimed_mails.size > 0) {
+        alert_claim_put(txn, alert->number, take->claimed_mails);
+    }
+}
+
+static void put_alert(struct apply *apply, struct alert_view *alert,
+                      struct alert_counters *counters)
+{
+    case_reporters_put(apply->txn, alert->finding.casebook, alert->reporters);
+    alert->changed_ms = apply->stamp->at_ms;
+    alert_row_put(apply->txn, alert);
+    counters->changes++;
+    alert_counters_put(apply->txn, counters);
+}
+
+static void displace(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
+                     uint64_t number)
+{
+    for (size_t at = 0; at < all->count; at++) {
+        const struct alert_view *alert = (const struct alert_view *)all->items + at;
+        if (alert->number == number && alert->finding.kind == ALERT_REPORTED) {
+            alert_rows_remove(txn, all, counters, at);
+            return;
+        }
+    }
 }
 
 /* `alert` is the one that the command names, if it names one. */
@@ -102,6 +147,7 @@ static void enter_report(struct apply *apply, struct mailbox_view *row, struct a
         if (all.items == NULL) {
             return;
         }
+        displace(txn, &all, &counters, take->displaces);
         alert = (struct alert_view){.finding = take->finding,
                                     .facts = take->facts,
                                     .raised_ms = apply->stamp->at_ms,
@@ -115,14 +161,13 @@ static void enter_report(struct apply *apply, struct mailbox_view *row, struct a
         alert.done_by = (struct slice){0};
     }
     update_alert(txn, &alert, take);
-    if (take->digest.size > 0) {
+    alert.reports += take->digest.size > 0;
+    if (take->is_unconfirmed) {
+        count_unconfirmed(txn, &alert, take->reporter);
+    } else if (take->digest.size > 0) {
         count_reporter(txn, row, &alert, take->reporter);
     }
-    case_reporters_put(txn, alert.finding.casebook, alert.reporters);
-    alert.changed_ms = apply->stamp->at_ms;
-    alert_row_put(txn, &alert);
-    counters.changes++;
-    alert_counters_put(txn, &counters);
+    put_alert(apply, &alert, &counters);
 }
 
 /* False if the report has been counted before. */
@@ -152,6 +197,9 @@ static const struct codec_field mailbox_take_fields[] = {
     CODEC_NESTED_OPTIONAL(struct mailbox_take, 5, facts, CODEC_MESSAGE, 0, &report_facts_codec),
     CODEC_OPTIONAL(struct mailbox_take, 6, mails, CODEC_BYTES, STORE_MAILS_SIZE_MAX),
     CODEC_OPTIONAL(struct mailbox_take, 7, opens, CODEC_BOOL, 1),
+    CODEC_SINCE(struct mailbox_take, 8, is_unconfirmed, CODEC_BOOL, 1, 7),
+    CODEC_SINCE(struct mailbox_take, 9, claimed_mails, CODEC_BYTES, STORE_MAILS_SIZE_MAX, 7),
+    CODEC_SINCE(struct mailbox_take, 10, displaces, CODEC_U64, UINT64_MAX, 7),
 };
 COMMAND_CODEC(mailbox_take);
 
@@ -172,5 +220,47 @@ enum refusal apply_mailbox_take(struct apply *apply, const struct mailbox_take *
         enter_report(apply, &row, alert, take);
     }
     mailbox_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field alert_accept_fields[] = {
+    CODEC_FIELD(struct alert_accept, 1, alert, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(alert_accept);
+
+enum refusal apply_alert_accept(struct apply *apply, const struct alert_accept *accept)
+{
+    struct txn *txn = apply->txn;
+    struct alert_view alert;
+    struct alert_counters counters;
+    struct mailbox_view row;
+    if (!alert_row_get(txn, accept->alert, &alert)) {
+        return REFUSAL_FIELD;
+    }
+    if (alert.unconfirmed == 0) {
+        apply->is_repetition = true;
+        return REFUSAL_NONE;
+    }
+    /* A write may move the bytes that were read. */
+    const struct slice claim = alert_claim_get(txn, alert.number);
+    const struct slice mails = arena_try_copy(txn->arena, claim);
+    if (claim.size > 0 && mails.data == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "accept reports"));
+    } else if (claim.size > 0) {
+        alert_mails_put(txn, alert.number, mails);
+        alert_claim_put(txn, alert.number, (struct slice){0});
+    }
+    mailbox_row_get(txn, &row);
+    for (size_t i = 0; i < alert.unconfirmed_by.count; i++) {
+        count_reporter(txn, &row, &alert, ((const struct slice *)alert.unconfirmed_by.items)[i]);
+    }
+    if (alert.reporters == 0) {
+        count_reporter(txn, &row, &alert, (struct slice){0});
+    }
+    mailbox_row_put(txn, &row);
+    alert.unconfirmed = 0;
+    alert.unconfirmed_by = (struct codec_list){0};
+    alert_counters_get(txn, &counters);
+    put_alert(apply, &alert, &counters);
     return REFUSAL_NONE;
 }

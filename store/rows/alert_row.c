@@ -169,6 +169,8 @@ static const struct codec_field facts_fields[] = {
     CODEC_OPTIONAL(struct report_facts, 2, clicked, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct report_facts, 3, is_partial, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct report_facts, 4, cause, CODEC_MESSAGE, 0, &coded_codec),
+    CODEC_SINCE(struct report_facts, 5, is_graymail, CODEC_BOOL, 1, 7),
+    CODEC_SINCE(struct report_facts, 6, is_known_sender, CODEC_BOOL, 1, 7),
 };
 const struct codec report_facts_codec = CODEC(struct report_facts, "report_facts", facts_fields);
 
@@ -185,6 +187,8 @@ static const struct codec_field alert_fields[] = {
     CODEC_OPTIONAL(struct alert_view, 10, reporters, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct alert_view, 11, facts, CODEC_MESSAGE, 0, &report_facts_codec),
     CODEC_OPTIONAL(struct alert_view, 12, has_mails, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct alert_view, 13, unconfirmed, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_view, 14, unconfirmed_by, CODEC_TEXTS, STORE_ALERT_UNCONFIRMED_MAX),
 };
 static const struct codec alert_codec = CODEC(struct alert_view, "alert", alert_fields);
 
@@ -192,6 +196,7 @@ static const struct codec alert_codec = CODEC(struct alert_view, "alert", alert_
 
 #define ALERT_PREFIX "alert/"
 #define MAILS_PREFIX "mails/"
+#define CLAIM_PREFIX "claim/"
 #define WATCH_PREFIX "watch/"
 #define PREFIX_SIZE (sizeof ALERT_PREFIX - 1)
 #define KEY_SIZE (PREFIX_SIZE + STORE_NAME_SIZE_MAX)
@@ -221,19 +226,39 @@ void alert_row_put(struct txn *txn, const struct alert_view *alert)
     row_put(txn, TABLE_META, alert_key(ALERT_PREFIX, alert->number, room), &alert_codec, alert);
 }
 
-struct slice alert_mails_get(struct txn *txn, uint64_t number)
+static struct slice bytes_get(struct txn *txn, const char *prefix, uint64_t number)
 {
     char room[KEY_SIZE];
-    struct slice mails;
-    return txn_get(txn, TABLE_META, alert_key(MAILS_PREFIX, number, room), &mails)
-               ? mails
-               : (struct slice){0};
+    struct slice bytes;
+    return txn_get(txn, TABLE_META, alert_key(prefix, number, room), &bytes) ? bytes
+                                                                             : (struct slice){0};
+}
+
+struct slice alert_mails_get(struct txn *txn, uint64_t number)
+{
+    return bytes_get(txn, MAILS_PREFIX, number);
 }
 
 void alert_mails_put(struct txn *txn, uint64_t number, struct slice mails)
 {
     char room[KEY_SIZE];
     txn_put(txn, TABLE_META, alert_key(MAILS_PREFIX, number, room), mails);
+}
+
+struct slice alert_claim_get(struct txn *txn, uint64_t number)
+{
+    return bytes_get(txn, CLAIM_PREFIX, number);
+}
+
+void alert_claim_put(struct txn *txn, uint64_t number, struct slice mails)
+{
+    char room[KEY_SIZE];
+    const struct slice key = alert_key(CLAIM_PREFIX, number, room);
+    if (mails.size > 0) {
+        txn_put(txn, TABLE_META, key, mails);
+    } else if (alert_claim_get(txn, number).size > 0) {
+        txn_delete(txn, TABLE_META, key);
+    }
 }
 
 void alert_rows_remove(struct txn *txn, struct codec_list *all, struct alert_counters *counters,
@@ -249,6 +274,7 @@ void alert_rows_remove(struct txn *txn, struct codec_list *all, struct alert_cou
     if (alert->has_mails) {
         txn_delete(txn, TABLE_META, alert_key(MAILS_PREFIX, alert->number, room));
     }
+    alert_claim_put(txn, alert->number, (struct slice){0});
     all->count--;
     memmove(alert, alert + 1, (all->count - at) * sizeof *alert);
 }

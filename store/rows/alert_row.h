@@ -4,6 +4,7 @@
  *     alerts          struct alert_counters
  *     alert/NUMBER    struct alert_view
  *     mails/NUMBER    what the triage of a reported mail needs, if the alert `has_mails`
+ *     claim/NUMBER    the same from an unconfirmed report, until an operator accepts it
  *     watches         all struct watch_view
  *     watch/NAME      the indicators of a watch that has any
  *
@@ -30,6 +31,10 @@ void alert_row_put(struct txn *txn, const struct alert_view *alert);
 
 struct slice alert_mails_get(struct txn *txn, uint64_t number);
 void alert_mails_put(struct txn *txn, uint64_t number, struct slice mails);
+
+/* To put nothing deletes the row. */
+struct slice alert_claim_get(struct txn *txn, uint64_t number);
+void alert_claim_put(struct txn *txn, uint64_t number, struct slice mails);
 
 /* Give the alert its number and store it. `all`, from alert_rows_all(), loses another if the limit is reached. */
 void alert_rows_add(struct txn *txn, struct codec_list *all, struct alert_counters *counters,

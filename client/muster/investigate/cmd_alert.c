@@ -110,6 +110,14 @@ static void print_reports(struct cli *cli, const struct rpc_alert *alert)
         (void)printf("sender    %s\nsubject   %s\n", output_safe(&cli->arena, alert->value),
                      output_safe(&cli->arena, alert->detail));
     }
+    for (size_t i = 0; i < alert->reports.unconfirmed_by.count; i++) {
+        const struct slice *senders = alert->reports.unconfirmed_by.items;
+        (void)printf("%-10s%s (no recipient)\n", i == 0 ? "sent by" : "",
+                     output_safe(&cli->arena, senders[i]));
+    }
+    if (alert->reports.unconfirmed > 0) {
+        (void)printf("accept    muster alert accept %llu\n", (unsigned long long)alert->number);
+    }
     if (alert->reports.has_mail) {
         (void)printf("triage    muster triage --alert %llu\n", (unsigned long long)alert->number);
     }
@@ -201,6 +209,15 @@ static int run_alert_reopen(struct cli *cli)
         return CLI_EXIT_USAGE;
     }
     return cli_call(cli, RPC_ALERT_REOPEN, &params, NULL);
+}
+
+static int run_alert_accept(struct cli *cli)
+{
+    struct rpc_alert_number params;
+    if (!cli_listed_number(cli, cli->arguments[0], "alert", &params.number)) {
+        return CLI_EXIT_USAGE;
+    }
+    return cli_call(cli, RPC_ALERT_ACCEPT, &params, NULL);
 }
 
 /* The copy as its appliance shows it, if it is for this recipient; else `*out` stays. The exit code. */
@@ -352,6 +369,13 @@ const struct cli_command alert_commands[] = {
         .summary = "Open an alert again that was marked as done",
         .example = "muster alert reopen 2",
         .run = run_alert_reopen,
+    },
+    {
+        .words = "alert accept",
+        .arguments = {"ALERT", 1, 1},
+        .summary = "Trust the reports that no recipient has sent, such as the help desk's",
+        .example = "muster alert accept 2",
+        .run = run_alert_accept,
     },
     {
         .words = "alert release",

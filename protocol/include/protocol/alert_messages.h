@@ -16,6 +16,7 @@
 /* So many of the largest alerts fit into one answer. */
 #define RPC_ALERTS_MAX 50
 #define RPC_ALERT_PEOPLE_MAX 20
+#define RPC_ALERT_UNCONFIRMED_MAX 5
 #define RPC_ALERT_SEARCH_SIZE_MAX 4352
 #define RPC_WATCHES_MAX 50
 #define RPC_WATCH_SEARCH_SIZE_MAX 2048
@@ -44,6 +45,7 @@ extern const struct codec rpc_alert_done_codec;
 /* What only an alert from the mailbox has. Its `people` are the reporters, and its `value` is the sender. */
 struct rpc_alert_reports {
     uint64_t count;
+    /* For the kind "reported", only recipients count. With 0 the alert is "not reported by a recipient". */
     uint64_t reporters;
     /* The people of the campaign. With `at_least` there may be more. */
     uint64_t delivered;
@@ -53,6 +55,15 @@ struct rpc_alert_reports {
     struct coded cause;
     /* report.triage takes this alert's number. */
     bool has_mail;
+    /* The gateway called the email graymail. */
+    bool graymail;
+    /* The logs have much earlier mail of its sender. */
+    bool known_sender;
+    /* So many of `count` are not by a recipient of the email, until alert.accept. Texts: the first of their senders. */
+    uint64_t unconfirmed;
+    struct codec_list unconfirmed_by;
+    /* The one alert, of the kind "set_aside", for automatic replies, bounces and other mail that reports nothing. */
+    bool quiet;
 };
 
 struct rpc_alert {

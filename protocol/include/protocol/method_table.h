@@ -316,6 +316,9 @@
     ROW(RPC_ALERT_REOPEN, alert_reopen, "alert.reopen",                                            \
         rpc_alert_number, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
         "Open an alert again that was marked as done, or a request that was declined.")            \
+    ROW(RPC_ALERT_ACCEPT, alert_accept, "alert.accept",                                            \
+        rpc_alert_number, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
+        "Count the reports of an alert that no recipient has sent, and use their links.")          \
     ROW(RPC_WATCH_ADD, watch_add, "watch.add",                                                     \
         rpc_watch_add, rpc_watch_added, OPERATOR, LEADER, WEB, NO, NONE, NEVER, WATCH,             \
         "Raise alerts for what matches a search, a list of indicators or an open case.")           \

@@ -68,12 +68,17 @@ struct rpc_reported_mail {
     uint64_t carried;
     /* Of struct rpc_unread_part: the first ones. */
     struct codec_list unread;
+    /* Its headers call it an automatic reply or a bounce. */
+    bool automatic;
+    /* Only of the file's own mail: another email is attached beside those that were read (mail_reader.h). */
+    bool holds_more;
 };
 extern const struct codec rpc_reported_mail_codec;
 
 /* ---- report.triage ---- */
 
 #define TRIAGE_FEATURES_MAX 64
+#define TRIAGE_SENDERS_MAX 24
 #define TRIAGE_MEMBERS_MAX 100
 #define TRIAGE_GUESSES_MAX 32
 #define TRIAGE_NEARBY_MAX 16
@@ -96,6 +101,8 @@ struct rpc_triage_query {
     /* As in struct rpc_affected_query. */
     struct slice list;
     struct slice after;
+    /* Texts: the envelope senders of other reported mail with the same link. Each becomes a feature. */
+    struct codec_list senders;
 };
 extern const struct codec rpc_triage_query_codec;
 
@@ -144,6 +151,9 @@ struct rpc_triage_member {
     struct codec_list nearby;
 };
 extern const struct codec rpc_triage_member_codec;
+
+/* No recipient has reported the email of an alert. A plan that is given this guess preselects nothing. */
+#define TRIAGE_GUESS_UNCONFIRMED "unconfirmed"
 
 /* docs/reference/triage.md lists the codes, and what `count` counts. */
 struct rpc_triage_guess {

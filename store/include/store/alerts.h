@@ -38,6 +38,9 @@ struct alert_view {
     uint64_t reporters;
     struct report_facts facts;
     bool has_mails;
+    /* So many of `reports` are not by a recipient of the email. Texts: the first of their senders. */
+    uint64_t unconfirmed;
+    struct codec_list unconfirmed_by;
 };
 
 struct alert_counters {
@@ -67,6 +70,12 @@ struct watch_view {
 static inline bool alert_is_from_mailbox(const struct alert_view *alert)
 {
     return alert->finding.kind == ALERT_REPORTED || alert->finding.kind == ALERT_SET_ASIDE;
+}
+
+/* Whether neither a recipient has reported the alert's email, nor an operator has accepted its reports. */
+static inline bool alert_is_unconfirmed(const struct alert_view *alert)
+{
+    return alert->unconfirmed > 0 && alert->reporters == 0;
 }
 
 bool alert_finding_is_same(const struct alert_finding *one, const struct alert_finding *other);

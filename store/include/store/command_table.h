@@ -139,6 +139,7 @@
     ROW(COMMAND_MAILBOX_ENABLE,           220, mailbox_enable,          6, TEXT,   place.url)      \
     ROW(COMMAND_MAILBOX_DISABLE,          221, mailbox_disable,         6, ALONE,  -)              \
     ROW(COMMAND_MAILBOX_TAKE,             222, mailbox_take,            6, NONE,   -)              \
+    ROW(COMMAND_ALERT_ACCEPT,             223, alert_accept,            7, NUMBER, alert)          \
     /* 100 to 109: appliances. */                                                                  \
     ROW(COMMAND_APPLIANCES_NOTE,          100, appliances_note,         3, NONE,   -)              \
     ROW(COMMAND_APPLIANCE_FORGET,         101, appliance_forget,        3, TEXT,   serial)         \

@@ -6,6 +6,7 @@
 #ifndef STORE_MAILBOX_H
 #define STORE_MAILBOX_H
 
+#include "store/alerts.h"
 #include "store/seal.h"
 #include "store/store.h"
 
@@ -27,9 +28,17 @@ struct seal_purpose mailbox_seal_purpose(void);
 MUST_USE struct status store_mailbox(struct store *store, struct arena *arena,
                                      struct mailbox_view *out);
 
-/* The `mails` of an alert, or nothing. Of what was flushed last, from any thread. */
+/* What an alert keeps of its reports. Either may be empty. */
+struct alert_mails {
+    struct alert_view alert;
+    /* As in struct mailbox_take. */
+    struct slice mails;
+    struct slice claimed_mails;
+};
+
+/* All zero if there is no such alert. Of what was flushed last, from any thread. */
 MUST_USE struct status store_alert_mails(struct store *store, struct arena *arena, uint64_t number,
-                                         struct slice *out);
+                                         struct alert_mails *out);
 
 /* How many people have reported the campaign of a case. The number outlasts the alert. */
 MUST_USE struct status store_case_reporters(struct store *store, struct arena *arena, uint64_t id,

@@ -14,6 +14,8 @@
 #define STORE_MAILS_SIZE_MAX (256U << 10U)
 /* The state recognises so many of the newest reports and reporters, counted together. */
 #define STORE_MAILBOX_SEEN_MAX 50000
+/* An alert names so many senders of unconfirmed reports. */
+#define STORE_ALERT_UNCONFIRMED_MAX 5
 
 struct mailbox_place {
     /* imaps://HOST[:PORT] */
@@ -49,6 +51,9 @@ struct report_facts {
     bool is_partial;
     /* Why the report was set aside. */
     struct coded cause;
+    /* From level 7 on. These two describe the email of the first report. */
+    bool is_graymail;
+    bool is_known_sender;
 };
 
 /* Counts a report, unless it has been counted. One that was set aside counts again once it has a campaign.
@@ -67,6 +72,18 @@ struct mailbox_take {
     struct slice mails;
     /* Otherwise a new alert is done at once, and one that is done stays so. */
     bool opens;
+
+    /* The rest is from level 7 on. The reporter is no recipient of the email, and is not counted. */
+    bool is_unconfirmed;
+    /* What replaces the alert's `mails` at alert_accept. New `mails` discard the earlier claim. */
+    struct slice claimed_mails;
+    /* An open alert of reported mail that is deleted, to make room for the new one. */
+    uint64_t displaces;
+};
+
+/* Counts the unconfirmed reports of an alert as if recipients had sent them. */
+struct alert_accept {
+    uint64_t alert;
 };
 
 #endif
