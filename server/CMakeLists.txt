@@ -268,6 +268,8 @@ add_room(server
         mailbox/collector.c
         mailbox/imap_link.c
         mailbox/imap_text.c
+        mailbox/report_email.c
+        mailbox/report_match.c
         mailbox/report_sorter.c
         health/appliance_list.c
         health/arrivals.c

@@ -32,6 +32,9 @@ struct walk {
     size_t part_count;
     /* A parse ended at its limit. */
     bool is_cut;
+    /* The attached email that is asked for, or 0 for all; and how many so far have followed another in their mail. */
+    size_t number;
+    size_t sibling_count;
 };
 
 /* One mail, while its parts are read. */
@@ -41,6 +44,7 @@ struct body {
     /* Strings: its own texts, in which a forwarded mail may stand. */
     GPtrArray *texts;
     bool has_content;
+    bool has_attached_mail;
 };
 
 static struct status refuse_zip(void)
@@ -251,6 +255,18 @@ static struct slice message_id_in(struct mime_reading *reading, struct slice hea
                           MESSAGE_ID_SIZE_MAX);
 }
 
+/* RFC 3834 and RFC 6522. A reporting button may write "auto-generated", or the report type "feedback-report". */
+static bool is_automatic(GMimeMessage *message, struct slice from)
+{
+    GMimeObject *part = g_mime_message_get_mime_part(message);
+    const struct slice type = slice_of(
+        part != NULL ? g_mime_object_get_content_type_parameter(part, "report-type") : NULL);
+    return slice_begins_caseless(header_of(message, "Auto-Submitted"), "auto-replied") ||
+           slice_is_caseless(type, "delivery-status") ||
+           slice_is_caseless(type, "disposition-notification") ||
+           slice_begins_caseless(from, "mailer-daemon@");
+}
+
 static void read_headers(struct mime_reading *reading, GMimeMessage *message,
                          struct rpc_reported_mail *mail)
 {
@@ -260,6 +276,7 @@ static void read_headers(struct mime_reading *reading, GMimeMessage *message,
     mail->from = first_address(reading, message, GMIME_ADDRESS_TYPE_FROM, "From");
     mail->reply_to = first_address(reading, message, GMIME_ADDRESS_TYPE_REPLY_TO, "Reply-To");
     mail->subject = subject_of(reading, message);
+    mail->automatic = is_automatic(message, mail->from);
     mail->sent_at_ms = time_of(g_mime_message_get_date(message));
     for (int i = 0; i < g_mime_header_list_get_count(headers); i++) {
         GMimeHeader *header = g_mime_header_list_get_header_at(headers, i);
@@ -453,6 +470,18 @@ static void read_text(struct body *body, GMimeObject *part, struct slice content
     }
 }
 
+/* False if the attached email is to be skipped. If a single one is asked for, each takes the place of the one before. */
+static bool begin_attached(struct body *body)
+{
+    struct walk *walk = body->walk;
+    walk->sibling_count += body->has_attached_mail;
+    body->has_attached_mail = true;
+    if (walk->number > walk->sibling_count) {
+        walk->reading.count = (size_t)(body->mail - walk->reading.mails) + 1;
+    }
+    return walk->number == 0 || walk->number > walk->sibling_count;
+}
+
 static GMimeMessage *parse_attached(struct body *body, struct slice bytes)
 {
     if (body->walk->reading.count == TRIAGE_MAILS_MAX) {
@@ -489,6 +518,10 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
         mime_container_is_outlook(content) || (is_file && !is_page(object) && is_source(content));
     /* Shorter ones are the empty lines after headers. */
     const bool has_content = content.size > strlen("\r\n\r\n");
+    if (is_mail && has_content && !begin_attached(body)) {
+        g_byte_array_unref(bytes);
+        return;
+    }
     const struct slice first = first_of_mbox(content);
     GMimeMessage *message = is_mail && has_content ? parse_attached(body, first) : NULL;
     body->has_content = body->has_content || has_content;
@@ -531,8 +564,10 @@ static void read_part(struct body *body, GMimeObject *part, unsigned depth)
         }
     } else if (is_a(part, GMIME_TYPE_MESSAGE_PART)) {
         body->has_content = true;
-        read_message(walk, g_mime_message_part_get_message(GMIME_MESSAGE_PART(part)), body->mail,
-                     depth + 1);
+        if (begin_attached(body)) {
+            read_message(walk, g_mime_message_part_get_message(GMIME_MESSAGE_PART(part)),
+                         body->mail, depth + 1);
+        }
     } else if (is_a(part, GMIME_TYPE_PART)) {
         read_leaf(body, part, depth);
     }
@@ -678,7 +713,8 @@ void mime_mail_init(void)
     mime_outlook_init();
 }
 
-struct status mime_mail_read(struct slice file, struct arena *arena, struct codec_list *out)
+struct status mime_mail_read(struct slice file, size_t number, struct arena *arena,
+                             struct codec_list *out)
 {
     struct walk *walk = arena_try_alloc(arena, 1, sizeof *walk);
     if (walk == NULL) {
@@ -689,6 +725,7 @@ struct status mime_mail_read(struct slice file, struct arena *arena, struct code
     }
     struct mime_reading *reading = &walk->reading;
     reading->arena = arena;
+    walk->number = number;
     if (mime_container_is_compound(file)) {
         read_outlook_file(walk, file);
     } else {
@@ -698,6 +735,7 @@ struct status mime_mail_read(struct slice file, struct arena *arena, struct code
         mime_text_add_carried_links(reading, &reading->mails[i]);
         reading->mails[i].cut |= walk->is_cut;
     }
+    reading->mails[0].holds_more = walk->sibling_count > 0 && walk->sibling_count >= number;
     *out = (struct codec_list){reading->mails, reading->count};
     if (failed(reading->status)) {
         return reading->status;

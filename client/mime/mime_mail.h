@@ -18,8 +18,8 @@
 void mime_mail_init(void);
 
 /* A list of struct rpc_reported_mail, with at least one, in `arena`. STATUS_INVALID says what to do
- * instead. STATUS_NO_MEMORY. */
-MUST_USE struct status mime_mail_read(struct slice file, struct arena *arena,
+ * instead. STATUS_NO_MEMORY. `number` is as for mail_reader_read_one(), or 0 for all mails. */
+MUST_USE struct status mime_mail_read(struct slice file, size_t number, struct arena *arena,
                                       struct codec_list *out);
 
 #endif

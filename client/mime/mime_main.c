@@ -1,6 +1,7 @@
 /*
  * muster-mime reads a reported mail on its standard input. `muster`, `muster-web` and `musterd` start it
- * (protocol/mail_reader.h), so that a hostile mail can hurt only this process.
+ * (protocol/mail_reader.h), so that a hostile mail can hurt only this process. Its argument, unless that is missing
+ * or 0, chooses one of several attached emails.
  *
  * It exits with 0 after writing a struct rpc_triage_query with the mails, in CODEC_NAMES, or with
  * MAIL_READER_EXIT_REFUSED after writing why not: the name of the failure on one line, then its message.
@@ -8,6 +9,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "mime_mail.h"
@@ -30,8 +32,9 @@ static struct status read_input(struct buffer *out)
     return ferror(stdin) != 0 ? fail(STATUS_IO, "read the mail") : OK;
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
+    const size_t number = argc > 1 ? strtoul(argv[1], NULL, 10) : 0;
     struct buffer file = {0};
     struct buffer answer = {0};
     struct arena arena = {0};
@@ -42,7 +45,7 @@ int main(void)
         status = read_input(&file);
     }
     if (!failed(status)) {
-        status = mime_mail_read(buffer_slice(&file), &arena, &query.mails);
+        status = mime_mail_read(buffer_slice(&file), number, &arena, &query.mails);
     }
     if (!failed(status)) {
         status = codec_encode(&rpc_triage_query_codec, CODEC_NAMES, &query, &answer);

@@ -6,6 +6,7 @@
 #include "protocol/mail_reader.h"
 
 #include <limits.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/program.h"
@@ -18,10 +19,12 @@ struct status mail_reader_refuse_size(void)
     return fail_as(STATUS_INVALID, CODED_MAIL_TOO_LARGE(TRIAGE_FILE_SIZE_MAX >> 20U));
 }
 
-static struct status run(struct slice file, struct buffer *answer, int *exit_code)
+static struct status run(struct slice file, unsigned number, struct buffer *answer, int *exit_code)
 {
     char path[PATH_MAX];
-    const struct program program = {.argv = (const char *[]){path, NULL},
+    char argument[sizeof "4294967295"];
+    (void)snprintf(argument, sizeof argument, "%u", number);
+    const struct program program = {.argv = (const char *[]){path, argument, NULL},
                                     .input = file,
                                     .timeout_ms = UINT64_C(1000) * MAIL_READER_S_MAX,
                                     .is_isolated = true};
@@ -64,15 +67,22 @@ static struct status read_answer(struct slice answer, int exit_code, struct aren
     return OK;
 }
 
-struct status mail_reader_read(struct slice file, struct arena *arena, struct rpc_triage_query *out)
+struct status mail_reader_read_one(struct slice file, unsigned number, struct arena *arena,
+                                   struct rpc_triage_query *out)
 {
     struct buffer answer = {0};
     int exit_code = -1;
-    struct status status = file.size > TRIAGE_FILE_SIZE_MAX ? mail_reader_refuse_size()
-                                                            : run(file, &answer, &exit_code);
+    struct status status = file.size > TRIAGE_FILE_SIZE_MAX
+                               ? mail_reader_refuse_size()
+                               : run(file, number, &answer, &exit_code);
     if (!failed(status)) {
         status = read_answer(buffer_slice(&answer), exit_code, arena, out);
     }
     buffer_release(&answer);
     return status;
+}
+
+struct status mail_reader_read(struct slice file, struct arena *arena, struct rpc_triage_query *out)
+{
+    return mail_reader_read_one(file, 0, arena, out);
 }

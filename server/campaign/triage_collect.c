@@ -134,6 +134,21 @@ static void add_sender(struct triage_features *features, struct slice address)
     offer_wider(features, &domain);
 }
 
+/* The logs may lack the link that these senders' mail shares with the reported one. */
+static void add_other_senders(struct triage_features *features)
+{
+    struct report *report = features->report;
+    for (size_t i = 0; i < features->senders.count; i++) {
+        const struct slice address = triage_normalise(
+            report, RECORD_KEY_SENDER, ((const struct slice *)features->senders.items)[i]);
+        struct triage_feature sender = triage_feature_make(report, FEATURE_SENDER, address);
+        if (judge_unlisted(features, &sender,
+                           sender_is_tagged(address) ? HISTORY_OF_DOMAIN : HISTORY_OF_ADDRESS)) {
+            add(features, &sender);
+        }
+    }
+}
+
 /* What else a new Reply-To address points to. */
 static void add_beside_reply_to(struct triage_features *features,
                                 const struct triage_feature *reply_to)
@@ -402,6 +417,7 @@ void triage_collect(struct triage_features *features)
             offer_wider(features, &features->items[i]);
         }
     }
+    add_other_senders(features);
     add_sender_subject(features, sender);
     judge_and_add(features, triage_feature_make(report, FEATURE_SUBJECT, subject));
     judge_and_add(features, triage_feature_make(report, FEATURE_IP, record->sender_ip));

@@ -109,6 +109,8 @@ struct triage_features {
     const struct rpc_own_domains *own;
     const struct rpc_reported_mail *mail;
     const struct message_record *record;
+    /* As in struct rpc_triage_query. */
+    struct codec_list senders;
     /* The wave's period begins here. */
     uint64_t since_ms;
     /* What was seen in this time makes a link or a file familiar. */

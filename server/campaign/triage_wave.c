@@ -492,6 +492,7 @@ void triage_mail(struct report *report, const struct rpc_triage_query *asked,
     triage->out = out;
     triage->features.report = report;
     triage->features.own = own;
+    triage->features.senders = asked->senders;
     triage->features.mail = (const struct rpc_reported_mail *)asked->mails.items + identity.index;
     triage->features.record = &identity.record;
     examine(triage, asked, &identity);

@@ -15,7 +15,7 @@
 #include "reports/report.h"
 
 /* `asked` has at least one mail, and the answer borrows from it. A failure becomes the report's;
- * lack of time is none, but an incomplete answer. */
+ * lack of time is none, but an incomplete answer. Its `guesses` have space for TRIAGE_GUESSES_MAX. */
 void triage_mail(struct report *report, const struct rpc_triage_query *asked,
                  const struct rpc_own_domains *own, struct rpc_triage *out);
 

@@ -268,6 +268,7 @@ static struct coded find_objection(const struct choosing *choosing, enum block_k
         bool applies;
         const struct coded_draft *reason;
     } rows[] = {
+        {model->is_unconfirmed, CODED_GROUP_UNCONFIRMED()},
         {block->outgoing, CODED_UNTICKED_OUTGOING()},
         {kind == BLOCK_SENDER && sender_is_tagged(block->value), CODED_UNTICKED_TAGGED()},
         {wave_set_has(choosing->stopped_links, block->value), CODED_UNTICKED_HOST_STOPPED()},

@@ -471,6 +471,7 @@ static struct coded find_objection(const struct table *table,
         bool applies;
         const struct coded_draft *phrase;
     } rows[] = {
+        {model->is_unconfirmed, CODED_GROUP_UNCONFIRMED()},
         {model->is_of_search && has_other_held, CODED_GROUP_SEVERAL()},
         {!model->is_of_search && !model->is_reported, CODED_GROUP_REPORTED_MISSING()},
         {has_released, CODED_GROUP_RELEASED()},

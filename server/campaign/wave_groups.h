@@ -7,6 +7,7 @@
  *     A plan ticks at most one group, the mail that does not differ from the model (wave_model.h).
  *
  *   - After a report, the model is the reported mail. Something in it must be new, and the search must find all of it.
+ *     A report from the mailbox must be a recipient's, or an operator must have accepted it.
  *   - For a search, the model is the oldest held message. No held message may differ from it, or be indirect.
  *
  * What a person has decided stands. A release of such mail takes the tick off the group, wherever it was made and

@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/text.h"
 #include "protocol/header_address.h"
 #include "protocol/sender_tag.h"
 #include "reports/public_suffix.h"
@@ -230,6 +231,15 @@ static void study_links(struct study *study)
         }
     }
     wave_set_sort(&model->stems);
+}
+
+void wave_model_take_guesses(struct wave_model *model, struct codec_list guesses)
+{
+    for (size_t i = 0; i < guesses.count; i++) {
+        const struct slice code = ((const struct rpc_triage_guess *)guesses.items)[i].code;
+        model->is_partly_logged |= slice_is(code, "unlogged") || slice_is(code, "cut");
+        model->is_unconfirmed |= slice_is(code, TRIAGE_GUESS_UNCONFIRMED);
+    }
 }
 
 void wave_model_study(struct report *report, const struct wave_reading *reading,

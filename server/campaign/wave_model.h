@@ -34,8 +34,10 @@ struct wave_model {
     /* Of struct observable: what tells the wave. It is new if no mail had it before `since_ms`. */
     struct codec_list observables;
     uint64_t since_ms;
-    /* The mail may have links or files that its log lacks. */
+    /* wave_model_take_guesses() sets these two. The mail may have links or files that its log lacks. */
     bool is_partly_logged;
+    /* No recipient has reported the mail, so nothing is ticked. */
+    bool is_unconfirmed;
 
     /* FAMILIARITY_NEW if its sender, its Reply-To, or any link or file is. */
     enum familiarity familiarity;
@@ -53,6 +55,9 @@ struct wave_model {
     /* A set: the links of all messages that more than one recipient got. */
     struct codec_list shared_links;
 };
+
+/* `guesses` is a list of struct rpc_triage_guess. */
+void wave_model_take_guesses(struct wave_model *model, struct codec_list guesses);
 
 /* Fill in the rest. A failure is the report's. */
 void wave_model_study(struct report *report, const struct wave_reading *reading,

@@ -643,17 +643,6 @@ static bool is_triaged(const struct containing *containing)
            message->subject.size > 0 || message->sender.size > 0;
 }
 
-static bool is_partly_logged(const struct rpc_wave_query *query)
-{
-    const struct rpc_triage_guess *guesses = query->guesses.items;
-    bool found = false;
-    for (size_t i = 0; i < query->guesses.count; i++) {
-        found |= slice_equal(guesses[i].code, slice_of("unlogged")) ||
-                 slice_equal(guesses[i].code, slice_of("cut"));
-    }
-    return found;
-}
-
 static void work_out_plan(struct wave_job *job)
 {
     const struct containing *containing = job->containing;
@@ -662,8 +651,8 @@ static void work_out_plan(struct wave_job *job)
     struct wave_model model = {.observables = containing->observables,
                                .since_ms = period.from_ms != 0 ? period.from_ms
                                                                : job->reading.wave.first_ms,
-                               .is_of_search = !is_triaged(containing),
-                               .is_partly_logged = is_partly_logged(&containing->query)};
+                               .is_of_search = !is_triaged(containing)};
+    wave_model_take_guesses(&model, containing->query.guesses);
     wave_read_nearby(&job->report, message->nearby, period, &job->reading);
     wave_case_mark(&job->report, &job->reading);
     job->groups = wave_groups_make(&job->report, &job->reading, message, &model);

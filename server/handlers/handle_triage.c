@@ -47,19 +47,31 @@ static void note_gaps_around(struct triage_job *job)
                                                      .arena = &job->report.arena});
 }
 
+static void add_guess(struct triage_job *job, const char *code)
+{
+    struct codec_list *guesses = &job->view.guesses;
+    if (guesses->count < TRIAGE_GUESSES_MAX) {
+        ((struct rpc_triage_guess *)guesses->items)[guesses->count++] =
+            (struct rpc_triage_guess){.code = slice_of(code)};
+    }
+}
+
 static struct status run(struct read_job *read)
 {
     struct triage_job *job = (struct triage_job *)read;
+    bool is_unconfirmed = false;
     job->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
     job->report.status = OK;
     if (job->asked.alert != 0) {
-        const struct status status =
-            report_sorter_load(&job->report, job->asked.alert, &job->asked.mails);
+        const struct status status = report_sorter_load(&job->report, &job->asked, &is_unconfirmed);
         if (failed(status)) {
             return status;
         }
     }
     triage_mail(&job->report, &job->asked, &job->own, &job->view);
+    if (is_unconfirmed) {
+        add_guess(job, TRIAGE_GUESS_UNCONFIRMED);
+    }
     if (!job->view.found && !failed(job->report.status)) {
         note_gaps_around(job);
     }

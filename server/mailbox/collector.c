@@ -51,6 +51,7 @@ static struct status read_report(struct collector *collector, uint64_t uid)
     status = report_sorter_sort(&collector->sorter, &message);
     if (collector->sorter.has_command) {
         check->taken_uid = uid;
+        check->is_set_aside = false;
         return status;
     }
     arena_release(&collector->sorter.report.arena);
@@ -123,6 +124,8 @@ static struct status work(struct chore *chore)
     if (check->stage == CHECK_OPENING) {
         check->stage = CHECK_READING;
         status = imap_link_open(&collector->link, &check->unlisted);
+    } else if (check->taken_uid != 0 && report_sorter_has_next(&check->site)) {
+        return report_sorter_sort_next(&collector->sorter);
     } else if (check->taken_uid != 0) {
         fault_step(FAULT_MAILBOX_MOVE);
         status = imap_link_move(&collector->link, check->taken_uid, check->is_set_aside);
@@ -143,6 +146,7 @@ static void drop_check(struct collector *collector)
 {
     imap_link_close(&collector->link);
     secret_release(&collector->link.password);
+    arena_release(&collector->check.site.taken.arena);
     arena_release(&collector->check.arena);
     collector->check = (struct mailbox_check){0};
 }
@@ -211,6 +215,7 @@ static struct status begin_check(struct collector *collector, struct daemon *dae
     if (failed(status)) {
         return status;
     }
+    check->site.has_level_7 = store_takes(daemon->store, COMMAND_ALERT_ACCEPT);
     check->site.login = view.place.user;
     collector->link.place = view.place;
     collector->link.proxy = daemon->config.proxy;
@@ -280,7 +285,7 @@ static struct status on_answer(struct chore *chore, struct status status,
         return OK;
     }
     collector->check.is_stored = true;
-    collector->check.is_set_aside = outcome.value != 0;
+    collector->check.is_set_aside |= outcome.value != 0;
     chore_step(chore, clock_monotonic_ms());
     return OK;
 }

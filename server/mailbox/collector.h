@@ -8,6 +8,7 @@
  *      leave its memory. It only hashes the bytes; muster-mime parses them, in its sandbox.
  *   2. The thread decides what becomes of the report (report_sorter.h).
  *   3. The command mailbox_take counts it, unless the state knows the SHA-256 of its bytes.
+ *      Each further email that is attached to the report takes steps 2 and 3 in a turn of its own.
  *   4. The next turn moves it to another folder.
  *
  * After a crash or a change of leader before step 4, the report is fetched again, and step 3 changes nothing. Neither a

@@ -11,8 +11,6 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "campaign/triage_identify.h"
-#include "campaign/triage_plan.h"
 #include "campaign/triage_wave.h"
 #include "campaign/wave_case.h"
 #include "catalogue/mail.h"
@@ -21,10 +19,13 @@
 #include "https/reason.h"
 #include "protocol/mail_reader.h"
 #include "protocol/search_results.h"
+#include "protocol/sender_tag.h"
+#include "report_match.h"
 #include "reports/affected_links.h"
 #include "search/case_marks.h"
 #include "store/alerts.h"
 #include "store/appliance.h"
+#include "store/mailbox.h"
 
 /* A gateway may push its log every hour. It may also be a standby that has nothing to say. */
 #define GATEWAY_LAG_MS (4 * REPORT_HOUR_MS)
@@ -35,107 +36,46 @@
 /* An alert that is closed right after its campaign was contained must still learn of the case. */
 #define RECOUNT_DONE_MS REPORT_HOUR_MS
 
-/* Later reports add links up to this number, which leaves a triage room for its other features. */
-#define LINKS_MAX (TRIAGE_FEATURES_MAX / 2)
+/* A sender is well known with so many messages before the campaign. */
+#define KNOWN_SENDER_MESSAGES_MIN 5
 
-static void renew_time(struct report *report)
+/* ---- The stored email ---- */
+
+struct status report_sorter_load(struct report *report, struct rpc_triage_query *query,
+                                 bool *is_unconfirmed)
 {
-    report->end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
-}
-
-/* ---- The stored mails ---- */
-
-struct status report_sorter_load(struct report *report, uint64_t alert, struct codec_list *out)
-{
-    struct rpc_triage_query query = {0};
     struct alert_mails stored;
-    const struct status status = store_alert_mails(report->store, &report->arena, alert, &stored);
+    struct rpc_triage_query kept;
+    const struct status status =
+        store_alert_mails(report->store, &report->arena, query->alert, &stored);
     if (failed(status)) {
         return status;
     }
-    if (failed(codec_decode(&rpc_triage_query_codec, CODEC_NAMES, stored.mails, &report->arena,
-                            &query)) ||
-        query.mails.count == 0) {
-        return fail_as(STATUS_NOT_FOUND, CODED_ALERT_HAS_NO_MAIL(alert));
+    if (!report_email_decode(report, stored.mails, &kept)) {
+        return fail_as(STATUS_NOT_FOUND, CODED_ALERT_HAS_NO_MAIL(query->alert));
     }
-    *out = query.mails;
+    query->mails = kept.mails;
+    query->senders = kept.senders;
+    *is_unconfirmed = alert_is_unconfirmed(&stored.alert);
     return OK;
 }
 
-/* They are stored by name, so that an older member ignores what a later muster-mime finds. */
-static struct status encode_mails(struct report_sorter *sorter, struct codec_list mails)
-{
-    const struct rpc_triage_query query = {.mails = mails};
-    struct buffer bytes = {0};
-    struct status status = codec_encode(&rpc_triage_query_codec, CODEC_NAMES, &query, &bytes);
-    if (bytes.size > STORE_MAILS_SIZE_MAX) {
-        status = fail_as(STATUS_INVALID, CODED_MAIL_DAMAGED());
-        buffer_clear(&bytes);
-    }
-    sorter->take.mails = report_keep_text(&sorter->report, &bytes);
-    return status;
-}
-
-/* The mails of a report, and which of them was reported. */
-struct reported {
-    struct codec_list mails;
-    struct triage_identity identity;
+/* What an alert has stored. */
+struct kept {
+    const struct alert_view *alert;
+    struct report_email email;
+    struct slice claim;
 };
 
-static struct reported identify(struct report *report, struct codec_list mails)
+/* The email is not identified yet. False if the alert has none. */
+static bool load_kept(struct report *report, const struct alert_view *alert, struct kept *out)
 {
-    struct rpc_freshness gaps = {0};
-    renew_time(report);
-    return (struct reported){mails, triage_identify(report, &mails, &gaps)};
-}
-
-static struct rpc_reported_mail *mail_of(const struct reported *reported)
-{
-    return (struct rpc_reported_mail *)reported->mails.items + reported->identity.index;
-}
-
-static bool has_host(struct codec_list links, struct slice host)
-{
-    bool found = false;
-    for (size_t i = 0; i < links.count && !found; i++) {
-        found = slice_equal_caseless(record_url_host(((const struct slice *)links.items)[i]), host);
+    struct alert_mails stored = {0};
+    if (!failed(report->status)) {
+        report->status = store_alert_mails(report->store, &report->arena, alert->number, &stored);
     }
-    return found;
-}
-
-/* The link comes first, because the carried links must stay at the end. */
-static void add_link(struct arena *arena, struct rpc_reported_mail *mail, struct slice link)
-{
-    struct slice *links = arena_alloc(arena, mail->links.count + 1, sizeof link);
-    links[0] = link;
-    for (size_t i = 0; i < mail->links.count; i++) {
-        links[i + 1] = ((const struct slice *)mail->links.items)[i];
-    }
-    mail->links = (struct codec_list){.items = links, .count = mail->links.count + 1};
-}
-
-/* Triage takes logged links from the logs. So only the others are added, and they bring in clicks, but no mail. */
-static bool add_unlogged_links(struct report *report, struct rpc_reported_mail *kept,
-                               const struct rpc_reported_mail *later, struct period period)
-{
-    const size_t count_before = kept->links.count;
-    const struct search_choice mail = {RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)};
-    for (size_t i = 0;
-         i < number_minus(later->links.count, later->carried) && kept->links.count < LINKS_MAX;
-         i++) {
-        const struct slice link = ((const struct slice *)later->links.items)[i];
-        const struct search_choice host = affected_host_choice(record_url_host(link));
-        if (!triage_plan_can_search(host) || has_host(kept->links, record_url_host(link))) {
-            continue;
-        }
-        struct search_plan plan = {.period = period};
-        triage_plan_require(report, &plan, &host, 1);
-        triage_plan_require(report, &plan, &mail, 1);
-        if (affected_probe(report, &plan) == FAMILIARITY_NEW) {
-            add_link(&report->arena, kept, link);
-        }
-    }
-    return kept->links.count > count_before;
+    *out = (struct kept){.alert = alert, .claim = stored.claimed_mails};
+    return !failed(report->status) && report_email_decode(report, stored.mails, &out->email.query);
 }
 
 /* ---- Setting aside ---- */
@@ -168,10 +108,14 @@ static void set_aside(struct report_sorter *sorter, struct codec_list alerts, st
 {
     struct mailbox_take *take = &sorter->take;
     struct arena *arena = &sorter->report.arena;
-    take->finding = (struct alert_finding){
-        .kind = ALERT_SET_ASIDE, .value = take->finding.value, .detail = take->finding.detail};
-    take->facts = (struct report_facts){.cause = reason_show(arena, &cause)};
-    take->opens = true;
+    *take = (struct mailbox_take){.digest = take->digest,
+                                  .reporter = take->reporter,
+                                  .finding = {.kind = ALERT_SET_ASIDE,
+                                              .value = take->finding.value,
+                                              .detail = take->finding.detail},
+                                  .facts.cause = reason_show(arena, &cause),
+                                  .mails = take->mails,
+                                  .opens = true};
     take->alert = find_alike(alerts, take);
     /* The last place is for one alert that counts all the rest. */
     const bool is_full =
@@ -233,7 +177,7 @@ static uint64_t people_of(const struct rpc_triage *triage, enum affected_list li
 }
 
 /* False if the mail was not found. */
-static bool run_triage(struct report_sorter *sorter, struct codec_list mails,
+static bool run_triage(struct report_sorter *sorter, const struct rpc_triage_query *query,
                        struct rpc_triage *triage)
 {
     struct report *report = &sorter->report;
@@ -241,20 +185,15 @@ static bool run_triage(struct report_sorter *sorter, struct codec_list mails,
         report->status = domain_listing_learn(sorter->site->listing, &sorter->site->own);
         sorter->site->listing = NULL;
     }
-    renew_time(report);
-    triage_mail(report, &(struct rpc_triage_query){.mails = mails}, &sorter->site->own, triage);
+    report_email_renew_time(report);
+    triage_mail(report, query, &sorter->site->own, triage);
     return triage->found && !failed(report->status);
 }
 
-/* Put the figures of a triage into the command. False, with the command unchanged, if the mail was not found. */
-static bool count_campaign(struct report_sorter *sorter, struct codec_list mails,
-                           struct rpc_triage *triage)
+static void take_figures(struct report_sorter *sorter, const struct rpc_triage *triage)
 {
     struct report *report = &sorter->report;
     struct alert_finding *finding = &sorter->take.finding;
-    if (!run_triage(sorter, mails, triage)) {
-        return false;
-    }
     finding->search = triage->search.value;
     finding->first_ms = triage->first_ms != 0 ? triage->first_ms : triage->message.at_ms;
     finding->last_ms = number_max(triage->last_ms, triage->message.at_ms);
@@ -263,7 +202,29 @@ static bool count_campaign(struct report_sorter *sorter, struct codec_list mails
     sorter->take.facts = (struct report_facts){.delivered = people_of(triage, AFFECTED_RECEIVED),
                                                .clicked = people_of(triage, AFFECTED_CLICKED),
                                                .is_partial = !triage->complete};
+}
+
+/* Put the figures of a triage into the command. False, with the command unchanged, if the mail was not found. */
+static bool count_campaign(struct report_sorter *sorter, const struct rpc_triage_query *query,
+                           struct rpc_triage *triage)
+{
+    if (!run_triage(sorter, query, triage)) {
+        return false;
+    }
+    take_figures(sorter, triage);
+    sorter->take.facts.is_partial |= query->senders.count == TRIAGE_SENDERS_MAX;
     return true;
+}
+
+static bool has_known_sender(const struct rpc_triage *triage)
+{
+    const struct rpc_triage_feature *all = triage->features.items;
+    bool found = false;
+    for (size_t i = 0; i < triage->features.count && !found; i++) {
+        found = slice_is(all[i].kind, "sender") && slice_is(all[i].why, "familiar") &&
+                all[i].earlier_messages >= KNOWN_SENDER_MESSAGES_MIN;
+    }
+    return found;
 }
 
 static bool has_grown(const struct mailbox_take *take, const struct alert_view *alert)
@@ -309,7 +270,7 @@ static bool is_contained(struct report *report, uint64_t id, const struct rpc_tr
             return false;
         }
     }
-    renew_time(report);
+    report_email_renew_time(report);
     wave_read(report, &plan, NULL, &now);
     wave_case_mark(report, &now);
     for (size_t i = 0; i < now.member_count; i++) {
@@ -339,81 +300,239 @@ static bool search_finds(struct slice search, const struct message_record *recor
     return finds;
 }
 
-/* An alert's search rests on what its first report claims, which may be the links of other mail. So the logs, or the
- * later report's own search, must confirm it. Without its mail in the logs, an alert has no triage to join. */
-static bool is_same_campaign(struct report_sorter *sorter, const struct reported *first,
-                             const struct reported *later)
+/* ---- Joining an alert ---- */
+
+/* The email of the report that is being sorted. */
+struct later {
+    struct report_email claimed;
+    /* The same, unless the report is unconfirmed: then without what only the report says. */
+    struct report_email trusted;
+};
+
+static bool is_near(const struct alert_view *alert, const struct message_record *record)
 {
-    const struct message_record *one = &first->identity.record;
-    const struct message_record *other = &later->identity.record;
-    struct rpc_triage triage;
-    return first->identity.key != TRIAGE_NOT_FOUND &&
-           (slice_equal(one->sender, other->sender) || slice_equal(one->subject, other->subject) ||
-            (run_triage(sorter, later->mails, &triage) && search_finds(triage.search.value, one)));
+    return alert->finding.kind == ALERT_REPORTED &&
+           record->start_ms >= number_minus(alert->finding.first_ms, AFFECTED_LEAD_MS) &&
+           record->start_ms <= alert->finding.last_ms + WAVE_CASE_AGE_MS;
 }
 
-/* False if the report is not of this alert's campaign. */
-static bool join_campaign(struct report_sorter *sorter, const struct alert_view *alert,
-                          const struct reported *later)
+/* A group has one subject, so most alerts need no plan. */
+static bool is_in_group(struct report_sorter *sorter, const struct alert_view *alert,
+                        const struct report_email *later, struct kept *kept)
+{
+    struct report *report = &sorter->report;
+    const struct message_record *record = &later->identity.record;
+    struct rpc_triage triage;
+    if (!is_near(alert, record) ||
+        !slice_equal(alert->finding.detail,
+                     slice_cut(record->subject, STORE_ALERT_TEXT_SIZE_MAX)) ||
+        !search_finds(alert->finding.search, record) || !load_kept(report, alert, kept)) {
+        return false;
+    }
+    kept->email = report_email_identify(report, kept->email.query);
+    return report_email_is_logged(&kept->email) &&
+           (report_match_pair(report, &kept->email, later) ||
+            (run_triage(sorter, &kept->email.query, &triage) &&
+             report_match_campaign(report, &triage, later)));
+}
+
+/* Nobody who has closed an alert has seen the other email, and a recipient's report must not end in an alert whose
+ * plan ticks nothing. So such alerts take no report by its link. */
+static bool shares_link(struct report_sorter *sorter, const struct alert_view *alert,
+                        const struct report_email *later, const struct rpc_triage *triage,
+                        struct kept *kept)
+{
+    struct report *report = &sorter->report;
+    const struct message_record *record = &later->identity.record;
+    if (!is_near(alert, record) || alert->done_ms != 0 ||
+        (alert_is_unconfirmed(alert) && !sorter->take.is_unconfirmed) ||
+        !load_kept(report, alert, kept)) {
+        return false;
+    }
+    /* Finding an email in the logs takes time, so first any of the stored mails must have the links. */
+    bool may_match = search_finds(alert->finding.search, record);
+    for (size_t i = 0; i < kept->email.query.mails.count && !may_match; i++) {
+        kept->email.identity.index = i;
+        may_match = report_match_link(report, &kept->email, later, triage);
+    }
+    if (!may_match) {
+        return false;
+    }
+    kept->email = report_email_identify(report, kept->email.query);
+    return report_email_is_logged(&kept->email) &&
+           report_match_link(report, &kept->email, later, triage);
+}
+
+/* `changed` replaces what the alert has stored, unless it is NULL. */
+static void join_alert(struct report_sorter *sorter, const struct kept *kept,
+                       const struct rpc_triage_query *changed)
 {
     struct report *report = &sorter->report;
     struct mailbox_take *take = &sorter->take;
-    const struct message_record *record = &later->identity.record;
-    const struct period period = {.from_ms =
-                                      number_minus(alert->finding.first_ms, AFFECTED_LEAD_MS)};
-    struct codec_list stored = {0};
+    const struct alert_view *alert = kept->alert;
     struct rpc_triage triage;
-    if (alert->finding.kind != ALERT_REPORTED || record->start_ms < period.from_ms ||
-        record->start_ms > alert->finding.last_ms + WAVE_CASE_AGE_MS ||
-        !search_finds(alert->finding.search, record) || failed(report->status)) {
-        return false;
-    }
-    report->status = report_sorter_load(report, alert->number, &stored);
-    const struct reported first =
-        failed(report->status) ? (struct reported){0} : identify(report, stored);
-    if (!is_same_campaign(sorter, &first, later)) {
-        return false;
-    }
     name_alert(take, alert);
     take->mails = (struct slice){0};
-    const bool has_more = add_unlogged_links(report, mail_of(&first), mail_of(later), period) &&
-                          !failed(encode_mails(sorter, stored));
-    /* An open alert is counted again at the end of the check, once for all its new reports. */
-    if ((alert->done_ms != 0 || has_more) && count_campaign(sorter, stored, &triage)) {
-        take->opens =
-            has_grown(take, alert) && !is_contained(report, take->finding.casebook, &triage);
+    if (changed != NULL && failed(report_email_encode(report, changed, &take->mails))) {
+        changed = NULL;
     }
-    return true;
+    /* An open alert is counted again at the end of the check, once for all its new reports. */
+    if ((alert->done_ms != 0 || changed != NULL) &&
+        count_campaign(sorter, changed != NULL ? changed : &kept->email.query, &triage)) {
+        const bool confirms = alert_is_unconfirmed(alert) && !take->is_unconfirmed;
+        take->opens = (confirms || has_grown(take, alert)) &&
+                      !is_contained(report, take->finding.casebook, &triage);
+    }
+}
+
+/* The most complete email of an unconfirmed report is kept, if it has more than the alert's own. */
+static void offer_claim(struct report_sorter *sorter, const struct kept *kept,
+                        struct report_email claimed)
+{
+    struct report *report = &sorter->report;
+    struct report_email best = kept->email;
+    struct rpc_triage_query earlier;
+    if (report_email_decode(report, kept->claim, &earlier)) {
+        best = report_email_identify(report, earlier);
+    }
+    claimed.query.senders = kept->email.query.senders;
+    if (report_email_is_more_complete(&claimed, &best) &&
+        failed(report_email_encode(report, &claimed.query, &sorter->take.claimed_mails))) {
+        sorter->take.claimed_mails = (struct slice){0};
+    }
+}
+
+static void join_group(struct report_sorter *sorter, const struct kept *kept,
+                       const struct later *later)
+{
+    const struct rpc_triage_query replacement = {.mails = later->trusted.query.mails,
+                                                 .senders = kept->email.query.senders};
+    if (sorter->take.is_unconfirmed) {
+        offer_claim(sorter, kept, later->claimed);
+        join_alert(sorter, kept, NULL);
+        return;
+    }
+    const bool replaces = alert_is_unconfirmed(kept->alert) ||
+                          report_email_is_more_complete(&later->trusted, &kept->email);
+    join_alert(sorter, kept, replaces ? &replacement : NULL);
+}
+
+/* If the logs lack the link, the alert's triage finds the later email only by its sender. */
+static void join_by_link(struct report_sorter *sorter, const struct kept *kept,
+                         const struct message_record *record)
+{
+    struct rpc_triage_query query = kept->email.query;
+    const struct slice sender = sender_strip_batv(record->sender);
+    if (sorter->take.is_unconfirmed || search_finds(kept->alert->finding.search, record) ||
+        sender.size == 0 || query.senders.count == TRIAGE_SENDERS_MAX ||
+        slices_have_caseless(query.senders.items, query.senders.count, sender)) {
+        join_alert(sorter, kept, NULL);
+        return;
+    }
+    struct slice *senders =
+        arena_alloc(&sorter->report.arena, query.senders.count + 1, sizeof *senders);
+    for (size_t i = 0; i < query.senders.count; i++) {
+        senders[i] = ((const struct slice *)query.senders.items)[i];
+    }
+    senders[query.senders.count++] = sender;
+    query.senders.items = senders;
+    sorter->take.claimed_mails = kept->claim;
+    join_alert(sorter, kept, &query);
+}
+
+/* ---- Raising an alert ---- */
+
+static unsigned weigh(const struct alert_view *alert)
+{
+    if (alert_is_unconfirmed(alert)) {
+        return 0;
+    }
+    if (alert->facts.is_graymail) {
+        return 1;
+    }
+    return alert->facts.is_known_sender ? 2 : 3;
+}
+
+/* The oldest of the least urgent open alerts, but none with a click or a second reporter. 0 if there is none. */
+static uint64_t choose_displaced(struct codec_list alerts)
+{
+    const struct alert_view *all = alerts.items;
+    const struct alert_view *least = NULL;
+    for (size_t i = 0; i < alerts.count; i++) {
+        if (all[i].finding.kind == ALERT_REPORTED && all[i].done_ms == 0 &&
+            all[i].facts.clicked == 0 && all[i].reporters <= 1 &&
+            (least == NULL || weigh(&all[i]) < weigh(least))) {
+            least = &all[i];
+        }
+    }
+    return least != NULL ? least->number : 0;
 }
 
 /* Returns the cause if the report must be set aside. */
-static struct status enter_campaign(struct report_sorter *sorter, struct codec_list alerts,
-                                    const struct reported *reported)
+static struct status raise_alert(struct report_sorter *sorter, struct codec_list alerts,
+                                 const struct later *later, const struct rpc_triage *triage)
 {
+    struct report *report = &sorter->report;
     struct mailbox_take *take = &sorter->take;
-    const struct message_record *record = &reported->identity.record;
-    struct rpc_triage triage;
-    for (size_t at = alerts.count; at-- > 0;) {
-        if (join_campaign(sorter, (const struct alert_view *)alerts.items + at, reported)) {
-            return OK;
-        }
-    }
+    const struct message_record *record = &later->trusted.identity.record;
     if (count_open(alerts, ALERT_REPORTED) >= STORE_ALERTS_REPORTED_MAX) {
-        return reason_of(CODED_REPORT_TOO_MANY());
+        if (sorter->site->has_level_7 && !take->is_unconfirmed) {
+            take->displaces = choose_displaced(alerts);
+        }
+        if (take->displaces == 0) {
+            return reason_of(CODED_REPORT_TOO_MANY());
+        }
     }
     /* These go into notices, so they are the log's words, and not the report's. */
     take->finding =
         (struct alert_finding){.kind = ALERT_REPORTED,
                                .value = slice_cut(record->sender, STORE_ALERT_TEXT_SIZE_MAX),
                                .detail = slice_cut(record->subject, STORE_ALERT_TEXT_SIZE_MAX)};
-    if (!count_campaign(sorter, reported->mails, &triage)) {
-        return reason_of(CODED_REPORT_UNSEARCHED());
+    take_figures(sorter, triage);
+    take->facts.is_graymail = strcmp(record_class(record), "graymail") == 0;
+    take->facts.is_known_sender = has_known_sender(triage);
+    take->opens = !is_contained(report, take->finding.casebook, triage);
+    if (!take->is_unconfirmed) {
+        return OK;
     }
-    take->opens = !is_contained(&sorter->report, take->finding.casebook, &triage);
-    return OK;
+    take->claimed_mails = take->mails;
+    return report_email_encode(report, &later->trusted.query, &take->mails);
 }
 
-/* ---- One report ---- */
+/* Returns the cause if the report must be set aside. */
+static struct status enter_campaign(struct report_sorter *sorter, struct codec_list alerts,
+                                    const struct report_email *email)
+{
+    struct report *report = &sorter->report;
+    const struct alert_view *all = alerts.items;
+    struct later later = {*email, *email};
+    struct rpc_triage triage;
+    struct kept kept;
+    if (sorter->site->has_level_7 &&
+        !report_email_was_sent_to(report, email, sorter->take.reporter)) {
+        sorter->take.is_unconfirmed = true;
+        later.trusted = report_email_strip(report, email);
+    }
+    for (size_t at = alerts.count; at-- > 0;) {
+        if (is_in_group(sorter, &all[at], &later.trusted, &kept)) {
+            join_group(sorter, &kept, &later);
+            return OK;
+        }
+    }
+    if (!run_triage(sorter, &later.trusted.query, &triage)) {
+        return reason_of(CODED_REPORT_UNSEARCHED());
+    }
+    for (size_t at = report_match_has_new_link(&triage) ? alerts.count : 0; at-- > 0;) {
+        if (shares_link(sorter, &all[at], &later.trusted, &triage, &kept)) {
+            join_by_link(sorter, &kept, &email->identity.record);
+            return OK;
+        }
+    }
+    report_email_renew_time(report);
+    return raise_alert(sorter, alerts, &later, &triage);
+}
+
+/* ---- One email ---- */
 
 /* Microsoft documents these two prefixes for reporting buttons. */
 static bool says_not_junk(const struct rpc_reported_mail *mail)
@@ -438,73 +557,97 @@ static bool is_addressed_to(const struct rpc_reported_mail *mail, struct slice l
     return found;
 }
 
-/* Returns the cause if the report must be set aside. */
-static struct status sort_mails(struct report_sorter *sorter, struct codec_list alerts,
-                                struct codec_list mails, uint64_t arrived_ms)
+/* A report that has passed a gateway is in the logs too, where triage could take it for the reported mail. */
+static struct rpc_triage_query hide_report(struct report_sorter *sorter, struct codec_list mails)
 {
-    struct rpc_reported_mail *all = mails.items;
-    const bool has_prefix = says_not_junk(&all[0]);
-    /* A report that has passed a gateway is in the logs too, where triage could take it for the reported mail. */
+    struct rpc_reported_mail *all = arena_alloc(&sorter->report.arena, mails.count, sizeof *all);
+    memcpy(all, mails.items, mails.count * sizeof *all);
     if (mails.count > 1 && is_addressed_to(&all[0], sorter->site->login)) {
         all[0] = (struct rpc_reported_mail){.form = all[0].form, .unread = all[0].unread};
     }
-    const struct status status = encode_mails(sorter, mails);
+    return (struct rpc_triage_query){.mails = {all, mails.count}};
+}
+
+/* `*waits` tells whether the logs lack the email, but may yet get it. */
+static struct report_email find_email(struct report_sorter *sorter, struct codec_list mails,
+                                      bool *waits)
+{
+    report_email_renew_time(&sorter->report);
+    /* This comes first: logs that arrive between the two questions must not make the mail seem missing. */
+    const bool is_young =
+        is_younger_than_logs(sorter, latest_arrival(mails, sorter->site->taken.arrived_ms));
+    const struct report_email email =
+        report_email_identify(&sorter->report, hide_report(sorter, mails));
+    *waits = is_young && !report_email_is_logged(&email);
+    return email;
+}
+
+/* Returns the cause if the email must be set aside. */
+static struct status sort_mails(struct report_sorter *sorter, struct codec_list alerts,
+                                struct codec_list mails)
+{
+    const struct rpc_reported_mail *all = mails.items;
+    bool waits = false;
+    const struct report_email email = find_email(sorter, mails, &waits);
+    const bool is_found = report_email_is_logged(&email);
+    const struct status status =
+        report_email_encode(&sorter->report, &email.query, &sorter->take.mails);
     if (failed(status)) {
         return status;
     }
-    renew_time(&sorter->report);
-    /* This comes first: logs that arrive between the two questions must not make the mail seem missing. */
-    const bool is_young = is_younger_than_logs(sorter, latest_arrival(mails, arrived_ms));
-    const struct reported reported = identify(&sorter->report, mails);
-    const bool is_found = reported.identity.key != TRIAGE_NOT_FOUND;
     /* The prefix does not count if the sender of the reported mail has written it. */
-    if (has_prefix && (mails.count > 1 ? !says_not_junk(&all[1]) : !is_found)) {
+    if (says_not_junk(&all[0]) && (mails.count > 1 ? !says_not_junk(&all[1]) : !is_found)) {
         sorter->take = (struct mailbox_take){.digest = sorter->take.digest};
         return OK;
     }
-    name_mail(&sorter->take, mail_of(&reported));
+    name_mail(&sorter->take, report_email_mail(&email));
     if (!is_found) {
-        sorter->has_command = !is_young;
-        return reason_of(reported.identity.is_complete ? CODED_REPORT_NOT_LOGGED()
-                                                       : CODED_REPORT_UNSEARCHED());
+        /* A report of several emails has waited before the first of them was counted. */
+        sorter->has_command = !waits || sorter->site->taken.count > 1;
+        return reason_of(email.identity.is_complete ? CODED_REPORT_NOT_LOGGED()
+                                                    : CODED_REPORT_UNSEARCHED());
     }
-    if (reported.identity.index == 0) {
+    if (email.identity.index == 0) {
         /* The mail itself was put into the mailbox, so its From header names no reporter. */
         sorter->take.reporter = (struct slice){0};
     }
-    return enter_campaign(sorter, alerts, &reported);
+    return enter_campaign(sorter, alerts, &email);
 }
 
-struct status report_sorter_sort(struct report_sorter *sorter, const struct imap_message *message)
+/* The first email has the report's digest, and each further one a digest of that and of its place. */
+static struct status make_digest(struct report_sorter *sorter, size_t place)
+{
+    uint8_t seed[STORE_HASH_SIZE + 1] = {[STORE_HASH_SIZE] = (uint8_t)place};
+    uint8_t *digest = arena_alloc(&sorter->report.arena, STORE_HASH_SIZE, 1);
+    memcpy(seed, sorter->site->taken.digest, STORE_HASH_SIZE);
+    memcpy(digest, seed, STORE_HASH_SIZE);
+    sorter->take.digest = (struct slice){digest, STORE_HASH_SIZE};
+    return place == 0 || SHA256(seed, sizeof seed, digest) != NULL
+               ? OK
+               : fail(STATUS_NO_MEMORY, "hash a report");
+}
+
+struct status report_sorter_sort_next(struct report_sorter *sorter)
 {
     struct report *report = &sorter->report;
-    struct rpc_triage_query read = {0};
+    struct sorter_report *taken = &sorter->site->taken;
+    const struct sorter_email *email = &taken->emails[taken->next++];
     struct codec_list alerts;
-    struct status cause = mail_reader_read(message->bytes, &report->arena, &read);
-    if ((failed(cause) && cause.code != STATUS_INVALID) ||
-        failed_as(cause, CODE_MAIL_READER_UNCONFINED)) {
-        return reason_as(STATUS_IO, cause);
+    struct status status = make_digest(sorter, email->place);
+    if (!failed(status)) {
+        status = store_flushed_alerts(report->store, &report->arena, &alerts);
     }
-    uint8_t *digest = arena_alloc(&report->arena, SHA256_DIGEST_LENGTH, 1);
-    if (SHA256(message->bytes.data, message->bytes.size, digest) == NULL) {
-        return fail(STATUS_NO_MEMORY, "hash a report");
-    }
-    const struct status status = store_flushed_alerts(report->store, &report->arena, &alerts);
     if (failed(status)) {
         return status;
     }
     sorter->has_command = true;
-    sorter->take.digest = (struct slice){digest, SHA256_DIGEST_LENGTH};
-    if (!failed(cause)) {
-        const struct rpc_reported_mail *outer = read.mails.items;
-        sorter->take.reporter = slice_cut(outer->from, STORE_RELEASE_ADDRESS_SIZE_MAX);
-        name_mail(&sorter->take, outer);
+    sorter->take.reporter = taken->reporter;
+    if (email->mails.count > 0) {
+        name_mail(&sorter->take, email->mails.items);
     }
-    if (failed(message->flaw)) {
-        cause = message->flaw;
-    }
+    struct status cause = email->flaw;
     if (!failed(cause)) {
-        cause = sort_mails(sorter, alerts, read.mails, message->arrived_ms);
+        cause = sort_mails(sorter, alerts, email->mails);
     }
     if (failed(report->status)) {
         cause = reason_of(CODED_REPORT_UNSEARCHED());
@@ -515,13 +658,115 @@ struct status report_sorter_sort(struct report_sorter *sorter, const struct imap
     return report->status.code == STATUS_CORRUPT ? report->status : OK;
 }
 
+/* ---- One report ---- */
+
+/* Mail with a part that could not be opened may still be a report. */
+static bool reports_nothing(struct codec_list mails, struct slice login)
+{
+    const struct rpc_reported_mail *outer = mails.items;
+    return is_addressed_to(outer, login) &&
+           (outer->automatic ||
+            (mails.count == 1 && outer->unread.count == 0 && !says_not_junk(outer)));
+}
+
+/* Such a failure is the node's, and not the report's. */
+static bool is_reader_broken(struct status status)
+{
+    return (failed(status) && status.code != STATUS_INVALID) ||
+           failed_as(status, CODE_MAIL_READER_UNCONFINED);
+}
+
+static bool is_among(const struct triage_identity *all, size_t count,
+                     const struct triage_identity *one)
+{
+    bool found = false;
+    for (size_t i = 0; i < count && one->key != TRIAGE_NOT_FOUND && !found; i++) {
+        found = all[i].record.mid == one->record.mid &&
+                slice_equal(all[i].record.serial, one->record.serial);
+    }
+    return found;
+}
+
+/* List the emails that are attached side by side. If they all lead to one logged message, which then has them as its
+ * own attachments, the report stays whole. `*waits` is set if one of them waits for the logs. */
+static struct status split_report(struct report_sorter *sorter, struct slice bytes, bool *waits)
+{
+    struct sorter_report *taken = &sorter->site->taken;
+    const struct sorter_email whole = taken->emails[0];
+    struct triage_identity found[SORTER_EMAILS_MAX] = {0};
+    bool has_more = true;
+    taken->count = 0;
+    for (unsigned place = 0; place < SORTER_EMAILS_MAX && has_more && !*waits; place++) {
+        struct rpc_triage_query read = {0};
+        struct status flaw = mail_reader_read_one(bytes, place + 1, &taken->arena, &read);
+        if (is_reader_broken(flaw)) {
+            return reason_as(STATUS_IO, flaw);
+        }
+        has_more =
+            !failed(flaw) && ((const struct rpc_reported_mail *)read.mails.items)->holds_more;
+        if (read.mails.count == 1) {
+            flaw = fail_as(STATUS_INVALID, CODED_MAIL_DAMAGED());
+        }
+        const struct triage_identity identity =
+            failed(flaw) ? (struct triage_identity){0}
+                         : find_email(sorter, read.mails, waits).identity;
+        if (!is_among(found, taken->count, &identity)) {
+            found[taken->count] = identity;
+            taken->emails[taken->count++] = (struct sorter_email){read.mails, flaw, place};
+        }
+    }
+    if (taken->count == 1 && !failed(taken->emails[0].flaw)) {
+        taken->emails[0] = whole;
+    }
+    if (has_more) {
+        taken->emails[taken->count++] = (struct sorter_email){
+            whole.mails, reason_of(CODED_REPORT_TOO_LONG(SORTER_EMAILS_MAX)), SORTER_EMAILS_MAX};
+    }
+    return OK;
+}
+
+struct status report_sorter_sort(struct report_sorter *sorter, const struct imap_message *message)
+{
+    struct sorter_report *taken = &sorter->site->taken;
+    struct sorter_email *whole = &taken->emails[0];
+    struct rpc_triage_query read = {0};
+    bool waits = false;
+    arena_release(&taken->arena);
+    *taken = (struct sorter_report){.arrived_ms = message->arrived_ms, .count = 1};
+    whole->flaw = mail_reader_read(message->bytes, &taken->arena, &read);
+    whole->mails = read.mails;
+    if (is_reader_broken(whole->flaw)) {
+        return reason_as(STATUS_IO, whole->flaw);
+    }
+    if (SHA256(message->bytes.data, message->bytes.size, taken->digest) == NULL) {
+        return fail(STATUS_NO_MEMORY, "hash a report");
+    }
+    if (failed(message->flaw)) {
+        whole->flaw = message->flaw;
+    }
+    const struct rpc_reported_mail *outer = read.mails.items;
+    if (outer != NULL) {
+        taken->reporter = slice_cut(outer->from, STORE_RELEASE_ADDRESS_SIZE_MAX);
+    }
+    if (outer == NULL || failed(whole->flaw)) {
+        return report_sorter_sort_next(sorter);
+    }
+    struct status status = OK;
+    if (reports_nothing(read.mails, sorter->site->login)) {
+        *whole = (struct sorter_email){.flaw = reason_of(CODED_REPORT_OF_NOTHING())};
+    } else if (outer->holds_more) {
+        status = split_report(sorter, message->bytes, &waits);
+    }
+    return failed(status) || waits ? status : report_sorter_sort_next(sorter);
+}
+
 struct status report_sorter_recount(struct report_sorter *sorter, uint64_t *number)
 {
     struct report *report = &sorter->report;
     struct mailbox_take *take = &sorter->take;
     struct codec_list alerts = {0};
-    struct codec_list mails = {0};
     struct rpc_triage triage;
+    struct kept kept;
     const struct alert_view *alert = NULL;
     report->status = store_flushed_alerts(report->store, &report->arena, &alerts);
     for (size_t i = 0; i < alerts.count && alert == NULL; i++) {
@@ -531,13 +776,12 @@ struct status report_sorter_recount(struct report_sorter *sorter, uint64_t *numb
             alert = one;
         }
     }
-    *number = 0;
+    *number = alert != NULL ? alert->number : 0;
     if (alert != NULL) {
-        *number = alert->number;
         name_alert(take, alert);
-        report->status = report_sorter_load(report, alert->number, &mails);
     }
-    if (mails.count > 0 && count_campaign(sorter, mails, &triage)) {
+    if (alert != NULL && load_kept(report, alert, &kept) &&
+        count_campaign(sorter, &kept.email.query, &triage)) {
         const uint64_t casebook = take->finding.casebook;
         if (alert->done_ms != 0) {
             /* It keeps its figures, by which the next report sees that the campaign has grown. */

@@ -2,12 +2,15 @@
  * What becomes of one report. On a worker thread; it reads the logs, and changes nothing.
  *
  *     "not junk"                        it is only counted
- *     its mail is in the logs           it joins the newest alert of that mail's campaign, or raises one
+ *     it reports no email               it is set aside, in the one quiet alert
+ *     its email is in the logs          it joins the newest alert that it matches (report_match.h), or raises one
  *     the logs end before it arrived    it waits in the mailbox
  *     anything else                     it is set aside, in one alert for each cause, sender and subject
  *
- * An alert keeps what muster-mime has found in its first report, and the links that later ones add. Its figures are
- * those of that triage.
+ * Anybody can write to the mailbox, but the logs say who got the email. A report by somebody else is *unconfirmed*.
+ * Its sender is not counted, and its links and files are kept apart as a claim until an operator accepts it.
+ *
+ * An alert keeps the most complete email that a recipient has reported, and its figures are those of that triage.
  * A report opens an alert that is new or done only if the campaign has grown, and no case has dealt with all of it.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -16,10 +19,35 @@
 #define SERVER_REPORT_SORTER_H
 
 #include "imap_link.h"
+#include "protocol/triage.h"
 #include "reports/domain_listing.h"
 #include "reports/report.h"
 
-/* What one check of the mailbox reads once. */
+/* So many emails of one report are examined. Each counts as a report of its own. */
+#define SORTER_EMAILS_MAX 10
+
+struct sorter_email {
+    /* Of struct rpc_reported_mail: the report, and the mails down to this one and inside it. */
+    struct codec_list mails;
+    /* Why the email must be set aside. */
+    struct status flaw;
+    /* Among the attached emails, from 0 on. */
+    size_t place;
+};
+
+/* The report that was read last, all in `arena`. */
+struct sorter_report {
+    struct arena arena;
+    uint8_t digest[STORE_HASH_SIZE];
+    struct slice reporter;
+    uint64_t arrived_ms;
+    /* The last place is for the flaw of having more. `next` has no command yet. */
+    struct sorter_email emails[SORTER_EMAILS_MAX + 1];
+    size_t count;
+    size_t next;
+};
+
+/* What lasts for one check of the mailbox. The caller releases the arena of `taken`. */
 struct sorter_site {
     /* The mailbox's user. */
     struct slice login;
@@ -27,6 +55,9 @@ struct sorter_site {
     /* NULL once `own` is learnt. */
     struct domain_listing *listing;
     struct rpc_own_domains own;
+    /* Below that level, every report counts as a recipient's, and no alert is displaced. */
+    bool has_level_7;
+    struct sorter_report taken;
 };
 
 /* The caller zeroes it, sets `site` and the report's store and reach, and releases the report's arena. */
@@ -42,11 +73,20 @@ struct report_sorter {
 MUST_USE struct status report_sorter_sort(struct report_sorter *sorter,
                                           const struct imap_message *message);
 
+/* Whether that report holds another email. It may be moved only once each has had its command applied. */
+static inline bool report_sorter_has_next(const struct sorter_site *site)
+{
+    return site->taken.next < site->taken.count;
+}
+
+/* Make the command for that email. */
+MUST_USE struct status report_sorter_sort_next(struct report_sorter *sorter);
+
 /* Count the campaign of the next open alert after `*number` again, which becomes that alert, or 0 at the end. */
 MUST_USE struct status report_sorter_recount(struct report_sorter *sorter, uint64_t *number);
 
-/* The stored mails of an alert. STATUS_NOT_FOUND if it has none. */
-MUST_USE struct status report_sorter_load(struct report *report, uint64_t alert,
-                                          struct codec_list *out);
+/* Give a query the stored `mails` and `senders` of its `alert`. STATUS_NOT_FOUND if the alert has none. */
+MUST_USE struct status report_sorter_load(struct report *report, struct rpc_triage_query *query,
+                                          bool *is_unconfirmed);
 
 #endif

@@ -37,7 +37,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (!mime_container_is_compound(file)) {
         return 0;
     }
-    const struct status status = mime_mail_read(file, &arena, &query.mails);
+    const struct status status = mime_mail_read(file, 0, &arena, &query.mails);
     if (failed(status)) {
         fuzz_must(status.code == STATUS_INVALID, "a file is read or refused");
     } else {

@@ -40,7 +40,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     fuzz_must(buffer_try_print(&file, "%s", beginning) &&
                   buffer_try_append(&file, data + 1, size - 1),
               "there is memory");
-    const struct status status = mime_mail_read(buffer_slice(&file), &arena, &query.mails);
+    const struct status status =
+        mime_mail_read(buffer_slice(&file), file.size % 4, &arena, &query.mails);
     if (failed(status)) {
         fuzz_must(status.code == STATUS_INVALID, "a file is read or refused");
     } else {

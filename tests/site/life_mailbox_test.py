@@ -24,15 +24,15 @@ def test_mailbox(world: World) -> None:
     search.plant("a body", b"A private sentence")
     cluster.form()
     cluster.call("records.submit", {"records": [logged("pay", 1, 3 * DAY_S), logged("pay", 2), logged("pay", 3)]})
-    box.deliver(report("ann", original("pay", 1)))
-    box.deliver(report("ann", original("late", 9)))
+    box.deliver(report("u1", original("pay", 1)))
+    box.deliver(report("u9", original("late", 9)))
     cluster.followers()[0].muster("mailbox", "enable", *box.options, secret=PASSWORD)
     check_equal("one report waits for its log", (figures(cluster), box.counts()), ([(1, 1, 3)], [1, 1, 0]))
 
     for words in (("cluster", "rotate-key", "--yes"), ("cluster", "recovery-key", key), ("snapshot", "save", backup)):
         cluster.leader().muster(*words)
     cluster.leader().kill()
-    box.deliver(report("bob", original("pay", 2)))
+    box.deliver(report("u2", original("pay", 2)))
     check_equal("under a new leader", (figures(cluster), box.counts()), ([(1, 2, 3)], [1, 2, 0]))
 
     cluster.kill_together(cluster.running())
@@ -53,5 +53,5 @@ def test_mailbox(world: World) -> None:
     node.muster("retention", "set", "mail", "1", "--yes")
     wait_for("the first reported mail is deleted", lambda: kept(node)["mail"] == 3, 60)
     cluster.call("records.submit", {"records": [logged("pay", 4)]})
-    box.deliver(report("cy", original("pay", 4)))
+    box.deliver(report("u4", original("pay", 4)))
     check_equal("the campaign goes on", figures(cluster), [(3, 1, 3)])

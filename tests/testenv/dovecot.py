@@ -194,6 +194,10 @@ def original(campaign: str, mid: int, subject: str = "") -> str:
             f"Message-ID: <{mid}@{campaign}.example>\n\nA private sentence. https://login.{campaign}.example/sso\n")
 
 
+# Between two emails that are attached to one report().
+NEXT_ATTACHED = "\n--B\nContent-Type: message/rfc822\n\n"
+
+
 def report(reporter: str, attached: str, subject: str = "3|Look at this") -> str:
     """All reports have the same Message-ID."""
     return (f"From: {reporter}@corp.example\nTo: {USER}\nSubject: {subject}\nMessage-ID: <same@corp.example>\n"

@@ -291,7 +291,7 @@ static bool event_of_reports(struct notifier *notifier, const char *kind, struct
     const struct rpc_alert *last = NULL;
     size_t count = 0;
     for (size_t i = 0; i < notifier->alerts.alerts.count; i++) {
-        if (is_news(&all[i]) && slice_equal(all[i].kind, slice_of(kind))) {
+        if (is_news(&all[i]) && !all[i].reports.quiet && slice_equal(all[i].kind, slice_of(kind))) {
             last = last == NULL || all[i].changed_ms > last->changed_ms ? &all[i] : last;
             count++;
         }

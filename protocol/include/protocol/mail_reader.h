@@ -18,6 +18,11 @@
 MUST_USE struct status mail_reader_read(struct slice file, struct arena *arena,
                                         struct rpc_triage_query *out);
 
+/* If the first of those mails `holds_more`, several emails are attached side by side. Read only the one with this
+ * number, from 1 on, with the mails around it and inside it. `holds_more` then tells whether a further one follows. */
+MUST_USE struct status mail_reader_read_one(struct slice file, unsigned number, struct arena *arena,
+                                            struct rpc_triage_query *out);
+
 /* STATUS_INVALID for a file above TRIAGE_FILE_SIZE_MAX. */
 MUST_USE struct status mail_reader_refuse_size(void);
 

@@ -78,7 +78,8 @@ extern const struct codec rpc_reported_mail_codec;
 /* ---- report.triage ---- */
 
 #define TRIAGE_FEATURES_MAX 64
-#define TRIAGE_SENDERS_MAX 24
+/* A search has room for so many beside the email's own features. */
+#define TRIAGE_SENDERS_MAX 10
 #define TRIAGE_MEMBERS_MAX 100
 #define TRIAGE_GUESSES_MAX 32
 #define TRIAGE_NEARBY_MAX 16

@@ -38,6 +38,13 @@ def test_a_flood_displaces_nothing(world: World) -> None:
     contains(told, 'the watch "partner"', "More reported mail")
     check_equal("notices of reports", told.count("was reported"), 1)
 
+    box.deliver(report("u1", original("c1", 1)))
+    collect(cluster)
+    listed = json.loads(node.muster("alert", "list", "-o", "json"))
+    check_equal("a recipient's report displaces one alert of the flood", (
+        [one["detail"] for one in listed["alerts"] if one["kind"] == "reported" and one["reports"]["reporters"]],
+        len(listed["alerts"]), listed["dropped"], box.counts()), (["About c1"], 401, 1, [0, 301, 110]))
+
 
 def test_a_backlog(world: World) -> None:
     cluster, box, heaps = Cluster(world, 1, log_level="info", **STEADY), Dovecot(world), []
@@ -46,7 +53,8 @@ def test_a_backlog(world: World) -> None:
     cluster.call("records.submit", {"records": [logged(f"c{mid % 20}", mid) for mid in range(1, 201)]})
     for number in range(BACKLOG):
         mid = number % 200 + 1
-        box.deliver(report(f"r{number}", original(f"c{mid % 20}", mid) + "Some words to fill a line.\n" * 400))
+        box.deliver(report(f"u{mid}", original(f"c{mid % 20}", mid) + "Some words to fill a line.\n" * 400,
+                           f"Report {number}"))
     check_equal("folders", box.counts(), [BACKLOG, 0, 0])
     began = time.monotonic()
     node.muster("mailbox", "enable", *box.options, secret=PASSWORD)
@@ -57,6 +65,6 @@ def test_a_backlog(world: World) -> None:
     wait_for("the backlog is gone", is_done, 7200, poll_s=1)
     print(f"{BACKLOG / (time.monotonic() - began):.1f} reports a second; heap {heaps[0]:.0f} MiB at first, "
           f"{heaps[len(heaps) // 2]:.0f} halfway, at most {max(heaps):.0f}")
-    check_equal("reporters", [one["reports"]["reporters"] for one in alerts(cluster)], [BACKLOG // 20] * 20)
+    check_equal("reports", [one["reports"]["count"] for one in alerts(cluster)], [BACKLOG // 20] * 20)
     check_equal("folders", box.counts(), [0, BACKLOG, 0])
     check(max(heaps) < heaps[0] + 64, f"the heap has grown to {max(heaps)} MiB")

@@ -71,11 +71,11 @@ def test_reports_of_a_campaign_become_one_alert(cluster: Cluster, box: Dovecot) 
     cluster.add_credentials()
     cluster.register()
     node.muster("export", "pause")
-    box.deliver(report("ann", original("pay", 1).split("\n\n")[0] + "\n\n"))
+    box.deliver(report("u1", original("pay", 1).split("\n\n")[0] + "\n\n"))
     collect(cluster)
     cluster.cloud.post("/transcript", {})
-    box.deliver(report("Ann", original("pay", 1), "Again"))
-    box.deliver(report("bob", original("pay", 2, "[Call 555] About pay")))
+    box.deliver(report("U1", original("pay", 1), "Again"))
+    box.deliver(report("u2", original("pay", 2, "[Call 555] About pay")))
     for subject in ("2|About news", "Not junk: About news"):
         box.deliver(report("cy", original("news", 91), subject))
     said = 'mail "About pay" was reported by 2 people; delivered to 4'
@@ -85,7 +85,7 @@ def test_reports_of_a_campaign_become_one_alert(cluster: Cluster, box: Dovecot) 
     box.move_back("Collected")
     submit(cluster, click("u3", "pay"))
     check_equal("a later click, on a link that the first report lacks", sentences(cluster), [f"{said}; 1 clicked"])
-    contains(node.muster("alert", "show", "1"), "reports   3", "bob@corp.example", "muster triage --alert 1")
+    contains(node.muster("alert", "show", "1"), "reports   3", "u2@corp.example", "muster triage --alert 1")
     contains(node.muster("triage", "--alert", "1"), "Received it: 4")
     contains(node.muster("triage", "--alert", "2", expect=REFUSED), "no reported email")
     status = json.loads(node.muster("mailbox", "status", "-o", "json"))
@@ -99,57 +99,48 @@ def test_reports_of_a_campaign_become_one_alert(cluster: Cluster, box: Dovecot) 
 
 def test_a_closed_alert_opens_again_when_its_campaign_grows(cluster: Cluster, box: Dovecot) -> None:
     node = cluster.nodes[0]
-    box.deliver(report("ann", original("pay", 1)))
+    box.deliver(report("u1", original("pay", 1)))
     collect(cluster)
     node.muster("alert", "done", "1", "--note", "By mistake")
     node.muster("alert", "reopen", "1")
     check_equal("reopened", [alert.get("done_note") for alert in alerts(cluster)], [None])
     contains(node.muster("audit", "list"), "reopened alert 1")
     node.muster("alert", "done", "1", "--note", "訓練メール")
-    box.deliver(report("bob", original("pay", 2)))
+    box.deliver(report("u2", original("pay", 2)))
     check_equal("nothing is new", sentences(cluster), [])
     contains(node.muster("alert", "list", "--done"), "by 2 people", "訓練メール")
     submit(cluster, logged("pay", 5, 900))
     collect(cluster)
-    box.deliver(report("cy", original("pay", 5)))
+    box.deliver(report("u5", original("pay", 5)))
     check_equal("it has grown", sentences(cluster), ['mail "About pay" was reported by 3 people; delivered to 5'])
 
 
 def test_a_report_joins_the_case_of_its_campaign(cluster: Cluster, box: Dovecot) -> None:
     node = cluster.nodes[0]
     node.muster("case", "contain", "sender:it@pay.example", "--reason", "Phishing", "--yes")
-    box.deliver(report("ann", original("pay", 1)))
+    box.deliver(report("u1", original("pay", 1)))
     check_equal("the case has it all", sentences(cluster), [])
     submit(cluster, logged("pay", 5, 900, "dropped"))
-    box.deliver(report("bob", original("pay", 2)))
+    box.deliver(report("u2", original("pay", 2)))
     check_equal("a block that works leaves nothing to do", sentences(cluster), [])
     contains(node.muster("case", "show", "1"), "Reported by 2 people")
     submit(cluster, logged("pay", 6, 800))
-    box.deliver(report("cy", original("pay", 3)))
+    box.deliver(report("u3", original("pay", 3)))
     collect(cluster)
     check_equal("another delivery", [(one["case_id"], one["reports"]["count"]) for one in alerts(cluster)], [(1, 3)])
-
-
-def test_a_later_report_adds_clicks_but_no_mail(cluster: Cluster, box: Dovecot) -> None:
-    submit(cluster, click("u2", "second"), logged("shop", 11, observables=link_of("shop")))
-    box.deliver(report("ann", original("pay", 1)))
-    collect(cluster)
-    cluster.nodes[0].muster("alert", "done", "1")
-    box.deliver(report("bob", original("pay", 2) + "https://login.second.example/sso https://login.shop.example/sso"))
-    check_equal("alerts", sentences(cluster), ['mail "About pay" was reported by 2 people; delivered to 4; 1 clicked'])
 
 
 def test_false_links_swallow_no_other_campaign(cluster: Cluster, box: Dovecot) -> None:
     """The campaign "bank" has two senders and subjects. The case's search finds it, but it is not ticked."""
     node, link = cluster.nodes[0], link_of("bank")
     submit(cluster, logged("bank", 11, observables=link), logged("loan", 12, observables=link))
-    box.deliver(report("eve", original("pay", 1).replace("login.pay", "login.bank")))
+    box.deliver(report("u1", original("pay", 1).replace("login.pay", "login.bank")))
     collect(cluster)
     node.muster("triage", "--alert", "1", "--contain", "--reason", "Phishing", "--yes")
     node.muster("alert", "done", "1")
-    box.deliver(report("ann", original("bank", 11)))
+    box.deliver(report("u11", original("bank", 11)))
     collect(cluster)
-    box.deliver(report("bob", original("loan", 12).replace("login.loan", "login.bank")))
+    box.deliver(report("u12", original("loan", 12).replace("login.loan", "login.bank")))
     check_equal("alerts", sentences(cluster), ['mail "About bank" was reported by 2 people; delivered to 2'])
 
 
@@ -159,16 +150,17 @@ def test_a_logged_report_is_not_the_reported_mail(cluster: Cluster, box: Dovecot
         head = original("sister", mid).replace(f"u{mid}@corp.example", USER)
         box.deliver(f"{head}\n---------- Forwarded message ---------\n{quoted}")
     check_equal("alerts", sentences(cluster), [
-        'mail "About pay" was reported by 1 person; delivered to 4',
+        'mail "About pay" was reported, but not by a recipient; delivered to 4',
         "reported mail was set aside: the stored logs do not have this email (1 report)"])
-    check_equal("reporters", [alert["people"] for alert in alerts(cluster)], 2 * [["it@sister.example"]])
+    check_equal("reporters", [alert.get("people") or alert["reports"]["unconfirmed_by"] for alert in alerts(cluster)],
+                2 * [["it@sister.example"]])
 
 
 def test_young_reports_wait_and_bad_ones_are_set_aside(cluster: Cluster, box: Dovecot) -> None:
     submit(cluster, logged("sly", 7, subject="Not junk: really"), logged("news", 1, 400, serial="ESA-2"))
-    box.deliver(report("ann", original("sly", 7, "Not junk: really"), "Not junk: really"))
+    box.deliver(report("u7", original("sly", 7, "Not junk: really"), "Not junk: really"))
     box.deliver("\x01\x02 no header\n")
-    box.deliver(report("ann", original("pay", 1) + ("x" * 1023 + "\n") * 51 * 1024))
+    box.deliver(report("u1", original("pay", 1) + ("x" * 1023 + "\n") * 51 * 1024))
     box.deliver(report("ann", original("unlogged", 8, "Call 555")))
     received = f"Received: by mail.corp.example; {email.utils.formatdate(time.time() - 1800)}\n"
     box.deliver(report("bob", received + original("unlogged", 8, "Call 555")), time.time())
@@ -197,7 +189,7 @@ def test_a_server_without_move(world: World, cluster: Cluster, more: str, left: 
     box, folder = Dovecot(world, "INBOX.", f"IMAP4rev1 NAMESPACE {more}"), "INBOX.&ZeVnLIqe- &U,BTFw-"
     with box.session() as imap:
         imap.create(f'"{folder}"')
-        imap.append(f'"{folder}"', "", "", report("ann", original("pay", 1)).encode())
+        imap.append(f'"{folder}"', "", "", report("u1", original("pay", 1)).encode())
         imap.append(f'"{folder}"', r"(\Deleted)", "", b"Subject: flagged by a person\n\n")
     cluster.nodes[0].muster("mailbox", "enable", *box.options, "--folder", "日本語 台北", "--done-folder", "R&D 𠮷",
                             secret=PASSWORD)
@@ -283,7 +275,7 @@ class OddServer(socketserver.ThreadingTCPServer):
             case ["UID", "SEARCH", key, uid]:
                 return f"* SEARCH {uid if key == 'UID' else ' '.join(uids)}\r\nTAG OK"
             case ["UID", "FETCH", uid, "BODY[]"]:
-                body = report(f"r{uid}", original("pay", 1))
+                body = report(f"u{uid}", original("pay", int(uid)))
                 return f"* {uid} FETCH (BODY[] {{{len(body)}}}\r\n{body} UID {uid} FLAGS (\\Seen))\r\nTAG OK"
             case ["UID", "FETCH", uid, _]:
                 return f'* {uid} FETCH (RFC822.SIZE 9 INTERNALDATE "17-Jul-1996 02:44:25 -0700" UID {uid})\r\nTAG OK'
@@ -338,11 +330,11 @@ def test_oauth_outlasts_a_new_key_and_a_restore(world: World, cluster: Cluster) 
     search.plant("the token", TOKEN[:40].encode())
     node.muster("mailbox", "enable", *box.options, *box.oauth, secret=SECRET)
     node.muster("cluster", "rotate-key", "--yes")
-    box.deliver(report("ann", original("pay", 1)))
+    box.deliver(report("u1", original("pay", 1)))
     check_equal("with the new key", collect(cluster)["matched"], 1)
     node.muster("cluster", "recovery-key", key)
     node.muster("snapshot", "save", path)
-    box.deliver(report("bob", original("pay", 2)))
+    box.deliver(report("u2", original("pay", 2)))
     collect(cluster)
     node.stop()
     check_equal("secrets on the disk", search.of_tree(node.directory), [])

@@ -113,7 +113,7 @@ static void test_reports_displace_only_their_own_kind(void **state)
 {
     struct fixture fixture;
     struct alert_view alert;
-    struct slice mails;
+    struct alert_mails stored;
     (void)state;
     begin(&fixture, STORE_LEVEL);
     CHECK_U64(raise_after(&fixture, 0, START_MS, false), REFUSAL_NONE);
@@ -127,8 +127,40 @@ static void test_reports_displace_only_their_own_kind(void **state)
     CHECK_OK(store_flush(fixture.store));
     for (uint64_t number = 1; number <= 4; number++) {
         CHECK(failed(store_alert(fixture.store, &fixture.arena, number, &alert)) == (number == 3));
-        CHECK_OK(store_alert_mails(fixture.store, &fixture.arena, number, &mails));
-        CHECK((mails.size > 0) == (number == 2 || number == 4));
+        CHECK_OK(store_alert_mails(fixture.store, &fixture.arena, number, &stored));
+        CHECK((stored.mails.size > 0) == (number == 2 || number == 4));
+    }
+    fixture_close(&fixture);
+}
+
+static void test_a_claim_counts_once_it_is_accepted(void **state)
+{
+    const uint8_t digest[STORE_HASH_SIZE] = {1};
+    const struct command report = {.type = COMMAND_MAILBOX_TAKE,
+                                   .body.mailbox_take = {.digest = {digest, sizeof digest},
+                                                         .reporter = slice_of("desk@example.com"),
+                                                         .finding.kind = ALERT_REPORTED,
+                                                         .mails = slice_of("logged"),
+                                                         .opens = true,
+                                                         .is_unconfirmed = true,
+                                                         .claimed_mails = slice_of("claimed")}};
+    const struct command accept = {.type = COMMAND_ALERT_ACCEPT, .body.alert_accept = {1}};
+    const struct command steps[] = {report, report, accept, accept};
+    struct fixture fixture;
+    struct alert_mails stored;
+    (void)state;
+    begin(&fixture, STORE_LEVEL);
+    CHECK_U64(fixture_apply(&fixture, accept), REFUSAL_FIELD);
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+        const bool is_accepted = steps[i].type == COMMAND_ALERT_ACCEPT;
+        CHECK_U64(fixture_apply(&fixture, steps[i]), REFUSAL_NONE);
+        CHECK_OK(store_flush(fixture.store));
+        CHECK_OK(store_alert_mails(fixture.store, &fixture.arena, 1, &stored));
+        CHECK_U64(stored.alert.reports, 1);
+        CHECK_U64(stored.alert.reporters, is_accepted);
+        CHECK_U64(stored.alert.unconfirmed, !is_accepted);
+        CHECK(slice_equal(stored.mails, slice_of(is_accepted ? "claimed" : "logged")));
+        CHECK(slice_equal(stored.claimed_mails, slice_of(is_accepted ? "" : "claimed")));
     }
     fixture_close(&fixture);
 }
@@ -179,6 +211,7 @@ int main(void)
         cmocka_unit_test(test_two_leaders_raise_once),
         cmocka_unit_test(test_life),
         cmocka_unit_test(test_reports_displace_only_their_own_kind),
+        cmocka_unit_test(test_a_claim_counts_once_it_is_accepted),
         cmocka_unit_test(test_only_the_oldest_report_is_forgotten),
         cmocka_unit_test(test_only_a_declined_request_is_reopened),
         cmocka_unit_test(test_the_upgrade_passes_what_is_stored),

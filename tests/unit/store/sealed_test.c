@@ -70,6 +70,7 @@ static const char *const plain_fields[] = {
     "records_undo.deletion.blocks.frame",
     "mailbox_take.digest",
     "mailbox_take.mails",
+    "mailbox_take.claimed_mails",
     "case_new.request",
     "case_new.key",
     "case_contain.opening.request",
@@ -694,7 +695,10 @@ static void live_mailbox(struct life *life)
                           .reporter = slice_of("ann@example.com"),
                           .finding.kind = ALERT_REPORTED,
                           .mails = slice_of("mails"),
-                          .opens = true});
+                          .opens = true,
+                          .is_unconfirmed = true,
+                          .claimed_mails = slice_of("claimed")});
+    STEP(life, ALERT_ACCEPT, .alert_accept = {1});
 }
 
 /* Somebody is admitted while a rotation is under way; and one goes. */
