@@ -168,7 +168,11 @@ class Stage:
     def start_mailbox(self, emails: list[str]) -> dict[str, str]:
         box = dovecot.Dovecot(self.world)
         for number, email in enumerate(emails):
-            box.deliver(dovecot.report(f"reporter{number}", email), NOW - DAY)
+            recipients = self.truth("SELECT DISTINCT address FROM records JOIN recipients ON record = id WHERE "
+                                    "recipients.result = 'delivered' AND instr(?, 'Subject: ' || subject || char(10)) "
+                                    "ORDER BY 1", email)
+            reporter = recipients[number]["address"] if number < len(recipients) else "desk@corp.example"
+            box.deliver(dovecot.report("reporter", email).replace("reporter@corp.example", reporter, 1), NOW - DAY)
         return {"url": box.url, "user": dovecot.USER, "password": dovecot.PASSWORD,
                 "ca": pathlib.Path(box.ca).read_text()}
 

@@ -41,7 +41,7 @@ def test_kills(world: World, capabilities: str, steps: tuple[str, ...], copies: 
         box.deliver(report(f"u{count}", original("pay", count) + NEXT_ATTACHED + original("bank", 10 + count)))
         collect(cluster)
         wait_for(f"a death at {step}", lambda: cluster.check_alive() or f"mailbox.{step}" in deaths)
-        check_equal(step, sorted((one["detail"], one["reports"]["count"], one["reports"]["reporters"])
+        check_equal(step, sorted((one["detail"], one["reports"]["count"], one["reports"].get("reporters", 0))
                                  for one in alerts(cluster)), [("About bank", count, 0), ("About pay", count, count)])
         for node in cluster.nodes:
             node.wait_ready()

@@ -6,17 +6,19 @@ import re
 
 import pytest
 
-from testenv.cluster import STEADY, Cluster, World
+from testenv.cluster import PASSING, STEADY, Cluster, World
 from testenv.dovecot import NEXT_ATTACHED, PASSWORD, USER, Dovecot, collect, logged, original, report
+from testenv.ledger import check_replicas
+from testenv.releases import PREVIOUS, release_build
 from testenv.stored import DAY_S, alerts
-from testenv.wait import check, check_equal, contains
+from testenv.wait import check, check_equal, contains, wait_for
 
 
 class Site:
-    """One node and its mailbox. The logs have the messages 1 to 4 of the campaign "pay", without their link."""
+    """A cluster and its mailbox. The logs have the messages 1 to 4 of the campaign "pay", without their link."""
 
-    def __init__(self, world: World) -> None:
-        self.cluster, self.box = Cluster(world, 1, **STEADY), Dovecot(world)
+    def __init__(self, world: World, node_count: int = 1) -> None:
+        self.cluster, self.box = Cluster(world, node_count, **STEADY), Dovecot(world)
         self.cluster.form()
         self.node = self.cluster.nodes[0]
         self.log(logged("old", 900, 9 * DAY_S), *(logged("pay", mid) for mid in range(1, 5)), logged("news", 901, 300))
@@ -36,7 +38,9 @@ class Site:
         return {alert.get("detail"): alert["reports"].get(name, 0) for alert in alerts(self.cluster)}
 
     def plan(self, alert: int) -> str:
-        return self.node.muster("triage", "--alert", str(alert), "--contain", "--check")
+        code, _, plan = self.cluster.world.muster(self.node, "triage", "--alert", str(alert), "--contain", "--check")
+        check_equal(plan, code, 0)
+        return plan
 
     def ticked(self, alert: int) -> str:
         return "".join(re.findall(r"^\[x\] .*\n(?: {4}.*\n)*", self.plan(alert), re.M))
@@ -122,7 +126,7 @@ def test_only_a_recipients_report_counts_until_it_is_accepted(site: Site) -> Non
     check_equal("alerts", site.take(report("desk", original("pay", 1))),
                 ['mail "About pay" was reported, but not by a recipient; delivered to 4'])
     check_equal("ticks", site.ticked(1), "")
-    contains(site.plan(1), "not reported by a recipient")
+    contains(site.plan(1), "[ ] 1", "not reported by a recipient")
     contains(site.node.muster("alert", "show", "1"), "desk@corp.example", "muster alert accept 1")
     site.node.muster("alert", "accept", "1")
     check_equal("accepted", site.take(), ['mail "About pay" was reported by 1 person; delivered to 4; 1 clicked'])
@@ -145,7 +149,7 @@ def test_an_outsider_adds_no_link_and_hides_no_report(site: Site) -> None:
 
 def test_members_of_an_alias_and_other_copies_are_recipients(site: Site) -> None:
     record = logged("list", 11, aliases=[{"address": "sales@corp.example", "members": ["u11@corp.example"]}])
-    site.log(record | {"recipients": ["sales@corp.example", "u11@corp.example"]})
+    site.log(record | {"recipients": ["sales@corp.example", "u11@corp.example"], "recipient_count": 2})
     site.take(report("u11", original("list", 11).replace("u11@", "sales@")), report("u2", original("pay", 1)))
     check_equal("reporters", site.figures("reporters"), {"About list": 1, "About pay": 1})
 
@@ -174,3 +178,28 @@ def test_each_attached_email_is_examined(site: Site) -> None:
     check_equal("folders", site.box.counts(), [0, 1, 1])
     site.box.move_back("Set aside")
     check_equal("none counts twice", (site.take(), set(site.figures("count").values())), (said, {1}))
+
+
+@pytest.mark.previous_release
+def test_during_and_after_an_upgrade(world: World) -> None:
+    current, world.build = world.build, release_build(PREVIOUS)
+    site = Site(world, 3)
+    site.take(report("ann", original("pay", 1)))
+    world.build = current
+    first = site.cluster.followers()[0]
+    for node in sorted(site.cluster.nodes, key=lambda one: one is not first):
+        node.stop()
+        node.binary = world.program("musterd")
+        node.start()
+        if node is first:
+            wait_for("the new version leads", lambda: site.cluster.leader() is first
+                     or site.cluster.leader().muster("cluster", "transfer", first.name) and None, 60, PASSING)
+            site.take(report("bob", NEXT_ATTACHED.join([original("pay", 2), original("news", 901)])),
+                      f"From: a@b.example\nTo: {USER}\nMessage-ID: <1@b.example>\n\nBuy this.\n")
+            check_equal("at level 6, everybody counts", site.figures("reporters"),
+                        {"About pay": 2, "About news": 1, None: 1})
+            check_replicas(site.cluster)
+    wait_for("level 7", lambda: site.cluster.call("cluster.status")["level"] >= 7, 60, PASSING)
+    site.take(report("u3", original("pay", 3)), report("eve", original("pay", 4)))
+    check_equal("the old alert", [site.figures(name)["About pay"] for name in ("reporters", "unconfirmed")], [3, 1])
+    contains(site.ticked(1), "it@pay.example")

@@ -105,7 +105,7 @@ class Site {
     await this.send('restore', backup);
   }
   enableDirectory = (viewers: string) => this.send<null>('enable_directory', viewers);
-  /* Starts Dovecot, with a report of each email from another person. */
+  /* Starts Dovecot, with a report of each email from another of its recipients. */
   startMailbox = (emails: string[]) =>
     this.send<Record<'url' | 'user' | 'password' | 'ca', string>>('start_mailbox', emails);
   /* What the page has sent since the last visit began. */

@@ -633,6 +633,7 @@ export interface Tables {
     list?: string;
     after?: string;
     alert?: number;
+    senders?: string[];
   };
   reported_mail: {
     form?: string;
@@ -650,6 +651,8 @@ export interface Tables {
     cut?: boolean;
     carried?: number;
     unread?: UnreadPart[];
+    automatic?: boolean;
+    holds_more?: boolean;
   };
   unread_part: {
     format: string;
@@ -958,6 +961,11 @@ export interface Tables {
     at_least: boolean;
     cause: Coded;
     has_mail: boolean;
+    graymail: boolean;
+    known_sender: boolean;
+    unconfirmed: number;
+    unconfirmed_by: string[];
+    quiet: boolean;
   };
   alert_number: {
     number: number;
@@ -2391,6 +2399,7 @@ export interface Methods {
   'alert.show': [AlertNumber, Alerts];
   'alert.done': [AlertDone, Done];
   'alert.reopen': [AlertNumber, Done];
+  'alert.accept': [AlertNumber, Done];
   'watch.add': [WatchAdd, WatchAdded];
   'watch.list': [Empty, Watches];
   'watch.remove': [Name, Done];
@@ -2504,6 +2513,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'operator.role': 'admin',
   'alert.done': 'operator',
   'alert.reopen': 'operator',
+  'alert.accept': 'operator',
   'watch.add': 'operator',
   'watch.remove': 'operator',
   'api.token.create': 'admin',
