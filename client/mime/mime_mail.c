@@ -499,6 +499,14 @@ static bool is_body(GMimeObject *part)
            (has_type(part, "application", "rtf") && !g_mime_part_is_attachment(GMIME_PART(part)));
 }
 
+static bool is_mail_part(GMimeObject *part, struct slice content, bool is_file)
+{
+    return slice_ends_caseless(slice_of(g_mime_part_get_filename(GMIME_PART(part))), ".eml") ||
+           has_type(part, "message", "rfc822") || has_type(part, "message", "global") ||
+           has_type(part, "text", "rfc822-headers") || mime_container_is_outlook(content) ||
+           (is_file && !is_page(part) && is_source(content));
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by MIME_DEPTH_MAX. */
 static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
 {
@@ -512,18 +520,15 @@ static void read_leaf(struct body *body, GMimeObject *object, unsigned depth)
     GByteArray *bytes = decode_content(wrapper);
     const struct slice content = {bytes->data, bytes->len};
     const bool is_file = name != NULL || !is_body(object);
-    const bool is_mail =
-        slice_ends_caseless(slice_of(name), ".eml") || has_type(object, "message", "rfc822") ||
-        has_type(object, "message", "global") || has_type(object, "text", "rfc822-headers") ||
-        mime_container_is_outlook(content) || (is_file && !is_page(object) && is_source(content));
     /* Shorter ones are the empty lines after headers. */
     const bool has_content = content.size > strlen("\r\n\r\n");
-    if (is_mail && has_content && !begin_attached(body)) {
+    const bool is_mail = has_content && is_mail_part(object, content, is_file);
+    if (is_mail && !begin_attached(body)) {
         g_byte_array_unref(bytes);
         return;
     }
     const struct slice first = first_of_mbox(content);
-    GMimeMessage *message = is_mail && has_content ? parse_attached(body, first) : NULL;
+    GMimeMessage *message = is_mail ? parse_attached(body, first) : NULL;
     body->has_content = body->has_content || has_content;
     if (message == NULL) {
         note_container(body, object, name, content);

@@ -169,7 +169,8 @@ def test_mail_that_reports_nothing_shares_a_quiet_row(site: Site) -> None:
 def test_each_attached_email_is_examined(site: Site) -> None:
     mids = range(11, 22)
     site.log(*(logged(f"c{mid}", mid) for mid in mids))
-    site.take(report("u1", NEXT_ATTACHED.join([original("pay", 1), original("news", 901)])))
+    as_file = NEXT_ATTACHED.replace("message/rfc822", "application/octet-stream; name=news.eml")
+    site.take(report("u1", original("pay", 1) + as_file + original("news", 901)))
     check_equal("two", (site.figures("count"), site.box.counts()), ({"About pay": 1, "About news": 1}, [0, 1, 0]))
     site.node.muster("alert", "done", "1", "2")
     said = site.take(report("u1", NEXT_ATTACHED.join(original(f"c{mid}", mid) for mid in mids)))
@@ -178,6 +179,14 @@ def test_each_attached_email_is_examined(site: Site) -> None:
     check_equal("folders", site.box.counts(), [0, 1, 1])
     site.box.move_back("Set aside")
     check_equal("none counts twice", (site.take(), set(site.figures("count").values())), (said, {1}))
+
+
+def test_an_email_with_two_attached_ones_counts_once(site: Site) -> None:
+    inner = "".join(f"--C\nContent-Type: message/rfc822\n\n{original(name, 50)}\n" for name in ("first", "second"))
+    head = original("pay", 1).split("\n\n")[0]
+    site.take(report("u1", f"{head}\nContent-Type: multipart/mixed; boundary=C\n\n{inner}--C--\n"))
+    check_equal("reports", (site.figures("count"), site.box.counts()), ({"About pay": 1}, [0, 1, 0]))
+    contains(site.node.muster("triage", "--alert", "1"), "login.first.example", "login.second.example")
 
 
 @pytest.mark.previous_release
