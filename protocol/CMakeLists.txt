@@ -24,6 +24,7 @@ add_room(protocol
         record/record_result.c
         record/record_tls.c
         record/record_verdict.c
+        record/report_keys.c
         record/roster.c
         record/sender_tag.c
         record/unicode_fold.c

@@ -207,13 +207,13 @@ add_room(server
         reports/affected_people.c
         reports/affected_tally.c
         reports/case_trend.c
-        reports/copied_recipients.c
         reports/link_history.c
         reports/link_requests.c
         reports/malware.c
         reports/message_sample.c
         reports/domain_listing.c
         reports/held_mail.c
+        reports/ranked_people.c
         reports/ranked_values.c
         reports/person_addresses.c
         reports/public_suffix.c
@@ -225,6 +225,7 @@ add_room(server
         reports/reporter.c
         reports/summary_maker.c
         reports/tiles.c
+        reports/row_criteria.c
         reports/row_tally.c
         reports/search_count.c
         reports/search_gaps.c

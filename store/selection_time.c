@@ -342,19 +342,34 @@ static void close_newer_pieces(struct pieces *pieces, uint64_t oldest_ms)
     }
 }
 
-uint64_t selection_oldest_ms(struct selection *selection, const struct index_key *key)
+/* Of the members of `set`, or if that is NULL, of the records with the key. */
+static uint64_t find_oldest(struct selection *selection, const uint64_t *set,
+                            const struct index_key *key)
 {
     uint64_t words[SEGMENT_WORDS];
     struct pieces pieces = {0};
     struct oldest oldest = {window_of(selection), pieces.open, UINT64_MAX};
     for (size_t i = 0; i < selection->segment_count && !failed(selection->status); i++) {
-        if (selection->segments[i].lowest_ms < oldest.time_ms) {
-            selection_mark_segments(selection, key, true, i, 1, words);
-            find_pieces(selection, i, words, &pieces);
-            close_newer_pieces(&pieces, oldest.time_ms);
-            visit_segment(selection, i, pieces.open, &oldest, note_oldest);
+        if (selection->segments[i].lowest_ms >= oldest.time_ms) {
+            continue;
         }
+        if (set == NULL) {
+            selection_mark_segments(selection, key, true, i, 1, words);
+        }
+        find_pieces(selection, i, set == NULL ? words : set + i * SEGMENT_WORDS, &pieces);
+        close_newer_pieces(&pieces, oldest.time_ms);
+        visit_segment(selection, i, pieces.open, &oldest, note_oldest);
     }
     buffer_release(&pieces.excerpt.content);
     return oldest.time_ms == UINT64_MAX ? 0 : oldest.time_ms;
+}
+
+uint64_t selection_oldest_ms(struct selection *selection, const struct index_key *key)
+{
+    return find_oldest(selection, NULL, key);
+}
+
+uint64_t selection_oldest_member_ms(struct selection *selection, const uint64_t *set)
+{
+    return find_oldest(selection, set, NULL);
 }

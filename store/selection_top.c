@@ -27,6 +27,9 @@
 /* Values beyond the list's that stage 2 names, in case records are deleted between bounding and counting. */
 #define HASHED_SPARE_COUNT 8U
 
+/* So many more if `narrow` can take a value's count far below its bound. They are counted only if they could enter. */
+#define NARROWED_SPARE_COUNT 500U
+
 struct ranking {
     struct selection *selection;
     struct top_question asked;
@@ -88,6 +91,10 @@ static uint64_t count_value(struct ranking *ranking, struct slice value)
     const struct top_question *asked = &ranking->asked;
     ranking->member_count =
         selection_narrow(ranking->selection, asked->within, &key, ranking->members);
+    if (asked->narrow != NULL && ranking->member_count > 0) {
+        asked->narrow(asked->context, value, ranking->members);
+        ranking->member_count = selection_count(ranking->selection, ranking->members);
+    }
     return asked->within == asked->set
                ? ranking->member_count
                : selection_count_both(ranking->selection, ranking->members, asked->set);
@@ -171,8 +178,10 @@ struct top_values selection_top(struct selection *selection, struct top_question
     rank(&ranking,
          selection_bound_by_summaries(selection, &question, limit + EXTRA_COUNTS_MAX + 1));
     if (!ranking.list.is_exact && selection_has_time(selection)) {
-        rank(&ranking, selection_bound_by_hashes(selection, &question, limit + HASHED_SPARE_COUNT));
+        const size_t spare = question.narrow != NULL ? NARROWED_SPARE_COUNT : HASHED_SPARE_COUNT;
+        rank(&ranking, selection_bound_by_hashes(selection, &question, limit + spare));
     }
+    ranking.asked.narrow = NULL;
     /* A record with more keys than were stored may have any value. */
     if (ranking.list.is_exact && count_value(&ranking, slice_of(STORE_KEY_OVERFLOW)) > 0) {
         ranking.list.is_exact = false;

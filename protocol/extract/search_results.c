@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "protocol/delivery.h"
 #include "protocol/record_outcome.h"
 
@@ -64,6 +65,17 @@ static bool is_recipient_term(const struct search_term *term)
            !search_term_asks_for(term, search_key_is_result);
 }
 
+static bool is_person_term(const struct search_term *term)
+{
+    bool is_person = is_recipient_term(term);
+    for (size_t i = 0; is_person && i < term->count; i++) {
+        const struct search_choice *choice = &term->choices[i];
+        is_person =
+            key_row_get(choice->kind)->form != FORM_DOMAIN && !slice_begins(choice->text, "@");
+    }
+    return is_person;
+}
+
 bool search_term_excludes_result(const struct search_term *term)
 {
     return term->excludes && is_result_term(term);
@@ -99,11 +111,13 @@ struct result_rules search_results_rules(const struct search_terms *terms,
         const struct search_term *term = &terms->items[i];
         const bool is_result = is_result_term(term);
         rules.names_recipient |= is_recipient_term(term);
+        rules.follows_person |= is_person_term(term);
         rules.names_result |= is_result;
         rules.excludes_result |= is_result && term->excludes;
         for (size_t k = 0; k < term->count; k++) {
             const struct search_choice *choice = &term->choices[k];
             rules.names_reason |= choice->kind == RECORD_KEY_REASON;
+            rules.names_class |= !term->excludes && choice->kind == RECORD_KEY_CLASS;
             rules.may_repeat_rejection |= asks_for(choice, MESSAGE_REJECTED);
             rules.excludes_finding |= term->excludes && !is_result && is_outcome(choice);
             wants_originals |= !term->excludes && asks_for(choice, MESSAGE_SPLIT);
@@ -118,6 +132,7 @@ struct result_rules search_results_rules(const struct search_terms *terms,
         rules.names_result |= search_key_is_result(ranked->kind);
         rules.names_reason |= ranked->kind == RECORD_KEY_REASON;
     }
+    rules.follows_person &= !rules.names_result;
     return rules;
 }
 
@@ -366,6 +381,30 @@ static bool is_delivered(const struct comparison *comparison)
     return matches(&delivered);
 }
 
+/* Whether only the copy would count, had the message no other recipient. A verdict that no copy inherited prevents that. */
+static bool leaves_count_to_copies(struct message_record message)
+{
+    struct message_outcome copied = {.disposition =
+                                         slice_of(message_disposition_name(MESSAGE_SPLIT))};
+    message.outcomes = (union message_outcome_list){{&copied, 1}};
+    message.recipient_count = 1;
+    return record_is_replaced(&message);
+}
+
+bool search_results_count(const struct search_terms *terms, const struct message_record *message)
+{
+    if (!message_has_disposition(message, MESSAGE_SPLIT) ||
+        !search_results_rules(terms, NULL).follows_person || !leaves_count_to_copies(*message)) {
+        return true;
+    }
+    struct arena arena = {0};
+    struct comparison comparison = {.terms = terms, .message = message, .skips_split = true};
+    list_recipients(&comparison, &arena);
+    const bool counts = judge_named(&comparison) != NAMED_FAIL;
+    arena_release(&arena);
+    return counts;
+}
+
 bool search_results_match(const struct search_terms *terms, const struct message_record *message)
 {
     const struct result_rules rules = search_results_rules(terms, NULL);
@@ -377,7 +416,7 @@ bool search_results_match(const struct search_terms *terms, const struct message
         return false;
     }
     if (!rules.names_result) {
-        return true;
+        return !rules.names_class || search_results_count(terms, message);
     }
     struct arena arena = {0};
     const struct comparison comparison = compare(terms, message, &arena);

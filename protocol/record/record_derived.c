@@ -24,6 +24,7 @@
 #include "protocol/record_outcome.h"
 #include "protocol/record_tls.h"
 #include "protocol/record_verdict.h"
+#include "protocol/report_keys.h"
 #include "protocol/sender_tag.h"
 #include "record_reason.h"
 #include "unicode_fold.h"
@@ -31,6 +32,9 @@
 #define WORD_SIZE_MAX 32      /* Bytes; a longer word is known by its beginning. */
 #define EXTENSION_SIZE_MAX 24 /* Bytes; "settingcontent-ms" has 17. */
 #define QUESTION_KEYS_MAX 16  /* Of a longer question the first ones are looked up. */
+
+/* A message with more rejected addresses is read instead. */
+#define REJECTED_KEYS_MAX 16
 
 /* Bytes of a key beside its value: packed, and as a field of a command of level 1. */
 #define KEY_COST_PACKED 4
@@ -729,6 +733,29 @@ static void collect_sizes(struct collector *to, const struct message_record *rec
     }
 }
 
+/* Mail that was rejected as a whole needs no key for its addresses. The last key says that none is missing. */
+static void collect_report_keys(struct collector *to, const struct message_record *record)
+{
+    if (to->level < REPORT_KEYS_LEVEL || to->only_looks) {
+        return;
+    }
+    collect(to, REPORT_KEY_KIND,
+            report_key_of_holdings(record_holdings(record, to->arena), to->arena));
+    if (message_disposition_is(record->disposition, MESSAGE_REJECTED)) {
+        return;
+    }
+    const union codec_texts rejected = record_rejected_addresses(record, to->arena);
+    if (rejected.count == 0 || rejected.count > REJECTED_KEYS_MAX) {
+        return;
+    }
+    for (size_t i = 0; i < rejected.count; i++) {
+        collect(to, REPORT_KEY_KIND, report_key_of_rejected(rejected.items[i], to->arena));
+    }
+    if (to->overflow == 0) {
+        collect(to, REPORT_KEY_KIND, slice_of(REPORT_KEY_REJECTED_KNOWN));
+    }
+}
+
 /* A record is found by what a list shows of it. What comes last is the first to overflow. */
 static void derive(struct collector *to, const struct message_record *stored,
                    const struct codec_list *targets)
@@ -778,6 +805,7 @@ static void derive(struct collector *to, const struct message_record *stored,
         collect_each_recipient(to, record, collect_recipient_domains);
         collect_files(to, record);
         collect_each_recipient(to, record, collect_mailbox);
+        collect_report_keys(to, stored);
     }
 }
 

@@ -90,7 +90,7 @@ void report_selection_end(struct report *report, struct selection *selection)
     arena_release(selection->arena);
 }
 
-static uint64_t *narrow(struct selection *selection, const uint64_t *set, enum record_key_kind kind,
+uint64_t *report_narrow(struct selection *selection, const uint64_t *set, enum record_key_kind kind,
                         struct slice value)
 {
     uint64_t *narrowed = selection_new_set(selection);
@@ -101,14 +101,14 @@ static uint64_t *narrow(struct selection *selection, const uint64_t *set, enum r
 
 uint64_t *report_class(struct selection *selection, const uint64_t *set, const char *class)
 {
-    return narrow(selection, set, RECORD_KEY_CLASS, slice_of(class));
+    return report_narrow(selection, set, RECORD_KEY_CLASS, slice_of(class));
 }
 
 uint64_t *report_disposition(struct selection *selection, const uint64_t *set,
                              enum message_disposition disposition)
 {
-    return narrow(selection, set, RECORD_KEY_DISPOSITION,
-                  slice_of(message_disposition_name(disposition)));
+    return report_narrow(selection, set, RECORD_KEY_DISPOSITION,
+                         slice_of(message_disposition_name(disposition)));
 }
 
 uint64_t *report_requests(struct selection *selection, const uint64_t *set)
@@ -118,36 +118,11 @@ uint64_t *report_requests(struct selection *selection, const uint64_t *set)
 
 uint64_t *report_take_apart(struct selection *selection, uint64_t *set, const char *delivery)
 {
-    uint64_t *taken = narrow(selection, set, RECORD_KEY_DELIVERY, slice_of(delivery));
+    uint64_t *taken = report_narrow(selection, set, RECORD_KEY_DELIVERY, slice_of(delivery));
     for (size_t i = 0; !failed(selection->status) && i < selection->word_count; i++) {
         set[i] &= ~taken[i];
     }
     return taken;
-}
-
-static bool tells_copies_apart(enum record_key_kind kind)
-{
-    return search_key_is_recipient(kind) || search_key_is_result(kind) || kind == RECORD_KEY_MID ||
-           kind == RECORD_KEY_DELIVERY;
-}
-
-bool report_has_released_copies(const struct search_plan *plan)
-{
-    for (size_t i = 0; i < plan->terms.count; i++) {
-        if (search_term_asks_for(&plan->terms.items[i], tells_copies_apart)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static void select_flow(struct report *report, const struct search_plan *plan,
-                        struct search_set *out)
-{
-    search_select(report, plan, out);
-    if (report_has_released_copies(plan)) {
-        (void)report_take_apart(&out->selection, out->messages, DELIVERY_TERM_PARTLY_RELEASED);
-    }
 }
 
 /* ---- Steps of time ---- */
@@ -216,7 +191,7 @@ void report_step(struct report *report, const struct search_plan *plan, struct r
 {
     struct search_set set;
     *step = (struct rpc_flow_step){.at_ms = plan->period.from_ms};
-    select_flow(report, plan, &set);
+    search_select(report, plan, &set);
     count_steps(&set.selection, plan, set.messages, (struct codec_list){step, 1},
                 plan->period.until_ms - plan->period.from_ms);
     report_selection_end(report, &set.selection);
@@ -280,7 +255,7 @@ static const uint64_t *split_by_direction(struct selection *selection, const uin
     }
     return slice_equal(direction, slice_of(RECORD_CLASS_MAIL))
                ? mail
-               : narrow(selection, mail, RECORD_KEY_CLASS, direction);
+               : report_narrow(selection, mail, RECORD_KEY_CLASS, direction);
 }
 
 /* ---- Since when there is mail ---- */
@@ -342,7 +317,7 @@ static void add_cluster(struct report *report, const struct search_plan *plan,
                         struct slice direction, uint64_t step_ms, struct rpc_flow *out)
 {
     struct search_set set;
-    select_flow(report, plan, &set);
+    search_select(report, plan, &set);
     const uint64_t *messages =
         search_plan_is_web(plan) ? set.messages
                                  : split_by_direction(&set.selection, set.messages, direction, out);

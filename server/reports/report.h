@@ -49,7 +49,9 @@ struct selection report_selection_begin(struct report *report, struct arena *are
                                         struct period period);
 void report_selection_end(struct report *report, struct selection *selection);
 
-/* A new set of those in `set` that have this key of kind class, or this disposition. */
+/* A new set of those in `set` that have this key, this key of kind class, or this disposition. */
+uint64_t *report_narrow(struct selection *selection, const uint64_t *set, enum record_key_kind kind,
+                        struct slice value);
 uint64_t *report_class(struct selection *selection, const uint64_t *set, const char *class);
 uint64_t *report_disposition(struct selection *selection, const uint64_t *set,
                              enum message_disposition disposition);
@@ -59,10 +61,6 @@ uint64_t *report_requests(struct selection *selection, const uint64_t *set);
 
 /* Move the messages with this value of the key `delivery` out of `set`, into a new set. */
 uint64_t *report_take_apart(struct selection *selection, uint64_t *set, const char *delivery);
-
-/* Whether the plan finds the released copy of any spam that it finds. The flow then counts the copy in place of the
- * original, even while that is held for others. */
-bool report_has_released_copies(const struct search_plan *plan);
 
 /* Below, the plan has `counted`. */
 

@@ -9,8 +9,10 @@
 
 #include "base/clock.h"
 #include "base/number.h"
+#include "base/text.h"
 #include "https/json_read.h"
 #include "protocol/delivery.h"
+#include "protocol/report_keys.h"
 #include "report_overlap.h"
 #include "search/message_copies.h"
 #include "search/search_archive.h"
@@ -173,6 +175,10 @@ static struct status visit_doubtful(const struct report *report, const struct do
         (plan->tallied == NULL && !search_terms_match(&plan->terms, &story.whole))) {
         return status;
     }
+    if (plan->counted.size > 0 && plan->tallied == NULL &&
+        !search_results_count(&plan->terms, &story.whole)) {
+        return OK;
+    }
     status = message_copies_repeat(report->store, report->reach, plan, &story, &is_repeated);
     if (!failed(status) && !is_repeated && !doubts->visit(doubts->context, hit, &story.whole)) {
         return fail(STATUS_NO_MEMORY, "read documents");
@@ -270,14 +276,21 @@ static json_t *select_exactly(struct report *report, const struct search_plan *p
 
 /* ---- Searches ---- */
 
+struct counting {
+    const struct search_terms *terms;
+    struct search_count *count;
+};
+
 static bool add_to_count(void *context, const struct archive_hit *hit,
                          const struct message_record *message)
 {
-    struct search_count *count = context;
+    const struct counting *counting = context;
+    struct search_count *count = counting->count;
     (void)hit;
     count->count++;
     count->requests += record_form_of(message)->kind == RECORD_WEB;
-    count->uncounted += !record_is_counted(message);
+    count->uncounted +=
+        !record_is_counted(message) || !search_results_count(counting->terms, message);
     return true;
 }
 
@@ -310,8 +323,10 @@ uint64_t report_archive_count(struct report *report, const struct search_plan *w
     json_decref(answer);
     const uint64_t end_at_ms =
         doubtful > READ_COUNT_MAX ? 0 : clock_monotonic_ms() + READ_SLOWNESS * reading_ms;
+    struct counting counting = {&plan->terms, out};
     out->is_exact =
-        doubtful == 0 || read_doubtful(report, (struct doubts){plan, end_at_ms, add_to_count, out});
+        doubtful == 0 ||
+        read_doubtful(report, (struct doubts){plan, end_at_ms, add_to_count, &counting});
     return end(report, cut_ms);
 }
 
@@ -424,9 +439,6 @@ uint64_t report_archive_flow(struct report *report, const struct search_plan *pl
                             "filter", class_key("clean"), "aggs", "first", extreme_time("min")));
     json_t *delivered = select_delivered(report, &before, search_select_delivery_filter(plan));
     json_t *messages = select_exactly(report, &before, NULL);
-    if (report_has_released_copies(plan)) {
-        messages = without_delivery(messages, DELIVERY_TERM_PARTLY_RELEASED);
-    }
     json_t *answer =
         aggregate(report, messages, flow_aggregations(direction, from_ms, step_ms, delivered));
     const json_t *found = json_object_get(results_of(answer), "scope");
@@ -442,6 +454,93 @@ uint64_t report_archive_flow(struct report *report, const struct search_plan *pl
     json_decref(oldest);
     json_decref(answer);
     return end(report, cut_ms);
+}
+
+/* ---- People: the clauses for the sets of ranked_people.c ---- */
+
+static json_t *with_rejected_address(void)
+{
+    return both(of_disposition(MESSAGE_REJECTED),
+                archive_query_key(RECORD_KEY_REASON, slice_of(REPORT_REASON_OF_ADDRESS)));
+}
+
+static json_t *with_only_rejected_addresses(void)
+{
+    struct slice reasons[SEARCH_RESULT_VALUES_MAX];
+    const size_t count = search_results_values(RECORD_KEY_REASON, reasons);
+    json_t *others = json_array();
+    for (size_t i = 0; i < count; i++) {
+        if (!slice_is(reasons[i], REPORT_REASON_OF_ADDRESS)) {
+            others = archive_query_add(others, archive_query_key(RECORD_KEY_REASON, reasons[i]));
+        }
+    }
+    return both(both(with_rejected_address(), class_key("refused")),
+                archive_query_not(archive_query_any(others)));
+}
+
+/* Originals are always read, so their keys for rejected addresses are not used. */
+static json_t *with_rejected_keys(void)
+{
+    return both(archive_query_key(REPORT_KEY_KIND, slice_of(REPORT_KEY_REJECTED_KNOWN)),
+                archive_query_not(of_disposition(MESSAGE_SPLIT)));
+}
+
+/* The documents that a row counts by their keys. */
+static json_t *of_row(const struct archive_ranking *ranking, struct slice value)
+{
+    json_t *keyed = archive_query_key(ranking->asked.key->kind, value);
+    if (!ranking->people->omits_rejected) {
+        return keyed;
+    }
+    const struct slice rejected = report_key_of_rejected(value, &ranking->report->arena);
+    return both(keyed, archive_query_not(both(with_rejected_keys(),
+                                              archive_query_key(REPORT_KEY_KIND, rejected))));
+}
+
+struct uncounting {
+    const struct ranked_people *people;
+    struct rpc_top *top;
+};
+
+/* Take the message out of the rows that of_row() has counted it for, although it does not count for them. */
+static bool uncount(void *context, const struct archive_hit *hit,
+                    const struct message_record *message)
+{
+    const struct uncounting *uncounting = context;
+    struct rpc_top_value *rows = uncounting->top->values.items;
+    struct arena arena = {0};
+    struct record_key_list keys;
+    (void)hit;
+    record_keys(message, &arena, &keys);
+    for (size_t i = 0; i < uncounting->top->values.count; i++) {
+        bool has_key = false;
+        for (size_t k = 0; !has_key && k < keys.count; k++) {
+            has_key = keys.items[k].kind == RECORD_KEY_RECIPIENT &&
+                      slice_equal(keys.items[k].value, rows[i].value);
+        }
+        if (has_key && rows[i].messages > 0 &&
+            !ranked_people_count(uncounting->people, message, rows[i].value)) {
+            rows[i].messages--;
+            rows[i].threats -= record_is_threat(message) && rows[i].threats > 0;
+        }
+    }
+    arena_release(&arena);
+    return true;
+}
+
+/* Read the documents of `query`, which is taken over, whose keys do not tell for whom they count. */
+static void read_people(struct archive_ranking *ranking, json_t *query, struct rpc_top *out)
+{
+    json_t *unread = json_pack("[o]", of_disposition(MESSAGE_SPLIT));
+    if (ranking->people->omits_rejected) {
+        unread = archive_query_add(
+            unread, both(with_rejected_address(), archive_query_not(with_rejected_keys())));
+    }
+    struct uncounting uncounting = {ranking->people, out};
+    const struct doubts doubts = {ranking->plan, clock_monotonic_ms() + REPORT_MS_MAX, uncount,
+                                  &uncounting};
+    ranking->people->is_partial |=
+        !read_among(ranking->report, doubts, both(query, archive_query_any(unread)));
 }
 
 /* ---- Top lists ---- */
@@ -533,6 +632,9 @@ void report_archive_rank_begin(struct archive_ranking *ranking)
     }
     search_archive_note_unkeyed(report->reach, ranking->plan, ranking->asked.key);
     ranking->query = select_exactly(report, ranking->plan, ranking->tally);
+    if (ranking->people->omits_rejected) {
+        ranking->query = both(ranking->query, archive_query_not(with_only_rejected_addresses()));
+    }
     ranking->delivered =
         select_delivered(report, ranking->plan,
                          ranking->tally != NULL ? row_tally_delivery_filter(ranking->tally)
@@ -549,18 +651,24 @@ void report_archive_rows(struct archive_ranking *ranking, struct rpc_top *out)
         return;
     }
     json_t *values = json_array();
+    json_t *filters = json_array();
     for (size_t i = 0; i < out->values.count; i++) {
         values = archive_query_add(values, archive_query_key(key->kind, rows[i].value));
+        filters = archive_query_add(filters, of_row(ranking, rows[i].value));
     }
-    json_t *query = archive_query_all(
-        json_pack("[O,o]", ranking->query, archive_query_any(json_incref(values))));
+    json_t *query =
+        archive_query_all(json_pack("[O,o]", ranking->query, archive_query_any(values)));
     json_t *answer =
-        aggregate(ranking->report, query,
-                  json_pack("{s:{s:{s:o},s:o}}", "rows", "filters", "filters", values, "aggs",
+        aggregate(ranking->report, json_incref(query),
+                  json_pack("{s:{s:{s:o},s:o}}", "rows", "filters", "filters", filters, "aggs",
                             column_aggregations(key, json_incref(ranking->delivered))));
     for (size_t i = 0; i < out->values.count; i++) {
         read_row(ranking, json_array_get(buckets_in(results_of(answer), "rows"), i), &rows[i]);
     }
+    if (answer != NULL && ranking->people->omits_copied) {
+        read_people(ranking, json_incref(query), out);
+    }
+    json_decref(query);
     json_decref(answer);
     ranking->cut_ms = end(ranking->report, ranking->cut_ms);
 }

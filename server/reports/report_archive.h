@@ -31,6 +31,7 @@ struct archive_ranking {
     struct report_ranking asked;
     /* Whose plan that is. NULL: keys alone give the rows of a message. */
     struct row_tally *tally;
+    struct ranked_people *people;
 
     /* The functions below set the cut here, instead of returning it. */
     uint64_t cut_ms;

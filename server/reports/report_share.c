@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "archive/archive_reach.h"
-#include "copied_recipients.h"
 #include "message_sample.h"
 #include "report_archive.h"
 #include "report_overlap.h"
@@ -196,10 +195,13 @@ static void add_cluster(const struct archive_ranking *base, struct rpc_top *tota
     struct rpc_top_value *rows = totals->values.items;
     struct search_set set;
     search_select(base->report, base->plan, &set);
+    ranked_people_select(base->people, base->plan, &set.selection, set.messages);
     uint64_t *members = selection_new_set(&set.selection);
     for (size_t i = 0; i < totals->values.count && report_goes_on(base->report); i++) {
         const struct index_key key = {.kind = base->asked.key->kind, .value = rows[i].value};
-        rows[i].messages += selection_narrow(&set.selection, set.messages, &key, members);
+        (void)selection_narrow(&set.selection, set.messages, &key, members);
+        ranked_people_narrow(base->people, key.value, members);
+        rows[i].messages += selection_count(&set.selection, members);
     }
     report_selection_end(base->report, &set.selection);
 }
@@ -226,10 +228,8 @@ static bool count_base(struct archive_ranking *base, struct rpc_top *totals)
         report_overlap_check(report, base->plan);
     }
     report_archive_rank_release(base);
-    struct copied_recipients copied = copied_recipients_find(report, base->plan, base->asked.key);
-    copied_recipients_subtract(&copied, totals);
-    buffer_release(&copied.entries);
-    const bool is_known = !copied.is_partial && !failed(report->status) && !failed(reach->status);
+    const bool is_known =
+        !base->people->is_partial && !failed(report->status) && !failed(reach->status);
     reach->status = OK;
     if (report->status.code == STATUS_BUSY) {
         report->status = OK;
@@ -274,7 +274,11 @@ void report_share_add(struct report *report, const struct search_plan *plan,
     for (size_t i = 0; i < count; i++) {
         totals[i].value = rows[i].value;
     }
-    struct archive_ranking ranking = {.report = report, .plan = &base, .asked.key = key};
+    /* The total has rejected addresses if the list has. */
+    struct ranked_people people = ranked_people_of(&base, key);
+    people.omits_rejected = ranked_people_of(plan, key).omits_rejected;
+    struct archive_ranking ranking = {
+        .report = report, .plan = &base, .people = &people, .asked.key = key};
     bool is_known = count_base(&ranking, &(struct rpc_top){.values = {totals, count}});
     /* Messages may have been deleted between the two counts. */
     for (size_t i = 0; i < count && is_known; i++) {

@@ -9,7 +9,6 @@
 
 #include "archive/archive_reach.h"
 #include "base/clock.h"
-#include "copied_recipients.h"
 #include "protocol/delivery.h"
 #include "protocol/record_names.h"
 #include "protocol/record_result.h"
@@ -157,18 +156,42 @@ static struct columns select_columns(struct report *report, struct row_tally *ta
     return columns;
 }
 
+static void narrow_row(void *context, struct slice value, uint64_t *members)
+{
+    const struct columns *columns = context;
+    ranked_people_narrow(&columns->tally->people, value, members);
+}
+
+struct admission {
+    struct value_filter ranked;
+    struct row_criteria criteria;
+};
+
+static bool admits_row(void *context, struct slice value)
+{
+    const struct admission *admission = context;
+    return row_criteria_admit(admission->criteria, value) &&
+           value_filter_admits(admission->ranked, value);
+}
+
 static struct top_values find_top(struct columns *columns, size_t limit, bool describes)
 {
-    const struct value_filter filter = ranked_values_compile(columns->key);
-    const struct top_question question = {.set = columns->ranked,
-                                          .kind = columns->key->kind,
-                                          .limit = limit,
-                                          .within = columns->messages,
-                                          .describe = describes ? describe_row : NULL,
-                                          .filter = filter,
-                                          .context = columns};
+    struct admission admission = {ranked_values_compile(columns->key), columns->tally->criteria};
+    struct top_question question = {.set = columns->ranked,
+                                    .kind = columns->key->kind,
+                                    .limit = limit,
+                                    .within = columns->messages,
+                                    .describe = describes ? describe_row : NULL,
+                                    .filter = admission.ranked,
+                                    .context = columns};
+    if (admission.criteria.count > 0) {
+        question.filter = (struct value_filter){admits_row, &admission};
+    }
+    if (ranked_people_differ(&columns->tally->people)) {
+        question.narrow = narrow_row;
+    }
     const struct top_values top = row_tally_top(columns->tally, columns->selection, question);
-    ranked_values_release(filter);
+    ranked_values_release(admission.ranked);
     return top;
 }
 
@@ -184,7 +207,7 @@ static void rank_in_cluster(struct columns *columns, size_t limit, struct rpc_to
         row_tally_add_to(columns->tally, &rows[i]);
     }
     out->values = (struct codec_list){.items = rows, .count = top.count};
-    out->exact = top.is_exact;
+    out->exact = top.is_exact && !columns->tally->people.is_partial;
 }
 
 /* ---- With the archive ---- */
@@ -287,7 +310,8 @@ static struct candidate choose_values(struct archive_ranking *ranking, struct to
                               .count_min = own.bound + archived.bound};
     out->values.count = 0;
     for (size_t i = 0; i < count; i++) {
-        if (record_key_is_carrier(ranking->asked.key->kind, all[i].value)) {
+        if (record_key_is_carrier(ranking->asked.key->kind, all[i].value) ||
+            !row_criteria_admit(ranking->tally->criteria, all[i].value)) {
             continue; /* The archive cannot leave these out. */
         }
         if (out->values.count < ranking->asked.limit + SPARE_ROWS) {
@@ -307,8 +331,9 @@ static void add_own_numbers(struct columns *columns, struct rpc_top *out)
     columns->ranked = NULL;
     for (size_t i = 0; i < out->values.count; i++) {
         const struct index_key key = {.kind = columns->key->kind, .value = rows[i].value};
-        const uint64_t count =
-            selection_narrow(columns->selection, columns->messages, &key, members);
+        (void)selection_narrow(columns->selection, columns->messages, &key, members);
+        narrow_row(columns, key.value, members);
+        const uint64_t count = selection_count(columns->selection, members);
         row_tally_add_to(columns->tally, &rows[i]);
         if (count == 0) {
             continue;
@@ -337,6 +362,9 @@ static bool rank_both(struct archive_ranking *ranking, struct columns columns, s
     report_archive_rows(ranking, out);
     add_own_numbers(&columns, out);
     qsort_r(rows, out->values.count, sizeof *rows, compare_rows, &ranking->asked.by);
+    while (out->values.count > 0 && rank_of(&rows[out->values.count - 1], ranking->asked.by) == 0) {
+        out->values.count--;
+    }
     bool is_proven = rival.count_min == 0;
     if (out->values.count >= limit) {
         const struct candidate last = {.value = rows[limit - 1].value,
@@ -344,7 +372,7 @@ static bool rank_both(struct archive_ranking *ranking, struct columns columns, s
         is_proven = compare_candidates(&last, &rival) <= 0;
         out->values.count = limit;
     }
-    out->exact = is_proven && top.is_exact;
+    out->exact = is_proven && top.is_exact && !ranking->people->is_partial;
     return !is_proven && ranking->cut_ms != 0;
 }
 
@@ -380,8 +408,11 @@ static bool rank_with_archive(struct report *report, const struct search_plan *p
 {
     struct row_tally tally;
     row_tally_init(&tally, report, plan, asked);
-    struct archive_ranking ranking = {
-        .report = report, .plan = &tally.plan, .tally = &tally, .asked = asked};
+    struct archive_ranking ranking = {.report = report,
+                                      .plan = &tally.plan,
+                                      .tally = &tally,
+                                      .people = &tally.people,
+                                      .asked = asked};
     report_archive_rank_begin(&ranking);
     if (ranking.cut_ms != 0) {
         count_rows(&ranking, out);
@@ -393,9 +424,10 @@ static bool rank_with_archive(struct report *report, const struct search_plan *p
 
 /* ---- The whole list ---- */
 
-static void rank_by_keys(struct report *report, const struct search_plan *plan,
-                         struct report_ranking asked, struct rpc_top *out)
+void report_top(struct report *report, const struct search_plan *plan, struct report_ranking asked,
+                struct rpc_top *out)
 {
+    asked.limit = asked.limit == 0 ? RPC_TOP_DEFAULT : asked.limit;
     struct rpc_top_value *rows =
         arena_alloc(&report->arena, asked.limit + SPARE_ROWS, sizeof *rows);
     out->values = (struct codec_list){.items = rows};
@@ -416,43 +448,4 @@ static void rank_by_keys(struct report *report, const struct search_plan *plan,
     row_tally_release(&tally);
     out->exact = out->exact && key_level >= asked.key->level;
     report_selection_end(report, &set.selection);
-}
-
-/* The list has up to SPARE_ROWS beyond its limit, which move up as others lose messages. */
-static void subtract_copied(const struct copied_recipients *copied, struct report_ranking asked,
-                            struct rpc_top *top)
-{
-    struct rpc_top_value *rows = top->values.items;
-    const size_t count = top->values.count;
-    /* No unlisted value comes before this one. */
-    const struct rpc_top_value bound =
-        count == asked.limit + SPARE_ROWS ? rows[count - 1] : (struct rpc_top_value){0};
-    copied_recipients_subtract(copied, top);
-    qsort_r(rows, count, sizeof *rows, compare_rows, &asked.by);
-    if (bound.messages > 0 && compare_rows(&rows[asked.limit - 1], &bound, &asked.by) > 0) {
-        top->exact = false;
-    }
-    size_t kept = 0;
-    while (kept < count && kept < asked.limit && rank_of(&rows[kept], asked.by) > 0) {
-        kept++;
-    }
-    top->values.count = kept;
-}
-
-void report_top(struct report *report, const struct search_plan *plan, struct report_ranking asked,
-                struct rpc_top *out)
-{
-    asked.limit = asked.limit == 0 ? RPC_TOP_DEFAULT : asked.limit;
-    rank_by_keys(report, plan, asked, out);
-    struct copied_recipients copied = copied_recipients_find(report, plan, asked.key);
-    if (copied_recipients_are_in(&copied, out)) {
-        if (out->values.count == asked.limit) {
-            struct report_ranking deeper = asked;
-            deeper.limit += SPARE_ROWS;
-            rank_by_keys(report, plan, deeper, out);
-        }
-        subtract_copied(&copied, asked, out);
-    }
-    out->exact = out->exact && !copied.is_partial;
-    buffer_release(&copied.entries);
 }

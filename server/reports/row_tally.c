@@ -28,6 +28,8 @@ void row_tally_init(struct row_tally *tally, struct report *report, const struct
     const struct result_rules rules = search_results_rules(&plan->terms, NULL);
     const enum record_key_kind kind = asked.key->kind;
     *tally = (struct row_tally){.plan = *plan, .report = report, .asked = asked};
+    tally->criteria = row_criteria_of(&plan->terms, kind, &report->arena);
+    tally->people = ranked_people_of(plan, asked.key);
     if (!search_plan_is_web(plan) && ((search_key_is_recipient(kind) && rules.names_result) ||
                                       (search_key_is_result(kind) && rules.names_recipient))) {
         tally->plan.tallied = asked.key;
@@ -56,6 +58,9 @@ static bool add_message(void *context, const struct search_plan *plan,
     const bool is_threat = record_is_threat(message);
     const bool is_harmful = record_is_harmful(message);
     for (size_t i = 0; i < list.count && !failed(tally->report->status); i++) {
+        if (!row_criteria_admit(tally->criteria, rows[i].value)) {
+            continue;
+        }
         const struct entry entry = {arena_try_copy(&tally->values, rows[i].value),
                                     message->start_ms, is_threat,
                                     is_harmful && rows[i].is_delivered};
@@ -89,6 +94,7 @@ void row_tally_select(struct row_tally *tally, struct search_set *out)
 {
     struct selection *selection = &out->selection;
     search_select(tally->report, &tally->plan, out);
+    ranked_people_select(&tally->people, &tally->plan, selection, out->messages);
     if (out->unread == NULL) {
         return;
     }

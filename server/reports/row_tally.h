@@ -12,6 +12,8 @@
 #ifndef SERVER_ROW_TALLY_H
 #define SERVER_ROW_TALLY_H
 
+#include "ranked_people.h"
+#include "row_criteria.h"
 #include "search_select.h"
 
 /* Pairs of a message and a value, of about 64 bytes each. With more, the report fails. */
@@ -20,6 +22,9 @@
 struct row_tally {
     /* To be used in place of the list's plan. It has `tallied` if whole rows are tallied. */
     struct search_plan plan;
+    /* Which rows the list has, and which messages count for a person. */
+    struct row_criteria criteria;
+    struct ranked_people people;
 
     /* Private. */
     struct report *report;

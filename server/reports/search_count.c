@@ -34,7 +34,7 @@ static struct search_count count_in_cluster(struct report *report, const struct 
         .count = selection_count(&set.selection, set.messages),
         .requests = selection_count(&set.selection, report_requests(&set.selection, set.messages)),
         .is_exact = set.is_exact};
-    count.uncounted = count.count - count.requests -
+    count.uncounted = set.uncounted + count.count - count.requests -
                       selection_count(&set.selection, report_class(&set.selection, set.messages,
                                                                    RECORD_CLASS_MAIL));
     report_selection_end(report, &set.selection);

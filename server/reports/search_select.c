@@ -25,14 +25,14 @@ struct selecting {
     uint64_t end_at_ms;
     uint64_t reads;
     uint64_t *sure;
+    uint64_t uncounted;
 };
 
 /* ---- Reading ---- */
 
-/* NULL after a failure, for a record that was deleted meanwhile, and for one of another appliance. */
-static const struct message_story *read_story(struct selection *selection,
-                                              const struct search_plan *plan, uint64_t sequence,
-                                              struct arena *arena)
+const struct message_story *search_select_read(struct selection *selection,
+                                               const struct search_plan *plan, uint64_t sequence,
+                                               struct arena *arena)
 {
     const struct record_view *record;
     struct codec_list list = {0};
@@ -75,8 +75,15 @@ static bool decide(void *context, size_t word, uint64_t bit, uint64_t sequence)
     if (clock_monotonic_ms() > end_at_ms) {
         return false;
     }
-    if (is_answer(selecting, read_story(selecting->selection, selecting->plan, sequence, &arena))) {
-        selecting->sure[word] |= bit;
+    const struct search_plan *plan = selecting->plan;
+    const struct message_story *story =
+        search_select_read(selecting->selection, plan, sequence, &arena);
+    if (is_answer(selecting, story)) {
+        const bool counts = search_results_count(&plan->terms, &story->whole);
+        if (counts || plan->counted.size == 0) {
+            selecting->sure[word] |= bit;
+            selecting->uncounted += !counts && record_is_counted(&story->whole);
+        }
     }
     arena_release(&arena);
     return !failed(selecting->selection->status);
@@ -187,12 +194,19 @@ void search_select_until(struct report *report, const struct search_plan *plan, 
     remove_delegated(&selecting, match.possible);
     match_values(&selecting, &match);
     out->messages = match.possible;
+    if (search_plan_rules(plan).follows_person) {
+        const uint64_t *originals =
+            report_disposition(&out->selection, match.possible, MESSAGE_SPLIT);
+        selection_unite(&out->selection, match.doubtful,
+                        report_class(&out->selection, originals, RECORD_CLASS_MAIL));
+    }
     if (plan->tallied != NULL) {
         out->unread = match.doubtful;
         out->is_exact = !failed(out->selection.status);
     } else {
         selection_subtract(&out->selection, out->messages, match.doubtful);
         out->is_exact = selection_each(&out->selection, match.doubtful, &selecting, decide);
+        out->uncounted = selecting.uncounted;
     }
     if (plan->period.from_ms < archive_reach_cut_ms(report->reach, ARCHIVE_MAIL)) {
         remove_partial(report->reach, out);
@@ -233,7 +247,8 @@ static bool filter_member(void *context, size_t word, uint64_t bit, uint64_t seq
         selection->status = search_select_refuse();
         return false;
     }
-    const struct message_story *story = read_story(selection, filtering->plan, sequence, &arena);
+    const struct message_story *story =
+        search_select_read(selection, filtering->plan, sequence, &arena);
     if (story == NULL ||
         !filtering->filter.keeps(filtering->filter.context, filtering->plan, &story->whole)) {
         filtering->set[word] &= ~bit;

@@ -20,6 +20,8 @@ struct search_set {
     bool is_exact;
     /* Of a plan with `tallied`: the doubtful ones, which `messages` includes unread. May be NULL. */
     const uint64_t *unread;
+    /* Of a plan without `counted`: so many messages have a class, but fail search_results_count(). */
+    uint64_t uncounted;
 
     /* Private. */
     struct arena arena;
@@ -32,6 +34,11 @@ void search_select_until(struct report *report, const struct search_plan *plan, 
 
 /* The same with all of the report's time. A set that is not exact is a failure. */
 void search_select(struct report *report, const struct search_plan *plan, struct search_set *out);
+
+/* A member's message. NULL after a failure, for a record that was deleted meanwhile, and for one of another appliance. */
+const struct message_story *search_select_read(struct selection *selection,
+                                               const struct search_plan *plan, uint64_t sequence,
+                                               struct arena *arena);
 
 /* Decides about messages that keys cannot. Zero keeps all without reading them. */
 struct message_filter {

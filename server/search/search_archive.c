@@ -203,6 +203,12 @@ static json_t *without_originals(struct result_rules rules)
 
 static json_t *add_doubtful_originals(json_t *any, struct result_rules rules)
 {
+    if (rules.follows_person) {
+        json_t *counted =
+            json_pack("[o,o]", disposition_of(MESSAGE_SPLIT),
+                      archive_query_key(RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL)));
+        any = archive_query_add(any, archive_query_all(counted));
+    }
     if (!rules.may_repeat_rejection) {
         return any;
     }

@@ -140,7 +140,7 @@ static bool apply_term(struct search_match *match, const struct search_term *ter
     for (size_t i = 0; i < term->count && !failed(selection->status); i++) {
         const struct search_choice *choice = &term->choices[i];
         const struct value_question question = value_question_of(choice->kind, choice->text);
-        const bool has_question = question.kinds != 0 && match->key_level >= RECORD_KEYS_LEVEL_MAX;
+        const bool has_question = question.kinds != 0 && match->key_level >= RECORD_DELIVERY_LEVEL;
         apply_keys(match, choice);
         if (has_question && stage != STAGE_KEYS) {
             apply_values(match, question, stage);

@@ -12,7 +12,7 @@ from typing import Protocol
 from answers import csv_cells, flow_rows, iso
 from true_answers import (LISTS, TEXT_KEYS, UNKNOWN, People, check_people, check_search, people_in_csv,
                           random_terms, text_and_condition, true_people, with_familiar)
-from expected import CLASSES, HARMFUL, is_about_result, terms_condition, values_of
+from expected import CLASSES, HARMFUL, is_about_result, rows_condition, terms_condition, values_of
 from fates import DAY
 from installation import Browser, check, wait_for
 from testenv.cluster import Node
@@ -134,7 +134,8 @@ class Round:
         values = self.truth.execute(f"""
             WITH named (record, value, label) AS ({GROUPS[key]})
             SELECT value, group_concat(id) FROM records JOIN named ON record = id
-            WHERE value != '' AND counts AND kind != 'request' AND {self.scope} AND {others} GROUP BY value""")
+            WHERE value != '' AND counts AND kind != 'request' AND {self.scope} AND {others}
+            AND {rows_condition(key, self.terms)} GROUP BY value""")
         rows = [(value, *self.truth.execute("SELECT count(*), sum(class = 'threat'), max(at_ms) FROM records "
                                             f"WHERE id IN ({ids}) AND {self.narrowed(key, value)}").fetchone())
                 for value, ids in values.fetchall()]
@@ -146,7 +147,7 @@ class Round:
             WITH named (record, value, label) AS ({groups[key]})
             SELECT value, count(*) AS messages, sum(class = 'threat'), max(at_ms)
             FROM records JOIN named ON record = id WHERE value != '' AND {self.counted}
-            GROUP BY value ORDER BY messages DESC, value LIMIT {ROWS}""")))
+            AND {rows_condition(key, self.terms)} GROUP BY value ORDER BY messages DESC, value LIMIT {ROWS}""")))
         top = self.site.node.call("report.top", {**self.params, "kind": key, "limit": ROWS})
         self.same(f"the top list by {key}", [(row["value"], row["messages"], row["threats"], row["last_seen_ms"])
                                              for row in top.get("values", [])], expected)

@@ -12,6 +12,7 @@ import time
 import pytest
 
 from answers import csv_cells
+from deliveries_tops import check_tops
 from installation import Installation, World, wait_for
 from situations_test import JUNE, Gateway, Row, arrives, at, envelope, finishes, held_as_spam, leaves, released_by
 from situations_test import rewritten
@@ -181,6 +182,7 @@ def test_random_ways(site: Installation, feeds: int) -> None:
                          ("threat_disarmed", "delivery:disarmed result:delivered")):
         count = sum(len(mail.mids_in(ARRIVED)) for mail in mails if mail.figure == figure)
         gateway.same(figure, (flow(gateway)[figure], len(gateway.rows(text))), (count, count))
+    check_tops(gateway, mails)
     places = gateway.call("report.held", f"serial:{gateway.serial}")["places"]
     gateway.same("held mail", sum(place["messages"] for place in places if place["disposition"] == "quarantined"),
                  sum(len(mail.mids_in({"held"})) for mail in mails))
@@ -195,7 +197,7 @@ def test_holds_of_unknown_end(site: Installation) -> None:
     gateway.same("the file", [row["deliveries"] for row in csv_cells(file)],
                  ["ann@a.test: delivered", "ann@a.test: continued | bob@a.test: maybe_held",
                   "ann@a.test: maybe_expired"])
-    gateway.same("spam that one of two has released", flow(gateway)["spam"], 1)
+    gateway.same("spam that one of two has released", flow(gateway)["spam"], 2)
 
 
 def test_two_gateways(site: Installation) -> None:

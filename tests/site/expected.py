@@ -67,10 +67,15 @@ def in_network(address: str, network: str) -> bool:
     return bool(address) and parsed(address) in parsed(network)
 
 
+def networks_overlap(one: str, other: str) -> bool:
+    return bool(one) and ipaddress.ip_network(one).overlaps(ipaddress.ip_network(other))
+
+
 def open_truth(path: pathlib.Path) -> sqlite3.Connection:
     truth = sqlite3.connect(path)
     truth.row_factory = sqlite3.Row
     truth.create_function("fold", 1, fold, deterministic=True)
+    truth.create_function("networks_overlap", 2, networks_overlap, deterministic=True)
     truth.create_function("in_network", 2, in_network, deterministic=True)
     return truth
 
@@ -241,6 +246,46 @@ def values_of(kind: str) -> str:
     return f"SELECT DISTINCT record, value, '' FROM facts WHERE kind IN ({', '.join(map(quote, kinds))})"
 
 
+def is_accepted(kind: str) -> str:
+    """For a row of values_of(): a list of people leaves out the addresses that were rejected."""
+    return "1" if kind != "recipient" else """EXISTS (SELECT 1 FROM recipients AS own WHERE own.record = id
+        AND address = value AND NOT (own.result = 'rejected' AND own.reason = 'recipient'))"""
+
+
+def row_condition(kind: str, criterion: Criterion) -> str:
+    """For the `value` of a row of a top list. Empty if the criterion is not about the ranked field."""
+    text = criterion.value
+    match kind, criterion.key:
+        case "recipient", "recipient" | "recipient_domain":
+            return address_condition(criterion).replace("address", "value", 1)
+        case "recipient_domain", "recipient" if "@" in text:
+            return is_below("value", text[1:]) if text[0] == "@" else f"value = {quote(text.partition('@')[2])}"
+        case "domain", "parent_domain":
+            return is_below("value", text)
+        case "extension", "file" if "." in text:
+            return f"value = {quote(fold(text.rpartition('.')[2]))}"
+        case "ip", "network":
+            return f"in_network(value, {quote(text)})"
+        case "network", "network" | "ip":
+            return f"networks_overlap(value, {quote(text)})"
+        case ("file", "file") | ("threat", "threat") | ("filter", "filter") | ("quarantine", "quarantine"):
+            return f"value = {quote(fold(text))}"
+    is_same = {"result": "disposition"}.get(criterion.key, criterion.key) == kind
+    is_one_of_several = kind in ("recipient_domain", "domain", "url", "ip", "sha256", "verdict", "disposition", "reason",
+                                 "tls_out")
+    return f"value = {quote(text)}" if is_same and is_one_of_several else ""
+
+
+def rows_condition(kind: str, terms: Sequence[Term]) -> str:
+    """Which rows of values_of() a top list with this search has."""
+    each = [[row_condition(kind, one) for one in term.criteria] for term in terms if not term.excludes]
+    wants_rejected = any(map(is_about_result, terms)) or any(
+        one.key == "class" and one.value.endswith("refused") for term in terms if not term.excludes
+        for one in term.criteria)
+    return all_of(" OR ".join(f"({one})" for term in each if all(term) for one in term),
+                  not wants_rejected and is_accepted(kind))
+
+
 def is_private(address: str) -> bool:
     return address.startswith("10.")
 
@@ -318,7 +363,7 @@ class Expected:
                 sum({HARMFUL} AND {reached}) AS delivered,
                 sum(kind = 'request' AND result = 'dropped') AS blocked, max(at_ms) AS last_seen_ms, 1 AS exact
             FROM records JOIN named ON record = id
-            WHERE value != ''
+            WHERE value != '' AND {is_accepted(question.kind)}
                 AND {report_condition(question.from_ms, question.until_ms, question.direction, question.serial)}
             GROUP BY value HAVING {question.by} > 0 ORDER BY {question.by} DESC, value LIMIT {question.limit}""")
 

@@ -796,7 +796,8 @@ def test_rejected_recipient_counts_once(one: Gateway) -> None:
     for gateway, lines in ((one, second), (one, first + second), (Gateway(one.site, "at_once"), first + second)):
         gateway.feed(lines)
         gateway.finds("result:partial", 12, 23, 30, 41, 61)
-        gateway.same("the recipients", {to: n for to, n in gateway.top("recipient").items() if to in gone}, gone)
+        gateway.same("the recipients", gateway.top("recipient").keys(), {ANN, BOB})
+        gateway.same("the rejected", gateway.top("recipient", "result:rejected"), gone)
         gateway.same("the listed rejections", len(gateway.rows("result:rejected")), 6)
         gateway.same("the reasons", gateway.top("reason"), {"recipient": 6})
         affected = gateway.affected("from:mia")

@@ -171,7 +171,7 @@ static inline bool delivery_is_threat(const struct delivery *delivery)
 #define DELIVERY_TERM_REMOVED "removed"
 /* delivery_next_mid() is not 0. */
 #define DELIVERY_TERM_TO_GATEWAY "to_gateway"
-/* These two are of the whole message. Partly released spam still counts, and so does its released copy. */
+/* These two are of the whole message. Partly released spam still counts for those who have not released it. */
 #define DELIVERY_TERM_DISARMED "disarmed"
 #define DELIVERY_TERM_PARTLY_RELEASED "partly_released"
 

@@ -59,7 +59,7 @@ enum record_kind {
 #define RECORD_DELIVERY_LEVEL 6
 
 /* The highest level at which records got other keys. Raising it has the stored ones indexed again. */
-#define RECORD_KEYS_LEVEL_MAX 6
+#define RECORD_KEYS_LEVEL_MAX 7
 
 /* The class key of all mail. Web requests have neither this nor a class without their direction. */
 #define RECORD_CLASS_MAIL "mail"

@@ -10,6 +10,8 @@
  * 2. If no recipient is named, result terms are about the whole message: `not result:delivered` reached nobody.
  * 3. What went on in a split or rewritten copy passes no exclusion of an outcome, since only the copy knows the
  *    outcome. A search for `result:split` asks for the originals themselves, and is exempt.
+ * 4. An original that still counts for others does not count for a person who went on in a copy, as Ann does when she
+ *    releases spam that is also held for Bob. Like all mail that does not count, it is found without a class only.
  *
  * Rule 1 matters only for a *mixed* message: one with several keys of result, or of reason. Keys decide all others.
  *
@@ -27,6 +29,9 @@ struct result_rules {
     bool names_recipient;
     bool names_result;
     bool names_reason;
+    /* Rule 4: a recipient term is about no whole domain, and there is no result term. */
+    bool follows_person;
+    bool names_class;
     /* A result term asks for a rejection, or excludes: an original and its copy may match by the same recipient. */
     bool may_repeat_rejection;
     /* Rule 3, for a result term and for any other outcome, such as a class. */
@@ -51,6 +56,9 @@ bool search_terms_match(const struct search_terms *terms, const struct message_r
 
 /* The same for a caller who has compared all terms but those of search_term_excludes_result(). */
 bool search_results_match(const struct search_terms *terms, const struct message_record *message);
+
+/* For a message that matches: false if by rule 4 it does not count for the people whom the terms name. */
+bool search_results_count(const struct search_terms *terms, const struct message_record *message);
 
 /* Whether a message that matches was delivered to the recipients whom the terms name, or else to anybody. */
 bool search_results_is_delivered(const struct search_terms *terms,

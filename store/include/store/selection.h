@@ -151,6 +151,9 @@ void selection_fill_page(struct selection *selection, const uint64_t *set,
 /* The time of the oldest record in the window that has the key; 0 if there is none. */
 uint64_t selection_oldest_ms(struct selection *selection, const struct index_key *key);
 
+/* The same for the members of a set. */
+uint64_t selection_oldest_member_ms(struct selection *selection, const uint64_t *set);
+
 struct top_value {
     struct slice value;
     uint64_t count;
@@ -202,6 +205,8 @@ struct top_question {
     const uint64_t *within;
     const void *(*describe)(void *context, struct top_value row, const uint64_t *members,
                             uint64_t member_count);
+    /* Optional: take out of `members` those that have the value, but do not count for it. It may call the selection. */
+    void (*narrow)(void *context, struct slice value, uint64_t *members);
     void *context;
     struct value_filter filter;
 };

@@ -1,11 +1,11 @@
-"""The report of held mail, beside more spam than the report has time to read.
+"""The report of held mail, beside more spam than it would have time to read.
 
 SPDX-License-Identifier: Apache-2.0
 """
 from testenv.cluster import Node
 from testenv.feed import Feed
 from testenv.log_lines import HELD, START_S, lines, stamped
-from testenv.wait import check, check_equal
+from testenv.wait import check_equal
 
 SPAM = "ISQ: Tagging MID {mid} for quarantine\nISQ: Quarantined MID {mid}"
 BATCHES, BATCH_SIZE = 30, 5000
@@ -18,5 +18,4 @@ def test_spam_hides_no_older_held_mail(node: Node, feed: Feed) -> None:
         feed.read("MX1", "".join(stamped(START_S + mid, lines(mid, "bob", SPAM)) for mid in mids))
     answer = node.call("report.held", {}, 60)
     counts = {one["place"]: one["messages"] for one in answer["places"]}
-    check_equal("mail in Policy", counts.get("Policy"), 1)
-    check(counts["Spam"] == BATCHES * BATCH_SIZE or not answer["complete"], f"{counts} is called complete")
+    check_equal("the places", (counts, answer["complete"]), ({"Spam": BATCHES * BATCH_SIZE, "Policy": 1}, True))

@@ -258,10 +258,8 @@ def test_copies_replace_their_message(node: Node) -> None:
         check_equal(name, [row["messages"] for row in listed if row["value"] == search["value"]], [len(opened)])
         check(5000 + 10 * i in [row["record"]["mid"] for row in node.call("records.search", search)["records"]], name)
     steps = node.call("report.flow", {"step": "day", **window})["steps"]
-    # The flow counts spam that one of two recipients has released only once.
-    counted = ["spam" if name in ("released", "forgotten") else row[2] for name, row in rows.items()]
     for kind in KINDS:
-        check_equal(kind, sum(step[kind] for step in steps), sum(classes.count(kind) for classes in counted))
+        check_equal(kind, sum(step[kind] for step in steps), sum(classes.count(kind) for *_, classes in rows.values()))
     table = node.muster("records", "search", "sender:rejected@copy.example class:mail")
     check("u0@example.com +1 " in table and "partly delivered" in table, f"the rejected recipient counts: {table}")
     # The MID that a returning message once had, on another gateway, is that of a stranger here.
