@@ -126,6 +126,17 @@ bool record_is_harmful(const struct message_record *record)
     return record_is_threat(record) && record_disarmed(record) == NULL;
 }
 
+/* An alias stays among the recipients, but only its members have outcomes. */
+static size_t count_listed_aliases(const struct message_record *record)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < record->aliases.count; i++) {
+        count += slices_have_caseless(record->recipients.items, record->recipients.count,
+                                      record->aliases.items[i].address);
+    }
+    return count;
+}
+
 static bool gave_up_all_recipients(const struct message_record *record)
 {
     const struct message_outcome *outcomes = record->outcomes.items;
@@ -140,7 +151,7 @@ static bool gave_up_all_recipients(const struct message_record *record)
     struct slice overall = record->overall.disposition;
     bool went_on = record->deliveries.count > 0 ||
                    (overall.size > 0 && !message_disposition_is(overall, MESSAGE_SPLIT));
-    bool kept_unlisted = record->recipient_count > left && went_on;
+    bool kept_unlisted = went_on && record->recipient_count > left + count_listed_aliases(record);
     return (left > 0 || message_disposition_is(record->disposition, MESSAGE_SPLIT)) &&
            !kept_unlisted;
 }
