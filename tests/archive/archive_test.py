@@ -15,6 +15,7 @@ import fields
 import holding
 import invented
 import overlapping
+import people
 import reading
 import undoing
 import writing
@@ -28,6 +29,7 @@ STORIES = {
     "daily": daily.play,
     "familiar": familiar.play,
     "fields": fields.play,
+    "people": people.play,
     "losing": checking.play_losing,
     "adopting": checking.play_adopting,
     "filling": checking.play_filling,

@@ -271,8 +271,8 @@ def row_condition(kind: str, criterion: Criterion) -> str:
         case ("file", "file") | ("threat", "threat") | ("filter", "filter") | ("quarantine", "quarantine"):
             return f"value = {quote(fold(text))}"
     is_same = {"result": "disposition"}.get(criterion.key, criterion.key) == kind
-    is_one_of_several = kind in ("recipient_domain", "domain", "url", "ip", "sha256", "verdict", "disposition", "reason",
-                                 "tls_out")
+    is_one_of_several = kind in ("recipient_domain", "domain", "url", "ip", "sha256", "verdict", "disposition",
+                                 "reason", "tls_out")
     return f"value = {quote(text)}" if is_same and is_one_of_several else ""
 
 

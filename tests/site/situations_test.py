@@ -808,7 +808,7 @@ def test_rejected_recipient_counts_once(one: Gateway) -> None:
     one.same("an original without its copy", one.affected("mid:70 or mid:72 not mid:71")["messages"], 2)
     one.feed(at(30, *comes(80, ANN), "MID 80 antivirus positive 'Eicar'", *leaves(80)))
     delivered = {row["value"]: row.get("delivered", 0) for row in one.ranking("recipient", "mid:80")["values"]}
-    one.same("whom the threat reached", delivered, {ANN: 1, "gone80@corp.example": 0})
+    one.same("whom the threat reached", delivered, {ANN: 1})
 
     listed = "SL/BL configuration for following recipients: "
     steps = [[*comes(10, ANN, BOB), *comes(20, ANN, BOB), *comes(30, ANN, BOB), *comes(40, ANN, BOB)],

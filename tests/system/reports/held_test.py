@@ -25,7 +25,8 @@ def test_groups_add_up(node: Node, feed: Feed) -> None:
     feed.read("MX1", "".join(stamped(START_S + 900, RELEASED.format(mid=mid)) for mid in range(4, 44, 4)))
     answer = node.call("report.held")
     check_equal("places", [(one["place"], one["messages"], one["recipients"], one["oldest_ms"] // 1000,
-                            one["newest_ms"] // 1000, [(why.get("name", ""), why["messages"]) for why in one["reasons"]])
+                            one["newest_ms"] // 1000,
+                            [(why.get("name", ""), why["messages"]) for why in one["reasons"]])
                            for one in answer["places"]],
                 [("Policy", 290, 390, START_S + 5, START_S + 402, [("Review", 190), ("Macros", 100)]),
                  ("Legal", 100, 100, START_S + 7, START_S + 403, [("Review", 100)]),
