@@ -796,7 +796,8 @@ def test_rejected_recipient_counts_once(one: Gateway) -> None:
     for gateway, lines in ((one, second), (one, first + second), (Gateway(one.site, "at_once"), first + second)):
         gateway.feed(lines)
         gateway.finds("result:partial", 12, 23, 30, 41, 61)
-        gateway.same("the recipients", {to: n for to, n in gateway.top("recipient").items() if to in gone}, gone)
+        gateway.same("the recipients", gateway.top("recipient").keys(), {ANN, BOB})
+        gateway.same("the rejected", gateway.top("recipient", "result:rejected"), gone)
         gateway.same("the listed rejections", len(gateway.rows("result:rejected")), 6)
         gateway.same("the reasons", gateway.top("reason"), {"recipient": 6})
         affected = gateway.affected("from:mia")
@@ -807,7 +808,7 @@ def test_rejected_recipient_counts_once(one: Gateway) -> None:
     one.same("an original without its copy", one.affected("mid:70 or mid:72 not mid:71")["messages"], 2)
     one.feed(at(30, *comes(80, ANN), "MID 80 antivirus positive 'Eicar'", *leaves(80)))
     delivered = {row["value"]: row.get("delivered", 0) for row in one.ranking("recipient", "mid:80")["values"]}
-    one.same("whom the threat reached", delivered, {ANN: 1, "gone80@corp.example": 0})
+    one.same("whom the threat reached", delivered, {ANN: 1})
 
     listed = "SL/BL configuration for following recipients: "
     steps = [[*comes(10, ANN, BOB), *comes(20, ANN, BOB), *comes(30, ANN, BOB), *comes(40, ANN, BOB)],
