@@ -5,7 +5,10 @@
  * is a stream that is named by its number and type. The other properties of a storage share one stream.
  *
  * The message gets the headers with which it arrived. Mail that never left Exchange may have none, so properties fill
- * the gaps. The RTF body is not unpacked, because Outlook repeats its text and links in the plain body.
+ * the gaps.
+ *
+ * The body is the HTML, which Outlook mostly keeps inside the RTF (mime_rtf.h). The plain body is read only without
+ * one: Outlook makes it from the HTML, and writes the address of a picture there just as it writes a link.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -15,6 +18,7 @@
 
 #include "base/text.h"
 #include "mime_parse.h"
+#include "mime_rtf.h"
 #include "parse/charset.h"
 #include "protocol/triage.h"
 
@@ -290,33 +294,38 @@ static GMimeObject *add_part(GMimeMultipart *parts, const char *media_type, GByt
     return part;
 }
 
-static void add_text(const struct storage *storage, enum property property, const char *media_type,
-                     GMimeMultipart *parts)
+/* The new part owns `text`. False, with `text` freed, if it is NULL or blank. */
+static bool add_text(char *text, const char *media_type, GMimeMultipart *parts)
 {
-    char *text = read_text(storage, property);
-    if (text != NULL && text[strspn(text, " \r\n")] != '\0') {
-        (void)add_part(parts, media_type, g_byte_array_new_take((guint8 *)text, strlen(text)));
-    } else {
+    if (text == NULL || text[strspn(text, " \r\n")] == '\0') {
         g_free(text);
+        return false;
     }
+    (void)add_part(parts, media_type, g_byte_array_new_take((guint8 *)text, strlen(text)));
+    return true;
 }
 
-static void add_bodies(const struct storage *storage, struct slice numbers, GMimeMultipart *parts)
+static void add_body(const struct storage *storage, struct slice numbers, GMimeMultipart *parts)
 {
-    add_text(storage, PROPERTY_BODY, "text/plain", parts);
-    add_text(storage, PROPERTY_HTML, "text/html", parts);
     GByteArray *html = read_bytes(storage, PROPERTY_HTML, TYPE_BINARY);
     if (html != NULL) {
         char *charset = charset_of((unsigned)find_number(numbers, PROPERTY_INTERNET_CODE_PAGE));
         g_mime_object_set_content_type_parameter(add_part(parts, "text/html", html), "charset",
                                                  charset);
         g_free(charset);
+        return;
     }
-    /* A body that exists only as RTF will be named as unread. */
-    GByteArray *rtf = g_mime_multipart_get_count(parts) == 0
-                          ? read_bytes(storage, PROPERTY_RTF, TYPE_BINARY)
-                          : NULL;
-    if (rtf != NULL) {
+    if (add_text(read_text(storage, PROPERTY_HTML), "text/html", parts)) {
+        return;
+    }
+    GByteArray *rtf = read_bytes(storage, PROPERTY_RTF, TYPE_BINARY);
+    char *inner = rtf != NULL ? mime_rtf_html((struct slice){rtf->data, rtf->len}) : NULL;
+    const bool has_text = add_text(inner, "text/html", parts) ||
+                          add_text(read_text(storage, PROPERTY_BODY), "text/plain", parts);
+    if (rtf != NULL && has_text) {
+        g_byte_array_unref(rtf);
+    } else if (rtf != NULL) {
+        /* A body that exists only as RTF will be named as unread. */
         (void)add_part(parts, "application/rtf", rtf);
     }
 }
@@ -340,7 +349,7 @@ static void add_file(const struct storage *storage, GMimeMultipart *parts)
     GByteArray *bytes = read_bytes(storage, PROPERTY_FILE_DATA, TYPE_BINARY);
     if (bytes == NULL) {
         /* A file that is shared from OneDrive is only a link. */
-        add_text(storage, PROPERTY_FILE_PATH, "text/plain", parts);
+        (void)add_text(read_text(storage, PROPERTY_FILE_PATH), "text/plain", parts);
         return;
     }
     char *type = read_text(storage, PROPERTY_MEDIA_TYPE);
@@ -439,7 +448,7 @@ static GMimeMessage *read_message(struct storage storage)
     GMimeMessage *message = read_headers(&storage);
     GMimeMultipart *parts = g_mime_multipart_new();
     fill_headers(&storage, numbers, message);
-    add_bodies(&storage, numbers, parts);
+    add_body(&storage, numbers, parts);
     add_children(&storage, message, parts);
     g_mime_message_set_mime_part(message, GMIME_OBJECT(parts));
     g_object_unref(parts);

@@ -235,6 +235,36 @@ def test_an_outlook_file_without_headers(analyst: Analyst, tag: int, number: int
     check_equal("the file's name", mail["files"][0]["name"], text)
 
 
+def compress_rtf(rtf: bytes) -> bytes:
+    """A reference takes the first 11 bytes from the preset window. Literals follow, and a reference ends the data."""
+    assert rtf.startswith(rb"{\rtf1\ansi")
+    end = ((207 + len(rtf)) % 4096 << 4).to_bytes(2, "big")
+    items = [bytes([0, 11 - 2]), *(bytes([byte]) for byte in rtf[11:]), end]
+    runs = (items[at:at + 8] for at in range(0, len(items), 8))
+    return bytes(8) + b"LZFu" + bytes(4) + b"".join(
+        bytes([sum(1 << bit for bit, item in enumerate(run) if len(item) == 2)]) + b"".join(run) for run in runs)
+
+
+def test_an_outlook_file_has_the_links_of_its_html(analyst: Analyst) -> None:
+    """Outlook's plain body writes a picture like a link, and leaves out a form."""
+    def links(stored: bytes) -> list[str]:
+        plain = f"<https://cdn.test/open.aspx> Open <{LINK}>"
+        return read(analyst, packed(message({0x5D01001F: EVE, 0x1000001F: plain, 0x10090102: stored})))[0]["links"]
+
+    rtf = (rb'{\rtf1\ansi\ansicpg1252\fromhtml1 \deff0{\fonttbl{\f0\fcharset0 Arial;}{\f1\fcharset128 Gothic;}}'
+           rb'{\*\htmltag84 <img src="https://cdn.test/open.aspx">}{\*\mhtmltag84 <a href="https://rewritten.test/">}'
+           rb'{\*\htmltag84 <a href="https://kit.test/open">}\htmlrtf https://hidden.test/ \htmlrtf0 Open'
+           rb'{\*\htmltag92 </a>}{\*\htmltag0 <form action="https://b' rb"\'fc" rb'cher.test/">}'
+           rb"{\f1 https://\'93\'fa\u26412?.test/ }}")
+    expected = [LINK, "https://xn--bcher-kva.test/", "https://xn--wgv71a.test/"]
+    check_equal("compressed", links(compress_rtf(rtf)), expected)
+    check_equal("not compressed", links(bytes(8) + b"MELA" + bytes(4) + rtf), expected)
+    for name, stored in (("cut short", compress_rtf(rtf)[:-9]), ("not closed", compress_rtf(rtf[:-1])),
+                         ("too deep", compress_rtf(rtf[:-1] + b"{" * 200 + b"}" * 201)),
+                         ("not from HTML", compress_rtf(rtf.replace(b"fromhtml1", b"fromtext")))):
+        check_equal(name, links(stored), ["https://cdn.test/open.aspx", LINK])
+
+
 def test_what_is_left_of_an_outlook_file_is_named(analyst: Analyst) -> None:
     sender: Properties = {0x5D01001F: EVE}
     (mail,) = read(analyst, packed(message({**sender, 0x10090102: bytes(8) + b"LZFu" + bytes(9)})))
