@@ -103,6 +103,7 @@ add_room(protocol
         extract/pasted_document.c
         extract/plain_text.c
         extract/search_results.c
+        extract/search_alternatives.c
         extract/search_pattern.c
         extract/search_refusal.c
         extract/search_terms.c

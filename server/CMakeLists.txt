@@ -236,6 +236,7 @@ add_room(server
         reports/search_similar.c
         reports/search_tls.c
         reports/search_unkeyed.c
+        reports/search_parts.c
         reports/search_refused.c
         reports/search_reply_to.c
         reports/search_select.c

@@ -147,6 +147,19 @@ static void add_observables(struct access *access, const struct access_line *lin
     access->record.cut = access->record.cut || list.cut;
 }
 
+/* The type of a redirect or an error is not that of what was requested. SVG can be a page with scripts. */
+static const char *content_of(const struct access_line *line)
+{
+    const bool has_content = line->status / 100 == 2 || line->status == 304;
+    if (!has_content || !slice_has(line->type, "/") ||
+        slice_has_caseless(line->type, "/octet-stream")) {
+        return "";
+    }
+    return slice_begins_caseless(line->type, "image/") && !slice_has_caseless(line->type, "svg")
+               ? REQUEST_CONTENT_PICTURE
+               : REQUEST_CONTENT_OTHER;
+}
+
 static struct proxy_request request_of(const struct access_line *line)
 {
     bool has_score = !slice_is(line->reputation, "ns");
@@ -161,6 +174,7 @@ static struct proxy_request request_of(const struct access_line *line)
         .category = slice_cut(line->category, MESSAGE_TEXT_SIZE_MAX),
         .reputation = slice_cut(line->reputation, has_score ? RECORD_WORD_SIZE_MAX : 0),
         .threat = slice_cut(threat_of(line), MESSAGE_TEXT_SIZE_MAX),
+        .content = slice_of(content_of(line)),
     };
 }
 

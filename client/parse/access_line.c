@@ -293,16 +293,27 @@ static bool take_foreign(struct slice *rest, struct slice *out)
     return is_quoted ? take(rest, out) : scan_word(rest, out);
 }
 
+/* Where the proxy got the answer: "DIRECT/a.example", "NONE/-" or "DEFAULT_PARENT/proxy.example". */
+static bool is_hierarchy(struct slice word)
+{
+    const struct slice rest = slice_strip(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_", "");
+    return rest.size < word.size && slice_begins(rest, "/");
+}
+
 /* Any number of fields, the decision, and after it the brackets. */
 static void take_decision(struct slice rest, struct access_line *out)
 {
-    struct slice word;
+    struct slice word = {0};
     bool has_tag = false;
     for (size_t count = 0; !(has_tag && access_scan_verdicts(&rest, out)); count++) {
+        const bool is_type = out->type.size == 0 && is_hierarchy(word);
         if (!take_foreign(&rest, &word)) {
             out->has_unnamed_fields = count > SQUID_FIELDS_MAX && !slice_has(out->text, " <");
             out->lacks_fields = count < FIELDS_AFTER_USER_MIN;
             return;
+        }
+        if (is_type) {
+            out->type = word;
         }
         if (!has_tag && out->server.size == 0 && access_take_server(word, out)) {
             continue;
@@ -439,9 +450,10 @@ static bool parse_apache(struct slice line, struct access_line *out)
 bool access_line_trim(struct access_line *line, const char *end)
 {
     struct slice *const texts[] = {
-        &line->client,   &line->result,  &line->method,   &line->user,          &line->server,
-        &line->decision, &line->policy,  &line->identity, &line->category,      &line->reputation,
-        &line->threat,   &line->malware, &line->file,     &line->named_malware, &line->threat_type};
+        &line->client,   &line->result,        &line->method,      &line->user,
+        &line->server,   &line->decision,      &line->policy,      &line->identity,
+        &line->category, &line->reputation,    &line->threat,      &line->malware,
+        &line->file,     &line->named_malware, &line->threat_type, &line->type};
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (texts[i]->size > 0 && (const char *)texts[i]->data + texts[i]->size == end) {
             texts[i]->size = 0;

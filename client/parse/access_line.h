@@ -30,6 +30,7 @@ struct access_line {
     struct slice url;
     struct slice user;
     struct slice server;   /* The site's host, if the proxy went there directly. */
+    struct slice type;     /* Of the content: "image/png". */
     struct slice decision; /* "DEFAULT_CASE_11". */
     struct slice policy;
     struct slice identity;

@@ -37,6 +37,7 @@ enum column {
     COLUMN_THREAT_TYPE = 'k',
     COLUMN_HIERARCHY = 'y',
     COLUMN_SERVER = 'o',
+    COLUMN_TYPE = 'j',
 };
 
 static const struct {
@@ -71,6 +72,7 @@ static const struct {
     {"x-wbrs-threat-type", COLUMN_THREAT_TYPE},
     {"x-hierarchy-origin", COLUMN_HIERARCHY},
     {"s-hostname", COLUMN_SERVER},
+    {"cs-mime-type", COLUMN_TYPE},
 };
 
 struct row {
@@ -137,6 +139,7 @@ static bool take_value(struct row *row, enum column column, struct slice value)
     case COLUMN_THREAT_TYPE: line->threat_type = value; break;
     case COLUMN_HIERARCHY: (void)access_take_server(value, line); break;
     case COLUMN_SERVER: line->server = value; break;
+    case COLUMN_TYPE: line->type = value; break;
     case COLUMN_URI: line->url = line->url.size > 0 ? line->url : value; break;
     case COLUMN_TAG:
         line->decision = value; /* It may stand without its policies. */

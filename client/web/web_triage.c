@@ -22,6 +22,7 @@ struct status web_triage_call(struct web_triage *triage, struct web_node *node,
                                      ? mail_reader_read(request->body, arena, &query)
                                      : fail_as(STATUS_BUSY, CODED_MAIL_READERS_BUSY());
     (void)atomic_fetch_sub(&triage->reading, 1);
+    query.pictures = true;
     const struct connection_request ask = {
         .method = RPC_REPORT_TRIAGE, .params = &query, .options = web_params_caller(request)};
     return failed(status) ? status : web_node_call(node, &ask, arena, out, error);

@@ -5,6 +5,8 @@
  */
 #include "finding.h"
 
+#include <sys/param.h>
+
 #include "plain_text.h"
 #include "protocol/pivot.h"
 #include "record/unicode_fold.h"
@@ -163,13 +165,16 @@ struct finding finding_of(struct slice word)
     return find_value(word);
 }
 
+#define EMPHASIS_MARKS "*+_~"
+/* Each round takes off one pair of marks, and reads the whole word. */
+#define TRIM_ROUNDS_MAX 8
+
 /* A closing bracket that the word itself has opened stays, and so do the colons that end "2001:db8::". */
-struct slice finding_trim(struct slice word)
+static struct slice trim_punctuation(struct slice word)
 {
     while (slice_skip(&word, "–") || slice_skip(&word, "—")) {
     }
-    word = slice_strip(word, "\"'<([{`=-*", "");
-    word = slice_strip(word, slice_has(word, "@") ? "" : "+", "");
+    word = slice_strip(word, "\"'<([{`=-", "");
     const bool has_round = slice_has(word, "(");
     const bool has_square = slice_has(word, "[");
     while (slice_ends_among(word, "\"'>}`.,;!?") ||
@@ -179,6 +184,44 @@ struct slice finding_trim(struct slice word)
         word.size--;
     }
     return word;
+}
+
+/* Marks come off in pairs, because a value may have one of its own: "_dmarc.example", "+1@a.example", "a.example/c++".
+ * A bullet has no partner, and nor has the star that ends a bold sentence. */
+static struct slice trim_emphasis(struct slice word)
+{
+    const char *bytes = word.data;
+    struct slice inner = word;
+    if (slice_skip(&inner, FINDING_GATEWAY_MARK) && slice_has(inner, FINDING_GATEWAY_MARK)) {
+        return slice_take_until(&inner, FINDING_GATEWAY_MARK);
+    }
+    if (word.size > 2 && slice_begins_among(word, EMPHASIS_MARKS) &&
+        bytes[word.size - 1] == bytes[0]) {
+        return slice_part(word, 1, word.size - 1);
+    }
+    return slice_strip(word, slice_has(word, "@") ? "*" : "*+", slice_has(word, "/") ? "*" : "");
+}
+
+struct slice finding_trim(struct slice word)
+{
+    for (size_t size = SIZE_MAX, round = 0; word.size < size && round < TRIM_ROUNDS_MAX; round++) {
+        size = word.size;
+        word = trim_emphasis(trim_punctuation(word));
+    }
+    return word;
+}
+
+struct slice finding_trim_in(struct slice text, struct slice part)
+{
+    struct slice before = slice_between(text.data, part.data);
+    if (slice_ends(before, FINDING_GATEWAY_MARK)) {
+        before.size -= strlen(FINDING_GATEWAY_MARK);
+    }
+    before = slice_strip(before, "", EMPHASIS_MARKS);
+    const struct slice word = finding_trim(
+        slice_between((const char *)text.data + before.size, (const char *)part.data + part.size));
+    const char *first = MAX((const char *)word.data, (const char *)part.data);
+    return slice_between(first, MAX(first, (const char *)word.data + word.size));
 }
 
 static bool ends_link(struct slice rest)

@@ -35,8 +35,15 @@ struct finding {
 /* Only a whole word counts: "ev*l.example" is nothing. */
 struct finding finding_of(struct slice word);
 
-/* The word without the bullet, quotes, brackets and punctuation that a sentence puts around it. */
+/* A gateway's action "Defang URL" writes this before and after a link. */
+#define FINDING_GATEWAY_MARK "BLOCKED"
+
+/* The word without what stands around a value: the bullet, quotes, brackets and punctuation of a sentence, the emphasis
+ * of Markdown and AsciiDoc, and FINDING_GATEWAY_MARK. Lists, pasted texts, mails and searches all trim here. */
 struct slice finding_trim(struct slice word);
+
+/* The same for a part of `text`, whose opening marks may stand before it. */
+struct slice finding_trim_in(struct slice text, struct slice part);
 
 /* The link that begins at `from`. It ends at a blank, a quote or an angle bracket, at the bracket that closes one just
  * before it, at Markdown's "](", and at a comma or a semicolon before another link. */

@@ -291,16 +291,46 @@ static enum head judge_line(struct slice line, char separator,
     return has_two && !is_spaced(line) && !has_cell(&row, is_data) ? HEAD_WORDS : HEAD_NONE;
 }
 
+/* A blank line, a comment, or a line that has no cells of the table. */
+static bool is_break(struct slice line, char separator)
+{
+    return separator != '\0' &&
+           (slice_begins(line, "#") || csv_count_delimiters(line, separator) == 0 ||
+            slice_strip(line, TEXT_BLANKS SEPARATORS, "").size == 0);
+}
+
+static struct slice take_row(struct slice *text, char separator)
+{
+    const size_t size = csv_row_size(*text, separator);
+    const struct slice line = {text->data, size > 0 ? size : text->size};
+    *text = slice_after(*text, line.size);
+    if (slice_ends(line, "\r")) {
+        (void)slice_skip(text, "\n");
+    }
+    return line;
+}
+
+/* The rows of the next table say nothing about this one. */
+static bool ends_sample(const struct sample *sample, struct slice previous, struct slice line,
+                        char separator)
+{
+    return sample->count > 0 && previous.size > 0 && is_break(previous, separator) &&
+           judge_line(line, separator, &(struct indicator_columns){0}) >= HEAD_WORDS;
+}
+
 /* Returns whether most rows have as many cells as the titles. Words above real titles are only a heading. */
 static bool read_sample(struct slice text, char separator, enum head head, struct sample *sample)
 {
     const struct indicator_columns present = {.separator =
                                                   (char)(head == HEAD_WORDS ? 0 : separator)};
     int balance = 0;
+    struct slice previous = {0};
     while (text.size > 0 && sample->count < SAMPLE_ROWS_MAX) {
-        const size_t size = csv_row_size(text, separator);
-        const struct slice line = {text.data, size > 0 ? size : text.size};
-        text = slice_after(text, line.size);
+        const struct slice line = take_row(&text, separator);
+        if (ends_sample(sample, previous, line, separator)) {
+            break;
+        }
+        previous = line;
         if (slice_strip(line, TEXT_BLANKS SEPARATORS "-:\"", "").size == 0) {
             continue;
         }
@@ -333,7 +363,7 @@ static enum head find_head(struct slice line, const struct indicator_columns *pr
 bool indicator_columns_may_start(struct slice line, const struct indicator_columns *present)
 {
     char separator = '\0';
-    return find_head(line, present, &separator) != HEAD_NONE;
+    return is_break(line, present->separator) || find_head(line, present, &separator) != HEAD_NONE;
 }
 
 enum indicator_start indicator_columns_find(struct slice line, struct slice below,
@@ -358,4 +388,31 @@ enum indicator_start indicator_columns_find(struct slice line, struct slice belo
         columns->counted |= (1U << INDICATOR_DOUBTFUL_MAX) - (1U << sample.titles.count);
     }
     return head == HEAD_TYPED_ROW ? INDICATOR_START_ROW : INDICATOR_START_TITLES;
+}
+
+/* "filename,a.exe" has a title and no value, but is a row of a table with types. */
+static bool is_typed_row(struct slice line, const struct indicator_columns *present)
+{
+    struct row row = split_row(line, present->separator);
+    if (present->type == 0 || row.count < present->type || !is_type(row.cells[present->type - 1])) {
+        return false;
+    }
+    row.cells[present->type - 1].size = 0;
+    return !has_cell(&row, indicator_columns_is_title);
+}
+
+bool indicator_columns_end_at(struct slice line, struct slice below,
+                              const struct indicator_columns *present)
+{
+    if (!is_break(line, present->separator)) {
+        return false;
+    }
+    const struct slice next = take_row(&below, present->separator);
+    struct indicator_columns fresh = {0};
+    char separator = '\0';
+    /* Below a table with types, unknown words may be a row of an unknown type. */
+    const enum head needed = present->type != 0 ? HEAD_TITLES : HEAD_WORDS;
+    return !slice_begins(next, "#") && find_head(next, &fresh, &separator) >= needed &&
+           !is_typed_row(next, present) &&
+           indicator_columns_find(next, below, &fresh) == INDICATOR_START_TITLES;
 }

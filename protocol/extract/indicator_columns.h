@@ -5,6 +5,9 @@
  * whose cells are indicators have the values. A title only decides what content cannot: a recipient looks like a
  * sender, and an article's link like a malicious one.
  *
+ * A table ends at a break, which is a blank line or a heading, if other titles follow. More rows may follow instead,
+ * because a spreadsheet has empty rows and a feed has comments.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef INDICATOR_COLUMNS_H
@@ -38,7 +41,11 @@ bool indicator_columns_is_title(struct slice word);
 enum indicator_start indicator_columns_find(struct slice line, struct slice below,
                                             struct indicator_columns *columns);
 
-/* Whether the line could begin a table, so that indicator_columns_find() needs the text below it. */
+/* Whether `line` is a break that ends the present table, judged by the text `below` it. */
+bool indicator_columns_end_at(struct slice line, struct slice below,
+                              const struct indicator_columns *present);
+
+/* Whether the line could begin or end a table, so that the two functions above need the text below it. */
 bool indicator_columns_may_start(struct slice line, const struct indicator_columns *present);
 
 #endif

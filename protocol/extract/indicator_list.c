@@ -2,7 +2,8 @@
  * Reading a list of indicators.
  *
  * indicator_columns.h says where a table begins, and which of its columns count. The links and domains in a doubtful
- * column may be the publisher's or the victim's, so they are named and not looked up.
+ * column may be the publisher's or the victim's, so they are named and not looked up. Nobody defangs those, so a
+ * defanged value counts in any column.
  * indicator_cell.h reads each cell, and each line outside a table.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -63,6 +64,17 @@ static char separator_of(uint64_t layout)
     return layout_unpack(layout).separator;
 }
 
+static bool is_defanged(struct slice text)
+{
+    static const char *const fangs[] = {"[.",  ".]",    "(.)", "{.}",  "[dot]", "(dot)",
+                                        "[:]", "[://]", "[@]", "[at]", "hxxp"};
+    bool found = false;
+    for (size_t i = 0; i < sizeof fangs / sizeof fangs[0] && !found; i++) {
+        found = slice_has_caseless(text, fangs[i]);
+    }
+    return found;
+}
+
 /* ---- Tables ---- */
 
 size_t indicator_list_cell_count(const struct indicator_list *list, struct slice line)
@@ -85,7 +97,7 @@ static struct slice cell_at(struct slice row, char separator, unsigned place)
 static struct slice describe_row(struct slice row, struct typed_value stated, const char *reason,
                                  struct arena *arena)
 {
-    if (slice_strip(row, TEXT_BLANKS ",;|\"", "").size == 0) {
+    if (slice_strip(row, TEXT_BLANKS ",;|\"-:=", "").size == 0) {
         return (struct slice){0};
     }
     if (stated.type.size == 0 || stated.value.size == 0) {
@@ -99,12 +111,33 @@ static struct slice describe_row(struct slice row, struct typed_value stated, co
     return kept;
 }
 
+/* Returns the cell's other words. */
+static struct slice add_defanged(struct indicator_cells *cells, struct slice cell)
+{
+    if (!is_defanged(cell)) {
+        return cell;
+    }
+    struct buffer others = {0};
+    while (cell.size > 0) {
+        const struct slice word = slice_before_any(cell, TEXT_BLANKS);
+        cell = slice_after(cell, word.size + 1);
+        if (is_defanged(word)) {
+            indicator_cell_add_line(cells, word);
+        } else {
+            buffer_print(&others, "%.*s ", SLICE_ARG(word));
+        }
+    }
+    const struct slice kept = arena_copy(cells->arena, buffer_slice(&others));
+    buffer_release(&others);
+    return kept;
+}
+
 /* Returns a link or a domain that was left out, or nothing. */
 static struct slice add_doubtful(struct indicator_cells *cells, struct slice cell)
 {
     struct indicator_cells all = {.arena = cells->arena};
     struct slice left_out = {0};
-    indicator_cell_add(&all, (struct typed_value){.value = cell});
+    indicator_cell_add(&all, (struct typed_value){.value = add_defanged(cells, cell)});
     const struct record_observable *found = buffer_slice(&all.found).data;
     for (size_t i = 0; i < all.found.size / sizeof *found; i++) {
         if (is_listed(found[i].type, " url domain ")) {
@@ -176,14 +209,16 @@ static const char *add_row(struct indicator_cells *cells, struct slice row,
     struct slice rest = row;
     for (unsigned column = 0; rest.size > 0 && column < INDICATOR_COLUMNS_MAX; column++) {
         const struct slice cell = csv_take_cell(&rest, layout.separator);
-        if ((layout.counted >> column & 1U) == 0) {
-            continue;
+        const bool is_counted = (layout.counted >> column & 1U) != 0;
+        if (is_counted) {
+            stated.value = cell;
         }
-        stated.value = cell;
         if (is_unwanted || has_other_type(stated, layout)) {
             continue;
         }
-        if ((layout.doubtful >> column & 1U) != 0) {
+        if (!is_counted) {
+            (void)add_defanged(cells, cell);
+        } else if ((layout.doubtful >> column & 1U) != 0) {
             left_out[column] = add_doubtful(cells, cell);
         } else {
             indicator_cell_add(cells, stated);
@@ -199,6 +234,10 @@ static const char *read_entry(struct indicator_cells *cells, struct slice entry,
                               struct indicator_list *list)
 {
     struct indicator_columns layout = layout_unpack(list->layout);
+    if (indicator_columns_end_at(entry, below, &layout)) {
+        layout = (struct indicator_columns){0};
+        list->layout = INDICATOR_LAYOUT_LINES;
+    }
     const struct slice start = slice_strip(entry, TEXT_BLANKS, "");
     if (slice_begins_caseless(start, "; ") && layout.separator != ';' &&
         !slice_has(slice_after(start, 1), ";")) {
@@ -253,6 +292,11 @@ static size_t entry_size(const struct indicator_list *list)
     const struct slice start = slice_cut(list->text, size_max);
     const bool is_all = start.size == list->text.size;
     size_t size = line_size(start, separator_of(list->layout));
+    /* The line feed after a carriage return must not pass for a blank line. */
+    if (slice_ends(slice_part(list->text, 0, size), "\r")) {
+        const struct slice rest = slice_after(list->text, size);
+        return rest.size == 0 && list->more ? 0 : size + slice_begins(rest, "\n");
+    }
     if (size > 0 || (is_all && list->more)) {
         return size;
     }
@@ -290,12 +334,6 @@ struct status indicator_list_next(struct indicator_list *list, struct arena *are
 }
 
 /* ---- What was not read ---- */
-
-static bool is_defanged(struct slice text)
-{
-    return slice_has(text, "[.") || slice_has(text, ".]") || slice_has(text, "(.)") ||
-           slice_has_caseless(text, "hxxp");
-}
 
 void indicator_unread_add(struct codec_list *unread, struct slice text)
 {

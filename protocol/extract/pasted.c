@@ -257,7 +257,7 @@ static size_t find_cell_end(struct finder *finder, size_t from, bool *is_sure)
 static void take_url(struct finder *finder, size_t from, size_t mark, size_t to)
 {
     const struct slice whole = {finder->word.plain + from, to - from};
-    const struct slice link = finding_trim(slice_strip(finding_trim(whole), "", "*_"));
+    const struct slice link = finding_trim_in((struct slice){finder->word.plain, to}, whole);
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice target;
     /* The wrapper is somebody's security product, and no part of the threat. */
@@ -270,27 +270,12 @@ static void take_url(struct finder *finder, size_t from, size_t mark, size_t to)
     }
 }
 
-/* A gateway may defang a link as "BLOCKEDevil[.]example/aBLOCKED". */
-static void drop_blocked_marks(struct word *word)
-{
-    static const char mark[] = "BLOCKED";
-    const size_t size = strlen(mark);
-    const char *end = word->size > size && memcmp(word->plain, mark, size) == 0
-                          ? memmem(word->plain + size, word->size - size, mark, size)
-                          : NULL;
-    if (end != NULL) {
-        word->size = (size_t)(end - word->plain) - size;
-        word->plain += size;
-    }
-}
-
 static void take_word(struct finder *finder)
 {
     struct word *word = &finder->word;
     size_t at = 0;
     const char *found;
 
-    drop_blocked_marks(word);
     while ((found = memmem(word->plain + at, word->size - at, "://", 3)) != NULL) {
         const size_t mark = (size_t)(found - word->plain);
         const size_t from = slice_strip((struct slice){word->plain, mark}, "", TEXT_LETTERS).size;
@@ -343,7 +328,9 @@ void pivot_find(struct slice text, struct arena *arena, struct rpc_pivot_found *
         .found.items = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof(struct rpc_found))};
     for (struct slice rest = finder.plain.text; rest.size > 0 && !out->more;) {
         const struct slice word = slice_before_any(slice_cut(rest, WORD_SIZE_MAX), WORD_ENDS);
-        finder.word = (struct word){word.data, word.size};
+        /* Other marks are no letters, and fall off where the word is cut into parts. */
+        const struct slice bare = slice_has(word, FINDING_GATEWAY_MARK) ? finding_trim(word) : word;
+        finder.word = (struct word){bare.data, bare.size};
         take_word(&finder);
         rest = slice_strip(slice_after(rest, word.size), WORD_ENDS, "");
     }

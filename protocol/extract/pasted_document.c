@@ -142,7 +142,7 @@ static void read_rows(struct slice text, struct arena *arena, struct pasted_docu
          before_entry = list) {
         const struct slice line = {before_entry.text.data, before_entry.text.size - list.text.size};
         const size_t count = indicator_list_cell_count(&list, line);
-        if (list.layout != before_entry.layout) {
+        if (list.layout != before_entry.layout && count > 0) {
             title_count = count;
             follows_unspaced_row = false;
             /* A table without titles begins with a row. */

@@ -164,7 +164,10 @@ bool search_term_matches(const struct search_term *term, const struct message_re
 {
     bool found = false;
     for (size_t i = 0; i < term->count && !found; i++) {
-        found = record_answers(message, term->choices[i].kind, term->choices[i].text);
+        const struct search_choice choice = term->choices[i];
+        const bool is_phrase = term->excludes && choice.kind == RECORD_KEY_WORD;
+        found = record_answers(message, choice.kind, choice.text) &&
+                (!is_phrase || search_phrase_matches(message, choice.text));
     }
     return found != term->excludes;
 }
@@ -194,6 +197,38 @@ bool search_phrase_matches(const struct message_record *message, struct slice ph
         found = slice_contains(keep_letters(texts[i], buffers[1]), letters);
     }
     return found;
+}
+
+/* Empty if there is none. */
+static struct slice find_word_with(struct slice text, struct slice part)
+{
+    while (text.size > 0) {
+        enum unicode_class class = UNICODE_BREAK;
+        const struct slice word = unicode_next_run(&text, &class);
+        if (slice_contains(word, part)) {
+            return word;
+        }
+    }
+    return (struct slice){0};
+}
+
+bool search_words_complete(struct slice subject, struct slice parts, struct buffer *out)
+{
+    char buffers[2][RECORD_KEY_SIZE_MAX];
+    const struct slice text = unicode_fold(subject, buffers[0], RECORD_KEY_SIZE_MAX);
+    for (struct slice rest = unicode_fold(parts, buffers[1], RECORD_KEY_SIZE_MAX); rest.size > 0;) {
+        enum unicode_class class = UNICODE_BREAK;
+        const struct slice part = unicode_next_run(&rest, &class);
+        if (class == UNICODE_BREAK) {
+            continue;
+        }
+        const struct slice word = find_word_with(text, part);
+        if (word.size == 0) {
+            return false;
+        }
+        buffer_print(out, "%s%.*s", out->size > 0 ? " " : "", SLICE_ARG(word));
+    }
+    return true;
 }
 
 bool search_terms_exclude(const struct search_terms *terms, const struct message_record *message)

@@ -21,6 +21,9 @@
 
 #include "base/text.h"
 #include "catalogue/search_text.h"
+#include "finding.h"
+#include "protocol/pivot.h"
+#include "search_alternatives.h"
 #include "search_pattern.h"
 #include "search_refusal.h"
 #include "search_value.h"
@@ -206,10 +209,23 @@ static const char *guess_key(struct slice value, struct arena *arena)
     return keys[0];
 }
 
+/* The value without the marks of the text from which it was copied. A single star is a wildcard, and brackets may be
+ * those of a Message-ID or of a subject's tag. */
+static struct slice trim_marks(struct slice value, struct arena *arena)
+{
+    const bool is_marked = slice_begins_among(value, "'`+_~") || slice_begins(value, "**") ||
+                           slice_begins(value, FINDING_GATEWAY_MARK) ||
+                           (slice_begins_among(value, "<([") && slice_has(value, "//"));
+    const struct slice bare = is_marked ? finding_trim(value) : value;
+    const bool is_enclosed =
+        (const char *)bare.data + bare.size < (const char *)value.data + value.size;
+    return is_enclosed && finding_of(pivot_refang(bare, arena)).kind != FINDING_NONE ? bare : value;
+}
+
 /* Words and numbers with commas are a subject, unless a key says otherwise. */
 static bool is_list_value(const struct reader *reader, struct slice value)
 {
-    const char *key = guess_key(value, reader->arena);
+    const char *key = guess_key(trim_marks(value, reader->arena), reader->arena);
     return value.size > 0 &&
            (reader->takes_words || (strcmp(key, "subject") != 0 && strcmp(key, "mid") != 0));
 }
@@ -286,8 +302,7 @@ static struct slice clean_address(struct slice value, struct arena *arena)
         return value;
     }
     size -= out[size - 1] == '.';
-    const bool is_quoted = out[0] == '\'' && out[size - 1] == '\'';
-    return is_quoted ? slice_between(out + 1, out + size - 1) : slice_between(out, out + size);
+    return slice_between(out, out + size);
 }
 
 /* The unit in "size:>5 MB" belongs to the value, and is no word of a subject. */
@@ -318,6 +333,9 @@ static void read_value(struct reader *reader, struct token *token)
         token->value = slice_between(reader->at, comma);
         if (token->key == NULL || is_person_key(token->key)) {
             token->value = clean_address(token->value, reader->arena);
+        }
+        if (!is_subject) {
+            token->value = trim_marks(token->value, reader->arena);
         }
         token->has_comma = comma < end;
         reader->at = comma;
@@ -448,6 +466,12 @@ static struct status add_value(struct search_term *term, const char *key, struct
     }
     if (failed(status)) {
         return status;
+    }
+    /* A name in a From header may begin with an "@". */
+    const bool is_name = token.is_quoted && strcmp(key, "header_from") == 0;
+    if (!terms->is_stored && !is_name && search_is_part_of_domain(key, token.value)) {
+        return fail_as(STATUS_INVALID,
+                       CODED_SEARCH_DOMAIN_PART(slice_cut(token.value, SEARCH_QUOTED_SIZE_MAX)));
     }
     term->spans[term->value_count] = token.span;
     term->values[term->value_count++] =
@@ -812,7 +836,14 @@ struct status search_terms_parse(struct slice text, struct arena *arena, struct 
     if (!failed(status) && list.is_changed) {
         status = list_tokens(join_tokens(&list, arena), arena, terms, &list);
     }
-    return failed(status) ? status : add_terms(list.items, list.count, arena, terms);
+    const size_t known = terms->count;
+    if (!failed(status)) {
+        status = add_terms(list.items, list.count, arena, terms);
+    }
+    if (failed(status) || terms->is_stored) {
+        return status;
+    }
+    return search_alternatives_check(&terms->items[known], terms->count - known);
 }
 
 /* ---- Writing ---- */
@@ -848,7 +879,8 @@ void search_value_quote(struct buffer *out, struct slice value)
 void search_value_print(struct buffer *out, struct slice key, struct slice value)
 {
     buffer_print(out, "%.*s:", SLICE_ARG(key));
-    if (slice_is_caseless(key, "file") && search_may_be_extension(value)) {
+    if ((slice_is_caseless(key, "file") && search_may_be_extension(value)) ||
+        search_is_part_of_domain(search_key_find(key), value)) {
         print_quoted(out, value);
     } else {
         search_value_quote(out, value);

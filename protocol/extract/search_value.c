@@ -113,6 +113,15 @@ bool search_may_be_extension(struct slice name)
     return !slice_has(name, ".") && search_is_question(RECORD_KEY_EXTENSION, name);
 }
 
+bool search_is_part_of_domain(const char *key, struct slice value)
+{
+    const struct slice name = slice_strip(value, "@.", "");
+    return key != NULL && name.size > 0 && name.size < value.size &&
+           slice_before_any(name, ". @").size == name.size &&
+           (search_key_row(key)->form == FORM_ADDRESS ||
+            search_key_row(key)->kind == RECORD_KEY_FROM);
+}
+
 static bool is_domain(struct slice text)
 {
     return slice_after_last(text, '.').size > 1 && is_key_of(RECORD_KEY_DOMAIN, text);

@@ -22,6 +22,10 @@ bool search_is_question(enum record_key_kind kind, struct slice text);
 /* Whether a file's name may be an extension alone, as "docm" is. */
 bool search_may_be_extension(struct slice name);
 
+/* Whether a person is asked for by one label of a domain, as in from:@ru. The index has no key for that, and the words
+ * of a From header would answer instead. `key` is from search_key_find(), and may be NULL. */
+bool search_is_part_of_domain(const char *key, struct slice value);
+
 /* Add the choices of a value to a term that has space for SEARCH_VALUE_CHOICES_MAX more. `key` is
  * from search_key_find(). STATUS_INVALID gives an example. */
 MUST_USE struct status search_value_add(struct search_term *term, const char *key,

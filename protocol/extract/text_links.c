@@ -33,9 +33,10 @@ static struct slice skip_to_link(struct slice text)
 {
     for (size_t at = 0; at < text.size; at++) {
         const struct slice rest = slice_after(text, at);
+        const struct slice before = {text.data, at};
         if (begins_link(rest) &&
-            (slice_begins_caseless(rest, "http") ||
-             !slice_ends_among((struct slice){text.data, at}, TEXT_LETTERS TEXT_DIGITS ".-_@/="))) {
+            (slice_begins_caseless(rest, "http") || slice_ends(before, FINDING_GATEWAY_MARK) ||
+             !slice_ends_among(before, TEXT_LETTERS TEXT_DIGITS ".-_@/="))) {
             return rest;
         }
     }
@@ -62,7 +63,7 @@ static void read_piece(struct finder *finder, struct slice piece, size_t size, b
         if (source >= (const char *)piece.data + size || (is_label && rest.size == 0)) {
             break;
         }
-        const struct slice link = finding_trim(slice_strip(finding_trim(word), "", "*"));
+        const struct slice link = finding_trim_in(plain.text, word);
         const struct slice shorter = plain_text_before_sentence(link);
         take_link(finder, link);
         const struct slice tail = slice_after(shorter, strlen("https://"));

@@ -50,6 +50,24 @@ static bool is_decrypted_tunnel(const struct message_record *record)
            find_observable(record, "domain").size > 0;
 }
 
+/* SVG is not among the endings, because it can be a page with scripts. A form that was sent is no picture, whatever
+ * came back. */
+static bool loads_picture(const struct proxy_request *request, struct slice path)
+{
+    static const char *const endings[] = {".png", ".gif", ".jpg", ".jpeg", ".webp", ".bmp", ".ico"};
+    if (slice_is(request->method, "POST")) {
+        return false;
+    }
+    if (request->content.size > 0) {
+        return slice_is(request->content, REQUEST_CONTENT_PICTURE);
+    }
+    bool found = false;
+    for (size_t i = 0; i < sizeof endings / sizeof endings[0] && !found; i++) {
+        found = slice_ends_caseless(path, endings[i]);
+    }
+    return found;
+}
+
 struct link_request link_request_of(const struct message_record *record, struct arena *arena)
 {
     struct link_request request = {.record = record};
@@ -60,10 +78,23 @@ struct link_request link_request_of(const struct message_record *record, struct 
     if (url.size > 0) {
         request.seen = LINK_VISIT_PAGE;
         request.page = link_parts_of(url, arena);
+        request.is_picture = loads_picture(&record->request, request.page.path);
     } else if (!is_decrypted_tunnel(record)) {
         request.seen = LINK_VISIT_CONNECTION;
     }
     return request;
+}
+
+struct link_list link_list_of(const struct message_record *record, struct arena *arena)
+{
+    struct link_list list = {.items =
+                                 arena_alloc(arena, record->observables.count, sizeof *list.items)};
+    for (size_t i = 0; i < record->observables.count; i++) {
+        if (slice_is(record->observables.items[i].type, "url")) {
+            list.items[list.count++] = link_parts_of(record->observables.items[i].value, arena);
+        }
+    }
+    return list;
 }
 
 /* A gateway logs a link as the mail's HTML has it, with "&amp;". */
@@ -91,6 +122,15 @@ bool link_has_page(const struct link_parts *link, const struct link_parts *page)
     return slice_equal(link->host, page->host) && slice_equal(link->port, page->port) &&
            (link->is_site ||
             (slice_equal(link->path, page->path) && has_parameters(page->query, link->query)));
+}
+
+bool link_has_any_page(const struct link_parts *link, struct link_list pages)
+{
+    bool found = false;
+    for (size_t i = 0; !found && link->host.size > 0 && i < pages.count; i++) {
+        found = link_has_page(link, &pages.items[i]);
+    }
+    return found;
 }
 
 /* A transparent proxy logs both the server's address and its name. */

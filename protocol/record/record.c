@@ -98,6 +98,7 @@ static const struct codec_field request_fields[] = {
     CODEC_OPTIONAL(struct proxy_request, 8, category, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct proxy_request, 9, reputation, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct proxy_request, 10, threat, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 11, content, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
 };
 static const struct codec request_codec =
     CODEC(struct proxy_request, "web_request", request_fields);
@@ -231,6 +232,9 @@ void message_record_reduce(struct message_record *record, uint64_t level)
         record->tls_out = (union codec_texts){0};
         record->roster = (struct slice){0};
         record->any_zone = false;
+    }
+    if (level < REQUEST_CONTENT_LEVEL) {
+        record->request.content = (struct slice){0};
     }
     if (level >= MESSAGE_RECORD_LEVEL) {
         return;

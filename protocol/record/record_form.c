@@ -25,6 +25,7 @@ static const struct codec_field web_fields[] = {
     SHOWN("url", request.url, CODEC_TEXT, NULL),
     SHOWN("result", request.result, CODEC_TEXT, NULL),
     SHOWN("status", request.status, CODEC_U64, NULL),
+    SHOWN("content", request.content, CODEC_TEXT, NULL),
     SHOWN("size", size, CODEC_U64, NULL),
     SHOWN("disposition", disposition, CODEC_TEXT, NULL),
     SHOWN("action", request.action, CODEC_TEXT, NULL),

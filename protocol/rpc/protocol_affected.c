@@ -13,7 +13,7 @@ const char *affected_list_name(enum affected_list list)
 {
     static const char *const names[AFFECTED_LIST_COUNT] = {
         "received", "held",      "waiting",  "stopped", "unknown", "clicked",
-        "blocked",  "same_host", "familiar", "replied", "copies"};
+        "blocked",  "same_host", "familiar", "replied", "copies",  "pictures"};
     return names[list];
 }
 
@@ -62,6 +62,7 @@ static const struct codec_field query_fields[] = {
     CODEC_OPTIONAL(struct rpc_affected_query, 3, list, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_affected_query, 4, after, CODEC_TEXT, RPC_AFFECTED_PLACE_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_affected_query, 5, familiar, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_affected_query, 6, pictures, CODEC_BOOL, 1),
 };
 const struct codec rpc_affected_query_codec =
     CODEC(struct rpc_affected_query, "affected_query", query_fields);

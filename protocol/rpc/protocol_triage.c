@@ -45,6 +45,7 @@ static const struct codec_field query_fields[] = {
     CODEC_OPTIONAL(struct rpc_triage_query, 5, list, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_triage_query, 6, after, CODEC_TEXT, RPC_AFFECTED_PLACE_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_triage_query, 7, alert, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_triage_query, 8, pictures, CODEC_BOOL, 1),
 };
 const struct codec rpc_triage_query_codec =
     CODEC(struct rpc_triage_query, "triage_query", query_fields);

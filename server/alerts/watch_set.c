@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "catalogue/indicators.h"
 #include "protocol/header_address.h"
 #include "protocol/indicators.h"
@@ -33,8 +34,14 @@ struct watch_entry {
     uint64_t added_ms;
     /* The choice is the domain of a watched Reply-To address. */
     bool is_guess;
-    /* If set, the entry is for the requests that belong to this link, and its key is the host. */
+    /* If set, the entry is for all that belongs to this link, and its key is the host. */
     const struct link_parts *link;
+};
+
+/* A record with what links are compared with: a request has a page, and mail has links. */
+struct compared {
+    struct link_request request;
+    struct link_list links;
 };
 
 /* ---- Mail of whose Reply-To only the domain is logged ---- */
@@ -153,6 +160,7 @@ static void add_choice(struct watch_set *set, struct watch_entry entry, struct a
         struct link_parts *link = arena_alloc(arena, 1, sizeof *link);
         *link = link_parts_of(entry.choice.text, arena);
         entry.link = link;
+        set->has_links = true;
         add_entry(set, entry, arena);
     } else if (reply_domain_of(entry.choice).size > 0) {
         entry.choice.text = reply_domain_of(entry.choice);
@@ -177,6 +185,11 @@ static void add_entries(struct watch_set *set, size_t watch, struct arena *arena
     }
 }
 
+static bool is_link(enum record_key_kind kind)
+{
+    return kind == RECORD_KEY_URL;
+}
+
 struct status watch_set_init(struct watch_set *set, struct codec_list watched, struct arena *arena)
 {
     *set = (struct watch_set){.watches = watched.items, .count = watched.count};
@@ -198,6 +211,9 @@ struct status watch_set_init(struct watch_set *set, struct codec_list watched, s
             set->terms[i].count = 0;
         }
         search_classes_follow_direction(&set->terms[i], arena);
+        for (size_t k = 0; k < set->terms[i].count; k++) {
+            set->has_links |= search_term_asks_for(&set->terms[i].items[k], is_link);
+        }
     }
     qsort(set->entries, set->entry_count, sizeof *set->entries, compare_entries);
     return OK;
@@ -224,6 +240,9 @@ static bool is_better(const struct watch_hit *other, const struct watch_hit *hit
     if (hit->matches && hit->is_guess != other->is_guess) {
         return hit->is_guess;
     }
+    if (hit->matches && (hit->host.text.size > 0) != (other->host.text.size > 0)) {
+        return hit->host.text.size > 0;
+    }
     if (!hit->matches || rank_of(choice.kind) != rank_of(hit->indicator.kind)) {
         return !hit->matches || rank_of(choice.kind) < rank_of(hit->indicator.kind);
     }
@@ -249,34 +268,40 @@ static size_t seek(const struct watch_set *set, const struct record_key *key)
 }
 
 static struct watch_hit match_link(const struct link_parts *link, struct search_choice indicator,
-                                   const struct link_request *request)
+                                   const struct compared *compared)
 {
-    const enum link_visit visit = link_visit_of(link, request);
-    return visit == LINK_VISIT_CONNECTION
-               ? (struct watch_hit){true, host_of(link), true}
-               : (struct watch_hit){visit == LINK_VISIT_PAGE, indicator, false};
+    if (link_has_any_page(link, compared->links)) {
+        return (struct watch_hit){.matches = true, .indicator = indicator, .host = host_of(link)};
+    }
+    const enum link_visit visit = link_visit_of(link, &compared->request);
+    if (visit == LINK_VISIT_CONNECTION) {
+        return (struct watch_hit){.matches = true, .indicator = host_of(link), .is_guess = true};
+    }
+    return (struct watch_hit){.matches = visit == LINK_VISIT_PAGE, .indicator = indicator};
 }
 
-static void match_entry(const struct watch_entry *entry, const struct link_request *request,
+static void match_entry(const struct watch_entry *entry, const struct compared *compared,
                         struct watch_hit *best)
 {
-    const struct watch_hit hit = entry->link != NULL
-                                     ? match_link(entry->link, entry->choice, request)
-                                     : (struct watch_hit){true, entry->choice, entry->is_guess};
+    struct watch_hit hit = {
+        .matches = true, .indicator = entry->choice, .is_guess = entry->is_guess};
+    if (entry->link != NULL) {
+        hit = match_link(entry->link, entry->choice, compared);
+    }
     if (hit.matches && is_better(&hit, best) &&
         (entry->link != NULL ||
-         record_answers(request->record, entry->choice.kind, entry->choice.text))) {
+         record_answers(compared->request.record, entry->choice.kind, entry->choice.text))) {
         *best = hit;
     }
 }
 
 static void match_key(const struct watch_set *set, const struct record_view *record,
-                      const struct link_request *request, struct record_key key,
+                      const struct compared *compared, struct record_key key,
                       struct watch_hit *hits)
 {
     const bool is_overflow = slice_equal(key.value, slice_of(RECORD_KEY_OVERFLOW));
     const bool may_guess =
-        key.kind == RECORD_KEY_REPLY_TO && diverts_replies(request->record, key.value);
+        key.kind == RECORD_KEY_REPLY_TO && diverts_replies(compared->request.record, key.value);
     if (is_overflow) {
         key.value.size = 0;
     }
@@ -291,7 +316,7 @@ static void match_key(const struct watch_set *set, const struct record_view *rec
         }
         if (record->sequence > set->watches[entry->watch].watch.after &&
             record->stored_at_ms >= entry->added_ms) {
-            match_entry(entry, request, &hits[entry->watch]);
+            match_entry(entry, compared, &hits[entry->watch]);
         }
     }
 }
@@ -303,29 +328,32 @@ static bool matches_other_terms(struct search_terms terms, size_t index,
     return search_terms_match(&terms, message);
 }
 
-static struct watch_hit match_links(const struct search_term *term,
-                                    const struct link_request *request, struct arena *arena)
+static struct watch_hit match_links(const struct search_term *term, const struct compared *compared,
+                                    struct arena *arena)
 {
     struct watch_hit hit = {0};
     for (size_t i = 0; !hit.matches && !term->excludes && i < term->count; i++) {
         if (term->choices[i].kind == RECORD_KEY_URL) {
             const struct link_parts link = link_parts_of(term->choices[i].text, arena);
-            hit = match_link(&link, (struct search_choice){0}, request);
+            hit = match_link(&link, (struct search_choice){0}, compared);
         }
     }
     return hit;
 }
 
 static struct watch_hit match_search(const struct search_terms *terms,
-                                     const struct link_request *request, struct arena *arena)
+                                     const struct compared *compared, struct arena *arena)
 {
-    struct watch_hit hit = {.matches = search_terms_match(terms, request->record)};
-    if (!hit.matches && may_match(terms, request->record)) {
+    struct watch_hit hit = {.matches = search_terms_match(terms, compared->request.record)};
+    if (!hit.matches && may_match(terms, compared->request.record)) {
         return (struct watch_hit){.matches = true, .is_guess = true};
     }
-    for (size_t i = 0; !hit.matches && request->seen != LINK_VISIT_NONE && i < terms->count; i++) {
-        hit = match_links(&terms->items[i], request, arena);
-        hit.matches = hit.matches && matches_other_terms(*terms, i, request->record);
+    const bool may_have_link =
+        compared->request.seen != LINK_VISIT_NONE || compared->links.count > 0;
+    for (size_t i = 0; !hit.matches && may_have_link && i < terms->count; i++) {
+        hit = match_links(&terms->items[i], compared, arena);
+        hit.term = i;
+        hit.matches = hit.matches && matches_other_terms(*terms, i, compared->request.record);
     }
     return hit;
 }
@@ -334,10 +362,13 @@ struct status watch_set_match(const struct watch_set *set, const struct record_v
                               const struct message_record *message, struct arena *arena,
                               struct watch_hit hits[STORE_WATCHES_MAX])
 {
-    const struct link_request request = link_request_of(message, arena);
+    struct compared compared = {.request = link_request_of(message, arena)};
+    if (set->has_links && record_form_of(message)->kind != RECORD_WEB) {
+        compared.links = link_list_of(message, arena);
+    }
     for (size_t i = 0; i < set->count; i++) {
         if (set->terms[i].count > 0 && record->sequence > set->watches[i].watch.after) {
-            hits[i] = match_search(&set->terms[i], &request, arena);
+            hits[i] = match_search(&set->terms[i], &compared, arena);
         }
     }
     struct record_key_list keys = {0};
@@ -345,15 +376,34 @@ struct status watch_set_match(const struct watch_set *set, const struct record_v
         record_keys(message, arena, &keys);
     }
     for (size_t i = 0; i < keys.count; i++) {
-        match_key(set, record, &request, keys.items[i], hits);
+        match_key(set, record, &compared, keys.items[i], hits);
     }
     return OK;
+}
+
+/* The search with the hit's host in place of its link. */
+static void print_with_host(struct slice search, const struct watch_hit *hit, struct buffer *out)
+{
+    struct arena arena = {0};
+    struct search_terms terms = {.is_stored = true};
+    observable_search_print(&hit->host, 1, out);
+    if (search.size > 0 && failed(search_terms_parse(search, &arena, &terms))) {
+        terms.count = 0;
+    }
+    for (size_t i = 0; i < terms.count; i++) {
+        if (i != hit->term) {
+            buffer_print(out, " %.*s", SLICE_ARG(terms.items[i].typed));
+        }
+    }
+    arena_release(&arena);
 }
 
 void watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
                      struct buffer *out)
 {
-    if (hit->indicator.text.size == 0 && hit->is_guess) {
+    if (hit->host.text.size > 0) {
+        print_with_host(watch->search, hit, out);
+    } else if (hit->indicator.text.size == 0 && hit->is_guess) {
         print_guess(watch->search, out);
     } else if (hit->indicator.text.size == 0) {
         buffer_append(out, watch->search.data, watch->search.size);
@@ -444,8 +494,8 @@ struct status watch_read_indicators(struct slice text, struct arena *arena, stru
     for (size_t lines = 0; !failed(status) && list.text.size > 0;) {
         struct arena scratch = {0};
         struct indicator_entry entry = {0};
-        /* The line feed after a carriage return is an entry, but no line. */
-        lines += *(const char *)list.text.data != '\n';
+        /* An empty line does not count. */
+        lines += !slice_begins_among(list.text, "\r\n");
         status = lines > LINES_MAX ? too_long() : indicator_list_next(&list, &scratch, &entry);
         if (!failed(status)) {
             status = keep_entry(&entry, arena, out, skipped);

@@ -3,7 +3,7 @@
  *
  * A search is compared term by term. Indicators are many, so the keys of the message are looked up in a
  * sorted table of them, and only what is found there is compared. In both, a link also takes the web
- * requests that belong to it (protocol/link_visit.h).
+ * requests and the links in mail that belong to it (protocol/link_visit.h).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -22,6 +22,7 @@ struct watch_set {
     struct search_terms *terms;
     struct watch_entry *entries;
     size_t entry_count;
+    bool has_links;
 };
 
 struct watch_hit {
@@ -31,6 +32,10 @@ struct watch_hit {
     struct search_choice indicator;
     /* The log has only the domain of a watched Reply-To address, or the host of a link. */
     bool is_guess;
+    /* Set if the mail has a watched link only in another form. A search for the link would miss that mail, so the
+     * hit's search has this host instead: in a watched search, instead of the term with the index `term`. */
+    struct search_choice host;
+    size_t term;
 };
 
 /* `watched` is a list of struct watched, and is borrowed. The rest lies in `arena`. STATUS_NO_MEMORY. */

@@ -208,11 +208,10 @@ static void find_people(struct triage *triage, const struct rpc_triage_query *as
     struct report *report = triage->report;
     struct triage_features *features = &triage->features;
     struct rpc_triage *out = triage->out;
-    struct affected_wave wave = {.links = triage_links_of_file(features->mail),
-                                 .link_memory = features->link_memory,
-                                 .context = triage,
-                                 .on_member = on_member};
-    const struct rpc_affected_query page = {.list = asked->list, .after = asked->after};
+    struct affected_wave wave = {
+        .link_memory = features->link_memory, .context = triage, .on_member = on_member};
+    const struct rpc_affected_query page = {
+        .list = asked->list, .after = asked->after, .pictures = asked->pictures};
     struct rpc_affected people = {0};
     struct search_plan plan;
     out->search = triage_search_write(features);

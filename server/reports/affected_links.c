@@ -327,20 +327,3 @@ bool affected_is_banner(struct slice url)
     }
     return found;
 }
-
-bool affected_is_picture(struct slice url)
-{
-    /* Not SVG, which can be a page with scripts. */
-    static const char *const endings[] = {".png", ".gif", ".jpg", ".jpeg", ".webp", ".bmp", ".ico"};
-    const char *bytes = url.data;
-    size_t size = 0;
-    bool found = false;
-    while (size < url.size && bytes[size] != '?' && bytes[size] != '#') {
-        size++;
-    }
-    for (size_t i = 0; i < sizeof endings / sizeof endings[0] && !found; i++) {
-        const size_t length = strlen(endings[i]);
-        found = size > length && strncasecmp(bytes + size - length, endings[i], length) == 0;
-    }
-    return found;
-}

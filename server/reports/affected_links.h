@@ -133,7 +133,4 @@ enum familiarity affected_familiarity_of_telling(struct report *report, struct s
 /* Whether it is a link of the warnings that Microsoft 365 puts into a mail, and that replies quote. */
 bool affected_is_banner(struct slice url);
 
-/* Whether its path ends as that of a picture, which a mail program loads without a click. */
-bool affected_is_picture(struct slice url);
-
 #endif

@@ -241,9 +241,21 @@ static bool is_asked_for(const struct gathering *gathering, const struct message
 
 /* ---- Web requests ---- */
 
-/* The proxy's demand for a password is no click: the request comes again, with its user. */
+static enum affected_list list_of_request(const struct link_request *request)
+{
+    if (request->is_picture) {
+        return AFFECTED_PICTURES;
+    }
+    if (!record_answers(request->record, RECORD_KEY_DISPOSITION, slice_of("allowed"))) {
+        return AFFECTED_BLOCKED;
+    }
+    return request->seen == LINK_VISIT_PAGE ? AFFECTED_CLICKED : AFFECTED_SAME_HOST;
+}
+
+/* The proxy's demand for a password is no click: the request comes again, with its user. `link` is the link or the host
+ * that the request counts for, or NULL. */
 static struct status add_request(struct gathering *gathering, const struct message_story *story,
-                                 bool is_telling)
+                                 struct affected_link *link, bool is_telling)
 {
     const struct message_record *record = &story->whole;
     char buffer[RECORD_KEY_SIZE_MAX + 1];
@@ -253,17 +265,16 @@ static struct status add_request(struct gathering *gathering, const struct messa
         url = record->request.url;
     }
     const struct slice host = record_url_host(url);
-    const bool is_allowed = record_answers(record, RECORD_KEY_DISPOSITION, slice_of("allowed"));
     struct arena arena = {0};
-    const enum link_visit seen = link_request_of(record, &arena).seen;
-    enum affected_list list = seen == LINK_VISIT_PAGE ? AFFECTED_CLICKED : AFFECTED_SAME_HOST;
-    if (!is_allowed) {
-        list = AFFECTED_BLOCKED;
+    const struct link_request request = link_request_of(record, &arena);
+    const enum affected_list list = list_of_request(&request);
+    if (link != NULL && !request.is_picture) {
+        link->requests++;
     }
     struct codec_list results;
     record_results(record, &arena, &results);
     const struct record_result *result = results.items;
-    if (seen != LINK_VISIT_NONE && !slice_equal(result->cause, slice_of("login"))) {
+    if (request.seen != LINK_VISIT_NONE && !slice_equal(result->cause, slice_of("login"))) {
         affected_tally_add(&gathering->tally,
                            (struct meeting){.list = is_telling ? list : AFFECTED_FAMILIAR,
                                             .person = record->request.user.size > 0
@@ -284,8 +295,7 @@ static struct status add_click(struct gathering *gathering, const struct message
                                struct affected_link *url)
 {
     const bool is_click = url_tells(gathering, url) || is_asked_for(gathering, &story->whole);
-    url->requests++;
-    return add_request(gathering, story, is_click);
+    return add_request(gathering, story, url, is_click);
 }
 
 static struct status visit_click(void *context, const struct message_story *story)
@@ -296,7 +306,7 @@ static struct status visit_click(void *context, const struct message_story *stor
 
 static struct status visit_asked(void *context, const struct message_story *story)
 {
-    return add_request(context, story, true);
+    return add_request(context, story, NULL, true);
 }
 
 /* A wave has no list of the visitors of familiar links. */
@@ -314,33 +324,29 @@ static struct status visit_host(void *context, const struct message_story *story
     const uint64_t until_ms =
         gathering->wave != NULL ? UINT64_MAX : record->start_ms + CLOCK_SLACK_MS;
     struct affected_link *url = affected_links_find_page(&gathering->urls, &request, until_ms);
-    const bool is_picture = affected_is_picture(request.page.path);
     arena_release(&arena);
     if (url != NULL && is_looked_up(gathering, url)) {
         const bool was_visited = record_answers(record, RECORD_KEY_URL, url->value);
         return was_visited ? OK : add_click(gathering, story, url);
     }
-    if (gathering->is_new_host && request.seen != LINK_VISIT_NONE && !is_picture) {
-        gathering->link->requests++;
-        return add_request(gathering, story, true);
+    if (gathering->is_new_host && request.seen != LINK_VISIT_NONE) {
+        return add_request(gathering, story, gathering->link, true);
     }
     if (request.seen != LINK_VISIT_CONNECTION) {
         return OK;
     }
-    return add_request(gathering, story,
+    return add_request(gathering, story, NULL,
                        has_telling_url(gathering, gathering->link->value) ||
                            is_asked_for(gathering, record));
 }
 
 /* ---- Mail ---- */
 
-/* In a wave, a new host stands for all its links, of which there may be one for each recipient.
- * It does not stand for pictures: those count only if they are links. */
-static bool is_covered_by(struct gathering *gathering, struct affected_link *host, struct slice url)
+/* In a wave, a new host stands for all its links, of which there may be one for each recipient. */
+static bool stands_for_links(struct gathering *gathering, struct affected_link *host)
 {
     return gathering->wave != NULL && host != NULL &&
-           judge_host(gathering, host) != FAMILIARITY_KNOWN &&
-           (host->familiarity == FAMILIARITY_IGNORED || !affected_is_picture(url));
+           judge_host(gathering, host) != FAMILIARITY_KNOWN;
 }
 
 static struct mention add_link(struct gathering *gathering, struct slice link, uint64_t at_ms)
@@ -357,7 +363,7 @@ static struct mention add_link(struct gathering *gathering, struct slice link, u
         affected_link_is_carrier(url)) {
         mention.host->familiarity = FAMILIARITY_KNOWN;
     }
-    if (!is_covered_by(gathering, mention.host, url)) {
+    if (!stands_for_links(gathering, mention.host)) {
         mention.url =
             affected_links_add(&gathering->urls, gathering->report, RECORD_KEY_URL, url, at_ms);
     }
@@ -523,7 +529,7 @@ static struct status visit_found(void *context, const struct message_story *stor
 {
     struct gathering *gathering = context;
     if (is_web(&story->whole)) {
-        return gathering->takes_requests ? add_request(gathering, story, true) : OK;
+        return gathering->takes_requests ? add_request(gathering, story, NULL, true) : OK;
     }
     struct message_family family;
     const struct status status =
@@ -805,13 +811,5 @@ void affected_people_of_wave(struct report *report, const struct search_plan *pl
                                   .urls = wave->urls,
                                   .hosts = wave->hosts,
                                   .addresses = wave->addresses};
-    for (size_t i = 0; i < wave->links.count; i++) {
-        char buffer[RECORD_KEY_SIZE_MAX + 1];
-        const struct slice url =
-            affected_link_target(((const struct slice *)wave->links.items)[i], buffer);
-        if (affected_is_picture(url)) {
-            (void)add_link(&gathering, url, plan->period.from_ms);
-        }
-    }
     gather(&gathering, asked, out);
 }

@@ -6,7 +6,9 @@
  * 2. For each link, the web requests for it since the first message that had it. Those for a
  *    familiar link go to a list of their own.
  * 3. For each host of a link, the other requests that belong to its links (protocol/link_visit.h). Every
- *    request to a new host is a click, unless it is for a picture.
+ *    request to a new host counts.
+ *
+ * In every walk, a request for a picture is no click, and goes to a list of its own.
  *
  * For the wave of a reported mail, familiar links are not looked up, and a fourth walk finds the replies.
  *
@@ -20,7 +22,7 @@
 
 #include "affected_links.h"
 
-/* Of `asked`, only `list`, `after` and `familiar` count. Lack of time is no failure, but an
+/* Of `asked`, only `list`, `after`, `familiar` and `pictures` count. Lack of time is no failure, but an
  * incomplete answer. */
 void affected_people(struct report *report, const struct search_plan *plan,
                      const struct rpc_affected_query *asked, struct rpc_affected *out);
@@ -31,8 +33,6 @@ struct affected_wave {
     struct affected_links urls;
     /* One of them tells only by its fragment, which no proxy sees. */
     bool has_hidden_link;
-    /* Texts: all links of the reported mail. */
-    struct codec_list links;
     /* To which people may have replied, beside those that the log has; added at UINT64_MAX. */
     struct affected_links addresses;
     /* What was seen in this time is familiar. Zero: as for a search. */

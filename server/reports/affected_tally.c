@@ -93,7 +93,9 @@ static void fold_wrapper(struct meeting *meeting, const struct meeting **direct)
 {
     const struct meeting *other = *direct;
     if (!meeting->is_wrapped) {
-        *direct = meeting->list == AFFECTED_SAME_HOST ? other : meeting;
+        const bool shows_page =
+            meeting->list != AFFECTED_SAME_HOST && meeting->list != AFFECTED_PICTURES;
+        *direct = shows_page ? meeting : other;
     } else if (other != NULL && slice_equal(other->person, meeting->person) &&
                slice_equal(other->host, meeting->host) &&
                other->at_ms <= meeting->at_ms + REDIRECT_MS &&
@@ -103,7 +105,7 @@ static void fold_wrapper(struct meeting *meeting, const struct meeting **direct)
 }
 
 /* One click is two requests, and only the second says whether it reached the site. Returns the
- * number of meetings that remain: those of the lists up to `last`. */
+ * number of meetings that remain: those of the lists up to `last`, and the pictures. */
 static size_t fold_wrappers(struct meeting *meetings, size_t count, enum affected_list last)
 {
     const struct meeting *earlier = NULL;
@@ -115,7 +117,7 @@ static size_t fold_wrappers(struct meeting *meetings, size_t count, enum affecte
         fold_wrapper(&meetings[count - 1 - i], &later);
     }
     for (size_t i = 0; i < count; i++) {
-        if (meetings[i].list <= last) {
+        if (meetings[i].list <= last || meetings[i].list == AFFECTED_PICTURES) {
             meetings[kept++] = meetings[i];
         }
     }
@@ -315,6 +317,10 @@ void affected_tally_lists(struct affected_tally *tally, const struct rpc_affecte
         if (meetings[first].person.size > 0) {
             add_row(&listings[meetings[first].list], &meetings[first], end - first, arena);
         }
+    }
+    const struct rpc_affected_list pictures = *listings[AFFECTED_PICTURES].list;
+    if (pictures.people > 0 && (asked->pictures || slice_equal(asked->list, pictures.list))) {
+        ((struct rpc_affected_list *)out->lists.items)[out->lists.count++] = pictures;
     }
 }
 

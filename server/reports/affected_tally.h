@@ -48,7 +48,7 @@ void affected_tally_add(struct affected_tally *tally, struct meeting meeting);
 bool affected_tally_has_subject(const struct affected_tally *tally, struct slice person,
                                 struct slice subject);
 
-/* Set the lists up to `last` and the totals, in `arena`. */
+/* Set the lists up to `last`, the pictures if they are asked for, and the totals, in `arena`. */
 void affected_tally_lists(struct affected_tally *tally, const struct rpc_affected_query *asked,
                           enum affected_list last, struct arena *arena, struct rpc_affected *out);
 

@@ -8,6 +8,7 @@
 #include "affected_links.h"
 
 struct sampling {
+    struct arena *arena;
     struct message_finder finder;
     struct message_test test;
     struct message_sample sample;
@@ -20,6 +21,7 @@ static struct status visit(void *context, const struct message_story *story)
     if (sampling->test.fits == NULL || sampling->test.fits(&story->whole, sampling->test.value)) {
         sample->is_found = true;
         sample->start_ms = story->whole.start_ms;
+        sample->subject = arena_copy(sampling->arena, story->whole.subject);
     }
     sample->count++;
     sampling->finder.is_full = sample->is_found || sample->count >= MESSAGE_SAMPLE_COUNT_MAX;
@@ -29,7 +31,8 @@ static struct status visit(void *context, const struct message_story *story)
 struct message_sample message_sample_take(struct report *report, struct search_plan plan,
                                           struct message_test test)
 {
-    struct sampling sampling = {.finder = {.context = &sampling, .visit = visit}, .test = test};
+    struct sampling sampling = {
+        .arena = &report->arena, .finder = {.context = &sampling, .visit = visit}, .test = test};
     (void)affected_walk(report, &plan, &sampling.finder);
     return sampling.sample;
 }

@@ -22,6 +22,8 @@ struct message_sample {
     bool is_found;
     /* Of the newest message that fits. */
     uint64_t start_ms;
+    /* The subject of that message, in the report's arena. */
+    struct slice subject;
 };
 
 /* Read until a message fits, or the report's time is up. */

@@ -20,6 +20,7 @@
 #include "search_hand_over.h"
 #include "search_headers.h"
 #include "search_names.h"
+#include "search_parts.h"
 #include "search_refused.h"
 #include "search_reply_to.h"
 #include "search_select.h"
@@ -103,21 +104,6 @@ static bool asks_for(const struct search_terms *terms,
     return found;
 }
 
-/* "invoice", but neither "invoice.pdf" nor "docm". */
-static bool is_part_of_name(struct search_choice choice)
-{
-    if (choice.kind != RECORD_KEY_FILE || memchr(choice.text.data, '.', choice.text.size) != NULL) {
-        return false;
-    }
-    const char *keys[SEARCH_READINGS_MAX];
-    const size_t count = search_readings(choice.text, keys);
-    bool is_extension = false;
-    for (size_t i = 0; i < count; i++) {
-        is_extension = is_extension || strcmp(keys[i], "extension") == 0;
-    }
-    return !is_extension;
-}
-
 static bool is_digest(struct search_choice choice)
 {
     return choice.kind == RECORD_KEY_SHA256;
@@ -154,12 +140,9 @@ static bool lacks_digests(struct report *report, const struct search_plan *plan)
     return !failed(report->status) && has_mail && top.is_exact && top.count == 0;
 }
 
-static void note_files(struct report *report, const struct search_answer *answer)
+static void note_digests(struct report *report, const struct search_answer *answer)
 {
     const struct search_plan *plan = answer->plan;
-    if (answer->is_empty && asks_for(&plan->terms, is_part_of_name)) {
-        note_list_add(&answer->freshness->notes, answer->arena, CODED_FILE_NAME_PARTIAL());
-    }
     if (answer->is_empty && asks_for(&plan->terms, is_digest) &&
         archive_reach_cut_ms(answer->reach, ARCHIVE_MAIL) <= plan->period.from_ms &&
         lacks_digests(report, plan)) {
@@ -217,11 +200,7 @@ static bool links_to(const struct message_record *message, struct slice text)
 {
     struct arena arena = {0};
     const struct link_parts link = link_parts_of(text, &arena);
-    bool found = false;
-    for (size_t i = 0; !found && i < message->observables.count; i++) {
-        const struct link_parts page = link_parts_of(message->observables.items[i].value, &arena);
-        found = link_has_page(&link, &page);
-    }
+    const bool found = link_has_any_page(&link, link_list_of(message, &arena));
     arena_release(&arena);
     return found;
 }
@@ -296,7 +275,8 @@ static void (*const looks[])(struct report *report, const struct search_answer *
     note_mail_links,
     note_visits,
     note_connections,
-    note_files,
+    note_digests,
+    search_parts_note,
     search_unkeyed_note,
     search_refused_note,
     search_refused_note_gaps,

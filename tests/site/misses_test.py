@@ -211,10 +211,70 @@ def test_words(one: Gateway) -> None:
     check_notes(one, 'subject:"password reset"', "words_in_any_order")
     for text in ('subject:"password reset" to:ann', "password reset", "FW: password reset"):
         check_notes(one, text)
+    one.finds('reset -subject:"password reset"', 2)
     check_notes(one, "【銀行】password reset", "subject_tag_left_out")
     said = one.site.node.muster("watch", "add", "both", "sender:a@a.test", "sender:b@b.test")
     check("no stored record meets all 2 criteria" in said, said)
     one.same("a top list", list(notes(one.ranking("subject"))), ["ranking_of_words"])
+
+
+def test_parts_of_values(one: Gateway) -> None:
+    def told(text: str) -> dict[str, str]:
+        return notes(one.call("records.search", text))
+
+    one.feed(at(0, *arrives(1, "Invoice INV20931", ANN), *leaves(1)))
+    check(told("subject:20931")["word_partial"].endswith("subject:inv20931"), "the whole word is named")
+    one.finds("subject:inv20931", 1)
+    for text in ("subject:20932", "20931 invoice to:bob"):
+        one.same(text, told(text), {})
+    one.feed(at(60, *(line for mid in range(2, 203) for line in mail(mid))))
+    for text, codes in (("subject:20931", ["word_unknown"]), ("subject:invoice subject:order", [])):
+        one.same(f"{text} in much mail", list(told(text)), codes)
+
+
+def test_pictures_are_no_clicks(one: Gateway) -> None:
+    """The gateway logs the addresses of pictures like links. A page and a form only pose as pictures."""
+    def get(user: str, path: str, kind: str, result: str = "TCP_MISS/200") -> str:
+        return web_request(60, user, f"https://pixel.test/{path}").replace("text/html", kind).replace(
+            "TCP_MISS/200", result)
+
+    one.feed(at(0, *mail(1, *(f"URL https://pixel.test/{path} has reputation 0.0 matched Condition: URL Reputation Rule"
+                              for path in ("pay", "logo.png", "open.aspx")), sender="x@pixel.test")))
+    one.feed([get("page", "pay", "text/html"), get("posing", "scan.png", "text/html"),
+              get("form", "send", "image/gif").replace("GET", "POST"), get("logo", "logo.png", "image/png"),
+              get("pixel", "open.aspx", "image/gif"), get("untyped", "top.JPG?u=1", "-"),
+              get("missing", "logo.png", "text/html", "TCP_MISS/404")])
+    one.feed(["#Fields: timestamp c-ip cs-username cs-method cs-url x-resultcode-httpstatus cs-mime-type",
+              f'{JUNE + 60:.3f} 192.0.2.7 "CORP\\w3c@AD" GET https://pixel.test/open.aspx TCP_MISS/200 image/gif'])
+    for text in ("sender:x@pixel.test", "domain:pixel.test"):
+        told = people_in_csv(one.site.node.muster("report", "affected", text, "-o", "csv"))
+        one.same(text, told, {
+            "received": {ANN}, "clicked": {f"CORP\\{user}@AD" for user in ("page", "posing", "form")},
+            "pictures": {f"CORP\\{user}@AD" for user in ("logo", "pixel", "untyped", "missing", "w3c")}})
+    said = one.site.node.muster("report", "affected", "sender:x@pixel.test")
+    check("Web requests: 3." in said and "Loaded a picture, which does not count as a click: 5" in said, said)
+    one.same("the lists for earlier programs", len(one.affected("sender:x@pixel.test")["lists"]), 8)
+
+
+def test_watched_link_in_mail(one: Gateway) -> None:
+    def linking(mid: int, url: str, to: str) -> list[str]:
+        return mail(mid, f"URL {url} has reputation 0.0 matched Condition: URL Reputation Rule", to=to)
+
+    def found() -> list[tuple[str, list[str], str]]:
+        return sorted((alert["watch"], sorted(alert["people"]), alert["search"].partition(" since")[0])
+                      for alert in node.call("alert.list").get("alerts", []) if alert["watch"].startswith("form-"))
+
+    node, link = one.site.node, "https://forms.test/pay"
+    node.call("watch.add", {"name": "form-listed", "indicators": "forms.test/pay"})
+    node.call("watch.add", {"name": "form-searched", "search": f"{link} not to:carla"})
+    one.feed(at(int(time.time() - JUNE - 60), *linking(1, f"{link}ment", "dirk@corp.test"), *linking(2, link, ANN),
+                *linking(3, f"{link}/?u=bob", BOB), *linking(4, "http://forms.test/pay?u=carla", CARLA)))
+    wait_for("the alerts have all their mail", lambda: sum(len(people) for _, people, _ in found()) >= 5)
+    one.same("the alerts", found(), [
+        ("form-listed", [ANN], f"url:{link} class:mail"),
+        ("form-listed", [BOB, CARLA], "exact_domain:forms.test class:mail"),
+        ("form-searched", [ANN], f"{link} not to:carla class:mail"),
+        ("form-searched", [BOB], "exact_domain:forms.test not to:carla class:mail")])
 
 
 def test_requests_of_a_link(one: Gateway) -> None:

@@ -122,11 +122,14 @@ test('triage: nothing can be contained by a viewer, or while the wave is not tha
   });
 });
 
-test('who is affected keeps visits of a familiar link apart from clicks', async () => {
+test('who is affected keeps visits of a familiar link and pictures apart from clicks', async () => {
   await stage.visit({ who: 'analyst', state: 'web requests', at: `messages?q=${wave.domain}` }, async page => {
     const link = 'http://wiki.internal/calibration';
     const rows = [{ person: 'zoe', count: 1, last: null, detail: link }];
-    const lists = [{ list: 'familiar', people: 14, recipients: 2, rows }];
+    const lists = [
+      { list: 'familiar', people: 14, recipients: 2, rows },
+      { list: 'pictures', people: 1, recipients: 1, rows: [{ ...rows[0], person: 'yuki' }] },
+    ];
     const json = {
       lists,
       links: [{ link, familiar: true, requests: 14 }],
@@ -139,18 +142,22 @@ test('who is affected keeps visits of a familiar link apart from clicks', async 
     await page.route(
       '**/call/report.affected',
       route => {
-        asked.push(route.request().postDataJSON().familiar);
+        const { familiar, pictures } = route.request().postDataJSON();
+        asked.push(familiar, pictures);
         return route.fulfill({ json });
       },
       { times: 1 },
     );
     await page.getByRole('button', { name: 'Who is affected?' }).click();
     await page.getByText(`so visits do not count as clicks. ${link}`).waitFor();
-    assert.deepEqual(asked, [true]);
+    assert.deepEqual(asked, [true, true]);
     assert.deepEqual(await page.locator('.facts .big').allInnerTexts(), ['0', '0', '0', '0']);
     assert.ok(await page.getByText('zoe').isHidden());
     await page.getByText('Visited a link seen before: 14').click();
     await page.getByText('zoe').waitFor();
+    await page.getByText('No clicks seen.').waitFor();
+    await page.getByText('Loaded a picture; not a click: 1').click();
+    await page.getByText('yuki').waitFor();
   });
 });
 

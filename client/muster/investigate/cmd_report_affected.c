@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 
+#include "base/text.h"
 #include "catalogue/notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
@@ -31,6 +32,7 @@ static const char *const titles[AFFECTED_LIST_COUNT] = {
     [AFFECTED_SAME_HOST] = "Connected to the host; the proxy did not see which page",
     [AFFECTED_FAMILIAR] = "Visited links seen before, which do not count as clicks",
     [AFFECTED_REPLIED] = "Replied",
+    [AFFECTED_PICTURES] = "Loaded a picture, which does not count as a click",
 };
 
 /* Of the links of a search. */
@@ -126,8 +128,10 @@ static int print_lists(struct cli *cli, const struct rpc_affected *affected)
     (void)printf("Messages: %s. Web requests: %s.\n", output_count(affected->messages, messages),
                  output_count(affected->requests, requests));
     for (size_t i = 0; i < affected->lists.count && exit_code == 0; i++) {
+        const bool is_pictures = slice_is(lists[i].list, affected_list_name(AFFECTED_PICTURES));
         if (lists[i].people > 0 || i == AFFECTED_RECEIVED || i == AFFECTED_CLICKED) {
-            exit_code = print_list(cli, (enum affected_list)i, &lists[i]);
+            exit_code =
+                print_list(cli, is_pictures ? AFFECTED_PICTURES : (enum affected_list)i, &lists[i]);
         }
     }
     return exit_code != 0 ? exit_code : print_links(cli, affected->links);
@@ -217,6 +221,7 @@ static int show_affected(struct cli *cli, struct rpc_affected_query *query)
 {
     struct rpc_affected affected = {0};
     query->familiar = true;
+    query->pictures = true;
     query->list = cmd_affected_read_list(cli);
     int exit_code = cli_call(cli, RPC_REPORT_AFFECTED, query, &affected);
     if (exit_code != 0 || output_json(cli, &rpc_affected_codec, &affected, &exit_code)) {

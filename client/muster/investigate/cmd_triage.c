@@ -342,7 +342,7 @@ static int run_triage(struct cli *cli)
 {
     struct slice use[TRIAGE_FEATURES_MAX];
     struct slice ignore[TRIAGE_FEATURES_MAX];
-    struct rpc_triage_query query = {.list = cmd_affected_read_list(cli)};
+    struct rpc_triage_query query = {.list = cmd_affected_read_list(cli), .pictures = true};
     struct rpc_triage_query read = {0};
     struct buffer file = {0};
     if (!split(cli_text(cli, "--use"), use, &query.use) ||

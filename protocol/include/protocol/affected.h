@@ -29,15 +29,18 @@ enum affected_list {
     AFFECTED_REPLIED,
     /* Only if it is asked for: a row for each message that a recipient may still have in the mailbox. */
     AFFECTED_COPIES,
+    /* Requests for pictures, which mail programs load without a click. Only if it is asked for and has people; it then
+     * follows the other lists of the answer, and so is known by its name and not by its place. */
+    AFFECTED_PICTURES,
     AFFECTED_LIST_COUNT,
 };
 
 static inline bool affected_list_is_web(enum affected_list list)
 {
-    return list >= AFFECTED_CLICKED && list <= AFFECTED_FAMILIAR;
+    return (list >= AFFECTED_CLICKED && list <= AFFECTED_FAMILIAR) || list == AFFECTED_PICTURES;
 }
 
-/* "received", "held", ... "copies". */
+/* "received", "held", ... "pictures". */
 const char *affected_list_name(enum affected_list list);
 
 /* Rows of each list in an answer with all lists, and in an answer with one. */
@@ -60,6 +63,8 @@ struct rpc_affected_query {
     struct slice after;
     /* Add the list "familiar". Programs of 0.3.0 refuse an answer with more than eight lists. */
     bool familiar;
+    /* Add the list "pictures", which programs up to 0.6.0 do not know. */
+    bool pictures;
 };
 extern const struct codec rpc_affected_query_codec;
 

@@ -1,5 +1,5 @@
 /*
- * Whether a web request belongs to a link. Triage, report.affected, lists of indicators and watches all ask here.
+ * Whether a web request, or a link in mail, belongs to a link. Triage, report.affected, lists of indicators and watches all ask here.
  *
  * A browser does not request a link as it is written: it drops what follows "#", and tries HTTPS first. Mail programs
  * add parameters, and servers a final slash. So a request opens a link if it has the link's host, port and path, and
@@ -36,13 +36,24 @@ struct link_request {
     /* What the proxy saw. Nothing for mail, or for a decrypted tunnel, whose pages are logged one by one. */
     enum link_visit seen;
     struct link_parts page;
+    /* The page is a picture, which a mail program loads without a click. The logged content type decides, or else the
+     * ending of the path. */
+    bool is_picture;
+};
+
+/* The links of a message. */
+struct link_list {
+    struct link_parts *items;
+    size_t count;
 };
 
 /* The parts lie in `arena`. */
 struct link_parts link_parts_of(struct slice link, struct arena *arena);
 struct link_request link_request_of(const struct message_record *record, struct arena *arena);
+struct link_list link_list_of(const struct message_record *record, struct arena *arena);
 
 bool link_has_page(const struct link_parts *link, const struct link_parts *page);
+bool link_has_any_page(const struct link_parts *link, struct link_list pages);
 enum link_visit link_visit_of(const struct link_parts *link, const struct link_request *request);
 
 /* The key under which all requests that belong to a link have its host. */

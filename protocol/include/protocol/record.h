@@ -282,7 +282,12 @@ struct proxy_request {
     struct slice category;   /* Of the site: "IW_news". */
     struct slice reputation; /* Of the site: "-6.5". */
     struct slice threat;     /* As AMP names it. */
+    /* Since level 7. What the logged content type says was fetched: a REQUEST_CONTENT_*, or empty if it does not tell. */
+    struct slice content;
 };
+#define REQUEST_CONTENT_PICTURE "picture"
+#define REQUEST_CONTENT_OTHER "other"
+#define REQUEST_CONTENT_LEVEL 7
 
 CODEC_LIST_OF(message_attachment_list, struct message_attachment);
 CODEC_LIST_OF(message_delivery_list, struct message_delivery);

@@ -105,11 +105,15 @@ MUST_USE struct status search_terms_add(struct search_terms *terms, struct searc
 bool search_term_asks_for(const struct search_term *term,
                           bool (*is_meant)(enum record_key_kind kind));
 
-/* One term against the whole message. For a search, see search_terms_match() in search_results.h. */
+/* One term against the whole message. For a search, see search_terms_match() in search_results.h. Excluded words are a
+ * phrase, so that an exclusion takes no more than it names. */
 bool search_term_matches(const struct search_term *term, const struct message_record *message);
 
 /* Whether the message has these words one after the other, whatever signs stand between them. */
 bool search_phrase_matches(const struct message_record *message, struct slice phrase);
+
+/* Append the words of the subject that contain those of `parts`: "inv20931" for "20931". False if one is in none. */
+bool search_words_complete(struct slice subject, struct slice parts, struct buffer *out);
 
 /* Whether the message has what one of the terms excludes. */
 bool search_terms_exclude(const struct search_terms *terms, const struct message_record *message);

@@ -96,6 +96,7 @@ struct rpc_triage_query {
     /* As in struct rpc_affected_query. */
     struct slice list;
     struct slice after;
+    bool pictures;
 };
 extern const struct codec rpc_triage_query_codec;
 

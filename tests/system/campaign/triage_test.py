@@ -54,9 +54,10 @@ class Logs:
         return self.add(at, links, sender=sender, recipients=to, recipient_count=len(to), subject=subject,
                         direction=direction, **fields)
 
-    def visit(self, at: int, user: str, url: str, disposition: str = "delivered") -> None:
+    def visit(self, at: int, user: str, url: str, disposition: str = "delivered", content: str = "") -> None:
         self.add(at, (url,), serial="WSA1", mid=0, icid=len(self.records) + 1, direction="web", disposition=disposition,
-                 request={"user": f"HOME\\{user}@AD", "method": "GET", "url": url, "result": "TCP_MISS", "status": 200})
+                 request={"user": f"HOME\\{user}@AD", "method": "GET", "url": url, "result": "TCP_MISS", "status": 200,
+                          "content": content})
 
 
 LOGS = Logs()
@@ -146,7 +147,7 @@ LOGS.visit(NOON + HOUR, "hacked", "https://www.bulk.example/kit")
 stage("pixel", "a@pixel.test", "https://bait7.test/scan.png")
 BAITED = "shared brand footer banner hoster ticket pixel".split()
 for baited in BAITED:
-    LOGS.visit(NOON + HOUR, baited, STAGED[baited][2][0])
+    LOGS.visit(NOON + HOUR, baited, STAGED[baited][2][0], content="other")
 
 LOGS.mail(NOON - 26 * HOUR, "a@days.test", at_home("ida"), "About days", "https://bait8.test/")
 stage("days", "a@days.test", "https://bait8.test/")
@@ -313,7 +314,8 @@ def test_harmless_features_are_set_aside(analyst: Analyst) -> None:
               "banner": {"set_aside", "same_sender"}, "ticket": {"left_out"}}
     for name in BAITED:
         answer = analyst.ask(staged(name))
-        check_equal(f"the people of {name}", people(answer), {"received": {name}, "clicked": {name}})
+        check_equal(f"the people of {name}", people(answer),
+                    {"received": {name}, "clicked": {name}, **({"pictures": {"zoe"}} if name == "pixel" else {})})
         check_equal(f"the guesses of {name}", guesses(answer), doubts.get(name, set()))
         given = [one["value"] for one in answer["observables"]]
         check(all("bait" in value or value == STAGED[name][1] for value in given), f"a case of {name} gets {given}")

@@ -112,6 +112,18 @@ static const char *const lists[][2] = {
      "a.example;http://b.example/;http://c.example/;"},
     {"a.exampleと日本語.jpです\n例え.テスト", "a.example;?と日本語.jp;xn--r8jz45g.xn--zckzah;"},
     {"<eve@a.example>\nsee hxxp://b[.]example/", "eve@a.example;http://b.example/;"},
+    {"- **a[.]example**\n- **hxxp://b[.]example/x**.\n* ++192.0.2[.]1++\n_c.example_\nBLOCKEDhttp://d[.]example/xBLOCKED\n"
+     "http://e.example/c++\n+1@f.example",
+     "a.example;http://b.example/x;192.0.2.1;c.example;http://d.example/x;http://e.example/c++;+1@f.example;"},
+    {"| SHA-256 | Filename |\n|---|---|\n| " DIGEST " | a.zip |\n\n## Servers\n\n| IP | Domain |\n|:--|---|\n| 192.0.2.1 | b.example |",
+     DIGEST ";192.0.2.1;b.example;"},
+    {"SHA-256\tFilename\r\n" DIGEST "\ta.zip\r\nServers\r\nSeen\tC&C\r\n2026-01-02\tb.example\r\n", DIGEST ";?Servers;b.example;"},
+    {"type,value\nsha256," DIGEST "\n\nDomain;Recipient\na.example;ann@b.example", DIGEST ";a.example;"},
+    {"domain,recipient\r\na.example,ann@b.example\r\n\r\n# more\r\nc.example,bob@b.example\r\n", "a.example;c.example;"},
+    {"type,value\ndomain,a.example\n\nfilename,b.exe\nfilename,c.zip", "a.example;?filename b.exe;?filename c.zip;"},
+    {"ioc,comment\na.example,calls b[.]example (see cert.example)", "a.example;b.example;"},
+    {"Fecha,Enlace,Nota\n2026-01-02,http://a.example/x,ver cert.example y b[.]example",
+     "http://a.example/x;b.example;?(column 3) cert.example;"},
     {"送信元IP203.0.113.77", "203.0.113.77;"},
     {"通信先は１９２．０．２．１とa.exampleです。\n日本語.jp", "192.0.2.1;a.example;xn--wgv71a119e.jp;"},
 };

@@ -46,6 +46,8 @@ static const struct row {
     {"<a href=\"https://eur01.safelinks.protection.outlook.com/?url=https%3A%2F%2Fa.example%2Fx"
      "&amp;data=05\">",
      LINK("a", "x")},
+    {"**hxxps://a[.]example/x**, ++https://a.example/x++ _https://a.example/x_", LINK("a", "x")},
+    {"(BLOCKEDhttps://a[.]example/xBLOCKED)", LINK("a", "x")},
     {"see BLOCKEDlogin[.]pay[.]example/aBLOCKED. BLOCKED", "domain login.pay.example;"},
     {"Received: from mx.own.example (192.0.2.11) by post.own.example\r\n"
      " with Microsoft SMTP Server id 15.1.112.19; Fri, 30 Jan 2026 08:00:01 +0000\r\n"

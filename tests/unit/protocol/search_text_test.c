@@ -44,6 +44,24 @@ static const char *const understood[][2] = {
     {"x.test/a", "url https://x.test/a|url http://x.test/a;"},
     {"exact_domain:x.test domain:@y.test", "domain x.test;parent_domain y.test;"},
     {"category:Finance", "category IW_fnnc|category Finance;"},
+    /* Marks around a pasted value, and marks that belong to one. */
+    {"BLOCKEDwww[.]x[.]test/aBLOCKED", "url https://www.x.test/a|url http://www.x.test/a;"},
+    {"url:BLOCKEDhttp://x[.]test/aBLOCKED", "url http://x.test/a;"},
+    {"**x[.]test** `++192.0.2[.]7++`", "parent_domain x.test;ip 192.0.2.7;"},
+    {"**x.test**, **y.test**", "parent_domain x.test|parent_domain y.test;"},
+    {"<hxxps://x[.]test/a>", "url https://x.test/a;"},
+    {"https://x.test/c++ to:+1@x.test", "url https://x.test/c++;recipient +1@x.test;"},
+    {"[x.test] Your order", "word Your order;"},
+    {"subject:**x.test**", "word **x.test**;"},
+    /* What only looks like two searches, or like a part of a domain. */
+    {"sender:a@x.test to:bob or carla result:dropped",
+     "sender a@x.test;recipient bob|recipient carla;disposition dropped;"},
+    {"sender:ann or to:ann sender:bob or to:bob",
+     "sender ann|recipient ann;sender bob|recipient bob;"},
+    {"sender:ann to:\"bob\" or sender:\"bob\"", "sender ann;recipient bob|sender bob;"},
+    {"class:incoming to:ann or to:bob class:threat",
+     "class incoming;recipient ann|recipient bob;class threat;"},
+    {"to:ru to:@co.jp header_from:\"@team\"", "recipient ru;recipient @co.jp;from @team;"},
     /* Wildcards, and stars that are none. */
     {"*.docm .pdf attachment:*.one", "extension docm;extension pdf;extension one;"},
     {"file:docm file:\"docm\"", "file docm|extension docm;file docm;"},
@@ -177,6 +195,20 @@ static const char *const refused_texts[][2] = {
     {"form:ann", "there is no field \"form\""},
     {"(from:a.example or from:b.example) to:ann", "brackets do not group"},
     {"not (to:ann or to:bob)", "brackets do not group"},
+    {"(from:ann to:x.test) or (from:x.test to:ann)", "address:ann address:a.example"},
+    {"from:dirk to:x.test or from:x.test to:dirk", "address:dirk address:x.test"},
+    {"to:dirk from:x.test or to:x.test from:dirk", "address:dirk address:x.test"},
+    {"from:dirk to:x.test or to:dirk from:x.test", "address:dirk address:x.test"},
+    {"from:dirk to:x.test or from:x.test", "address:dirk address:x.test"},
+    {"from:dirk recipient_domain:x.test OR sender_domain:x.test to:dirk since:7d",
+     "address:dirk address:x.test"},
+    {"from:ann subject:order or from:bob subject:invoice", "cannot join two searches"},
+    {"from:ann to:bob or from:carla to:bob", "cannot join two searches"},
+    {"from:@ru", "@ru is only a part of a domain"},
+    {"from:\"@gmail\"", "@gmail is only a part of a domain"},
+    {"@ru", "@ru is only a part of a domain"},
+    {"to:ann not header_from:.com", ".com is only a part of a domain"},
+    {"domain:x.test, cn", "not a valid domain"},
     {"form:ann", "Did you mean from:?"},
     {"sender_domian:x.test", "Did you mean sender_domain:?"},
     {"tls:none", "Did you mean tls_in: or tls_out:?"},
@@ -257,6 +289,27 @@ static void test_empty_sender(void **state)
     arena_release(&arena);
 }
 
+static void test_excluded_phrase(void **state)
+{
+    static const struct {
+        const char *subject;
+        bool is_kept;
+    } rows[] = {{"Re: Out of Office", false},
+                {"out-of-office reply", false},
+                {"Office is out of paper", true},
+                {"Out of the office", true}};
+    (void)state;
+    struct arena arena = {0};
+    struct search_terms terms = {0};
+    CHECK_OK(search_terms_parse(slice_of("-subject:\"out of office\""), &arena, &terms));
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        const struct message_record message = {.subject = slice_of(rows[i].subject)};
+        check_row(rows[i].subject);
+        CHECK(search_term_matches(&terms.items[0], &message) == rows[i].is_kept);
+    }
+    arena_release(&arena);
+}
+
 static void test_period(void **state)
 {
     /* 2026-01-31T12:00:00Z, and the midnight before it. */
@@ -293,9 +346,8 @@ static void test_period(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_understood),
-        cmocka_unit_test(test_refused),
-        cmocka_unit_test(test_empty_sender),
+        cmocka_unit_test(test_understood),   cmocka_unit_test(test_refused),
+        cmocka_unit_test(test_empty_sender), cmocka_unit_test(test_excluded_phrase),
         cmocka_unit_test(test_period),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -11,7 +11,7 @@ import { affectedFile, download } from '../wire/files';
 import type { AffectedList, AffectedQuery, Affected as Answer } from '../wire/types';
 import { number, t } from '../words/words';
 import { Failed } from './freshness';
-import { clickSummary, isWeb, PeopleTable } from './people_table';
+import { clickSummary, isApart, isWeb, PeopleTable } from './people_table';
 
 const LINKS_SHOWN = 5;
 
@@ -79,7 +79,6 @@ export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: b
   const lists = of.lists ?? [];
   const listOf = (name: Name) => lists.find(one => one.list === name);
   const headline: Name[] = ['received', 'held', 'clicked', listOf('replied') && source.readOn ? 'replied' : 'blocked'];
-  const familiar = listOf('familiar');
   const filled = lists.filter(one => one.people > 0);
   const { query, saveCopies = query && (() => download(affectedFile({ ...query, list: 'copies' }), 'copies.csv')) } =
     source;
@@ -118,26 +117,28 @@ export function AffectedLists({ of, hasWeb, ...source }: { of: Answer; hasWeb: b
             )}
           {query && filled.length > 0 && <Export lists={filled} query={query} />}
         </header>
-        <PagedTable lists={filled.filter(one => one !== familiar)} all={of} {...source} />
+        <PagedTable lists={filled.filter(one => !isApart(one.list))} all={of} {...source} />
       </section>
       {hasWeb && <Links of={of} familiar={false} />}
       {hasWeb && <Links of={of} familiar />}
-      {familiar && familiar.people > 0 && (
-        <details class="gap">
-          <summary class="under">
-            {t('affected_familiar')}: {number(familiar.people)}
-          </summary>
-          <div class="panel">
-            <PagedTable lists={[familiar]} all={of} {...source} />
-          </div>
-        </details>
-      )}
+      {filled
+        .filter(one => isApart(one.list))
+        .map(one => (
+          <details class="gap" key={one.list}>
+            <summary class="under">
+              {t(`affected_${one.list}`)}: {number(one.people)}
+            </summary>
+            <div class="panel">
+              <PagedTable lists={[one]} all={of} {...source} />
+            </div>
+          </details>
+        ))}
     </>
   );
 }
 
 export function Affected({ query: asked, hasWeb }: { query: AffectedQuery; hasWeb: boolean }) {
-  const query = { ...asked, familiar: true };
+  const query = { ...asked, familiar: true, pictures: true };
   const reply = useReply('report.affected', query);
   return (
     <>

@@ -15,7 +15,9 @@ const urgent = ['clicked', 'blocked', 'same_host', 'replied'];
 const rank = (list: string) => (urgent.includes(list) ? urgent.indexOf(list) : urgent.length);
 const tags: Record<string, string> = { clicked: 'bad', blocked: 'warn', same_host: 'warn', replied: 'bad' };
 
-export const isWeb = (list: string) => ['clicked', 'blocked', 'same_host', 'familiar'].includes(list);
+/* The lists of requests that are no clicks. They stand apart from the table. */
+export const isApart = (list: string) => list === 'familiar' || list === 'pictures';
+export const isWeb = (list: string) => isApart(list) || ['clicked', 'blocked', 'same_host'].includes(list);
 
 /* The node cuts a detail at 400 bytes, between letters. A part of a link is not the link. */
 const isWholeLink = (detail = '') => /^https?:/.test(detail) && new Blob([detail]).size < 397;
@@ -75,7 +77,7 @@ function Person({ of, list, knowsRecipients, isReport }: Look & { of: Row; list:
 
 /* What the table says about clicks, beside its title. */
 export function clickSummary(lists: List[], hasWeb: boolean): string {
-  const clicks = lists.flatMap(({ list, rows = [] }) => (isWeb(list) && list !== 'familiar' ? rows : []));
+  const clicks = lists.flatMap(({ list, rows = [] }) => (isWeb(list) && !isApart(list) ? rows : []));
   if (clicks.length === 0) {
     return t(hasWeb ? 'affected_no_clicks' : 'affected_no_web');
   }

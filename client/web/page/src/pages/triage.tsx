@@ -59,6 +59,7 @@ async function triageStored(search: Search): Promise<Triage> {
   const { message_id = '', sender = '', subject = '', mid, start } = record;
   const recipients = record.recipients?.slice(0, 1) ?? [];
   return read('report.triage', {
+    pictures: true,
     mails: [{ message_id, mids: [String(mid)], sender, recipients, subject, received_at: start }],
   });
 }
@@ -71,6 +72,7 @@ function questionOf(first: Triage, { switched, days }: Choices): TriageQuery {
   const at = timeOf(first);
   return {
     mails: first.mails ?? [],
+    pictures: true,
     use: named(true),
     ignore: named(false),
     ...(days > 1 && at ? { since: new Date(Date.parse(at) - days * DAY_MS).toISOString() } : {}),
@@ -280,7 +282,13 @@ export function TriagePage() {
   const mail = reported.value;
   if (query.alert) {
     const name = `alert ${query.alert}`;
-    return <Examined key={name} name={name} begin={() => read('report.triage', { alert: Number(query.alert) })} />;
+    return (
+      <Examined
+        key={name}
+        name={name}
+        begin={() => read('report.triage', { alert: Number(query.alert), pictures: true })}
+      />
+    );
   }
   if (Object.keys(criteriaOf(query)).length > 0) {
     const name = JSON.stringify(query);

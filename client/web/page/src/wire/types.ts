@@ -524,6 +524,7 @@ export interface Tables {
     category: string;
     reputation: string;
     threat: string;
+    content: string;
   };
   result: {
     disposition: string;
@@ -589,6 +590,7 @@ export interface Tables {
     list?: string;
     after?: string;
     familiar?: boolean;
+    pictures?: boolean;
   };
   affected: {
     lists: AffectedList[];
@@ -633,6 +635,7 @@ export interface Tables {
     list?: string;
     after?: string;
     alert?: number;
+    pictures?: boolean;
   };
   reported_mail: {
     form?: string;

@@ -13,7 +13,7 @@ export type Disposition = 'malicious' | 'suspicious' | 'unknown' | 'clean' | 'co
 type RecordKind = 'mail' | 'blocked' | 'web';
 type DeletionReason = 'age' | 'records_max' | 'space' | 'future';
 type ActionState = 'asked' | 'done' | 'failed' | 'unknown';
-type WebList = 'clicked' | 'blocked' | 'same_host' | 'familiar';
+type WebList = 'clicked' | 'blocked' | 'same_host' | 'familiar' | 'pictures';
 
 /* A message or a field that the tables lack does not compile. */
 type OfTables<T extends { [M in keyof T]: { [F in keyof T[M]]: F extends FieldOf<M> ? unknown : never } }> = T;

@@ -1344,6 +1344,7 @@ export const sentences = {
   affected_some_removed: ['{n} removed from the mailbox', '{n} 通はメールボックスから削除済み'],
   affected_replied: ['Replied', '返信済み'],
   affected_familiar: ['Visited a link seen before', '既知のリンクを閲覧'],
+  affected_pictures: ['Loaded a picture; not a click', '画像の読み込み（クリックではない）'],
   affected_familiar_help: [
     'These links were seen before the first message, so visits do not count as clicks.',
     'メールより前から使われているリンクのため、クリックには数えません。',
