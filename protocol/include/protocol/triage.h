@@ -104,6 +104,7 @@ struct rpc_triage_query {
     struct slice after;
     /* Texts: the envelope senders of other reported mail with the same link. Each becomes a feature. */
     struct codec_list senders;
+    bool pictures;
 };
 extern const struct codec rpc_triage_query_codec;
 
