@@ -16,12 +16,15 @@ add_room(protocol
         record/record_derived.c
         record/record_form.c
         record/record_key.c
+        record/record_making.c
         record/record_names.c
         record/record_outcome.c
         record/record_reason.c
         record/record_action.c
         record/record_alias.c
+        record/record_removals.c
         record/record_result.c
+        record/record_route.c
         record/record_tls.c
         record/record_verdict.c
         record/roster.c

@@ -150,6 +150,8 @@ add_room(server
         merge/file_sweep.c
         merge/file_verdicts.c
         merge/file_withdrawal.c
+        merge/hand_over.c
+        merge/hand_over_parts.c
         merge/ingest.c
         merge/message_inherit.c
         merge/message_merge.c
@@ -261,7 +263,6 @@ add_room(server
         alerts/alert_text.c
         alerts/alerter.c
         alerts/convicted_files.c
-        alerts/next_gateway.c
         alerts/release_request.c
         alerts/watch_set.c
 

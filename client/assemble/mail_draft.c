@@ -21,6 +21,7 @@
 #include "protocol/observables.h"
 #include "protocol/record_alias.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_removals.h"
 
 static void add_recipient(struct mail_draft *draft, struct slice address)
 {
@@ -474,13 +475,17 @@ static void take_not_received(struct mail_draft *draft, const struct mail_fact *
     }
 }
 
-/* It goes to the roster alone. */
+/* An extra fact goes to the roster alone, or to the removals. */
 static void take_extra(struct mail_draft *draft, const struct mail_fact *fact)
 {
     enum message_disposition disposition =
         fact->kind == MAIL_BOUNCED ? MESSAGE_BOUNCED : MESSAGE_DROPPED;
     struct slice rids = fact->more;
     uint64_t rid = 0;
+    if (fact->kind == MAIL_VERDICT) {
+        buffer_append(&draft->removals, fact->text.data, fact->text.size);
+        return;
+    }
     if (fact->kind == MAIL_DELIVERY_START) {
         take_delivery_start(draft, fact);
         return;
@@ -707,6 +712,8 @@ static void finish(struct mail_draft *draft, const struct mail_facts *facts)
     if (record->relations.count > 0 && !slice_is(draft->relations[0].relation, "generated_from")) {
         message_aliases_inherit(record, draft->inherited_aliases, &draft->arena);
     }
+    record->removals =
+        removals_unite(buffer_slice(&draft->removals), (struct slice){0}, &draft->arena);
     record->complete = record->started && record->finished;
     record->quarantine_events.count = draft->lists_events ? record->quarantine_events.count : 0;
     message_record_settle(record);
@@ -723,12 +730,14 @@ void mail_draft_release(struct mail_draft *draft)
     arena_release(&draft->arena);
     text_decoder_release(&draft->decoder);
     buffer_release(&draft->noted);
+    buffer_release(&draft->removals);
 }
 
 void mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
 {
     arena_release(&draft->arena);
     buffer_clear(&draft->noted);
+    buffer_clear(&draft->removals);
     draft->is_large = facts->is_large;
     draft->inherited_aliases = (union message_alias_list){0};
     draft->aliases_size = 0;

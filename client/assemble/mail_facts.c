@@ -7,9 +7,12 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
+#include "protocol/record_making.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_removals.h"
 #include "protocol/record_verdict.h"
 
 #define TEXTS 4
@@ -29,8 +32,8 @@
 #define DELIVERY_DETAILS_SIZE_MAX ((size_t)16 << 10)
 #define DELIVERIES_SIZE_MAX ((size_t)22 << 10)
 
-/* Of the extra facts: an address and a delivery of its own for each recipient that a roster holds. */
-#define EXTRA_SIZE_MAX ((size_t)1 << 20)
+/* Of the extra facts: an address, a delivery of its own and a removal for each recipient that a roster holds. */
+#define EXTRA_SIZE_MAX ((size_t)3 << 19)
 
 struct fact_header {
     uint64_t mid_or_id; /* Other MID, ICID or DCID, whichever the kind has. */
@@ -273,6 +276,20 @@ static void add_extra(struct mail_facts *facts, const struct mail_event *event, 
     }
 }
 
+/* The verdict with the whole line may have no room. */
+static void add_removal(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
+{
+    if (event->kind != MAIL_VERDICT || !slice_is(event->more, MAIL_REMEDIATION)) {
+        return;
+    }
+    char buffer[REMOVAL_SIZE + 1];
+    const struct slice recipient = removal_recipient(event->text);
+    if (recipient.size > 0) {
+        pack(facts, &(struct fact_header){.at_ms = at_ms, .kind = MAIL_VERDICT, .is_extra = true},
+             (struct slice[TEXTS]){removal_of(recipient, buffer)});
+    }
+}
+
 static void mark_unclear(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
 {
     if (event->is_unclear && verdict_index(event->kind) < TEXTS) {
@@ -308,6 +325,7 @@ void mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
     }
     mark_unclear(facts, event, at_ms);
     mark_cut(facts, event, at_ms);
+    add_removal(facts, event, at_ms);
     facts->has_scan |= event->by_scanner;
     facts->has_other |= !event->by_scanner;
     facts->release_count += event->kind == MAIL_RELEASED_TO;
@@ -407,7 +425,7 @@ static void inherit(struct mail_facts *facts, const struct mail_facts *origin,
     facts->cut = facts->cut || origin->cut;
     while (mail_facts_next(&rest, &fact)) {
         const struct slice texts[TEXTS] = {fact.text, fact.more, fact.third, fact.fourth};
-        if (!is_wanted(fact.kind)) {
+        if (!is_wanted(fact.kind) || fact.is_extra) {
             continue;
         }
         struct fact_header header = {
@@ -422,8 +440,27 @@ static void inherit(struct mail_facts *facts, const struct mail_facts *origin,
     }
 }
 
+/* The verdict by which copies know how their original was made, or NULL. */
+static const char *verdict_of_making(const struct mail_fact *fact)
+{
+    if (fact->kind == MAIL_GENERATED) {
+        return making_is_own_mail(fact->text) ? RECORD_VERDICT_GENERATED : NULL;
+    }
+    const bool may_strip = fact->kind == MAIL_REWRITTEN_FROM || fact->kind == MAIL_RELEASED;
+    return may_strip && making_strips(fact->text) ? RECORD_VERDICT_STRIPPED : NULL;
+}
+
 void mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin)
 {
+    struct slice rest = buffer_slice(&origin->bytes);
+    struct mail_fact fact;
+    while (mail_facts_next(&rest, &fact)) {
+        if (verdict_of_making(&fact) != NULL) {
+            struct fact_header header = {
+                .at_ms = fact.at_ms, .kind = MAIL_VERDICT, .is_inherited = true};
+            pack(facts, &header, (struct slice[TEXTS]){slice_of(verdict_of_making(&fact))});
+        }
+    }
     inherit(facts, origin, is_of_content);
 }
 

@@ -112,6 +112,8 @@ struct mail_draft {
     struct text_decoder decoder;
     /* Of struct message_outcome, see mail_roster.h. */
     struct buffer noted;
+    /* The removal_of() each recipient from whose mailbox the message was removed. */
+    struct buffer removals;
     /* The aliases of the original, and the bytes of all lines about aliases. */
     union message_alias_list inherited_aliases;
     size_t aliases_size;

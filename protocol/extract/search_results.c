@@ -11,7 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "protocol/delivery.h"
+#include "protocol/record_making.h"
 #include "protocol/record_outcome.h"
 
 #define ANY_RESULT UINT64_MAX
@@ -90,6 +92,38 @@ static bool is_outcome(const struct search_choice *choice)
            !is_choice(choice, RECORD_KEY_CLASS, RECORD_DIRECTION_WEB);
 }
 
+/* A domain names nobody, and `address:` also stands for the sender to whom a bounce goes. */
+static bool asks_for_generated(const struct search_term *term)
+{
+    bool names_recipient = true;
+    bool names_mail = false;
+    for (size_t i = 0; i < term->count; i++) {
+        const struct search_choice *choice = &term->choices[i];
+        names_recipient &= choice->kind == RECORD_KEY_RECIPIENT && !slice_begins(choice->text, "@");
+        names_mail |= choice->kind == RECORD_KEY_MID ||
+                      is_choice(choice, RECORD_KEY_SENDER, RECORD_EMPTY_SENDER) ||
+                      (key_row_get(choice->kind)->is_outcome &&
+                       (slice_is(choice->text, DELIVERY_TERM_GENERATED) ||
+                        slice_is(choice->text, DELIVERY_TERM_NO_SENDER)));
+    }
+    return !term->excludes && (names_recipient || names_mail);
+}
+
+static bool wants_generated(const struct search_terms *terms)
+{
+    for (size_t i = 0; i < terms->count; i++) {
+        if (asks_for_generated(&terms->items[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool search_terms_hide(const struct search_terms *terms, const struct message_record *message)
+{
+    return record_is_generated(message) && !wants_generated(terms);
+}
+
 struct result_rules search_results_rules(const struct search_terms *terms,
                                          const struct key_row *ranked)
 {
@@ -107,8 +141,10 @@ struct result_rules search_results_rules(const struct search_terms *terms,
             rules.may_repeat_rejection |= asks_for(choice, MESSAGE_REJECTED);
             rules.excludes_finding |= term->excludes && !is_result && is_outcome(choice);
             wants_originals |= !term->excludes && asks_for(choice, MESSAGE_SPLIT);
+            rules.hides_generated |= !term->excludes && asks_for(choice, MESSAGE_DELIVERED);
         }
     }
+    rules.hides_generated = rules.hides_generated && !wants_generated(terms);
     rules.may_repeat_rejection |= rules.names_reason || rules.excludes_result;
     if (wants_originals) {
         rules.may_repeat_rejection = rules.excludes_result = rules.excludes_finding = false;
@@ -369,6 +405,9 @@ static bool is_delivered(const struct comparison *comparison)
 bool search_results_match(const struct search_terms *terms, const struct message_record *message)
 {
     const struct result_rules rules = search_results_rules(terms, NULL);
+    if (rules.hides_generated && record_is_generated(message)) {
+        return false;
+    }
     if (rules.excludes_finding && message_is_uncounted_original(message)) {
         return false;
     }

@@ -43,7 +43,7 @@ static struct status check_literal(const char *key, struct slice value, struct a
     const char *bytes = value.data;
     if (!search_pattern_is_meant(key, value) || memchr(bytes, ' ', value.size) != NULL ||
         (bytes[0] != '*' && bytes[value.size - 1] != '*')) {
-        return search_sender_check(key, value);
+        return OK;
     }
     return search_pattern_refuse(key, value, arena);
 }

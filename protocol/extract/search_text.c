@@ -443,9 +443,6 @@ static struct status add_value(struct search_term *term, const char *key, struct
         key = guess_key(token.value, arena);
     }
     struct status status = read_pattern(&key, &token, arena, terms);
-    if (!failed(status) && !terms->is_stored) {
-        status = search_sender_check(key, token.value);
-    }
     if (failed(status)) {
         return status;
     }

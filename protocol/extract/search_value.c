@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "catalogue/search_text.h"
 #include "protocol/pivot.h"
+#include "protocol/record_making.h"
 #include "protocol/record_result.h"
 #include "protocol/record_tls.h"
 #include "protocol/record_verdict.h"
@@ -300,13 +301,6 @@ struct status search_choice_check(struct search_choice choice, struct slice name
                : search_value_refuse(key_row_get(choice.kind), name, choice.text);
 }
 
-struct status search_sender_check(const char *key, struct slice value)
-{
-    return slice_is(value, "<>") && search_key_row(key)->kind == RECORD_KEY_SENDER
-               ? fail_as(STATUS_INVALID, CODED_SEARCH_EMPTY_SENDER())
-               : OK;
-}
-
 /* Add the choice if it is a question. */
 static void offer(struct search_term *term, enum record_key_kind kind, const char *prefix,
                   struct slice text, struct arena *arena)
@@ -341,6 +335,11 @@ static void offer_kind(struct search_term *term, enum record_key_kind kind, stru
         kind == RECORD_KEY_SENDER || kind == RECORD_KEY_RECIPIENT || kind == RECORD_KEY_FROM;
     if (is_person && is_domain(value)) {
         offer(term, kind, "@", value, arena);
+    }
+    /* A mail program shows this name for a bounce, whose envelope has no sender. */
+    if (kind == RECORD_KEY_SENDER &&
+        (is_named(value, "mailer-daemon") || is_named(value, "mailer-daemon@"))) {
+        offer(term, kind, "", slice_of(RECORD_EMPTY_SENDER), arena);
     }
     if (kind == RECORD_KEY_CATEGORY && web_category_code(value).size > 0) {
         offer(term, kind, "", web_category_code(value), arena);

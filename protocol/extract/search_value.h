@@ -30,10 +30,6 @@ MUST_USE struct status search_value_add(struct search_term *term, const char *ke
 /* STATUS_INVALID, with an example, unless the choice is a question. `name` is the key as typed. */
 MUST_USE struct status search_choice_check(struct search_choice choice, struct slice name);
 
-/* STATUS_INVALID if the value is the empty sender of a bounce message. The index has no key for it,
- * and an empty list would read as "there was none". `key` is from search_key_find(). */
-MUST_USE struct status search_sender_check(const char *key, struct slice value);
-
 /* The day or the moment that a value of since: or until: names. False if it is no time. */
 bool search_time_parse(struct slice text, uint64_t now_ms, struct period *out);
 

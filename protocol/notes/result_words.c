@@ -148,6 +148,9 @@ static union coded_list remarks_of(const struct record_result *result, struct ar
     if (result->disarmed.size > 0) {
         append(&list, arena, CODED_MESSAGE_DISARMED(result->disarmed));
     }
+    if (result->stripped) {
+        append(&list, arena, CODED_MESSAGE_STRIPPED());
+    }
     if (result->aliases.count > 0) {
         const struct slice aliases = join_texts(result->aliases.any, ADDRESSES_SHOWN, 0, arena);
         append(&list, arena, CODED_MESSAGE_ALIASES(aliases));
@@ -198,7 +201,8 @@ void result_words_add_for_helpdesk(struct rpc_delivery_result *result, struct ar
                                   .reason = result->reason,
                                   .state = result->state,
                                   .aliases = result->aliases,
-                                  .disarmed = result->disarmed};
+                                  .disarmed = result->disarmed,
+                                  .stripped = result->stripped};
     word_mail(&shown, arena);
     result->what = shown.what;
     result->why = shown.why;

@@ -8,7 +8,10 @@
 #include "base/array.h"
 #include "protocol/record_action.h"
 #include "protocol/record_alias.h"
+#include "protocol/record_making.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_removals.h"
+#include "protocol/record_route.h"
 
 #define HOLD_MS (DELIVERY_HOLD_DAYS * UINT64_C(86400000))
 
@@ -39,32 +42,25 @@ static bool is_rejected(const struct message_outcome *outcome)
 
 /* ---- Mailboxes ---- */
 
-/* Mailbox remediation: 'Delete' remedial action for recipient 'a@x' in batch 'b'. Remediation status: Remediated. */
-static bool says_removed(struct slice verdict, struct slice recipient)
-{
-    return slice_skip(&verdict, "Mailbox remediation: '") &&
-           slice_has(slice_take_until(&verdict, "' remedial action for recipient '"), "Delete") &&
-           recipient.size > 0 && slice_begins(slice_after(verdict, recipient.size), "'") &&
-           slice_equal_caseless(slice_part(verdict, 0, recipient.size), recipient) &&
-           slice_ends(verdict, "status: Remediated.");
-}
-
-/* A full list of verdicts drops the later remediations. So does a feed without space, and says so. */
+/* Records from before RECORD_HAND_OVER_LEVEL have their removals only among the verdicts. A full list drops the later
+ * ones. So does a feed without space, and says so. */
 static void read_arrival(struct delivery *delivery)
 {
-    const union codec_texts verdicts = delivery->record->verdicts;
-    const char *sign_of_loss =
-        verdicts.count == MESSAGE_VERDICTS_MAX ? "Mailbox remediation:" : MESSAGE_REMEDIATIONS_CUT;
+    const struct message_record *record = delivery->record;
+    const struct slice recipient = delivery->outcome.recipient;
+    const char *sign_of_loss = record->verdicts.count == MESSAGE_VERDICTS_MAX
+                                   ? "Mailbox remediation:"
+                                   : MESSAGE_REMEDIATIONS_CUT;
+    bool is_removed = removals_have(record->removals, recipient);
     bool has_loss = false;
-    for (size_t i = 0; i < verdicts.count; i++) {
-        if (says_removed(verdicts.items[i], delivery->outcome.recipient)) {
-            delivery->state = DELIVERY_REMOVED;
-            return;
-        }
-        has_loss |= delivery->record->cut && slice_begins(verdicts.items[i], sign_of_loss);
+    for (size_t i = 0; !is_removed && i < record->verdicts.count; i++) {
+        struct slice verdict = record->verdicts.items[i];
+        has_loss |= record->cut && slice_begins(verdict, sign_of_loss);
+        is_removed = recipient.size > 0 && slice_skip(&verdict, "Mailbox remediation: ") &&
+                     slice_equal_caseless(removal_recipient(verdict), recipient);
     }
-    delivery->state = DELIVERY_DELIVERED;
-    delivery->may_be_removed = has_loss;
+    delivery->state = is_removed ? DELIVERY_REMOVED : DELIVERY_DELIVERED;
+    delivery->may_be_removed = !is_removed && has_loss && record->removals.size == 0;
 }
 
 /* ---- Quarantines ---- */
@@ -118,7 +114,7 @@ static struct slice find_release(const struct delivery *delivery)
     bool has_other_copy = false;
     for (size_t i = 0; i < relations.count; i++) {
         const bool is_release = slice_begins(relations.items[i].reason, MESSAGE_RELEASE);
-        if (message_relation_is_to_copy(&relations.items[i])) {
+        if (message_relation_leads_on(&relations.items[i])) {
             of_copies = relations.items[i].reason;
             has_other_copy |= !is_release;
         } else if (is_release) {
@@ -184,7 +180,11 @@ static void read_outcome(struct delivery *delivery, uint64_t now_ms)
     case MESSAGE_BOUNCED:
     case MESSAGE_REJECTED:
     case MESSAGE_ABORTED: delivery->state = DELIVERY_STOPPED; break;
-    case MESSAGE_SPLIT: delivery->state = DELIVERY_CONTINUED; break;
+    case MESSAGE_SPLIT:
+        delivery->state = message_outcome_is_handed_on(delivery->record, &delivery->outcome)
+                              ? DELIVERY_HANDED_ON
+                              : DELIVERY_CONTINUED;
+        break;
     case MESSAGE_PENDING:
         delivery->state = is_release ? DELIVERY_RELEASED : DELIVERY_WAITING;
         break;
@@ -279,6 +279,7 @@ union delivery_list record_deliveries(const struct message_record *record, uint6
         .disposition = record->disposition, .response = record->response, .at_ms = record->last_ms};
     union delivery_list list = {
         .count = outcomes.count > 0 ? outcomes.count : number_max(record->recipients.count, 1)};
+    const bool is_stripped = record_is_stripped(record);
     list.items = arena_reserve(arena, list.count, sizeof *list.items);
     for (size_t i = 0; i < list.count; i++) {
         if (i < record->recipients.count) {
@@ -286,6 +287,7 @@ union delivery_list record_deliveries(const struct message_record *record, uint6
         }
         list.items[i] = derive(record, outcomes.count > 0 ? &outcomes.items[i] : &whole, now_ms);
         list.items[i].aliases = aliases_of(&list.items[i], arena);
+        list.items[i].is_stripped = is_stripped;
     }
     const union codec_texts unexplained = find_unexplained(record->recipients, list, arena);
     for (size_t i = 0; unexplained.count > 0 && i < list.count; i++) {
@@ -300,15 +302,7 @@ union delivery_list record_deliveries(const struct message_record *record, uint6
 
 uint64_t delivery_next_mid(const struct delivery *delivery)
 {
-    struct slice rest = delivery->outcome.response;
-    uint64_t mid = 0;
-    if (!delivery_has_arrived(delivery) || !slice_skip(&rest, "ok: ")) {
-        return 0;
-    }
-    rest = slice_strip(rest, " ", "");
-    const bool is_read = slice_skip(&rest, "Message ") && slice_ends(rest, " accepted") &&
-                         number_parse(slice_before_any(rest, " "), RECORD_NUMBER_MAX, &mid);
-    return is_read ? mid : 0;
+    return delivery_has_arrived(delivery) ? message_accepted_mid(delivery->outcome.response) : 0;
 }
 
 bool delivery_is_taken_over(const struct delivery *delivery, const struct message_record *next)
@@ -321,12 +315,14 @@ bool delivery_is_taken_over(const struct delivery *delivery, const struct messag
 
 static bool goes_on_in(const struct delivery *delivery, const struct message_record *next)
 {
-    if (!slice_equal(next->serial, delivery->record->serial)) {
+    /* A copy repeats the rejections of its original. */
+    if (delivery->state != DELIVERY_CONTINUED && delivery->state != DELIVERY_HANDED_ON &&
+        !is_rejected(&delivery->outcome)) {
         return delivery_is_taken_over(delivery, next);
     }
-    /* A copy repeats the rejections of its original. */
-    return (delivery->state == DELIVERY_CONTINUED || is_rejected(&delivery->outcome)) &&
-           message_is_made_from(next, delivery->record);
+    return message_is_handed_to(delivery->record, next) ||
+           (slice_equal(next->serial, delivery->record->serial) &&
+            message_is_made_from(next, delivery->record));
 }
 
 static union codec_texts unite(union codec_texts one, union codec_texts other, struct arena *arena)
@@ -348,6 +344,7 @@ static union codec_texts unite(union codec_texts one, union codec_texts other, s
 static void follow(struct delivery *next, const struct delivery *previous, struct arena *arena)
 {
     next->previous = previous;
+    next->is_stripped |= previous->is_stripped;
     next->aliases = unite(previous->aliases, next->aliases, arena);
     next->possible_aliases = unite(previous->possible_aliases, next->possible_aliases, arena);
     const bool was_held_again = delivery_may_be_held(next) || delivery_is_deleted(next);
@@ -421,9 +418,11 @@ size_t delivery_terms(const struct delivery *delivery, const char *out[DELIVERY_
 {
     size_t count = 0;
     /* The copy that a release of spam has made is found in place of the original. */
-    const bool has_released_copy = delivery->state == DELIVERY_CONTINUED &&
-                                   slice_is(delivery->quarantine, MESSAGE_SPAM_QUARANTINE) &&
-                                   find_exit(delivery->record, MESSAGE_RELEASED) != NULL;
+    const bool has_released_copy =
+        delivery->state == DELIVERY_CONTINUED &&
+        slice_is(delivery->quarantine, MESSAGE_SPAM_QUARANTINE) &&
+        (find_exit(delivery->record, MESSAGE_RELEASED) != NULL ||
+         message_count_relations(delivery->record, MESSAGE_HANDED_TO) > 0);
     if (has_released_copy &&
         !message_disposition_is(delivery->record->disposition, MESSAGE_SPLIT)) {
         out[count++] = DELIVERY_TERM_PARTLY_RELEASED;
@@ -435,6 +434,12 @@ size_t delivery_terms(const struct delivery *delivery, const char *out[DELIVERY_
     }
     if (delivery_next_mid(delivery) != 0) {
         out[count++] = DELIVERY_TERM_TO_GATEWAY;
+    }
+    if (record_is_generated(delivery->record)) {
+        out[count++] = DELIVERY_TERM_GENERATED;
+    }
+    if (record_has_empty_sender(delivery->record)) {
+        out[count++] = DELIVERY_TERM_NO_SENDER;
     }
     return count;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "protocol/record_making.h"
 
 #define KEY_ROW(constant, number, pair_name, in_text, key_form, key_level, key_example, ...)       \
     {.kind = RECORD_KEY_##constant,                                                                \
@@ -73,8 +74,11 @@ static bool is_listed(const char *list, struct slice value)
 
 unsigned key_row_level(const struct key_row *row, struct slice value)
 {
-    /* `result:released` is looked up as `delivery:released`. */
-    if (row->kind == RECORD_KEY_DISPOSITION &&
+    if (row->kind == RECORD_KEY_SENDER && slice_is(value, RECORD_EMPTY_SENDER)) {
+        return RECORD_HAND_OVER_LEVEL;
+    }
+    /* `result:released` is looked up as `delivery:released`, and `class:generated` likewise. */
+    if ((row->kind == RECORD_KEY_DISPOSITION || row->kind == RECORD_KEY_CLASS) &&
         is_listed(by_number[RECORD_KEY_DELIVERY]->example, value)) {
         row = by_number[RECORD_KEY_DELIVERY];
     }

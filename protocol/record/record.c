@@ -10,6 +10,7 @@
 
 #include "catalogue/record_checks.h"
 #include "protocol/link.h"
+#include "protocol/record_removals.h"
 #include "protocol/roster.h"
 #include "protocol/sender_tag.h"
 #include "record_derived.h"
@@ -41,6 +42,7 @@ static const struct codec_field relation_fields[] = {
     CODEC_FIELD(struct message_relation, 1, relation, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
     CODEC_FIELD(struct message_relation, 2, mid, CODEC_U64, RECORD_NUMBER_MAX),
     CODEC_OPTIONAL(struct message_relation, 3, reason, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct message_relation, 4, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
 };
 const struct codec message_relation_codec =
     CODEC(struct message_relation, "relation", relation_fields);
@@ -163,6 +165,7 @@ static const struct codec_field message_fields[] = {
     RECORD_OPTIONAL(48, tls_absence, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
     RECORD_LIST(49, actions, MESSAGE_ACTIONS_MAX, &message_action_codec),
     RECORD_LIST(50, aliases, MESSAGE_ALIASES_MAX, &alias_codec),
+    RECORD_OPTIONAL(51, removals, CODEC_TEXT, REMOVALS_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
@@ -215,6 +218,12 @@ const char *message_record_id(const struct message_record *record, char out[RECO
 
 void message_record_reduce(struct message_record *record, uint64_t level)
 {
+    if (level < RECORD_HAND_OVER_LEVEL) {
+        record->removals = (struct slice){0};
+        for (size_t i = 0; i < record->relations.count; i++) {
+            record->relations.items[i].serial = (struct slice){0};
+        }
+    }
     if (level < RECORD_DELIVERY_LEVEL) {
         record->aliases = (union message_alias_list){0};
         for (size_t i = 0; i < record->actions.count; i++) {
@@ -369,6 +378,9 @@ struct status message_record_check(const struct message_record *record)
     }
     if (!roster_is_valid(record->roster)) {
         return fail_as(STATUS_INVALID, CODED_RECORD_ROSTER_INVALID());
+    }
+    if (!removals_are_valid(record->removals)) {
+        return fail_as(STATUS_INVALID, CODED_RECORD_REMOVALS_INVALID());
     }
     struct status status = check_outcomes(record);
     return failed(status) ? status : check_lists(record);

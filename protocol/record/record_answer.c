@@ -11,6 +11,7 @@
 #include "protocol/delivery.h"
 #include "protocol/header_address.h"
 #include "protocol/record_action.h"
+#include "protocol/record_making.h"
 #include "protocol/record_outcome.h"
 #include "protocol/sender_tag.h"
 #include "protocol/value_question.h"
@@ -128,7 +129,8 @@ static bool is_whole_address(enum record_key_kind kind, struct slice text)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice value;
-    return record_key_normalise(kind, text, room, &value);
+    return (kind == RECORD_KEY_SENDER && slice_is(text, RECORD_EMPTY_SENDER)) ||
+           record_key_normalise(kind, text, room, &value);
 }
 
 static bool has_deletion(const struct message_record *record)

@@ -7,7 +7,9 @@
 
 #include "base/array.h"
 #include "protocol/delivery.h"
+#include "protocol/record_making.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_route.h"
 
 /* The worst stands last. */
 enum record_class {
@@ -140,7 +142,8 @@ static bool gave_up_all_recipients(const struct message_record *record)
     struct slice overall = record->overall.disposition;
     bool went_on = record->deliveries.count > 0 ||
                    (overall.size > 0 && !message_disposition_is(overall, MESSAGE_SPLIT));
-    bool kept_unlisted = record->recipient_count > left && went_on;
+    bool kept_unlisted = record->recipient_count > left && went_on &&
+                         message_count_relations(record, MESSAGE_HANDED_TO) == 0;
     return (left > 0 || message_disposition_is(record->disposition, MESSAGE_SPLIT)) &&
            !kept_unlisted;
 }
@@ -168,22 +171,8 @@ static bool is_lone_quarantine_event(const struct message_record *record)
            record->sender.size == 0 && record->recipients.count == 0 && record->size == 0;
 }
 
-/* The gateway made it for an archive or a sandbox; the original goes its own way, and counts. */
-static bool is_bcc_copy(const struct message_record *record)
-{
-    const struct message_relation *relations = record->relations.items;
-    const struct slice by_bcc = slice_of("by bcc");
-    for (size_t i = 0; i < record->relations.count; i++) {
-        if (slice_equal(relations[i].relation, slice_of("generated_from")) &&
-            slice_equal(slice_cut(relations[i].reason, by_bcc.size), by_bcc)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool record_is_counted(const struct message_record *record)
 {
     return !record_is_file_verdict(record) && !record_is_replaced(record) &&
-           !is_lone_quarantine_event(record) && !is_bcc_copy(record);
+           !is_lone_quarantine_event(record) && !record_is_generated(record);
 }

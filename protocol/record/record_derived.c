@@ -20,8 +20,10 @@
 #include "protocol/header_address.h"
 #include "protocol/link.h"
 #include "protocol/observables.h"
+#include "protocol/record_making.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_route.h"
 #include "protocol/record_tls.h"
 #include "protocol/record_verdict.h"
 #include "protocol/sender_tag.h"
@@ -444,13 +446,29 @@ static void collect_deliveries(struct collector *to, const struct message_record
         const char *terms[DELIVERY_TERMS_MAX];
         const size_t count = delivery_terms(&deliveries.items[i], terms);
         for (size_t k = 0; k < count; k++) {
-            collect(to, RECORD_KEY_DELIVERY, slice_of(terms[k]));
+            const struct slice term = slice_of(terms[k]);
+            if (to->level >= key_row_level(key_row_get(RECORD_KEY_DELIVERY), term)) {
+                collect(to, RECORD_KEY_DELIVERY, term);
+            }
         }
     }
     /* Most mail has no finding, and its verdicts are not read again. */
     const bool may_have_finding = to->only_looks || (to->kinds >> RECORD_KEY_VERDICT & 1U) != 0;
     if (may_have_finding && record_disarmed(record) != NULL) {
         collect(to, RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_DISARMED));
+    }
+}
+
+static void collect_awaited(struct collector *to, const struct message_record *record)
+{
+    if (to->level < RECORD_HAND_OVER_LEVEL || to->only_looks) {
+        return;
+    }
+    uint64_t mids[MESSAGE_NEXT_MIDS_MAX];
+    const size_t count = message_awaited_mids(record, to->arena, mids);
+    for (size_t i = 0; i < count; i++) {
+        char buffer[MESSAGE_ROUTE_KEY_SIZE];
+        collect(to, RECORD_KEY_MAILBOX, message_route_key(mids[i], buffer));
     }
 }
 
@@ -755,6 +773,7 @@ static void derive(struct collector *to, const struct message_record *stored,
         collect_from_domains(to, stored);
     }
     collect_origins(to, record);
+    collect_awaited(to, stored);
     collect_extensions(to, record);
     collect_sizes(to, stored);
     for (size_t i = 0; i < record->observables.count; i++) {
@@ -926,6 +945,9 @@ static void collect_class_asked(struct collector *to, struct slice text)
                                              RECORD_DIRECTION_FILE};
     const char *blank = text.size > 0 ? memchr(text.data, ' ', text.size) : NULL;
     size_t size = blank != NULL ? (size_t)(blank - (const char *)text.data) : text.size;
+    if (slice_is(text, DELIVERY_TERM_GENERATED)) {
+        collect(to, RECORD_KEY_DELIVERY, text); /* No report counts it, so it has no class keys. */
+    }
     const char *class = class_asked(blank != NULL ? slice_part(text, size + 1, text.size) : text);
     if (blank == NULL && (class != NULL || slice_equal(text, slice_of(RECORD_CLASS_MAIL)))) {
         collect(to, RECORD_KEY_CLASS, class != NULL ? slice_of(class) : text);
@@ -955,7 +977,9 @@ static void collect_person_asked(struct collector *to, enum record_key_kind kind
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice value;
-    if (record_key_normalise(kind, text, room, &value)) {
+    if (kind == RECORD_KEY_SENDER && slice_is(text, RECORD_EMPTY_SENDER)) {
+        collect(to, RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_NO_SENDER));
+    } else if (record_key_normalise(kind, text, room, &value)) {
         collect(to, kind, value);
     } else if (record_domain_asked(text, room).size > 0) {
         collect(to, RECORD_KEY_PARENT_DOMAIN, record_domain_asked(text, room));

@@ -16,6 +16,7 @@
 
 #include "base/number.h"
 #include "protocol/record_action.h"
+#include "protocol/record_route.h"
 
 /* By enum message_disposition. `weight` decides between two final outcomes of one recipient, or two
  * of the same second; `attention` between recipients. */
@@ -159,7 +160,8 @@ static const struct message_relation *find_relation(const struct message_record 
 {
     const struct message_relation *relations = record->relations.items;
     for (size_t i = 0; i < record->relations.count; i++) {
-        if (relations[i].mid == mid && message_relation_is_to_copy(&relations[i]) == is_to_copy) {
+        if (relations[i].mid == mid && relations[i].serial.size == 0 &&
+            message_relation_is_to_copy(&relations[i]) == is_to_copy) {
             return &relations[i];
         }
     }
@@ -289,6 +291,9 @@ void message_record_settle(struct message_record *record)
     for (size_t i = 0; i < record->outcomes.count; i++) {
         share(record, &outcomes[i]);
         apply_actions(record, remaining, &outcomes[i]);
+        if (message_outcome_is_handed_on(record, &outcomes[i])) {
+            outcomes[i].disposition = slice_of(message_disposition_name(MESSAGE_SPLIT));
+        }
         enum message_disposition own = disposition_of(&outcomes[i]);
         is_delivered = is_delivered || own == MESSAGE_DELIVERED;
         went_on = went_on || own == MESSAGE_SPLIT;

@@ -40,6 +40,7 @@ static const struct codec_field result_fields[] = {
                           &coded_codec),
     CODEC_OPTIONAL(struct record_result, 19, held, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct record_result, 20, held_in, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
+    CODEC_OPTIONAL(struct record_result, 21, stripped, CODEC_BOOL, 1),
 };
 const struct codec record_result_codec = CODEC(struct record_result, "result", result_fields);
 
@@ -218,6 +219,8 @@ struct record_result delivery_result(const struct delivery *delivery)
                                    .at_ms = delivery->at_ms,
                                    .central = delivery->is_central,
                                    .response = delivery->outcome.response};
+    result.stripped =
+        delivery->is_stripped && (delivery_has_arrived(delivery) || delivery_may_be_held(delivery));
     if (delivery->action != NULL) {
         result.action = *delivery->action;
         result.action.recipients = (struct codec_list){0};
@@ -251,7 +254,7 @@ static bool is_same(const struct record_result *one, const struct record_result 
 {
     return slice_equal(one->disposition, other->disposition) &&
            slice_equal(one->state, other->state) && slice_equal(one->disarmed, other->disarmed) &&
-           slice_equal(one->quarantine, other->quarantine) &&
+           one->stripped == other->stripped && slice_equal(one->quarantine, other->quarantine) &&
            slice_equal(one->cause, other->cause) && slice_equal(one->name, other->name) &&
            slice_equal(one->response, other->response) && one->action.at_ms == other->action.at_ms;
 }

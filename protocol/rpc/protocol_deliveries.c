@@ -49,6 +49,7 @@ static const struct codec_field result_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_delivery_result, 16, why, CODEC_MESSAGE, 0, &coded_codec),
     CODEC_NESTED_OPTIONAL(struct rpc_delivery_result, 17, remarks, CODEC_LIST, RECORD_REMARKS_MAX,
                           &coded_codec),
+    CODEC_OPTIONAL(struct rpc_delivery_result, 18, stripped, CODEC_BOOL, 1),
 };
 static const struct codec result_codec =
     CODEC(struct rpc_delivery_result, "delivery_result", result_fields);

@@ -13,10 +13,10 @@
 #include "convicted_files.h"
 #include "merge/message_inherit.h"
 #include "merge/message_story.h"
-#include "next_gateway.h"
 #include "protocol/alert_messages.h"
 #include "protocol/delivery.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_route.h"
 #include "reports/malware.h"
 #include "watch_set.h"
 
@@ -478,6 +478,30 @@ static struct status read_archived(struct alert_look *look, const struct story_q
     return status;
 }
 
+/* The next gateway's log may have been stored after this record. Its message then tells who has received the mail. */
+static struct status read_route(const struct codec_list *revisions, struct arena *arena,
+                                struct message_story *story)
+{
+    uint64_t mids[MESSAGE_NEXT_MIDS_MAX];
+    struct codec_list list = {0};
+    if (message_awaited_mids(&story->whole, arena, mids) == 0) {
+        return OK;
+    }
+    const struct status status = message_stories_group(revisions, arena, &list);
+    const struct message_story *now = list.items;
+    for (size_t i = 0; !failed(status) && i < list.count; i++) {
+        if (now[i].newest.revision >= story->newest.revision) {
+            if (message_count_relations(&now[i].whole, MESSAGE_HANDED_TO) > 0) {
+                story->whole.relations = now[i].whole.relations;
+                story->whole.passed_on = now[i].whole.passed_on;
+                message_record_settle(&story->whole);
+            }
+            break;
+        }
+    }
+    return status;
+}
+
 /* An appliance may have used the MID for several messages. */
 static struct status read_change(struct alert_look *look, struct change *change)
 {
@@ -495,12 +519,16 @@ static struct status read_change(struct alert_look *look, struct change *change)
     if (!failed(status)) {
         status = stories_at(&revisions, view->sequence, change->scratch, &list);
     }
-    const struct message_story *story = list.items;
+    struct message_story *story = list.items;
     size_t at = 0;
     while (!failed(status) && at < list.count && story[at].newest.revision < view->revision) {
         at++;
     }
     if (failed(status) || at == list.count) {
+        return status;
+    }
+    status = read_route(&revisions, change->scratch, &story[at]);
+    if (failed(status)) {
         return status;
     }
     const struct message_record *after = &story[at].whole;
@@ -557,19 +585,14 @@ static struct status prepare(struct looker *looker)
 }
 
 /* Outgoing mail does not wait, because its next gateway is mostly a partner's. */
-static struct status read_next_gateway(struct looker *looker, struct change *change)
+static bool waits_for_next_gateway(const struct alert_look *look, const struct change *change)
 {
-    const struct alert_look *look = looker->look;
-    const struct record_view *view = change->view;
-    bool is_open = false;
-    const struct status status =
-        next_gateway_apply(look->store, view, change->scratch, &change->after, &is_open);
-    looker->is_waiting = is_open && !slice_is(change->after->direction, "outgoing") &&
-                         look->now_ms < view->stored_at_ms + NEXT_GATEWAY_WAIT_MS &&
-                         view->stored_at_ms < look->now_ms + NEXT_GATEWAY_WAIT_MS;
-    return failed(status)
-               ? status
-               : next_gateway_apply(look->store, view, change->scratch, &change->before, &is_open);
+    const uint64_t stored_ms = change->view->stored_at_ms;
+    uint64_t mids[MESSAGE_NEXT_MIDS_MAX];
+    return look->now_ms < stored_ms + NEXT_GATEWAY_WAIT_MS &&
+           stored_ms < look->now_ms + NEXT_GATEWAY_WAIT_MS &&
+           !slice_is(change->after->direction, "outgoing") &&
+           message_awaited_mids(change->after, change->scratch, mids) > 0 && mids[0] != 0;
 }
 
 static struct status look_at_record(struct looker *looker, const struct record_view *view,
@@ -585,7 +608,7 @@ static struct status look_at_record(struct looker *looker, const struct record_v
         status = read_change(looker->look, &change);
     }
     if (!failed(status) && change.after != NULL) {
-        status = read_next_gateway(looker, &change);
+        looker->is_waiting = waits_for_next_gateway(looker->look, &change);
     }
     if (failed(status) || change.after == NULL || looker->is_waiting) {
         /* A body that does not decode must not hold up the records after it. */

@@ -16,6 +16,7 @@
 #include "protocol/header_address.h"
 #include "protocol/record_action.h"
 #include "protocol/record_result.h"
+#include "protocol/search_results.h"
 #include "reports/affected_people.h"
 #include "reports/malware.h"
 #include "search/message_copies.h"
@@ -361,7 +362,8 @@ static void add_relative(struct walk *walk, const struct message_family *family,
 static struct status visit_message(void *context, const struct message_story *story)
 {
     struct walk *walk = context;
-    if (record_form_of(&story->whole)->kind != RECORD_MESSAGE || story->whole.mid == 0) {
+    if (record_form_of(&story->whole)->kind != RECORD_MESSAGE || story->whole.mid == 0 ||
+        search_terms_hide(&walk->plan->terms, &story->whole)) {
         return OK;
     }
     if (walk->members.size >= walk->member_max * sizeof(struct wave_member)) {
@@ -376,10 +378,7 @@ static struct status visit_message(void *context, const struct message_story *st
     walk->is_complete &= !family.is_cut;
     for (size_t i = 0; i < family.count && !failed(status); i++) {
         const struct message_record *copy = &family.members[i]->whole;
-        /* A plan acts at the next gateway only if the search finds the mail there, too. */
-        is_taken[i] = i == 0 || (is_taken[family.origins[i]] &&
-                                 slice_equal(copy->serial, story->whole.serial) &&
-                                 belongs(&walk->plan->terms, copy));
+        is_taken[i] = i == 0 || (is_taken[family.origins[i]] && belongs(&walk->plan->terms, copy));
         if (is_taken[i]) {
             add_relative(walk, &family, i);
         }

@@ -116,11 +116,12 @@ static struct rpc_delivery_result result_of(const struct record_result *result)
         .central = result->central,
         .reason = result->reason,
         /* The copy is not stored, or a filter has sent it to somebody else. */
-        .state = has_state(result, DELIVERY_CONTINUED)
+        .state = has_state(result, DELIVERY_CONTINUED) || has_state(result, DELIVERY_HANDED_ON)
                      ? slice_of(delivery_state_name(DELIVERY_UNKNOWN))
                      : result->state,
         .aliases = result->aliases,
         .disarmed = result->disarmed,
+        .stripped = result->stripped,
     };
 }
 
@@ -131,7 +132,7 @@ static bool is_same(const struct rpc_delivery_result *one, const struct rpc_deli
            slice_equal(one->quarantine, other->quarantine) &&
            slice_equal(one->cause, other->cause) && slice_equal(one->name, other->name) &&
            slice_equal(one->code, other->code) && slice_equal(one->reason, other->reason) &&
-           one->action.at_ms == other->action.at_ms;
+           one->stripped == other->stripped && one->action.at_ms == other->action.at_ms;
 }
 
 static void join_result(struct rpc_delivery_result *into, const struct rpc_delivery_result *more,

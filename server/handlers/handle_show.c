@@ -155,8 +155,10 @@ static struct status add_relatives(struct show *show, const struct message_recor
     for (size_t i = 0; i < record->relations.count && !failed(status); i++) {
         const struct message_record named = {.mid = relations[i].mid};
         char id[RECORD_ID_SIZE];
-        status = add_messages(show, RECORD_MESSAGE, record->serial,
-                              slice_of(message_record_id(&named, id)), record);
+        if (relations[i].serial.size == 0) {
+            status = add_messages(show, RECORD_MESSAGE, record->serial,
+                                  slice_of(message_record_id(&named, id)), record);
+        }
     }
     return failed(status) || record->mid == 0
                ? status

@@ -13,6 +13,7 @@
 #include "message_merge.h"
 #include "protocol/record_names.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_route.h"
 #include "protocol/record_tls.h"
 #include "record_revision.h"
 
@@ -207,7 +208,7 @@ static void add_part(struct file_sweep *sweep, struct file_step *step,
         .attachments = {.items = &lists->attachment, .count = 1},
         .observables = {.items = &lists->observable, .count = 1},
         /* The copies get the verdict, too, so reports go on counting them instead. */
-        .passed_on = {.items = &lists->finding, .count = message_first_copy(message) != 0},
+        .passed_on = {.items = &lists->finding, .count = message_has_successor(message)},
     };
     sweep->has_changed = true;
 }
@@ -244,7 +245,7 @@ static struct status check_message(struct file_sweep *sweep, struct file_step *s
     if (failed(status) || story->newest.revision > RECORD_NUMBER_MAX - REVISION_STEP) {
         return status;
     }
-    bool lacks_note = message_first_copy(&story->whole) != 0 &&
+    bool lacks_note = message_has_successor(&story->whole) &&
                       !record_has_passed_on(&story->whole, slice_of(FILE_FINDING));
     /* A scan in another zone stays above the part that is added. */
     const struct message_record *told =

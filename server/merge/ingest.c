@@ -12,7 +12,8 @@
  *                │         │ └──────────┘ │
  *                └───────► DONE ◄─────────┘     DONE: all is compared, or something failed
  *
- * When all is compared, rounds of PASSING may follow, with the same moves as RAISING: see copy_scans.h.
+ * When all is compared, rounds of PASSING may follow, with the same moves as RAISING: see copy_scans.h and
+ * hand_over.h.
  * Most submissions are one command: IDLE, STORING, DONE.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -59,6 +60,7 @@ static void release(struct ingest *ingest)
     buffer_release(&ingest->raised);
     buffer_release(&ingest->raised_from);
     copy_scans_release(&ingest->scans);
+    hand_over_release(&ingest->hand_over);
 }
 
 static void finish(struct ingest *ingest, struct status status)
@@ -125,6 +127,9 @@ static struct status propose(struct ingest *ingest, enum ingest_state state)
     if (!failed(status) && state == INGEST_STORING) {
         copy_scans_note(&ingest->scans, &ingest->batch);
     }
+    if (!failed(status) && ingest->level >= RECORD_HAND_OVER_LEVEL) {
+        hand_over_note(&ingest->hand_over, &ingest->batch);
+    }
     if (!failed(status)) {
         status = request->ops->propose(request->context, &command);
     }
@@ -178,9 +183,14 @@ static void start_next_round(struct ingest *ingest)
     if (!failed(status) && is_compared) {
         status = copy_scans_step(&ingest->scans, ingest->request.store, &ingest->round);
     }
+    const bool has_passed_scans =
+        is_compared && ingest->round.count == 0 && copy_scans_is_done(&ingest->scans);
+    if (!failed(status) && has_passed_scans) {
+        status = hand_over_step(&ingest->hand_over, ingest->request.store, &ingest->round);
+    }
     if (!failed(status) && ingest->round.count > 0) {
         status = propose(ingest, is_compared ? INGEST_PASSING : INGEST_RAISING);
-    } else if (!failed(status) && !(is_compared && copy_scans_is_done(&ingest->scans))) {
+    } else if (!failed(status) && !(has_passed_scans && hand_over_is_done(&ingest->hand_over))) {
         become(ingest, INGEST_YIELDING);
         status = ingest->request.ops->yield(ingest->request.context);
     } else {

@@ -48,6 +48,7 @@
  * What else adds parts?
  *   A verdict on a file that comes after delivery: see file_verdicts.h.
  *   A supplement of a message that has copies: see copy_scans.h.
+ *   A hand-over from one of the site's gateways to another: see hand_over.h.
  *   A release or deletion by muster itself: see upkeep/action_recorder.h.
  *
  * Which record is current?
@@ -92,6 +93,7 @@
 #define SERVER_INGEST_H
 
 #include "copy_scans.h"
+#include "hand_over.h"
 #include "record_lookup.h"
 #include "store/retention_view.h"
 
@@ -154,13 +156,15 @@ struct ingest {
     size_t first;
     size_t next;
     bool needs_comparing;
-    /* What the round proposes: the request's records, copies of some with raised revisions, or scans. */
+    /* What the round proposes: the request's records, copies of some with raised revisions, scans, or the parts of
+     * hand-overs. */
     struct codec_list round;
     size_t round_applied;
     /* The raised copies, and as size_t the index in the request of each. */
     struct buffer raised;
     struct buffer raised_from;
     struct copy_scans scans;
+    struct hand_over hand_over;
 
     /* The part of the round that is in flight, and its memory. */
     struct record_batch batch;

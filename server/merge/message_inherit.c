@@ -7,7 +7,9 @@
 
 #include "message_merge.h"
 #include "protocol/record_alias.h"
+#include "protocol/record_making.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_route.h"
 #include "protocol/record_tls.h"
 #include "protocol/roster.h"
 
@@ -61,17 +63,28 @@ uint64_t message_first_copy(const struct message_record *record)
     return find_related(record, message_relation_is_to_copy);
 }
 
-const struct message_relation *message_find_last_copy(const struct message_record *record)
+static const struct message_relation *
+find_last(const struct message_record *record,
+          bool (*fits)(const struct message_relation *relation))
 {
     const struct message_relation *relations = record->relations.items;
     const struct message_relation *last = NULL;
     for (size_t i = 0; i < record->relations.count; i++) {
-        if (message_relation_is_to_copy(&relations[i]) &&
-            (last == NULL || relations[i].mid > last->mid)) {
+        if (fits(&relations[i]) && (last == NULL || relations[i].mid > last->mid)) {
             last = &relations[i];
         }
     }
     return last;
+}
+
+const struct message_relation *message_find_last_copy(const struct message_record *record)
+{
+    return find_last(record, message_relation_is_to_copy);
+}
+
+const struct message_relation *message_find_last_successor(const struct message_record *record)
+{
+    return find_last(record, message_relation_leads_on);
 }
 
 /* A record that adds nothing to this one. */
@@ -177,7 +190,7 @@ void message_inherit(const struct message_record *copy, const struct message_rec
     content.tls = original->tls;
     record_tls_set_plain(&content, record_tls_is_plain(original));
     content.request.user = original->request.user;
-    content.verdicts = original->verdicts;
+    content.verdicts = record_verdicts_to_inherit(original, arena);
     content.attachments = original->attachments;
     content.names_raw = original->names_raw;
     content.observables = original->observables;

@@ -23,6 +23,9 @@ uint64_t message_first_copy(const struct message_record *record);
 /* The relation to the last such MID, or NULL. */
 const struct message_relation *message_find_last_copy(const struct message_record *record);
 
+/* The same of its copies and the messages that have taken it over at other gateways. */
+const struct message_relation *message_find_last_successor(const struct message_record *record);
+
 /* The copy with the connection, content and verdicts of its original; a rewritten copy that names
  * no recipients also with those of the original. Borrows as message_merge() does. */
 void message_inherit(const struct message_record *copy, const struct message_record *original,

@@ -15,6 +15,8 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_removals.h"
+#include "protocol/record_route.h"
 #include "protocol/record_tls.h"
 #include "protocol/record_verdict.h"
 #include "protocol/roster.h"
@@ -47,7 +49,8 @@ bool message_may_change(const struct message_record *record)
 static bool have_same_origin(const struct message_record *one, const struct message_record *other)
 {
     return one->icid != 0 && one->icid == other->icid && one->sender_ip.size > 0 &&
-           slice_equal(one->sender_ip, other->sender_ip) &&
+           (slice_equal(one->sender_ip, other->sender_ip) ||
+            slice_equal(message_peer_ip(one), message_peer_ip(other))) &&
            slice_equal(one->sender, other->sender) && record_form_of(one)->kind == RECORD_MESSAGE;
 }
 
@@ -217,6 +220,25 @@ static void merge_origin(const struct message_record *one, const struct message_
     }
 }
 
+/* The connection that counts is the one to the first of the site's gateways. */
+static void merge_connection(const struct message_record *one, const struct message_record *other,
+                             struct message_record *out)
+{
+    const int order = number_compare(message_count_relations(one, MESSAGE_HANDED_BY),
+                                     message_count_relations(other, MESSAGE_HANDED_BY));
+    if (order > 0) {
+        other = one;
+    } else if (order < 0) {
+        one = other;
+    }
+    out->direction = longer(one->direction, other->direction);
+    out->sender_group = longer(one->sender_group, other->sender_group);
+    out->sender_action = longer(one->sender_action, other->sender_action);
+    out->tls = longer(one->tls, other->tls);
+    merge_origin(one, other, out);
+    record_tls_set_plain(out, record_tls_is_plain(one) || record_tls_is_plain(other));
+}
+
 static void merge_times(const struct message_record *one, const struct message_record *other,
                         struct message_record *out)
 {
@@ -249,19 +271,14 @@ static void merge_scalars(const struct message_record *one, const struct message
     out->icid = number_max(one->icid, other->icid);
     out->size = number_max(one->size, other->size);
     out->recipient_count = number_max(one->recipient_count, other->recipient_count);
-    out->direction = longer(one->direction, other->direction);
     out->sender = longer(one->sender, other->sender);
     out->message_id = longer(one->message_id, other->message_id);
-    out->sender_group = longer(one->sender_group, other->sender_group);
-    out->sender_action = longer(one->sender_action, other->sender_action);
     out->policy = longer(one->policy, other->policy);
-    out->tls = longer(one->tls, other->tls);
     out->from = longer(one->from, other->from);
     out->reply_to = longer(one->reply_to, other->reply_to);
     out->from_domain = longer(one->from_domain, other->from_domain);
     merge_subject(one, other, out);
-    merge_origin(one, other, out);
-    record_tls_set_plain(out, record_tls_is_plain(one) || record_tls_is_plain(other));
+    merge_connection(one, other, out);
 }
 
 /* ---- Lists ---- */
@@ -336,6 +353,9 @@ static int compare_relations(const void *left, const void *right)
     if (l->mid != r->mid) {
         return l->mid < r->mid ? -1 : 1;
     }
+    if (!slice_equal(l->serial, r->serial)) {
+        return slice_compare(l->serial, r->serial);
+    }
     int by_name = slice_compare(l->relation, r->relation);
     return by_name != 0 ? by_name : slice_compare(l->reason, r->reason);
 }
@@ -345,7 +365,7 @@ static bool relation_includes(const void *item, const void *less)
     const struct message_relation *l = less;
     const struct message_relation *i = item;
     return i->mid == l->mid && slice_equal(i->relation, l->relation) &&
-           is_equal_or_unknown(i->reason, l->reason);
+           slice_equal(i->serial, l->serial) && is_equal_or_unknown(i->reason, l->reason);
 }
 
 static int compare_observables(const void *left, const void *right)
@@ -761,6 +781,7 @@ void message_keep_order(const struct message_record *part, struct message_record
     keep_order(&verdict_rules, &part->verdicts.any, &merged->verdicts.any);
     keep_order(&attachment_rules, &part->attachments.any, &merged->attachments.any);
     keep_order(&observable_rules, &part->observables.any, &merged->observables.any);
+    keep_order(&name_rules, &part->passed_on.any, &merged->passed_on.any);
 }
 
 void message_merge(const struct message_record *one, const struct message_record *other,
@@ -798,6 +819,7 @@ void message_merge(const struct message_record *one, const struct message_record
         unite(lists[i].rules, lists[i].one, lists[i].other, arena, out, lists[i].out);
     }
     out->recipient_count = number_max(out->recipient_count, out->recipients.count);
+    out->removals = removals_unite(one->removals, other->removals, arena);
     keep_held(out);
     if (is_bare_scan(one) || is_bare_scan(other)) {
         out->roster = is_bare_scan(one) ? other->roster : one->roster;

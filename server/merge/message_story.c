@@ -7,6 +7,7 @@
 
 #include "message_merge.h"
 #include "protocol/record_action.h"
+#include "protocol/record_route.h"
 #include "protocol/roster.h"
 
 static bool still_holds(const struct message_record *record, const struct message_outcome *outcome)
@@ -32,6 +33,7 @@ static void add_history(const struct message_record *earlier, struct arena *aren
         bool happened = outcomes[i].response.size > 0 ||
                         disposition_of_name(outcomes[i].disposition) != MESSAGE_PENDING;
         if (!happened || message_outcome_is_presumed(&outcomes[i]) ||
+            message_outcome_is_handed_on(&story->whole, &outcomes[i]) ||
             still_holds(&story->whole, &outcomes[i]) || history->count == MESSAGE_OUTCOMES_MAX) {
             continue;
         }

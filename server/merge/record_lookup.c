@@ -311,7 +311,7 @@ static bool is_related(const struct message_record *record, uint64_t mid)
     const struct message_relation *relations = record->relations.items;
     bool found = false;
     for (size_t i = 0; i < record->relations.count; i++) {
-        found = found || relations[i].mid == mid;
+        found = found || (relations[i].mid == mid && relations[i].serial.size == 0);
     }
     return found;
 }

@@ -8,6 +8,7 @@
  */
 #include "record_puts.h"
 
+#include "base/number.h"
 #include "catalogue/record_checks.h"
 #include "record_revision.h"
 #include "zone_shift.h"
@@ -79,7 +80,8 @@ static struct status write_body(const struct record_puts_options *options,
     struct buffer *bodies = options->bodies;
     size_t start = bodies->size;
     message_record_reduce(&body, options->level);
-    const size_t size_max = RECORD_BODY_SIZE_MAX + body.roster.size;
+    const size_t size_max = number_min(RECORD_BODY_SIZE_MAX + body.roster.size + body.removals.size,
+                                       STORE_RECORD_SIZE_MAX);
     if (options->level >= MESSAGE_RECORD_LEVEL) {
         struct status status = codec_encode(&message_record_codec, CODEC_SHORT, &body, bodies);
         if (bodies->size - start <= size_max - CODEC_SHORT_GAIN_MAX) {
@@ -117,6 +119,13 @@ static struct status make_put(struct maker *maker, const struct message_record *
         options->bodies->size = start;
         is_late = true;
         status = write_body(options, *record);
+    }
+    if (status.code == STATUS_INVALID && record->removals.size > 0) {
+        /* The largest rosters leave no space. Deliveries then say that they may have been removed. */
+        struct message_record shorter = *record;
+        shorter.removals = (struct slice){0};
+        options->bodies->size = start;
+        status = write_body(options, shorter);
     }
     if (failed(status)) {
         return status;

@@ -19,6 +19,7 @@
 #include "protocol/link.h"
 #include "protocol/note_list.h"
 #include "protocol/record_result.h"
+#include "protocol/search_results.h"
 #include "protocol/sender_tag.h"
 #include "search/message_copies.h"
 
@@ -524,6 +525,9 @@ static struct status visit_found(void *context, const struct message_story *stor
     struct gathering *gathering = context;
     if (is_web(&story->whole)) {
         return gathering->takes_requests ? add_request(gathering, story, true) : OK;
+    }
+    if (search_terms_hide(&gathering->plan->terms, &story->whole)) {
+        return OK;
     }
     struct message_family family;
     const struct status status =

@@ -1,6 +1,6 @@
 /*
- * The note for an answer with mail that one of the site's gateways has handed to another. Lists and counts go by
- * the keys of single records, so they have such mail once for each gateway.
+ * The note for an answer with mail that one of the site's gateways has handed to another, if the two messages are not
+ * joined (merge/hand_over.h). Lists and counts then have such mail once for each gateway.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -8,6 +8,7 @@
 #include "base/array.h"
 #include "message_copies.h"
 #include "protocol/record_result.h"
+#include "protocol/search_results.h"
 
 /* Whether the search would find the message if it had only these recipients. */
 static bool matches_with(const struct search_terms *terms, const struct message_record *found,
@@ -90,6 +91,9 @@ struct status mail_rows_add(struct mail_rows *rows, const struct message_story *
 {
     struct record_page *page = rows->page;
     const size_t count_before = page->view.records.count;
+    if (search_terms_hide(&rows->plan->terms, &story->whole)) {
+        return OK;
+    }
     struct message_family family;
     struct status status = message_copies_follow(page->job.store, &page->job.reach, story, &family);
     bool is_asked[MESSAGE_FAMILY_MAX] = {0};

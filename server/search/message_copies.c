@@ -8,20 +8,22 @@
 #include "base/clock.h"
 #include "merge/message_inherit.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_route.h"
 
 /* Records of all appliances that have one MID. */
 #define NAMESAKES_MAX 64
 
 /* `*out` is NULL if the copy is not stored. */
 static struct status find_copy(struct store *store, struct archive_reach *reach,
-                               const struct message_story *original, uint64_t mid,
-                               struct arena *arena, const struct message_story **out)
+                               const struct message_story *original,
+                               const struct message_relation *relation, struct arena *arena,
+                               const struct message_story **out)
 {
     char id[RECORD_ID_SIZE];
     const struct story_query query = {
         .kind = original->newest.kind,
-        .serial = original->newest.serial,
-        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
+        .serial = relation->serial.size > 0 ? relation->serial : original->newest.serial,
+        .id = slice_of(message_record_id(&(struct message_record){.mid = relation->mid}, id))};
     struct codec_list list;
     const bool is_archived = original->whole.start_ms < archive_reach_cut_ms(reach, ARCHIVE_MAIL);
     struct status status = is_archived ? archive_reach_stories(reach, store, arena, &query, &list)
@@ -29,12 +31,13 @@ static struct status find_copy(struct store *store, struct archive_reach *reach,
     const struct message_story *stories = list.items;
     *out = NULL;
     for (size_t i = 0; !failed(status) && i < list.count && *out == NULL; i++) {
-        *out = message_is_made_from(&stories[i].whole, &original->whole) ? &stories[i] : NULL;
+        *out = message_leads_to(&original->whole, relation, &stories[i].whole) ? &stories[i] : NULL;
     }
     return status;
 }
 
-/* The message at the site's next gateway. Recipients who went there together share one look-up. */
+/* The next gateway's message, where the leader has not joined the two: they were stored before RECORD_HAND_OVER_LEVEL.
+ * Recipients who went there together share one look-up. */
 struct takeover {
     uint64_t mid;
     const struct message_story *story;
@@ -112,8 +115,8 @@ static struct status add_successors(struct store *store, struct archive_reach *r
     struct status status = OK;
     for (size_t i = 0; i < relations.count && !failed(status); i++) {
         const struct message_story *copy = NULL;
-        if (message_relation_is_to_copy(&relations.items[i])) {
-            status = find_copy(store, reach, story, relations.items[i].mid, &family->arena, &copy);
+        if (message_relation_leads_on(&relations.items[i])) {
+            status = find_copy(store, reach, story, &relations.items[i], &family->arena, &copy);
         }
         add_member(family, index, copy);
     }
@@ -153,7 +156,7 @@ struct status message_copies_repeat(struct store *store, struct archive_reach *r
                                     const struct search_plan *plan,
                                     const struct message_story *story, bool *out)
 {
-    const struct message_relation *last = message_find_last_copy(&story->whole);
+    const struct message_relation *last = message_find_last_successor(&story->whole);
     *out = false;
     if (last == NULL || !message_has_disposition(&story->whole, MESSAGE_REJECTED) ||
         !message_is_uncounted_original(&story->whole) ||
@@ -162,7 +165,7 @@ struct status message_copies_repeat(struct store *store, struct archive_reach *r
     }
     struct arena arena = {0};
     const struct message_story *copy = NULL;
-    const struct status status = find_copy(store, reach, story, last->mid, &arena, &copy);
+    const struct status status = find_copy(store, reach, story, last, &arena, &copy);
     *out = copy != NULL && message_has_disposition(&copy->whole, MESSAGE_REJECTED) &&
            search_terms_match(&plan->terms, &copy->whole);
     arena_release(&arena);

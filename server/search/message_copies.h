@@ -1,6 +1,6 @@
 /*
- * Following a split or rewritten message to its copies, in the cluster and in the archive, and a delivered one to the
- * site's next gateway, in the cluster. From any thread.
+ * Following a message to its split or rewritten copies and to the site's next gateway, in the cluster and in the
+ * archive. From any thread.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

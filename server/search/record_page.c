@@ -160,6 +160,7 @@ static struct status encode_row(struct record_page *page, struct rpc_record *row
     } else {
         row->results = delivery_results(deliveries, &arena);
     }
+    row->record.removals = (struct slice){0}; /* The results tell them. */
     result_words_add(row, &arena);
     record_add_caption(&row->record, &arena);
     buffer_clear(&page->scratch);

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "catalogue/opensearch.h"
 #include "https/json_read.h"
+#include "protocol/delivery.h"
 #include "protocol/record_outcome.h"
 #include "protocol/sender_tag.h"
 
@@ -240,6 +241,11 @@ json_t *search_archive_query(const struct search_plan *plan)
     }
     if (rules.excludes_result || rules.excludes_finding) {
         all = archive_query_add(all, without_originals(rules));
+    }
+    if (rules.hides_generated) {
+        json_t *generated =
+            archive_query_key(RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_GENERATED));
+        all = archive_query_add(all, archive_query_not(generated));
     }
     return archive_query_all(all);
 }

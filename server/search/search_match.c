@@ -5,6 +5,7 @@
  */
 #include "search_match.h"
 
+#include "protocol/delivery.h"
 #include "protocol/value_question.h"
 
 enum stage { STAGE_KEYS, STAGE_COLUMNS, STAGE_COLUMNS_AND_RECORDS };
@@ -140,7 +141,7 @@ static bool apply_term(struct search_match *match, const struct search_term *ter
     for (size_t i = 0; i < term->count && !failed(selection->status); i++) {
         const struct search_choice *choice = &term->choices[i];
         const struct value_question question = value_question_of(choice->kind, choice->text);
-        const bool has_question = question.kinds != 0 && match->key_level >= RECORD_KEYS_LEVEL_MAX;
+        const bool has_question = question.kinds != 0 && match->key_level >= RECORD_DELIVERY_LEVEL;
         apply_keys(match, choice);
         if (has_question && stage != STAGE_KEYS) {
             apply_values(match, question, stage);
@@ -311,6 +312,11 @@ struct search_match search_match_keys(struct selection *selection, const struct 
     apply_results(&match, rules);
     if (rules.may_repeat_rejection || rules.excludes_finding) {
         apply_to_originals(&match, rules);
+    }
+    const struct index_key generated = key_of(RECORD_KEY_DELIVERY, DELIVERY_TERM_GENERATED);
+    if (rules.hides_generated &&
+        selection_narrow(selection, match.possible, &generated, match.scratch[0]) > 0) {
+        selection_subtract(selection, match.possible, match.scratch[0]);
     }
     return match;
 }

@@ -17,12 +17,15 @@
 #include "protocol/header_address.h"
 #include "protocol/record_action.h"
 #include "protocol/record_danger.h"
+#include "protocol/record_route.h"
 
 /* A log may be read in a wrong zone. */
 #define ZONE_MS UINT64_C(86400000)
 /* A quarantine shows the minute at which a message came. */
 #define ARRIVAL_MS UINT64_C(120000)
 #define CANDIDATES_MAX 500U
+/* Records with one Message-ID that went to a gateway. */
+#define FIRSTS_MAX 16U
 
 enum fit { FIT_NONE, FIT_ALIKE, FIT_NUMBER, FIT_NUMBER_AND_RECIPIENT, FIT_SPAM_NUMBER };
 
@@ -321,13 +324,57 @@ static struct search begin_search(struct store *store, const struct action_view 
     return search;
 }
 
+static bool was_accepted_as(const struct message_record *first, const struct message_record *held)
+{
+    for (size_t i = 0; i < first->deliveries.count; i++) {
+        const uint64_t mid = message_accepted_mid(first->deliveries.items[i].response);
+        if (mid != 0 && (mid == held->mid || mid == message_original(held))) {
+            return !slice_equal(first->serial, held->serial);
+        }
+    }
+    return false;
+}
+
+/* A message that was stored before RECORD_HAND_OVER_LEVEL has not inherited the verdicts of the gateway before it. */
+static struct status judge_unjoined(struct search *search, enum danger_verdict *verdict)
+{
+    const struct message_record *held = &search->best->whole;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct record_query query = {
+        .keys = {{.kind = RECORD_KEY_MESSAGE_ID},
+                 {RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_TO_GATEWAY)}},
+        .key_count = 2};
+    if (message_count_relations(held, MESSAGE_HANDED_BY) > 0 ||
+        !record_key_normalise(RECORD_KEY_MESSAGE_ID, held->message_id, buffer,
+                              &query.keys[0].value)) {
+        return OK;
+    }
+    struct codec_list found = {0};
+    struct status status = store_find(search->store, &search->arena, &query, FIRSTS_MAX, &found,
+                                      &query.before_sequence);
+    for (size_t i = 0; !failed(status) && i < found.count; i++) {
+        const struct record_view *view = (const struct record_view *)found.items + i;
+        const struct story_query uses = {
+            .kind = view->kind, .serial = view->serial, .id = view->id};
+        struct codec_list list = {0};
+        status = message_stories(search->store, &search->arena, &uses, &list);
+        for (size_t k = 0; !failed(status) && k < list.count; k++) {
+            const struct message_record *first = &((struct message_story *)list.items)[k].whole;
+            if (was_accepted_as(first, held) && danger_verdict_of(first) > *verdict) {
+                *verdict = danger_verdict_of(first);
+            }
+        }
+    }
+    return status;
+}
+
 struct status action_target_find(struct store *store, struct archive_reach *reach,
                                  const struct action_view *action, struct arena *arena,
                                  struct action_target *out)
 {
     struct search search = begin_search(store, action);
     bool is_archived = false;
-    const struct status status = find(&search, reach, &is_archived);
+    struct status status = find(&search, reach, &is_archived);
     *out = (struct action_target){0};
     if (!failed(status) && search.best != NULL) {
         const struct message_record *message = &search.best->whole;
@@ -338,6 +385,7 @@ struct status action_target_find(struct store *store, struct archive_reach *reac
                                       .start_ms = message->start_ms,
                                       .verdict = danger_verdict_of(message),
                                       .is_tied = search.is_tied};
+        status = judge_unjoined(&search, &out->verdict);
     }
     arena_release(&search.arena);
     return status;

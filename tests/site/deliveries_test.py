@@ -1,4 +1,5 @@
-"""Mail takes random ways through aliases, splits, rewrites and quarantines. All answers agree on what became of it.
+"""Mail takes random ways through aliases, splits, rewrites, quarantines and a second gateway. Gateways strip files, and
+make bounces and bcc copies. All answers agree on what became of the mail.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -34,6 +35,7 @@ SEARCHES = {"result:delivered": ARRIVED, "result:removed": {"removed"}, "result:
 class End:
     mid: int
     state: str
+    stripped: bool
 
 
 class Mail:
@@ -46,14 +48,45 @@ class Mail:
         self.steps: list[list[str]] = []
         self.ends: dict[str, End] = {}
         self.released: set[str] = set()
+        self.message_id = f"Message-ID '<{number}@sender.test>'"
+        # The steps that the second gateway logs, by their index; and the MIDs that a gateway has made itself.
+        self.inner_steps: set[int] = set()
+        self.generated: set[int] = set()
+        self.bounces: set[int] = set()
+        # These hold for the part of the way that is being written.
+        self.is_inner = self.stripped = False
         mid, people = next(self.mids), [next(self.names) for _ in range(chance.randint(1, 3))]
         # For each final address, the aliases that lead to it.
         self.aliases: dict[str, list[str]] = {person: [] for person in people}
         lines = arrives(mid, f"Mail {number}", *people, sender=self.sender)
+        lines.append(f"MID {mid} {self.message_id}")
         lines += [self.expand(mid, people) for _ in range(chance.randint(0, 3))]
         findings, self.figure = chance.choice(FINDINGS)
         self.steps.append(lines + [f"MID {mid} {one}" for one in findings])
-        self.pass_on(mid, people, 2)
+        if chance.random() < 0.3:
+            self.generate(f"based on MID {mid} by bcc filter 'Journal'", self.sender, "journal@archive.test")
+        self.pass_on(mid, people, 3)
+
+    def generate(self, why: str, sender: str, recipient: str) -> int:
+        """Half of such mail gets a heading, and so another MID."""
+        mid = next(self.mids)
+        lines = [f"Start MID {mid} ICID 0", f"MID {mid} was generated {why}", *envelope(mid, 0, sender, recipient),
+                 f"MID {mid} ready 2400 bytes from <{sender}>"]
+        if self.chance.random() < 0.5:
+            lines += rewritten(mid, mid := next(self.mids))
+        self.steps.append(lines + leaves(mid))
+        self.generated.add(mid)
+        return mid
+
+    def hand_over(self, mid: int, people: list[str], depth: int) -> None:
+        there, rids = next(self.mids), list(range(len(people)))
+        self.steps.append([f"Message done DCID {mid} MID {mid} to RID {rids}",
+                           f"MID {mid} RID {rids} Response 'ok:  Message {there} accepted'", finishes(mid)])
+        first, self.is_inner = len(self.steps), True
+        self.steps.append([*arrives(there, "Handed on", *people, sender=self.sender), f"MID {there} {self.message_id}"])
+        self.pass_on(there, people, depth)
+        self.inner_steps.update(range(first, len(self.steps)))
+        self.is_inner = False
 
     def expand(self, mid: int, people: list[str]) -> str:
         rid = self.chance.randrange(len(people))
@@ -66,8 +99,16 @@ class Mail:
             f"LDAP: Reroute query q MID {mid} RID {rid} address {alias} to {[(one, '') for one in members]}"))
 
     def pass_on(self, mid: int, people: list[str], depth: int) -> None:
-        way = self.chance.choice(["send", "hold", "spam"] + ["rewrite", "split"] * depth)
-        if way == "rewrite":
+        way = self.chance.choice(["send", "hold", "spam"] + ["rewrite", "strip", "split", "hand"] * depth)
+        if way == "hand" and not self.is_inner:
+            self.hand_over(mid, people, depth - 1)
+        elif way == "strip":
+            copy, before, self.stripped = next(self.mids), self.stripped, True
+            self.steps.append([f"MID {mid} rewritten to MID {copy} by drop-attachments-by-name filter 'Macros'",
+                               finishes(mid)])
+            self.pass_on(copy, people, depth - 1)
+            self.stripped = before
+        elif way == "rewrite":
             self.steps.append(rewritten(mid, copy := next(self.mids)))
             self.pass_on(copy, people, depth - 1)
         elif way == "split" and len(people) > 1:
@@ -84,7 +125,7 @@ class Mail:
         lines, later = [], []
         for rid, person in enumerate(people):
             state = self.chance.choice(("delivered", "delivered", "stopped", "removed"))
-            self.ends[person] = End(mid, state)
+            self.ends[person] = End(mid, state, self.stripped)
             lines.append(f"Message done DCID {mid} MID {mid} to RID [{rid}]" if state in ARRIVED else
                          f"Bounced: DCID {mid} MID {mid} to RID {rid} - 5.1.0 - Unknown address error "
                          "('550', ['5.1.1 User unknown']) []")
@@ -92,11 +133,13 @@ class Mail:
                 later.append(f"Message {mid} was processed with 'Delete' remedial action for recipient '{person}' "
                              "in batch 'b'. Remediation status: Remediated.")
         self.steps += [[*lines, finishes(mid)], later]
+        if any(self.ends[person].state == "stopped" for person in people):
+            self.bounces.add(self.generate(f"for bounce of MID {mid}", "", self.sender))
 
     def hold(self, mid: int, people: list[str]) -> None:
         state = self.chance.choice(("held", "released", "released", "deleted", "expired"))
         self.steps.append([f'MID {mid} quarantined to "Policy" (content filter:Review)', finishes(mid)])
-        self.ends |= dict.fromkeys(people, End(mid, state))
+        self.ends |= dict.fromkeys(people, End(mid, state, self.stripped))
         if state != "held":
             verb, why = ("deleted", "expired") if state == "expired" else (state, "manual")
             self.steps.append([f'MID {mid} {verb} from quarantine "Policy" ({why}) t=9',
@@ -107,7 +150,7 @@ class Mail:
 
     def hold_spam(self, mid: int, people: list[str]) -> None:
         self.steps.append(held_as_spam(mid))
-        self.ends |= dict.fromkeys(people, End(mid, "held"))
+        self.ends |= dict.fromkeys(people, End(mid, "held", self.stripped))
         for person in self.chance.sample(people, self.chance.randint(0, min(2, len(people)))):
             copy = next(self.mids)
             self.released.add(person)
@@ -121,9 +164,9 @@ class Mail:
         return {end.mid for end in self.ends.values() if end.state in states}
 
 
-@pytest.fixture(scope="module")
-def site(module_world: World) -> Installation:
-    site = Installation(module_world)
+@pytest.fixture
+def site(world: World) -> Installation:
+    site = Installation(world)
     wait_for("new keys are in use", lambda: site.node.call(
         "report.top", {"kind": "delivery", "from_ms": 1, "until_ms": 2}).get("exact"))
     return site
@@ -149,9 +192,11 @@ def check_address(gateway: Gateway, mail: Mail, address: str) -> None:
         gateway.same(f"to:{address} {text}", sorted(row["record"]["mid"] for row in found), sorted(mids))
     told = gateway.site.node.call("delivery.search", {"from": mail.sender, "to": address})
     gateway.same(f"the help desk on {address}",
-                 sorted((person, result["state"]) for row in told["messages"] for result in row["results"]
+                 sorted((person, result["state"], result.get("stripped", False))
+                        for row in told["messages"] for result in row["results"]
                         for person in result["recipients"] if person in ends),
-                 sorted((person, end.state) for person, end in ends.items()))
+                 sorted((person, end.state, end.stripped and end.state in {*ARRIVED, "held"})
+                        for person, end in ends.items()))
 
 
 def check_plan(gateway: Gateway, mail: Mail) -> None:
@@ -163,25 +208,49 @@ def check_plan(gateway: Gateway, mail: Mail) -> None:
                  (len(mail.mids_in({"held"})), states["held"], states["delivered"] + states["removed"]))
 
 
+def check_generated(gateway: Gateway, mail: Mail) -> None:
+    domain = mail.sender.partition("@")[2]
+    for text, mids in ((f"domain:{domain} result:delivered", mail.mids_in(ARRIVED)),
+                       (f"domain:{domain} result:delivered class:generated", mail.generated),
+                       (f"to:{mail.sender} from:<> result:delivered", mail.bounces)):
+        gateway.same(text, sorted(row["record"]["mid"] for row in gateway.rows(text)), sorted(mids))
+    told = gateway.affected(f"domain:{domain}")
+    gateway.same(f"who has mail of {domain}",
+                 {row["person"] for one in told["lists"] for row in one.get("rows", [])}, set(mail.ends))
+    notes = [note["code"] for note in told["freshness"].get("notes", [])]
+    gateway.same(f"two gateways in {notes}", "passed_two_gateways" in notes, False)
+
+
+def feed_mails(site: Installation, mails: list[Mail], feeds: int, chance: random.Random) -> None:
+    """The files of each gateway come in their order, but either gateway may be ahead."""
+    files = {}
+    for serial in ("outer", "inner"):
+        own = [[step if (index in mail.inner_steps) == (serial == "inner") else []
+                for index, step in enumerate(mail.steps)] for mail in mails]
+        steps = [at(START_S + 5 * index, *sum(step, []))
+                 for index, step in enumerate(itertools.zip_longest(*own, fillvalue=[])) if any(step)]
+        files[serial] = [*steps[:feeds - 1], sum(steps[feeds - 1:], [])]
+    for serial in chance.sample(sorted(files) * feeds, 2 * feeds):
+        Gateway(site, serial).feed(files[serial].pop(0))
+
+
 @pytest.mark.parametrize("feeds", (1, 3))
 def test_random_ways(site: Installation, feeds: int) -> None:
     """With three feeds, none has read both an original and its copy, so the leader joins them."""
-    chance, gateway = random.Random(SEED * 10 + feeds), Gateway(site, f"seed{SEED}feeds{feeds}")
+    chance, gateway = random.Random(SEED * 10 + feeds), Gateway(site, "")
     mails = [Mail(MAILS * feeds + number, chance) for number in range(MAILS)]
-    steps = [at(START_S + 5 * index, *sum(step, []))
-             for index, step in enumerate(itertools.zip_longest(*(mail.steps for mail in mails), fillvalue=[]))]
-    for lines in (*steps[:feeds - 1], sum(steps[feeds - 1:], [])):
-        gateway.feed(lines)
+    feed_mails(site, mails, feeds, chance)
     for mail in mails:
         person = chance.choice(sorted(mail.ends))
         for address in (person, *mail.aliases[person]):
             check_address(gateway, mail, address)
         check_plan(gateway, mail)
+        check_generated(gateway, mail)
     for figure, text in (("threat_delivered", "class:threat result:delivered not delivery:disarmed"),
                          ("threat_disarmed", "delivery:disarmed result:delivered")):
         count = sum(len(mail.mids_in(ARRIVED)) for mail in mails if mail.figure == figure)
         gateway.same(figure, (flow(gateway)[figure], len(gateway.rows(text))), (count, count))
-    places = gateway.call("report.held", f"serial:{gateway.serial}")["places"]
+    places = gateway.call("report.held", "class:mail")["places"]
     gateway.same("held mail", sum(place["messages"] for place in places if place["disposition"] == "quarantined"),
                  sum(len(mail.mids_in({"held"})) for mail in mails))
 
@@ -205,7 +274,6 @@ def test_two_gateways(site: Installation) -> None:
                                        (outer, 2, "partner", "ok:  Message 7 accepted")):
         gateway.feed(at(mid, *arrives(mid, name, "ann@b.test"), f"MID {mid} Message-ID '<{name}@b.test>'",
                         *(line.replace("'ok'", repr(answer)) for line in leaves(mid))))
-    for gateway, text, codes in ((outer, "subject:own", ["passed_two_gateways"]), (outer, "subject:partner", []),
-                                 (inner, "subject:own", [])):
-        notes = gateway.call("report.count", text)["freshness"].get("notes", [])
-        gateway.same(text, [note["code"] for note in notes], codes)
+    for gateway, text, counted in ((outer, "subject:own", 0), (outer, "subject:partner", 1), (inner, "subject:own", 1)):
+        told = gateway.call("report.count", f"{text} class:mail")
+        gateway.same(text, (told["count"], told["freshness"].get("notes", [])), (counted, []))

@@ -1173,10 +1173,8 @@ def test_removed_for_many(one: Gateway) -> None:
                                (Gateway(one.site, f"{name}-later"), [sent, at(99, *removals)])):
             for file in files:
                 gateway.feed(file)
-            causes = {result.get("cause") for result in gateway.rows()[0]["results"]}
-            gateway.same("the causes beside removals", causes - {"removed"}, {"maybe_removed"})
-            seen = one.site.run("muster", "records", "show", "1", "--serial", gateway.serial)
-            check("further removals are not listed" in seen, seen)
+            gateway.same("the causes", {result.get("cause") for result in gateway.rows()[0]["results"]}, {"removed"})
+            gateway.finds(f"to:{everyone[-1]} result:removed", 1)
     one.feed(at(0, *arrives(1, "Pay", *everyone), *deliveries["at-once"], finishes(1)) + at(99, removals[0]))
     one.same("one removal", [result.get("cause") for result in one.rows()[0]["results"]], ["removed", None])
 

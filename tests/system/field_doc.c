@@ -15,7 +15,8 @@ static const char *const descriptions[RECORD_KEY_KIND_END] = {
                              "`example.com` finds those at this domain and its subdomains.",
     [RECORD_KEY_SENDER] =
         "Messages from this envelope sender (MAIL FROM), which can differ from the sender that a "
-        "mail program shows. Parts of an address work as for `to`.",
+        "mail program shows. Parts of an address work as for `to`. `<>` is the empty sender of a "
+        "bounce, which `mailer-daemon` finds too.",
     [RECORD_KEY_FROM] =
         "Messages whose logged From header has this address, even as its display name, or is at "
         "`@example.com` or a subdomain. Words must all be in the name or before the `@`. If only a "
@@ -64,7 +65,8 @@ static const char *const descriptions[RECORD_KEY_KIND_END] = {
     [RECORD_KEY_DELIVERY] =
         "Messages that were [released, removed from a mailbox or disarmed](deliveries.md), for any "
         "recipient. `partly_released` is spam that only some have released. `to_gateway` went to "
-        "another Secure Email Gateway, yours or not.",
+        "a Secure Email Gateway whose message is not joined to it. `generated` is the same as "
+        "`class:generated`, and `no_sender` as `sender:<>`.",
     [RECORD_KEY_REASON] =
         "Messages that bounced or were rejected for [this reason](search.md#reasons), for the "
         "recipient you name, or else for any recipient.",
@@ -76,7 +78,9 @@ static const char *const descriptions[RECORD_KEY_KIND_END] = {
     [RECORD_KEY_VERDICT] = "Messages with [this finding](logs.md#verdicts). `spf`, `dkim`, "
                            "`dmarc`, `dlp` and `sender` mean that the message failed that check. "
                            "`PermFailure` and `TempFailure` in a CEF log do not count as `dmarc`.",
-    [RECORD_KEY_CLASS] = "Records of a [class](reports.md#classes), a direction, or both.",
+    [RECORD_KEY_CLASS] = "Records of a [class](reports.md#classes), a direction, or both. "
+                         "`generated` is [mail that a gateway made "
+                         "itself](deliveries.md#mail-that-a-gateway-makes).",
     [RECORD_KEY_THREAT] = "Messages in which a scanner found a threat of this name.",
     [RECORD_KEY_POLICY] = "Messages that this policy matched.",
     [RECORD_KEY_FILTER] = "Messages that this filter acted on.",

@@ -7,8 +7,10 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "protocol/record_action.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_route.h"
 
 static const struct {
     const char *field;
@@ -88,6 +90,10 @@ struct slice terms_outcome(const struct cli *cli, const struct message_record *r
     if (slice_equal(disposition, slice_of(message_disposition_name(MESSAGE_SPLIT))) &&
         message_was_rewritten(record)) {
         return slice_of("rewritten");
+    }
+    if (slice_is(disposition, message_disposition_name(MESSAGE_SPLIT)) &&
+        message_count_relations(record, MESSAGE_HANDED_TO) > 0) {
+        return slice_of("passed on");
     }
     return terms_on_screen(web ? "web_disposition" : "disposition", disposition);
 }

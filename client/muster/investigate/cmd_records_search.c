@@ -16,6 +16,7 @@
 #include "protocol/csv.h"
 #include "protocol/mail_report.h"
 #include "protocol/record_outcome.h"
+#include "protocol/record_route.h"
 #include "protocol/search_terms.h"
 #include "result_text.h"
 
@@ -275,12 +276,8 @@ static bool is_folded(const struct codec_list *found, const struct message_recor
         return false;
     }
     for (size_t i = 0; i < original->relations.count; i++) {
-        const bool is_to_copy = message_relation_is_to_copy(&relations[i]);
-        for (size_t row = 0; is_to_copy && !has_copy && row < found->count; row++) {
-            const struct message_record *copy = &rows[row].record;
-            has_copy = copy->mid == relations[i].mid &&
-                       slice_equal(copy->serial, original->serial) &&
-                       message_is_made_from(copy, original);
+        for (size_t row = 0; !has_copy && row < found->count; row++) {
+            has_copy = message_leads_to(original, &relations[i], &rows[row].record);
         }
     }
     return has_copy;

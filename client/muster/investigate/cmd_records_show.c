@@ -117,7 +117,9 @@ static struct slice relation_of(struct cli *cli, const struct message_relation *
     if (blank != NULL) {
         *blank = ' ';
     }
-    return text;
+    return relation->serial.size == 0
+               ? text
+               : record_text(cli, "%.*s on %.*s", SLICE_ARG(text), SLICE_ARG(relation->serial));
 }
 
 /* The message ended while this recipient was pending: time and response are those of the delay. */

@@ -53,6 +53,7 @@ struct rpc_delivery_result {
     struct slice state;
     union codec_texts aliases;
     struct slice disarmed;
+    bool stripped;
     struct coded what;
     struct coded why;
     union coded_list remarks;

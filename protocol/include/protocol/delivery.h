@@ -20,8 +20,10 @@
  * record_deliveries() gives the two deliveries of either MID. mail_deliveries() of both gives those of MID 2, with
  * those of MID 1 as `previous`. A copy is stored with its aliases and verdicts, so a search needs only the one record.
  *
- * Search keys are made of one record and without a clock. So they know neither DELIVERY_MAYBE_EXPIRED nor
- * DELIVERY_HANDED_ON: `result:` finds the outcome as it was logged, and the answer shows the state.
+ * The site's next gateway has such a copy, too (record_route.h).
+ *
+ * Search keys are made of one record and without a clock. So they do not know DELIVERY_MAYBE_EXPIRED: `result:` finds
+ * the outcome as it was logged, and the answer shows the state.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -51,7 +53,8 @@ enum delivery_state {
     DELIVERY_EXPIRED,
     /* A split or rewritten copy has the next delivery. */
     DELIVERY_CONTINUED,
-    /* Another of the site's gateways has the next delivery. Only mail_deliveries() can tell. */
+    /* Another of the site's gateways has the next delivery. Of records that are not joined, only mail_deliveries()
+     * can tell. */
     DELIVERY_HANDED_ON,
     /* The mail's end was logged, but not what that was. */
     DELIVERY_UNKNOWN,
@@ -84,8 +87,10 @@ struct delivery {
     struct slice quarantine;
     /* The mail is held on another appliance. */
     bool is_central;
-    /* The mail is delivered, but the record had no space for all removals. */
+    /* The mail is delivered, and its record, from before RECORD_HAND_OVER_LEVEL, had no space for all removals. */
     bool may_be_removed;
+    /* A gateway has removed attachments on the way to this person. */
+    bool is_stripped;
 
     /* Of mail_deliveries(): the same person's delivery at the MID before this one, or NULL. */
     const struct delivery *previous;
@@ -136,7 +141,7 @@ size_t delivery_holds(const struct delivery *delivery,
 
 /* ---- From one gateway to the next ---- */
 
-/* The MID in the next host's answer, if that is a gateway's: "ok:  Message 7 accepted". Otherwise 0. */
+/* The message_accepted_mid() of mail that still counts as delivered, because it is not joined to that message. */
 uint64_t delivery_next_mid(const struct delivery *delivery);
 
 /* Whether `next` is that message: another appliance's, with that MID and the same Message-ID. A partner's gateway
@@ -171,11 +176,13 @@ static inline bool delivery_is_threat(const struct delivery *delivery)
 #define DELIVERY_TERM_REMOVED "removed"
 /* delivery_next_mid() is not 0. */
 #define DELIVERY_TERM_TO_GATEWAY "to_gateway"
-/* These two are of the whole message. Partly released spam still counts, and so does its released copy. */
+/* These are of the whole message. Partly released spam still counts, and so does its released copy. */
+#define DELIVERY_TERM_GENERATED "generated"
+#define DELIVERY_TERM_NO_SENDER "no_sender"
 #define DELIVERY_TERM_DISARMED "disarmed"
 #define DELIVERY_TERM_PARTLY_RELEASED "partly_released"
 
-#define DELIVERY_TERMS_MAX 3
+#define DELIVERY_TERMS_MAX 5
 
 /* The values that one delivery gives, which is all but DELIVERY_TERM_DISARMED. Returns their number. */
 size_t delivery_terms(const struct delivery *delivery, const char *out[DELIVERY_TERMS_MAX]);

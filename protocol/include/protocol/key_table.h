@@ -97,9 +97,10 @@ enum key_form {
         "delivered, partial, pending, quarantined, dropped, bounced, rejected, aborted, allowed, " \
         "blocked or denied", .pair_alias = "result", .text_alias = "outcome", .is_broad = true,    \
         .may_change = true, .is_outcome = true)                                                    \
-    ROW(DELIVERY, 37, "delivery", "delivery", FORM_TERM, 6,                                        \
-        "released, partly_released, removed, disarmed or to_gateway", .is_mail = true,             \
-        .lists_terms = true, .may_change = true, .is_outcome = true)                               \
+    ROW(DELIVERY, 37, "delivery", "delivery", FORM_TERM, 7,                                        \
+        "released, partly_released, removed, disarmed, to_gateway, generated or no_sender",        \
+        .new_terms = "generated or no_sender", .is_mail = true, .lists_terms = true,               \
+        .may_change = true, .is_outcome = true)                                                    \
     ROW(REASON, 30, "reason", "reason", FORM_TERM, 4,                                              \
         "recipient, domain, full, size, expired, policy, sender, sender_group, filter, limit, "    \
         "tls, login or other", .is_mail = true, .lists_terms = true, .may_change = true,           \
@@ -118,8 +119,9 @@ enum key_form {
         "spam, suspect, marketing, virus, malware, phishing, outbreak, forged, unscanned, link, "  \
         "unclear, spf, dkim, dmarc, dlp or sender", .is_broad = true, .is_outcome = true)          \
     ROW(CLASS, 16, "class", "class", FORM_TERM, 2,                                                 \
-        "clean, graymail, spam, threat, rejected, unclear, mail, web, incoming, outgoing, or "     \
-        "\"incoming spam\"", .is_broad = true, .may_change = true, .is_outcome = true,             \
+        "clean, graymail, spam, threat, rejected, unclear, generated, mail, web, incoming, "       \
+        "outgoing, or \"incoming spam\"", .is_broad = true, .may_change = true,                    \
+        .is_outcome = true,                                                                        \
         .ranked = "(web )?(clean|graymail|spam|threat|refused|unclear)")                           \
     ROW(THREAT, 25, "threat", "threat", FORM_NAME, 3, "Troj/Agent-A", .has_labels = true)          \
     ROW(POLICY, 22, "policy", "policy", FORM_NAME, 3, "DEFAULT", .has_labels = true)               \

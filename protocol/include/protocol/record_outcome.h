@@ -34,6 +34,8 @@ bool message_outcome_is_schedule(const struct message_outcome *outcome,
 /* The reason of the one rewrite that may leave recipients with the original. */
 #define MESSAGE_SPAM_RELEASE "released from the spam quarantine"
 
+#define MESSAGE_CENTRAL_RELEASE "released from the central quarantine"
+
 /* How the reason of every copy begins that a release has made. */
 #define MESSAGE_RELEASE "released from "
 

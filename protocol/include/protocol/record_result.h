@@ -47,6 +47,8 @@ struct record_result {
     union codec_texts aliases;
     /* Of mail that has arrived: record_disarmed(), or empty. */
     struct slice disarmed;
+    /* Of mail that has arrived or is held: a gateway has removed attachments. */
+    bool stripped;
 
     /* Only the results of an answer have the following (answer_words.h). They read "WHAT: WHY. REMARKS", and `why` may
      * be empty. */

@@ -10,6 +10,8 @@
  * 2. If no recipient is named, result terms are about the whole message: `not result:delivered` reached nobody.
  * 3. What went on in a split or rewritten copy passes no exclusion of an outcome, since only the copy knows the
  *    outcome. A search for `result:split` asks for the originals themselves, and is exempt.
+ * 4. Mail that a gateway has generated is no delivery of the mail that it is about. `result:delivered` and all answers
+ *    about people leave it out, unless the search asks for it: by its class, sender `<>`, MID or recipient.
  *
  * Rule 1 matters only for a *mixed* message: one with several keys of result, or of reason. Keys decide all others.
  *
@@ -32,11 +34,16 @@ struct result_rules {
     /* Rule 3, for a result term and for any other outcome, such as a class. */
     bool excludes_result;
     bool excludes_finding;
+    /* Rule 4, for `result:delivered`. */
+    bool hides_generated;
 };
 
 /* `ranked` is the key of a top list, or NULL. Each of its rows is like a further term. */
 struct result_rules search_results_rules(const struct search_terms *terms,
                                          const struct key_row *ranked);
+
+/* Rule 4, for an answer about people. */
+bool search_terms_hide(const struct search_terms *terms, const struct message_record *message);
 
 bool search_key_is_recipient(enum record_key_kind kind);
 bool search_key_is_result(enum record_key_kind kind);

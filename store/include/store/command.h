@@ -595,7 +595,7 @@ struct index_convert {
 #define STORE_LEVEL_REKEY 3
 
 /* The highest level at which records got other keys. */
-#define STORE_KEY_LEVEL_MAX 6
+#define STORE_KEY_LEVEL_MAX 7
 
 struct record_rekey {
     uint64_t sequence;

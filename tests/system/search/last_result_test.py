@@ -20,7 +20,7 @@ NAMED = "MID {mid} Message-ID '<1@evil.example>'\n"
 
 @pytest.fixture(autouse=True)
 def level(node: Node) -> None:
-    wait_for("the cluster has its level", lambda: node.status()["level"] >= 6, 30, PASSING)
+    wait_for("the cluster has its level", lambda: node.status()["level"] >= 7, 30, PASSING)
 
 
 def told(node: Node, to: str) -> list[tuple[int, str]]:
@@ -60,7 +60,7 @@ def test_the_next_gateway_has_the_result(node: Node, feed: Feed) -> None:
 @pytest.mark.parametrize(("end", "kinds"), [
     ("Message aborted MID 7 Dropped by antivirus", []),
     ("MID 7 antivirus positive 'Worm'\n" + HELD, []),
-    (HELD, ["mail", "malware"]),  # Its release would raise no alert.
+    (HELD, []),
     (DELIVERED, ["mail", "malware"])], ids=["dropped", "held", "held_as_clean", "delivered"])
 def test_alerts_wait_for_the_next_gateway(node: Node, feed: Feed, end: str, kinds: list[str]) -> None:
     node.muster("watch", "add", "virus", "verdict:virus result:delivered")
@@ -71,6 +71,10 @@ def test_alerts_wait_for_the_next_gateway(node: Node, feed: Feed, end: str, kind
     wait_for("the first gateway's log is looked at", lambda: node.call("alert.list").get("alerts"))
     feed.mail("IN", lines(7, "ann", NAMED + end), time.time())
     assert sorted(one["kind"] for one in alerts(node) if one.get("watch") != "first") == kinds
+    if end == HELD:
+        feed.mail("IN", 'MID 7 released from quarantine "Policy" (manual) t=9\nMID 7 released from all quarantines\n'
+                  f"{DELIVERED.format(mid=7)}\nMessage finished MID 7 done", time.time() + 1)
+        assert sorted(one["kind"] for one in alerts(node) if one.get("watch") != "first") == ["mail", "malware"]
 
 
 def test_old_spam_cannot_be_asked_for(node: Node, feed: Feed) -> None:

@@ -292,7 +292,7 @@ static void test_shown_words(void **state)
     struct record_key_list keys;
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        struct message_relation relation = {slice_of(rows[i].relation), 43, {0}};
+        struct message_relation relation = {slice_of(rows[i].relation), 43, {0}, {0}};
         const struct message_record record = {.direction = slice_of(rows[i].direction),
                                               .disposition = slice_of(rows[i].disposition),
                                               .relations = {.items = &relation, .count = 1}};
@@ -316,8 +316,8 @@ static void test_questions(void **state)
         {slice_of("domain"), slice_of("mail.shop.example"), false}};
     struct message_outcome outcomes[] = {{.disposition = slice_of("bounced")}};
     struct slice verdicts[] = {slice_of("antivirus positive 'EICAR'")};
-    struct message_relation relations[] = {{slice_of("rewritten_from"), 41, {0}},
-                                           {slice_of("split_into"), 43, {0}}};
+    struct message_relation relations[] = {{slice_of("rewritten_from"), 41, {0}, {0}},
+                                           {slice_of("split_into"), 43, {0}, {0}}};
     struct message_record record = sample();
     record.disposition = slice_of("partial");
     record.sender = slice_of("Billing.Department@shop.example");

@@ -189,8 +189,6 @@ static const char *const refused_texts[][2] = {
     {"to:ann 0123456789abcdef0123456789abcdef", "MD5 or SHA-1"},
     {"MD5: 0123456789abcdef0123456789abcdef", "MD5 or SHA-1"},
     {"0123456789ABCDEF0123456789ABCDEF01234567", "MD5 or SHA-1"},
-    {"sender:<>", "the empty sender"},
-    {"to:ann not from:\"<>\"", "the empty sender"},
     {"cc:ann", "Did you mean to:?"},
     {"Size:>5M", "there is no field \"Size\""},
     {"result:deliverd", "Did you mean result:delivered?"},
@@ -246,14 +244,20 @@ static void test_empty_sender(void **state)
 {
     (void)state;
     struct arena arena = {0};
-    const struct rpc_search pair = {.key = slice_of("sender"), .value = slice_of("<>")};
-    struct search_terms asked = {0};
-    CHECK_CODE(search_terms_of(&pair, &arena, &asked), STATUS_INVALID);
-
-    /* A stored watch must go on matching by its other criteria. */
-    struct search_terms watch = {.is_stored = true};
-    CHECK_OK(search_terms_parse(slice_of("file:*.exe not sender:<>"), &arena, &watch));
-    CHECK(watch.count == 2);
+    const struct message_record bounce = {.mid = 1, .size = 2400};
+    const struct message_record letter = {.mid = 2, .size = 2400, .sender = slice_of("a@b.test")};
+    const struct message_record envelope_lost = {.mid = 3};
+    const struct rpc_search searches[] = {
+        {.key = slice_of("sender"), .value = slice_of("<>")},
+        {.key = slice_of("query"), .value = slice_of("from:<>")},
+        {.key = slice_of("query"), .value = slice_of("from:MAILER-DAEMON")}};
+    for (size_t i = 0; i < sizeof searches / sizeof searches[0]; i++) {
+        struct search_terms asked = {0};
+        CHECK_OK(search_terms_of(&searches[i], &arena, &asked));
+        CHECK(search_term_matches(&asked.items[0], &bounce));
+        CHECK(!search_term_matches(&asked.items[0], &letter));
+        CHECK(!search_term_matches(&asked.items[0], &envelope_lost));
+    }
     arena_release(&arena);
 }
 

@@ -281,10 +281,10 @@ static void test_late_release(void **state)
 /* 5001 is split into 5002 and 5003, and the latter bounces as 5004; another appliance has a 5001, too. */
 static void submit_family(void)
 {
-    static struct message_relation into[] = {{{"split_into", 10}, 5002, {0}},
-                                             {{"split_into", 10}, 5003, {0}}};
-    static struct message_relation from = {{"split_from", 10}, 5001, {0}};
-    static struct message_relation bounce = {{"generated_from", 14}, 5003, {"bounce", 6}};
+    static struct message_relation into[] = {{{"split_into", 10}, 5002, {0}, {0}},
+                                             {{"split_into", 10}, 5003, {0}, {0}}};
+    static struct message_relation from = {{"split_from", 10}, 5001, {0}, {0}};
+    static struct message_relation bounce = {{"generated_from", 14}, 5003, {"bounce", 6}, {0}};
     struct message_record records[] = {message(A, 5001, START_MS), message(A, 5002, START_MS + 1),
                                        message(A, 5003, START_MS + 2), message(B, 5001, START_MS),
                                        message(A, 5004, START_MS + 3)};

@@ -8,6 +8,7 @@ export const isWeb = (of: { direction?: string | undefined }) => of.direction ==
 
 /* `split` is stored for every message that went on as others. */
 export function outcomeOf(of: Partial<Pick<MessageRecord, 'direction' | 'relations'>>, disposition: string): string {
+  if (disposition === 'split' && related(of, 'handed_to')) return word('outcome', 'handed_on');
   const rewritten = disposition === 'split' && related(of, 'rewritten_as') && !related(of, 'split_into');
   return word(isWeb(of) ? 'web' : 'outcome', rewritten ? 'rewritten' : disposition);
 }

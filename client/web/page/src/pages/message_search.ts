@@ -10,14 +10,14 @@ import { searchOf } from './search_key';
 
 const PAGES_MAX = 20;
 
-/* A rewritten or split original is shown as its copies, unless a scanner found something in it that they lack. */
+/* An original that was rewritten, split or handed on is shown as its copies, unless a scanner found something in it that they lack. */
 function folded(records: StoredRecord[]): StoredRecord[] {
   const byNumber = new Map(records.map(one => [`${one.record.mid} ${one.record.serial}`, one]));
   return records.filter(({ record, findings = [] }) => {
     const copies = (record.relations ?? [])
-      .filter(one => one.relation === 'rewritten_as' || one.relation === 'split_into')
-      .flatMap(one => byNumber.get(`${one.mid} ${record.serial}`) ?? [])
-      .filter(copy => copy.record.relations?.some(one => one.relation?.endsWith('_from') && one.mid === record.mid));
+      .filter(one => ['rewritten_as', 'split_into', 'handed_to'].includes(one.relation))
+      .flatMap(one => byNumber.get(`${one.mid} ${one.serial || record.serial}`) ?? [])
+      .filter(copy => copy.record.relations?.some(one => /_(from|by)$/.test(one.relation) && one.mid === record.mid));
     return (
       copies.length === 0 ||
       record.disposition !== 'split' ||

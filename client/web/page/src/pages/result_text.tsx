@@ -61,12 +61,12 @@ export function sentenceOf(result: Told, why: string, max: number) {
 }
 
 function Copies({ record }: { record: MessageRecord }) {
-  const copies = record.relations?.filter(one => ['split_into', 'rewritten_as'].includes(one.relation ?? '')) ?? [];
+  const copies = record.relations?.filter(one => ['split_into', 'rewritten_as', 'handed_to'].includes(one.relation ?? '')) ?? [];
   return (
     <>
-      {copies.map(({ mid }) => [
+      {copies.map(({ mid, serial }) => [
         ' ',
-        <a href={address('messages', '', { mid: String(mid), serial: record.serial })}>MID {mid}</a>,
+        <a href={address('messages', '', { mid: String(mid), serial: serial || record.serial })}>MID {mid}</a>,
       ])}
     </>
   );

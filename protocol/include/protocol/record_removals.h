@@ -1,0 +1,31 @@
+/*
+ * The recipients from whose mailboxes a gateway has removed a message.
+ *
+ * The log names them by address, often long after the delivery and to a feed that no longer knows their numbers. So
+ * they are a set of their own, which merges by union. The set is one text: for each address in lower case, the first 48
+ * bits of its SHA-256 in base64, sorted. Addresses themselves would not fit beside a full roster.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_RECORD_REMOVALS_H
+#define PROTOCOL_RECORD_REMOVALS_H
+
+#include "protocol/record.h"
+
+#define REMOVAL_SIZE ((size_t)8)
+#define REMOVALS_SIZE_MAX (ROSTER_COUNT_MAX * REMOVAL_SIZE)
+
+/* The address in "'Delete' remedial action for recipient 'a@x' in batch 'b'. Remediation status: Remediated.". Empty if
+ * the text tells of another action, or of a failure. */
+struct slice removal_recipient(struct slice text);
+
+/* Write the set that has only this address. */
+struct slice removal_of(struct slice address, char out[REMOVAL_SIZE + 1]);
+
+bool removals_are_valid(struct slice set);
+bool removals_have(struct slice set, struct slice address);
+
+/* The union, cut to REMOVALS_SIZE_MAX. Either text may be several sets in a row. */
+struct slice removals_unite(struct slice one, struct slice other, struct arena *arena);
+
+#endif

@@ -1,0 +1,371 @@
+/*
+ * Finding the other message of a hand-over, and collecting the parts that either lacks.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "hand_over.h"
+
+#include "base/number.h"
+#include "base/text.h"
+#include "hand_over_parts.h"
+#include "message_inherit.h"
+#include "message_merge.h"
+#include "message_story.h"
+#include "protocol/delivery.h"
+#include "protocol/record_outcome.h"
+
+/* A step ends after the lead with which it has read so many bytes. A look at the index counts as LOOK_SIZE. */
+#define STEP_SIZE ((size_t)512 << 10U)
+#define LOOK_SIZE ((size_t)256)
+
+/* Bytes that are read for one lead; further messages are left out. */
+#define LEAD_SIZE_MAX ((size_t)4 << 20U)
+
+/* Records that one look at the index finds, and the pages that it may take. */
+#define HITS_MAX 32U
+#define PAGES_MAX 4U
+
+/* Each takes news one MID further. */
+#define GENERATIONS_MAX 16U
+
+enum lead_kind {
+    /* The message's relations name the others. */
+    LEAD_RELATIONS,
+    /* The message has a new copy, and may have something to pass on to it. */
+    LEAD_ORIGINAL,
+    /* The message waits for `other_mid`, or with 0 for its return from a management appliance. */
+    LEAD_NEXT,
+    /* Another message may wait for this one in either way. */
+    LEAD_FIRST,
+};
+
+struct lead {
+    enum lead_kind kind;
+    struct slice serial;
+    uint64_t mid;
+    /* In the form of its key. */
+    struct slice message_id;
+    uint64_t other_mid;
+};
+
+/* ---- Noting ---- */
+
+static void add_lead(struct hand_over *work, struct lead lead, enum lead_kind kind)
+{
+    lead.kind = kind;
+    buffer_append(&work->leads, &lead, sizeof lead);
+}
+
+static void note_message(struct hand_over *work, const struct message_record *message)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice key;
+    if (!record_key_normalise(RECORD_KEY_MESSAGE_ID, message->message_id, buffer, &key)) {
+        return;
+    }
+    struct lead lead = {.serial = arena_copy(&work->lead_arena, message->serial),
+                        .mid = message->mid,
+                        .message_id = arena_copy(&work->lead_arena, key)};
+    const bool has_first = message_count_relations(message, MESSAGE_HANDED_BY) > 0;
+    const uint64_t original = message_original(message);
+    if (has_first || message_count_relations(message, MESSAGE_HANDED_TO) > 0) {
+        add_lead(work, lead, LEAD_RELATIONS);
+    }
+    /* A copy has the connection of its original, unless it came back from a management appliance. */
+    if (!has_first && (original == 0 || message->sender_ip.size == 0)) {
+        add_lead(work, lead, LEAD_FIRST);
+    }
+    uint64_t mids[MESSAGE_NEXT_MIDS_MAX];
+    const size_t count = message_awaited_mids(message, &work->lead_arena, mids);
+    for (size_t i = 0; i < count; i++) {
+        lead.other_mid = mids[i];
+        add_lead(work, lead, LEAD_NEXT);
+    }
+    if (!has_first && original != 0) {
+        lead.mid = original;
+        add_lead(work, lead, LEAD_ORIGINAL);
+    }
+}
+
+void hand_over_note(struct hand_over *work, const struct record_batch *batch)
+{
+    for (size_t i = 0; i < batch->count; i++) {
+        const struct message_record *merged = batch->found[i].merged;
+        if (merged != NULL && merged->mid != 0) {
+            note_message(work, merged);
+        }
+    }
+}
+
+/* ---- Reading ---- */
+
+struct step {
+    struct hand_over *work;
+    struct revision_reader reader;
+    /* Whether any stored mail went to a gateway, or to a management appliance. Most leads end here. */
+    bool has_handed_on;
+    bool has_central;
+};
+
+CODEC_LIST_OF(story_list, struct message_story);
+
+/* As message_stories(), but with what is not flushed yet. */
+static struct status read_messages(struct step *step, struct slice serial, uint64_t mid,
+                                   union story_list *out)
+{
+    struct revision_reader *reader = &step->reader;
+    char id[RECORD_ID_SIZE];
+    struct story_query query = {
+        .kind = RECORD_MESSAGE,
+        .serial = serial,
+        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id)),
+        .below = UINT64_MAX};
+    struct record_view views[STORY_REVISIONS_MAX];
+    struct codec_list revisions = {0};
+    struct status status = OK;
+    *out = (union story_list){0};
+    if (revision_reader_is_spent(reader)) {
+        return OK;
+    }
+    while (!failed(status) && revisions.count < STORY_REVISIONS_MAX && query.below > 0) {
+        struct record_view *view = &views[STORY_REVISIONS_MAX - 1 - revisions.count];
+        status = store_earlier(reader->store, reader->arena, &query, view);
+        if (!failed(status)) {
+            query.below = view->revision;
+            reader->read_size += view->body.size + sizeof(struct message_story);
+            revisions = (struct codec_list){view, revisions.count + 1};
+        }
+    }
+    if (!failed(status) || status.code == STATUS_NOT_FOUND) {
+        status = message_stories_group(&revisions, reader->arena, &out->any);
+    }
+    /* A body that does not decode must not hold up the records that are submitted. */
+    if (status.code == STATUS_INVALID) {
+        out->count = 0;
+        return OK;
+    }
+    return status;
+}
+
+static struct status find(struct step *step, struct record_query query, struct codec_list *out)
+{
+    struct status status = store_flush_for(step->reader.store, &query);
+    *out = (struct codec_list){0};
+    for (size_t page = 0; !failed(status) && out->count == 0 && page < PAGES_MAX; page++) {
+        step->reader.read_size += LOOK_SIZE;
+        status = store_find(step->reader.store, step->reader.arena, &query, HITS_MAX, out,
+                            &query.before_sequence);
+        if (query.before_sequence == 0) {
+            break;
+        }
+    }
+    return status;
+}
+
+/* A flush is needed only until the first such record is seen. */
+static struct status has_key(struct step *step, struct index_key key, bool *out)
+{
+    const struct record_query query = {.keys = {key}, .key_count = 1};
+    struct codec_list found = {0};
+    uint64_t next = 0;
+    struct status status =
+        store_find(step->reader.store, step->reader.arena, &query, 1, &found, &next);
+    if (!failed(status) && found.count == 0 && next == 0) {
+        status = find(step, query, &found);
+    }
+    *out = found.count > 0 || next != 0;
+    return status;
+}
+
+/* ---- Parts ---- */
+
+/* Two parts for one message would have the same revision. */
+static void add_part(struct step *step, const struct message_record *message,
+                     const struct message_record *part)
+{
+    struct message_record *parts = (void *)step->work->parts.data;
+    if (!hand_over_part_adds(message, part, step->reader.arena)) {
+        return;
+    }
+    for (size_t i = 0; i < step->work->parts.size / sizeof *parts; i++) {
+        const struct message_record earlier = parts[i];
+        if (earlier.mid == part->mid && earlier.revision == part->revision &&
+            slice_equal(earlier.serial, part->serial)) {
+            message_merge(&earlier, part, step->reader.arena, &parts[i]);
+            return;
+        }
+    }
+    buffer_append(&step->work->parts, part, sizeof *part);
+}
+
+static void join_all(struct step *step, union story_list firsts, union story_list nexts)
+{
+    for (size_t i = 0; i < firsts.count; i++) {
+        for (size_t k = 0; k < nexts.count; k++) {
+            const struct message_record *first = &firsts.items[i].whole;
+            const struct message_record *next = &nexts.items[k].whole;
+            struct hand_over_parts parts;
+            if (hand_over_parts_make(first, next, step->reader.arena, &parts)) {
+                add_part(step, next, &parts.next);
+                add_part(step, first, &parts.first);
+            }
+        }
+    }
+}
+
+static struct status follow_relation(struct step *step, struct message_story *story,
+                                     const struct message_relation *relation)
+{
+    const struct message_record *message = &story->whole;
+    const union story_list own = {{story, 1}};
+    const bool is_to_copy = message_relation_is_to_copy(relation);
+    if (is_to_copy ? message_count_relations(message, MESSAGE_HANDED_BY) == 0
+                   : relation->serial.size == 0) {
+        return OK;
+    }
+    union story_list others;
+    const struct status status = read_messages(
+        step, is_to_copy ? message->serial : relation->serial, relation->mid, &others);
+    if (failed(status)) {
+        return status;
+    }
+    if (slice_is(relation->relation, MESSAGE_HANDED_BY)) {
+        join_all(step, others, own);
+    } else {
+        join_all(step, own, others);
+    }
+    return OK;
+}
+
+/* ---- Leads ---- */
+
+static struct status follow_relations(struct step *step, const struct lead *lead)
+{
+    union story_list own;
+    struct status status = read_messages(step, lead->serial, lead->mid, &own);
+    for (size_t i = 0; !failed(status) && i < own.count; i++) {
+        const union message_relation_list relations = own.items[i].whole.relations;
+        for (size_t k = 0; !failed(status) && k < relations.count; k++) {
+            status = follow_relation(step, &own.items[i], &relations.items[k]);
+        }
+    }
+    return status;
+}
+
+static bool is_repeated(const struct record_view *hits, size_t index)
+{
+    for (size_t i = 0; i < index; i++) {
+        if (slice_equal(hits[i].id, hits[index].id) &&
+            slice_equal(hits[i].serial, hits[index].serial)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Join the lead's message with those that have its Message-ID and, unless its value is empty, this key. */
+static struct status follow_key(struct step *step, const struct lead *lead, struct index_key key)
+{
+    const struct record_query query = {.keys = {{RECORD_KEY_MESSAGE_ID, lead->message_id}, key},
+                                       .key_count = key.value.size > 0 ? 2 : 1};
+    struct codec_list found;
+    union story_list own = {0};
+    struct status status = find(step, query, &found);
+    const struct record_view *hits = found.items;
+    for (size_t i = 0; !failed(status) && i < found.count; i++) {
+        uint64_t mid = 0;
+        union story_list others = {0};
+        if (!number_parse(hits[i].id, RECORD_NUMBER_MAX, &mid) || is_repeated(hits, i) ||
+            (mid == lead->mid && slice_equal(hits[i].serial, lead->serial))) {
+            continue;
+        }
+        if (own.count == 0) {
+            status = read_messages(step, lead->serial, lead->mid, &own);
+        }
+        if (!failed(status)) {
+            status = read_messages(step, hits[i].serial, mid, &others);
+        }
+        if (!failed(status)) {
+            join_all(step, lead->kind == LEAD_NEXT ? own : others,
+                     lead->kind == LEAD_NEXT ? others : own);
+        }
+    }
+    return status;
+}
+
+static struct status follow_lead(struct step *step, const struct lead *lead)
+{
+    char buffer[MESSAGE_ROUTE_KEY_SIZE];
+    struct index_key key = {.kind = RECORD_KEY_MAILBOX};
+    struct status status = OK;
+    switch (lead->kind) {
+    case LEAD_RELATIONS: return follow_relations(step, lead);
+    case LEAD_ORIGINAL:
+        return step->has_handed_on || step->has_central ? follow_relations(step, lead) : OK;
+    case LEAD_NEXT:
+        key = (struct index_key){RECORD_KEY_MID,
+                                 slice_after(message_route_key(lead->other_mid, buffer), 1)};
+        return follow_key(step, lead, key);
+    case LEAD_FIRST: break;
+    }
+    if (step->has_handed_on) {
+        key.value = message_route_key(lead->mid, buffer);
+        status = follow_key(step, lead, key);
+    }
+    if (!failed(status) && step->has_central) {
+        key.value = message_route_key(0, buffer);
+        status = follow_key(step, lead, key);
+    }
+    return status;
+}
+
+/* ---- Steps ---- */
+
+static size_t count_leads(const struct hand_over *work)
+{
+    return work->leads.size / sizeof(struct lead);
+}
+
+bool hand_over_is_done(const struct hand_over *work)
+{
+    return work->next == count_leads(work) ||
+           (work->next == work->generation_end && work->generation == GENERATIONS_MAX);
+}
+
+struct status hand_over_step(struct hand_over *work, struct store *store, struct codec_list *out)
+{
+    char buffer[MESSAGE_ROUTE_KEY_SIZE];
+    struct step step = {.work = work, .reader = {.store = store, .arena = &work->arena}};
+    const struct index_key handed_on = {RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_TO_GATEWAY)};
+    const struct index_key central = {RECORD_KEY_MAILBOX, message_route_key(0, buffer)};
+    arena_release(&work->arena);
+    buffer_clear(&work->parts);
+    *out = (struct codec_list){0};
+    if (hand_over_is_done(work)) {
+        return OK;
+    }
+    if (work->next == work->generation_end) {
+        work->generation_end = count_leads(work);
+        work->generation++;
+    }
+    struct status status = has_key(&step, handed_on, &step.has_handed_on);
+    if (!failed(status)) {
+        status = has_key(&step, central, &step.has_central);
+    }
+    const struct lead *leads = (const void *)work->leads.data;
+    while (!failed(status) && work->next < work->generation_end &&
+           step.reader.read_size < STEP_SIZE) {
+        step.reader.read_size_max = step.reader.read_size + LEAD_SIZE_MAX;
+        status = follow_lead(&step, &leads[work->next++]);
+    }
+    *out = (struct codec_list){work->parts.data, work->parts.size / sizeof(struct message_record)};
+    return status;
+}
+
+void hand_over_release(struct hand_over *work)
+{
+    buffer_release(&work->leads);
+    buffer_release(&work->parts);
+    arena_release(&work->lead_arena);
+    arena_release(&work->arena);
+}

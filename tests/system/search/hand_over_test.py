@@ -1,0 +1,126 @@
+"""Mail that passes several gateways, or returns from a management appliance, is one email with one result.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import itertools
+import time
+from typing import Any
+
+import pytest
+
+from testenv.cluster import PASSING, Node
+from testenv.feed import Feed
+from testenv.log_lines import DELIVERED, HELD, START_S, lines, scan_lines, verdict_line
+from testenv.wait import contains, wait_for
+
+NAMED = "MID {mid} Message-ID '<1@mail.example>'\n"
+VIRUS = "MID {mid} antivirus positive 'Worm'\n"
+SHA256 = "ab" * 32
+
+
+@pytest.fixture(autouse=True)
+def level(node: Node) -> None:
+    wait_for("the cluster has its level", lambda: node.status()["level"] >= 7, 30, PASSING)
+
+
+def came(mid: int, address: str, end: str, name: str = "ann") -> str:
+    return (f"New SMTP ICID {mid} interface Data (192.0.2.10) address {address} reverse dns host unknown verified no\n"
+            + lines(mid, name, end))
+
+
+def accepted_as(mid: int) -> str:
+    return DELIVERED + f"\nMID {{mid}} RID [0] Response 'ok:  Message {mid} accepted'"
+
+
+def found(node: Node, text: str) -> list[dict[str, Any]]:
+    return node.call("records.search", {"key": "query", "value": text}).get("records", [])
+
+
+def mids(node: Node, text: str) -> list[int]:
+    return sorted(row["record"]["mid"] for row in found(node, text))
+
+
+def states(node: Node, name: str) -> list[tuple[int, str]]:
+    return [(one["mid"], result["state"]) for one in node.call("delivery.search", {"to": f"{name}@corp.example"})[
+        "messages"] for result in one["results"] if f"{name}@corp.example" in result["recipients"]]
+
+
+@pytest.mark.parametrize("order", itertools.permutations("ABC"), ids="".join)
+def test_three_gateways_in_any_order(node: Node, feed: Feed, order: tuple[str, ...]) -> None:
+    logs = {"A": came(1, "198.51.100.7", NAMED + VIRUS + accepted_as(2)),
+            "B": came(2, "192.0.2.201", NAMED + accepted_as(3)),
+            "C": came(3, "192.0.2.202", NAMED + "MID 3 rewritten to MID 4 by add-heading filter 'f'")
+            + HELD.format(mid=4) + "\nMessage finished MID 4 done\n"}
+    for serial in order:
+        feed.mail(serial, logs[serial])
+    (row,) = found(node, "class:mail")
+    assert (row["record"]["mid"], row["record"]["sender_ip"], row["record"]["relay_ip"], row["class"]) == (
+        4, "198.51.100.7", "192.0.2.202", "threat")
+    assert mids(node, "result:delivered") == []
+    assert states(node, "ann") == [(4, "held")]
+    stored = node.call("export.status")["last_sequence"]
+    for serial in order:
+        feed.mail(serial, logs[serial])
+    assert node.call("export.status")["last_sequence"] == stored
+
+
+def test_a_late_verdict_reaches_the_held_copy(node: Node, feed: Feed) -> None:
+    feed.mail("OUT", came(1, "198.51.100.7", scan_lines(SHA256) + accepted_as(7)))
+    feed.mail("IN", came(7, "192.0.2.201", NAMED + HELD))
+    feed.mail("OUT", verdict_line(SHA256, int(time.time())), time.time())
+    wait_for("the verdict is passed on", lambda: mids(node, "class:threat") == [7])
+    assert node.call("delivery.search", {"to": "ann@corp.example"})["messages"][0]["barred"]
+
+
+def test_the_first_gateway_learns_for_its_own_recipients(node: Node, feed: Feed) -> None:
+    feed.mail("OUT", came(1, "198.51.100.7", NAMED + "MID 1 ICID 1 RID 1 To: <ben@corp.example>\n" + accepted_as(7)
+                          + "\nMessage done DCID 9 MID 1 to RID [1]\nMID 1 RID [1] Response 'ok'"))
+    feed.mail("IN", came(7, "192.0.2.201", NAMED + VIRUS + "Message aborted MID 7 Dropped by antivirus"))
+    assert mids(node, "to:ben verdict:virus result:delivered") == [1]
+    assert mids(node, "to:ann result:delivered") == []
+
+
+def test_a_rejected_recipient_counts_with_the_last_message(node: Node, feed: Feed) -> None:
+    feed.mail("OUT", came(1, "198.51.100.7", NAMED + "MID 1 ICID 1 To: <gone@corp.example> Rejected by LDAPACCEPT\n"
+                          + accepted_as(7)))
+    feed.mail("IN", came(7, "192.0.2.201", NAMED + DELIVERED))
+    assert mids(node, "to:gone result:rejected") == mids(node, "class:mail") == [7]
+
+
+def test_a_stranger_cannot_claim_outgoing_mail(node: Node, feed: Feed) -> None:
+    """The stranger answers with the MID of a mail that he sends to the site, under the same Message-ID."""
+    feed.mail("OUT", came(1, "192.0.2.25", NAMED + accepted_as(7), "stranger"))
+    feed.mail("IN", came(7, "198.51.100.7", NAMED + DELIVERED))
+    assert mids(node, "result:delivered class:mail") == [1, 7]
+
+
+def test_a_large_mailing(node: Node, feed: Feed) -> None:
+    def mailing(mid: int, end: str) -> str:
+        return came(mid, "198.51.100.7", NAMED + "".join(
+            f"MID {mid} ICID {mid} RID {rid} To: <p{rid}x@corp.example>\n" for rid in range(1, 150)) + end)
+    rids = list(range(150))
+    feed.mail("OUT", mailing(1, f"Message done DCID 1 MID 1 to RID {rids}\n"
+                             f"MID 1 RID {rids} Response 'ok:  Message 7 accepted'"))
+    feed.mail("IN", mailing(7, HELD))
+    assert (mids(node, "class:mail"), mids(node, "result:delivered")) == ([7], [])
+    assert states(node, "p140x") == [(7, "held")]
+
+
+@pytest.mark.parametrize("order", (1, -1), ids=("in_order", "return_first"))
+@pytest.mark.parametrize("serial", ("MX", "OTHER"))
+def test_spam_returns_from_a_management_appliance(node: Node, feed: Feed, serial: str, order: int) -> None:
+    held = came(1, "198.51.100.7", NAMED + "MID 1 using engine: CASE spam positive\nISQ: Tagging MID 1 for quarantine\n"
+                "New SMTP DCID 1 interface 192.0.2.10 address 192.0.2.99 port 6025\n"
+                + DELIVERED + " (external quarantine)\nMID 1 RID [0] Response 'ok:  Message 50 accepted'")
+    logs = [("MX", held, START_S), (serial, came(9, "192.0.2.99", NAMED + DELIVERED), START_S + 3600)]
+    for log in logs[::order]:
+        feed.mail(*log)
+    assert states(node, "ann") == [(9, "delivered")]
+    assert mids(node, "class:mail") == mids(node, "class:spam result:released ip:198.51.100.7") == [9]
+
+
+def test_the_help_desk_reads_of_a_stripped_attachment(node: Node, feed: Feed) -> None:
+    feed.mail("MX", lines(1, "ann", "MID 1 rewritten to MID 2 by drop-attachments-by-name filter 'Macros'")
+              + DELIVERED.format(mid=2) + "\nMessage finished MID 2 done\n")
+    contains(" ".join(node.muster("delivery", "search", "--to", "ann@corp.example").split()),
+             "removed one or more attachments")
