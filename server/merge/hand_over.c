@@ -87,11 +87,13 @@ static void note_message(struct hand_over *work, const struct message_record *me
     }
 }
 
-void hand_over_note(struct hand_over *work, const struct record_batch *batch)
+void hand_over_note(struct hand_over *work, const struct record_batch *batch, size_t new_count)
 {
+    /* If all of a step's parts were stored, a message with one relation has nobody else to tell. */
+    const bool is_own = work->parts.size > 0 && new_count == batch->count;
     for (size_t i = 0; i < batch->count; i++) {
         const struct message_record *merged = batch->found[i].merged;
-        if (merged != NULL && merged->mid != 0) {
+        if (merged != NULL && merged->mid != 0 && !(is_own && merged->relations.count == 1)) {
             note_message(work, merged);
         }
     }

@@ -37,8 +37,8 @@ struct hand_over {
     struct arena arena;
 };
 
-/* Note the messages of a batch; it is applied before the next step. */
-void hand_over_note(struct hand_over *work, const struct record_batch *batch);
+/* Note the messages of a batch that was applied, and of which `new_count` records were new. */
+void hand_over_note(struct hand_over *work, const struct record_batch *batch, size_t new_count);
 
 bool hand_over_is_done(const struct hand_over *work);
 

@@ -284,9 +284,21 @@ bool hand_over_parts_make(const struct message_record *first, const struct messa
     return true;
 }
 
+static bool is_first_relation(const struct message_record *message,
+                              const struct message_record *part)
+{
+    return message->relations.count == 0 && part->relations.count > 0;
+}
+
 bool hand_over_part_adds(const struct message_record *message, const struct message_record *part,
                          struct arena *arena)
 {
+    if (part->revision > RECORD_NUMBER_MAX || failed(message_record_check(part))) {
+        return false;
+    }
+    if (is_first_relation(message, part)) {
+        return true;
+    }
     const struct message_record blank = blank_part(message);
     struct message_record merged[2];
     struct buffer bytes[2] = {{0}};
@@ -294,7 +306,6 @@ bool hand_over_part_adds(const struct message_record *message, const struct mess
     message_merge(message, part, arena, &merged[1]);
     message_keep_order(&merged[0], &merged[1]);
     const bool adds =
-        part->revision <= RECORD_NUMBER_MAX && !failed(message_record_check(part)) &&
         !failed(codec_encode(&message_record_codec, CODEC_TAGS, &merged[0], &bytes[0])) &&
         !failed(codec_encode(&message_record_codec, CODEC_TAGS, &merged[1], &bytes[1])) &&
         !slice_equal(buffer_slice(&bytes[0]), buffer_slice(&bytes[1])) &&

@@ -127,9 +127,6 @@ static struct status propose(struct ingest *ingest, enum ingest_state state)
     if (!failed(status) && state == INGEST_STORING) {
         copy_scans_note(&ingest->scans, &ingest->batch);
     }
-    if (!failed(status) && ingest->level >= RECORD_HAND_OVER_LEVEL) {
-        hand_over_note(&ingest->hand_over, &ingest->batch);
-    }
     if (!failed(status)) {
         status = request->ops->propose(request->context, &command);
     }
@@ -246,6 +243,9 @@ void ingest_on_applied(struct ingest *ingest, size_t new_count)
         note_lookups(ingest);
     } else if (ingest->state == INGEST_RAISING) {
         count_raised(ingest);
+    }
+    if (ingest->level >= RECORD_HAND_OVER_LEVEL) {
+        hand_over_note(&ingest->hand_over, &ingest->batch, new_count);
     }
     ingest->needs_comparing =
         ingest->needs_comparing || new_count < ingest->batch.count || has_late_part(&ingest->batch);

@@ -73,8 +73,11 @@ static struct status visit(void *context, const struct message_story *story)
     const union delivery_list deliveries = record_deliveries(&story->whole, 0, &arena);
     listing->view.sampled++;
     for (size_t i = 0; i < deliveries.count; i++) {
-        if (delivery_has_arrived(&deliveries.items[i])) {
-            count_recipient(listing, deliveries.items[i].outcome.recipient);
+        const struct delivery *delivery = &deliveries.items[i];
+        /* An alias is the site's own, but may have members anywhere. */
+        if (delivery_has_arrived(delivery)) {
+            count_recipient(listing, delivery->aliases.count > 0 ? delivery->aliases.items[0]
+                                                                 : delivery->outcome.recipient);
         }
     }
     arena_release(&arena);

@@ -3,14 +3,16 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import itertools
+import os
 import time
 from typing import Any
 
 import pytest
 
-from testenv.cluster import PASSING, Node
+from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed
 from testenv.log_lines import DELIVERED, HELD, START_S, lines, scan_lines, verdict_line
+from testenv.releases import release_build
 from testenv.wait import contains, wait_for
 
 NAMED = "MID {mid} Message-ID '<1@mail.example>'\n"
@@ -18,9 +20,10 @@ VIRUS = "MID {mid} antivirus positive 'Worm'\n"
 SHA256 = "ab" * 32
 
 
-@pytest.fixture(autouse=True)
-def level(node: Node) -> None:
+@pytest.fixture
+def feed(node: Node) -> Feed:
     wait_for("the cluster has its level", lambda: node.status()["level"] >= 7, 30, PASSING)
+    return Feed(node)
 
 
 def came(mid: int, address: str, end: str, name: str = "ann") -> str:
@@ -58,10 +61,10 @@ def test_three_gateways_in_any_order(node: Node, feed: Feed, order: tuple[str, .
         4, "198.51.100.7", "192.0.2.202", "threat")
     assert mids(node, "result:delivered") == []
     assert states(node, "ann") == [(4, "held")]
-    stored = node.call("export.status")["last_sequence"]
+    stored = [row["external_id"] for row in found(node, "to:ann")]
     for serial in order:
         feed.mail(serial, logs[serial])
-    assert node.call("export.status")["last_sequence"] == stored
+    assert [row["external_id"] for row in found(node, "to:ann")] == stored  # These name the newest revisions.
 
 
 def test_a_late_verdict_reaches_the_held_copy(node: Node, feed: Feed) -> None:
@@ -124,3 +127,40 @@ def test_the_help_desk_reads_of_a_stripped_attachment(node: Node, feed: Feed) ->
               + DELIVERED.format(mid=2) + "\nMessage finished MID 2 done\n")
     contains(" ".join(node.muster("delivery", "search", "--to", "ann@corp.example").split()),
              "removed one or more attachments")
+
+
+def test_the_member_of_an_alias_is_no_own_domain(node: Node, feed: Feed) -> None:
+    feed.mail("MX", lines(1, "board", "Alias match: MID 1 RID 0 recipient board@corp.example mapped to "
+                          "['chair@freepost.example']\n"
+                          "MID 1 matched all recipients for per-recipient policy DEFAULT in the inbound table\n"
+                          + DELIVERED))
+    told = node.muster("domain", "list")
+    assert "corp.example" in told and "freepost.example" not in told
+
+
+@pytest.mark.previous_release
+def test_records_of_the_previous_release(world: World) -> None:
+    current, world.build = world.build, release_build("0.6.0")
+    cluster = Cluster(world, 1)
+    cluster.form()
+    node = cluster.nodes[0]
+    wait_for("0.6.0 has its level", lambda: node.status()["level"] == 6, 30, PASSING)
+    Feed(node).mail("OUT", came(1, "198.51.100.7", scan_lines(SHA256) + accepted_as(7))
+                    + lines(2, "ben", "MID 2 was generated for bounce of MID 1\nMID 2 ready 99 bytes from <>\n"
+                            + DELIVERED, sender=""))
+    Feed(node).mail("IN", came(7, "192.0.2.201", NAMED + HELD))
+    node.stop()
+    world.build, node.binary = current, os.path.join(current, "server", "musterd")
+    node.start()
+    wait_for("the records have their new keys", lambda: mids(node, "class:mail") == [1, 7]
+             and node.call("report.count", {"key": "query", "value": "class:mail"})["count"] == 2, 60, PASSING)
+    assert mids(node, "from:<>") == mids(node, "class:generated") == [2]
+    assert states(node, "ann") == [(7, "held")]
+
+    def notes() -> list[str]:
+        told = node.call("report.count", {"key": "query", "value": "to:ann"})
+        return [note["code"] for note in told["freshness"].get("notes", [])]
+    assert "passed_two_gateways" in notes()
+    Feed(node).mail("OUT", verdict_line(SHA256, int(time.time())), time.time())
+    wait_for("a late verdict joins them", lambda: mids(node, "class:mail") == mids(node, "class:threat") == [7])
+    assert "passed_two_gateways" not in notes()
