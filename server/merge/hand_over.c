@@ -193,7 +193,11 @@ static void add_part(struct step *step, const struct message_record *message,
         const struct message_record earlier = parts[i];
         if (earlier.mid == part->mid && earlier.revision == part->revision &&
             slice_equal(earlier.serial, part->serial)) {
-            message_merge(&earlier, part, step->reader.arena, &parts[i]);
+            struct message_record both;
+            message_merge(&earlier, part, step->reader.arena, &both);
+            if (hand_over_part_adds(message, &both, step->reader.arena)) {
+                parts[i] = both;
+            }
             return;
         }
     }

@@ -284,6 +284,17 @@ bool hand_over_parts_make(const struct message_record *first, const struct messa
     return true;
 }
 
+/* A part that cannot be stored would fail the submission that has led to it, every time. */
+static bool can_be_stored(const struct message_record *part)
+{
+    struct buffer body = {0};
+    const bool can = part->revision <= RECORD_NUMBER_MAX && !failed(message_record_check(part)) &&
+                     !failed(codec_encode(&message_record_codec, CODEC_TAGS, part, &body)) &&
+                     body.size <= RECORD_BODY_SIZE_MAX + part->removals.size;
+    buffer_release(&body);
+    return can;
+}
+
 static bool is_first_relation(const struct message_record *message,
                               const struct message_record *part)
 {
@@ -293,7 +304,7 @@ static bool is_first_relation(const struct message_record *message,
 bool hand_over_part_adds(const struct message_record *message, const struct message_record *part,
                          struct arena *arena)
 {
-    if (part->revision > RECORD_NUMBER_MAX || failed(message_record_check(part))) {
+    if (!can_be_stored(part)) {
         return false;
     }
     if (is_first_relation(message, part)) {
@@ -308,8 +319,7 @@ bool hand_over_part_adds(const struct message_record *message, const struct mess
     const bool adds =
         !failed(codec_encode(&message_record_codec, CODEC_TAGS, &merged[0], &bytes[0])) &&
         !failed(codec_encode(&message_record_codec, CODEC_TAGS, &merged[1], &bytes[1])) &&
-        !slice_equal(buffer_slice(&bytes[0]), buffer_slice(&bytes[1])) &&
-        bytes[1].size <= RECORD_BODY_SIZE_MAX + merged[1].roster.size + merged[1].removals.size;
+        !slice_equal(buffer_slice(&bytes[0]), buffer_slice(&bytes[1]));
     buffer_release(&bytes[0]);
     buffer_release(&bytes[1]);
     return adds;

@@ -19,7 +19,7 @@ struct hand_over_parts {
 bool hand_over_parts_make(const struct message_record *first, const struct message_record *next,
                           struct arena *arena, struct hand_over_parts *out);
 
-/* Whether the part is valid, and says anything that the message lacks. */
+/* Whether the part can be stored, and says anything that the message lacks. */
 bool hand_over_part_adds(const struct message_record *message, const struct message_record *part,
                          struct arena *arena);
 

@@ -59,6 +59,13 @@ static void add_findings(const struct message_record *record, struct arena *aren
     }
 }
 
+/* Not by its place: a search may find the message by a later revision than a look-up by its MID does. */
+static bool is_same_message(const struct message_record *one, const struct message_record *other)
+{
+    return one->mid == other->mid && one->start_ms == other->start_ms &&
+           slice_equal(one->serial, other->serial);
+}
+
 static struct status put_member(struct mail_rows *rows, struct message_family *family,
                                 size_t member)
 {
@@ -74,8 +81,7 @@ static struct status put_member(struct mail_rows *rows, struct message_family *f
         add_findings(&family->members[family->origins[member]]->whole, &family->arena,
                      &facts.findings);
     }
-    while (index < count &&
-           (shown[index].record.mid != story->whole.mid || shown[index].sequence != story->place)) {
+    while (index < count && !is_same_message(&shown[index].record, &story->whole)) {
         index++;
     }
     if (index < count && rows->lengths[index] >= length) {
