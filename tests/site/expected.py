@@ -23,6 +23,7 @@ from truth import DOMAINS, fold, words
 Row = dict[str, Any]
 CLASSES = ("clean", "graymail", "spam", "refused", "threat")
 RELAY_ROWS_MAX = 100
+GENERATED = "(fate = 'bcc' AND NOT counts AND records.result != 'split')"
 REACHED = "(result IN ('delivered', 'partial'))"
 HARMFUL = "(class = 'threat' AND id NOT IN (SELECT record FROM facts WHERE kind = 'disarmed'))"
 RECIPIENT_KEYS = ("recipient", "recipient_domain", "mailbox", "parent_domain")
@@ -185,13 +186,21 @@ def is_about_result(term: Term) -> bool:
     return term.asks_for(RESULT_KEYS) and not term.asks_for(RECIPIENT_KEYS)
 
 
+def asks_for_generated(term: Term) -> bool:
+    """By a MID, or by recipients of whom none could be a domain."""
+    return not term.excludes and (term.asks_for(("mid",)) or all(
+        one.key == "recipient" and ("@" in one.value[1:] or "." not in one.value) for one in term.criteria))
+
+
 def terms_condition(terms: Sequence[Term]) -> str:
     """A result is that of each recipient who is named. An original has no outcome that could be excluded."""
     asked = {(term.excludes, one.key, one.value) for term in terms for one in term.criteria}
     hides_originals = (False, "result", "split") not in asked and any(
         excludes and key in OUTCOME_KEYS and (key, value) not in (("class", "mail"), ("class", "web"))
         for excludes, key, value in asked)
+    hides_generated = (False, "result", "delivered") in asked and not any(map(asks_for_generated, terms))
     rest = all_of(*(term_condition(term) for term in terms if not is_about_result(term)),
+                  hides_generated and f"NOT {GENERATED}",
                   hides_originals and "result != 'split'")
     results = list(filter(is_about_result, terms))
     if not results:

@@ -10,7 +10,7 @@ import urllib.parse
 from typing import Any
 
 from answers import PAGE_ROWS
-from expected import condition, terms_condition
+from expected import GENERATED, condition, terms_condition
 from installation import Installation, check
 from questions import KEYS, Criterion, Questioner, Term
 from stories import SUPPLIER
@@ -136,7 +136,8 @@ def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool, at_
     truth.executescript(f"""
         DROP TABLE IF EXISTS temp.mail;
         CREATE TEMP TABLE mail AS WITH RECURSIVE family (id, serial, number, at_ms) AS (
-            SELECT id, serial, number, at_ms FROM records WHERE kind = 'message' AND ({where}) UNION
+            SELECT id, serial, number, at_ms FROM records WHERE kind = 'message' AND NOT {GENERATED} AND ({where})
+            UNION
             SELECT copy.id, copy.serial, copy.number, copy.at_ms FROM records AS copy
                 JOIN family ON copy.serial = family.serial AND copy.origin = family.number
                     AND copy.at_ms = family.at_ms

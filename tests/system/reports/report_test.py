@@ -344,7 +344,8 @@ def test_a_blind_copy_is_found_and_not_counted(node: Node) -> None:
     check_equal("counted", [step["clean"] for step in steps], [1])
     found = node.call("records.search", {"key": "recipient", "value": "sandbox@example.com"})["records"]
     check_equal("found", [row["record"]["mid"] for row in found], [6001])
-    check("sandbox@example.com" in node.muster("report", "affected", "from:ann@bcc.example", "-o", "csv"), "affected")
+    for text, is_listed in (("from:ann@bcc.example", False), ("from:ann@bcc.example class:generated", True)):
+        check_equal(text, "sandbox@example.com" in node.muster("report", "affected", text, "-o", "csv"), is_listed)
 
 
 def test_wrong_questions_are_refused(node: Node) -> None:

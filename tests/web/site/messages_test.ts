@@ -152,6 +152,14 @@ test('messages: one that was removed from its mailbox says so, and counts its re
   });
 });
 
+test('messages: one whose attachment was stripped says so', async () => {
+  await feed(arrives(1), "MID 1 rewritten to MID 2 by drop-attachments-by-name filter 'Macros'", leaves(2));
+  await visit('mid=2&serial=T', async page => {
+    await openFirst(page);
+    await page.getByText('The gateway removed one or more attachments.').waitFor();
+  });
+});
+
 test('messages: in Japanese the verdicts are worded, and the labels fit', async () => {
   await site.willChange();
   await submitMail(1, {

@@ -465,6 +465,7 @@ export interface Tables {
     tls_absence: string;
     actions: MessageAction[];
     aliases: Alias[];
+    removals: string;
     request: WebRequest;
   };
   attachment: {
@@ -480,6 +481,7 @@ export interface Tables {
     relation: string;
     mid: number;
     reason: string;
+    serial: string;
   };
   observable: {
     type: string;
@@ -546,6 +548,7 @@ export interface Tables {
     remarks: Coded[];
     held: boolean;
     held_in: string;
+    stripped: boolean;
   };
   coded: {
     code: string;
@@ -1066,6 +1069,7 @@ export interface Tables {
     what: Coded;
     why: Coded;
     remarks: Coded[];
+    stripped: boolean;
   };
   delivery_action: {
     at: Time;
@@ -2688,7 +2692,7 @@ export const keyTable = {
     text: 'delivery',
     isRanked: true,
     isMail: true,
-    terms: 'released partly_released removed disarmed to_gateway',
+    terms: 'released partly_released removed disarmed to_gateway generated no_sender',
   },
   reason: {
     text: 'reason',
@@ -2724,7 +2728,7 @@ export const keyTable = {
     text: 'class',
     isRanked: true,
     isMail: false,
-    terms: 'clean graymail spam threat rejected unclear mail web incoming outgoing',
+    terms: 'clean graymail spam threat rejected unclear generated mail web incoming outgoing',
   },
   threat: {
     text: 'threat',
