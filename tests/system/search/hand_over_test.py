@@ -90,6 +90,14 @@ def test_a_rejected_recipient_counts_with_the_last_message(node: Node, feed: Fee
     assert mids(node, "to:gone result:rejected") == mids(node, "class:mail") == [7]
 
 
+def test_a_bounce_stays_generated_at_the_next_gateway(node: Node, feed: Feed) -> None:
+    feed.mail("IN", "Start MID 2 ICID 0\nMID 2 was generated for bounce of MID 1\nMID 2 ICID 0 From: <>\n"
+              f"MID 2 ICID 0 RID 0 To: <ann@corp.example>\n{(NAMED + accepted_as(7)).format(mid=2)}\n"
+              "Message finished MID 2 done")
+    feed.mail("OUT", came(7, "192.0.2.201", NAMED + DELIVERED))
+    assert (mids(node, "class:generated"), mids(node, "class:mail")) == ([2, 7], [])
+
+
 def test_a_stranger_cannot_claim_outgoing_mail(node: Node, feed: Feed) -> None:
     """The stranger answers with the MID of a mail that he sends to the site, under the same Message-ID."""
     feed.mail("OUT", came(1, "192.0.2.25", NAMED + accepted_as(7), "stranger"))

@@ -61,7 +61,8 @@ export function sentenceOf(result: Told, why: string, max: number) {
 }
 
 function Copies({ record }: { record: MessageRecord }) {
-  const copies = record.relations?.filter(one => ['split_into', 'rewritten_as', 'handed_to'].includes(one.relation ?? '')) ?? [];
+  const copies =
+    record.relations?.filter(one => ['split_into', 'rewritten_as', 'handed_to'].includes(one.relation ?? '')) ?? [];
   return (
     <>
       {copies.map(({ mid, serial }) => [

@@ -1154,6 +1154,8 @@ export const sentences = {
   passage_partly_released: ['partly_released', '一部解放済み'],
   passage_removed: ['removed', 'メールボックスから削除済み'],
   passage_disarmed: ['disarmed', '無害化済み'],
+  passage_generated: ['generated', 'ゲートウェイが生成'],
+  passage_no_sender: ['no_sender', '送信者なし'],
   passage_to_gateway: ['to_gateway', '別のゲートウェイに配信'],
   tls_none: ['no TLS', 'TLS なし'],
   tls_not_logged: ['TLS not logged', 'TLS の記録なし'],
