@@ -435,6 +435,13 @@ static void collect_results(struct collector *to, const struct message_record *r
     }
 }
 
+static void collect_delivery_term(struct collector *to, struct slice term)
+{
+    if (to->level >= key_row_level(key_row_get(RECORD_KEY_DELIVERY), term)) {
+        collect(to, RECORD_KEY_DELIVERY, term);
+    }
+}
+
 static void collect_deliveries(struct collector *to, const struct message_record *record)
 {
     if (to->level < RECORD_DELIVERY_LEVEL || record->mid == 0 ||
@@ -446,10 +453,7 @@ static void collect_deliveries(struct collector *to, const struct message_record
         const char *terms[DELIVERY_TERMS_MAX];
         const size_t count = delivery_terms(&deliveries.items[i], terms);
         for (size_t k = 0; k < count; k++) {
-            const struct slice term = slice_of(terms[k]);
-            if (to->level >= key_row_level(key_row_get(RECORD_KEY_DELIVERY), term)) {
-                collect(to, RECORD_KEY_DELIVERY, term);
-            }
+            collect_delivery_term(to, slice_of(terms[k]));
         }
     }
     /* Most mail has no finding, and its verdicts are not read again. */

@@ -153,12 +153,13 @@ size_t message_awaited_mids(const struct message_record *record, struct arena *a
             add_once(message_accepted_mid(response), out, &count);
         }
     }
-    if (message_has_disposition(record, MESSAGE_QUARANTINED)) {
-        const union delivery_list list = record_deliveries(record, 0, arena);
-        for (size_t i = 0; i < list.count; i++) {
-            if (list.items[i].is_central) {
-                add_once(0, out, &count);
-            }
+    if (!message_has_disposition(record, MESSAGE_QUARANTINED)) {
+        return count;
+    }
+    const union delivery_list list = record_deliveries(record, 0, arena);
+    for (size_t i = 0; i < list.count; i++) {
+        if (list.items[i].is_central) {
+            add_once(0, out, &count);
         }
     }
     return count;

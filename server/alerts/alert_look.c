@@ -489,15 +489,15 @@ static struct status read_route(const struct codec_list *revisions, struct arena
     }
     const struct status status = message_stories_group(revisions, arena, &list);
     const struct message_story *now = list.items;
-    for (size_t i = 0; !failed(status) && i < list.count; i++) {
-        if (now[i].newest.revision >= story->newest.revision) {
-            if (message_count_relations(&now[i].whole, MESSAGE_HANDED_TO) > 0) {
-                story->whole.relations = now[i].whole.relations;
-                story->whole.passed_on = now[i].whole.passed_on;
-                message_record_settle(&story->whole);
-            }
-            break;
-        }
+    size_t at = 0;
+    while (!failed(status) && at < list.count && now[at].newest.revision < story->newest.revision) {
+        at++;
+    }
+    if (!failed(status) && at < list.count &&
+        message_count_relations(&now[at].whole, MESSAGE_HANDED_TO) > 0) {
+        story->whole.relations = now[at].whole.relations;
+        story->whole.passed_on = now[at].whole.passed_on;
+        message_record_settle(&story->whole);
     }
     return status;
 }

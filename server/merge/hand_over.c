@@ -189,32 +189,40 @@ static void add_part(struct step *step, const struct message_record *message,
     if (!hand_over_part_adds(message, part, step->reader.arena)) {
         return;
     }
-    for (size_t i = 0; i < step->work->parts.size / sizeof *parts; i++) {
-        const struct message_record earlier = parts[i];
-        if (earlier.mid == part->mid && earlier.revision == part->revision &&
-            slice_equal(earlier.serial, part->serial)) {
-            struct message_record both;
-            message_merge(&earlier, part, step->reader.arena, &both);
-            if (hand_over_part_adds(message, &both, step->reader.arena)) {
-                parts[i] = both;
-            }
-            return;
-        }
+    const size_t count = step->work->parts.size / sizeof *parts;
+    size_t at = 0;
+    while (at < count && !(parts[at].mid == part->mid && parts[at].revision == part->revision &&
+                           slice_equal(parts[at].serial, part->serial))) {
+        at++;
     }
-    buffer_append(&step->work->parts, part, sizeof *part);
+    if (at == count) {
+        buffer_append(&step->work->parts, part, sizeof *part);
+        return;
+    }
+    const struct message_record earlier = parts[at];
+    struct message_record both;
+    message_merge(&earlier, part, step->reader.arena, &both);
+    if (hand_over_part_adds(message, &both, step->reader.arena)) {
+        parts[at] = both;
+    }
 }
 
+static void join(struct step *step, const struct message_record *first,
+                 const struct message_record *next)
+{
+    struct hand_over_parts parts;
+    if (hand_over_parts_make(first, next, step->reader.arena, &parts)) {
+        add_part(step, next, &parts.next);
+        add_part(step, first, &parts.first);
+    }
+}
+
+/* An appliance may have used either MID for several messages. */
 static void join_all(struct step *step, union story_list firsts, union story_list nexts)
 {
     for (size_t i = 0; i < firsts.count; i++) {
         for (size_t k = 0; k < nexts.count; k++) {
-            const struct message_record *first = &firsts.items[i].whole;
-            const struct message_record *next = &nexts.items[k].whole;
-            struct hand_over_parts parts;
-            if (hand_over_parts_make(first, next, step->reader.arena, &parts)) {
-                add_part(step, next, &parts.next);
-                add_part(step, first, &parts.first);
-            }
+            join(step, &firsts.items[i].whole, &nexts.items[k].whole);
         }
     }
 }
@@ -276,11 +284,13 @@ static struct status follow_key(struct step *step, const struct lead *lead, stru
                                        .key_count = key.value.size > 0 ? 2 : 1};
     struct codec_list found;
     union story_list own = {0};
+    union story_list others = {0};
+    const union story_list *firsts = lead->kind == LEAD_NEXT ? &own : &others;
+    const union story_list *nexts = lead->kind == LEAD_NEXT ? &others : &own;
     struct status status = find(step, query, &found);
     const struct record_view *hits = found.items;
     for (size_t i = 0; !failed(status) && i < found.count; i++) {
         uint64_t mid = 0;
-        union story_list others = {0};
         if (!number_parse(hits[i].id, RECORD_NUMBER_MAX, &mid) || is_repeated(hits, i) ||
             (mid == lead->mid && slice_equal(hits[i].serial, lead->serial))) {
             continue;
@@ -291,10 +301,10 @@ static struct status follow_key(struct step *step, const struct lead *lead, stru
         if (!failed(status)) {
             status = read_messages(step, hits[i].serial, mid, &others);
         }
-        if (!failed(status)) {
-            join_all(step, lead->kind == LEAD_NEXT ? own : others,
-                     lead->kind == LEAD_NEXT ? others : own);
+        if (failed(status)) {
+            return status;
         }
+        join_all(step, *firsts, *nexts);
     }
     return status;
 }

@@ -335,6 +335,17 @@ static bool was_accepted_as(const struct message_record *first, const struct mes
     return false;
 }
 
+static void judge_firsts(struct codec_list stories, const struct message_record *held,
+                         enum danger_verdict *verdict)
+{
+    for (size_t i = 0; i < stories.count; i++) {
+        const struct message_record *first = &((struct message_story *)stories.items)[i].whole;
+        if (was_accepted_as(first, held) && danger_verdict_of(first) > *verdict) {
+            *verdict = danger_verdict_of(first);
+        }
+    }
+}
+
 /* A message that was stored before RECORD_HAND_OVER_LEVEL has not inherited the verdicts of the gateway before it. */
 static struct status judge_unjoined(struct search *search, enum danger_verdict *verdict)
 {
@@ -358,11 +369,8 @@ static struct status judge_unjoined(struct search *search, enum danger_verdict *
             .kind = view->kind, .serial = view->serial, .id = view->id};
         struct codec_list list = {0};
         status = message_stories(search->store, &search->arena, &uses, &list);
-        for (size_t k = 0; !failed(status) && k < list.count; k++) {
-            const struct message_record *first = &((struct message_story *)list.items)[k].whole;
-            if (was_accepted_as(first, held) && danger_verdict_of(first) > *verdict) {
-                *verdict = danger_verdict_of(first);
-            }
+        if (!failed(status)) {
+            judge_firsts(list, held, verdict);
         }
     }
     return status;

@@ -153,7 +153,7 @@ def test_records_of_the_previous_release(world: World) -> None:
     cluster.form()
     node = cluster.nodes[0]
     wait_for("0.6.0 has its level", lambda: node.status()["level"] == 6, 30, PASSING)
-    Feed(node).mail("OUT", came(1, "198.51.100.7", scan_lines(SHA256) + accepted_as(7))
+    Feed(node).mail("OUT", came(1, "198.51.100.7", scan_lines(SHA256) + VIRUS + accepted_as(7))
                     + lines(2, "ben", "MID 2 was generated for bounce of MID 1\nMID 2 ready 99 bytes from <>\n"
                             + DELIVERED, sender=""))
     Feed(node).mail("IN", came(7, "192.0.2.201", NAMED + HELD))
@@ -164,6 +164,8 @@ def test_records_of_the_previous_release(world: World) -> None:
              and node.call("report.count", {"key": "query", "value": "class:mail"})["count"] == 2, 60, PASSING)
     assert mids(node, "from:<>") == mids(node, "class:generated") == [2]
     assert states(node, "ann") == [(7, "held")]
+    node.call("release.ask", {"serial": "IN", "mid": 7, "recipient": "ann@corp.example"})
+    contains(node.muster("delivery", "requests", "-o", "json"), "danger_malware")
 
     def notes() -> list[str]:
         told = node.call("report.count", {"key": "query", "value": "to:ann"})
