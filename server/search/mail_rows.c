@@ -8,6 +8,7 @@
 #include "base/array.h"
 #include "message_copies.h"
 #include "protocol/record_result.h"
+#include "protocol/search_results.h"
 
 /* Whether the search would find the message if it had only these recipients. */
 static bool matches_with(const struct search_terms *terms, const struct message_record *found,
@@ -58,6 +59,13 @@ static void add_findings(const struct message_record *record, struct arena *aren
     }
 }
 
+/* Not by its place: a search may find the message by a later revision than a look-up by its MID does. */
+static bool is_same_message(const struct message_record *one, const struct message_record *other)
+{
+    return one->mid == other->mid && one->start_ms == other->start_ms &&
+           slice_equal(one->serial, other->serial);
+}
+
 static struct status put_member(struct mail_rows *rows, struct message_family *family,
                                 size_t member)
 {
@@ -73,8 +81,7 @@ static struct status put_member(struct mail_rows *rows, struct message_family *f
         add_findings(&family->members[family->origins[member]]->whole, &family->arena,
                      &facts.findings);
     }
-    while (index < count &&
-           (shown[index].record.mid != story->whole.mid || shown[index].sequence != story->place)) {
+    while (index < count && !is_same_message(&shown[index].record, &story->whole)) {
         index++;
     }
     if (index < count && rows->lengths[index] >= length) {
@@ -90,6 +97,9 @@ struct status mail_rows_add(struct mail_rows *rows, const struct message_story *
 {
     struct record_page *page = rows->page;
     const size_t count_before = page->view.records.count;
+    if (search_terms_hide(&rows->plan->terms, &story->whole)) {
+        return OK;
+    }
     struct message_family family;
     struct status status = message_copies_follow(page->job.store, &page->job.reach, story, &family);
     bool is_asked[MESSAGE_FAMILY_MAX] = {0};

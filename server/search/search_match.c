@@ -5,6 +5,7 @@
  */
 #include "search_match.h"
 
+#include "protocol/delivery.h"
 #include "protocol/value_question.h"
 
 enum stage { STAGE_KEYS, STAGE_COLUMNS, STAGE_COLUMNS_AND_RECORDS };
@@ -311,6 +312,11 @@ struct search_match search_match_keys(struct selection *selection, const struct 
     apply_results(&match, rules);
     if (rules.may_repeat_rejection || rules.excludes_finding) {
         apply_to_originals(&match, rules);
+    }
+    const struct index_key generated = key_of(RECORD_KEY_DELIVERY, DELIVERY_TERM_GENERATED);
+    if (rules.hides_generated &&
+        selection_narrow(selection, match.possible, &generated, match.scratch[0]) > 0) {
+        selection_subtract(selection, match.possible, match.scratch[0]);
     }
     return match;
 }
