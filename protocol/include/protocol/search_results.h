@@ -39,7 +39,7 @@ struct result_rules {
     /* Rule 3, for a result term and for any other outcome, such as a class. */
     bool excludes_result;
     bool excludes_finding;
-    /* Rule 4, for `result:delivered`. */
+    /* Rule 5, for `result:delivered`. */
     bool hides_generated;
 };
 
@@ -47,7 +47,7 @@ struct result_rules {
 struct result_rules search_results_rules(const struct search_terms *terms,
                                          const struct key_row *ranked);
 
-/* Rule 4, for an answer about people. */
+/* Rule 5, for an answer about people. */
 bool search_terms_hide(const struct search_terms *terms, const struct message_record *message);
 
 bool search_key_is_recipient(enum record_key_kind kind);
