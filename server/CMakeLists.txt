@@ -258,6 +258,7 @@ add_room(server
         campaign/triage_wave.c
         alerts/account_habit.c
         alerts/alert_look.c
+        alerts/alert_queue.c
         alerts/alert_text.c
         alerts/alerter.c
         alerts/convicted_files.c
@@ -310,6 +311,7 @@ add_room(server
         handlers/directory_sessions.c
         handlers/handle_access.c
         handlers/handle_admit.c
+        handlers/alert_closing.c
         handlers/handle_alert.c
         handlers/handle_appliance.c
         handlers/handle_gaps.c

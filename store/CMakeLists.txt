@@ -37,6 +37,7 @@ add_room(store
         rows/record_store.c
         rows/leftover_row.c
         rows/mailbox_row.c
+        rows/report_count_row.c
         rows/registered_machine.c
         rows/registration_method.c
         rows/retention_row.c

@@ -8,6 +8,9 @@
 static const struct codec_field query_fields[] = {
     CODEC_OPTIONAL(struct rpc_alert_query, 1, done, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_alert_query, 2, before, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_alert_query, 3, sort, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_alert_query, 4, reverse, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_alert_query, 5, sender, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
 };
 const struct codec rpc_alert_query_codec =
     CODEC(struct rpc_alert_query, "alert_query", query_fields);
@@ -19,8 +22,10 @@ const struct codec rpc_alert_number_codec =
     CODEC(struct rpc_alert_number, "alert_number", number_fields);
 
 static const struct codec_field done_fields[] = {
-    CODEC_FIELD(struct rpc_alert_done, 1, number, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_alert_done, 1, number, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_alert_done, 2, note, CODEC_TEXT, RPC_RELEASE_NOTE_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_alert_done, 3, alerts, CODEC_LIST, RPC_ALERTS_MAX,
+                          &rpc_alert_number_codec),
 };
 const struct codec rpc_alert_done_codec = CODEC(struct rpc_alert_done, "alert_done", done_fields);
 
@@ -61,6 +66,7 @@ static const struct codec_field alert_fields[] = {
     CODEC_OPTIONAL(struct rpc_alert, 22, note, CODEC_TEXT, RPC_RELEASE_NOTE_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_alert, 23, done_note, CODEC_TEXT, RPC_RELEASE_NOTE_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_alert, 24, reports, CODEC_MESSAGE, 0, &reports_codec),
+    CODEC_OPTIONAL(struct rpc_alert, 25, sender_alerts, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_alert_codec = CODEC(struct rpc_alert, "alert", alert_fields);
 
@@ -74,6 +80,21 @@ static const struct codec_field alerts_fields[] = {
     CODEC_NESTED(struct rpc_alerts, 6, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
 };
 const struct codec rpc_alerts_codec = CODEC(struct rpc_alerts, "alerts", alerts_fields);
+
+static const struct codec_field period_fields[] = {
+    CODEC_FIELD(struct rpc_report_period, 1, since_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_report_period, 2, until_ms, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_report_period_codec =
+    CODEC(struct rpc_report_period, "report_period", period_fields);
+
+static const struct codec_field count_fields[] = {
+    CODEC_FIELD(struct rpc_report_count, 1, reports, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_report_count, 2, counted_since_ms, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct rpc_report_count, 3, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+};
+const struct codec rpc_report_count_codec =
+    CODEC(struct rpc_report_count, "report_count", count_fields);
 
 static const struct codec_field add_fields[] = {
     CODEC_FIELD(struct rpc_watch_add, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),

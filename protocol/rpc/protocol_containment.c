@@ -92,5 +92,7 @@ static const struct codec_field confirmed_fields[] = {
      .of = &rpc_case_codec,
      .name = "case"},
     CODEC_NESTED(struct rpc_confirmed, 2, progress, CODEC_MESSAGE, 0, &rpc_remedy_progress_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_confirmed, 3, alerts, CODEC_LIST, RPC_ALERTS_MAX,
+                          &rpc_alert_number_codec),
 };
 const struct codec rpc_confirmed_codec = CODEC(struct rpc_confirmed, "confirmed", confirmed_fields);

@@ -256,30 +256,33 @@ static void add_listed(struct note *note, const char *key, struct slice value)
     add_criterion(note, slice_of(key), value);
 }
 
-static void add_people(struct note *note, const struct rpc_alerts *shown)
+static void add_people(struct note *note, const struct rpc_alert *alert)
 {
-    const struct rpc_alert *alerts = shown->alerts.items;
-    for (size_t i = 0; i < shown->alerts.count; i++) {
-        const struct slice *people = alerts[i].people.items;
-        const bool is_web = slice_equal(alerts[i].kind, slice_of("web"));
-        add_listed(note, "about", alerts[i].value);
-        for (size_t k = 0; k < alerts[i].people.count; k++) {
-            add_listed(note, is_web ? "user" : "to", people[k]);
-        }
-        if (alerts[i].watch.size > 0 && alerts[i].value.size == 0) {
-            add_listed(note, "", alerts[i].search);
-        }
+    const struct slice *people = alert->people.items;
+    const bool is_web = slice_equal(alert->kind, slice_of("web"));
+    add_listed(note, "about", alert->value);
+    for (size_t i = 0; i < alert->people.count; i++) {
+        add_listed(note, is_web ? "user" : "to", people[i]);
+    }
+    if (alert->watch.size > 0 && alert->value.size == 0) {
+        add_listed(note, "", alert->search);
     }
 }
 
+/* Each alert has an entry of its own, so that a change of the list records only the alerts that are new in it. */
 static void describe_alerts(struct note *note, const void *params)
 {
     const struct rpc_alert_query *query = params;
     struct rpc_alerts shown = {0};
     const bool is_decoded = decode_result(note, &rpc_alerts_codec, &shown);
     begin_list(note, "alerts", slice_of(query->done ? "done" : "open"), shown.alerts.count);
-    if (is_decoded) {
-        add_people(note, &shown);
+    const size_t word_size = note->target.size;
+    for (size_t i = 0; is_decoded && i < shown.alerts.count; i++) {
+        if (i > 0) {
+            write_entry(note);
+            note->target.size = word_size;
+        }
+        add_people(note, (const struct rpc_alert *)shown.alerts.items + i);
     }
 }
 
@@ -287,8 +290,8 @@ static void describe_alert(struct note *note, const void *params)
 {
     struct rpc_alerts shown = {0};
     add_number(note, "alert", ((const struct rpc_alert_number *)params)->number);
-    if (decode_result(note, &rpc_alerts_codec, &shown)) {
-        add_people(note, &shown);
+    if (decode_result(note, &rpc_alerts_codec, &shown) && shown.alerts.count == 1) {
+        add_people(note, shown.alerts.items);
     }
 }
 

@@ -1,13 +1,13 @@
 /*
- * Handlers of alert.*. How alerts are raised: alerts/alerter.h.
+ * Handlers of alert.* and report.reported. How alerts are raised: alerts/alerter.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <stdlib.h>
-
+#include "alert_closing.h"
+#include "alerts/alert_queue.h"
 #include "alerts/alert_text.h"
 #include "alerts/alerter.h"
-#include "base/number.h"
+#include "base/clock.h"
 #include "catalogue/alerts.h"
 #include "handlers.h"
 #include "held_dangers.h"
@@ -17,6 +17,7 @@
 #include "node/view_text.h"
 #include "protocol/note_list.h"
 #include "protocol/search_terms.h"
+#include "store/mailbox.h"
 
 /* Below their level, no alerts must not look like a quiet day. */
 static bool has_alerts(const struct call *call)
@@ -89,9 +90,10 @@ static struct status on_judged(struct call *call, const struct held_danger *judg
     return call_reply(call, answer);
 }
 
-static struct status reply_alerts(struct call *call, const struct alert_view *const *alerts,
-                                  size_t count, uint64_t next)
+static struct status reply_alerts(struct call *call, const struct alert_page *page)
 {
+    const struct alert_view *const *alerts = page->alerts;
+    const size_t count = page->count;
     struct daemon *daemon = call->daemon;
     struct rpc_alert *rows = arena_alloc(&call->arena, count, sizeof *rows);
     struct action_view *copies = arena_alloc(&call->arena, count, sizeof *copies);
@@ -99,6 +101,7 @@ static struct status reply_alerts(struct call *call, const struct alert_view *co
     struct status status = store_alert_counters(daemon->store, &counters);
     for (size_t i = 0; !failed(status) && i < count; i++) {
         alert_describe(alerts[i], &call->arena, &rows[i]);
+        rows[i].sender_alerts = page->sender_alerts[i];
         copies[i] = held_dangers_copy_of_request(&call->arena, alerts[i]);
     }
     if (failed(status)) {
@@ -107,7 +110,7 @@ static struct status reply_alerts(struct call *call, const struct alert_view *co
     struct rpc_alerts *answer = call->state = arena_alloc(&call->arena, 1, sizeof *answer);
     *answer = (struct rpc_alerts){
         .alerts = {rows, count},
-        .next = next,
+        .next = page->next,
         .open = counters.open,
         .dropped = counters.dropped,
         .waiting = alerter_waiting(daemon->alerter, daemon, &counters),
@@ -118,49 +121,18 @@ static struct status reply_alerts(struct call *call, const struct alert_view *co
     return held_dangers_judge(call, copies, count, on_judged);
 }
 
-/* Anybody can write to the mailbox, so its alerts follow the others, and those that were set aside come last. */
-static int compare_alerts(const void *left, const void *right)
-{
-    const struct alert_view *one = left;
-    const struct alert_view *other = right;
-    const int order = number_compare(alert_is_from_mailbox(one) ? one->finding.kind : 0,
-                                     alert_is_from_mailbox(other) ? other->finding.kind : 0);
-    return order != 0 ? order : number_compare(other->number, one->number);
-}
-
 struct status handle_alert_list(struct call *call, const struct rpc_alert_query *in)
 {
     struct codec_list all;
+    struct alert_page page;
     if (!has_alerts(call)) {
         return call_refuse(call, REFUSAL_LEVEL);
     }
-    const struct status status = store_alerts(call->daemon->store, &call->arena, &all);
-    if (failed(status)) {
-        return status;
+    struct status status = store_alerts(call->daemon->store, &call->arena, &all);
+    if (!failed(status)) {
+        status = alert_queue_read(all, in, &page);
     }
-    struct alert_view *rows = all.items;
-    /* If the last alert of the page before is gone, the list may repeat reported mail, but omits nothing. */
-    struct alert_view last = {.number = in->before != 0 ? in->before : UINT64_MAX};
-    for (size_t i = 0; i < all.count; i++) {
-        if (rows[i].number == in->before) {
-            last = rows[i];
-        }
-    }
-    qsort(rows, all.count, sizeof *rows, compare_alerts);
-    const struct alert_view *chosen[RPC_ALERTS_MAX];
-    size_t count = 0;
-    uint64_t next = 0;
-    for (size_t i = 0; i < all.count && next == 0; i++) {
-        if ((rows[i].done_ms != 0) != in->done || compare_alerts(&rows[i], &last) <= 0) {
-            continue;
-        }
-        if (count == RPC_ALERTS_MAX) {
-            next = chosen[count - 1]->number;
-        } else {
-            chosen[count++] = &rows[i];
-        }
-    }
-    return reply_alerts(call, chosen, count, next);
+    return failed(status) ? status : reply_alerts(call, &page);
 }
 
 static struct status find_alert(struct call *call, uint64_t number, struct alert_view *out)
@@ -179,32 +151,56 @@ struct status handle_alert_show(struct call *call, const struct rpc_alert_number
 {
     struct alert_view alert = {0};
     const struct status status = find_alert(call, in->number, &alert);
-    return failed(status) ? status : reply_alerts(call, &(const struct alert_view *){&alert}, 1, 0);
+    return failed(status)
+               ? status
+               : reply_alerts(call, &(struct alert_page){.alerts = {&alert}, .count = 1});
 }
 
+static struct status reply_closed(struct call *call)
+{
+    return call_reply(call, call->state);
+}
+
+/* `alert` is the last of `count` alerts, as it is before the call. */
+static struct slice describe_closing(struct arena *arena, const struct alert_view *alert,
+                                     size_t count)
+{
+    const unsigned long long number = alert->number;
+    if (count > 1) {
+        return view_text(arena, "%zu alerts are done", count);
+    }
+    if (alert->done_ms != 0) {
+        return view_text(arena, "alert %llu was done already%s%.*s", number,
+                         alert->done_by.size > 0 ? ", by " : "", SLICE_ARG(alert->done_by));
+    }
+    return view_text(arena, "alert %llu is done%s", number,
+                     alert->finding.kind == ALERT_RELEASE ? ": the release is declined" : "");
+}
+
+/* One unknown number refuses the whole list. */
 struct status handle_alert_done(struct call *call, const struct rpc_alert_done *in)
 {
+    union alert_numbers alerts = in->alerts;
     struct alert_view alert = {0};
-    const struct status status = find_alert(call, in->number, &alert);
-    if (failed(status)) {
-        return status;
+    if (alerts.count > 0 && in->number != 0) {
+        return fail_as(STATUS_INVALID, CODED_ALERT_NUMBERS_NEEDED());
+    }
+    if (alerts.count == 0) {
+        alerts.items = arena_alloc(&call->arena, 1, sizeof *alerts.items);
+        alerts.items[alerts.count++].number = in->number;
+    }
+    for (size_t i = 0; i < alerts.count; i++) {
+        const struct status status = find_alert(call, alerts.items[i].number, &alert);
+        if (failed(status)) {
+            return status;
+        }
     }
     if (in->note.size > 0 && !store_takes(call->daemon->store, COMMAND_ALERT_REOPEN)) {
         return call_refuse(call, REFUSAL_LEVEL);
     }
-    const unsigned long long number = alert.number;
-    if (alert.done_ms != 0) {
-        return call_done(call, "alert %llu was done already%s%.*s", number,
-                         alert.done_by.size > 0 ? ", by " : "", SLICE_ARG(alert.done_by));
-    }
-    if (alert.finding.kind == ALERT_RELEASE) {
-        struct command decline = {.type = COMMAND_RELEASE_DECLINE,
-                                  .body.release_decline = {alert.number, in->note}};
-        return call_change(call, &decline, "alert %llu is done: the release is declined", number);
-    }
-    struct command command = {.type = COMMAND_ALERT_CLOSE,
-                              .body.alert_close = {alert.number, in->note}};
-    return call_change(call, &command, "alert %llu is done", number);
+    struct rpc_done *done = call->state = arena_alloc(&call->arena, 1, sizeof *done);
+    done->message = describe_closing(&call->arena, &alert, alerts.count);
+    return alert_closing_begin(call, alerts, in->note, reply_closed);
 }
 
 struct status handle_alert_reopen(struct call *call, const struct rpc_alert_number *in)
@@ -219,4 +215,25 @@ struct status handle_alert_reopen(struct call *call, const struct rpc_alert_numb
     }
     struct command command = {.type = COMMAND_ALERT_REOPEN, .body.alert_reopen = {in->number}};
     return call_change(call, &command, "alert %llu is open", (unsigned long long)in->number);
+}
+
+struct status handle_report_reported(struct call *call, const struct rpc_report_period *in)
+{
+    struct store *store = call->daemon->store;
+    struct report_count count;
+    uint64_t level = 0;
+    if (failed(store_level(store, &level)) || level < RPC_ALERT_QUEUE_LEVEL) {
+        return call_refuse(call, REFUSAL_LEVEL);
+    }
+    const struct status status =
+        store_report_count(store, in->since_ms, in->until_ms, clock_now_ms(), &count);
+    if (failed(status)) {
+        return status;
+    }
+    const struct rpc_report_count answer = {
+        .reports = count.reports,
+        .counted_since_ms = count.since_ms > in->since_ms ? count.since_ms : 0,
+        .freshness = daemon_freshness(call->daemon, call->options.stale),
+    };
+    return call_reply(call, &answer);
 }

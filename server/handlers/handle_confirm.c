@@ -2,9 +2,11 @@
  * Handlers of case.decide and case.confirm (protocol/containment.h).
  *
  *     the decision ─► its items are checked (batch_request.h) ─► the campaign is read ─► case and batch, as one command
+ *     ─► the alerts of its reported mail are closed (alert_closing.h)
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "alert_closing.h"
 #include "base/clock.h"
 #include "batch_request.h"
 #include "case_view.h"
@@ -18,6 +20,7 @@ struct confirming {
     struct rpc_wave_query query;
     /* The case that is added to; 0 for a new one. */
     uint64_t casebook;
+    struct rpc_confirmed answer;
 };
 
 struct status handle_case_decide(struct call *call, const struct rpc_plan_choice *in)
@@ -41,14 +44,23 @@ bool confirmation_deletes(struct call *call)
     return deletes;
 }
 
+static struct status on_alerts_closed(struct call *call)
+{
+    const struct confirming *state = call->state;
+    return call_reply(call, &state->answer);
+}
+
 static struct status reply(struct call *call, uint64_t casebook, uint64_t batch)
 {
-    struct rpc_confirmed answer = {0};
-    struct status status = case_view(call, casebook, &answer.casebook);
+    struct rpc_confirmed *answer = &((struct confirming *)call->state)->answer;
+    struct status status = case_view(call, casebook, &answer->casebook);
     if (!failed(status) && batch != 0) {
-        status = batch_progress_read(call, batch, &answer.progress);
+        status = batch_progress_read(call, batch, &answer->progress);
     }
-    return failed(status) ? status : call_reply(call, &answer);
+    if (failed(status)) {
+        return status;
+    }
+    return alert_closing_begin(call, answer->alerts, (struct slice){0}, on_alerts_closed);
 }
 
 static struct status reply_stored(struct call *call, const struct action_view *first)
@@ -94,8 +106,8 @@ static struct status propose(struct call *call, struct command *filing)
 
 static struct status read_campaign(struct call *call)
 {
-    const struct confirming *state = call->state;
-    return wave_read_for_case(call, &state->query, propose);
+    struct confirming *state = call->state;
+    return wave_read_for_case(call, &state->query, propose, &state->answer.alerts);
 }
 
 struct status handle_case_confirm(struct call *call, const struct rpc_confirmation *in)

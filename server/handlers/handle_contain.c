@@ -9,6 +9,7 @@
 #include <ctype.h>
 
 #include "action_request.h"
+#include "alert_closing.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "campaign/wave_blocks.h"
@@ -58,6 +59,8 @@ struct containing {
     /* Takes the command that makes or extends the case, with the call's earlier state. NULL for a plan. */
     case_filing file;
     void *earlier_state;
+    /* As wave_read_for_case() has it. */
+    union alert_numbers *settled;
 };
 
 struct wave_job {
@@ -74,6 +77,7 @@ struct wave_job {
     struct wave_blocks offer;
     /* For case.contain: wave_case_list_chosen(). */
     struct codec_list chosen;
+    union alert_numbers settled;
     /* That the campaign has already, or 0. */
     uint64_t casebook;
 };
@@ -670,6 +674,8 @@ static void work_out_plan(struct wave_job *job)
     if (!job->is_plan) {
         job->chosen = wave_case_list_chosen(&job->report.arena, &job->reading, job->groups,
                                             &containing->query);
+        job->settled = alert_closing_find_contained(&job->report, &job->reading, job->chosen,
+                                                    is_triaged(containing));
         return;
     }
     job->casebook = wave_case_find(&job->report, message);
@@ -737,11 +743,17 @@ static struct status use_wave(struct read_job *read)
     if (job->is_plan) {
         return make_plan(call, job);
     }
+    if (containing->settled != NULL && job->settled.count > 0) {
+        const size_t size = job->settled.count * sizeof *job->settled.items;
+        containing->settled->items =
+            memcpy(arena_alloc(&call->arena, 1, size), job->settled.items, size);
+        containing->settled->count = job->settled.count;
+    }
     return open_case(call, wave, job->chosen);
 }
 
 struct status wave_read_for_case(struct call *call, const struct rpc_wave_query *in,
-                                 case_filing file)
+                                 case_filing file, union alert_numbers *settled)
 {
     /* A release takes the mark of known phishing off the mail, even if it frees no copy. */
     const struct status allowed = file != NULL && in->releases ? action_check_role(call) : OK;
@@ -750,7 +762,8 @@ struct status wave_read_for_case(struct call *call, const struct rpc_wave_query 
     }
     static const struct read_kind kind = {.run = run_job, .done = use_wave, .may_reach = true};
     struct containing *containing = arena_alloc(&call->arena, 1, sizeof *containing);
-    *containing = (struct containing){.query = *in, .file = file, .earlier_state = call->state};
+    *containing = (struct containing){
+        .query = *in, .file = file, .earlier_state = call->state, .settled = settled};
     call->state = containing;
     struct wave_job *job = reads_create(call, &kind, sizeof *job);
     report_read_init(&job->report, &job->read);
@@ -762,10 +775,10 @@ struct status wave_read_for_case(struct call *call, const struct rpc_wave_query 
 
 struct status handle_case_plan(struct call *call, const struct rpc_wave_query *in)
 {
-    return wave_read_for_case(call, in, NULL);
+    return wave_read_for_case(call, in, NULL, NULL);
 }
 
 struct status handle_case_contain(struct call *call, const struct rpc_wave_query *in)
 {
-    return wave_read_for_case(call, in, case_propose);
+    return wave_read_for_case(call, in, case_propose, NULL);
 }

@@ -221,6 +221,27 @@ static struct status check_alert_note(struct call *call)
     return call_refuse(call, REFUSAL_LEVEL);
 }
 
+/* A leader of 0.6.0 would ignore a column and a sender, so this node's copy answers. It cannot close a list. */
+static struct status check_alert_queue(struct call *call, enum rpc_method method)
+{
+    if (!has_older_leader(call, RPC_ALERT_QUEUE_LEVEL) || !knows_level(call)) {
+        return OK;
+    }
+    const struct status status = call_decode(call);
+    if (failed(status)) {
+        return status;
+    }
+    if (method == RPC_ALERT_DONE) {
+        const struct rpc_alert_done *done = call->in;
+        return done->alerts.count > 0 ? call_refuse(call, REFUSAL_LEVEL) : OK;
+    }
+    const struct rpc_alert_query *query = call->in;
+    if (query->sort.size > 0 || query->sender.size > 0) {
+        call->options.stale = true;
+    }
+    return OK;
+}
+
 static struct status check_at_level_4(struct call *call, enum rpc_method method)
 {
     if (!search_params_exist(call->row->params) || !has_older_leader(call, RECORD_ANSWERS_LEVEL) ||
@@ -286,6 +307,9 @@ struct status mixed_check_call(struct call *call)
     }
     if (!failed(status) && method == RPC_ALERT_DONE) {
         status = check_alert_note(call);
+    }
+    if (!failed(status) && (method == RPC_ALERT_DONE || method == RPC_ALERT_LIST)) {
+        status = check_alert_queue(call, method);
     }
     if (!failed(status) && method == RPC_WATCH_ADD) {
         status = check_watch(call);

@@ -8,6 +8,7 @@
 #include "leftovers.h"
 #include "rows/alert_row.h"
 #include "rows/leftover_row.h"
+#include "rows/report_count_row.h"
 #include "rows/rows.h"
 
 #define CLUSTER_ID_SIZE 32 /* Hex digits. */
@@ -136,6 +137,9 @@ enum refusal apply_level_raise(struct apply *apply, const struct level_raise *ra
     const uint64_t alerts_level = command_level(COMMAND_ALERTS_RAISE);
     if (cluster.level < alerts_level && raise->level >= alerts_level) {
         alert_counters_begin(apply->txn);
+    }
+    if (cluster.level < REPORT_COUNT_LEVEL && raise->level >= REPORT_COUNT_LEVEL) {
+        report_count_begin(apply->txn, apply->stamp->at_ms);
     }
     cluster.level = raise->level;
     cluster_row_put(apply->txn, &cluster);

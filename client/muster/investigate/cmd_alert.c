@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cli_terms.h"
 #include "cli/cmd.h"
@@ -17,10 +18,15 @@
 #include "protocol/wave.h"
 #include "remedy_call.h"
 
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
 /* All pages, as one. */
 static int read_alerts(struct cli *cli, struct rpc_alerts *out)
 {
-    struct rpc_alert_query query = {.done = cli_has(cli, "--done")};
+    struct rpc_alert_query query = {.done = cli_has(cli, "--done"),
+                                    .sort = cli_value(cli, "--sort"),
+                                    .reverse = cli_has(cli, "--reverse"),
+                                    .sender = cli_value(cli, "--sender")};
     struct buffer rows = {0};
     int exit_code = 0;
     do {
@@ -40,22 +46,94 @@ static int read_alerts(struct cli *cli, struct rpc_alerts *out)
     return exit_code;
 }
 
+/* The figures are empty for an alert that is not of reported mail. */
+struct alert_row {
+    struct rpc_alert alert;
+    struct slice reporters;
+    struct slice recipients;
+    struct slice clicks;
+    struct slice sender;
+};
+
+static struct alert_row make_row(struct cli *cli, const struct rpc_alert *alert)
+{
+    const struct rpc_alert_reports *reports = &alert->reports;
+    const char *bound = reports->at_least ? "+" : "";
+    struct alert_row row = {.alert = *alert};
+    if (reports->count > 0) {
+        row.reporters = record_text(cli, "%llu", (unsigned long long)reports->reporters);
+        row.sender = alert->value;
+    }
+    if (slice_is(alert->kind, "reported")) {
+        row.recipients = record_text(cli, "%llu%s", (unsigned long long)reports->delivered, bound);
+    }
+    /* No click may also mean that there are no web logs. */
+    if (reports->clicked > 0) {
+        row.clicks = record_text(cli, "%llu%s", (unsigned long long)reports->clicked, bound);
+    }
+    return row;
+}
+
+static const char *describe_none(const struct cli *cli, bool is_done)
+{
+    if (cli_has(cli, "--sender")) {
+        return "No alert in this list has that sender.";
+    }
+    return is_done ? "No alert was done in the last 30 days." : "No alert is open.";
+}
+
+static int print_alerts(struct cli *cli, struct codec_list alerts, bool is_done)
+{
+    static const struct codec_field more[] = {
+        CODEC_FIELD(struct alert_row, 1, reporters, CODEC_TEXT, 0),
+        CODEC_FIELD(struct alert_row, 2, recipients, CODEC_TEXT, 0),
+        CODEC_FIELD(struct alert_row, 3, clicks, CODEC_TEXT, 0),
+        CODEC_FIELD(struct alert_row, 4, sender, CODEC_TEXT, 0),
+    };
+    static const struct column closing[] = {
+        {"DONE", "done_ms", COLUMN_TIME},
+        {"BY", "done_by", COLUMN_TEXT},
+        {"NOTE", "done_note", COLUMN_TEXT},
+    };
+    static const struct column figures[] = {
+        {"REPORTERS", "reporters", COLUMN_TEXT},
+        {"RECIPIENTS", "recipients", COLUMN_TEXT},
+        {"CLICKS", "clicks", COLUMN_TEXT},
+        {"SENDER", "sender", COLUMN_TEXT},
+    };
+    struct column columns[CODEC_FIELDS_MAX] = {
+        {"ALERT", "number", COLUMN_TEXT},
+        {"RAISED", "raised_ms", COLUMN_TIME},
+        {"WHAT", "what", COLUMN_TEXT},
+    };
+    size_t column_count = 3;
+    struct alert_row *rows = arena_alloc(&cli->arena, alerts.count, sizeof *rows);
+    bool has_figures = cli->csv;
+    for (size_t i = 0; i < alerts.count; i++) {
+        rows[i] = make_row(cli, (const struct rpc_alert *)alerts.items + i);
+        has_figures |= rows[i].reporters.size > 0;
+    }
+    for (size_t i = 0; is_done && i < COUNT(closing); i++) {
+        columns[column_count++] = closing[i];
+    }
+    for (size_t i = 0; has_figures && i < COUNT(figures); i++) {
+        columns[column_count++] = figures[i];
+    }
+    struct codec_field fields[CODEC_FIELDS_MAX];
+    const struct codec codec =
+        output_extend(&rpc_alert_codec, more, COUNT(more), sizeof *rows, fields);
+    return output_list(cli, &codec, &(struct codec_list){rows, alerts.count}, columns, column_count,
+                       describe_none(cli, is_done));
+}
+
 static int run_alert_list(struct cli *cli)
 {
-    static const struct column columns[] = {
-        {"ALERT", "number", COLUMN_TEXT}, {"RAISED", "raised_ms", COLUMN_TIME},
-        {"WHAT", "what", COLUMN_TEXT},    {"DONE", "done_ms", COLUMN_TIME},
-        {"BY", "done_by", COLUMN_TEXT},   {"NOTE", "done_note", COLUMN_TEXT},
-    };
-    const bool is_done = cli_has(cli, "--done");
     struct rpc_alerts alerts;
     int exit_code = read_alerts(cli, &alerts);
     if (exit_code != 0 || output_json(cli, &rpc_alerts_codec, &alerts, &exit_code)) {
         return exit_code;
     }
-    exit_code =
-        output_list(cli, &rpc_alert_codec, &alerts.alerts, columns, is_done ? 6 : 3,
-                    is_done ? "No alert was done in the last 30 days." : "No alert is open.");
+    exit_code = print_alerts(cli, alerts.alerts, cli_has(cli, "--done"));
     if (alerts.dropped > 0) {
         (void)fprintf(stderr, "note: %llu open alerts were deleted because there were too many\n",
                       (unsigned long long)alerts.dropped);
@@ -180,7 +258,7 @@ static int run_alert_show(struct cli *cli)
 
 static int run_alert_done(struct cli *cli)
 {
-    struct rpc_alert_done params[CLI_ARGUMENTS_MAX];
+    struct rpc_alert_done params[CLI_ARGUMENTS_MAX] = {0};
     int exit_code = 0;
     for (size_t i = 0; i < cli->argument_count; i++) {
         if (!cli_listed_number(cli, cli->arguments[i], "alert", &params[i].number)) {
@@ -326,8 +404,13 @@ const struct cli_command alert_commands[] = {
         .words = "alert list",
         .summary = "List the open alerts: malware, unusual sending, watches and reported mail",
         .example = "muster alert list --done",
-        .options =
-            CLI_OPTIONS(CLI_FLAG("--done", "List the alerts that are done, not the open ones")),
+        .options = CLI_OPTIONS(
+            CLI_FLAG("--done", "List the alerts that are done, not the open ones"),
+            CLI_OPTION("--sort", "COLUMN",
+                       "Sort reported mail by clicks (the default), reporters, recipients, sender "
+                       "or time"),
+            CLI_FLAG("--reverse", "Reverse the order of that column"),
+            CLI_OPTION("--sender", "ADDRESS", "List only the reported mail of this sender")),
         .run = run_alert_list,
     },
     {

@@ -245,6 +245,9 @@ static int submit_choice(struct cli *cli, const struct contain_choice *choice,
         exit_code = CLI_EXIT_WARNING;
     }
     const int printing = print_outcomes(cli, choice, &confirmed);
+    for (size_t i = 0; i < confirmed.alerts.count && !cli->json && !cli->csv; i++) {
+        (void)printf("alert %llu is done\n", (unsigned long long)confirmed.alerts.items[i].number);
+    }
     if (exit_code == CLI_EXIT_WARNING && !cli->json && !slice_is(choice->choice.held, "keep")) {
         advise_on_unticked(cli, choice, confirmed.casebook.id);
     }

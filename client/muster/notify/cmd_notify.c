@@ -255,6 +255,8 @@ static struct rpc_problem event_of_alert(struct cli *cli, const struct rpc_alert
 /* After a failure those of the last answer stay, and the next look asks again. */
 static void ask_for_alerts(struct notifier *notifier, const struct rpc_cluster_status *status)
 {
+    /* Only the first page is read, which must have the news. */
+    const struct rpc_alert_query newest = {.sort = slice_of("time")};
     struct rpc_alerts alerts = {0};
     struct arena arena = {0};
     struct connection_error error;
@@ -263,8 +265,7 @@ static void ask_for_alerts(struct notifier *notifier, const struct rpc_cluster_s
         return;
     }
     if (status->open_alerts > 0 &&
-        failed(cli_try_patiently(notifier->cli, RPC_ALERT_LIST, &(struct rpc_alert_query){0},
-                                 &alerts, &error))) {
+        failed(cli_try_patiently(notifier->cli, RPC_ALERT_LIST, &newest, &alerts, &error))) {
         (void)cli_explain(notifier->cli, &error);
         return;
     }

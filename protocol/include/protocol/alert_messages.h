@@ -12,6 +12,8 @@
 
 /* Of the cluster, from which on it has alerts. */
 #define RPC_ALERTS_LEVEL 4
+/* A leader of this level sorts and filters the list, and closes several alerts in one call. */
+#define RPC_ALERT_QUEUE_LEVEL 7
 
 /* So many of the largest alerts fit into one answer. */
 #define RPC_ALERTS_MAX 50
@@ -26,6 +28,11 @@ struct rpc_alert_query {
     bool done;
     /* `next` of the answer before. */
     uint64_t before;
+    /* A column: "clicks", "reporters" or "recipients", the most first; "time", the newest first; or "sender". */
+    struct slice sort;
+    bool reverse;
+    /* Only the reported mail of this sender. */
+    struct slice sender;
 };
 extern const struct codec rpc_alert_query_codec;
 
@@ -33,9 +40,12 @@ struct rpc_alert_number {
     uint64_t number;
 };
 extern const struct codec rpc_alert_number_codec;
+CODEC_LIST_OF(alert_numbers, struct rpc_alert_number);
 
+/* Either `number` or `alerts`. */
 struct rpc_alert_done {
     uint64_t number;
+    union alert_numbers alerts;
     /* For the next shift. The help desk reads the note of a declined request. */
     struct slice note;
 };
@@ -91,11 +101,13 @@ struct rpc_alert {
     struct rpc_release release;
     struct slice note;
     struct rpc_alert_reports reports;
+    /* Only of reported mail in alert.list: so many alerts on all pages of this list have its sender. */
+    uint64_t sender_alerts;
 };
 extern const struct codec rpc_alert_codec;
 
 struct rpc_alerts {
-    /* Of struct rpc_alert, the newest first. Those from the mailbox follow all others. */
+    /* Of struct rpc_alert, in the order of server/alerts/alert_queue.h. */
     struct codec_list alerts;
     /* 0: there are no more. */
     uint64_t next;
@@ -107,6 +119,21 @@ struct rpc_alerts {
     struct rpc_freshness freshness;
 };
 extern const struct codec rpc_alerts_codec;
+
+struct rpc_report_period {
+    uint64_t since_ms;
+    uint64_t until_ms;
+};
+extern const struct codec rpc_report_period_codec;
+
+struct rpc_report_count {
+    /* Collected in the quarter hours that begin in the period. */
+    uint64_t reports;
+    /* If not 0, reports of the period that were collected before this time are missing from the count. */
+    uint64_t counted_since_ms;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_report_count_codec;
 
 /* Exactly one of `search`, `indicators` and `case_id`. */
 struct rpc_watch_add {

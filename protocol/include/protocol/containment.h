@@ -15,6 +15,7 @@
 #ifndef PROTOCOL_CONTAINMENT_H
 #define PROTOCOL_CONTAINMENT_H
 
+#include "protocol/alert_messages.h"
 #include "protocol/remedy_batch.h"
 #include "protocol/wave.h"
 
@@ -143,6 +144,8 @@ struct rpc_confirmed {
     struct rpc_case casebook;
     /* Empty if the choice has no items. */
     struct rpc_remedy_progress progress;
+    /* The alerts of reported mail that this call has closed. */
+    union alert_numbers alerts;
 };
 extern const struct codec rpc_confirmed_codec;
 

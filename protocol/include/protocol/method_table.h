@@ -306,16 +306,19 @@
         "Set a user's password for the web page; users may set their own.")               \
     ROW(RPC_ALERT_LIST, alert_list, "alert.list",                                                  \
         rpc_alert_query, rpc_alerts, VIEWER, READ, WEB, NO, NONE, STALE, ALERTS,                   \
-        "The open alerts, or those that are done, the newest first. Reported mail comes last.")    \
+        "The open alerts, or those done. Reported mail comes last, by clicks, then reporters.")    \
     ROW(RPC_ALERT_SHOW, alert_show, "alert.show",                                                  \
         rpc_alert_number, rpc_alerts, VIEWER, READ, WEB, NO, NONE, STALE, ALERT,                   \
         "One alert.")                                                                              \
     ROW(RPC_ALERT_DONE, alert_done, "alert.done",                                                  \
         rpc_alert_done, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                \
-        "Mark an alert as done, in the caller's name. This declines a request for a release.")     \
+        "Mark alerts as done, in the caller's name. This declines a request for a release.")       \
     ROW(RPC_ALERT_REOPEN, alert_reopen, "alert.reopen",                                            \
         rpc_alert_number, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
         "Open an alert again that was marked as done, or a request that was declined.")            \
+    ROW(RPC_REPORT_REPORTED, report_reported, "report.reported",                                   \
+        rpc_report_period, rpc_report_count, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,         \
+        "How many reports the mailbox for reported mail has had in a period.")                     \
     ROW(RPC_WATCH_ADD, watch_add, "watch.add",                                                     \
         rpc_watch_add, rpc_watch_added, OPERATOR, LEADER, WEB, NO, NONE, NEVER, WATCH,             \
         "Raise alerts for what matches a search, a list of indicators or an open case.")           \

@@ -31,6 +31,16 @@ MUST_USE struct status store_mailbox(struct store *store, struct arena *arena,
 MUST_USE struct status store_alert_mails(struct store *store, struct arena *arena, uint64_t number,
                                          struct slice *out);
 
+struct report_count {
+    uint64_t reports;
+    /* Reports that were collected before this time are in no count. */
+    uint64_t since_ms;
+};
+
+/* The reports that were collected in the quarter hours that begin from `since_ms` to before `until_ms`. */
+MUST_USE struct status store_report_count(struct store *store, uint64_t since_ms, uint64_t until_ms,
+                                          uint64_t now_ms, struct report_count *out);
+
 /* How many people have reported the campaign of a case. The number outlasts the alert. */
 MUST_USE struct status store_case_reporters(struct store *store, struct arena *arena, uint64_t id,
                                             uint64_t *out);
