@@ -217,6 +217,21 @@ struct status handle_alert_reopen(struct call *call, const struct rpc_alert_numb
     return call_change(call, &command, "alert %llu is open", (unsigned long long)in->number);
 }
 
+struct status handle_alert_accept(struct call *call, const struct rpc_alert_number *in)
+{
+    struct alert_view alert = {0};
+    const struct status status = find_alert(call, in->number, &alert);
+    if (failed(status)) {
+        return status;
+    }
+    const unsigned long long number = alert.number;
+    if (alert.unconfirmed == 0) {
+        return call_done(call, "alert %llu has no report to accept", number);
+    }
+    struct command command = {.type = COMMAND_ALERT_ACCEPT, .body.alert_accept = {alert.number}};
+    return call_change(call, &command, "the reports of alert %llu are accepted", number);
+}
+
 struct status handle_report_reported(struct call *call, const struct rpc_report_period *in)
 {
     struct store *store = call->daemon->store;

@@ -316,6 +316,9 @@
     ROW(RPC_ALERT_REOPEN, alert_reopen, "alert.reopen",                                            \
         rpc_alert_number, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
         "Open an alert again that was marked as done, or a request that was declined.")            \
+    ROW(RPC_ALERT_ACCEPT, alert_accept, "alert.accept",                                            \
+        rpc_alert_number, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,              \
+        "Count the reports of an alert that no recipient has sent, and use their links.")          \
     ROW(RPC_REPORT_REPORTED, report_reported, "report.reported",                                   \
         rpc_report_period, rpc_report_count, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,         \
         "How many reports the mailbox for reported mail has had in a period.")                     \
