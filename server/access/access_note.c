@@ -264,6 +264,9 @@ static void add_people(struct note *note, const struct rpc_alert *alert)
     for (size_t i = 0; i < alert->people.count; i++) {
         add_listed(note, is_web ? "user" : "to", people[i]);
     }
+    for (size_t i = 0; i < alert->reports.unconfirmed_by.count; i++) {
+        add_listed(note, "about", ((const struct slice *)alert->reports.unconfirmed_by.items)[i]);
+    }
     if (alert->watch.size > 0 && alert->value.size == 0) {
         add_listed(note, "", alert->search);
     }

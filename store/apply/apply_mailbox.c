@@ -9,9 +9,11 @@
 #include "base/array.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "catalogue/mailbox.h"
 #include "rows/alert_row.h"
 #include "rows/case_row.h"
 #include "rows/mailbox_row.h"
+#include "rows/report_count_row.h"
 
 static const struct codec_field mailbox_enable_fields[] = {
     CODEC_NESTED(struct mailbox_enable, 1, place, CODEC_MESSAGE, 0, &mailbox_place_codec),
@@ -185,6 +187,10 @@ static bool count_report(struct apply *apply, struct mailbox_view *row,
     row->set_aside += now == MAILBOX_SET_ASIDE;
     row->matched += take->finding.kind == ALERT_REPORTED;
     row->not_junk += take->finding.kind == 0;
+    if (before == MAILBOX_UNSEEN && take->finding.kind != 0 &&
+        !coded_is(&take->facts.cause, CODE_REPORT_OF_NOTHING)) {
+        report_count_add(apply->txn, apply->stamp->at_ms);
+    }
     mailbox_seen_put(apply->txn, row, take->digest.data, now);
     return true;
 }

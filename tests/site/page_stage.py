@@ -165,12 +165,23 @@ class Stage:
         self.muster(["directory", "enable", "--url", slapd.url, "--directory-ca", slapd.ca, "--user", READER,
                      "--base", BASE, "--viewers", group, "--password-file", "-"], READER_PASSWORD)
 
-    def start_mailbox(self, emails: list[str]) -> dict[str, str]:
+    def _fill_mailbox(self, reports: list[str]) -> dovecot.Dovecot:
         box = dovecot.Dovecot(self.world)
-        for number, email in enumerate(emails):
-            box.deliver(dovecot.report(f"reporter{number}", email), NOW - DAY)
+        for report in reports:
+            box.deliver(report, NOW - DAY)
+        return box
+
+    def start_mailbox(self, reports: list[str]) -> dict[str, str]:
+        box = self._fill_mailbox(reports)
         return {"url": box.url, "user": dovecot.USER, "password": dovecot.PASSWORD,
                 "ca": pathlib.Path(box.ca).read_text()}
+
+    def collect_reports(self, reports: list[str], deadline_s: float) -> None:
+        box = self._fill_mailbox(reports)
+        self.muster(["mailbox", "enable", *box.options], dovecot.PASSWORD)
+        wait_for("the first check has ended", lambda: self.call("mailbox.status", {}).get("checked_ms"), deadline_s,
+                 poll_s=1)
+        check(box.counts()[0] == 0, "no report stays in the inbox")
 
     def truth(self, query: str, *values: object) -> list[dict[str, Any]]:
         return [dict(row) for row in self.database.execute(query, values)]

@@ -61,7 +61,6 @@ const routes = {
   month: 'reports/month?from=2026-10-01T00:00:00Z&until=2026-11-01T00:00:00Z',
   messages: 'messages?q=pay-roll.example',
   requests: 'messages?direction=web&q=pay-roll.example',
-  alerts: 'alerts',
   quarantines: 'quarantines',
   members: 'system/members',
   appliances: 'system/appliances',

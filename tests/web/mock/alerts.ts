@@ -68,6 +68,8 @@ export function alertMethods() {
   const { alerts, watches } = invented();
   return {
     'alert.list': ({ done }: Params<'alert.list'>) => ({ alerts: done ? [] : alerts, open: alerts.length }),
+    'alert.show': ({ number }: Params<'alert.show'>) => ({ alerts: alerts.filter(one => one.number === number) }),
+    'report.reported': () => ({ reports: 0 }),
     'watch.list': () => ({ watches }),
     'mailbox.status': () => ({ enabled: false, matched: 0, not_junk: 0, set_aside: 0, waiting: 0 }),
   };

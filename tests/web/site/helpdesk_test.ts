@@ -91,10 +91,13 @@ test('help desk: an operator releases one request and declines another', async (
     await site.visit({ at: 'alerts', who: 'analyst' }, async page => {
       const row = (hasText: string) =>
         page.getByRole('row', { name: /asked by helpdesk.*Ticket 815/ }).filter({ hasText });
-      await row(second.recipient).getByRole('button', { name: 'Decline' }).click();
+      const alert = (hasText: string) => page.getByRole('region', { name: /^Alert \d+$/ }).filter({ hasText });
+      assert.equal(await row(second.recipient).getByRole('checkbox').count(), 0);
+      await row(second.recipient).getByRole('link').click();
+      await alert(second.recipient).getByRole('button', { name: 'Decline' }).click();
       await page.getByRole('dialog').getByRole('button', { name: 'Decline' }).click();
       await row(second.recipient).waitFor({ state: 'detached' });
-      await row(first.recipient).getByRole('button', { name: 'Release' }).click();
+      await alert(first.recipient).getByRole('button', { name: 'Release' }).click();
       await page.getByRole('dialog').getByRole('button', { name: 'Release' }).click();
       await page.getByRole('dialog').waitFor({ state: 'detached' });
       await row(first.recipient).waitFor({ state: 'detached' });

@@ -105,9 +105,10 @@ class Site {
     await this.send('restore', backup);
   }
   enableDirectory = (viewers: string) => this.send<null>('enable_directory', viewers);
-  /* Starts Dovecot, with a report of each email from another person. */
-  startMailbox = (emails: string[]) =>
-    this.send<Record<'url' | 'user' | 'password' | 'ca', string>>('start_mailbox', emails);
+  /* Both start Dovecot with these reports. The second also connects it, and waits until they are collected. */
+  startMailbox = (reports: string[]) =>
+    this.send<Record<'url' | 'user' | 'password' | 'ca', string>>('start_mailbox', reports);
+  collectReports = (reports: string[], deadline_s: number) => this.send<null>('collect_reports', reports, deadline_s);
   /* What the page has sent since the last visit began. */
   calls = (method: string) => this.sent.filter(call => call.method === method).map(call => call.params);
 

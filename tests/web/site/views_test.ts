@@ -59,6 +59,9 @@ const views: Record<string, View> = {
 
   alerts: { at: 'alerts', waits: 'table', prepare: askForReleases },
   'alerts-done': { at: 'alerts?state=done', waits: 'table', prepare: askForReleases },
+  alert: { at: 'alerts', waits: 'table', prepare: askForReleases, act: page => page.click('.row-link') },
+  mailbox: { at: 'system/mailbox', waits: '.panel' },
+  watches: { at: 'system/watches', waits: 'table' },
   helpdesk: { who: 'helpdesk', waits: 'form', prepare: askForReleases, act: searchAtDesk },
 
   triage: { at: 'triage?q=pay-roll.example', waits: 'table' },

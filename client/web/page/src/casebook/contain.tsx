@@ -380,8 +380,8 @@ function Containing({ onClose, ...props }: ContainProps & { onClose: () => void 
 }
 
 /* A button, and the dialog that it opens. Viewers see neither. */
-export function Contain({ opens = false, ...props }: ContainProps & { opens?: boolean }) {
-  const [isOpen, setOpen] = useState(opens);
+export function Contain(props: ContainProps) {
+  const [isOpen, setOpen] = useState(false);
   return exists('case.plan') ? (
     <>
       <Button kind="primary" icon="stop" does="case.plan" onPress={() => setOpen(true)}>

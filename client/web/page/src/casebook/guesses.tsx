@@ -8,7 +8,7 @@ import { codedWords, rowOf } from '../words/coded';
 import { t } from '../words/words';
 
 /* These say what is missing; the others, what was assumed. */
-const gaps = ['holds_another', 'began_earlier', 'unlogged', 'carried', 'no_links', 'no_web', 'cut'];
+const gaps = ['unconfirmed', 'holds_another', 'began_earlier', 'unlogged', 'carried', 'no_links', 'no_web', 'cut'];
 
 /* A guess that the plan shows as a group has no sentence. What helps is of no use once the triage is done. */
 export function Guesses({ of: { guesses = [] }, isDone }: { of: { guesses?: TriageGuess[] }; isDone?: boolean }) {

@@ -7,8 +7,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { dropNotes, takeNotes } from '../live/notes';
 import { readAnywhere } from '../live/reply';
-import { AddWatch } from '../pages/alerts';
 import { TimeMenu } from '../pages/time_menu';
+import { AddWatch } from '../pages/watches';
 import { Button, Problem } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { failure, type Notice } from '../show/notice';

@@ -13,7 +13,7 @@ import type { Flow, Freshness } from '../wire/types';
 import { t } from '../words/words';
 import { sumOf } from './charts';
 import { between, endsOf, midnight, type Period } from './periods';
-import { isDaily, readFlow, totalOf, useCounted, type View } from './report_view';
+import { choiceOf, isDaily, readFlow, totalOf, useCounted, type View } from './report_view';
 
 /* So small a part of the period or of its mail may be missing: a month's first message comes after midnight. */
 const NEGLIGIBLE = 0.01;
@@ -79,7 +79,13 @@ export function useComparison(view: View, earlier: Period | undefined): Comparis
   const { direction, ...rest } = view;
   const all = { ...rest, criteria: {}, ...(direction === 'web' ? { direction } : {}) };
   const question = async (asked: View) => ({ gap: await findGap(asked, earlier as Period), earlier });
-  const { value, error, isAwaited } = useCounted(`gap ${JSON.stringify(earlier)}`, earlier && all, question, []);
+  const { value, error, isAwaited } = useCounted(
+    `gap ${JSON.stringify(earlier)}`,
+    earlier && all,
+    question,
+    [],
+    choiceOf(all),
+  );
   const lack = error ? t('uncompared_failed') : value && gapText(value.gap);
   return { period: lack ? undefined : value?.earlier, lack, isAwaited };
 }
@@ -91,7 +97,13 @@ export function useEarlier<T extends { freshness: Freshness; exact?: boolean }>(
   { period, isAwaited }: Comparison,
   question: (view: View) => Promise<T>,
 ) {
-  const reply = useCounted(`earlier ${name}`, period && { ...view, ...period }, question, []);
+  const reply = useCounted(
+    `earlier ${name}`,
+    period && { ...view, ...period },
+    question,
+    [],
+    `${name} ${choiceOf(view)}`,
+  );
   const isPartial = reply.value && (!isWhole(reply.value.freshness) || reply.value.exact === false);
   const lack = reply.error || isPartial ? t('uncompared_failed') : undefined;
   return { value: lack ? undefined : reply.value, lack, isAwaited: isAwaited || reply.isAwaited };

@@ -165,6 +165,8 @@ function Keys({ onClose }: { onClose: () => void }) {
     ['/', t('key_search')],
     ...(exists('case.list') ? [['C', t('key_casebook')] as [string, string]] : []),
     ['↑ ↓ Enter', t('key_lists')],
+    ['X, Shift+↑ ↓', t('key_select')],
+    ['D', t('key_done')],
     ['Shift+F10', t('key_pivot')],
     ['A N M', t('key_in_pivot')],
     ['Esc', t('key_close')],

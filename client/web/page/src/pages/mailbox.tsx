@@ -134,7 +134,7 @@ export function MailboxPanel() {
     setTimeout(reply.again, CHECK_MS);
   };
   return (
-    <section class="panel gap" aria-label={t('mailbox_title')}>
+    <section class="panel" aria-label={t('mailbox_title')}>
       <header class="wrap">
         <h2>{t('mailbox_title')}</h2>
         <span class="sp" />

@@ -76,6 +76,9 @@ function Filters({ tab, query, terms, range, count }: FiltersProps) {
   const directions = ['', 'incoming', 'outgoing'];
   const direction = directions.find(one => one === query.direction) ?? '';
   const nameOf = (one: string) => word('direction', one || 'both');
+  /* "Any outcome" would contradict a chip that names one. */
+  const hasOutcome =
+    query.result || terms?.some(term => term.values.some(({ key }) => /^(result|disposition)$/.test(key)));
   return (
     <div class="bar">
       {terms?.map(term => (
@@ -97,23 +100,25 @@ function Filters({ tab, query, terms, range, count }: FiltersProps) {
           {nameOf(direction)}
         </Menu>
       )}
-      <Menu
-        label={t('outcome')}
-        choices={[
-          {
-            name: t('any'),
-            chosen: !query.disposition,
-            act: () => refine({ disposition: undefined, open: undefined }),
-          },
-          ...(tab === 'web' ? webOutcomes : outcomes).map(one => ({
-            name: outcomeOf({ direction: tab }, one),
-            chosen: query.disposition === one,
-            act: () => refine({ disposition: one, open: undefined }),
-          })),
-        ]}
-      >
-        {query.disposition ? outcomeOf({ direction: tab }, query.disposition) : t('any_outcome')}
-      </Menu>
+      {(query.disposition || !hasOutcome) && (
+        <Menu
+          label={t('outcome')}
+          choices={[
+            {
+              name: t('any'),
+              chosen: !query.disposition,
+              act: () => refine({ disposition: undefined, open: undefined }),
+            },
+            ...(tab === 'web' ? webOutcomes : outcomes).map(one => ({
+              name: outcomeOf({ direction: tab }, one),
+              chosen: query.disposition === one,
+              act: () => refine({ disposition: one, open: undefined }),
+            })),
+          ]}
+        >
+          {query.disposition ? outcomeOf({ direction: tab }, query.disposition) : t('any_outcome')}
+        </Menu>
+      )}
       <Button kind="quiet" icon="plus" onPress={() => setAdding(true)}>
         {t('filter')}
       </Button>

@@ -16,7 +16,7 @@ import { clock, Moment } from '../show/time';
 import { atLeast, exists } from '../wire/session';
 import type { ClusterStatus, Flow } from '../wire/types';
 import { number, t } from '../words/words';
-import { What } from './alerts';
+import { AlertBrief } from './alert_facts';
 import { useComparison } from './comparison';
 import { Failed, Freshness } from './freshness';
 import { Health } from './health';
@@ -157,7 +157,7 @@ function OpenAlerts() {
     >
       {reply.value?.alerts.slice(0, ALERTS_SHOWN).map(alert => (
         <tr key={alert.number}>
-          <What alert={alert} />
+          <AlertBrief alert={alert} />
         </tr>
       ))}
     </Card>

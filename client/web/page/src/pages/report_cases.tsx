@@ -1,5 +1,5 @@
 /*
- * The cases that were closed in a report's period, each with its people and its time to containment.
+ * The cases that were closed in a report's period, and those that are open, each with its people and its time to containment.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -63,7 +63,7 @@ function CaseRows({ cases }: { cases: CaseBrief[] }) {
           {columns.map(column => (
             <th class="num">{t(column)}</th>
           ))}
-          <th class="num">{t('cases_closed')}</th>
+          {cases[0]?.closed && <th class="num">{t('cases_closed')}</th>}
         </tr>
       </thead>
       <tbody>
@@ -79,7 +79,7 @@ function CaseRows({ cases }: { cases: CaseBrief[] }) {
                 {reply.value?.get(one.id)?.[at]}
               </td>
             ))}
-            <td class="num dim nowrap trail">{day(one.closed ?? '')}</td>
+            {one.closed && <td class="num dim nowrap trail">{day(one.closed)}</td>}
           </tr>
         ))}
       </tbody>
@@ -109,6 +109,23 @@ export function ClosedCases({ view, comparison }: Report) {
             {t('period_before')} {countIn(comparison.period)}
           </span>
         )}
+      </header>
+      <Failed reply={reply} />
+      {cases.length > 0 && <CaseRows cases={cases.slice(0, CASES_SHOWN)} />}
+      {cases.length > CASES_SHOWN && <p class="help foot">{t('top_cut', { n: CASES_SHOWN })}</p>}
+    </section>
+  );
+}
+
+/* A case does not tell whether it was open at an earlier time, so this list does not depend on the period. */
+export function OpenCases() {
+  const reply = useSideReply('case.list', { limit: CASES_MAX }, ['cases']);
+  const cases = reply.value?.cases.filter(one => !one.closed) ?? [];
+  return (
+    <section class="panel" aria-label={t('cases_open_now')} aria-busy={!reply.value && !reply.error}>
+      <header>
+        <h2>{t('cases_open_now')}</h2>
+        {reply.value && <b>{number(cases.length) + (reply.value.more ? '+' : '')}</b>}
       </header>
       <Failed reply={reply} />
       {cases.length > 0 && <CaseRows cases={cases.slice(0, CASES_SHOWN)} />}

@@ -14,7 +14,8 @@ import type { Time } from '../wire/types';
 import { t } from '../words/words';
 import { MailFlow } from './mail_flow';
 import { endsOf, monthOf, type Period } from './periods';
-import { ClosedCases } from './report_cases';
+import { ClosedCases, OpenCases } from './report_cases';
+import { ReportedCount } from './report_reported';
 import type { FlowReply } from './report_view';
 import { nameOf } from './time_menu';
 import { PartnerLists, type Report, TopList } from './top_list';
@@ -98,7 +99,9 @@ export function MonthReport({ flow, ...report }: Report & { flow: FlowReply }) {
   usePrinting();
   return (
     <MailFlow reply={flow} comparison={report.comparison}>
+      <ReportedCount {...report} />
       {exists('case.list') && <ClosedCases {...report} />}
+      {exists('case.list') && <OpenCases />}
       <TopList {...report} kind="sender_domain" title={t('top_senders')} brief />
       <TopList {...report} kind="recipient" title={t('top_recipients')} brief />
       <PartnerLists {...report} />

@@ -79,17 +79,24 @@ export const deliveredOf = (flow: Flow) => flow.steps.reduce((sum, step) => sum 
 /* An answer stays on the screen until the next is in. It keeps its view, so that its figures open what they count. */
 export type Counted<T> = T & { view: View };
 
-/* Without topics, new mail does not make it count again. */
+/* What the user has chosen. It stays the same while the last hours move on. */
+export const choiceOf = (view: View | undefined) =>
+  JSON.stringify(view?.last ? { ...view, from: '', until: '' } : view);
+
+/* Without topics, new mail does not make it count again. An answer is awaited only after another `subject` was chosen:
+ * when just the time has moved on, the last answer still holds. */
 export function useCounted<T>(
   name: string,
   view: View | undefined,
   question: (view: View) => Promise<T>,
   topics: Topic[] = ['export'],
+  subject = `${name} ${choiceOf(view)}`,
 ) {
   const key = view && exists('report.flow') ? `${name} ${JSON.stringify(view)}` : null;
-  const ask = async (asked: View): Promise<Counted<T>> => ({ ...(await question(asked)), view: asked });
+  const ask = async (asked: View) => ({ ...(await question(asked)), view: asked, subject });
   const reply = useAnswer(key, () => ask(view as View), topics, GAP_MS);
-  return { ...reply, value: key ? reply.value : undefined };
+  const value: Counted<T> | undefined = key ? reply.value : undefined;
+  return { ...reply, value, isAwaited: reply.isAwaited && reply.value?.subject !== subject };
 }
 
 /* Its notes are shown above the page. `name` tells the flows of a page apart. */

@@ -17,8 +17,10 @@ import { ActionLog } from './cases';
 import { Entries } from './entries';
 import { ExportPanels } from './export';
 import { Failed, Freshness } from './freshness';
+import { MailboxPanel } from './mailbox';
 import { Members } from './members';
 import { RetentionPanel } from './retention';
+import { Watches } from './watches';
 
 const ACTIONS_SHOWN = 20;
 
@@ -46,6 +48,8 @@ const allTabs = (): Tab[] => [
   { id: 'members', name: t('page_members'), asks: 'cluster.status', show: status => <Members status={status} /> },
   { id: 'appliances', name: t('appliances'), asks: 'appliance.list', show: () => [<Appliances />, <Entries />] },
   { id: 'domains', name: t('own_domains'), asks: 'domain.list', show: () => <OwnDomains /> },
+  { id: 'mailbox', name: t('mailbox_tab'), asks: 'mailbox.status', show: () => <MailboxPanel /> },
+  { id: 'watches', name: t('watches'), asks: 'watch.list', show: () => <Watches /> },
   { id: 'retention', name: t('retention'), asks: 'retention.status', show: () => <RetentionPanel /> },
   { id: 'backups', name: t('backup'), asks: 'cluster.status', show: status => <BackupPanel backup={status.backup} /> },
   { id: 'export', name: t('export'), asks: 'cluster.status', show: status => <ExportPanels status={status} /> },

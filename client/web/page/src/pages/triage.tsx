@@ -1,17 +1,17 @@
 /*
  * Triage: from a reported mail to its wave and its people. The mail is the one that was dropped or pasted, or the
  * first incoming message of the search in the address: #/triage?mid=4711&serial=... or #/triage?q=...
- * With #/triage?alert=7 it is the one that an alert of the mailbox has stored; plan=1 opens its plan at once.
+ * With #/triage?alert=7 it is the one that an alert of the mailbox has stored, which Alerts shows beside its list.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { Contain } from '../casebook/contain';
 import { EarlierCase } from '../casebook/earlier_case';
 import { Guesses } from '../casebook/guesses';
 import { examplesOf } from '../casebook/wave_facts';
 import { applianceName } from '../live/cluster';
-import { takeNotes } from '../live/notes';
+import { dropNotes, takeNotes } from '../live/notes';
 import { read, useAnswer } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -66,11 +66,12 @@ async function triageStored(search: Search): Promise<Triage> {
 const timeOf = ({ message, mails, reported = 0 }: Triage) =>
   message?.at || mails?.[reported]?.received_at || mails?.[reported]?.sent_at;
 
-function questionOf(first: Triage, { switched, days }: Choices): TriageQuery {
+/* An alert knows more than its mails say, such as whether a recipient has reported them. */
+function questionOf(first: Triage, { switched, days }: Choices, alert: number | undefined): TriageQuery {
   const named = (isUsed: boolean) => Object.keys(switched).filter(query => switched[query] === isUsed);
   const at = timeOf(first);
   return {
-    mails: first.mails ?? [],
+    ...(alert ? { alert } : { mails: first.mails ?? [] }),
     use: named(true),
     ignore: named(false),
     ...(days > 1 && at ? { since: new Date(Date.parse(at) - days * DAY_MS).toISOString() } : {}),
@@ -87,7 +88,7 @@ function Mail({ of }: { of: Triage }) {
     [t('key_header_from'), mail.from],
     [t('remedy_envelope'), message?.sender || mail.sender],
     [t('triage_reply_to'), mail.reply_to],
-    [t('key_message_id'), mail.message_id],
+    [t('key_message_id'), !message && mail.message_id],
   ];
   return (
     <section class="panel" aria-label={t('triage_mail')}>
@@ -195,7 +196,19 @@ function Wave({ of: { members = [], messages, search } }: { of: Triage }) {
 /* The mail that was examined last, so that Back returns to the analyst's choices, and sends no file again. */
 let last: { name: string; first?: Triage; choices: Choices } | undefined;
 
-function useTriage(name: string, begin: () => Promise<Triage>) {
+interface Source {
+  name: string;
+  begin: () => Promise<Triage>;
+  alert?: number;
+}
+
+const sourceOfAlert = (alert: number, state = ''): Source => ({
+  name: `alert ${alert} ${state}`,
+  begin: () => read('report.triage', { alert }),
+  alert,
+});
+
+function useTriage({ name, begin, alert }: Source) {
   if (last?.name !== name) {
     last = { name, choices: { switched: {}, days: 1 } };
   }
@@ -204,48 +217,51 @@ function useTriage(name: string, begin: () => Promise<Triage>) {
   mail.choices = choices;
   const key = `triage ${name} ${JSON.stringify(choices)}`;
   const reply = useAnswer(key, async () => {
-    const answer = await (mail.first ? read('report.triage', questionOf(mail.first, choices)) : begin());
+    const answer = await (mail.first ? read('report.triage', questionOf(mail.first, choices, alert)) : begin());
     mail.first ??= answer;
     return { ...answer, key };
   });
-  return { reply, choices, setChoices, isCurrent: reply.value?.key === key, first: mail.first };
+  const question = () => questionOf(mail.first ?? (reply.value as Triage), choices, alert);
+  return { reply, choices, setChoices, isCurrent: reply.value?.key === key, question };
 }
 
-function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> }) {
-  const { reply, choices, setChoices, isCurrent, first } = useTriage(name, begin);
-  const [firstChoices] = useState(choices);
-  const triage = reply.value;
-  const readOn = async (list: string, after: string) =>
-    (await read('report.triage', { ...questionOf(first as Triage, choices), list, after })).lists;
-  const save = async () => saveFile('triage.csv', await triageLists(questionOf(first as Triage, choices)));
-  const saveCopies = async () =>
-    saveFile('copies.csv', await triageLists({ ...questionOf(first as Triage, choices), list: 'copies' }));
+type Examination = ReturnType<typeof useTriage>;
+
+function Progress({ of: { reply, isCurrent } }: { of: Examination }) {
+  return (
+    <span class="dim" role="status">
+      {!isCurrent && !reply.error && t('triage_looking')}
+      {isCurrent && reply.value?.found && t('triage_wave', { n: reply.value.messages })}
+    </span>
+  );
+}
+
+function Actions({ of: { reply, isCurrent, question } }: { of: Examination }) {
+  const triage = isCurrent ? reply.value : undefined;
+  const save = async () => saveFile('triage.csv', await triageLists(question()));
   return (
     <>
-      <div class="head">
-        <h1>{t('page_triage')}</h1>
-        <span class="dim" role="status">
-          {!isCurrent && !reply.error && t('triage_looking')}
-          {isCurrent && triage?.found && t('triage_wave', { n: triage.messages })}
-        </span>
-        <span class="sp" />
-        <ChooseMail />
-        {isCurrent && triage?.found && <Button onPress={save}>{t('export_csv')}</Button>}
-        {isCurrent && triage?.message && triage.search?.value && !triage.limited && !triage.freshness?.reindexing && (
-          <Contain
-            search={triage.search.value}
-            since={triage.search.since}
-            message={triage.message}
-            guesses={triage.guesses ?? []}
-            observables={triage.observables ?? []}
-            onContained={reply.again}
-            opens={Boolean(route.value.query.plan) && choices === firstChoices}
-          />
-        )}
-      </div>
+      {triage?.found && <Button onPress={save}>{t('export_csv')}</Button>}
+      {triage?.message && triage.search?.value && !triage.limited && !triage.freshness?.reindexing && (
+        <Contain
+          search={triage.search.value}
+          since={triage.search.since}
+          message={triage.message}
+          guesses={triage.guesses ?? []}
+          observables={triage.observables ?? []}
+          onContained={reply.again}
+        />
+      )}
+    </>
+  );
+}
+
+function Warnings({ of: { reply } }: { of: Examination }) {
+  return (
+    <>
       <Failed reply={reply} />
-      <EarlierCase of={triage?.contained} />
-      {triage && !triage.found && (
+      <EarlierCase of={reply.value?.contained} />
+      {reply.value && !reply.value.found && (
         <div class="note" role="alert">
           <Icon name="warn" />
           <span>
@@ -253,25 +269,72 @@ function Examined({ name, begin }: { name: string; begin: () => Promise<Triage> 
           </span>
         </div>
       )}
-      {triage && (
-        <div class="halves apart">
-          <Mail of={triage} />
-          <Features of={triage} choices={choices} choose={setChoices} />
-        </div>
-      )}
-      {triage?.found && (
-        <>
-          <AffectedLists
-            key={triage.key}
-            of={triage}
-            hasWeb={!triage.guesses?.some(one => one.code === 'no_web')}
-            readOn={readOn}
-            saveCopies={saveCopies}
-          />
-          <Wave of={triage} />
-        </>
-      )}
     </>
+  );
+}
+
+function Evidence({ of: { reply, choices, setChoices } }: { of: Examination }) {
+  return reply.value ? (
+    <div class="halves apart">
+      <Mail of={reply.value} />
+      <Features of={reply.value} choices={choices} choose={setChoices} />
+    </div>
+  ) : null;
+}
+
+function People({ of: { reply, question } }: { of: Examination }) {
+  const triage = reply.value;
+  const readOn = async (list: string, after: string) =>
+    (await read('report.triage', { ...question(), list, after })).lists;
+  const saveCopies = async () => saveFile('copies.csv', await triageLists({ ...question(), list: 'copies' }));
+  return triage?.found ? (
+    <AffectedLists
+      key={triage.key}
+      of={triage}
+      hasWeb={!triage.guesses?.some(one => one.code === 'no_web')}
+      readOn={readOn}
+      saveCopies={saveCopies}
+    />
+  ) : null;
+}
+
+function Examined(source: Source) {
+  const examination = useTriage(source);
+  const triage = examination.reply.value;
+  return (
+    <>
+      <div class="head">
+        <h1>{t('page_triage')}</h1>
+        <Progress of={examination} />
+        <span class="sp" />
+        <ChooseMail />
+        <Actions of={examination} />
+      </div>
+      <Warnings of={examination} />
+      <Evidence of={examination} />
+      <People of={examination} />
+      {triage?.found && <Wave of={triage} />}
+    </>
+  );
+}
+
+/* The triage beside the list of alerts. With another `state`, the alert's email is examined anew. */
+export function AlertTriage({ alert, state }: { alert: number; state: string }) {
+  const examination = useTriage(sourceOfAlert(alert, state));
+  const triage = examination.reply.value;
+  useEffect(() => () => dropNotes('report.triage'), []);
+  return (
+    <div class="alert-triage">
+      <div class="bar">
+        <Progress of={examination} />
+        <span class="sp" />
+        <Actions of={examination} />
+      </div>
+      <Warnings of={examination} />
+      <People of={examination} />
+      <Evidence of={examination} />
+      {triage?.found && <Wave of={triage} />}
+    </div>
   );
 }
 
@@ -279,8 +342,7 @@ export function TriagePage() {
   const { query } = route.value;
   const mail = reported.value;
   if (query.alert) {
-    const name = `alert ${query.alert}`;
-    return <Examined key={name} name={name} begin={() => read('report.triage', { alert: Number(query.alert) })} />;
+    return <Examined key={query.alert} {...sourceOfAlert(Number(query.alert))} />;
   }
   if (Object.keys(criteriaOf(query)).length > 0) {
     const name = JSON.stringify(query);

@@ -75,7 +75,8 @@ export function Features({ of: { features = [], found, search }, choices, choose
     one.why === 'new' || one.why === 'wider' || (one.used && !(one.query in choices.switched));
   const ignored = features.filter(one => !tells(one)).sort((a, b) => a.query.localeCompare(b.query));
   const telling = features.filter(tells).sort((a, b) => a.query.localeCompare(b.query));
-  const shown = ignored.filter((one, at) => showsAll || at < IGNORED_SHOWN || one.query in choices.switched);
+  const first = ignored.filter(one => !found || one.why !== 'weak').slice(0, IGNORED_SHOWN);
+  const shown = ignored.filter(one => showsAll || first.includes(one) || one.query in choices.switched);
   const title = t(found ? 'triage_features' : 'observables');
   const use = (one: TriageFeature) => (isUsed: boolean) =>
     choose({ ...choices, switched: { ...choices.switched, [one.query]: isUsed } });

@@ -441,7 +441,7 @@ export function Select({
 
 /* For a row that opens something, unless one of its own controls was meant, or its text is being selected. */
 export const onRowClick = (open: () => void) => (event: Event) => {
-  if (!(event.target as Element).closest('a, button') && !getSelection()?.toString()) {
+  if (!(event.target as Element).closest('a, button, input') && !getSelection()?.toString()) {
     open();
   }
 };

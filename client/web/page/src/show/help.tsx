@@ -43,6 +43,8 @@ const guides = {
       members: 'reference/cluster.html',
       appliances: 'guides/connect-esa.html',
       domains: 'reference/pivot.html#your-own-domains',
+      mailbox: 'guides/mailbox.html',
+      watches: 'guides/alerts.html#how-do-i-get-an-alert-for-a-sender-link-or-file',
       retention: 'guides/retention.html',
       backups: 'guides/backup.html',
       export: 'guides/export.html',

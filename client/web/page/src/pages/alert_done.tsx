@@ -1,0 +1,77 @@
+/*
+ * Closing alerts, with or without a note, and opening them again.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useState } from 'preact/hooks';
+import { Button, Dialog, Field } from '../show/controls';
+import { tell } from '../show/notice';
+import { call } from '../wire/call';
+import type { Alert } from '../wire/types';
+import { t } from '../words/words';
+import { hasQueue } from './alert_facts';
+import { NOTE_LENGTH_MAX } from './release_request';
+
+export async function reopen(alerts: Alert[]): Promise<void> {
+  for (const { number } of alerts) {
+    await call('alert.reopen', { number });
+  }
+  tell({ text: t('alerts_reopened', { n: alerts.length }) });
+}
+
+export async function markDone(alerts: Alert[], note = ''): Promise<void> {
+  const numbers = alerts.map(({ number }) => ({ number }));
+  for (const params of hasQueue() ? [{ alerts: numbers }] : numbers) {
+    await call('alert.done', { ...params, note });
+  }
+  const text = alerts[0]?.kind === 'release' ? t('request_declined') : t('alerts_marked', { n: alerts.length });
+  tell({ text, undo: () => reopen(alerts) });
+}
+
+/* As markDone(), for a caller that then moves on to the next alert. */
+export type Finish = (alerts: Alert[], note?: string) => Promise<void>;
+
+interface DoneProps {
+  alerts: Alert[];
+  finish: Finish;
+}
+
+function NoteDialog({ alerts, finish, onClose }: DoneProps & { onClose: () => void }) {
+  const [note, setNote] = useState('');
+  const [title, about, ok] =
+    alerts[0]?.kind === 'release'
+      ? [t('alert_decline_title'), t('alert_decline_about'), t('request_decline')]
+      : [t('alert_close_title', { n: alerts.length }), t('alert_note_about'), t('alert_mark')];
+  return (
+    <Dialog
+      title={title}
+      about={about}
+      ok={ok}
+      does="alert.done"
+      onOk={() => finish(alerts, note.trim())}
+      onClose={onClose}
+    >
+      <Field name={t('alert_note')} value={note} onValue={setNote} maxLength={NOTE_LENGTH_MAX} autofocus />
+    </Dialog>
+  );
+}
+
+/* The help desk waits for an answer, so a request is declined only in the dialog. The next alert takes the place of one
+ * that is done, so the second click of a double click must not count. */
+export function DoneButtons({ alerts, finish, name }: DoneProps & { name: string }) {
+  const [isAsking, setAsking] = useState(false);
+  const isRequest = alerts[0]?.kind === 'release';
+  return (
+    <>
+      <Button kind={isRequest ? '' : 'quiet'} does="alert.done" onPress={() => setAsking(true)}>
+        {t(isRequest ? 'request_decline' : 'alert_with_note')}
+      </Button>
+      {!isRequest && (
+        <Button icon="check" does="alert.done" onPress={({ detail }) => detail < 2 && finish(alerts)}>
+          {name}
+        </Button>
+      )}
+      {isAsking && <NoteDialog alerts={alerts} finish={finish} onClose={() => setAsking(false)} />}
+    </>
+  );
+}

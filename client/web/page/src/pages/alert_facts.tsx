@@ -1,0 +1,111 @@
+/*
+ * What an alert says: its title, its facts and its tags, for the list, the open alert and the Overview.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import type { ComponentChildren } from 'preact';
+import { cluster } from '../live/cluster';
+import { DangerLine } from '../show/danger';
+import { Foreign } from '../show/foreign';
+import { address } from '../show/route';
+import type { Alert, AlertReports } from '../wire/types';
+import { actorName } from '../words/audit_text';
+import { codedText } from '../words/coded';
+import { number, parts, sentenceFor, t } from '../words/words';
+import { offeredTitle } from './watches';
+
+const QUEUE_LEVEL = 7;
+
+/* Whether every member closes several alerts in one call, and counts reports by their time. */
+export const hasQueue = () => (cluster.value?.level ?? 0) >= QUEUE_LEVEL;
+
+export const isReport = ({ kind }: Alert) => kind === 'reported' || kind === 'set_aside';
+
+export const reportsOf = (alert: Alert): Partial<AlertReports> => alert.reports ?? {};
+
+export const isUnconfirmed = (alert: Alert) => alert.kind === 'reported' && !reportsOf(alert).reporters;
+
+/* A figure of the campaign, which may be a lower bound. */
+export const figureOf = (alert: Alert, n = 0) => number(n) + (reportsOf(alert).at_least ? '+' : '');
+
+const watchTitle = ({ reached, watch }: Alert) =>
+  reached || watch === 'outgoing-threats' ? offeredTitle(watch) : undefined;
+
+export function Title({ alert }: { alert: Alert }) {
+  const { kind, watch, detail } = alert;
+  const { quiet, count: n = 0 } = reportsOf(alert);
+  if (quiet) {
+    return <span class="dim">{t('alert_quiet', { n })}</span>;
+  }
+  if (isReport(alert)) {
+    return detail ? <Foreign text={detail} max={256} /> : t(kind === 'reported' ? 'subject_none' : 'alert_set_aside');
+  }
+  const reached = kind === 'web' && alert.guess ? 'connection' : kind;
+  const title = watchTitle(alert) ?? sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : reached);
+  return title ? t(title as 'alert_malware') : <Foreign text={alert.what} max={512} />;
+}
+
+/* No click may also mean that there are no web logs, so it is not mentioned. */
+function reportFacts(alert: Alert): ComponentChildren[] {
+  const { cause, count = 0, reporters = 0, delivered, clicked } = reportsOf(alert);
+  if (alert.kind === 'set_aside') {
+    return [cause && codedText(cause), t('reported_times', { n: count })];
+  }
+  return [
+    (isUnconfirmed(alert) ? t('alert_unconfirmed') : t('reported_by', { n: reporters })) +
+      t('reported_delivered', { n: figureOf(alert, delivered) }) +
+      (clicked ? t('reported_clicked', { n: figureOf(alert, clicked) }) : ''),
+  ];
+}
+
+function findingFacts(alert: Alert): ComponentChildren[] {
+  const { kind, count: n, watch, release, note, value, detail } = alert;
+  const mayBeHeld = kind === 'mail' && alert.reached && n > 1 && !alert.indicator_search;
+  return [
+    kind !== 'release' && t(kind === 'web' ? 'n_web_requests' : mayBeHeld ? 'n_matching' : 'n_messages', { n }),
+    alert.guess && t(kind === 'account' ? 'alert_short_history' : 'alert_possible'),
+    release?.recipient && <Foreign text={release.recipient} />,
+    value && value !== detail && <Foreign text={value} short />,
+    detail && <Foreign text={detail} />,
+    watch && !watchTitle(alert) && parts('watch_named', { name: <Foreign text={watch} /> }),
+    release?.quarantine && parts('request_held_in', { name: <Foreign text={release.quarantine} /> }),
+    release?.asked_by && parts('request_by', { name: <Foreign text={actorName(release.asked_by)} /> }),
+    note && (
+      <q>
+        <Foreign text={note} max={256} />
+      </q>
+    ),
+  ];
+}
+
+export function Facts({ alert }: { alert: Alert }) {
+  const facts = (isReport(alert) ? reportFacts(alert) : findingFacts(alert)).filter(Boolean);
+  return <>{facts.map((fact, at) => [at > 0 && ' · ', fact])}</>;
+}
+
+/* What helps to judge reported mail at a glance. */
+export function Tags({ alert }: { alert: Alert }) {
+  const { graymail, known_sender, quiet } = reportsOf(alert);
+  return (
+    <>
+      {graymail && <span class="tag">{t('class_graymail')}</span>}
+      {known_sender && <span class="tag">{t('alert_known_sender')}</span>}
+      {alert.kind === 'set_aside' && !quiet && alert.detail && <span class="tag warn">{t('alert_by_hand')}</span>}
+    </>
+  );
+}
+
+/* A cell of two lines. */
+export function AlertBrief({ alert }: { alert: Alert }) {
+  return (
+    <td>
+      <a href={address('alerts', '', { open: `${alert.number}` })}>
+        <Title alert={alert} />
+      </a>
+      <div class="dim">
+        <Facts alert={alert} />
+      </div>
+      <DangerLine of={alert.release?.danger} />
+    </td>
+  );
+}
