@@ -633,6 +633,7 @@ export interface Tables {
     list?: string;
     after?: string;
     alert?: number;
+    senders?: string[];
   };
   reported_mail: {
     form?: string;
@@ -650,6 +651,8 @@ export interface Tables {
     cut?: boolean;
     carried?: number;
     unread?: UnreadPart[];
+    automatic?: boolean;
+    holds_more?: boolean;
   };
   unread_part: {
     format: string;
@@ -899,6 +902,9 @@ export interface Tables {
   alert_query: {
     done?: boolean;
     before?: number;
+    sort?: string;
+    reverse?: boolean;
+    sender?: string;
   };
   alerts: {
     alerts: Alert[];
@@ -933,6 +939,7 @@ export interface Tables {
     note: string;
     done_note: string;
     reports: AlertReports;
+    sender_alerts: number;
   };
   release: {
     alert: number;
@@ -958,13 +965,28 @@ export interface Tables {
     at_least: boolean;
     cause: Coded;
     has_mail: boolean;
+    graymail: boolean;
+    known_sender: boolean;
+    unconfirmed: number;
+    unconfirmed_by: string[];
+    quiet: boolean;
   };
   alert_number: {
     number: number;
   };
   alert_done: {
-    number: number;
+    number?: number;
     note?: string;
+    alerts?: AlertNumber[];
+  };
+  report_period: {
+    since: Time;
+    until: Time;
+  };
+  report_count: {
+    reports: number;
+    counted_since: Time;
+    freshness: Freshness;
   };
   watch_add: {
     name: string;
@@ -1655,6 +1677,7 @@ export interface Tables {
   confirmed: {
     case: Case;
     progress: RemedyProgress;
+    alerts: AlertNumber[];
   };
   remedy_progress: {
     batch: string;
@@ -2199,6 +2222,8 @@ export type Release = Narrowed<'release'>;
 export type AlertReports = Narrowed<'alert_reports'>;
 export type AlertNumber = Narrowed<'alert_number'>;
 export type AlertDone = Narrowed<'alert_done'>;
+export type ReportPeriod = Narrowed<'report_period'>;
+export type ReportCount = Narrowed<'report_count'>;
 export type WatchAdd = Narrowed<'watch_add'>;
 export type WatchAdded = Narrowed<'watch_added'>;
 export type Watches = Narrowed<'watches'>;
@@ -2391,6 +2416,8 @@ export interface Methods {
   'alert.show': [AlertNumber, Alerts];
   'alert.done': [AlertDone, Done];
   'alert.reopen': [AlertNumber, Done];
+  'alert.accept': [AlertNumber, Done];
+  'report.reported': [ReportPeriod, ReportCount];
   'watch.add': [WatchAdd, WatchAdded];
   'watch.list': [Empty, Watches];
   'watch.remove': [Name, Done];
@@ -2504,6 +2531,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'operator.role': 'admin',
   'alert.done': 'operator',
   'alert.reopen': 'operator',
+  'alert.accept': 'operator',
   'watch.add': 'operator',
   'watch.remove': 'operator',
   'api.token.create': 'admin',
