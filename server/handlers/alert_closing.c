@@ -90,12 +90,13 @@ static bool is_chosen(struct report *report, const struct wave_reading *reading,
 static bool has_chosen_mail(struct report *report, const struct wave_reading *reading,
                             struct codec_list chosen, uint64_t alert)
 {
-    struct codec_list mails = {0};
+    struct rpc_triage_query stored = {.alert = alert};
+    bool is_unconfirmed;
     struct rpc_freshness gaps = {0};
-    if (failed(report_sorter_load(report, alert, &mails))) {
+    if (failed(report_sorter_load(report, &stored, &is_unconfirmed))) {
         return false;
     }
-    const struct triage_identity identity = triage_identify(report, &mails, &gaps);
+    const struct triage_identity identity = triage_identify(report, &stored.mails, &gaps);
     return identity.key != TRIAGE_NOT_FOUND && is_chosen(report, reading, chosen, &identity.record);
 }
 
