@@ -32,7 +32,8 @@ def collected(world: World, records: list[dict], reported: list[tuple[str, int]]
 
 
 def listed(cluster: Cluster, *options: str) -> list[dict[str, str]]:
-    return list(csv.DictReader(io.StringIO(cluster.nodes[0].muster("alert", "list", "-o", "csv", *options))))
+    text = cluster.nodes[0].muster("alert", "list", "-o", "csv", *options)
+    return list(csv.DictReader(io.StringIO(text.lstrip("\ufeff"))))
 
 
 def test_columns_order_all_pages(world: World) -> None:
@@ -48,9 +49,9 @@ def test_columns_order_all_pages(world: World) -> None:
 
     def figures(*options: str) -> list[tuple[str, ...]]:
         first, *rows = listed(cluster, *options)
-        check("the watch" in first["what"] and len({row["number"] for row in rows}) == len(rows) == 57,
+        check("the watch" in first["WHAT"] and len({row["ALERT"] for row in rows}) == len(rows) == 57,
               f"{options}: the watch's alert, and then each other once")
-        return [(row["sender"], row["reporters"], row["recipients"], row["clicks"]) for row in rows]
+        return [(row["SENDER"], row["REPORTERS"], row["RECIPIENTS"], row["CLICKS"]) for row in rows]
     hit, told = ("it@hit.example", "1", "1", "1"), ("it@told.example", "2", "2", "")
     wide = ("it@wide.example", "1", "4", "")
     check_equal("by clicks, then reporters", figures()[:2], [hit, told])
@@ -59,7 +60,7 @@ def test_columns_order_all_pages(world: World) -> None:
     check_equal("reversed", figures("--sort", "recipients", "--reverse")[-2:], [told, wide])
     check_equal("by sender", [row[0] for row in figures("--sort", "sender")],
                 [f"it@{name}.example" for name in [*dict(small), "hit", "told", "wide"]])
-    check_equal("one sender", [row["recipients"] for row in listed(cluster, "--sender", "IT@wide.example")], ["4"])
+    check_equal("one sender", [row["RECIPIENTS"] for row in listed(cluster, "--sender", "IT@wide.example")], ["4"])
     with pytest.raises(RpcError, match="sorted by clicks"):
         node.call("alert.list", {"sort": "danger"})
     check_equal("after an alert that is gone", node.call("alert.list", {"before": 9999})["alerts"][0]["kind"], "mail")
@@ -69,7 +70,7 @@ def test_columns_order_all_pages(world: World) -> None:
         node.call("alert.done", {"alerts": [*page[:3], {"number": 9999}]})
     check_equal("a wrong list closes nothing", node.call("alert.list")["open"], 58)
     node.call("alert.done", {"alerts": page[1:], "note": "Newsletters"})
-    check_equal("done", {(int(row["number"]), row["done_note"]) for row in listed(cluster, "--done")},
+    check_equal("done", {(int(row["ALERT"]), row["NOTE"]) for row in listed(cluster, "--done")},
                 {(one["number"], "Newsletters") for one in page[1:]})
     check_equal("audited", node.muster("audit", "list", "--limit", "100").count("closed alert"), 49)
 
@@ -78,7 +79,8 @@ def test_columns_order_all_pages(world: World) -> None:
               for start, end in ((-24, 1), (-48, -1), (1, 9))]
     check_equal("reports by period", [(one["reports"], one.get("counted_since_ms", 0)) for one in counts],
                 [(58, 0), (0, 0), (0, 0)])
-    lines = [line for line in node.muster("access", "list", "it@wide.example").splitlines() if "alerts:open" in line]
+    looks = node.muster("access", "list", "it@wide.example", "--action", "report")
+    lines = [line for line in looks.splitlines() if "alerts:open" in line]
     check(len(lines) == 1 and "it@hit.example" not in lines[0], f"one entry for the alert: {lines}")
 
 

@@ -55,7 +55,7 @@ async function checkColumns(page: Page): Promise<void> {
     await atRest(page);
   };
   const recipients = async () =>
-    (await reportedRows(page).locator('[data-label=Recipients]').allInnerTexts()).map(Number);
+    (await reportedRows(page).locator('[data-label=Recipients]').allInnerTexts()).map(Number).filter(Number.isInteger);
   await sortBy('Recipients');
   const most = await recipients();
   assert.deepEqual(
@@ -120,6 +120,7 @@ async function workOff(page: Page): Promise<void> {
 
   await click(first.getByRole('link', { name: SUBJECT }));
   const triage = page.getByRole('region', { name: /^Alert \d+$/ });
+  await triage.getByRole('button', { name: /more$/ }).first().click();
   const named = await triage.locator('dl').first().innerText();
   assert.deepEqual(
     reporters.filter(one => !named.includes(one)),
@@ -141,7 +142,7 @@ async function workOff(page: Page): Promise<void> {
   await reportedRows(page).filter({ hasText: SUBJECT }).waitFor({ state: 'detached' });
   assert.deepEqual(await heldCopies(), []);
 
-  const found = await numbersOf(page.locator('table.found tbody tr'));
+  const found = await numbersOf(page.locator('table.raised tbody tr'));
   for (let listed = await numbersOf(reportedRows(page)); listed.length > 0; ) {
     assert.ok(found.length + listed.length <= PAGE_SIZE && clicks < CLICKS_MAX);
     await click(page.getByLabel('Select all reported mail on this page'));

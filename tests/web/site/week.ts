@@ -28,20 +28,21 @@ export const reportOfDelivery = ({ sender, recipient, subject, message_id }: Del
     `From: ${sender}\nTo: ${recipient}\nSubject: ${subject}\nMessage-ID: <${message_id.replace(/^<|>$/g, '')}>\n\n${body}\n`,
   );
 
-/* The newest first, each with one of its recipients. */
-const deliveries = (condition: string, count: number) =>
+/* The newest first: one recipient for each value of `distinct`. */
+const deliveries = (condition: string, distinct: string, count: number) =>
   site.truth<Delivery>(
     `SELECT sender, min(address) AS recipient, subject, message_id FROM records JOIN recipients ON record = id
     WHERE direction = 'incoming' AND recipients.result = 'delivered' AND counts AND message_id != '' AND sender != ''
-      AND ${condition} GROUP BY id ORDER BY at_ms DESC LIMIT ?`,
+      AND ${condition} GROUP BY ${distinct} ORDER BY at_ms DESC LIMIT ?`,
     count,
   );
 
-export const campaignDeliveries = () => deliveries(`sender = '${SENDER}'`, 100);
+export const campaignDeliveries = () => deliveries(`sender = '${SENDER}'`, 'id', 100);
 
 /* The campaign's reports are in the middle, so that no order by time puts them first. */
 export async function weekOfReports(): Promise<string[]> {
-  const harmless = (kind: string) => deliveries(`class = '${kind}' AND sender NOT LIKE '%pay-roll%'`, 65);
+  const harmless = (kind: string) =>
+    deliveries(`class = '${kind}' AND sender NOT LIKE '%pay-roll%'`, 'sender, subject', 65);
   const campaign = await campaignDeliveries();
   const between = Array.from({ length: 12 }, (_, n) => ({
     sender: `colleague${n}@larkfield.example`,

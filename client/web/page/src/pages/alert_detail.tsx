@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import { useState } from 'preact/hooks';
 import type { RecordAct } from '../casebook/held_act';
 import { useSideReply } from '../live/reply';
 import { Button } from '../show/controls';
@@ -23,6 +24,7 @@ import { queryOfText } from './search_key';
 import { AlertTriage } from './triage';
 
 const MINUTE_MS = 60_000;
+const NAMES_SHOWN = 3;
 
 /* The end of a period is not part of it. */
 function messagesOf({ search, since, until }: Alert, view?: string, page: 'messages' | 'triage' = 'messages'): string {
@@ -79,11 +81,19 @@ export function DoneBy({ alert }: { alert: Alert }) {
   );
 }
 
+/* A long list must not push the triage out of sight. */
 function Names({ of, hasMore }: { of: string[]; hasMore: boolean }) {
+  const [showsAll, setShowsAll] = useState(of.length <= NAMES_SHOWN + 1);
   return (
     <>
-      {of.map((name, at) => [at > 0 && ', ', <Foreign text={name} />])}{' '}
-      {hasMore && <span class="dim">{t('alert_others')}</span>}
+      {(showsAll ? of : of.slice(0, NAMES_SHOWN)).map((name, at) => [at > 0 && ', ', <Foreign text={name} />])}{' '}
+      {showsAll ? (
+        hasMore && <span class="dim">{t('alert_others')}</span>
+      ) : (
+        <Button kind="link" onPress={() => setShowsAll(true)}>
+          {t('alert_more_people', { n: of.length - NAMES_SHOWN })}
+        </Button>
+      )}
     </>
   );
 }
@@ -166,7 +176,7 @@ export function AlertDetail({ number, row, ...actions }: ActionProps & { number:
     <section class="panel one" aria-label={name}>
       <header>
         <h2>{alert ? <Title alert={alert} /> : name}</h2>
-        {alert && <Actions alert={alert} {...actions} />}
+        <div class="row">{alert && <Actions alert={alert} {...actions} />}</div>
         <Button kind="quiet" icon="x" label={t('close')} onPress={() => refine({ open: undefined })} />
       </header>
       <Failed reply={reply} />

@@ -39,7 +39,7 @@ function TickAll({ alerts, selection, name }: RowsProps & { name: string }) {
 }
 
 interface TableProps extends RowsProps {
-  kind: 'found' | 'reported';
+  kind: 'raised' | 'reported';
   /* What follows the title in its cell, and the further cells. */
   beside: (alert: Alert) => ComponentChildren;
   cells: (alert: Alert) => ComponentChildren;
@@ -123,7 +123,7 @@ function SortHeading({ column, name, kind }: { column: string; name: string; kin
 
 const DoneHeading = () => <th class="w-done roomy">{t('alerts_done')}</th>;
 
-export function FoundRows(props: RowsProps) {
+export function RaisedRows(props: RowsProps) {
   const beside = (alert: Alert) => (
     <>
       {alert.release?.danger?.code && <span class="tag bad">{codedText(alert.release.danger)}</span>}
@@ -133,7 +133,7 @@ export function FoundRows(props: RowsProps) {
     </>
   );
   return (
-    <Table {...props} kind="found" beside={beside} cells={() => null}>
+    <Table {...props} kind="raised" beside={beside} cells={() => null}>
       <th>{t('alert_what')}</th>
       {props.alerts[0]?.done ? <DoneHeading /> : <th class="w-l roomy">{t('time')}</th>}
     </Table>

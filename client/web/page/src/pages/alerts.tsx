@@ -14,7 +14,7 @@ import { number, t } from '../words/words';
 import { AlertDetail } from './alert_detail';
 import { DoneButtons, type Finish, markDone } from './alert_done';
 import { isReport } from './alert_facts';
-import { FoundRows, ReportedRows } from './alert_rows';
+import { RaisedRows, ReportedRows } from './alert_rows';
 import { isSelectable, type Selection, useSelection } from './alert_selection';
 import { Failed, Freshness } from './freshness';
 import { Chip } from './messages';
@@ -124,7 +124,7 @@ function Queue({ list, view }: { list: QueueProps['list']; view: string }) {
       {/* biome-ignore lint/a11y/noStaticElementInteractions: the keys come from the links and tick boxes within. */}
       <div ref={box} class="list" onKeyDown={event => pressKey(event, queue)}>
         <Bar {...queue} />
-        <FoundRows alerts={alerts.filter(one => !isReport(one))} selection={selection} />
+        <RaisedRows alerts={alerts.filter(one => !isReport(one))} selection={selection} />
         <ReportedRows alerts={alerts.filter(isReport)} selection={selection} />
         {alerts.length === 0 && <p class="panel none">{explainEmpty(list.open)}</p>}
       </div>

@@ -326,8 +326,7 @@ export function AlertTriage({ alert, state }: { alert: number; state: string }) 
   return (
     <div class="alert-triage">
       <div class="bar">
-        <Progress of={examination} />
-        <span class="sp" />
+        {!examination.isCurrent && <Progress of={examination} />}
         <Actions of={examination} />
       </div>
       <Warnings of={examination} />
