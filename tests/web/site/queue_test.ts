@@ -12,7 +12,7 @@ import { atRest } from '../hands';
 import { heldCopies, SUBJECT, truePeople } from './campaign';
 import { layoutFaults } from './layout';
 import { site } from './site';
-import { campaignDeliveries, WEEK_REPORTS, weekOfReports } from './week';
+import { campaignDeliveries, clickOnceMore, WEEK_REPORTS, weekOfReports } from './week';
 
 const CLICKS_MAX = 30;
 const PAGE_SIZE = 50;
@@ -24,6 +24,7 @@ const numbersOf = (rows: Locator) => rows.evaluateAll(all => all.map(row => row.
 
 async function collectWeek(): Promise<void> {
   await site.willChange();
+  await clickOnceMore();
   await site.collectReports(await weekOfReports(), COLLECTING_MS / 1000);
 }
 
@@ -107,13 +108,13 @@ async function workOff(page: Page): Promise<void> {
     return target.click();
   };
   const people = await truePeople('file');
-  const count = (said: string) => `${people.filter(([, outcome]) => outcome === said).length}`;
+  const count = (said: string) => people.filter(([, outcome]) => outcome === said).length;
   const reporters = [...new Set((await campaignDeliveries()).slice(0, 8).map(one => one.recipient))];
   const first = reportedRows(page).first();
-  assert.deepEqual(await first.locator('.num').allInnerTexts(), [
-    `${reporters.length}`,
+  assert.deepEqual((await first.locator('.num').allInnerTexts()).map(Number), [
+    reporters.length,
     count('Received it'),
-    count('Clicked, and reached the site'),
+    count('Clicked, and reached the site') + 1,
   ]);
   assert.equal(await page.getByText('Contain the campaign').count(), 0);
   assert.ok((await reportedRows(page).getByText('Graymail').count()) > 0);

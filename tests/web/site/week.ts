@@ -5,7 +5,8 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import assert from 'node:assert/strict';
-import { LINK, SENDER } from './campaign';
+import { HOST, LINK, SENDER } from './campaign';
+import { submitMail } from './desk';
 import { site } from './site';
 
 export const WEEK_REPORTS = 150;
@@ -38,6 +39,16 @@ const deliveries = (condition: string, distinct: string, count: number) =>
   );
 
 export const campaignDeliveries = () => deliveries(`sender = '${SENDER}'`, 'id', 100);
+
+/* The site has two clicks on the campaign, and three on one of its newsletters. With this one, the reporters decide. */
+export function clickOnceMore(): Promise<unknown> {
+  const observables = [
+    { type: 'url', value: LINK },
+    { type: 'domain', value: HOST },
+  ];
+  const request = { user: 'LARKFIELD\\kiosk@AD', url: LINK, method: 'GET', status: 200 };
+  return submitMail(0, { serial: 'WSA1', observables, request, icid: 1, direction: 'web', sender: '', recipients: [] });
+}
 
 /* The campaign's reports are in the middle, so that no order by time puts them first. */
 export async function weekOfReports(): Promise<string[]> {
