@@ -118,6 +118,7 @@ test('triage: a mail pasted into the search box or the casebook opens it', async
 
 test('triage: the lists are saved as CSV, with the analyst’s choices', async () => {
   await site.visit({ who: 'analyst', at: `triage?q=${DOMAIN}` }, async page => {
+    await page.getByRole('button', { name: /more unused/ }).click();
     await page.getByRole('checkbox', { name: 'IP address' }).check();
     await page.getByText('your choice').waitFor();
     const asked = page.waitForRequest('**/file/report/triage.csv');
