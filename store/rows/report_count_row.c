@@ -84,6 +84,19 @@ void report_count_add(struct txn *txn, uint64_t now_ms)
             &(struct count_day){day, {steps, STEPS_A_DAY}});
 }
 
+static uint64_t count_in_day(struct txn *txn, uint64_t day, uint64_t since_ms, uint64_t until_ms)
+{
+    const struct count_step *steps = get_steps(txn, day);
+    uint64_t reports = 0;
+    for (size_t i = 0; steps != NULL && i < STEPS_A_DAY; i++) {
+        const uint64_t start_ms = day * COUNT_DAY_MS + i * STEP_MS;
+        if (start_ms >= since_ms && start_ms < until_ms) {
+            reports += steps[i].reports;
+        }
+    }
+    return reports;
+}
+
 struct report_count report_count_get(struct txn *txn, uint64_t since_ms, uint64_t until_ms,
                                      uint64_t now_ms)
 {
@@ -96,13 +109,7 @@ struct report_count report_count_get(struct txn *txn, uint64_t since_ms, uint64_
     }
     const uint64_t last_day = number_min(today, until_ms / COUNT_DAY_MS);
     for (uint64_t day = number_max(oldest_day, since_ms / COUNT_DAY_MS); day <= last_day; day++) {
-        const struct count_step *steps = get_steps(txn, day);
-        for (size_t i = 0; steps != NULL && i < STEPS_A_DAY; i++) {
-            const uint64_t start_ms = day * COUNT_DAY_MS + i * STEP_MS;
-            if (start_ms >= since_ms && start_ms < until_ms) {
-                count.reports += steps[i].reports;
-            }
-        }
+        count.reports += count_in_day(txn, day, since_ms, until_ms);
     }
     return count;
 }

@@ -46,6 +46,23 @@ for (const [at, method, selector] of [
   });
 }
 
+test('waiting: a report stays sharp while its last hours move on', async () => {
+  await site.visit({ at: 'reports?last=168' }, async page => {
+    const figures = page.locator('[aria-label=Totals] table').first();
+    await until('the figures are sharp', async () => !(await isBlurred(figures)));
+    const release = await hold(page, 'report.flow');
+    const asked = page.waitForRequest('**/call/report.flow');
+    await page.evaluate(() => {
+      const { now } = Date;
+      Date.now = () => now() + 60_000;
+    });
+    await asked;
+    assert.equal(await page.locator('main [aria-busy=true]').count(), 0);
+    release();
+    await atRest(page);
+  });
+});
+
 test('waiting: the note of a late answer does not stand on the next page', async () => {
   await site.visit({ at: 'messages?q=tls_in:none' }, async page => {
     const note = page.getByText('arrived by TLS');
