@@ -112,7 +112,8 @@ export function useAnswer<T>(
   };
 
   const ask = async () => {
-    if (!key) {
+    /* The timer of an earlier question can fire before its effect is cleaned up, and must not delay the new one. */
+    if (!key || key !== held.key) {
       return;
     }
     held.asked = Date.now();
