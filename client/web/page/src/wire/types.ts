@@ -908,6 +908,9 @@ export interface Tables {
   alert_query: {
     done?: boolean;
     before?: number;
+    sort?: string;
+    reverse?: boolean;
+    sender?: string;
   };
   alerts: {
     alerts: Alert[];
@@ -942,6 +945,7 @@ export interface Tables {
     note: string;
     done_note: string;
     reports: AlertReports;
+    sender_alerts: number;
   };
   release: {
     alert: number;
@@ -977,8 +981,18 @@ export interface Tables {
     number: number;
   };
   alert_done: {
-    number: number;
+    number?: number;
     note?: string;
+    alerts?: AlertNumber[];
+  };
+  report_period: {
+    since: Time;
+    until: Time;
+  };
+  report_count: {
+    reports: number;
+    counted_since: Time;
+    freshness: Freshness;
   };
   watch_add: {
     name: string;
@@ -1670,6 +1684,7 @@ export interface Tables {
   confirmed: {
     case: Case;
     progress: RemedyProgress;
+    alerts: AlertNumber[];
   };
   remedy_progress: {
     batch: string;
@@ -2220,6 +2235,8 @@ export type Release = Narrowed<'release'>;
 export type AlertReports = Narrowed<'alert_reports'>;
 export type AlertNumber = Narrowed<'alert_number'>;
 export type AlertDone = Narrowed<'alert_done'>;
+export type ReportPeriod = Narrowed<'report_period'>;
+export type ReportCount = Narrowed<'report_count'>;
 export type WatchAdd = Narrowed<'watch_add'>;
 export type WatchAdded = Narrowed<'watch_added'>;
 export type Watches = Narrowed<'watches'>;
@@ -2414,6 +2431,7 @@ export interface Methods {
   'alert.done': [AlertDone, Done];
   'alert.reopen': [AlertNumber, Done];
   'alert.accept': [AlertNumber, Done];
+  'report.reported': [ReportPeriod, ReportCount];
   'watch.add': [WatchAdd, WatchAdded];
   'watch.list': [Empty, Watches];
   'watch.remove': [Name, Done];
