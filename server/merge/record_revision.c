@@ -52,7 +52,10 @@ static struct status compare(struct revision_reader *reader, const struct messag
     /* The absence of TLS follows from the revisions, and older records lack it. */
     after.tls_absence = before.tls_absence;
     message_keep_order(&before, &after);
-    second_copy_take_times(&after, &before, reader->arena);
+    /* The earlier start of a mere part may join a stored part that lies between the two. */
+    if (record->complete || after.start_ms == before.start_ms) {
+        second_copy_take_times(&after, &before, reader->arena);
+    }
     message_record_reduce(&before, level);
     message_record_reduce(&after, level);
     return compare_bytes(reader, &before, &after, adds);
