@@ -173,8 +173,7 @@ static void keep_url(struct report *report, struct slice link, struct codec_list
     }
 }
 
-/* Texts: the links of the file, without those that only stand inside another. */
-static struct codec_list links_of_file(const struct rpc_reported_mail *mail)
+struct codec_list triage_links_of_file(const struct rpc_reported_mail *mail)
 {
     struct codec_list links = mail->links;
     if (mail->carried <= links.count) {
@@ -186,7 +185,7 @@ static struct codec_list links_of_file(const struct rpc_reported_mail *mail)
 struct codec_list triage_links_list(const struct triage_features *features)
 {
     struct report *report = features->report;
-    const struct codec_list read = links_of_file(features->mail);
+    const struct codec_list read = triage_links_of_file(features->mail);
     const struct record_observable *observables = features->record->observables.items;
     const size_t count_max = read.count + features->record->observables.count + 1;
     struct slice *urls = arena_alloc(&report->arena, count_max, sizeof *urls);

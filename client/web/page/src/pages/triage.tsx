@@ -206,7 +206,7 @@ interface Source {
 
 const sourceOfAlert = (alert: number, state = ''): Source => ({
   name: `alert ${alert} ${state}`,
-  begin: () => read('report.triage', { alert }),
+  begin: () => read('report.triage', { alert, pictures: true }),
   alert,
 });
 
