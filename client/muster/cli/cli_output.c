@@ -305,9 +305,9 @@ static int print_csv(const struct codec *codec, const struct codec_list *list,
 
 /* Columns of a table that a narrow terminal does without, the first one first. */
 static const char *const spare[] = {
-    "FINGERPRINT", "ID",      "SERIAL",    "PEER ADDRESS", "ORIGIN",
-    "SINCE",       "CREATED", "CLIENT ID", "VERSION",      "LAST CONTACT",
-    "COMMAND",     "COMMENT", "ADDRESS",   "REGION",       "EXPORT",
+    "FINGERPRINT", "ID",        "SERIAL",  "PEER ADDRESS", "ORIGIN",  "SINCE",
+    "CREATED",     "CLIENT ID", "VERSION", "LAST CONTACT", "COMMAND", "COMMENT",
+    "ADDRESS",     "REGION",    "EXPORT",  "RAISED",
 };
 
 /* How many columns of the terminal a text takes, up to `width_max`; `*size` gets the bytes that fit. */

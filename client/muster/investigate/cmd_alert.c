@@ -46,7 +46,7 @@ static int read_alerts(struct cli *cli, struct rpc_alerts *out)
     return exit_code;
 }
 
-/* The figures are empty for an alert that is not of reported mail. */
+/* The figures are empty for the quiet row, and for an alert that is not of reported mail. */
 struct alert_row {
     struct rpc_alert alert;
     struct slice reporters;
@@ -60,7 +60,7 @@ static struct alert_row make_row(struct cli *cli, const struct rpc_alert *alert)
     const struct rpc_alert_reports *reports = &alert->reports;
     const char *bound = reports->at_least ? "+" : "";
     struct alert_row row = {.alert = *alert};
-    if (reports->count > 0) {
+    if (reports->count > 0 && !reports->quiet) {
         row.reporters = record_text(cli, "%llu", (unsigned long long)reports->reporters);
         row.sender = alert->value;
     }

@@ -8,7 +8,7 @@ import unicodedata
 import pytest
 
 from testenv.cluster import World
-from testenv.fake_node import DONE, REGISTRATION, STATUS, Checker, shown
+from testenv.fake_node import DONE, FRESH, REGISTRATION, STATUS, Checker, shown
 from testenv.wait import check_equal
 
 COMMAND = "`muster cluster remove a-node-with-a-long-name --force`"
@@ -44,6 +44,21 @@ def test_the_status_fits_its_width(c: Checker, monkeypatch: pytest.MonkeyPatch) 
     check_equal("-o wide", WARNING["what"] in shown(c, 80, "status", "-o", "wide"), True)
     c.run("a joining node", ["status"], answers=answers(name="", standing="joining", members=[]),
           out=["none yet; answered by"], not_out=["0 members"])
+
+
+def test_the_alerts_keep_their_subjects_on_a_terminal(c: Checker) -> None:
+    usual = {"raised_ms": 1_800_000_000_000, "changed_ms": 0, "count": 1, "search": "", "since_ms": 0, "until_ms": 0}
+    alerts = [{**usual, "number": 9, "kind": "reported", "value": "hr@pay-roll.test",
+               "what": 'mail "Your payslip is ready" was reported by 3 people; delivered to 4; 1 clicked',
+               "reports": {"count": 3, "reporters": 3, "delivered": 4, "clicked": 1}},
+              {**usual, "number": 2, "kind": "set_aside", "what": "automatic replies",
+               "reports": {"count": 7, "reporters": 7, "quiet": True}}]
+    c.run("in a pipe", ["alert", "list"], out=["RAISED"],
+          answers={"alert.list": {"alerts": alerts, "open": 2, "dropped": 0, "freshness": FRESH}})
+    _, campaign, quiet = shown(c, 80, "alert", "list").splitlines()
+    check_equal("the subject", "Your payslip is ready" in campaign, True)
+    check_equal("the figures", campaign.split()[-4:], ["3", "4", "1", "hr@pay-roll.test"])
+    check_equal("the quiet row has no reporters", quiet.split(), ["2", "automatic", "replies"])
 
 
 def test_exit_codes_of_the_status(c: Checker) -> None:
