@@ -207,6 +207,25 @@ test('messages: a rewritten original is folded into its copy, unless it has a fi
   });
 });
 
+test('messages: an open message leads to the one that a gateway made it from, or got it from', async () => {
+  const relations = (relation: string, more: object) => [{ relation, mid: 1, ...more }];
+  await site.willChange();
+  await submitMail(1, { serial: 'T', subject: 'The original' });
+  await submitMail(2, { serial: 'T', relations: relations('generated_from', { reason: "by bcc filter 'Journal'" }) });
+  await submitMail(3, { serial: 'U', relations: relations('handed_by', { serial: 'T' }) });
+  for (const [query, said] of [
+    ['mid=2&serial=T', /Generated from\s+MID 1 by bcc filter 'Journal'/],
+    ['mid=3&serial=U', /Passed on from\s+MID 1/],
+  ] as const) {
+    await visit(query, async page => {
+      await openFirst(page);
+      assert.match(await page.locator('.one dl').first().innerText(), said);
+      await page.getByRole('link', { name: 'MID 1', exact: true }).click();
+      await page.getByRole('cell', { name: 'The original' }).waitFor();
+    });
+  }
+});
+
 test('messages: a name, a near miss and a rejected connection lead on', async () => {
   await feed(
     arrives(1),

@@ -46,6 +46,23 @@ function quarantineSteps({ quarantine_events = [], actions = [] }: MessageRecord
   return steps.sort(([one], [other]) => Date.parse(one ?? '') - Date.parse(other ?? ''));
 }
 
+/* The messages that this one came from. The reason tells a bcc copy from a bounce. */
+function originRows(record: MessageRecord): Row[] {
+  return (['rewritten_from', 'generated_from', 'handed_by'] as const).flatMap(name => {
+    const origin = record.relations?.find(one => one.relation === name);
+    if (!origin) {
+      return [];
+    }
+    const link = address('messages', '', { mid: String(origin.mid), serial: origin.serial || record.serial });
+    const value = (
+      <span>
+        <a href={link}>MID {origin.mid}</a> {name === 'generated_from' && <Foreign text={origin.reason} max={400} />}
+      </span>
+    );
+    return [[t(name), value] as Row];
+  });
+}
+
 function Happened({ of }: { of: StoredRecord }) {
   const record = of.record;
   const from = [record.sender_ip, record.sender_host && `(${record.sender_host})`].filter(Boolean).join(' ');
@@ -150,7 +167,6 @@ export function Message({ of, onClose }: { of: StoredRecord; onClose: () => void
     [t('key_message_id'), record.message_id],
     [t('message_size'), sizeText(record.size ?? 0)],
   ];
-  const original = related(record, 'rewritten_from');
   const header = !isWeb(record) && (record.from || record.from_domain);
   const rows: Row[] = [
     [
@@ -171,14 +187,7 @@ export function Message({ of, onClose }: { of: StoredRecord; onClose: () => void
     ],
     [t(isWeb(record) ? 'request' : 'subject'), <Foreign text={record.subject} max={600} />],
     ...facts.flatMap(([name, text]) => (text ? [[name, <Foreign text={text} max={400} />] as Row] : [])),
-    ...(original
-      ? [
-          [
-            t('rewritten_from'),
-            <a href={address('messages', '', { mid: String(original), serial: record.serial })}>MID {original}</a>,
-          ] as Row,
-        ]
-      : []),
+    ...originRows(record),
   ];
   return (
     <section class="panel one" aria-label={title}>

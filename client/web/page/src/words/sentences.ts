@@ -372,7 +372,7 @@ export const sentences = {
   alert_recipients: ['Recipients', '受信者'],
   alert_clicks: ['Clicks', 'クリック'],
   alert_known_sender: ['Known sender', '既知の送信者'],
-  alert_unconfirmed: ['Not reported by a recipient', '受信者からの報告なし'],
+  alert_unconfirmed: ['Not reported by a recipient', '受信者以外からの報告'],
   alert_unconfirmed_by: ['{n} {n:report is|reports are} not by a recipient', '受信者以外からの報告が {n} 件あります'],
   alert_accept: ['Accept the {n:report|reports}', '報告を受理'],
   alert_accept_about: [
@@ -1334,6 +1334,8 @@ export const sentences = {
   timeline_deleted: ['Deleted from quarantine', '隔離から削除されました'],
   connection_from: ['Connection from {from}', '接続元: {from}'],
   rewritten_from: ['Rewritten from', '書き換え前'],
+  generated_from: ['Generated from', '生成元'],
+  handed_by: ['Passed on from', '転送元'],
   logged_in_as: ['authenticated as {user}', '{user} として認証済み'],
   in_group: ['sender group {group}', '送信者グループ {group}'],
   reputation: ['reputation {score}', 'レピュテーション {score}'],
