@@ -304,9 +304,9 @@ static int run_report_flow(struct cli *cli)
         point_to_newest(cli, "mail", query.from_ms, query.until_ms);
     } else if (!has_mail(&flow)) {
         (void)fflush(stdout);
-        (void)fputs(
-            "note: no mail matches in this period; see --since. The flow counts no web requests.\n",
-            stderr);
+        (void)fputs("note: no mail matches in this period; see --since. The flow counts no web "
+                    "requests, and no bounces or copies that a gateway has generated.\n",
+                    stderr);
     }
     name_default_period(cli, query.from_ms);
     return exit_code;

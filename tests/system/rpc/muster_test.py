@@ -302,7 +302,8 @@ def test_reports_follow_the_local_clock(c: Checker) -> None:
     c.run("a full list in a pipe", ["report", "top", "ip"], err=["There may be more: --limit 100"],
           answers={"report.top": {"values": rows, "exact": True, "freshness": FRESH}})
     c.run("too many rows", ["report", "top", "ip", "--limit", "101"], code=2, err=["--limit must be at most 100"])
-    c.run("a search that finds no mail", ["report", "flow", "class:web"], err=["no mail matches in this period"],
+    c.run("a search that finds no mail", ["report", "flow", "class:generated"],
+          err=["no mail matches in this period", "that a gateway has generated"],
           answers={"report.flow": {"steps": [], "appliances": [], "begins_ms": 0, "searched": True,
                                    "freshness": FRESH}})
     c.run("only an end", ["report", "flow", "--until", "2026-10-23"], answers=answers,
