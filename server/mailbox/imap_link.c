@@ -221,8 +221,11 @@ static struct status read_answer(struct imap_link *link, CURLcode code, bool is_
                    ? reason_of(CODED_MAILBOX_FOLDER_CLOSED(link->place.folder))
                    : fail_as(STATUS_UNAUTHORIZED, CODED_MAILBOX_LOGIN_REFUSED());
     }
+    /* By default, Dovecot ends the session at a message that it cannot read (its `imap_fetch_failure`). */
+    const bool is_unreadable =
+        code != CURLE_OK && slice_has(buffer_slice(&link->responses), "* BYE FETCH failed");
     /* The last code is for "BODY[] NIL", for flags that precede the body, and for a NO that follows it. */
-    if (code == CURLE_QUOTE_ERROR || code == CURLE_REMOTE_FILE_NOT_FOUND ||
+    if (is_unreadable || code == CURLE_QUOTE_ERROR || code == CURLE_REMOTE_FILE_NOT_FOUND ||
         (is_fetch && code == CURLE_WEIRD_SERVER_REPLY)) {
         return fail_as(STATUS_REFUSED, CODED_MAILBOX_COMMAND_REFUSED());
     }

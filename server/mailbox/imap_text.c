@@ -81,12 +81,14 @@ size_t imap_text_uids(struct slice responses, uint64_t *out, size_t count_max)
 
 static bool is_passing_refusal(struct slice line)
 {
-    /* RFC 5530's two codes, and the words that users of Exchange Online and Gmail have published. */
+    /* RFC 5530's two codes, and the words that users of Exchange Online, Gmail and Yahoo have published. [LIMIT] and
+     * [SERVERBUG] are not among them, because a server may answer so for one message for ever. */
     static const char *const marks[] = {"[UNAVAILABLE]",
                                         "[INUSE]",
                                         "Request is throttled",
                                         "Server Unavailable",
                                         "[THROTTLED]",
+                                        "Rate limit hit",
                                         "Too many simultaneous connections",
                                         "exceeded command or bandwidth limits"};
     const bool is_tagged = !slice_is(slice_take_until(&line, " "), "*");

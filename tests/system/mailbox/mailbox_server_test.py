@@ -242,3 +242,16 @@ def test_the_token_trusts_the_cloud_ca(world: World) -> None:
     collect(cluster)
     contains(node.muster("mailbox", "enable", *inspected.options[:4], "--password-file", "-", secret=PASSWORD,
                          expect=REFUSED), "certificate")
+
+
+def test_a_report_that_dovecot_cannot_read_holds_up_no_other(world: World, cluster: Cluster) -> None:
+    """Dovecot answers such a FETCH with BYE, and closes the connection."""
+    node, box = cluster.nodes[0], Dovecot(world)
+    for mid in range(1, 4):
+        box.deliver(report(f"u{mid}", original("pay", mid)))
+    sorted((box.folder / "mail/new").iterdir())[1].chmod(0)
+    node.muster("mailbox", "enable", *box.options, secret=PASSWORD)
+    status = wait_for("the check ends", lambda: (one := node.call("mailbox.status")).keys() & {"checked_ms", "failure"}
+                      and one)
+    check_equal("the others count", (status.get("failure"), status["matched"]), (None, 2))
+    check_equal("folders", box.counts(), [0, 2, 1])

@@ -21,6 +21,8 @@ static void test_passing_refusals(void **state)
         {"a lock", "A004 no [inuse] Mailbox in use\r\n", true, 0},
         {"Exchange with NO", "A004 NO " THROTTLED, true, 299910},
         {"Exchange with BAD", "A004 BAD " THROTTLED, true, 299910},
+        {"Yahoo", "A004 NO [LIMIT] UID FETCH Rate limit hit.\r\n", true, 0},
+        {"a damaged message", "A004 NO [SERVERBUG] Internal error occurred.\r\n", false, 0},
         {"a greeting", "* BYE [UNAVAILABLE] Maintenance\r\n", true, 0},
         {"before the logout", "A004 NO " THROTTLED "* BYE\r\nA005 OK\r\n", true, 299910},
         {"after a body", "* 1 FETCH (BODY[] {9}\r\n)\r\nA004 NO " THROTTLED, true, 299910},
