@@ -16,8 +16,8 @@
 #define DEPTH_MAX 128
 #define FONTS_MAX 256
 
-/* \fromhtml1 is among the first ten control words. */
-#define HEAD_SIZE 256
+/* \fromhtml1 counts only among the first ten tokens, of which the opening brace is one (MS-OXRTFEX, 2.2.3.1). */
+#define HEAD_WORDS_MAX 9
 
 /* ---- Unpacking ---- */
 
@@ -268,13 +268,26 @@ static bool read_groups(struct reader *reader)
     return false;
 }
 
+/* Outlook shows any other RTF as it is, with links that only the plain body repeats. */
+static bool is_from_html(struct slice rtf)
+{
+    bool found = false;
+    if (!slice_skip(&rtf, "{\\")) {
+        return false;
+    }
+    struct slice head = slice_before_any(rtf, "{}");
+    for (size_t i = 0; i < HEAD_WORDS_MAX && !found; i++) {
+        found = slice_is(slice_before_any(slice_take_until(&head, "\\"), " \r\n"), "fromhtml1");
+    }
+    return found;
+}
+
 static char *read_html(const GString *rtf)
 {
     struct reader reader = {
         .rest = {rtf->str, rtf->len}, .groups = {{.fallback_count = 1}}, .code_page = 1252};
     char *html = NULL;
-    if (slice_has(slice_part(reader.rest, 0, MIN(rtf->len, HEAD_SIZE)), "\\fromhtml1") &&
-        read_groups(&reader)) {
+    if (is_from_html(reader.rest) && read_groups(&reader)) {
         flush(&reader);
         html = g_strndup(reader.html.size > 0 ? reader.html.data : "", reader.html.size);
     }

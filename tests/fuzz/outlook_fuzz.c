@@ -1,7 +1,8 @@
 /*
  * Fuzzing the reading of Outlook's .msg files: whatever is read can be sent to a node.
  *
- * Chance writes no compound file, so the seed is one that tests/system/campaign/outlook_file.py has written.
+ * Chance writes no compound file, so tests/system/campaign/outlook_file.py has written the seeds. Two of them have their
+ * body only as RTF: one compressed, and one not, so that a changed byte stays where the reader of groups meets it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

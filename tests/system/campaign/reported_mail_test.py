@@ -261,6 +261,8 @@ def test_an_outlook_file_has_the_links_of_its_html(analyst: Analyst) -> None:
     check_equal("not compressed", links(bytes(8) + b"MELA" + bytes(4) + rtf), expected)
     for name, stored in (("cut short", compress_rtf(rtf)[:-9]), ("not closed", compress_rtf(rtf[:-1])),
                          ("too deep", compress_rtf(rtf[:-1] + b"{" * 200 + b"}" * 201)),
+                         ("a late mark", compress_rtf(rtf.replace(rb"\fromhtml1", rb"\b" * 6 + rb"\fromhtml1"))),
+                         ("another mark", compress_rtf(rtf.replace(b"fromhtml1", b"fromhtml10"))),
                          ("not from HTML", compress_rtf(rtf.replace(b"fromhtml1", b"fromtext")))):
         check_equal(name, links(stored), ["https://cdn.test/open.aspx", LINK])
 
