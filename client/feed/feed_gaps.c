@@ -324,17 +324,23 @@ void feed_gaps_note_hole(struct feed_gaps *gaps)
     open_gaps(gaps, FEED_GAP_ROTATION, &(struct syslog_mark){0}, 0);
 }
 
+static void end_stretches(struct feed_gaps *gaps, const struct syslog_mark *mark)
+{
+    for (size_t i = 0; i < gaps->appliance_count; i++) {
+        if (mark->host.size > 0 && !slice_is(mark->host, gaps->appliances[i].host)) {
+            continue;
+        }
+        end_stretch(gaps, &gaps->appliances[i]);
+        if (mark->is_handover) {
+            note_handover(&gaps->appliances[i], mark->number);
+        }
+    }
+}
+
 void feed_gaps_note_mark(struct feed_gaps *gaps, const struct syslog_mark *mark)
 {
     const struct syslog_loss *loss = &mark->loss;
-    for (size_t i = 0; i < gaps->appliance_count; i++) {
-        if (mark->host.size == 0 || slice_is(mark->host, gaps->appliances[i].host)) {
-            end_stretch(gaps, &gaps->appliances[i]);
-            if (mark->is_handover) {
-                note_handover(&gaps->appliances[i], mark->number);
-            }
-        }
-    }
+    end_stretches(gaps, mark);
     /* The last datagrams may have been dropped behind the last line. */
     for (size_t i = 0; gaps->is_dropping && !mark->is_dropping && i < gaps->count; i++) {
         if (gaps->items[i].is_open) {

@@ -571,16 +571,20 @@ static void begin_file(struct feed *feed)
     }
 }
 
+/* The first records may wait for the cluster. Without the file's first bytes, a restart would not look for its copy. */
+static bool lacks_checkpoint(const struct feed *feed)
+{
+    return feed->options.follow && feed->follow != NULL &&
+           (feed->saved_position == UINT64_MAX || log_follow_has_longer_head(feed->follow));
+}
+
 static struct status take_chunk(struct feed *feed, struct slice chunk)
 {
     struct status status = recognise(feed, chunk);
     if (!failed(status) && !feed->is_begun) {
         status = judge(feed, chunk);
     }
-    /* The first records may wait for the cluster. Without a checkpoint, a restart would not look for rotated files. */
-    if (!failed(status) && feed->options.follow &&
-        (feed->saved_position == UINT64_MAX ||
-         (feed->follow != NULL && log_follow_has_longer_head(feed->follow)))) {
+    if (!failed(status) && lacks_checkpoint(feed)) {
         status = save(feed);
     }
     if (feed->follow != NULL && log_follow_begins_file(feed->follow, chunk)) {

@@ -294,9 +294,8 @@ static void decide_blocks(const struct decider *decider)
         if (!decider->is_block_explicit[i] && decider->blocks[i].suggested &&
             decider->held != HELD_RELEASE) {
             row->ticked = is_mail_ticked;
-            if (!is_mail_ticked) {
-                row->detail = coded_make(decider->arena, CODED_CHOICE_BLOCK_LEFT());
-            }
+            row->detail = is_mail_ticked ? row->detail
+                                         : coded_make(decider->arena, CODED_CHOICE_BLOCK_LEFT());
         }
         row->planned = row->ticked && row->can_tick;
         row->days = days_of(decider, i);

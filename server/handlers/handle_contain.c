@@ -464,6 +464,14 @@ static void respell(struct holding *holding, struct held_message *held)
     }
 }
 
+static size_t measure_copy(const struct held_message *held)
+{
+    return COPY_SIZE + 2 * held->recipient.size + 3 * held->message->sender.size +
+           held->message->subject.size + held->logged.other_header.size +
+           measure(held->logged.links) + measure(held->logged.files) +
+           (held->logged.danger.code.size > 0 ? DANGER_SIZE_MAX : 0);
+}
+
 /* The spam quarantine may keep a copy for each recipient; the others keep the message. */
 static void add_held(struct holding *holding, struct held_message held, struct codec_list names)
 {
@@ -484,10 +492,7 @@ static void add_held(struct holding *holding, struct held_message held, struct c
             held.recipient = copies[i];
             held.recipients = (struct codec_list){&copies[i], per_copy};
         }
-        holding->size += COPY_SIZE + 2 * held.recipient.size + 3 * held.message->sender.size +
-                         held.message->subject.size + held.logged.other_header.size +
-                         measure(held.logged.links) + measure(held.logged.files) +
-                         (held.logged.danger.code.size > 0 ? DANGER_SIZE_MAX : 0);
+        holding->size += measure_copy(&held);
         if (containing->held.count == WAVE_COPIES_MAX || holding->size > COPIES_SIZE_MAX) {
             holding->is_full = true;
             return;

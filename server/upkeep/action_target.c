@@ -155,9 +155,9 @@ static struct status consider(struct search *search, struct archive_reach *reach
             search->is_tied = false;
         } else if (fit != FIT_NONE && fit == search->fit) {
             search->is_tied |= story->newest.sequence != search->best->newest.sequence;
-            if (danger_verdict_of(&story->whole) > danger_verdict_of(&search->best->whole)) {
-                search->best = story;
-            }
+            const bool is_worse =
+                danger_verdict_of(&story->whole) > danger_verdict_of(&search->best->whole);
+            search->best = is_worse ? story : search->best;
         }
     }
     return status;

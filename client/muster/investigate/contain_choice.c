@@ -47,10 +47,11 @@ static bool read_types(struct cli *cli, union codec_texts *types)
     do {
         const struct slice word = {text, strcspn(text, ",")};
         size_t kind = 0;
-        while (!slice_is(word, block_kinds[kind].option)) {
-            if (++kind == KIND_COUNT) {
-                return false;
-            }
+        while (kind < KIND_COUNT && !slice_is(word, block_kinds[kind].option)) {
+            kind++;
+        }
+        if (kind == KIND_COUNT) {
+            return false;
         }
         if (!slices_have(types->items, types->count, slice_of(block_kinds[kind].type))) {
             types->items[types->count++] = slice_of(block_kinds[kind].type);
