@@ -128,10 +128,6 @@ void stranded_warn(struct cli *cli, struct slice leaving)
     struct rpc_node_status node = {.name = leaving};
     struct rpc_cluster_status status = {0};
     struct connection_error error;
-    /* Nobody can confirm, so nothing will happen. */
-    if (!cli_has(cli, "--yes") && isatty(STDIN_FILENO) == 0) {
-        return;
-    }
     if ((leaving.size == 0 && failed(cli_try(cli, RPC_NODE_STATUS, &empty, &node, &error))) ||
         failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error))) {
         return;

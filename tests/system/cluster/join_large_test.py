@@ -95,7 +95,9 @@ def test_the_only_member_is_warned_before_it_leaves(world: World) -> None:
     pair.form()
     warnings = []
     for node in reversed(pair.nodes):
+        asked = world.muster(node, "cluster", "leave")[2]
         code, _, errors = world.muster(node, "cluster", "leave", "--yes")
+        check_equal("the warning without --yes", "last copy" in asked, "last copy" in errors)
         check_equal(f"{node.name} leaves: {errors}", code, 0)
         warnings.append("deletes the last copy" in errors)
     check_equal("warnings for the first and the last to leave", warnings, [False, True])
