@@ -193,7 +193,7 @@ static void open_gaps(struct feed_gaps *gaps, enum feed_gap_reason reason,
         gap = gap_at(gaps, "", reason, gaps->since_ms);
         widen(gaps, gap, clock_now_ms());
     }
-    /* Of several appliances, each may have lost none. */
+    /* If several appliances are concerned, any of them may have lost nothing. */
     if (gap != NULL && count <= 1) {
         gap->lines += lines;
     }

@@ -42,7 +42,7 @@ struct feed_gap {
     uint64_t lines;
     uint64_t line_size;
     bool is_open;    /* The first line behind it has not come. */
-    bool is_resumed; /* It is of an earlier run, so lines from before it may come first. */
+    bool is_resumed; /* An earlier run made the gap, so older lines may come first. */
     bool is_changed; /* The cluster does not have it as it is. */
     bool is_known;   /* The cluster has it, perhaps with an earlier end. */
     /* Monotonic: when an open gap takes the clock for its end; 0 if it does not wait. */
@@ -62,7 +62,7 @@ struct feed_appliance {
     uint64_t seen_ms;                         /* When that was read. */
     uint64_t stored_ms;                       /* The time of a line before the checkpoint. */
     uint64_t sample_ms;                       /* `last_ms` at feed_gaps.sample_position. */
-    /* Its stretch; `from_ms` is 0 if it has none. */
+    /* The stretch that was read whole; `from_ms` is 0 if there is none. */
     uint64_t from_ms;
     uint64_t until_ms;
     uint64_t told_ms; /* The end that the cluster has. */
@@ -86,7 +86,7 @@ struct feed_gaps {
         spool_line;       /* For the caller to set: the line being read, if the log is a spool. */
     uint64_t since_ms;    /* Where a gap begins while no appliance is known. */
     uint64_t file;        /* Counts the files that need not continue each other. */
-    uint64_t mark_number; /* Of the last mark that made a gap. */
+    uint64_t mark_number; /* The last mark that made a gap. */
     bool is_dropping;
     uint64_t sample_position;
 

@@ -135,7 +135,7 @@ struct status feed_gaps_file_open(struct feed_gaps_file *file, const char *check
                       file->path);
     }
     arena_release(&arena);
-    gaps->must_save = failed(status); /* That takes the file's space. */
+    gaps->must_save = failed(status); /* Saving reserves the file's space. */
     return status.code == STATUS_NOT_FOUND || status.code == STATUS_CORRUPT ? OK : status;
 }
 
