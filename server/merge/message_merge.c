@@ -148,20 +148,21 @@ bool message_hides_beginning(const struct message_record *stored, const struct m
            (stored->icid != part->icid || !slice_equal(stored->sender, part->sender));
 }
 
-/* The appliance's clock was set back while it held the message, so the release is dated before the arrival. */
-static bool is_release_before_arrival(const struct message_record *earlier,
-                                      const struct message_record *later)
+/* The appliance's clock was set back while it had the message, so the release or delivery is dated before the arrival. */
+static bool is_end_before_arrival(const struct message_record *earlier,
+                                  const struct message_record *later)
 {
+    const bool lacks_this_end =
+        earlier->quarantine_events.count > 0 ? message_may_be_held(later) : !was_finished(later);
     return !was_started(earlier) && !earlier->supplement && earlier->sender.size == 0 &&
-           earlier->quarantine_events.count > 0 && message_may_be_held(later) &&
-           later->start_ms - earlier->last_ms <= MESSAGE_CLOCK_STEP_MAX_MS;
+           lacks_this_end && later->start_ms - earlier->last_ms <= MESSAGE_CLOCK_STEP_MAX_MS;
 }
 
 bool message_continues(const struct message_record *earlier, const struct message_record *later)
 {
     const uint64_t reach_ms = earlier->any_zone || later->any_zone ? STORE_SCAN_REACH_MS : 0;
     if (later->start_ms <= earlier->last_ms + reach_ms || is_stamped_twice(earlier, later) ||
-        is_release_before_arrival(earlier, later)) {
+        is_end_before_arrival(earlier, later)) {
         return true;
     }
     return !was_started(later) &&

@@ -35,7 +35,7 @@ bool message_left_unheld_before(const struct message_record *message, uint64_t a
 bool message_hides_beginning(const struct message_record *stored,
                              const struct message_record *part);
 
-/* How far an appliance's clock may have been set back between a hold and its release. */
+/* How far an appliance's clock may have been set back while the appliance had a message. */
 #define MESSAGE_CLOCK_STEP_MAX_MS UINT64_C(3600000)
 
 /*

@@ -72,3 +72,12 @@ def test_a_release_after_the_clock_was_set_back_is_of_the_same_message(node: Nod
     rows = node.call("records.search", {"key": "mid", "value": "7"})["records"]
     assert [(row["record"]["disposition"], row["record"]["recipients"]) for row in rows] == [
         ("delivered", ["ann@corp.example"])]
+
+
+def test_a_delivery_after_the_clock_was_set_back_is_of_the_same_message(node: Node, feed: Feed) -> None:
+    arrival, start, delivery = lines(7, "ann", DELIVERED).partition(DELIVERED.format(mid=7))
+    feed.mail("MX1", arrival.strip(), START_S)
+    feed.mail("MX1", start + delivery, START_S - 600)
+    rows = node.call("records.search", {"key": "mid", "value": "7"})["records"]
+    assert [(row["record"]["disposition"], row["record"]["recipients"]) for row in rows] == [
+        ("delivered", ["ann@corp.example"])]
