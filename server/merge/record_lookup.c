@@ -385,7 +385,7 @@ static struct status find_original(struct record_lookup *lookup,
     return status;
 }
 
-/* A part of the copy inherits; a part of the original `mid` notes what the copy has inherited. */
+/* A part of the copy inherits from the original `mid`. A part of either notes what its own copies have inherited. */
 static struct status merge_original(struct record_lookup *lookup, size_t index, uint64_t mid,
                                     uint64_t copy_mid)
 {
@@ -402,8 +402,13 @@ static struct status merge_original(struct record_lookup *lookup, size_t index, 
         message_inherit(known, &original, lookup->reader.arena, merged);
         lookup->batch->found[index].has_inherited =
             known->sender_ip.size == 0 && merged->sender_ip.size > 0;
+        known = merged;
+    }
+    if (message_first_copy(known) != 0) {
+        const struct message_record unnoted = *known;
+        message_pass_on(&unnoted, &original, lookup->reader.arena, merged);
     } else {
-        message_pass_on(known, &original, lookup->reader.arena, merged);
+        *merged = *known;
     }
     return OK;
 }
