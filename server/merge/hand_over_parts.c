@@ -57,8 +57,11 @@ static bool was_accepted_as(const struct message_record *first, const struct mes
     const union delivery_list taken = record_deliveries(next, 0, arena);
     for (size_t i = 0; i < own.count; i++) {
         const struct delivery *one = &own.items[i];
-        const bool may_be_there = delivery_next_mid(one) == next->mid ||
-                                  (first->roster.size > 0 && delivery_has_arrived(one));
+        /* The message that has taken it over may have been undone, and imported under another serial. */
+        const bool has_left = delivery_has_arrived(one) || one->state == DELIVERY_HANDED_ON;
+        const bool may_be_there =
+            has_left &&
+            (first->roster.size > 0 || message_accepted_mid(one->outcome.response) == next->mid);
         if (may_be_there && accepts(taken, one->outcome.recipient)) {
             return true;
         }

@@ -105,6 +105,17 @@ def test_a_stranger_cannot_claim_outgoing_mail(node: Node, feed: Feed) -> None:
     assert mids(node, "result:delivered class:mail") == [1, 7]
 
 
+@pytest.mark.parametrize("order", (1, -1), ids=("in_order", "second_first"))
+def test_an_import_under_a_wrong_serial_is_undone(node: Node, feed: Feed, order: int) -> None:
+    held = came(7, "192.0.2.201", NAMED + HELD)
+    for log in [("OUT", came(1, "198.51.100.7", NAMED + VIRUS + accepted_as(7))), ("WRONG", held)][::order]:
+        feed.mail(*log)
+    node.muster("records", "undo", "--serial=WRONG", "--stored-since=2h", "--yes")
+    feed.mail("IN", held)
+    assert [row["record"]["serial"] for row in found(node, "class:threat")] == ["IN"]
+    assert states(node, "ann") == [(7, "held")]
+
+
 def test_a_large_mailing(node: Node, feed: Feed) -> None:
     def mailing(mid: int, end: str) -> str:
         return came(mid, "198.51.100.7", NAMED + "".join(
