@@ -722,7 +722,7 @@ static struct status use_wave(struct read_job *read)
     rpc_freshness_merge(&job->freshness, reads_freshness(&job->read));
     wave->gaps = job->freshness;
     wave->gaps.deleted = job->deleted;
-    if (job->read.is_reindexing && is_triaged(containing)) {
+    if (job->read.awaits_link_keys && is_triaged(containing)) {
         /* A link known only in wrappers looks new, which would draw honest mail into the wave. */
         return call_refuse(call, REFUSAL_REINDEXING);
     }

@@ -85,7 +85,7 @@ static struct status on_done(struct read_job *read)
     uint64_t level = 0;
     rpc_freshness_merge(&job->view.freshness, reads_freshness(read));
     /* Until the upgrade has ended, no record is found by the target of a wrapped link. */
-    if (read->is_reindexing || failed(store_level(read->call->daemon->store, &level)) ||
+    if (read->awaits_link_keys || failed(store_level(read->call->daemon->store, &level)) ||
         level < RECORD_LINKS_LEVEL) {
         job->view.freshness.reindexing = true;
     }

@@ -235,9 +235,10 @@ struct status reads_begin(struct read_job *job, struct status prepared)
         finish(job);
         return OK;
     }
-    job->is_reindexing = store_is_reindexing(daemon->store);
+    job->awaits_link_keys = store_is_reindexing(daemon->store) &&
+                            store_key_level(daemon->store) < RECORD_DELIVERY_LEVEL;
     job->has_outdated_results =
-        job->is_reindexing && store_key_level(daemon->store) < RECORD_LINKS_LEVEL;
+        job->awaits_link_keys && store_key_level(daemon->store) < RECORD_LINKS_LEVEL;
     if (job->kind->may_reach) {
         archive_reach_begin(&job->reach, daemon, reads_end_at_ms(job->call));
     }

@@ -59,7 +59,8 @@ struct read_job {
     uv_work_t work;
     /* The pass under way may change any answer. For later passes, search_plan_note_gaps() decides. */
     bool has_outdated_results;
-    bool is_reindexing;     /* When it began. */
+    /* When it began, older records were still to get the keys of their links. No later level changes those. */
+    bool awaits_link_keys;
     struct reads *reads;    /* In which it waits or runs. */
     uint64_t number;        /* In the order of arrival. */
     struct read_job *next;  /* Of the same caller. */

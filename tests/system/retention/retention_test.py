@@ -2,17 +2,21 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import base64
 import json
+import os
 import pathlib
+import random
 import re
 import time
 
 import pytest
 
 from testenv.clock import Clock
-from testenv.cluster import Cluster, Node, World
+from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.feed import Feed, write
-from testenv.log_lines import bare_lines, request, stamped
+from testenv.log_lines import DELIVERED, LINK, START_S, bare_lines, lines, request, stamped
+from testenv.releases import release_build
 from testenv.rpc import RpcError
 from testenv.stored import DAY_S, kept, reports, submit_mail
 from testenv.wait import check, check_equal, wait_for
@@ -309,3 +313,35 @@ def test_a_mistaken_confirmation_is_noted(world: World) -> None:
     node.kill()
     node = cluster.leader()
     check(has_note("records search mid 1") and not has_note("report flow --since 1d"), "a new leader has the periods")
+
+
+def bulk(mid: int, chance: random.Random) -> dict[str, object]:
+    """At this age the site has little mail a day, so what a lower limit would delete waits for an administrator."""
+    old_ms = (START_S - 300 * DAY_S) * 1000
+    return {"serial": "BULK", "mid": mid, "revision": old_ms, "start_ms": old_ms, "last_ms": old_ms,
+            "disposition": "delivered", "complete": True,
+            "verdicts": [f"Custom Log Entry: {base64.b85encode(chance.randbytes(190)).decode()}" for _ in range(30)]}
+
+
+@pytest.mark.previous_release
+def test_triage_at_a_full_store_after_an_upgrade(world: World) -> None:
+    """Such a store is not indexed again, but a triage needs no key of level 7."""
+    current, world.build = world.build, release_build("0.6.0")
+    cluster = Cluster(world, 1, store_size_max_mib=256)
+    cluster.form()
+    node, chance = cluster.nodes[0], random.Random(1)
+    wait_for("0.6.0 has its level", lambda: node.status()["level"] == 6, 30, PASSING)
+    Feed(node).mail("MX", lines(1, "ann", "MID 1 Message-ID '<1@mail.example>'\n" + DELIVERED))
+    for first in range(1, 11_000, 50):
+        node.call("records.submit", {"records": [bulk(mid, chance) for mid in range(first, first + 50)]})
+    node.stop()
+    world.build, node.binary = current, os.path.join(current, "server", "musterd")
+    node.settings["store_size_max_mib"] = 64
+    node.start()
+    wait_for("the indexing waits", lambda: "older records wait to be indexed" in node.tail(200))
+    triage = node.call("report.triage", {"mails": [{"message_id": "<1@mail.example>", "links": [LINK]}]})
+    assert (triage["found"], triage["freshness"].get("reindexing", False)) == (True, False)
+    plan = node.call("case.plan", {"search": triage["search"], "observables": triage["observables"],
+                                   "message": triage["message"]}, 60)
+    assert plan["wave"]["message_count"] == 1
+    assert "indexing older records" not in node.tail(200).rpartition('"started"')[2]
