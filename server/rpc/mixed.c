@@ -221,7 +221,7 @@ static struct status check_alert_note(struct call *call)
     return call_refuse(call, REFUSAL_LEVEL);
 }
 
-/* A leader of 0.6.0 would ignore a column and a sender, so this node's copy answers. It cannot close a list. */
+/* A leader of 0.6.0 would ignore an order and a sender, so this node's copy answers. That leader cannot close a list. */
 static struct status check_alert_queue(struct call *call, enum rpc_method method)
 {
     if (!has_older_leader(call, RPC_ALERT_QUEUE_LEVEL) || !knows_level(call)) {
@@ -236,7 +236,7 @@ static struct status check_alert_queue(struct call *call, enum rpc_method method
         return done->alerts.count > 0 ? call_refuse(call, REFUSAL_LEVEL) : OK;
     }
     const struct rpc_alert_query *query = call->in;
-    if (query->sort.size > 0 || query->sender.size > 0) {
+    if (query->sort.size > 0 || query->reverse || query->sender.size > 0) {
         call->options.stale = true;
     }
     return OK;
