@@ -14,6 +14,7 @@
 #include "base/hex.h"
 #include "base/text.h"
 #include "protocol/link.h"
+#include "protocol/record_route.h"
 #include "protocol/sender_tag.h"
 
 #define UTF8_SIZE_MAX 4
@@ -285,9 +286,7 @@ static bool has_original(const struct message_record *record)
     const struct message_relation *relations = record->relations.items;
     bool found = false;
     for (size_t i = 0; i < record->relations.count; i++) {
-        found = found || slice_equal(relations[i].relation, slice_of("split_from")) ||
-                slice_equal(relations[i].relation, slice_of("rewritten_from")) ||
-                slice_equal(relations[i].relation, slice_of("generated_from"));
+        found = found || !message_relation_leads_on(&relations[i]);
     }
     return found;
 }

@@ -148,15 +148,17 @@ static void check_return_addresses(const struct withheld *withheld)
 
 static void test_unlisted_recipients(void **state)
 {
-    struct message_record records[] = {mail(), mail(), mail(), mail()};
+    struct message_record records[] = {mail(), mail(), mail(), mail(), mail()};
     struct message_relation origins[] = {{.relation = slice_of("split_from"), .mid = 1},
-                                         {.relation = slice_of("rewritten_from"), .mid = 1}};
+                                         {.relation = slice_of("rewritten_from"), .mid = 1},
+                                         {.relation = slice_of("handed_by"), .mid = 1}};
     const struct slice link = slice_of("http://a.example/?u=joe%40corp.test");
     (void)state;
     records[0].recipient_count = 300;
     records[1].recipients.count = records[1].recipient_count = 0;
     records[2].relations = (union message_relation_list){.items = &origins[0], .count = 1};
     records[3].relations = (union message_relation_list){.items = &origins[1], .count = 1};
+    records[4].relations = (union message_relation_list){.items = &origins[2], .count = 1};
     for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
         const struct withheld withheld = {RECIPIENTS, &records[i]};
         CHECK_U64(withheld_by(&withheld, slice_of("url"), link), RECIPIENTS);
