@@ -142,6 +142,6 @@ def test_a_feature_is_the_tests_of_its_folder() -> None:
     def wanted(feature: str, name: str, depth: str = "run") -> bool:
         return plan.by_names([feature]).wants(Job(name, [], "", depth=depth))
     assert wanted("core", "system.refusal") and wanted("core", "asan/system.registration_rows_test", "ci")
-    assert wanted("response", "system.contain") and wanted("feed", "system.gaps_upgrade.previous_release", "ci")
+    assert wanted("response", "system.contain") and wanted("feed", "system.gaps.previous_release", "ci")
     assert not (wanted("core", "system.contain") or wanted("core", "system.twenty", "all"))
     assert plan.by_names(["reponse"]).patterns == ("reponse",)

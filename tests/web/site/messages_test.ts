@@ -259,22 +259,22 @@ test('messages: a class finds web requests on their tab', async () => {
 const HELD = 'q=pay-roll.example result:quarantined';
 
 for (const { name: by, press, write } of hands) {
-  test(`messages: a held one has Release in its row, and when it is open, by ${by}`, async () => {
+  test(`messages: held phishing has Delete in its row, and Release when it is open, by ${by}`, async () => {
     await site.willChange();
     const held = async () => (await site.appliance<{ quarantined: unknown[] }>('sma')).quarantined.length;
-    for (const place of ['tbody', '.one']) {
+    for (const [place, name, notice] of [
+      ['tbody', 'Delete', /^Deleted for /],
+      ['.one', 'Release', /^Released to /],
+    ] as const) {
       const before = await held();
       await visit(HELD, async page => {
         if (place === '.one') {
           await page.locator('a.row-link').last().click();
         }
-        await press(page.locator(place).getByRole('button', { name: 'Release' }).first());
+        await press(page.locator(place).getByRole('button', { name }).first());
         await write(page.getByLabel('Reason'), 'asked for');
-        await press(page.locator('dialog').getByRole('button', { name: 'Release' }));
-        await page
-          .locator('.notice')
-          .getByText(/^Released to /)
-          .waitFor();
+        await press(page.locator('dialog').getByRole('button', { name }));
+        await page.locator('.notice').getByText(notice).waitFor();
       });
       assert.equal(await held(), before - 1);
     }
@@ -284,7 +284,7 @@ for (const { name: by, press, write } of hands) {
 test('messages: a viewer is told who can release', async () => {
   await site.visit({ who: 'viewer', at: `messages?${HELD}` }, async page => {
     await page.locator('tbody').waitFor();
-    assert.equal(await page.getByRole('button', { name: 'Release' }).count(), 0);
+    assert.equal(await page.getByRole('button', { name: /^(Release|Delete)/ }).count(), 0);
     await openFirst(page);
     await page.getByText('needs the role Operator').waitFor();
   });

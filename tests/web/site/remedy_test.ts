@@ -25,7 +25,7 @@ for (const { name: by, press, write } of hands) {
       await press(row.getByRole('button', { name: 'Release' }));
       await write(dialog.getByLabel('Reason'), 'asked for by Maya');
       await press(dialog.getByRole('button', { name: 'Release' }));
-      await page.getByText('Released to maya.berg@larkfield.example', { exact: true }).first().waitFor();
+      await page.locator('.notice', { hasText: /Released to maya\.berg@larkfield\.example.*as a threat/ }).waitFor();
       await row.waitFor({ state: 'detached' });
       await atRest(page);
       assert.equal(await page.locator(':focus').innerText(), 'On the gateways now');
