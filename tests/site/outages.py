@@ -214,8 +214,11 @@ class Run(Comparison):
             self.settle()
         self.notices.expect(f"FAILURE: the appliance {self.gateway.name} .* is silent")
         # A feed reports every 5 s, and here hours pass in less, so one of the two may seem to lag.
-        check(not any(self.proxy.serial in line and "although another feed has" not in line
-                      for line in self.notices.lines), f"{self.proxy.name} was not silent")
+        # For the same reason a killed receiver's gap is told before the other one fills it.
+        told = [line for line in self.notices.lines
+                if self.proxy.serial in line and "although another feed has" not in line
+                and "a receiver ended uncleanly" not in line]
+        check(not told, f"{self.proxy.name} was not silent: {told}")
         self.is_silent = False
         for feed in feeds:
             feed.start()
