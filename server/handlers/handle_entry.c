@@ -133,7 +133,9 @@ struct errand {
     char certificate[REST_PIN_SIZE];
     struct secret private_key;
     char public_key[STORE_PUBLIC_KEY_SIZE_MAX];
-    struct buffer transcript;
+    struct buffer transcript; /* The visit's thread writes it. */
+    /* Its copy in the call's arena, for an answer that waits for side visits. */
+    struct slice transcript_kept;
     struct readiness readiness;
     /* Of a check: the visits to the other kind of appliance (readiness.h). */
     struct side_visit *sides;
@@ -153,6 +155,7 @@ static void on_visited(struct visit *visit)
 {
     struct errand *errand = (struct errand *)visit;
     struct call *call = errand->call;
+    errand->transcript_kept = arena_copy(&call->arena, buffer_slice(&errand->transcript));
     if (!call->answered) {
         call_fail_if(call, failed(visit->status) ? visit->status : errand->answer(errand));
     }
@@ -302,7 +305,7 @@ static struct status answer_check(struct errand *errand)
             coded_of_status(&call->arena, &need->detail)};
     }
     return call_reply(call, &(struct rpc_entry_checked){show(&call->arena, &view, entry),
-                                                        buffer_slice(&errand->transcript),
+                                                        errand->transcript_kept,
                                                         errand->visit.is_serial_seen,
                                                         {needs, errand->readiness.count}});
 }

@@ -65,6 +65,17 @@ def test_an_appliance_differs(world: World, node: Node) -> None:
     check_equal("requests after a refused login", gateway.state()["requests"], [])
 
 
+def test_a_gateway_has_its_dialogue_beside_an_sma(world: World, node: Node) -> None:
+    gateway, sma = Appliance(world, "mx", "MX"), Appliance(world, "sma", "SMA1")
+    gateway.add_rest(node, "--host", gateway.endpoint("ssh"), "--host-key", gateway.endpoint("host_key"))
+    gateway.state(user_key=node.call("appliance.access")["public_key"])
+    sma.state(product="sma")
+    sma.add_rest(node, "--rest-url", sma.endpoint("rest") + "/sma")
+    checked = node.world.muster(node, "appliance", "login", "check", "mx", "--transcript")
+    for told in (checked[1] + checked[2], report(node)):
+        contains(told, "= GET /config/dictionaries", "> cloudserviceconfig\n")
+
+
 def refuse_export(world: World, cloud: Cloud, reason: str, **fault: str) -> Node:
     cluster = Cluster(world, 1, cloud)
     cluster.form()
