@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "merge/message_story.h"
 #include "node/daemon.h"
+#include "node/view_text.h"
 
 /* The rest after a turn grows with the messages that it has read. */
 #define PAUSE_MS 500U
@@ -61,9 +62,9 @@ struct rpc_release release_request_describe(const struct alert_view *alert)
         .recipient = release->recipient,
         .quarantine = release->quarantine,
         .asked_ms = alert->raised_ms,
-        .asked_by = release->asked_by,
+        .asked_by = view_actor_name(release->asked_by),
         .done_ms = alert->done_ms,
-        .done_by = alert->done_by,
+        .done_by = view_actor_name(alert->done_by),
         .reason = release->outcome == RELEASE_HELD ? alert->done_note : (struct slice){0},
     };
 }

@@ -455,7 +455,7 @@ static void put_action(struct writer *writer, const struct rpc_pivot_answer *act
         put_error(writer, action->error, &action->error_coded);
     }
     put(writer, " | ");
-    put(writer, actor_words(writer, case_view_name(action->by)).data);
+    put(writer, actor_words(writer, view_actor_name(action->by)).data);
     put_cell(writer, " | ", action->reason);
     put(writer, " |\n");
 }

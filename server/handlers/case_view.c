@@ -18,17 +18,6 @@
 #include "protocol/record.h"
 #include "withheld_view.h"
 
-struct slice case_view_name(struct slice actor)
-{
-    static const char operator[] = "operator ";
-    const size_t size = sizeof operator- 1;
-    if (actor.size <= size || memcmp(actor.data, operator, size) != 0) {
-        return actor;
-    }
-    const struct slice name = {.data = (const char *)actor.data + size, .size = actor.size - size};
-    return slice_equal(name, slice_of(STORE_CLOUD_ACTOR)) ? actor : name;
-}
-
 struct status case_parse_id(struct slice text, uint64_t *out)
 {
     *out = 0;
@@ -99,7 +88,7 @@ static struct codec_list view_observables(struct arena *arena, uint64_t omitted,
             .type = observable->type,
             .value = observable->value,
             .internal = address && record_ip_is_internal(observable->value),
-            .by = case_view_name(items[i].by),
+            .by = view_actor_name(items[i].by),
             .at_ms = items[i].at_ms,
             .messages = UINT64_MAX,
             .withheld = withheld_view(omitted, observable->type, observable->value, arena),
@@ -115,7 +104,7 @@ static struct codec_list view_notes(struct arena *arena, const struct case_view 
     for (size_t i = 0; i < view->notes.count; i++) {
         rows[i] = (struct rpc_case_remark){
             .id = view_text(arena, "%llu", (unsigned long long)items[i].id),
-            .by = case_view_name(items[i].by),
+            .by = view_actor_name(items[i].by),
             .at_ms = items[i].at_ms,
             .text = items[i].text.text,
         };
@@ -130,7 +119,7 @@ static struct codec_list view_activity(struct arena *arena, const struct case_vi
     for (size_t i = 0; i < view->activity.count; i++) {
         rows[i] = (struct rpc_case_activity){
             .at_ms = items[i].at_ms,
-            .by = case_view_name(items[i].by),
+            .by = view_actor_name(items[i].by),
             .what = slice_of(deed_name(items[i].deed)),
             .count = items[i].count,
             .detail = items[i].owner,
@@ -248,7 +237,7 @@ struct status case_view(struct call *call, uint64_t id, struct rpc_case *out)
         .tlp = slice_of(case_view_tlp(view.tlp)),
         .revision = view.revision,
         .created_ms = view.created_ms,
-        .created_by = case_view_name(view.created_by),
+        .created_by = view_actor_name(view.created_by),
         .changed_ms = view.changed_ms,
         .saved_ms = view.saved_ms,
         .saved_revision = view.saved_revision,

@@ -11,9 +11,6 @@
 
 struct call;
 
-/* Whoever did it: operators by their names, which is how the page knows them. */
-struct slice case_view_name(struct slice actor);
-
 /* The named case, or the caller's current one. STATUS_NOT_FOUND says what helps. */
 MUST_USE struct status case_find(struct call *call, struct slice name, uint64_t *out);
 

@@ -27,7 +27,7 @@ struct status contained_view(struct call *call, uint64_t id, struct rpc_containe
     *out =
         (struct rpc_contained){.casebook = view_text(&call->arena, "%llu", (unsigned long long)id),
                                .title = case_shown_title(&view),
-                               .by = case_view_name(view.created_by),
+                               .by = view_actor_name(view.created_by),
                                .at_ms = view.created_ms,
                                .closed = view.closed_ms != 0};
     return case_summary_read(call->daemon->store, &call->arena, id, &out->summary);

@@ -128,7 +128,7 @@ static struct rpc_case_brief view_brief(struct call *call, const struct case_bri
     size_t count = 0;
     for (size_t i = 0; i < holders->count; i++) {
         if (items[i].casebook == brief->id && brief->closed_ms == 0) {
-            names[count++] = case_view_name(items[i].actor);
+            names[count++] = view_actor_name(items[i].actor);
         }
     }
     return (struct rpc_case_brief){

@@ -494,15 +494,6 @@ struct status handle_delivery_search(struct call *call, const struct rpc_deliver
 
 /* ---- release.* ---- */
 
-/* The audit log puts "operator" before every user's name, which would read as the role here. */
-static struct rpc_release describe_request(const struct alert_view *alert)
-{
-    struct rpc_release request = release_request_describe(alert);
-    request.asked_by = case_view_name(request.asked_by);
-    request.done_by = case_view_name(request.done_by);
-    return request;
-}
-
 static struct status reply_request(struct call *call)
 {
     const struct inquiry *inquiry = call->state;
@@ -515,7 +506,7 @@ static struct status reply_request(struct call *call)
     if (alert == NULL) {
         return fail_as(STATUS_REFUSED, CODED_RELEASE_NOT_HELD());
     }
-    struct rpc_release answer = describe_request(alert);
+    struct rpc_release answer = release_request_describe(alert);
     answer.danger = inquiry->danger;
     return call_reply(call, &answer);
 }
@@ -630,7 +621,7 @@ struct status handle_release_list(struct call *call, const struct rpc_empty *in)
         if (alert->finding.kind == ALERT_RELEASE &&
             (alert->done_ms == 0 || count < RPC_RELEASES_MAX - STORE_RELEASES_MAX)) {
             copies[count] = held_dangers_copy_of_request(&call->arena, alert);
-            rows[count++] = describe_request(alert);
+            rows[count++] = release_request_describe(alert);
         }
     }
     struct rpc_releases *answer = call->state = arena_alloc(&call->arena, 1, sizeof *answer);

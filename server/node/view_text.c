@@ -7,6 +7,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/hex.h"
 #include "protocol/protocol.h"
@@ -27,4 +28,15 @@ struct slice view_digest(const struct store_digest *digest, struct arena *arena)
     char hex[2 * sizeof digest->bytes + 1];
     hex_encode((struct slice){.data = digest->bytes, .size = sizeof digest->bytes}, hex);
     return view_text(arena, "%llu:%s", (unsigned long long)digest->index, hex);
+}
+
+struct slice view_actor_name(struct slice actor)
+{
+    static const char operator[] = "operator ";
+    const size_t size = sizeof operator- 1;
+    if (actor.size <= size || memcmp(actor.data, operator, size) != 0) {
+        return actor;
+    }
+    const struct slice name = {.data = (const char *)actor.data + size, .size = actor.size - size};
+    return slice_equal(name, slice_of(STORE_CLOUD_ACTOR)) ? actor : name;
 }

@@ -17,4 +17,8 @@ struct slice view_text(struct arena *arena, const char *format, ...) PRINTF_LIKE
 /* "INDEX:hex" */
 struct slice view_digest(const struct store_digest *digest, struct arena *arena);
 
+/* A user by name, without the "operator" that the audit log puts before it and that would read as the role. Other
+ * actors stay as they are. */
+struct slice view_actor_name(struct slice actor);
+
 #endif

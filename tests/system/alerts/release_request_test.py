@@ -70,6 +70,7 @@ def test_an_operator_decides(world: World, node: Node, feed: Feed) -> None:
         assert MARK not in node.muster(*hana, "-o", "json", "delivery", *command)
     assert [(one["asked_by"], one.get("reason", "")) for one in node.call("release.list")["requests"]] == [
         ("hana", ""), ("hana", "Forged sender"), ("hana", "")]
+    assert node.call("alert.show", {"number": 2})["alerts"][0]["release"]["asked_by"] == "hana"
     audit = node.muster("audit", "list")
     assert audit.count("asked for a release to ann@corp.example (MX, MID 1)") == 1
     contains(audit, "declined the release of alert 2")
