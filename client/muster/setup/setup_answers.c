@@ -424,8 +424,8 @@ static struct slice put_item(struct setup *setup, struct slice list, struct slic
     return slice_of(result + (result[0] == ','));
 }
 
-/* A zone without a name belongs to the gateways of the same command. It holds for all others only if the command
- * names no gateway, or is the first to set up syslog. */
+/* A zone without a name belongs to the gateways of the same command, which keep it when the default changes. It is the
+ * default only if the command names no gateway, or is the first to set up syslog. */
 static struct slice put_bare_zone(struct setup *setup, struct slice zones, struct slice zone)
 {
     const struct rpc_setup *stored = &setup->cluster.stored;
@@ -433,7 +433,10 @@ static struct slice put_bare_zone(struct setup *setup, struct slice zones, struc
     struct slice gateways = cli_value(setup->cli, "--gateway");
     struct mail_serial gateway;
     bool is_taken = false;
-    while (!is_first && gateway_list_next(&gateways, &gateway)) {
+    if (is_first) {
+        zones = put_item(setup, zones, zone);
+    }
+    while (gateway_list_next(&gateways, &gateway)) {
         if (gateway.serial.size == 0 ||
             gateway_list_zone(cli_value(setup->cli, "--timezone"), &gateway).key.size > 0) {
             continue;
@@ -441,11 +444,8 @@ static struct slice put_bare_zone(struct setup *setup, struct slice zones, struc
         is_taken = true;
         const struct gateway_zone known = gateway_list_zone(zones, &gateway);
         const struct slice key = known.key.size > 0 ? known.key : gateway.host;
-        if (!slice_equal(known.name, zone)) {
-            zones =
-                put_item(setup, zones,
+        zones = put_item(setup, zones,
                          slice_of(setup_text(setup, "%.*s=%.*s", SLICE_ARG(key), SLICE_ARG(zone))));
-        }
     }
     return is_taken ? zones : put_item(setup, zones, zone);
 }

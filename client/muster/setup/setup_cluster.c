@@ -115,6 +115,25 @@ static void warn_of_shared_serials(struct slice gateways)
     }
 }
 
+/* Whoever changes the default may mean to correct a gateway that has a zone of its own. */
+static void warn_of_own_zones(const struct setup *setup, const struct rpc_setup *wanted)
+{
+    const struct slice given = cli_value(setup->cli, "--timezone");
+    struct slice gateways = wanted->gateways;
+    struct mail_serial gateway;
+    while (gateway_list_next(&gateways, &gateway)) {
+        const struct gateway_zone asked = gateway_list_zone(given, &gateway);
+        const struct slice kept = gateway_list_zone(wanted->timezone, &gateway).name;
+        if (asked.key.size == 0 && asked.name.size > 0 && !slice_equal(asked.name, kept)) {
+            (void)fprintf(stderr,
+                          "Note: %.*s keeps its own zone, %.*s. To change it, give --timezone "
+                          "%.*s=%.*s.\n",
+                          SLICE_ARG(gateway.host), SLICE_ARG(kept), SLICE_ARG(gateway.host),
+                          SLICE_ARG(asked.name));
+        }
+    }
+}
+
 /* Stored times cannot be corrected, so the plan names the zone of each new gateway, and each zone that changes. */
 static void announce_zones(struct setup *setup, const struct rpc_setup *wanted)
 {
@@ -143,6 +162,9 @@ int setup_store_answers(struct setup *setup)
     }
     if (exit_code == 0 && (setup->is_plan || setup->is_blind) && cli_has(setup->cli, "--gateway")) {
         warn_of_shared_serials(wanted.gateways);
+    }
+    if (exit_code == 0 && setup->is_plan && !cli_has(setup->cli, "--gateway")) {
+        warn_of_own_zones(setup, &wanted);
     }
     if (exit_code != 0 ||
         (slice_equal(wanted.syslog, stored->syslog) &&

@@ -22,7 +22,8 @@ USAGE, REFUSED, UNREACHABLE, WARNED, KILLED = 2, 3, 4, 7, (-9, 137)
 PASSWORD = "twelve and more characters"
 FIRST = ("muster setup --cluster hq --gateway esa1=SERIAL-1 --gateway esa2=SERIAL-2 --timezone UTC --admin ann "
          "--password-file - --keep-mail 90 --notify ops@example.com")
-SYSLOG = "OPTIONS=--listen tcp:514 --timezone UTC --serial esa1=SERIAL-1 --serial esa2=SERIAL-2"
+SYSLOG = ("OPTIONS=--listen tcp:514 --timezone UTC --timezone esa1=UTC --timezone esa2=UTC "
+          "--serial esa1=SERIAL-1 --serial esa2=SERIAL-2")
 UNITS = ["muster-notify", "muster-snapshot.timer", "muster-syslog@mail", "muster-web", "musterd"]
 
 
@@ -191,7 +192,9 @@ def left_behind(first: Host, host: Host) -> None:
 
 def zones(host: Host) -> None:
     """A change for one gateway leaves the zones of the others."""
-    for options, wanted in (("Europe/Berlin", "Europe/Berlin"), ("esa2=+09:00", "Europe/Berlin --timezone esa2=+09:00"),
+    contains(host.run("muster setup --timezone Asia/Tokyo --check"), "esa1 keeps its own zone, UTC")
+    for options, wanted in (("Europe/Berlin", "Europe/Berlin --timezone esa1=UTC --timezone esa2=UTC"),
+                            ("esa1=,esa2=", "Europe/Berlin"), ("esa2=+09:00", "Europe/Berlin --timezone esa2=+09:00"),
                             ("UTC", "UTC --timezone esa2=+09:00"),
                             ("SERIAL-2=+08:00", "UTC --timezone SERIAL-2=+08:00"),
                             ("esa2=", "UTC")):
@@ -203,6 +206,9 @@ def zones(host: Host) -> None:
     contains(plan, "--timezone UTC --timezone esa5=Asia/Tokyo --timezone f=+02:00 --serial", "of esa5 in Asia/Tokyo")
     check("times of esa1" not in plan, plan)
     contains(host.run("muster setup --timezone Asia/Tokyo --check"), "read the times of esa1 in Asia/Tokyo")
+    # A gateway keeps a zone that was given with it, even if that is the default's.
+    host.run("muster setup --gateway esa1=SERIAL-1,esa2=SERIAL-2 --timezone UTC --yes")
+    check_equal("syslog", lines_of(host, "syslog-mail.conf"), [SYSLOG])
 
 
 def without_effect(host: Host) -> None:
@@ -371,7 +377,8 @@ def test_a_wrong_answer_is_asked_for_again(world: World) -> None:
                "[admin]: ": ["a b", ""], "12 characters: ": ["", "short", PASSWORD], "again: ": ["another"],
                "characters: ": [PASSWORD], "same again: ": [PASSWORD], "[yes/no] ": ["yse", "no"]}
     text = converse(host, "muster setup", [(question, one) for question, some in answers.items() for one in some])
-    contains(text, "muster setup --restore FILE", "--listen tcp:5140 --timezone Asia/Tokyo --serial esa1=A",
+    contains(text, "muster setup --restore FILE",
+             "--listen tcp:5140 --timezone Asia/Tokyo --timezone esa1=Asia/Tokyo --serial esa1=A",
              "SMTP=relay:2525", "COPY_TO=me@vault:/srv", "nothing was changed")
     converse(host, "muster setup --join -", [("token: ", one) for one in ("muster2.cut", "", "", "")])
     check_equal("after a no", picture_of(host), {})
