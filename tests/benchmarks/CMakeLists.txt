@@ -1,3 +1,5 @@
+add_python_test(system.bench_imports imports_test.py run -)
+
 # Programs of this folder.
 add_executable(wal_bench wal_bench.c)
 target_include_directories(wal_bench PRIVATE $<TARGET_PROPERTY:consensus,ROOM_FOLDERS>)

@@ -4,8 +4,6 @@ SPDX-License-Identifier: Apache-2.0
 """
 import subprocess
 
-import pytest
-
 # Each trial changes only namespaces that end with it.
 TRIALS = {
     "mounts": "unshare --mount mount -t tmpfs tmpfs /tmp",
@@ -20,4 +18,5 @@ TRIALS = {
 def require(privilege: str) -> None:
     """Skips the test if the machine refuses the privilege. In CI, a skipped test fails."""
     if subprocess.run(["sh", "-c", TRIALS[privilege]], capture_output=True, check=False).returncode != 0:
+        import pytest  # The benchmarks import this module, and run where pytest is not installed.
         pytest.skip(f"this machine or user is allowed no {privilege}")
