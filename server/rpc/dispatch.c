@@ -23,6 +23,7 @@
 #include "appliance_names.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/number.h"
 #include "catalogue/access.h"
 #include "catalogue/calls.h"
 #include "catalogue/cluster.h"
@@ -38,7 +39,10 @@
 #include "rpc_turns.h"
 
 #define DENIED_EVERY_MS 1000U
-#define FOUNDING_MS 3000U /* After the doors opened: then a new node says what it can. */
+/* Calls wait so long for a new node's first entries, and then it says what it can. A node whose election time-out was
+ * raised for a slow machine waits longer. */
+#define FOUNDING_MS_MIN 3000U
+#define FOUNDING_ELECTIONS 3U
 
 /* Each handler has its own type of params, so one function for each row passes them on. */
 #define ROW(method, handler, ...)                                                                  \
@@ -290,9 +294,11 @@ static struct status check_and_route(struct call *call)
 
 void dispatch_early(struct daemon *daemon)
 {
+    const uint64_t wait_ms =
+        number_max(FOUNDING_MS_MIN, FOUNDING_ELECTIONS * daemon->config.election_timeout_ms);
     if (daemon->founding_since_ms == 0 ||
         (daemon->phase <= DAEMON_RUNNING && store_convert_due(daemon->store) &&
-         clock_monotonic_ms() < daemon->founding_since_ms + FOUNDING_MS)) {
+         clock_monotonic_ms() < daemon->founding_since_ms + wait_ms)) {
         return;
     }
     struct call *oldest = NULL;

@@ -15,7 +15,7 @@ from typing import Any
 from urllib.parse import quote
 
 from archived import Archive, count_stored
-from front import PASSWORD, USER
+from front import PASSWORD, USER, Answer, Request
 from opensearch import ask
 from reading import DAY, ask_whole, mids, search
 from writing import DIGEST, head, message, submit, tail
@@ -27,6 +27,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
 from installation import Clock  # noqa: E402
 
 JANUARY, FEBRUARY, MARCH, APRIL = 1735689600000, 1738368000000, 1740787200000, 1743465600000  # Of 2025.
+PROOF_STEP_S = 30  # After so long a node gives up a step of a proof.
 NOW = MARCH + 25 * DAY
 FILE = {"attachments": [{"name": "a.doc", "sha256": DIGEST}], "observables": [{"type": "sha256", "value": DIGEST}]}
 
@@ -554,16 +555,24 @@ def check_top(cluster: Cluster, archive: Archive, now: int) -> None:
 
 
 def check_stop(cluster: Cluster, archive: Archive) -> None:
-    """The archive hangs in the middle of a proof."""
-    front, go, asked = archive.front, threading.Event(), []
-    front.fault = lambda request: (
-        (asked.append(request), go.wait())[1] and None if b"muster.name" in request.body else front.forward(request))
+    """The archive hangs in the middle of a proof. A stopping node hangs up, and does not wait for the time-out."""
+    front, asked, hung_up = archive.front, [], []
+
+    def hang(request: Request) -> Answer:
+        if b"muster.name" not in request.body:
+            return front.forward(request)
+        asked.append(time.monotonic())
+        with contextlib.suppress(OSError):
+            request.connection.recv(1)
+        hung_up.append(time.monotonic())
+        return None
+    front.fault = hang
     cluster.call("archive.verify", {"begins": True})
     wait_for("the archive is asked", lambda: asked)
-    began = time.monotonic()
     cluster.leader().stop()
-    check(time.monotonic() - began < 15, "the node stops without waiting for the archive")
-    go.set()
+    wait_for("the node has hung up", lambda: hung_up)
+    # The rest of the stop, such as writing the store, does not count: it takes as long as the machine needs.
+    check(hung_up[0] - asked[0] < 0.9 * PROOF_STEP_S, "the node stops without waiting for the archive")
 
 
 def play_adopting(world: World, ports: list[int]) -> None:

@@ -22,6 +22,7 @@ class Request:
     method: str
     path: str
     body: bytes
+    connection: ssl.SSLSocket | None = dataclasses.field(default=None, compare=False, repr=False)  # The caller's.
 
 
 # A code and a body. None: the connection is closed instead.
@@ -43,7 +44,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
     server: "Front"
 
     def answer(self) -> None:
-        request = Request(self.command, self.path, self.rfile.read(int(self.headers.get("Content-Length", 0))))
+        request = Request(self.command, self.path, self.rfile.read(int(self.headers.get("Content-Length", 0))),
+                          self.connection)
         expected = "Basic " + base64.b64encode(f"{USER}:{self.server.password}".encode()).decode()
         found = self.server.fault(request) if self.headers["Authorization"] == expected else (401, b"Unauthorized")
         if found is None:

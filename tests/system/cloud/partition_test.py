@@ -13,19 +13,20 @@ import socket
 import time
 
 from testenv.cloud import Cloud
-from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.cluster import PASSING, SLOWNESS, Cluster, Node, World
 from testenv.ledger import Ledger, check_replicas, wait_delivered
 from testenv.network import Network
 from testenv.rpc import NO_QUORUM, TIMEOUT, UNREACHABLE, Lost, RpcError
 from testenv.wait import Failure, check, check_equal, wait_for
 
 ATTEMPTS = 3  # To see a follower come back while the leader leads on.
+DEADLINE_MAX_MS = 120_000  # Of a call.
 
 
-def refusal_of(node, method, params):
+def refusal_of(node, method, params, timeout_s=15):
     """The error of a call that must not succeed; None while it still may."""
     try:
-        node.call_once(method, params)
+        node.call_once(method, params, timeout_s)
     except RpcError as problem:
         return problem
     return None
@@ -64,11 +65,11 @@ def check_alone(cluster, ledger, alone, others):
     """What a node without the others may not do, and what it still does."""
     check_says_why("a read", wait_alone(alone), others)
     mids = ledger.reserve(10)
-    begun = time.monotonic()
-    problem = refusal_of(alone, "records.submit", ledger.params(mids))
+    # The refusal comes at once: a node that waited for this deadline would outlast the call's time-out.
+    problem = refusal_of(alone, "records.submit", {**ledger.params(mids), "deadline_ms": DEADLINE_MAX_MS},
+                         DEADLINE_MAX_MS / 2000 / SLOWNESS)
     check(problem is not None, "a node that is alone accepted records")
     check_says_why("a write", problem, others)
-    check(time.monotonic() - begun < 4, "a write without quorum was not refused at once")
     ledger.refused.update(mids)
     for method, params in (("registration.disable", {}), ("cluster.token.create", {}), ("export.pause", {}),
                            ("cluster.status", {}), ("records.search", {"key": "mid", "value": "1"})):

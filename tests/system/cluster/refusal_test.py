@@ -9,7 +9,6 @@ SPDX-License-Identifier: Apache-2.0
 import os
 import random
 import shutil
-import time
 
 from testenv.clock import Clock
 from testenv.cloud import Cloud
@@ -19,7 +18,6 @@ from testenv.ledger import Ledger, check_replicas
 from testenv.wait import Failure, check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
-FOUNDING_S = 3  # Calls wait at most this long for a new node's first entry.
 
 
 def refused(node, word, *arguments, secret=None, expect=EXIT_REFUSED):
@@ -359,16 +357,16 @@ def test_the_first_answer_of_a_new_node(world: World, cloud: Cloud) -> None:
     """A new node never passes for one that joins or is being upgraded, however early it is asked."""
     for number in range(5):
         node = Node(world, f"new{number}", cloud)
-        began = time.monotonic()
+        # Calls wait three election time-outs for its first entries. With the longest, they outwait any machine.
+        node.settings["election_timeout_ms"] = 60_000
         node.spawn()
         status = wait_for("it answers", node.status, ignore=PASSING, poll_s=0.0002)
         check_equal("standing of a new node", status["standing"], "standalone")
-        check(status.get("members") or time.monotonic() > began + FOUNDING_S, f"answered too early: {status}")
-        is_in_time = time.monotonic() < began + FOUNDING_S
+        check(status.get("members"), f"answered too early: {status}")
         record = {"serial": "S", "mid": 1, "revision": 1, "start_ms": 1000, "last_ms": 1000,
                   "disposition": "delivered"}
         node.call("records.submit", {"records": [record]})
         found = node.call("records.search", {"key": "mid", "value": "1"})
         check_equal("records of a new node", len(found["records"]), 1)
-        check(not (is_in_time and found["freshness"].get("reindexing")), "a new node speaks of an upgrade")
+        check(not found["freshness"].get("reindexing"), "a new node speaks of an upgrade")
         node.stop()

@@ -13,7 +13,7 @@ import time
 import pytest
 
 from testenv.clock import Clock
-from testenv.cluster import PASSING, Cluster, Node, World
+from testenv.cluster import PASSING, STEADY, Cluster, Node, World
 from testenv.feed import Feed, write
 from testenv.log_lines import DELIVERED, LINK, START_S, bare_lines, lines, request, stamped
 from testenv.releases import release_build
@@ -70,7 +70,7 @@ def check_notes(node: Node) -> None:
 
 
 def test_records_go_by_age_across_a_killed_leader(world: World) -> None:
-    cluster = Cluster(world, 3, export_reports_s=0)
+    cluster = Cluster(world, 3, export_reports_s=0, **STEADY)
     cluster.form()
     for first, days_ago in [(1, 100), (301, 40), (601, 2)]:
         submit_mail(cluster, first, 300, days_ago)

@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "base/skim.h"
+#include "base/text.h"
 #include "daemon_harness.h"
 #include "identity.h"
 #include "protocol/appliances.h"
@@ -565,19 +566,27 @@ static void add_credentials(void)
     CHECK_U64(daemon_harness_ask(&node, &request, NULL, NULL, &error), 0);
 }
 
+/* The test waits for the node's own answer. connection_call() would give up after CONNECTION_GRACE_MS, which a busy
+ * machine can exceed, and say that the outcome is unknown. */
 static void test_deadline(void **state)
 {
     int cloud = mute_cloud();
     const struct rpc_name name = {.name = slice_of("c")};
     const struct connection_request request = {
         .method = RPC_CREDENTIALS_VERIFY, .params = &name, .options.deadline_ms = 300};
-    struct connection_error error = {0};
+    struct connection_reply reply = {0};
+    uint32_t id = 0;
     (void)state;
     add_credentials();
-    uint64_t start_ms = daemon_harness_now_ms();
-    CHECK_U64(daemon_harness_ask(&node, &request, NULL, NULL, &error), RPC_TIMEOUT);
-    CHECK(strstr(error.message, "nothing was changed") != NULL);
-    CHECK(daemon_harness_now_ms() - start_ms < 2000);
+    struct connection *connection = daemon_harness_connect(&node);
+    const uint64_t start_ms = daemon_harness_now_ms();
+    CHECK_OK(connection_send(connection, &request, &id));
+    CHECK_OK(connection_receive(connection, PATIENCE_MS, &reply));
+    CHECK_U64(reply.error, RPC_TIMEOUT);
+    CHECK(slice_has(reply.message, "nothing was changed"));
+    /* It is the caller's deadline that has passed, not the default one. */
+    CHECK(daemon_harness_now_ms() - start_ms < RPC_DEADLINE_DEFAULT_MS);
+    connection_close(connection);
     (void)close(cloud);
 }
 
