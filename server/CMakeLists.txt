@@ -353,6 +353,7 @@ add_room(server
         handlers/handle_mailbox.c
         handlers/handle_node.c
         handlers/handle_operators.c
+        handlers/handle_grants.c
         handlers/handle_pivot.c
         handlers/handle_pivot_act.c
         handlers/handle_remedy.c

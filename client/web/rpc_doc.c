@@ -101,7 +101,7 @@ static void print_method(const struct rpc_method_row *row, bool has_fields)
     print_reference(row->params, has_fields);
     (void)printf(" | ");
     print_reference(row->result, has_fields);
-    (void)printf(" | %s | %s |\n", secret, row->summary);
+    (void)printf(" | %s | %s | %s |\n", secret, row->needs_password ? "yes" : "", row->summary);
 }
 
 static void print_error(unsigned code, const char *what)
@@ -168,8 +168,8 @@ static bool is_of_group(const struct rpc_method_row *row, const struct rpc_metho
 static void print_group(size_t first, bool has_fields)
 {
     (void)printf("\n**%.*s**\n\n"
-                 "| method | role | routing | params | result | secret | what |\n"
-                 "| --- | --- | --- | --- | --- | --- | --- |\n",
+                 "| method | role | routing | params | result | secret | password | what |\n"
+                 "| --- | --- | --- | --- | --- | --- | --- | --- |\n",
                  group_size(&rpc_methods[first]), rpc_methods[first].name);
     for (size_t i = first; i < RPC_METHOD_COUNT; i++) {
         if (is_of_group(&rpc_methods[i], &rpc_methods[first])) {
@@ -233,7 +233,10 @@ int main(int argc, char **argv)
         "- *Role*: an operator may do everything that a viewer may, and an admin everything. On "
         "the "
         "socket the role depends on the user, over TLS on the certificate.\n"
-        "- *Secret*: params or result are never logged.\n",
+        "- *Secret*: params or result are never logged.\n"
+        "- *Password*: through the web interface and its API, the method "
+        "[needs a password](security.md#actions-that-need-a-password). A `trial` needs none, and "
+        "`case.confirm` needs one only if it deletes mail.\n",
         RPC_FRAME_SIZE_MAX, RPC_DEPTH_MAX, RPC_VALUES_MAX, RPC_PROTOCOL_VERSION);
     print_methods(has_fields);
     print_errors();

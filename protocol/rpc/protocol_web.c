@@ -32,6 +32,27 @@ static const struct codec_field tokens_fields[] = {
 };
 const struct codec rpc_api_tokens_codec = CODEC(struct rpc_api_tokens, "api_tokens", tokens_fields);
 
+static const struct codec_field grants_query_fields[] = {
+    CODEC_OPTIONAL(struct rpc_grants_query, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_grants_query, 2, role, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+};
+const struct codec rpc_grants_query_codec =
+    CODEC(struct rpc_grants_query, "grants_query", grants_query_fields);
+
+static const struct codec_field grant_fields[] = {
+    CODEC_FIELD(struct rpc_grant, 1, kind, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_grant, 2, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_NESTED(struct rpc_grant, 3, coded, CODEC_MESSAGE, 0, &coded_codec),
+};
+const struct codec rpc_grant_codec = CODEC(struct rpc_grant, "grant", grant_fields);
+
+static const struct codec_field grants_fields[] = {
+    CODEC_NESTED_OPTIONAL(struct rpc_grants, 1, grants, CODEC_LIST, RPC_LIST_MAX, &rpc_grant_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_grants, 2, warnings, CODEC_LIST, RPC_LIST_MAX, &coded_codec),
+    CODEC_NESTED(struct rpc_grants, 3, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+};
+const struct codec rpc_grants_codec = CODEC(struct rpc_grants, "grants", grants_fields);
+
 static const struct codec_field groups_fields[] = {
     CODEC_OPTIONAL(struct rpc_proxy_groups, 1, operators, CODEC_TEXT, RPC_PROXY_GROUP_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_proxy_groups, 2, viewers, CODEC_TEXT, RPC_PROXY_GROUP_SIZE_MAX),

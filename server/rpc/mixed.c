@@ -23,6 +23,7 @@
 #include "protocol/rpc_level.h"
 #include "protocol/search_params.h"
 #include "protocol/search_results.h"
+#include "protocol/web_messages.h"
 
 #define UNMIXED_LEVEL 2
 #define SEARCHING_REPORTS_LEVEL 4
@@ -313,6 +314,10 @@ struct status mixed_check_call(struct call *call)
     }
     if (!failed(status) && method == RPC_WATCH_ADD) {
         status = check_watch(call);
+    }
+    if (method == RPC_OPERATOR_GRANTS && has_older_leader(call, RPC_GRANTS_LEVEL) &&
+        knows_level(call)) {
+        call->options.stale = true;
     }
     return failed(status) ? status : check_at_level_1(call, method);
 }

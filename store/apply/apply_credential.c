@@ -220,6 +220,15 @@ static const struct codec_field operator_role_fields[] = {
 };
 COMMAND_CODEC(operator_role);
 
+/* From this level on, the last administrator may be demoted, as well as removed: root on a node can add another. */
+#define NO_ADMIN_LEVEL 7
+
+static bool must_keep_admin(struct txn *txn)
+{
+    struct cluster_view cluster;
+    return !cluster_row_get(txn, &cluster) || cluster.level < NO_ADMIN_LEVEL;
+}
+
 static size_t count_admins(struct txn *txn)
 {
     const struct codec_list all = rows_all(txn, TABLE_OPERATOR, &operator_row_codec);
@@ -240,7 +249,8 @@ enum refusal apply_operator_role(struct apply *apply, const struct operator_role
     if (!is_role(apply, change->role) || change->role == ROLE_FEED || row.role == ROLE_FEED) {
         return REFUSAL_FIELD;
     }
-    if (row.role == ROLE_ADMIN && change->role != ROLE_ADMIN && count_admins(apply->txn) == 1) {
+    if (row.role == ROLE_ADMIN && change->role != ROLE_ADMIN && must_keep_admin(apply->txn) &&
+        count_admins(apply->txn) == 1) {
         return REFUSAL_LAST_ADMIN;
     }
     row.role = change->role;

@@ -11,6 +11,8 @@
 
 #include "base/file.h"
 #include "base/secret.h"
+#include "catalogue/access.h"
+#include "cli/cli_notes.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "protocol/web_messages.h"
@@ -105,6 +107,77 @@ static int write_identity(struct cli *cli, const struct rpc_operator_added *adde
     return 0;
 }
 
+/* A node before 0.7.0 makes no list, so --revoke-tokens must find the tokens here. */
+static struct status find_api_tokens(struct cli *cli, struct rpc_grants *out,
+                                     struct connection_error *error)
+{
+    struct rpc_api_tokens listed = {0};
+    char actor[RPC_ACTOR_SIZE_MAX];
+    const struct status status =
+        cli_try_patiently(cli, RPC_API_TOKEN_LIST, &(struct rpc_empty){0}, &listed, error);
+    if (failed(status)) {
+        return status;
+    }
+    const struct rpc_api_token *all = listed.tokens.items;
+    out->grants.items = arena_alloc(&cli->arena, listed.tokens.count, sizeof *out->grants.items);
+    (void)snprintf(actor, sizeof actor, "operator %s", cli->arguments[0]);
+    for (size_t i = 0; i < listed.tokens.count; i++) {
+        if (!all[i].expired && slice_equal(all[i].created_by, slice_of(actor))) {
+            out->grants.items[out->grants.count++] = (struct rpc_grant){
+                slice_of(RPC_GRANT_API_TOKEN), all[i].name,
+                coded_make(&cli->arena, CODED_GRANT_API_TOKEN(all[i].name, all[i].role))};
+        }
+    }
+    return OK;
+}
+
+/* Ask before the change, because the caller may be that user. A failure does not keep anybody from taking a role
+ * away, unless the tokens were to be revoked with it. */
+static int find_grants(struct cli *cli, struct slice role, struct rpc_grants *out)
+{
+    const struct rpc_grants_query query = {cli_argument(cli, 0), role};
+    struct connection_error error;
+    struct status status = cli_try_patiently(cli, RPC_OPERATOR_GRANTS, &query, out, &error);
+    if (failed(status) && error.code == RPC_UNKNOWN_METHOD && role.size == 0) {
+        status = find_api_tokens(cli, out, &error);
+    }
+    if (!failed(status)) {
+        return 0;
+    }
+    *out = (struct rpc_grants){0};
+    if (role.size == 0 && cli_has(cli, "--revoke-tokens")) {
+        return cli_explain(cli, &error);
+    }
+    if (error.code != RPC_UNAUTHORIZED) {
+        (void)fputs("note: the node did not say which tokens and keys this user has created\n",
+                    stderr);
+    }
+    return 0;
+}
+
+static void print_coded(struct cli *cli, const char *lead, const struct coded *coded)
+{
+    const struct coded_words words = coded_word(&cli->arena, coded, &cli_notes_style);
+    (void)fprintf(stderr, "%s%s%s%s\n", lead, output_safe(&cli->arena, words.what),
+                  words.help.size > 0 ? ". " : "", output_safe(&cli->arena, words.help));
+}
+
+static void print_grants(struct cli *cli, const struct rpc_grants *found)
+{
+    const struct coded *warnings = found->warnings.items;
+    (void)fflush(stdout);
+    if (found->grants.count > 0) {
+        (void)fprintf(stderr, "%s has created these, and may have kept them. They still work:\n",
+                      output_safe(&cli->arena, cli_argument(cli, 0)));
+    }
+    for (size_t i = 0; i < found->grants.count; i++) {
+        print_coded(cli, "  - ", &found->grants.items[i].coded);
+    }
+    for (size_t i = 0; i < found->warnings.count; i++) {
+        print_coded(cli, "warning: ", &warnings[i]);
+    }
+}
+
 static int run_operator_add(struct cli *cli)
 {
     struct rpc_operator_add add = {.name = cli_argument(cli, 0),
@@ -131,8 +204,17 @@ static int run_operator_add(struct cli *cli)
                       status.message);
         return CLI_EXIT_USAGE;
     }
-    int exit_code = cli_call(cli, RPC_OPERATOR_ADD, &add, &added);
-    return exit_code != 0 ? exit_code : write_identity(cli, &added, certificate_path, key_path);
+    struct rpc_grants found = {0};
+    int exit_code = add.replace ? find_grants(cli, add.role, &found) : 0;
+    if (exit_code == 0) {
+        exit_code = cli_call(cli, RPC_OPERATOR_ADD, &add, &added);
+    }
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    exit_code = write_identity(cli, &added, certificate_path, key_path);
+    print_grants(cli, &found);
+    return exit_code;
 }
 
 static int show_operators(struct cli *cli, const void *result, bool compact)
@@ -156,77 +238,80 @@ static int run_operator_list(struct cli *cli)
     return cmd_read(cli, RPC_OPERATOR_LIST, &operators, show_operators);
 }
 
-/* The user's tokens that still work, of struct rpc_api_token. A node before 0.4.0 cannot list any. */
-static int find_tokens(struct cli *cli, struct slice user, struct codec_list *out)
+static bool asks_to_revoke(const struct cli *cli)
 {
-    struct rpc_api_tokens listed = {0};
-    struct connection_error error;
-    char actor[RPC_ACTOR_SIZE_MAX];
-    if (failed(
-            cli_try_patiently(cli, RPC_API_TOKEN_LIST, &(struct rpc_empty){0}, &listed, &error))) {
-        return cli_has(cli, "--revoke-tokens") ? cli_explain(cli, &error) : 0;
-    }
-    struct rpc_api_token *all = listed.tokens.items;
-    size_t count = 0;
-    (void)snprintf(actor, sizeof actor, "operator %.*s", SLICE_ARG(user));
-    for (size_t i = 0; i < listed.tokens.count; i++) {
-        if (!all[i].expired && slice_equal(all[i].created_by, slice_of(actor))) {
-            all[count++] = all[i];
-        }
-    }
-    *out = (struct codec_list){all, count};
-    return 0;
-}
-
-static bool asks_to_revoke(struct cli *cli, struct codec_list tokens)
-{
-    const struct rpc_api_token *all = tokens.items;
     char answer[16] = "";
-    (void)fputs("The user has created these API tokens:", stderr);
-    for (size_t i = 0; i < tokens.count; i++) {
-        (void)fprintf(stderr, "%s %s (%s)", i > 0 ? "," : "", output_safe(&cli->arena, all[i].name),
-                      output_safe(&cli->arena, all[i].role));
-    }
     if (cli_has(cli, "--yes")) {
-        (void)fputs(". Each works until you run `muster api token revoke NAME`.\n", stderr);
         return false;
     }
-    (void)fputs(". Revoke them, too? [yes/no] ", stderr);
+    (void)fputs("Revoke the API tokens, too? [yes/no] ", stderr);
     return fgets(answer, sizeof answer, stdin) != NULL && (answer[0] == 'y' || answer[0] == 'Y');
 }
 
-/* The tokens go first, because the caller may be that user. */
-static int run_operator_remove(struct cli *cli)
+static bool is_api_token(const struct rpc_grant *grant)
 {
-    struct rpc_name name = {.name = cli_argument(cli, 0)};
-    int exit_code = 0;
-    if (!cli_confirm(cli, &exit_code, "User %.64s will lose all access.", cli->arguments[0])) {
-        return exit_code;
+    return slice_equal(grant->kind, slice_of(RPC_GRANT_API_TOKEN));
+}
+
+static bool has_api_token(const struct rpc_grants *found)
+{
+    for (size_t i = 0; i < found->grants.count; i++) {
+        if (is_api_token(&found->grants.items[i])) {
+            return true;
+        }
     }
-    struct codec_list tokens = {0};
-    exit_code = find_tokens(cli, name.name, &tokens);
-    if (exit_code != 0) {
-        return exit_code;
-    }
-    const struct rpc_api_token *all = tokens.items;
-    const bool revokes =
-        tokens.count > 0 && (cli_has(cli, "--revoke-tokens") || asks_to_revoke(cli, tokens));
-    for (size_t i = 0; revokes && i < tokens.count; i++) {
-        exit_code = cli_call(cli, RPC_API_TOKEN_REVOKE, &(struct rpc_name){all[i].name},
-                             &(struct rpc_done){0});
+    return false;
+}
+
+/* The tokens go before the user, because the caller may be that user. */
+static int revoke_api_tokens(struct cli *cli, const struct rpc_grants *found)
+{
+    for (size_t i = 0; i < found->grants.count; i++) {
+        const struct rpc_grant *grant = &found->grants.items[i];
+        if (!is_api_token(grant)) {
+            continue;
+        }
+        const int exit_code = cli_call(cli, RPC_API_TOKEN_REVOKE, &(struct rpc_name){grant->name},
+                                       &(struct rpc_done){0});
         if (exit_code != 0) {
             return exit_code;
         }
         (void)fprintf(stderr, "The API token %s is revoked.\n",
-                      output_safe(&cli->arena, all[i].name));
+                      output_safe(&cli->arena, grant->name));
     }
-    return cli_call(cli, RPC_OPERATOR_REMOVE, &name, NULL);
+    return 0;
+}
+
+static int run_operator_remove(struct cli *cli)
+{
+    struct rpc_name name = {.name = cli_argument(cli, 0)};
+    struct rpc_grants found = {0};
+    int exit_code = find_grants(cli, slice_of(""), &found);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    print_grants(cli, &found);
+    if (!cli_confirm(cli, &exit_code, "User %.64s will lose all access.", cli->arguments[0])) {
+        return exit_code;
+    }
+    if (has_api_token(&found) && (cli_has(cli, "--revoke-tokens") || asks_to_revoke(cli))) {
+        exit_code = revoke_api_tokens(cli, &found);
+    }
+    return exit_code != 0 ? exit_code : cli_call(cli, RPC_OPERATOR_REMOVE, &name, NULL);
 }
 
 static int run_operator_role(struct cli *cli)
 {
     const struct rpc_operator_role change = {cli_argument(cli, 0), cli_argument(cli, 1)};
-    return cli_call(cli, RPC_OPERATOR_ROLE, &change, NULL);
+    struct rpc_grants found = {0};
+    int exit_code = find_grants(cli, change.role, &found);
+    if (exit_code == 0) {
+        exit_code = cli_call(cli, RPC_OPERATOR_ROLE, &change, NULL);
+    }
+    if (exit_code == 0) {
+        print_grants(cli, &found);
+    }
+    return exit_code;
 }
 
 static int run_operator_password(struct cli *cli)

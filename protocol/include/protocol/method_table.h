@@ -301,6 +301,10 @@
     ROW(RPC_OPERATOR_ROLE, operator_role, "operator.role",                                         \
         rpc_operator_role, rpc_done, ADMIN, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,          \
         "Change a user's role, also in open sessions. Password and certificate stay valid.")       \
+    ROW(RPC_OPERATOR_GRANTS, operator_grants, "operator.grants",                                   \
+        rpc_grants_query, rpc_grants, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                \
+        "The tokens, keys and passwords from a user that would still work if the user had `role`, "\
+        "or no account.")                                                                          \
     ROW(RPC_OPERATOR_PASSWORD, operator_password, "operator.password",                             \
         rpc_operator_password, rpc_done, ADMIN, LEADER, WEB, PASSWORD, PARAMS, NEVER, UNLOGGED,    \
         "Set a user's password for the web page; users may set their own.")               \

@@ -1,6 +1,6 @@
 /*
- * Messages of the admin RPC about the web gateway: the tokens of its HTTP API, the reverse proxy in
- * front of it, and its certificates.
+ * Messages of the admin RPC about the web gateway: the tokens of its HTTP API, the other credentials
+ * that a user has created, the reverse proxy in front of it, and its certificates.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -41,6 +41,32 @@ struct rpc_api_tokens {
     struct rpc_freshness freshness;
 };
 extern const struct codec rpc_api_tokens_codec;
+
+#define RPC_GRANTS_LEVEL 7
+#define RPC_GRANT_API_TOKEN "api_token"
+
+struct rpc_grants_query {
+    struct slice name;
+    struct slice role; /* The role that the user is to get; empty if the user is to be removed. */
+};
+extern const struct codec rpc_grants_query_codec;
+
+/* A credential that a user has created, and may have kept. It does not end with the user's role. */
+struct rpc_grant {
+    /* api_token, join_token, recovery_key, certificate, password or sso_secret */
+    struct slice kind;
+    struct slice name;  /* Of the token, key or other user; empty if it has none. */
+    struct coded coded; /* What it is, and how to end it. */
+};
+extern const struct codec rpc_grant_codec;
+CODEC_LIST_OF(rpc_grant_list, struct rpc_grant);
+
+struct rpc_grants {
+    union rpc_grant_list grants;
+    struct codec_list warnings; /* coded */
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_grants_codec;
 
 #define RPC_PROXY_SECRET_PREFIX "muster_proxy_"
 #define RPC_PROXY_GROUP_SIZE_MAX 512

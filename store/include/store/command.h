@@ -850,7 +850,7 @@ struct operator_remove {
     struct slice name;
 };
 
-/* The user keeps password and certificate. Refused for the last administrator, and from or to ROLE_FEED. */
+/* The user keeps password and certificate. Refused from or to ROLE_FEED, and at level 6 for the last administrator. */
 struct operator_role {
     struct slice name;
     uint64_t role; /* enum role */

@@ -392,7 +392,7 @@ def test_changes_need_a_yes(c: Checker) -> None:
                     "export dead-letters discard all", "cluster token revoke 0011"):
         c.run("needs a yes: " + command, command.split(), code=2, answers=answers, err=["--yes"])
         check_equal("nothing was changed: " + command,
-                    [call for call in c.node.seen if not call[0].endswith(".status")], [])
+                    [call for call in c.node.seen if not call[0].endswith((".status", ".grants", ".list"))], [])
         if command == "cluster leave":
             alone = {**STATUS, "standing": "standalone"}
             c.run("leaves", command.split() + ["--yes"], out=["It is done."], err=["Waiting for the node to restart"],

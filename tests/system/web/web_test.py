@@ -87,12 +87,11 @@ def roles(browser, node):
 
 def test_a_role_changes_in_an_open_session(browser: Browser, node: Node) -> None:
     assert browser.call("operator.role", {"name": "vera", "role": "admin"})[0] == 403
-    assert "last local administrator" in node.muster("user", "role", "adam", "viewer", expect=3)
     node.muster("user", "role", "vera", "admin")
     assert browser.call("operator.role", {"name": "adam", "role": "viewer"})[0] == 200
     node.call("operator.add", {"name": "logs", "role": "feed"})
-    for name, role, said in (("vera", "viewer", "last local administrator"), ("nobody", "viewer", "no user"),
-                             ("adam", "feed", "a feed"), ("logs", "admin", "a feed"), ("adam", "monitor", "must be")):
+    for name, role, said in (("nobody", "viewer", "no user"), ("adam", "feed", "a feed"), ("logs", "admin", "a feed"),
+                             ("adam", "monitor", "must be")):
         assert said in browser.call("operator.role", {"name": name, "role": role})[1]["message"]
     node.muster("user", "role", "adam", "admin")
     node.muster("user", "role", "vera", "helpdesk")

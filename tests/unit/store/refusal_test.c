@@ -286,6 +286,24 @@ static struct command admit_b(void)
     return admit_command(TOKEN_1, NODE_B, "B");
 }
 
+/* Members of 0.6.0 refuse this, and all members must agree. */
+static void test_last_admin(void **state)
+{
+    const struct command demote = {.type = COMMAND_OPERATOR_ROLE,
+                                   .body.operator_role = {slice_of("op"), ROLE_VIEWER}};
+    struct fixture fixture;
+    (void)state;
+    fixture_open(&fixture);
+    CHECK_U64(fixture_apply(&fixture, cluster_init_command()), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, member_level(NODE_A, 7)), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, raise_to(6)), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, operator_command("op", ROLE_ADMIN, "k")), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, demote), REFUSAL_LAST_ADMIN);
+    CHECK_U64(fixture_apply(&fixture, raise_to(7)), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, demote), REFUSAL_NONE);
+    fixture_close(&fixture);
+}
+
 /* The cluster's level rises when all members know it, never falls, and keeps older programs out. */
 static void test_levels(void **state)
 {
@@ -727,12 +745,12 @@ static void test_unsound_records(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_cluster),         cmocka_unit_test(test_levels),
-        cmocka_unit_test(test_tokens),          cmocka_unit_test(test_admission),
-        cmocka_unit_test(test_bound_token),     cmocka_unit_test(test_members),
-        cmocka_unit_test(test_registration),    cmocka_unit_test(test_deregistration),
-        cmocka_unit_test(test_credentials),     cmocka_unit_test(test_export),
-        cmocka_unit_test(test_unsound_records),
+        cmocka_unit_test(test_cluster),        cmocka_unit_test(test_levels),
+        cmocka_unit_test(test_last_admin),     cmocka_unit_test(test_tokens),
+        cmocka_unit_test(test_admission),      cmocka_unit_test(test_bound_token),
+        cmocka_unit_test(test_members),        cmocka_unit_test(test_registration),
+        cmocka_unit_test(test_deregistration), cmocka_unit_test(test_credentials),
+        cmocka_unit_test(test_export),         cmocka_unit_test(test_unsound_records),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

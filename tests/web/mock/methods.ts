@@ -408,6 +408,7 @@ function cloudMethods(world: World, confirmed: Set<string>) {
 function peopleMethods(world: World, confirmed: Set<string>) {
   return {
     'api.token.list': () => ({ tokens: [] }),
+    'operator.grants': () => ({ grants: [] }),
     'operator.list': () => ({ operators: world.operators }),
     'operator.add': ({ name, role, web }, who) => {
       protectedBy(world, who, confirmed);

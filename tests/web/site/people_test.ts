@@ -45,6 +45,28 @@ test('people: a user is added, gets another role, and can sign in', async () => 
   );
 });
 
+test('people: demoting an administrator names what they have created, and can revoke their API tokens', async () => {
+  await site.willChange();
+  await site.call('operator.add', { name: 'eve', role: 'admin', web: 'correct horse' });
+  await site.visit({ who: 'eve', at: 'people' }, async page => {
+    const post = (method: string, data: object) =>
+      page.request.post(`${site.address}/api/v1/call/${method}`, { headers: { origin: site.address }, data });
+    assert.ok((await post('api.token.create', { name: 'from-eve', role: 'admin' })).ok());
+    assert.ok((await post('operator.add', { name: 'bob', role: 'viewer', web: 'correct horse' })).ok());
+  });
+  await site.visit({ at: 'people' }, async page => {
+    await page.getByRole('button', { name: 'Actions for eve' }).click();
+    await page.getByRole('menuitem', { name: 'Change role' }).click();
+    await page.locator('dialog select').selectOption('viewer');
+    await page.getByText('The password of the user bob').waitFor();
+    await page.getByLabel('Also revoke the API tokens that this user created: from-eve').check();
+    await page.getByRole('button', { name: 'Save' }).click();
+    await page.getByRole('row', { name: 'eve Viewer' }).waitFor();
+    await page.getByRole('cell', { name: 'from-eve' }).waitFor({ state: 'detached' });
+  });
+  assert.ok(!JSON.stringify(await site.call('api.token.list', {})).includes('from-eve'));
+});
+
 test('people: anybody changes their own password', async () => {
   await site.willChange();
   await site.visit({ who: 'helpdesk' }, async page => {

@@ -69,26 +69,6 @@ function Create({ onClose }: { onClose: () => void }) {
   );
 }
 
-/* For the dialog that removes a user. */
-export function useTokensOf(user: string) {
-  const tokens = useReply('api.token.list', {}).value?.tokens ?? [];
-  const names = tokens.filter(one => !one.expired && one.created_by === `operator ${user}`).map(one => one.name);
-  const [revokes, setRevokes] = useState(false);
-  return {
-    offer: names.length > 0 && (
-      <label class="tick">
-        <input type="checkbox" checked={revokes} onChange={event => setRevokes(event.currentTarget.checked)} />
-        {t('api_tokens_revoke', { names: names.join(', ') })}
-      </label>
-    ),
-    revoke: async () => {
-      for (const name of revokes ? names : []) {
-        await call('api.token.revoke', { name });
-      }
-    },
-  };
-}
-
 export function ApiTokens() {
   const reply = useReply('api.token.list', {}, ['cluster']);
   const [isCreating, setCreating] = useState(false);

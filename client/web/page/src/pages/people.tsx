@@ -14,9 +14,10 @@ import { exists, followRole, session } from '../wire/session';
 import type { Operator } from '../wire/types';
 import { storedText } from '../words/stored';
 import { t, word } from '../words/words';
-import { ApiTokens, useTokensOf } from './api_tokens';
+import { ApiTokens } from './api_tokens';
 import { Directory } from './directory';
 import { Failed, Freshness } from './freshness';
+import { useGrants } from './grants';
 
 const PASSWORD_MIN = 12;
 const roles = ['helpdesk', 'viewer', 'operator', 'admin'];
@@ -34,17 +35,23 @@ function RoleField({ value, onValue }: { value: string; onValue: (role: string) 
 
 function NewRole({ of: { name, role: before }, onClose }: { of: Operator; onClose: () => void }) {
   const [role, setRole] = useState<string>(before);
-  const save = () => call('operator.role', { name, role }).then(followRole);
+  const grants = useGrants(name, role === before ? null : role);
+  const save = async () => {
+    await grants.revoke();
+    await call('operator.role', { name, role }).then(followRole);
+  };
   return (
     <Dialog
       title={t('new_role_for', { name })}
       about={t('new_role_about')}
       ok={t('save')}
       does="operator.role"
+      off={grants.off}
       onOk={save}
       onClose={onClose}
     >
       <RoleField value={role} onValue={setRole} />
+      {grants.shown}
     </Dialog>
   );
 }
@@ -109,7 +116,7 @@ export function NewPassword({ name, onClose }: { name: string; onClose: () => vo
 }
 
 function Remove({ name, onDone, onClose }: { name: string; onDone: () => void; onClose: () => void }) {
-  const tokens = useTokensOf(name);
+  const grants = useGrants(name, '');
   return (
     <Dialog
       title={t('remove_title', { name })}
@@ -117,14 +124,15 @@ function Remove({ name, onDone, onClose }: { name: string; onDone: () => void; o
       ok={t('remove')}
       danger
       does="operator.remove"
+      off={grants.off}
       onOk={async () => {
-        await tokens.revoke();
+        await grants.revoke();
         await call('operator.remove', { name });
         onDone();
       }}
       onClose={onClose}
     >
-      {tokens.offer}
+      {grants.shown}
     </Dialog>
   );
 }

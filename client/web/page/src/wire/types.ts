@@ -901,6 +901,20 @@ export interface Tables {
     name: string;
     role: string;
   };
+  grants_query: {
+    name?: string;
+    role?: string;
+  };
+  grants: {
+    grants: Grant[];
+    warnings: Coded[];
+    freshness: Freshness;
+  };
+  grant: {
+    kind: string;
+    name: string;
+    coded: Coded;
+  };
   operator_password: {
     name: string;
     password: string;
@@ -2227,6 +2241,9 @@ export type OperatorAdded = Narrowed<'operator_added'>;
 export type Operators = Narrowed<'operators'>;
 export type Operator = Narrowed<'operator'>;
 export type OperatorRole = Narrowed<'operator_role'>;
+export type GrantsQuery = Narrowed<'grants_query'>;
+export type Grants = Narrowed<'grants'>;
+export type Grant = Narrowed<'grant'>;
 export type OperatorPassword = Narrowed<'operator_password'>;
 export type AlertQuery = Narrowed<'alert_query'>;
 export type Alerts = Narrowed<'alerts'>;
@@ -2425,6 +2442,7 @@ export interface Methods {
   'operator.list': [Empty, Operators];
   'operator.remove': [Name, Done];
   'operator.role': [OperatorRole, Done];
+  'operator.grants': [GrantsQuery, Grants];
   'operator.password': [OperatorPassword, Done];
   'alert.list': [AlertQuery, Alerts];
   'alert.show': [AlertNumber, Alerts];

@@ -658,9 +658,10 @@ export const sentences = {
   new_password_for: ['New password for {name}', '{name} の新しいパスワード'],
   new_role: ['Change role …', '権限を変更…'],
   new_role_for: ['New role for {name}', '{name} の新しい権限'],
-  new_role_about: [
-    'It applies at once. The password stays, and so do API tokens that the user has created.',
-    'すぐに適用されます。パスワードと、このユーザーが作成した API トークンは変わりません。',
+  new_role_about: ['It applies at once. The password stays.', 'すぐに適用されます。パスワードは変わりません。'],
+  grants_about: [
+    'This user has created the following, and may have kept them. They still work:',
+    'このユーザーは以下を作成しており、控えを持っている可能性があります。これらは引き続き有効です。',
   ],
   password_changed: ['The password for {name} was changed.', '{name} のパスワードを変更しました。'],
   remove_person_about: [

@@ -1,0 +1,65 @@
+/*
+ * What a user has created that outlasts their role, for the dialogs that demote or remove the user.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useState } from 'preact/hooks';
+import { useSideReply } from '../live/reply';
+import { call } from '../wire/call';
+import { asSentence, codedWords, type Said } from '../words/coded';
+import { t } from '../words/words';
+import { Failed } from './freshness';
+
+function Line({ said }: { said: Said }) {
+  const { text, helps } = asSentence(codedWords(said), said);
+  return (
+    <div>
+      {text}
+      {helps && <div class="dim">{helps}</div>}
+    </div>
+  );
+}
+
+/* `role` is the one that the user is to get, or empty for a removal. With null, nothing is asked. */
+export function useGrants(name: string, role: string | null) {
+  const reply = useSideReply('operator.grants', role === null ? null : { name, role });
+  const { grants = [], warnings = [] } = (role !== null && !reply.isAwaited && reply.value) || {};
+  const tokens = grants.filter(one => one.kind === 'api_token').map(one => one.name);
+  const [revokes, setRevokes] = useState(false);
+  return {
+    off: reply.isAwaited && t('looking_at', { name }),
+    shown: (
+      <>
+        <Failed reply={reply} />
+        {grants.length > 0 && (
+          <>
+            <p>{t('grants_about')}</p>
+            <ul>
+              {grants.map(one => (
+                <li>
+                  <Line said={one.coded} />
+                </li>
+              ))}
+            </ul>
+          </>
+        )}
+        {tokens.length > 0 && (
+          <label class="tick">
+            <input type="checkbox" checked={revokes} onChange={event => setRevokes(event.currentTarget.checked)} />
+            {t('api_tokens_revoke', { names: tokens.join(', ') })}
+          </label>
+        )}
+        {warnings.map(said => (
+          <div class="note" role="status">
+            <Line said={said} />
+          </div>
+        ))}
+      </>
+    ),
+    revoke: async () => {
+      for (const token of revokes ? tokens : []) {
+        await call('api.token.revoke', { name: token });
+      }
+    },
+  };
+}
