@@ -174,6 +174,9 @@ static struct slice trim_punctuation(struct slice word)
 {
     while (slice_skip(&word, "–") || slice_skip(&word, "—")) {
     }
+    if (slice_ends(word, "」") && slice_skip(&word, "「")) {
+        word.size -= strlen("」");
+    }
     word = slice_strip(word, "\"'<([{`=-", "");
     const bool has_round = slice_has(word, "(");
     const bool has_square = slice_has(word, "[");

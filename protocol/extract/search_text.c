@@ -209,17 +209,25 @@ static const char *guess_key(struct slice value, struct arena *arena)
     return keys[0];
 }
 
-/* The value without the marks of the text from which it was copied. A single star is a wildcard, and brackets may be
- * those of a Message-ID or of a subject's tag. */
+/* The value without the marks of the text from which it was copied. A single star is a wildcard. Angle brackets may be
+ * those of a Message-ID, and square brackets those of a subject's tag. */
 static struct slice trim_marks(struct slice value, struct arena *arena)
 {
-    const bool is_marked = slice_begins_among(value, "'`+_~") || slice_begins(value, "**") ||
-                           slice_begins(value, FINDING_GATEWAY_MARK) ||
-                           (slice_begins_among(value, "<([") && slice_has(value, "//"));
+    const bool is_marked = slice_begins_among(value, "'`+_~(") || slice_begins(value, "**") ||
+                           slice_begins(value, "「") || slice_begins(value, FINDING_GATEWAY_MARK) ||
+                           (slice_begins_among(value, "<[") && slice_has(value, "//")) ||
+                           (slice_begins(value, "[") && slice_has(value, "@"));
     const struct slice bare = is_marked ? finding_trim(value) : value;
     const bool is_enclosed =
         (const char *)bare.data + bare.size < (const char *)value.data + value.size;
-    return is_enclosed && finding_of(pivot_refang(bare, arena)).kind != FINDING_NONE ? bare : value;
+    if (!is_enclosed) {
+        return value;
+    }
+    const struct finding found = finding_of(pivot_refang(bare, arena));
+    if (found.kind == FINDING_EMAIL) {
+        return found.value; /* Without the "mailto:" of a pasted header. */
+    }
+    return found.kind != FINDING_NONE ? bare : value;
 }
 
 /* Words and numbers with commas are a subject, unless a key says otherwise. */

@@ -51,6 +51,11 @@ static const char *const understood[][2] = {
     {"**x.test**, **y.test**", "parent_domain x.test|parent_domain y.test;"},
     {"<hxxps://x[.]test/a>", "url https://x.test/a;"},
     {"https://x.test/c++ to:+1@x.test", "url https://x.test/c++;recipient +1@x.test;"},
+    {"to:[a@x.test] to:「b@x.test」 to:[mailto:c@x.test]",
+     "recipient a@x.test;recipient b@x.test;recipient c@x.test;"},
+    {"(a@x.test)", "sender a@x.test|recipient a@x.test|from a@x.test;"},
+    {"[mailto:a@x.test]", "sender a@x.test|recipient a@x.test|from a@x.test;"},
+    {"「x.test」 (192.0.2.7)", "parent_domain x.test;ip 192.0.2.7;"},
     {"[x.test] Your order", "word Your order;"},
     {"subject:**x.test**", "word **x.test**;"},
     /* What only looks like two searches, or like a part of a domain. */
