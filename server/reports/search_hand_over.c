@@ -1,5 +1,5 @@
 /*
- * Looking for the next gateway's record of the newest messages that went to a gateway.
+ * Looking among an answer's newest messages for one that went on under another MID.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -69,5 +69,41 @@ void search_hand_over_note(struct report *report, const struct search_answer *an
         store_key_level(report->store) >= RECORD_DELIVERY_LEVEL &&
         finds((struct looking){.report = report}, *answer->plan, key, visit_first)) {
         note_list_add(&answer->freshness->notes, answer->arena, CODED_PASSED_TWO_GATEWAYS());
+    }
+}
+
+static struct status visit_any(void *context, const struct message_story *story)
+{
+    (void)story;
+    ((struct looking *)context)->finder.is_full = true;
+    return OK;
+}
+
+/* Such a key finds either the original or a copy, or ranks each in its own row. */
+static bool tells_copies_apart(enum record_key_kind kind)
+{
+    return search_key_is_recipient(kind) || search_key_is_result(kind) || kind == RECORD_KEY_MID ||
+           kind == RECORD_KEY_DELIVERY;
+}
+
+static bool counts_original_and_copies(const struct search_answer *answer)
+{
+    const struct search_terms *terms = &answer->plan->terms;
+    for (size_t i = 0; i < terms->count; i++) {
+        if (search_term_asks_for(&terms->items[i], tells_copies_apart)) {
+            return false;
+        }
+    }
+    return answer->plan->counted.size > 0 && !search_plan_is_web(answer->plan) &&
+           (answer->ranked == NULL || !tells_copies_apart(answer->ranked->kind));
+}
+
+void search_hand_over_note_released(struct report *report, const struct search_answer *answer)
+{
+    const struct search_choice key = {RECORD_KEY_DELIVERY, slice_of(DELIVERY_TERM_PARTLY_RELEASED)};
+    if (!answer->is_empty && search_answer_is_typed(answer) && counts_original_and_copies(answer) &&
+        store_key_level(report->store) >= RECORD_DELIVERY_LEVEL &&
+        finds((struct looking){.report = report}, *answer->plan, key, visit_any)) {
+        note_list_add(&answer->freshness->notes, answer->arena, CODED_RELEASED_SPAM_COUNTS_AGAIN());
     }
 }

@@ -1,6 +1,5 @@
 /*
- * The note for an answer with mail that one of the site's gateways has handed to another, if the two messages are not
- * joined (merge/hand_over.h). Lists and counts then have such mail once for each gateway.
+ * The notes for an answer that has one mail several times, because the mail went on under another MID.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -9,6 +8,10 @@
 
 #include "search_notes.h"
 
+/* One of the site's gateways has handed mail to another, and the two messages are not joined (merge/hand_over.h). */
 void search_hand_over_note(struct report *report, const struct search_answer *answer);
+
+/* A flow or top list counts spam that is still held, and also the copies that some recipients have released. */
+void search_hand_over_note_released(struct report *report, const struct search_answer *answer);
 
 #endif

@@ -95,6 +95,11 @@ def test_released_by_one(one: Gateway) -> None:
     one.same("the first", ([row["value"] for row in first["values"]], first["exact"]), ([CARLA], True))
     one.same("shares", [(row["messages"], row["total"]) for row in one.ranking("recipient", "class:spam")["values"]],
              [(1, 1), (1, 1)])
+    for key, text, count, codes in (("sender", "subject:Pills", 2, ["released_spam_counts_again"]),
+                                    ("sender", "subject:Pills not delivery:partly_released", 1, []),
+                                    ("sender", "subject:Pills to:ann", 1, []), ("recipient", "subject:Pills", 2, [])):
+        told = one.ranking(key, text)
+        one.same(f"{text} by {key}", (sum(row["messages"] for row in told["values"]), list(notes(told))), (count, codes))
 
 
 def test_no_direction(one: Gateway) -> None:
