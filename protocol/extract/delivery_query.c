@@ -354,11 +354,12 @@ static struct status check_value(struct delivery_word *word, struct arena *arena
     return word->value.size > 0 ? OK : fail_as(STATUS_INVALID, CODED_DELIVERY_WILDCARD());
 }
 
-/* "Ann B. Lee" may be a name, and "ann.lee" is none. */
+/* "Ann B. Lee" may be a name. "ann.lee" is none, and nor is the sender of a bounce. */
 static bool looks_like_name(struct slice text)
 {
     return text.size > 0 && !slice_has(text, "@") && !slice_has(text, "*") &&
-           !slice_has(text, ":") && (slice_has(text, " ") || !slice_has(text, "."));
+           !slice_has(text, ":") && (slice_has(text, " ") || !slice_has(text, ".")) &&
+           !slice_is_caseless(text, "mailer-daemon");
 }
 
 static bool is_name_part(const struct delivery_word *word)

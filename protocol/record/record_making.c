@@ -17,7 +17,7 @@ bool making_is_own_mail(struct slice reason)
 
 bool making_strips(struct slice reason)
 {
-    return slice_begins(reason, "by drop-attachments") ||
+    return slice_begins(reason, "by drop-") ||
            slice_begins(reason, "released (attachments stripped)");
 }
 

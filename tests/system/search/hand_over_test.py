@@ -98,6 +98,12 @@ def test_a_bounce_stays_generated_at_the_next_gateway(node: Node, feed: Feed) ->
     assert (mids(node, "class:generated"), mids(node, "class:mail")) == ([2, 7], [])
 
 
+def test_the_help_desk_finds_a_bounce(node: Node, feed: Feed) -> None:
+    feed.mail("MX", lines(1, "ben", DELIVERED) + lines(2, "ben", "MID 2 ready 99 bytes from <>\n" + DELIVERED, sender=""))
+    told = node.call("delivery.search", {"from": "MAILER-DAEMON", "to": "ben@corp.example"})
+    assert [row["mid"] for row in told["messages"]] == [2]
+
+
 def test_a_stranger_cannot_claim_outgoing_mail(node: Node, feed: Feed) -> None:
     """The stranger answers with the MID of a mail that he sends to the site, under the same Message-ID."""
     feed.mail("OUT", came(1, "192.0.2.25", NAMED + accepted_as(7), "stranger"))
@@ -141,8 +147,9 @@ def test_spam_returns_from_a_management_appliance(node: Node, feed: Feed, serial
     assert mids(node, "class:mail") == mids(node, "class:spam result:released ip:198.51.100.7") == [9]
 
 
-def test_the_help_desk_reads_of_a_stripped_attachment(node: Node, feed: Feed) -> None:
-    feed.mail("MX", lines(1, "ann", "MID 1 rewritten to MID 2 by drop-attachments-by-name filter 'Macros'")
+@pytest.mark.parametrize("action", ("drop-attachments-by-name", "drop-macro-enabled-attachments"))
+def test_the_help_desk_reads_of_a_stripped_attachment(node: Node, feed: Feed, action: str) -> None:
+    feed.mail("MX", lines(1, "ann", f"MID 1 rewritten to MID 2 by {action} filter 'Macros'")
               + DELIVERED.format(mid=2) + "\nMessage finished MID 2 done\n")
     contains(" ".join(node.muster("delivery", "search", "--to", "ann@corp.example").split()),
              "removed one or more attachments")
