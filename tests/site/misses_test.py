@@ -99,7 +99,8 @@ def test_released_by_one(one: Gateway) -> None:
                                     ("sender", "subject:Pills not delivery:partly_released", 1, []),
                                     ("sender", "subject:Pills to:ann", 1, []), ("recipient", "subject:Pills", 2, [])):
         told = one.ranking(key, text)
-        one.same(f"{text} by {key}", (sum(row["messages"] for row in told["values"]), list(notes(told))), (count, codes))
+        one.same(f"{text} by {key}", (sum(row["messages"] for row in told["values"]), list(notes(told))),
+                 (count, codes))
 
 
 def test_no_direction(one: Gateway) -> None:

@@ -99,7 +99,8 @@ def test_a_bounce_stays_generated_at_the_next_gateway(node: Node, feed: Feed) ->
 
 
 def test_the_help_desk_finds_a_bounce(node: Node, feed: Feed) -> None:
-    feed.mail("MX", lines(1, "ben", DELIVERED) + lines(2, "ben", "MID 2 ready 99 bytes from <>\n" + DELIVERED, sender=""))
+    feed.mail("MX", lines(1, "ben", DELIVERED)
+              + lines(2, "ben", "MID 2 ready 99 bytes from <>\n" + DELIVERED, sender=""))
     told = node.call("delivery.search", {"from": "MAILER-DAEMON", "to": "ben@corp.example"})
     assert [row["mid"] for row in told["messages"]] == [2]
 
