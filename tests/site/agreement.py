@@ -62,10 +62,10 @@ def network_of(address: str) -> str:
     return str(ipaddress.ip_network((address, 64 if ":" in address else 24), False)) if address else ""
 
 
-def count(site: Asked, text: str, **period: int) -> int:
+def count(site: Asked, text: str, **more: object) -> int:
     """A busy machine may not read them all in time."""
     def known() -> list[int]:
-        told = site.node.call("report.count", {"key": "query", "value": text, **period})["count"]
+        told = site.node.call("report.count", {"key": "query", "value": text, **more})["count"]
         return [] if told == UNKNOWN else [told]
     return wait_for(f"{text} is counted", known, 60)[0]
 
@@ -168,9 +168,10 @@ class Round:
     def row_and_files(self, key: str, expected: list[tuple[str, int]], lacking: list[str]) -> None:
         value, messages = self.chance.choice(expected)
         quoted = value.replace('"', '""')
-        opened = f'{TEXT_KEYS.get(key, key)}:"{quoted}" class:{"web" if self.is_web else "mail"} {self.text}'
-        self.same(f"the row {opened}", count(self.site, opened, since_ms=self.from_ms, until_ms=self.until_ms - 1),
-                  messages)
+        opened = f'{TEXT_KEYS.get(key, key)}:"{quoted}" class:{"web" if self.is_web else "mail"}'
+        # As on the page, the row's value is sent beside the typed text.
+        self.same(f"the row {opened}", count(self.site, opened, since_ms=self.from_ms, until_ms=self.until_ms - 1,
+                                             also=[{"key": "query", "value": self.text}]), messages)
         file = self.muster("report", "web" if self.is_web else "top", key, f"--limit={ROWS}", "-o", "csv",
                            f"--since={iso(self.from_ms)}", f"--until={iso(self.until_ms)}")
         params = {name.removesuffix("_ms"): iso(one) if name.endswith("_ms") else one
