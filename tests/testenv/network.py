@@ -3,11 +3,14 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import json
+import pathlib
 import subprocess
+import sys
 
 from testenv.privileges import require
 from testenv.wait import Failure
 
+LONG_LINE = pathlib.Path(__file__).with_name("long_line.py")
 RULES = """
 table inet muster {
     set cut { type ipv4_addr; }
@@ -62,6 +65,17 @@ class Network:
         """Nothing passes between a node and the others, in neither direction."""
         addresses = ", ".join(self.address(other) for other in others)
         self.run(*self.inside(name), "nft", "add", "element", "inet", "muster", "cut", f"{{ {addresses} }}")
+
+    def move_away(self, world, name: str, round_trip_ms: int) -> None:
+        """Puts a node behind a long line, which delays every packet between it and the others."""
+        require("TAP devices")
+        bridge, ends = f"{self.tag}far", (f"{self.tag}end1", f"{self.tag}end2")
+        self.run("ip", "link", "add", bridge, "up", "type", "bridge")
+        for end, master in zip(ends, (self.tag, bridge)):
+            self.run("ip", "tuntap", "add", end, "mode", "tap")
+            self.run("ip", "link", "set", end, "master", master, "up")
+        self.run("ip", "link", "set", f"{self.space(name)}v", "master", bridge)
+        world.spawn([sys.executable, "-B", LONG_LINE, *ends, str(round_trip_ms / 2)], f"{world.directory}/line.log")
 
     def heal(self):
         for name in self.names:

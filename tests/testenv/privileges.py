@@ -12,6 +12,7 @@ TRIALS = {
     "loop devices": "test -w /dev/loop-control",
     "network namespaces": "unshare --net --mount sh -ec "
                           "'ip link add type bridge; ip link add type veth; nft add table inet trial'",
+    "TAP devices": "unshare --net ip tuntap add trial mode tap",
     # muster's programs make themselves undumpable, so tracing them takes this capability.
     "tracing": "setpriv --inh-caps +sys_ptrace --ambient-caps +sys_ptrace setpriv --dump | grep ^Ambient.*sys_ptrace",
 }
