@@ -58,6 +58,7 @@ nav:
           - Replace a host: guides/replace-host.md
           - Recover a cluster: guides/recovery.md
           - Upgrade: guides/upgrade.md
+          - Stop using muster: guides/uninstall.md
   - Reference:
       - Look something up:
           - Commands: reference/commands.md

@@ -133,9 +133,11 @@ def test_each_requirement_has_a_test_at_the_first_depth() -> None:
     if os.environ.get("MUSTER_BUILD") != str(ROOT / "build/release"):
         pytest.skip("only the release build has the first depth")
     first = {test.name for test in plan.tests_of("release") if test.depth == "run"}
-    rows = re.findall(r"^\| R(\d+) \|.*\| (`.*`) \|$", (ROOT / "docs/developers/testing.md").read_text(), re.M)
-    assert [int(number) for number, _ in rows] == list(range(1, 22))
-    assert {name for _, names in rows for name in re.findall("`(.+?)`", names)} <= first
+    page = (ROOT / "docs/developers/testing.md").read_text()
+    table = page.partition("| requirement | tests |")[2].partition("\n\n")[0]
+    rows = re.findall(r"\| (`.*`) \|$", table, re.M)
+    assert len(rows) == 21
+    assert {name for names in rows for name in re.findall("`(.+?)`", names)} <= first
 
 
 def test_a_feature_is_the_tests_of_its_folder() -> None:
