@@ -103,6 +103,7 @@ def check_stale(alone):
                   "report.indicators": {"text": "example.org"}, "delivery.addresses": {"name": "Ann Lee"},
                   "report.triage": {"mails": [{"message_id": "1@example.org"}]},
                   "report.affected": {"search": {"key": "mid", "value": "1"}},
+                  "report.reported": {"since_ms": day["from_ms"], "until_ms": day["until_ms"]},
                   "report.top": {**day, "kind": "sender"}}.get(method, {})
         freshness = alone.call(method, dict(params, stale=True)).get("freshness", {})
         check(freshness.get("stale"), f"{method} does not say that it is stale: {freshness}")
