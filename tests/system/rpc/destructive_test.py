@@ -57,6 +57,7 @@ HELD_ROWS = varied(
     (searched(quarantine="*"), "no longer"), (searched(sender="other@evil.example"), "no longer"))
 
 ROWS: dict[str, Rows] = {
+    "alert.accept": [({"number": one}, "no alert") for one in (0, 77)],
     "alert.done": [({"number": one}, "no alert") for one in (0, 77)],
     "api.token.revoke": misnamed("name", "soar", "no API token"),
     "appliance.accept": misnamed("name", "mx1", "no appliance", reason="r") + varied(
