@@ -221,6 +221,7 @@ def test_copies_replace_their_message(node: Node) -> None:
     virus, spam = "MID {0} antivirus positive 'EICAR'", "MID {0} using engine: CASE spam positive"
     links = [f"MID {{0}} URL http://a.example/{i:050} has reputation 0" for i in range(80)]
     reinject = ["ISQ: Reinjected MID {0} as MID {1}", "MID {1} ICID 0 From: <{sender}>", *delivery("{1}")]
+    rewrite_again = ["MID {1} rewritten to MID {2} by filter", "Message finished MID {1} done", *delivery("{2}")]
     held = [spam, "ISQ: Quarantined MID {0}", "Message finished MID {0} done"]
     central = [virus, 'MID {0} enqueued for transfer to centralized quarantine "Virus"', "MID {0} Message-ID '<a>'"]
     returns = ["New SMTP ICID 9 interface D address 192.0.2.30", "Start MID {1} ICID 9",
@@ -239,8 +240,8 @@ def test_copies_replace_their_message(node: Node) -> None:
         "forgotten": (held, reinject, "spam spam"),
         "unlinked": ([virus], [*reinject[1:], rewrite[0]], "threat"),
         "returned": (central, [*returns, "MID {1} ICID 9 From: <{sender}>", *delivery("{1}")], "threat"),
-        "chain": (held, [reinject[0], "MID {1} rewritten to MID {2} by filter", "Message finished MID {1} done",
-                         *delivery("{2}")], "spam spam"),
+        "chain": (held, [reinject[0], *rewrite_again], "spam"),  # A release that names nobody is for all.
+        "chain-of-one": (held, [*reinject[:3], *rewrite_again], "spam spam"),
     }
     logs: tuple[list[str], list[str]] = ([], [])
     for i, (name, (first, second, _)) in enumerate(rows.items()):
