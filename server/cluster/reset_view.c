@@ -87,7 +87,7 @@ struct status reset_view(struct daemon *daemon, struct arena *arena, bool check,
         daemon->removed ? slice_of(daemon->removed_reason) : doubt_denial(daemon->doubt);
     if (daemon->superseded || !daemon->removed) {
         add(&list, slice_of("anything that only this side accepted since it was cut off; to keep "
-                            "it, first run `muster snapshot save FILE`"));
+                            "it, first run `muster backup save FILE`"));
     }
     add(&list, view_text(arena, "the folder %s", daemon->identity.path));
     *out = (struct rpc_discarded){

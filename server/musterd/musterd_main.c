@@ -198,7 +198,7 @@ static bool is_verifying(int argc, char **argv)
     return argc == 3 && strcmp(argv[1], SNAPSHOT_VERIFY_OPTION) == 0;
 }
 
-/* For `muster snapshot verify`. It reads no configuration, and signals end it. */
+/* For `muster backup verify`. It reads no configuration, and signals end it. */
 static int verify_snapshot(char **argv)
 {
     process_harden();

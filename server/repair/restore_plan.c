@@ -107,7 +107,7 @@ static void judge_key(struct restore_plan *plan, struct slice text, struct secre
                       status.message, SLICE_ARG(name_or_alone(plan->header.cluster)),
                       SLICE_ARG(plan->header.cluster_id),
                       (unsigned long long)plan->header.key_epoch),
-            "Use a key that `muster snapshot status` lists for it, or one that "
+            "Use a key that `muster backup status` lists for it, or one that "
             "`muster cluster recovery-key` wrote while that cluster key was current.");
     }
     secret_release(&recovery_key);

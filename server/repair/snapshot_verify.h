@@ -1,5 +1,5 @@
 /*
- * What `muster snapshot verify` runs musterd for, since the tool cannot read a state: all that a
+ * What `muster backup verify` runs musterd for, since the tool cannot read a state: all that a
  * restore reads and checks, without a node, a configuration or a network.
  *
  * SPDX-License-Identifier: Apache-2.0

@@ -17,6 +17,7 @@ RETIRED = {
     r"may fail|can lose": "tolerates N failures",
     r"kept aside": "set aside",
     r"in this time\b": "in this period",
+    r"muster (snapshot|dictionary|proxy)\b": "muster backup, blocklist or sso",
 }
 RETIRED_JAPANESE = {
     r"辞書|ディクショナリー": "ディクショナリ",
@@ -41,7 +42,7 @@ RETIRED_JAPANESE = {
 }
 RETIRED_IN_CATALOGUE = {
     r"\bthe cloud\b(?! service)|クラウド[がでとにのはへを]": "Cisco XDR",
-    r"(?<!muster[ -])\bsnapshots?\b(?! of OpenSearch)|(?<!OpenSearch の)スナップショット": "backup, バックアップ",
+    r"(?<!muster-)\bsnapshots?\b(?! of OpenSearch)|(?<!OpenSearch の)スナップショット": "backup, バックアップ",
 }
 # The `en` of these areas and rows is stored, or recognised by its words, so it stays as it was released.
 STORED_AREAS = ("audit", "cloud_calls", "stored", "stored_records")
@@ -86,14 +87,14 @@ def unworded(commands: str, audit: str) -> Iterator[str]:
 
 
 def can_fail() -> bool:
-    wrong = c_texts('/* "given up" */ f("it is under "\n  "way", \'"\', "fine");')
+    wrong = c_texts('/* "given up" */ f("it is under "\n  "way", \'"\', "fine", "muster proxy status");')
     wrong += page_texts("a: ['What helps', '保持期間'], b: ['Scroll', 'スクロール'],")
     rows = "ROW(COMMAND_A, 1, a, 1, TEXT, name) ROW(COMMAND_B, 2, b, 1, NONE, -)"
     row = ("a(b)\n  en: The cloud is down\n  en help: Save a snapshot.\n  ja: スナップショット\n"
-           "  page help: Enable the cloud service, and run `muster snapshot save`.\n")
+           "  page help: Enable the cloud service, and run `muster backup save`.\n")
     checks = [retired(wrong), unworded(rows, "did_ab(target)")]
     checks += [retired(changeable_sentences(area, row), RETIRED_IN_CATALOGUE) for area in ("problems", "stored")]
-    return [len(list(found)) for found in checks] == [3, 1, 3, 2]
+    return [len(list(found)) for found in checks] == [4, 1, 3, 2]
 
 
 def main(tree: pathlib.Path) -> int:

@@ -1,5 +1,5 @@
 /*
- * `muster proxy`: single sign-on through a reverse proxy.
+ * `muster sso`: single sign-on through a reverse proxy.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -49,7 +49,7 @@ static int show_proxy(struct cli *cli, const void *result, bool compact)
     const struct rpc_proxy *proxy = result;
     (void)compact;
     if (!proxy->enabled) {
-        (void)printf("No reverse proxy is enabled: muster proxy enable --help\n");
+        (void)printf("No reverse proxy is enabled: muster sso enable --help\n");
         return 0;
     }
     (void)printf("A reverse proxy is enabled.\n");
@@ -74,9 +74,9 @@ static int run_disable(struct cli *cli)
 
 const struct cli_command proxy_commands[] = {
     {
-        .words = "proxy enable",
+        .words = "sso enable",
         .summary = "Trust a reverse proxy, give its groups roles, and print its secret",
-        .example = "muster proxy enable --operators soc --viewers mail-team",
+        .example = "muster sso enable --operators soc --viewers mail-team",
         .options = CLI_OPTIONS(
             CLI_OPTION("--operators", "GROUP", "Group whose members get the role operator"),
             CLI_OPTION("--viewers", "GROUP", "Group whose members get the role viewer"),
@@ -86,15 +86,15 @@ const struct cli_command proxy_commands[] = {
         .run = run_enable,
     },
     {
-        .words = "proxy status",
+        .words = "sso status",
         .summary = "Show the groups that have roles",
-        .example = "muster proxy status",
+        .example = "muster sso status",
         .run = run_status,
     },
     {
-        .words = "proxy disable",
+        .words = "sso disable",
         .summary = "Stop trusting the reverse proxy, and forget its secret",
-        .example = "muster proxy disable",
+        .example = "muster sso disable",
         .options = CLI_OPTIONS(CLI_OPTION_YES),
         .run = run_disable,
     },

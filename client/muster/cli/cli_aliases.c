@@ -18,6 +18,9 @@ static const struct {
     const char *present;
 } aliases[] = {
     {"operator", "user"},
+    {"snapshot", "backup"},
+    {"dictionary", "blocklist"},
+    {"proxy", "sso"},
     {"case new", "case create"},
     {"node saved discard", "node saved delete"},
     {"appliance add", "appliance login add"},

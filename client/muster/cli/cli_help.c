@@ -53,7 +53,7 @@ static const struct group {
     {INVESTIGATE, "watch", NULL},
     {INVESTIGATE, "mailbox", "Collect the mail that people report as phishing"},
     {INVESTIGATE, "quarantine", "Search, release and delete mail that the gateways hold"},
-    {INVESTIGATE, "dictionary", "Block and unblock senders and URLs on the gateways"},
+    {INVESTIGATE, "blocklist", "Block and unblock senders and URLs on the gateways"},
     {CONFIGURE, "appliance", "The appliances whose logs arrive, and muster's logins to them"},
     {CONFIGURE, "domain", "Your own domains, which nobody should block by mistake"},
     {CONFIGURE, "retention", "How long records are kept"},
@@ -61,14 +61,14 @@ static const struct group {
     {CONFIGURE, "completion", NULL},
     {GIVE_ACCESS, "user", "Users and their roles"},
     {GIVE_ACCESS, "directory", "Signing in with LDAP or Active Directory"},
-    {GIVE_ACCESS, "proxy", "Single sign-on through a reverse proxy"},
+    {GIVE_ACCESS, "sso", "Single sign-on through a reverse proxy"},
     {GIVE_ACCESS, "api", "Tokens for the HTTP API and for monitoring"},
     {GIVE_ACCESS, "audit", "The audit log: who changed what"},
     {GIVE_ACCESS, "access", "The access log: who looked at what"},
     {KEEP_RUNNING, "doctor", "Check this node, its cluster and its path to Cisco XDR"},
+    {KEEP_RUNNING, "backup", "Back up the cluster; verify, copy and restore backups"},
     {KEEP_RUNNING, "notify", "Report problems by mail, syslog or a command"},
     {KEEP_RUNNING, "version", NULL},
-    {REPAIR, "snapshot", "Back up the cluster; verify, copy and restore backups"},
     {REPAIR, "node", "This node: its disk, and records from before it joined"},
     {REPAIR, "digest", NULL},
 };
@@ -202,10 +202,8 @@ static size_t distance(const char *left, const char *right, size_t right_size)
 
 /* Words that people try first, and the commands that they mean. */
 static const char *const meanings[][2] = {
-    {"backup", "snapshot save"},
-    {"block", "dictionary add"},
-    {"blocklist", "dictionary show"},
-    {"unblock", "dictionary remove"},
+    {"block", "blocklist add"},
+    {"unblock", "blocklist remove"},
 };
 
 static void guess_by_spelling(const char *words, const char *typed, char out[CLI_HELP_WORD_SIZE])

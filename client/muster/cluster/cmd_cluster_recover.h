@@ -1,5 +1,5 @@
 /*
- * What `cluster recover` and `snapshot restore` share: showing the plan, asking for the name, and
+ * What `cluster recover` and `backup restore` share: showing the plan, asking for the name, and
  * waiting for the node that starts again.
  *
  * SPDX-License-Identifier: Apache-2.0

@@ -1,5 +1,5 @@
 /*
- * The settings that a restore brings back, for `muster cluster resume` and `muster snapshot`.
+ * The settings that a restore brings back, for `muster cluster resume` and `muster backup`.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * `muster snapshot`: saving the cluster's state to a file, checking such a file, and going on with
+ * `muster backup`: saving the cluster's state to a file, checking such a file, and going on with
  * one on a fresh node.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -334,7 +334,7 @@ static int explain(const struct cli *cli, struct backup_file *file, struct statu
         const struct night_folder nights = {path, file->header.piece_folder, file->pieces};
         if (night_folder_tell_damage(&nights) > 0) {
             (void)fprintf(stderr,
-                          "To heal them, run `muster snapshot save FOLDER --check-all` on "
+                          "To heal them, run `muster backup save FOLDER --check-all` on "
                           "the host that saved them, or put their packs back from a copy.\n");
         }
     }
@@ -362,7 +362,7 @@ static int run_snapshot_status(struct cli *cli)
     }
     exit_code = show_header(cli, &file.header);
     if (!cli->json) {
-        (void)printf("The checksum matches. `muster snapshot verify` proves with the key that it "
+        (void)printf("The checksum matches. `muster backup verify` proves with the key that it "
                      "restores.\n");
     }
     return exit_code;
@@ -480,7 +480,7 @@ static int look_and_proceed(struct cli *cli, struct backup_file *file, struct sl
     }
     if (!cli->json) {
         show_settings(cli, file, key);
-        (void)printf("\nNothing was changed. To proceed: muster snapshot restore FILE%s --yes\n",
+        (void)printf("\nNothing was changed. To proceed: muster backup restore FILE%s --yes\n",
                      cli_has(cli, "--recovery-key-file") ? " --recovery-key-file KEY" : "");
     }
     return 0;
@@ -513,11 +513,11 @@ static int run_snapshot_restore(struct cli *cli)
 
 const struct cli_command snapshot_commands[] = {
     {
-        .words = "snapshot save",
+        .words = "backup save",
         .arguments = {"FILE|FOLDER", 1, 1},
         .summary = "Save an encrypted backup of the cluster to FILE or to a new file in FOLDER",
-        .example = "muster snapshot save /backup/office.snapshot\n"
-                   "muster snapshot save /var/backups/muster --keep 7",
+        .example = "muster backup save /backup/office.snapshot\n"
+                   "muster backup save /var/backups/muster --keep 7",
         .options = CLI_OPTIONS(
             CLI_OPTION("--keep", "COUNT",
                        "When saving to a folder, keep only the newest COUNT backups"),
@@ -527,37 +527,37 @@ const struct cli_command snapshot_commands[] = {
         .run = run_snapshot_save,
     },
     {
-        .words = "snapshot incremental",
+        .words = "backup incremental",
         .arguments = {"FOLDER", 1, 1},
         .summary = "Let each backup in FOLDER add only what has changed, from now on",
-        .example = "muster snapshot incremental /var/backups/muster",
+        .example = "muster backup incremental /var/backups/muster",
         .run = run_snapshot_incremental,
     },
     {
-        .words = "snapshot status",
+        .words = "backup status",
         .arguments = {"FILE", 1, 1},
         .summary = "Show the origin of a backup, and check that it is intact",
-        .example = "muster snapshot status /backup/office.snapshot",
+        .example = "muster backup status /backup/office.snapshot",
         .run = run_snapshot_status,
     },
     {
-        .words = "snapshot verify",
+        .words = "backup verify",
         .arguments = {"FILE", 1, 1},
         .secret = "a recovery key",
         .summary = "Prove with the recovery key that a backup can be restored; needs no cluster",
-        .example = "muster snapshot verify FILE --recovery-key-file /root/office.key",
+        .example = "muster backup verify FILE --recovery-key-file /root/office.key",
         .options =
             CLI_OPTIONS(CLI_OPTION("--recovery-key-file", "FILE",
                                    "Read the recovery key from FILE, or from stdin if it is -")),
         .run = run_snapshot_verify,
     },
     {
-        .words = "snapshot restore",
+        .words = "backup restore",
         .arguments = {"FILE", 1, 1},
         .secret = "a recovery key",
         .summary = "Restore a backup on a running node (dry run without --yes). On a new host, use "
                    "`setup --restore`",
-        .example = "muster snapshot restore FILE --recovery-key-file /root/office.key",
+        .example = "muster backup restore FILE --recovery-key-file /root/office.key",
         .options = CLI_OPTIONS(
             CLI_FLAG("--yes", "Carry it out; a terminal still asks for the cluster's name"),
             CLI_FLAG("--dry-run", "Show what would happen; change nothing (default without --yes)"),

@@ -1,6 +1,6 @@
 /*
- * `muster snapshot copy`: takes the newest snapshot of a folder to another machine, with OpenSSH's sftp.
- * `muster snapshot copied` records that other software has done so.
+ * `muster backup copy`: takes the newest snapshot of a folder to another machine, with OpenSSH's sftp.
+ * `muster backup copied` records that other software has done so.
  *
  * A copy is named after its cluster, lineage, node and weekday, such as hq-bd79c0de-1-mx1-mon.snapshot. So the destination
  * holds a week of each host, and a new or restored cluster replaces no older copy. The file gets that name only when it
@@ -234,19 +234,19 @@ static int run_snapshot_copied(struct cli *cli)
 
 const struct cli_command snapshot_copy_commands[] = {
     {
-        .words = "snapshot copy",
+        .words = "backup copy",
         .arguments = {"FOLDER DESTINATION", 2, 2},
         .summary = "Copy the newest backup in FOLDER off this host by SFTP",
-        .example = "muster snapshot copy /var/backups/muster backup@vault:/srv/muster",
+        .example = "muster backup copy /var/backups/muster backup@vault:/srv/muster",
         .options =
             CLI_OPTIONS(CLI_FLAG("--if-new", "Do nothing if that backup was copied there already")),
         .run = run_snapshot_copy,
     },
     {
-        .words = "snapshot copied",
+        .words = "backup copied",
         .arguments = {"FILE|FOLDER", 1, 1},
         .summary = "Record that your backup software has copied a backup off this host",
-        .example = "muster snapshot copied /var/backups/muster --to tape",
+        .example = "muster backup copied /var/backups/muster --to tape",
         .options =
             CLI_OPTIONS(CLI_OPTION("--to", "NAME", "Where the copy is, for `muster status`")),
         .run = run_snapshot_copied,

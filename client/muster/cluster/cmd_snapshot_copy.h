@@ -1,5 +1,5 @@
 /*
- * What `muster setup` must know of `muster snapshot copy`.
+ * What `muster setup` must know of `muster backup copy`.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

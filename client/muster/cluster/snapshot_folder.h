@@ -10,7 +10,7 @@
 
 #include "protocol/snapshot.h"
 
-/* This file in the folder names the destination and the backup of the last successful `muster snapshot copy`. */
+/* This file in the folder names the destination and the backup of the last successful `muster backup copy`. */
 #define SNAPSHOT_COPIED_NAME ".copied"
 
 /* The path of a snapshot taken at this time; false if it is too long. */

@@ -19,7 +19,7 @@ static struct status read_verdict(int exit_code, struct slice said)
         return fail(STATUS_IO, "musterd ended without a result; the backup is not verified");
     }
     if (exit_code == STATUS_REFUSED) {
-        return fail(STATUS_REFUSED, "%.*s\n`muster snapshot status` shows which keys open it.",
+        return fail(STATUS_REFUSED, "%.*s\n`muster backup status` shows which keys open it.",
                     SLICE_ARG(said));
     }
     return fail((enum status_code)exit_code, "%.*s", SLICE_ARG(said));

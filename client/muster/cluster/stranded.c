@@ -138,7 +138,7 @@ void stranded_warn(struct cli *cli, struct slice leaving)
         (void)fprintf(stderr,
                       "muster: warning: %s is the only member, so leaving deletes the last copy of "
                       "the cluster's records, users and settings. To keep them, first save a "
-                      "backup with `muster snapshot save`, or let another node join.\n",
+                      "backup with `muster backup save`, or let another node join.\n",
                       output_safe(&cli->arena, node.name));
     }
     if (is_last_at_level(&status, node.name)) {

@@ -1,5 +1,5 @@
 /*
- * `muster dictionary`: blocking senders and URLs at the gateways.
+ * `muster blocklist`: blocking senders and URLs at the gateways.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -201,10 +201,10 @@ static int run_dictionary_show(struct cli *cli)
 
 const struct cli_command dictionary_commands[] = {
     {
-        .words = "dictionary add",
+        .words = "blocklist add",
         .arguments = {"VALUE", 1, 1},
         .summary = "Block a sender, a sender's domain or a URL on all gateways",
-        .example = "muster dictionary add billing@evil.example --reason 'phishing of 3 May'",
+        .example = "muster blocklist add billing@evil.example --reason 'phishing of 3 May'",
         .options = CLI_OPTIONS(
             LISTS, CLI_OPTION("--expires", "SPAN", "Unblock it after this time, such as 90d")),
         /* "dictionary create" would seem to make a dictionary. */
@@ -212,18 +212,18 @@ const struct cli_command dictionary_commands[] = {
         .run = run_dictionary_add,
     },
     {
-        .words = "dictionary remove",
+        .words = "blocklist remove",
         .arguments = {"VALUE", 1, 1},
         .summary = "Unblock a sender, a sender's domain or a URL on all gateways",
-        .example = "muster dictionary remove billing@evil.example --reason 'a mistake'",
+        .example = "muster blocklist remove billing@evil.example --reason 'a mistake'",
         .options = CLI_OPTIONS(LISTS),
         .run = run_dictionary_remove,
     },
     {
-        .words = "dictionary show",
+        .words = "blocklist show",
         .arguments = {"APPLIANCE", 1, 1},
         .summary = "Show the blocklist entries on a gateway",
-        .example = "muster dictionary show esa1",
+        .example = "muster blocklist show esa1",
         .run = run_dictionary_show,
     },
     {0},

@@ -282,7 +282,7 @@ static int run_pivot_menu(struct cli *cli)
                  "then muster quarantine release or delete\n");
     if (slice_equal(one.observable.type, slice_of("domain")) ||
         slice_equal(one.observable.type, slice_of("url"))) {
-        (void)printf("To list it on your gateways: muster dictionary add VALUE --reason TEXT\n");
+        (void)printf("To list it on your gateways: muster blocklist add VALUE --reason TEXT\n");
     }
     (void)printf("\nInvestigate: %s\n", output_safe(&cli->arena, menu.investigate_url));
     (void)show_faults(cli, &menu.faults);

@@ -1,5 +1,5 @@
 /*
- * Calls that wait for the gateways, for `muster dictionary` and `muster quarantine`. Each returns the exit code.
+ * Calls that wait for the gateways, for `muster blocklist` and `muster quarantine`. Each returns the exit code.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

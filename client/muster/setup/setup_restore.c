@@ -75,7 +75,7 @@ int setup_restore(struct setup *setup)
             output_time(setup->backup.taken_at_ms, at))) {
         return exit_code;
     }
-    struct cli call = setup_begin_call(setup, "snapshot restore", cli_text(cli, "--restore"));
+    struct cli call = setup_begin_call(setup, "backup restore", cli_text(cli, "--restore"));
     exit_code =
         setup_end_call(&call, cmd_snapshot_restore(&call, secret_slice(&setup->recovery_key)));
     setup->has_restored = exit_code == 0;

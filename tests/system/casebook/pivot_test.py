@@ -53,7 +53,7 @@ def questions(cluster, node):
     check(menu["investigate_url"] == "https://xdr.us.security.cisco.com/investigate?q=sender.example", f"{menu}")
     shown = node.muster("pivot", "menu", "sender.example")
     check("\x1b" not in shown, "a module moves the cursor")
-    check("muster dictionary add" in shown, "the menu names the gateways' dictionaries")
+    check("muster blocklist add" in shown, "the menu names the gateways' dictionaries")
     check("muster quarantine release" in shown, "the menu names the way to held messages")
     check("phishing" in node.muster("pivot", "observe", "sender.example"), "what sources say")
     cluster.cloud.fault(family="visibility", path="/iroh/iroh-enrich/refer/observables", action="status", status=400)

@@ -84,5 +84,15 @@ def test_help_and_former_names(c: Checker) -> None:
                             ("appliance access", "appliance login list"), ("appliance add", "appliance login add"),
                             ("appliance remove", "appliance login remove")):
         c.run(former, [*former.split(), "--help"], out=[f"Usage: muster {present} "])
+    for former, present, verbs in (("snapshot", "backup", "save status verify restore copy copied"),
+                                   ("dictionary", "blocklist", "add remove show"),
+                                   ("proxy", "sso", "enable status disable")):
+        check_equal(f"{former} in the help", f"muster {former}" in listed, False)
+        c.run(f"help {former}", ["help", former], out=[f"  muster {present} {verb}" for verb in verbs.split()])
+        for verb in verbs.split():
+            c.run(f"{former} {verb}", [former, verb, "--help"], out=[f"Usage: muster {present} {verb} "])
+    for name in ("sso", "proxy"):
+        c.run(f"{name} disable", [name, "disable", "--yes"], answers={"proxy.disable": DONE})
+        check_equal("what it calls", c.node.seen[-1][0], "proxy.disable")
     c.run("a former name", ["operator", "remove", "eve", "--yes"], answers={"operator.remove": DONE})
     check_equal("what it calls", c.node.seen[-1][0], "operator.remove")

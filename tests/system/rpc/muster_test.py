@@ -79,7 +79,9 @@ def test_completion(c: Checker) -> None:
     for line, expected in (("clu", "cluster"), ("-o json cluster token ", "create list revoke"),
                            ("status -o ", "csv json table wide"), ("doctor --region=E", "EUROPE"),
                            ("cluster remove b --f", "--force"), ("operator add --days 3 eve v", "viewer"),
-                           ("records search ip ::1 su", "subject"), ("snapshot save ", ""), ("cluster remove ", ""),
+                           ("records search ip ::1 su", "subject"), ("backup save ", ""), ("cluster remove ", ""),
+                           ("bac", "backup"), ("snap", ""), ("snapshot ver", "verify"),
+                           ("proxy enable --op", "--operators"), ("help dictionary ", "add remove show"),
                            (f"{node} cluster remove ", "esa1 esa2"), (f"{node} credentials select m", "main")):
         ran = subprocess.run(["bash", "-c", script, line], env=environment, text=True, capture_output=True, check=True)
         check_equal(f"completion of {line!r}", ran.stdout + ran.stderr, expected + "\n")
@@ -496,7 +498,7 @@ def test_help_slips_and_widths(c: Checker) -> None:
     c.run("help for one command", ["help", "cluster", "join"], out=["--token-file"])
     c.run("-h after a command", ["cluster", "join", "-h"], out=["--token-file"])
     for typed, meant in (("recrods search", "records"), ("cluster jion", "cluster join"),
-                         ("block", "dictionary add"), ("backup", "snapshot save"),
+                         ("block", "blocklist add"), ("restore", "backup restore"),
                          ("cluster token crate", "cluster token create")):
         c.run("a slip: " + typed, typed.split(), code=2, err=[f"did you mean: muster {meant}\n"])
     ran = c.run("no such command", ["cluster", "nonsense"], code=2)

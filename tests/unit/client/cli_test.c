@@ -119,7 +119,7 @@ static void test_values(void **state)
         {"muster cluster join --dry-run", "--check", ""},
         {"muster case contain from:eve --yes --dry-run", "--check", ""},
         {"muster cluster recover --yes --check", "--dry-run", ""},
-        {"muster snapshot restore file --yes --check", "--dry-run", ""},
+        {"muster backup restore file --yes --check", "--dry-run", ""},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -147,14 +147,14 @@ static void test_synonyms_of_verbs(void **state)
         {"appliance login delete", "appliance login remove"},
         {"node saved remove", "node saved delete"},
         {"case remove", "case delete"},
-        {"dictionary delete", "dictionary remove"},
+        {"blocklist delete", "blocklist remove"},
         /* The two verbs are two commands. */
         {"case add", "case add"},
         {"case create", "case create"},
         /* The other verb suggests another action. */
         {"quarantine remove", NULL},
         {"cluster delete", NULL},
-        {"dictionary create", NULL},
+        {"blocklist create", NULL},
         /* The former name `appliance remove` removes only a login, and has no synonym. */
         {"appliance delete", NULL},
         {"records delete", NULL},
