@@ -123,7 +123,7 @@ add_library(tool STATIC
     muster/access/cmd_api_token.c
     muster/access/cmd_audit.c
     muster/access/cmd_directory.c
-    muster/access/cmd_proxy.c
+    muster/access/cmd_sso.c
     muster/access/cmd_user.c
     muster/cloud/cloud_lines.c
     muster/cloud/cmd_cloud.c
@@ -142,7 +142,7 @@ add_library(tool STATIC
     muster/investigate/contain_view.c
     muster/investigate/remedy_progress.c
     muster/investigate/cmd_case_report.c
-    muster/investigate/cmd_dictionary.c
+    muster/investigate/cmd_blocklist.c
     muster/investigate/cmd_mailbox.c
     muster/investigate/cmd_pivot.c
     muster/investigate/cmd_quarantine.c
@@ -158,6 +158,8 @@ add_library(tool STATIC
     muster/investigate/cmd_watch.c
     muster/investigate/remedy_call.c
     muster/investigate/result_text.c
+    muster/cluster/cmd_backup.c
+    muster/cluster/cmd_backup_copy.c
     muster/cluster/cmd_cluster.c
     muster/cluster/cmd_cluster_certificates.c
     muster/cluster/cmd_cluster_join.c
@@ -172,8 +174,6 @@ add_library(tool STATIC
     muster/cluster/cmd_digest.c
     muster/cluster/cmd_node.c
     muster/cluster/cmd_node_saved.c
-    muster/cluster/cmd_snapshot.c
-    muster/cluster/cmd_snapshot_copy.c
     muster/cluster/cmd_status.c
     muster/cluster/cmd_version.c
     muster/cluster/backup_file.c

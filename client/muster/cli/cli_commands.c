@@ -17,19 +17,19 @@ static const struct cli_command *const tables[] = {
     token_commands,         registration_commands, credentials_commands,
     cloud_commands,         appliance_commands,    entry_commands,
     records_commands,       story_commands,        pivot_commands,
-    dictionary_commands,    quarantine_commands,   domain_commands,
+    blocklist_commands,     quarantine_commands,   domain_commands,
     triage_commands,        casebook_commands,     contain_commands,
     case_progress_commands, case_report_commands,  affected_commands,
     indicator_commands,     report_commands,       delivery_commands,
     alert_commands,         watch_commands,        follow_commands,
     import_commands,        gap_commands,          export_commands,
-    retention_commands,     archive_commands,      snapshot_commands,
-    snapshot_copy_commands, user_commands,         audit_commands,
+    retention_commands,     archive_commands,      backup_commands,
+    backup_copy_commands,   user_commands,         audit_commands,
     directory_commands,     access_commands,       node_commands,
     saved_commands,         node_report_commands,  doctor_commands,
     notify_commands,        version_commands,      describe_commands,
     digest_commands,        completion_commands,   cloudserviceconfig_commands,
-    api_token_commands,     proxy_commands,        mailbox_commands,
+    api_token_commands,     sso_commands,          mailbox_commands,
 };
 
 const struct cli_command *cli_command_at(size_t index)

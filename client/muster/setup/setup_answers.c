@@ -15,7 +15,7 @@
 #include "base/text.h"
 #include "catalogue/setup.h"
 #include "cli/cli_output.h"
-#include "cluster/cmd_snapshot_copy.h"
+#include "cluster/cmd_backup_copy.h"
 #include "parse/gateway_list.h"
 #include "protocol/retention_messages.h"
 #include "setup.h"

@@ -10,7 +10,7 @@
 
 #include "catalogue/setup.h"
 #include "cli/cli_output.h"
-#include "cluster/cmd_snapshot_copy.h"
+#include "cluster/cmd_backup_copy.h"
 #include "cluster/night_folder.h"
 #include "cluster/sftp_batch.h"
 #include "cluster/snapshot_folder.h"

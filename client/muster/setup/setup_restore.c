@@ -5,7 +5,7 @@
  */
 #include "catalogue/setup.h"
 #include "cli/cli_output.h"
-#include "cluster/cmd_snapshot.h"
+#include "cluster/cmd_backup.h"
 #include "cluster/snapshot_proof.h"
 #include "setup.h"
 
@@ -77,7 +77,7 @@ int setup_restore(struct setup *setup)
     }
     struct cli call = setup_begin_call(setup, "backup restore", cli_text(cli, "--restore"));
     exit_code =
-        setup_end_call(&call, cmd_snapshot_restore(&call, secret_slice(&setup->recovery_key)));
+        setup_end_call(&call, cmd_backup_restore(&call, secret_slice(&setup->recovery_key)));
     setup->has_restored = exit_code == 0;
     if (exit_code == 0 && cli_has(cli, "--recovery-key-file")) {
         exit_code = setup_note_key(setup, cli_text(cli, "--recovery-key-file"));

@@ -72,7 +72,7 @@ static int run_disable(struct cli *cli)
     return cli_call(cli, RPC_PROXY_DISABLE, &(struct rpc_empty){0}, NULL);
 }
 
-const struct cli_command proxy_commands[] = {
+const struct cli_command sso_commands[] = {
     {
         .words = "sso enable",
         .summary = "Trust a reverse proxy, give its groups roles, and print its secret",

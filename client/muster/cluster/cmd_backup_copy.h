@@ -3,8 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#ifndef CMD_SNAPSHOT_COPY_H
-#define CMD_SNAPSHOT_COPY_H
+#ifndef CMD_BACKUP_COPY_H
+#define CMD_BACKUP_COPY_H
 
 #include <stdbool.h>
 

@@ -4,7 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "cmd_snapshot.h"
+#include "cmd_backup.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -486,7 +486,7 @@ static int look_and_proceed(struct cli *cli, struct backup_file *file, struct sl
     return 0;
 }
 
-int cmd_snapshot_restore(struct cli *cli, struct slice key)
+int cmd_backup_restore(struct cli *cli, struct slice key)
 {
     struct backup_file file;
     int exit_code = open_snapshot(cli, true, &file);
@@ -511,7 +511,7 @@ static int run_snapshot_restore(struct cli *cli)
     return exit_code;
 }
 
-const struct cli_command snapshot_commands[] = {
+const struct cli_command backup_commands[] = {
     {
         .words = "backup save",
         .arguments = {"FILE|FOLDER", 1, 1},

@@ -3,12 +3,12 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#ifndef CMD_SNAPSHOT_H
-#define CMD_SNAPSHOT_H
+#ifndef CMD_BACKUP_H
+#define CMD_BACKUP_H
 
 #include "cli/cli.h"
 
 /* Restore the file that is the call's argument, without a further question. The exit code. */
-int cmd_snapshot_restore(struct cli *cli, struct slice key);
+int cmd_backup_restore(struct cli *cli, struct slice key);
 
 #endif

@@ -199,7 +199,7 @@ static int run_dictionary_show(struct cli *cli)
         CLI_FLAG("--from-header",                                                                  \
                  "The address is that of the From header, not the envelope sender")
 
-const struct cli_command dictionary_commands[] = {
+const struct cli_command blocklist_commands[] = {
     {
         .words = "blocklist add",
         .arguments = {"VALUE", 1, 1},

@@ -8,7 +8,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "cmd_snapshot_copy.h"
+#include "cmd_backup_copy.h"
 
 #include <errno.h>
 #include <regex.h>
@@ -232,7 +232,7 @@ static int run_snapshot_copied(struct cli *cli)
                           : record_copy(cli, &header, cli_text(cli, "--to"));
 }
 
-const struct cli_command snapshot_copy_commands[] = {
+const struct cli_command backup_copy_commands[] = {
     {
         .words = "backup copy",
         .arguments = {"FOLDER DESTINATION", 2, 2},
