@@ -87,7 +87,7 @@ set(CPACK_PACKAGE_DESCRIPTION_SUMMARY ${PROJECT_DESCRIPTION})
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION
 "muster gives a cluster of e-mail and web security appliances one registration
 and one set of API clients in Cisco XDR (Threat Response). It stores what their
-logs say, exports it to the cloud, and offers search, reports and a casebook on
+logs say, exports it to Cisco XDR, and offers search, reports and a casebook on
 a web page and in the terminal.")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)

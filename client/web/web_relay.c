@@ -108,7 +108,7 @@ static struct slice text_of(const json_t *text)
 
 static struct status unless_out_of_memory(bool done)
 {
-    return done ? OK : fail(STATUS_NO_MEMORY, "answer the cloud");
+    return done ? OK : fail(STATUS_NO_MEMORY, "answer Cisco XDR");
 }
 
 /* The sightings of one mailing differ in the recipient who was asked for. */

@@ -479,7 +479,7 @@ struct status sighting_write(const struct sighting_key *key, const struct sighti
     struct message_record record;
 
     if (key->kind == 0 || key->kind >= sizeof reporters / sizeof reporters[0]) {
-        return fail(STATUS_INVALID, "records of kind %" PRIu64 " have no form in the cloud",
+        return fail(STATUS_INVALID, "records of kind %" PRIu64 " have no form in Cisco XDR",
                     key->kind);
     }
     struct status status = codec_decode(&message_record_codec, CODEC_SHORT, body, &arena, &record);

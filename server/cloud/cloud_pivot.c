@@ -205,7 +205,7 @@ static void check_rows(struct cloud *cloud, uint64_t reserve_ms, struct verdicts
     } else if (is_sending_forbidden(cloud)) {
         out->why = "off";
         (void)snprintf(
-            out->what, sizeof out->what, "%s, so the cloud is asked only on request (--again)",
+            out->what, sizeof out->what, "%s, so Cisco XDR is asked only on request (--again)",
             store_is_paused(cloud->context.store) ? "the cluster is paused since a restore"
                                                   : "the export is disabled");
     } else if (reserve_ms != 0) {

@@ -212,7 +212,7 @@ static struct status call(void *context, enum exchange_kind kind,
 {
     struct cloud *cloud = context;
     struct status status = fault_fires(FAULT_REGISTRAR_CALL)
-                               ? fail(STATUS_NO_MEMORY, "ask the cloud")
+                               ? fail(STATUS_NO_MEMORY, "ask Cisco XDR")
                                : cloud->context.ops->flush(cloud->context.context);
     if (failed(status)) {
         return status;

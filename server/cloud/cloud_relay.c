@@ -236,7 +236,7 @@ static void on_written(struct round *round)
 {
     round->relay->written_epoch = round->intent.epoch;
     if (round->relay->omits_tiles) {
-        log_write(LOG_LEVEL_WARNING, "the cloud refuses the relay's tiles; the module has none",
+        log_write(LOG_LEVEL_WARNING, "Cisco XDR refuses the relay's tiles; the module has none",
                   NULL, 0);
     }
     if (round->intent.state == REGISTRATION_REGISTERING) {

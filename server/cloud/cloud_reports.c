@@ -40,7 +40,7 @@ static struct status check_results(struct slice body, size_t count)
     json_decref(value);
     return stored == count
                ? OK
-               : fail(STATUS_REFUSED, "the cloud confirmed %zu of %zu reports", stored, count);
+               : fail(STATUS_REFUSED, "Cisco XDR confirmed %zu of %zu reports", stored, count);
 }
 
 static void on_answer(struct ctia_call *import, const struct ctia_answer *answer)

@@ -39,7 +39,7 @@ static struct status ask(void *context, const struct credential_view *credential
 {
     struct cloud *cloud = context;
     return fault_fires(FAULT_VERIFY_ASK)
-               ? fail(STATUS_NO_MEMORY, "ask the cloud")
+               ? fail(STATUS_NO_MEMORY, "ask Cisco XDR")
                : cloud_grant(cloud, &cloud->verify_grant, credential, on_granted);
 }
 

@@ -121,7 +121,7 @@ static const char *describe_failure(const struct probe_answer *answer)
     if (answer->code == 0) {
         return "no answer";
     }
-    return is_refusal(answer) ? "the cloud refuses the call" : "the cloud answers with an error";
+    return is_refusal(answer) ? "Cisco XDR refuses the call" : "Cisco XDR answers with an error";
 }
 
 /* ---- Removing test data ---- */
@@ -232,7 +232,7 @@ static bool on_removal_answer(struct probe *probe, const struct probe_answer *an
     }
     if (is_refusal(answer)) {
         end_removal(probe, PROBE_DIFFERS,
-                    deletes ? "the cloud refuses to delete it" : "the cloud refuses the look-up");
+                    deletes ? "Cisco XDR refuses to delete it" : "Cisco XDR refuses the look-up");
         return false;
     }
     return retry_removal(probe, PROBE_FAILED, describe_failure(answer));
@@ -379,7 +379,7 @@ static void view_questions(const struct probe *probe, struct arena *arena,
                                              slice_of(probe->items[PROBE_CASEBOOK].id), arena);
         out[1].detail = investigate_observables(probe->facts.portal, &domain, 1, arena);
     }
-    out[2] = question("Does the cloud show the relay's tiles?",
+    out[2] = question("Does Cisco XDR show the relay's tiles?",
                       probe->tiles != NULL && strcmp(probe->tiles, PROBE_TILES_SHOWN) == 0,
                       slice_of(probe->tiles != NULL ? probe->tiles : "Nothing was learned."));
     (void)snprintf(text, sizeof text, "Visibility: %u of %u. Private intelligence: %u of %u.",

@@ -349,7 +349,7 @@ static const char *judge_health(struct probe *probe, const json_t *body)
     struct status reason;
     if (instance_is_unwell(body, &reason)) {
         (void)snprintf(probe->rows[probe->row_count].detail, PROBE_TEXT_SIZE, "%s", reason.message);
-        return "the cloud cannot use the relay";
+        return "Cisco XDR cannot use the relay";
     }
     return is_text(json_object_get(json_object_get(body, "data"), "data"), "status", "ok")
                ? NULL
@@ -419,7 +419,7 @@ const struct probe_step probe_steps[] = {
      "PATCH", INSTANCE_PATH "/{id}", write_module_change, NULL},
     {"read the module", NULL, PROBE_MODULE, PROBE_USES,
      "GET", INSTANCE_PATH "/{id}", NULL, judge_module},
-    {"have the cloud call the relay", "integration/health:read", PROBE_NOTHING, PROBE_RELAY,
+    {"have Cisco XDR call the relay", "integration/health:read", PROBE_NOTHING, PROBE_RELAY,
      "POST", "/iroh/iroh-enrich/health/{id}", NULL, judge_health},
     {"list the dashboard's tiles", NULL, PROBE_NOTHING, PROBE_INQUIRY,
      "GET", "/iroh/iroh-dashboard/tiles", NULL, judge_dashboard},

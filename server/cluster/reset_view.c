@@ -55,8 +55,8 @@ static struct status list_shared(struct daemon *daemon, struct discarded *list)
     if (registration.device_id.size > 0 &&
         registration_method(registration.through)->has_device_key) {
         add(list, view_text(list->arena,
-                            "what it knows of the cluster's registration, which stays in the "
-                            "cloud: device %.*s of %.*s. If `muster registration status` there "
+                            "what it knows of the cluster's registration, which stays in "
+                            "Cisco XDR: device %.*s of %.*s. If `muster registration status` there "
                             "names another, delete this one in the portal",
                             SLICE_ARG(registration.device_id), SLICE_ARG(registration.serial)));
     }

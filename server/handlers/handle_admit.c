@@ -413,7 +413,7 @@ static void on_looked_up(void *argument, enum cloud_check answer, struct slice d
     if (state->cloud == CLOUD_CHECK_REGISTERED) {
         admission_add(&state->admission, REFUSAL_CLOUD_LISTS_SERIAL);
     } else if (state->cloud == CLOUD_CHECK_UNREACHABLE && !is_cloud_unused(call)) {
-        log_event(LOG_LEVEL_NOTICE, "the cloud could not be asked about a joining node",
+        log_event(LOG_LEVEL_NOTICE, "Cisco XDR could not be asked about a joining node",
                   log_slice("node", state->admit.name), log_text("reason", reason.message));
     }
     if (state->admit.check) {

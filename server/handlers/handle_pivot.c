@@ -292,7 +292,7 @@ static struct status read_one(struct call *call, const struct rpc_pivot_one *in,
             &(struct coded){
                 .code = slice_of(CODE_INTERNAL_ADDRESS),
                 .text =
-                    slice_of("this is an internal address: it is never looked up in the cloud")});
+                    slice_of("this is an internal address: it is never looked up in Cisco XDR")});
     }
     return status;
 }

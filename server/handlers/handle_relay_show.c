@@ -25,7 +25,7 @@ static struct status reply_part(struct call *call, json_t *data, struct rpc_miss
     char *text = json_dumps(data, JSON_COMPACT);
     json_decref(data);
     if (text == NULL) {
-        return fail(STATUS_NO_MEMORY, "answer the cloud");
+        return fail(STATUS_NO_MEMORY, "answer Cisco XDR");
     }
     call_reply(call, &(struct rpc_relay_data){.data = slice_of(text), .missing = missing});
     free(text);

@@ -186,7 +186,7 @@ void checks_clock(struct findings *findings, bool known, int64_t skew_ms)
                   CODED_FINDING_CLOCK_UNKNOWN());
         return;
     }
-    const struct slice skew = view_text(findings->arena, "%llu s %s the cloud's",
+    const struct slice skew = view_text(findings->arena, "%llu s %s Cisco XDR's",
                                         (unsigned long long)(off_ms / 1000), direction);
     if (verdict == VERDICT_OK) {
         add(findings, "clock", verdict, "ok", skew, slice_of(""));

@@ -259,6 +259,7 @@ enum refusal apply_case_merge(struct apply *apply, const struct case_merge *comm
         /* As it is stored: merging may have moved the notes of `before`. */
         (void)case_row_get(apply->txn, command->casebook, &row);
         row.fault = CASE_FAULT_REFUSED;
+        /* Members of every release must store the same bytes, so these words stay. */
         row.error = slice_of("it has grown in the cloud beyond what a case may hold here");
         row.error_coded = own_code(apply, CODE_CASEBOOK_OUTGROWN);
         case_row_put(apply->txn, &row);

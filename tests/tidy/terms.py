@@ -44,9 +44,8 @@ RETIRED_IN_CATALOGUE = {
     r"\bthe cloud\b(?! service)|クラウド[がでとにのはへを]": "Cisco XDR",
     r"(?<!muster-)\bsnapshots?\b(?! of OpenSearch)|(?<!OpenSearch の)スナップショット": "backup, バックアップ",
 }
-# The `en` of these areas and rows is stored, or recognised by its words, so it stays as it was released.
-STORED_AREAS = ("audit", "cloud_calls", "stored", "stored_records")
-RECOGNISED_ROWS = ("credential_refused", "pivot_not_leader")
+# The `en` of these areas is stored, so it stays as it was released.
+STORED_AREAS = ("audit", "stored", "stored_records")
 SOURCES = ("client/muster/**/*.c", "client/web/*.c", "server/handlers/*.c", "server/health/*.c",
            "protocol/include/protocol/method_table.h")
 AUDIT = "catalogue/audit.txt"
@@ -66,10 +65,9 @@ def page_texts(source: str) -> list[str]:
 
 def changeable_sentences(area: str, source: str) -> Iterator[str]:
     """The sentences of a catalogue file, without the English that programs depend on."""
-    for code, lines in re.findall(r"^([\w.]+).*\n((?: .*\n)+)", source, re.MULTILINE):
-        for key, sentence in re.findall(r"^ +([a-z ]+): (.*)", lines, re.MULTILINE):
-            if key not in ("en", "stored") or not (area in STORED_AREAS or code in RECOGNISED_ROWS):
-                yield sentence
+    for key, sentence in re.findall(r"^ +([a-z ]+): (.*)", source, re.MULTILINE):
+        if key not in ("en", "stored") or area not in STORED_AREAS:
+            yield sentence
 
 
 def retired(texts: Iterable[str], terms: dict[str, str] = RETIRED | RETIRED_JAPANESE) -> Iterator[str]:

@@ -9,6 +9,8 @@ import { stage } from './harness';
 
 const rows = [
   ['the cloud refused it (400): title too long', 'Cisco XDR が拒否しました (400)。 (title too long)'],
+  ['Cisco XDR refused it (409): stale version', 'Cisco XDR が拒否しました (409)。 (stale version)'],
+  ["Cisco XDR's answer is incomplete", 'Cisco XDR の応答が不完全です。'],
   [
     'turn off "Match whole words" in its dictionary muster_urls',
     'ディクショナリ muster_urls の [Match whole words] をオフにしてください。',

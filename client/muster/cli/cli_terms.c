@@ -34,6 +34,7 @@ static const struct {
     {"state", "no credentials", "no API client"},
     {"state", "credentials not verified yet", "API client not verified yet"},
     {"state", "credentials refused by the cloud", "Cisco XDR refused the API client"},
+    {"state", "waiting for the cloud's quota", "waiting for Cisco XDR's quota"},
     {"state", "the credentials lack the scope private-intel:write",
      "the API client lacks the scope private-intel:write"},
 };

@@ -111,7 +111,7 @@ static void estimate_quota(struct doctor *doctor, const struct rpc_export *expor
     doctor_add(doctor, "quota", low ? DOCTOR_WARNING : DOCTOR_OK, low ? "quota-low" : "ok",
                doctor_text(doctor,
                            "%llu calls in the last hour by this cluster, of %s for the whole "
-                           "organisation; the cloud does not say how many are left",
+                           "organisation; Cisco XDR does not say how many are left",
                            (unsigned long long)export->calls_last_hour, most),
                slice_of(low ? QUOTA_REMEDY : ""));
 }
@@ -121,7 +121,7 @@ static void look_at_quota(struct doctor *doctor, const struct rpc_export *export
     char until[CLOCK_TEXT_SIZE];
     if (export->cloud_pause_until_ms > clock_now_ms()) {
         doctor_add(doctor, "quota", DOCTOR_WARNING, "paused",
-                   doctor_text(doctor, "calls to the cloud are paused until %s: %.*s",
+                   doctor_text(doctor, "calls to Cisco XDR are paused until %s: %.*s",
                                clock_format(export->cloud_pause_until_ms, until),
                                SLICE_ARG(export->cloud_pause_reason)),
                    slice_of("They resume automatically. The organisation's calls are shared with "

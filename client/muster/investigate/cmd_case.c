@@ -222,7 +222,7 @@ static void tell_withheld(const struct rpc_case *casebook)
     }
     if (count > 0) {
         (void)fprintf(stderr,
-                      "`muster export omit` withholds %zu of the observables from the cloud. "
+                      "`muster export omit` withholds %zu of the observables from Cisco XDR. "
                       "Description and notes are sent as written.\n",
                       count);
     }
@@ -585,8 +585,8 @@ static int run_case_remove(struct cli *cli)
                                            .in_cloud = cli_has(cli, "--in-cloud")};
     int exit_code = CLI_EXIT_USAGE;
     if (!cli_confirm(cli, &exit_code, "The case will be deleted for all users%s.",
-                     params.in_cloud ? ", here and in the cloud"
-                                     : " here; the cloud keeps its copy")) {
+                     params.in_cloud ? ", here and in Cisco XDR"
+                                     : " here; Cisco XDR keeps its copy")) {
         return exit_code;
     }
     return cli_call(cli, RPC_CASE_REMOVE, &params, NULL);
@@ -610,7 +610,7 @@ static int run_case_find(struct cli *cli)
         return exit_code;
     }
     exit_code = output_list(cli, &rpc_cloud_case_codec, &found.cases, columns,
-                            sizeof columns / sizeof *columns, "The cloud has no such casebook.");
+                            sizeof columns / sizeof *columns, "Cisco XDR has no such casebook.");
     if (found.more) {
         (void)fprintf(stderr, "More casebooks match. Give a longer text to find them.\n");
     }

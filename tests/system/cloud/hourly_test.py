@@ -54,7 +54,7 @@ def after_failures(cluster: Cluster) -> None:
     cluster.cloud.fault(action="entity_error", external_id_prefix="muster-", error_type="cluster_block_exception",
                         count=0)
     cluster.call("records.submit", {"records": [record(8, 30), record(9, 30)]})
-    wait_for("a report fails twice", lambda: times_logged(cluster, "the cloud confirmed") >= 2)
+    wait_for("a report fails twice", lambda: times_logged(cluster, "Cisco XDR confirmed") >= 2)
     cluster.leader().kill()
     cluster.cloud.clear_faults()
     wait_for("all is delivered", lambda: cluster.export()["delivered"] == len(RECORDS) + 2)

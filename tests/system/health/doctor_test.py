@@ -95,7 +95,7 @@ def test_all_well(node: Node, cloud: Cloud) -> None:
     found = doctor(node, (WARNING, FAILURE), "--region", "AMERICAS")
     for url in cloud.endpoints["regions"]["nam"].values():
         expect_code(found, "cloud", host_of(url), "ok", "DNS, TCP and TLS work")
-    expect_code(found, "cloud", "clock", "ok", "the cloud's")
+    expect_code(found, "cloud", "clock", "ok", "Cisco XDR's")
     expect_code(found, "files", "data folder", "ok", "0700")
     expect_code(found, "files", "root secret", "ok", "0600")
     expect_code(found, "node", "part", "ok", "is in service")
@@ -140,7 +140,7 @@ def test_broken_hosts(node: Node, cloud: Cloud) -> None:
     found = doctor(node, (FAILURE,), "--region", "AMERICAS")
     os.chmod(node.data, 0o700)
     expect_code(found, "cloud", host_of(urls["sse"]), "ok", "TLS work")
-    expect_code(found, "cloud", "clock", "clock", "s behind the cloud's")
+    expect_code(found, "cloud", "clock", "clock", "s behind Cisco XDR's")
     expect_code(found, "files", "data folder", "mode", "chmod 0700")
 
 

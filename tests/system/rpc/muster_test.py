@@ -362,14 +362,14 @@ def test_the_doctor_judges_the_status(c: Checker) -> None:
 
     run("all is well", 0, [("quorum", "ok", "ok", "leader esa2"), ("members", "ok", "ok", "the same version"),
                            ("feed", "ok", "ok", "after its message"),
-                           ("quota", "ok", "ok", "the cloud does not say how many are left")])
+                           ("quota", "ok", "ok", "Cisco XDR does not say how many are left")])
     run("calls left", 0, [("quota", "ok", "ok", "has 800 calls left")], {"quota_remaining": 800})
     run("few calls left", 7, [("quota", "warning", "quota-low", "has 799 calls left")], {"quota_remaining": 799})
     run("calls made", 0, [("quota", "ok", "ok", "7199 calls in the last hour by this cluster, of 8,000")],
         {"calls_last_hour": 7199, "quota_limit": 8000})
     run("many calls made", 7, [("quota", "warning", "quota-low", "7200 calls")],
         {"calls_last_hour": 7200, "quota_limit": 8000})
-    run("a pause", 7, [("quota", "warning", "paused", "the cloud are paused until")],
+    run("a pause", 7, [("quota", "warning", "paused", "calls to Cisco XDR are paused until")],
         {"cloud_pause_until_ms": now_ms + hour_ms})
     run("a pause that is over", 0, [("quota", "ok", "ok", "")], {"cloud_pause_until_ms": now_ms - hour_ms})
     run("no record", 7, [("feed", "warning", "no-records", "")], lag_ms=None)

@@ -6,11 +6,15 @@
 import type { Code, Said } from './coded';
 import { causes, needNames, outcomes } from './outcomes';
 
-/* What follows a colon is the other side's own words. */
+/*
+ * What follows a colon is the other side's own words. Where the tables have "the cloud", nodes since 0.7.0 write
+ * "Cisco XDR", and below feature level 5 they too store their texts without a code.
+ */
 const patternsOf = (table: Record<string, Code>) =>
   Object.entries(table).map(([beginning, code]) => {
     const source = beginning
       .replaceAll(/[.()*]/g, '\\$&')
+      .replace('the cloud', '(?:the cloud|Cisco XDR)')
       .replace(/\{status\}/, '(?<status>\\d+)')
       .replace(/\{user\}$/, '(?<user>[^:]+)')
       .replace(/\{(\w+)\}$/, '(?<$1>.*)')

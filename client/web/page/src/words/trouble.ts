@@ -123,5 +123,5 @@ const registrationCode = (error_code = '') => registrationErrors.get(error_code)
 
 export function registrationWords({ error, error_code, error_coded }: Registration): Words {
   const coded = error_coded?.code ? error_coded : { code: registrationCode(error_code) };
-  return keptWords(error, 'クラウドとのやり取りでエラーが発生しました。', coded);
+  return keptWords(error, 'Cisco XDR とのやり取りでエラーが発生しました。', coded);
 }
