@@ -176,7 +176,7 @@
     ROW(RPC_REGISTRATION_DEREGISTER, registration_deregister, "registration.deregister",           \
         rpc_deregister, rpc_registration, ADMIN, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,     \
         "Start deregistering the cluster. With `forget`: end the registration without asking "     \
-        "the cloud, after the portal deleted the device.")                                         \
+        "Cisco XDR, after the portal deleted the device.")                                         \
     ROW(RPC_REGISTRATION_CONFIRM, registration_confirm, "registration.confirm",                    \
         rpc_confirm, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                      \
         "State that the portal lists what `registration.status` shows as registered, and no "      \
@@ -195,14 +195,14 @@
         "Called by the web gateway, with the relay's secret: reports as dashboard tiles.")         \
     ROW(RPC_CLOUD_CHECK, cloud_check, "cloud.check",                                               \
         rpc_probe_order, rpc_probe, ADMIN, LEADER, NO, NO, NONE, NEVER, UNLOGGED,                  \
-        "Begin to try each call of the cloud with test data. Without `begin`: show the progress.") \
+        "Begin to try each call to Cisco XDR with test data. Without `begin`: show the progress.") \
     ROW(RPC_CREDENTIALS_LIST, credentials_list, "credentials.list",                                \
         rpc_empty, rpc_credentials, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                  \
         "The API clients, without their passwords.")                                               \
     ROW(RPC_CREDENTIALS_ADD, credentials_add, "credentials.add",                                   \
         rpc_credential_add, rpc_credential, ADMIN, LEADER, WEB, PASSWORD, PARAMS, NEVER, UNLOGGED, \
         "Store an API client for all members. The first one is selected. One that works is only "  \
-        "replaced by one that the cloud accepts, unless `force` is set.")                          \
+        "replaced by one that Cisco XDR accepts, unless `force` is set.")                          \
     ROW(RPC_CREDENTIALS_VERIFY, credentials_verify, "credentials.verify",                          \
         rpc_name, rpc_credential, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                   \
         "Test the named API client, or the selected one, and list its permissions.")               \
@@ -260,16 +260,16 @@
         "The export's state and totals.")                                                          \
     ROW(RPC_EXPORT_ENABLE, export_enable, "export.enable",                                         \
         rpc_empty, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                        \
-        "Enable the export of mail metadata to the cloud.")                                        \
+        "Enable the export of mail metadata to Cisco XDR.")                                        \
     ROW(RPC_EXPORT_SELECT, export_select, "export.select",                                         \
         rpc_select, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                       \
         "Enable the export for threats only. export.enable selects all records again.")            \
     ROW(RPC_EXPORT_DISABLE, export_disable, "export.disable",                                      \
         rpc_empty, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                        \
-        "Stop sending records, cases and automatic lookups to the cloud.")                         \
+        "Stop sending records, cases and automatic lookups to Cisco XDR.")                         \
     ROW(RPC_EXPORT_OMIT, export_omit, "export.omit",                                               \
         rpc_omit, rpc_done, ADMIN, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                         \
-        "Choose which parts of each message are withheld from the cloud: subjects, recipients, "   \
+        "Choose which parts of each message are withheld from Cisco XDR: subjects, recipients, "   \
         "internal, web-urls, or nothing.")                                                         \
     ROW(RPC_EXPORT_PAUSE, export_pause, "export.pause",                                            \
         rpc_pause, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                     \
@@ -282,7 +282,7 @@
         "Discard the pending records from the export. They stay searchable.")                      \
     ROW(RPC_EXPORT_DEAD_LETTERS, dead_letters, "export.dead_letters",                              \
         rpc_page, rpc_dead_letters, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                  \
-        "Records that the cloud permanently refused, with the reason.")                            \
+        "Records that Cisco XDR permanently refused, with the reason.")                            \
     ROW(RPC_EXPORT_RETRY, dead_letter_retry, "export.retry",                                       \
         rpc_sequence, rpc_done, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,                  \
         "Retry one dead letter, or all.")                                                          \
@@ -448,7 +448,7 @@
         "The digest of this node's state at an index, to compare it with another's.")              \
     ROW(RPC_NODE_CHECK, node_check, "node.check",                                                  \
         rpc_check, rpc_findings, OPERATOR, HERE, WEB, NO, NONE, ALWAYS, UNLOGGED,                  \
-        "Check this node and its connection to the cloud. Each finding has a verdict and a "       \
+        "Check this node and its connection to Cisco XDR. Each finding has a verdict and a "       \
         "remedy.")                                                                                 \
     ROW(RPC_DESCRIBE, describe, "rpc.describe",                                                    \
         rpc_empty, rpc_description, VIEWER, HERE, NO, NO, NONE, ALWAYS, UNLOGGED,                  \
@@ -519,16 +519,16 @@
         "Make a case the caller's current one.")                                                   \
     ROW(RPC_CASE_REMOVE, case_remove, "case.remove",                                               \
         rpc_case_remove, rpc_done, OPERATOR, LEADER, WEB, PASSWORD, NONE, NEVER, UNLOGGED,         \
-        "Delete a case. With `in_cloud`: its copy in the cloud, too.")                             \
+        "Delete a case. With `in_cloud`: its copy in Cisco XDR, too.")                             \
     ROW(RPC_CASE_FIND, case_find, "case.find",                                                     \
         rpc_case_find, rpc_cloud_cases, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,          \
-        "Find casebooks of the organisation in the cloud.")                                        \
+        "Find casebooks of the organisation in Cisco XDR.")                                        \
     ROW(RPC_CASE_MIRROR, case_mirror, "case.mirror",                                               \
         rpc_case_mirror, rpc_case_change, OPERATOR, LEADER, WEB, NO, NONE, NEVER, UNLOGGED,        \
         "Mirror such a casebook as a case of this cluster, and keep the two in sync.")             \
     ROW(RPC_CASE_REFRESH, case_refresh, "case.refresh",                                            \
         rpc_case_id, rpc_case, VIEWER, READ, WEB, NO, NONE, STALE, CASE_SHOWN,                     \
-        "Refresh a case from the cloud now, and show it with the changes that others made "        \
+        "Refresh a case from Cisco XDR now, and show it with the changes that others made "        \
         "there.")                                                                                  \
     ROW(RPC_APPLIANCE_LIST, appliance_list, "appliance.list",                                      \
         rpc_empty, rpc_appliances, VIEWER, READ, WEB, NO, NONE, STALE, UNLOGGED,                   \
