@@ -55,8 +55,8 @@ static struct status list_shared(struct daemon *daemon, struct discarded *list)
     if (registration.device_id.size > 0 &&
         registration_method(registration.through)->has_device_key) {
         add(list, view_text(list->arena,
-                            "what it knows of the cluster's registration, which stays in the "
-                            "cloud: device %.*s of %.*s. If `muster registration status` there "
+                            "what it knows of the cluster's registration, which stays in "
+                            "Cisco XDR: device %.*s of %.*s. If `muster registration status` there "
                             "names another, delete this one in the portal",
                             SLICE_ARG(registration.device_id), SLICE_ARG(registration.serial)));
     }
@@ -87,7 +87,7 @@ struct status reset_view(struct daemon *daemon, struct arena *arena, bool check,
         daemon->removed ? slice_of(daemon->removed_reason) : doubt_denial(daemon->doubt);
     if (daemon->superseded || !daemon->removed) {
         add(&list, slice_of("anything that only this side accepted since it was cut off; to keep "
-                            "it, first run `muster snapshot save FILE`"));
+                            "it, first run `muster backup save FILE`"));
     }
     add(&list, view_text(arena, "the folder %s", daemon->identity.path));
     *out = (struct rpc_discarded){

@@ -79,7 +79,9 @@ def test_completion(c: Checker) -> None:
     for line, expected in (("clu", "cluster"), ("-o json cluster token ", "create list revoke"),
                            ("status -o ", "csv json table wide"), ("doctor --region=E", "EUROPE"),
                            ("cluster remove b --f", "--force"), ("operator add --days 3 eve v", "viewer"),
-                           ("records search ip ::1 su", "subject"), ("snapshot save ", ""), ("cluster remove ", ""),
+                           ("records search ip ::1 su", "subject"), ("backup save ", ""), ("cluster remove ", ""),
+                           ("bac", "backup"), ("snap", ""), ("snapshot ver", "verify"),
+                           ("proxy enable --op", "--operators"), ("help dictionary ", "add remove show"),
                            (f"{node} cluster remove ", "esa1 esa2"), (f"{node} credentials select m", "main")):
         ran = subprocess.run(["bash", "-c", script, line], env=environment, text=True, capture_output=True, check=True)
         check_equal(f"completion of {line!r}", ran.stdout + ran.stderr, expected + "\n")
@@ -360,14 +362,14 @@ def test_the_doctor_judges_the_status(c: Checker) -> None:
 
     run("all is well", 0, [("quorum", "ok", "ok", "leader esa2"), ("members", "ok", "ok", "the same version"),
                            ("feed", "ok", "ok", "after its message"),
-                           ("quota", "ok", "ok", "the cloud does not say how many are left")])
+                           ("quota", "ok", "ok", "Cisco XDR does not say how many are left")])
     run("calls left", 0, [("quota", "ok", "ok", "has 800 calls left")], {"quota_remaining": 800})
     run("few calls left", 7, [("quota", "warning", "quota-low", "has 799 calls left")], {"quota_remaining": 799})
     run("calls made", 0, [("quota", "ok", "ok", "7199 calls in the last hour by this cluster, of 8,000")],
         {"calls_last_hour": 7199, "quota_limit": 8000})
     run("many calls made", 7, [("quota", "warning", "quota-low", "7200 calls")],
         {"calls_last_hour": 7200, "quota_limit": 8000})
-    run("a pause", 7, [("quota", "warning", "paused", "the cloud are paused until")],
+    run("a pause", 7, [("quota", "warning", "paused", "calls to Cisco XDR are paused until")],
         {"cloud_pause_until_ms": now_ms + hour_ms})
     run("a pause that is over", 0, [("quota", "ok", "ok", "")], {"cloud_pause_until_ms": now_ms - hour_ms})
     run("no record", 7, [("feed", "warning", "no-records", "")], lag_ms=None)
@@ -496,7 +498,7 @@ def test_help_slips_and_widths(c: Checker) -> None:
     c.run("help for one command", ["help", "cluster", "join"], out=["--token-file"])
     c.run("-h after a command", ["cluster", "join", "-h"], out=["--token-file"])
     for typed, meant in (("recrods search", "records"), ("cluster jion", "cluster join"),
-                         ("block", "dictionary add"), ("backup", "snapshot save"),
+                         ("block", "blocklist add"), ("restore", "backup restore"),
                          ("cluster token crate", "cluster token create")):
         c.run("a slip: " + typed, typed.split(), code=2, err=[f"did you mean: muster {meant}\n"])
     ran = c.run("no such command", ["cluster", "nonsense"], code=2)
