@@ -16,6 +16,7 @@
 
 enum verdict {
     VERDICT_OK,
+    VERDICT_UNKNOWN, /* The check was not made. */
     VERDICT_WARNING,
     VERDICT_FAILURE,
 };
@@ -32,6 +33,7 @@ static struct slice verdict_name(enum verdict verdict)
 {
     switch (verdict) {
     case VERDICT_OK: break;
+    case VERDICT_UNKNOWN: return slice_of("unknown");
     case VERDICT_WARNING: return slice_of("warning");
     case VERDICT_FAILURE: return slice_of("failure");
     }
@@ -141,7 +143,7 @@ void checks_host(struct findings *findings, const char *url, const char *proxy,
 void checks_no_region(struct findings *findings)
 {
     findings->group = "cloud";
-    add(findings, "region", VERDICT_OK, "no-region",
+    add(findings, "region", VERDICT_UNKNOWN, "no-region",
         slice_of(
             "none is set, so no cloud was checked; `muster doctor --region EUROPE` checks one"),
         slice_of(""));
@@ -150,7 +152,7 @@ void checks_no_region(struct findings *findings)
 void checks_sse_skipped(struct findings *findings)
 {
     findings->group = "cloud";
-    add(findings, "SSE host", VERDICT_OK, "skipped",
+    add(findings, "SSE host", VERDICT_UNKNOWN, "skipped",
         slice_of("not checked, because visibility_url and ctia_url name another cloud"),
         slice_of(""));
 }
@@ -161,7 +163,7 @@ void checks_inbound(struct findings *findings, const struct registration_view *r
     const bool is_tried = registration->state == REGISTRATION_REGISTERED && !is_paused;
     findings->group = "cloud";
     if (!registration_method(registration->through)->is_module) {
-        add_coded(findings, "inbound", VERDICT_OK, "inbound-untried",
+        add_coded(findings, "inbound", VERDICT_UNKNOWN, "inbound-untried",
                   CODED_FINDING_INBOUND_UNTRIED());
     } else if (is_tried && registration->error.size == 0) {
         add_coded(findings, "inbound", VERDICT_OK, "inbound-works", CODED_FINDING_INBOUND_WORKS());
@@ -169,7 +171,8 @@ void checks_inbound(struct findings *findings, const struct registration_view *r
         add_coded(findings, "inbound", VERDICT_WARNING, "inbound-fails",
                   CODED_FINDING_INBOUND_FAILS());
     } else {
-        add_coded(findings, "inbound", VERDICT_OK, "inbound-later", CODED_FINDING_INBOUND_LATER());
+        add_coded(findings, "inbound", VERDICT_UNKNOWN, "inbound-later",
+                  CODED_FINDING_INBOUND_LATER());
     }
 }
 

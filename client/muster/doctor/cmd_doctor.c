@@ -7,7 +7,7 @@
  *       FAILURE  api-sse.cisco.com:443         no TCP connection: refused: the port is closed
  *                what helps: Open HTTPS (TCP 443) from this node to ...
  *
- * Exit code: 0 all ok, 7 there are warnings, 1 there are failures; 4 or 5 if the node did not answer, and
+ * Exit code: 0 all ok or unknown, 7 there are warnings, 1 there are failures; 4 or 5 if the node did not answer, and
  * then what can be seen from outside is shown.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -39,6 +39,7 @@ static const char *verdict_name(enum doctor_verdict verdict)
 {
     switch (verdict) {
     case DOCTOR_OK: break;
+    case DOCTOR_UNKNOWN: return "unknown";
     case DOCTOR_WARNING: return "warning";
     case DOCTOR_FAILURE: return "failure";
     }
@@ -82,6 +83,9 @@ static enum colour colour_of(struct slice verdict)
 {
     if (slice_equal(verdict, slice_of("ok"))) {
         return COLOUR_GOOD;
+    }
+    if (slice_equal(verdict, slice_of("unknown"))) {
+        return COLOUR_FAINT;
     }
     return slice_equal(verdict, slice_of("warning")) ? COLOUR_WARN : COLOUR_BAD;
 }

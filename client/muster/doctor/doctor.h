@@ -12,6 +12,7 @@
 
 enum doctor_verdict {
     DOCTOR_OK,
+    DOCTOR_UNKNOWN, /* The check was not made. It does not affect the exit code. */
     DOCTOR_WARNING,
     DOCTOR_FAILURE,
 };

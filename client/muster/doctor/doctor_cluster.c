@@ -105,10 +105,12 @@ static void estimate_quota(struct doctor *doctor, const struct rpc_export *expor
     bool low =
         export->quota_limit != 0 &&
         export->calls_last_hour >= export->quota_limit - export->quota_limit / QUOTA_WARNING_PART;
+    enum doctor_verdict verdict = DOCTOR_UNKNOWN;
     if (export->quota_limit != 0) {
         (void)output_count(export->quota_limit, most);
+        verdict = low ? DOCTOR_WARNING : DOCTOR_OK;
     }
-    doctor_add(doctor, "quota", low ? DOCTOR_WARNING : DOCTOR_OK, low ? "quota-low" : "ok",
+    doctor_add(doctor, "quota", verdict, low ? "quota-low" : "ok",
                doctor_text(doctor,
                            "%llu calls in the last hour by this cluster, of %s for the whole "
                            "organisation; the cloud does not say how many are left",

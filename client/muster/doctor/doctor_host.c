@@ -67,12 +67,15 @@ static void add_facts(struct doctor *doctor, const struct rpc_host *host)
     }
     for (size_t i = 0; i < host->channels.count; i++) {
         const uint64_t at_ms = channels[i].sent_at_ms;
-        if (!channels[i].failing && channels[i].reason.size == 0) {
-            add_ok(doctor, "notices",
-                   doctor_text(doctor, "by %.*s: this host %s%s", SLICE_ARG(channels[i].name),
-                               at_ms != 0 ? "sent one " : "has not had to send one",
-                               at_ms != 0 ? output_ago(at_ms, ago) : ""));
+        if (channels[i].failing || channels[i].reason.size > 0) {
+            continue;
         }
+        const struct slice what =
+            doctor_text(doctor, "by %.*s: this host %s%s", SLICE_ARG(channels[i].name),
+                        at_ms != 0 ? "sent one " : "has not had to send one",
+                        at_ms != 0 ? output_ago(at_ms, ago) : "");
+        doctor_add(doctor, "notices", at_ms != 0 ? DOCTOR_OK : DOCTOR_UNKNOWN, "ok", what,
+                   (struct slice){0});
     }
 }
 

@@ -90,7 +90,7 @@ static void write_findings(const struct report *report, const struct doctor *doc
         const struct rpc_finding *finding = &doctor->items[i];
         const struct slice code =
             doctor->problem_codes[i].size > 0 ? doctor->problem_codes[i] : finding->code;
-        if (!slice_is(finding->verdict, "ok")) {
+        if (!slice_is(finding->verdict, "ok") && !slice_is(finding->verdict, "unknown")) {
             (void)fprintf(report->file, "%.*s: %.*s [%.*s]\n", SLICE_ARG(finding->group),
                           SLICE_ARG(finding->verdict), SLICE_ARG(code));
         }

@@ -1129,7 +1129,7 @@ extern const struct codec rpc_check_codec;
 struct rpc_finding {
     struct slice group;   /* cloud, disk, files, node */
     struct slice subject; /* "visibility.amp.cisco.com:443", "fsync" */
-    struct slice verdict; /* ok, warning, failure */
+    struct slice verdict; /* ok, unknown (not tried), warning, failure */
     struct slice code;    /* For programs: "ok", "name", "certificate-issuer", "full" ... */
     struct slice what;    /* One sentence. */
     struct slice remedy;  /* What to do; empty if nothing. */

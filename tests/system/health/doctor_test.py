@@ -19,12 +19,12 @@ OK, FAILURE, WARNING, NO_ANSWER, NO_SUCH = 0, 1, 7, 4, 3
 
 
 def doctor(node, expect, *arguments):
-    """Findings by (group, subject); what was not ok must come with what helps."""
+    """Findings by (group, subject); a warning or a failure must come with what helps."""
     code, out, err = node.world.muster(node, "-o", "json", "doctor", *arguments)
     check(code in expect, f"muster doctor: exit {code}, not one of {expect}\n{out}{err}")
     found = {}
     for finding in json.loads(out)["findings"]:
-        check((finding["verdict"] == "ok") == (finding["remedy"] == ""), f"what helps? {finding}")
+        check((finding["verdict"] in ("ok", "unknown")) == (finding["remedy"] == ""), f"what helps? {finding}")
         found[finding["group"], finding["subject"]] = finding
     verdicts = {finding["verdict"] for finding in found.values()}
     worst = FAILURE if "failure" in verdicts else WARNING if "warning" in verdicts else OK
@@ -91,7 +91,7 @@ def node(world: World, cloud: Cloud) -> Node:
 def test_all_well(node: Node, cloud: Cloud) -> None:
     found = doctor(node, (WARNING, FAILURE))  # A busy disk may be one.
     finding = expect_code(found, "cloud", "region", "no-region", "muster doctor --region")
-    check(finding["verdict"] == "ok", f"a site without a cloud is warned: {finding}")
+    check(finding["verdict"] == "unknown", f"a site without a cloud is warned: {finding}")
     found = doctor(node, (WARNING, FAILURE), "--region", "AMERICAS")
     for url in cloud.endpoints["regions"]["nam"].values():
         expect_code(found, "cloud", host_of(url), "ok", "DNS, TCP and TLS work")
@@ -118,6 +118,8 @@ def test_another_cloud(node: Node, cloud: Cloud) -> None:
     check(subjects == {host_of(urls["visibility"]), host_of(urls["private_intel"]), "SSE host", "inbound", "clock"},
           f"{subjects}")
     expect_code(found, "cloud", "inbound", "inbound-untried", "only Cisco XDR can connect")
+    check_equal("what was not tried", {found["cloud", name]["verdict"] for name in ("SSE host", "inbound")},
+                {"unknown"})
 
 
 def test_broken_hosts(node: Node, cloud: Cloud) -> None:

@@ -355,12 +355,13 @@ def test_the_doctor_judges_the_status(c: Checker) -> None:
             seen = [f for f in found
                     if (f["subject"], f["verdict"], f["code"]) == (subject, verdict, kind) and text in f["what"]]
             check_equal(f"{name}: {subject} in {found}", len(seen), 1)
-        check_equal(f"{name}: remedies", [f for f in found if (f["verdict"] == "ok") != (f["remedy"] == "")], [])
+        check_equal(f"{name}: remedies",
+                    [f for f in found if (f["verdict"] in ("ok", "unknown")) != (f["remedy"] == "")], [])
         return found
 
     run("all is well", 0, [("quorum", "ok", "ok", "leader esa2"), ("members", "ok", "ok", "the same version"),
                            ("feed", "ok", "ok", "after its message"),
-                           ("quota", "ok", "ok", "the cloud does not say how many are left")])
+                           ("quota", "unknown", "ok", "the cloud does not say how many are left")])
     run("calls left", 0, [("quota", "ok", "ok", "has 800 calls left")], {"quota_remaining": 800})
     run("few calls left", 7, [("quota", "warning", "quota-low", "has 799 calls left")], {"quota_remaining": 799})
     run("calls made", 0, [("quota", "ok", "ok", "7199 calls in the last hour by this cluster, of 8,000")],
@@ -369,7 +370,7 @@ def test_the_doctor_judges_the_status(c: Checker) -> None:
         {"calls_last_hour": 7200, "quota_limit": 8000})
     run("a pause", 7, [("quota", "warning", "paused", "the cloud are paused until")],
         {"cloud_pause_until_ms": now_ms + hour_ms})
-    run("a pause that is over", 0, [("quota", "ok", "ok", "")], {"cloud_pause_until_ms": now_ms - hour_ms})
+    run("a pause that is over", 0, [("quota", "unknown", "ok", "")], {"cloud_pause_until_ms": now_ms - hour_ms})
     run("no record", 7, [("feed", "warning", "no-records", "")], lag_ms=None)
     late = run("late records", 7, [("feed", "warning", "feed-lag", "11 min after its message")], lag_ms=660000)
     check_equal("a wrong zone is a cause", [f["subject"] for f in late if "--timezone" in f["remedy"]], ["feed"])
@@ -378,6 +379,10 @@ def test_the_doctor_judges_the_status(c: Checker) -> None:
     problem = {"what": "esa3 is not reached", "remedy": "Check it", "about": "members"}
     run("a problem", 7, [("members", "warning", "problem", "esa3 is not reached")], problems=[problem])
     run("a severe problem", 1, [("members", "failure", "problem", "")], problems=[{**problem, "severe": True}])
+    for sent_at_ms, verdict in ((0, "unknown"), (now_ms, "ok")):
+        host = {"channels": [{"name": "mail", "sent_at_ms": sent_at_ms}]}
+        run(f"a channel that is {verdict}", 0, [("notices", verdict, "ok", "by mail")],
+            members=[{**STATUS["members"][0], "host": host}])
     run("the node's own", 7, [("space", "warning", "x", "w")], own="warning")
     run("the worst of both", 1, [("space", "failure", "x", "w"), ("quota", "warning", "quota-low", "")],
         {"quota_remaining": 0}, own="failure")

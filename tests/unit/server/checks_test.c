@@ -39,7 +39,8 @@ static void check_finding(const char *subject, const char *verdict, const char *
     CHECK_SLICE(finding->code, slice_of(code));
     CHECK(finding->what.size > 0);
     CHECK(contains(finding->what, word) || contains(finding->remedy, word));
-    CHECK((finding->remedy.size == 0) == (strcmp(verdict, "ok") == 0));
+    CHECK((finding->remedy.size == 0) ==
+          (strcmp(verdict, "ok") == 0 || strcmp(verdict, "unknown") == 0));
     CHECK(!contains(finding->what, "%s") && !contains(finding->remedy, "%s"));
 }
 
@@ -228,7 +229,7 @@ static void test_clock(void **state)
     }
     begin("no region");
     checks_no_region(&findings);
-    check_finding("region", "ok", "no-region", "muster doctor --region");
+    check_finding("region", "unknown", "no-region", "muster doctor --region");
 }
 
 static void test_disk(void **state)

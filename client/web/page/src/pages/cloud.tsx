@@ -218,8 +218,8 @@ function WayStep({ region, open, appliance }: { region: Region | undefined; open
   const reply = useReply('node.check', open && region && mayCall('node.check') ? { region } : null);
   const findings = (reply.value?.findings ?? []).filter((one: Finding) => wayGroups.includes(one.group));
   const bad = findings.filter(one => !['ok', 'unknown'].includes(one.verdict));
-  const skipped = findings.filter(one => one.code === 'skipped' || one.verdict === 'unknown');
-  const inbound = findings.filter(one => one.subject === 'inbound' && one.verdict === 'ok');
+  const inbound = findings.filter(one => one.subject === 'inbound' && !bad.includes(one));
+  const skipped = findings.filter(one => one.code === 'skipped');
   const passed = findings.length - skipped.length - inbound.length;
   const place = !open ? 'later' : findings.length > 0 && bad.every(one => one.verdict === 'warning') ? 'done' : 'now';
   return (
