@@ -5,6 +5,8 @@
  * wrote its file, or if the copy that --copy-to asked for or the test mail through --smtp has failed;
  * otherwise that of the step that failed.
  *
+ * With -o json, stdout has only the result, and the plan, the progress and the advice go to stderr.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <errno.h>
@@ -16,6 +18,7 @@
 
 #include "base/hex.h"
 #include "base/text.h"
+#include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cli/status_view.h"
 #include "setup.h"
@@ -49,6 +52,7 @@ static struct status parse_token(struct setup *setup)
     struct join_token token;
     const struct status status = join_token_parse(secret_slice(&setup->token), &token);
     if (!failed(status)) {
+        hex_encode((struct slice){token.id, sizeof token.id}, setup->token_id);
         hex_encode((struct slice){token.cluster_id, sizeof token.cluster_id}, setup->token_cluster);
         (void)snprintf(setup->token_address, sizeof setup->token_address, "%s", token.addresses[0]);
     }
@@ -214,6 +218,7 @@ static void print_next_steps(struct setup *setup)
 
 static int finish(struct setup *setup)
 {
+    setup_revoke_spare_token(setup);
     (void)printf("\n");
     /* The doctor would call the pause after a restore a failure. */
     const int verdict = setup->has_restored ? 0 : setup_run(setup, "doctor", NULL);
@@ -254,12 +259,39 @@ static int plan_and_act(struct setup *setup)
     return finish(setup);
 }
 
+struct result {
+    bool changed;
+};
+
+static const struct codec_field result_fields[] = {
+    CODEC_FIELD(struct result, 1, changed, CODEC_BOOL, 1),
+};
+static const struct codec result_codec = CODEC(struct result, "setup_result", result_fields);
+
+/* The commands that setup calls print too, so stdout itself is diverted. The result also follows a failure, because
+ * the steps before the failure have changed the host. */
+static int plan_and_act_with_json(struct setup *setup)
+{
+    const int out = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
+    if (out < 0) {
+        return setup_result(setup, fail_errno(errno, "duplicate stdout"));
+    }
+    (void)dup2(STDERR_FILENO, STDOUT_FILENO);
+    const int exit_code = plan_and_act(setup);
+    (void)fflush(stdout);
+    (void)dup2(out, STDOUT_FILENO);
+    (void)close(out);
+    int print_code = 0;
+    (void)output_json(setup->cli, &result_codec, &(struct result){setup->is_changed}, &print_code);
+    return exit_code != 0 ? exit_code : print_code;
+}
+
 static int run_setup(struct cli *cli)
 {
     struct setup setup = {.cli = cli};
     int exit_code = prepare(&setup);
     if (exit_code == 0) {
-        exit_code = plan_and_act(&setup);
+        exit_code = cli->json ? plan_and_act_with_json(&setup) : plan_and_act(&setup);
     }
     secret_release(&setup.token);
     secret_release(&setup.password);

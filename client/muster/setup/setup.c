@@ -15,6 +15,7 @@ bool setup_will(struct setup *setup, const char *format, ...)
         (void)printf("Setup will:\n");
     }
     setup->change_count++;
+    setup->is_changed |= !setup->is_plan || cli_has(setup->cli, "--check");
     va_list arguments;
     va_start(arguments, format);
     (void)printf(setup->is_plan ? "  - " : "==> ");

@@ -37,6 +37,8 @@ struct setup {
     bool is_plan;
     /* Changes that this walk has announced. */
     size_t change_count;
+    /* This run has begun a change; with --check, the plan has one. */
+    bool is_changed;
     /* An option had no effect, because it belongs into a file that somebody wrote. */
     bool has_ignored;
     struct secret token; /* Empty without --join. */
@@ -52,6 +54,7 @@ struct setup {
     /* Why this run's test mail was not sent; NULL if it was, or if there was none. */
     const char *mail_failure;
     /* Of the token. */
+    char token_id[2 * sizeof((struct join_token){0}).id + 1];
     char token_cluster[2 * RPC_CLUSTER_ID_SIZE + 1];
     char token_address[128];
     /* By the node's own word; all zero if it does not answer. */
@@ -121,6 +124,9 @@ MUST_USE struct status setup_await_node(struct setup *setup);
 setup_check setup_check_serial;
 setup_step setup_node;
 setup_step setup_membership;
+
+/* Revoke the token of --join if this host was a member already. A failure is only a warning. */
+void setup_revoke_spare_token(struct setup *setup);
 
 /* ---- setup_proxy.c ---- */
 

@@ -211,9 +211,9 @@ int setup_check_options(struct setup *setup)
     }
     /* Without --socket, the path is the environment's own string, which setup ignores. */
     const bool has_socket = cli->connect.socket_path != getenv("MUSTER_SOCKET");
-    if (has_socket || cli->connect.address != NULL || cli->json || cli->csv || cli->stale) {
+    if (has_socket || cli->connect.address != NULL || cli->csv || cli->stale) {
         return cli_usage(cli, "setup works on this host's service, and takes no --socket, "
-                              "--address, --stale or -o");
+                              "--address, --stale or -o csv");
     }
     return check_origin(cli);
 }

@@ -10,6 +10,7 @@
 
 #include "base/address_scope.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "cli/cli_output.h"
 #include "cli/cmd.h"
 #include "cli/status_view.h"
@@ -311,6 +312,49 @@ static int join(struct setup *setup)
     struct cli call = setup_begin_call(setup, "cluster join", NULL);
     const int exit_code = setup_end_call(&call, cmd_join(&call, secret_slice(&setup->token)));
     return exit_code != 0 ? exit_code : setup_result(setup, setup_await_node(setup));
+}
+
+/* A token that was created for another node stays usable for that one. */
+static bool is_token_spare(const struct setup *setup, const struct codec_list *tokens)
+{
+    const struct rpc_token *all = tokens->items;
+    for (size_t i = 0; i < tokens->count; i++) {
+        if (slice_is(all[i].token_id, setup->token_id)) {
+            return slice_is(all[i].state, "usable") &&
+                   (all[i].for_name.size == 0 ||
+                    slice_equal(all[i].for_name, setup->node.node_name));
+        }
+    }
+    return false;
+}
+
+/* Each repeat of `muster cluster token create | muster setup --join -` creates a token. Revoking that token only
+ * undoes the first half of the pipe, so it does not count as a change. */
+void setup_revoke_spare_token(struct setup *setup)
+{
+    const struct rpc_token_id id = {slice_of(setup->token_id)};
+    struct rpc_tokens list = {0};
+    struct rpc_done done;
+    struct connection_error error;
+    if (setup->token.size == 0) {
+        return;
+    }
+    struct status status = cli_try_patiently(setup->cli, RPC_CLUSTER_TOKEN_LIST,
+                                             &(struct rpc_empty){0}, &list, &error);
+    if (!failed(status) && !is_token_spare(setup, &list.tokens)) {
+        return;
+    }
+    if (!failed(status)) {
+        status = cli_try_patiently(setup->cli, RPC_CLUSTER_TOKEN_REVOKE, &id, &done, &error);
+    }
+    if (failed(status)) {
+        (void)fprintf(stderr,
+                      "Warning: the join token may still be usable.\n"
+                      "  how to fix: muster cluster token revoke %s\n",
+                      setup->token_id);
+    } else {
+        (void)printf("This host is a member already, so the unused join token was revoked.\n");
+    }
 }
 
 int setup_membership(struct setup *setup)

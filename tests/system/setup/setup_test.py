@@ -49,6 +49,12 @@ def token_of(host: Host) -> str:
     return ask(host, "cluster token create")["token"]
 
 
+def changed(host: Host, command: str, stdin: str = "", expect: int = 0) -> bool:
+    ran = host.attempt(f"{command} -o json", stdin)
+    check_equal(f"the exit code of {ran}", ran.returncode, expect)
+    return json.loads(ran.stdout)["changed"]
+
+
 def check_ready(host: Host, *settings: str) -> None:
     enabled = sorted(path.stem for path in host.file("/run/units").glob("*.enabled"))
     check_equal(f"units of {host.name}", enabled, UNITS)
@@ -83,6 +89,7 @@ def test_refusals_change_nothing(world: World) -> None:
                            ("--cluster hq --yes --admin ann", "--password-file"),
                            ("--cluster hq --yes --page-certificate /etc/hosts --page-key /etc/hosts", "its key"),
                            ("--cluster hq --check --socket /run/other.sock", "takes no --socket"),
+                           ("--cluster hq --check -o csv", "or -o csv"),
                            ("--cluster hq --yes --copy-to=-oPort=1@vault:x", "--copy-to takes USER@HOST:FOLDER"),
                            ("--cluster hq --yes --copy-to 'a@vault:x y'", "--copy-to takes"),
                            ("--cluster hq --yes --smtp relay:0", "--smtp takes"),
@@ -96,6 +103,8 @@ def test_refusals_change_nothing(world: World) -> None:
                           expect=USAGE), words)
     host.run("muster setup --cluster hq --check --gateway a.example=S1,b=S2 --timezone A=+09:00,s2=UTC")
     contains(host.run(f"{FIRST} --check"), "form the cluster hq", SYSLOG, f"{host.address}:7671")
+    check_equal("a check would change", changed(host, f"{FIRST} --check"), True)
+    check_equal("without a confirmation", changed(host, "muster setup --cluster hq", expect=USAGE), False)
     contains(host.run("muster status", expect=UNREACHABLE), "`muster setup`")
     check_equal("after refusals and a check", picture_of(host), {})
 
@@ -116,11 +125,13 @@ def interrupted(host: Host) -> None:
     for name in (host.address, "mx1", "mx1.example"):
         shake_hands(host, "/etc/muster/web.crt", name)
     findings = json.loads(host.attempt("muster doctor -o json").stdout)["findings"]
-    check_equal("about the cloud", {one["verdict"] for one in findings if one["group"] == "cloud"}, {"ok"})
+    check_equal("about the cloud", {one["verdict"] for one in findings if one["group"] == "cloud"}, {"unknown"})
     host.run("muster snapshot verify /var/backups/muster/*.snapshot --recovery-key-file /root/muster-recovery.key")
     before = picture_of(host)
     for command in (f"{FIRST} --yes", "muster setup"):
         contains(host.run(command), "nothing to change")
+    for option in ("--yes", "--check"):
+        check_equal(f"again with {option}", changed(host, f"{FIRST} {option}"), False)
     contains(host.run("muster setup --cluster other --yes", expect=REFUSED), "belongs to the cluster hq")
     contains(host.run("muster setup --store-size 64 --yes", expect=USAGE), "16384 to")
     check_equal("after more runs", picture_of(host), before)
@@ -135,6 +146,16 @@ def joins(first: Host, host: Host, command: str) -> None:
     check_ready(host)
     check_equal("syslog", lines_of(host, "syslog-mail.conf"), lines_of(first, "syslog-mail.conf"))
     contains(host.run("MUSTER_SOCKET=/run/other.sock muster setup --join - --yes", token), "nothing to change")
+
+
+def joins_again(first: Host, host: Host) -> None:
+    """A member revokes the token that it does not need, unless it only checks, or the token is for another node."""
+    for creating, option, state in (("", "--yes", "revoked"), (f"--for {host.name}", "--yes", "revoked"),
+                                    ("", "--check", "usable"), ("--for mx9", "--yes", "usable")):
+        created = ask(first, f"cluster token create {creating}")
+        check_equal("changed", changed(host, f"muster setup --join - {option}", created["token"]), False)
+        states = {one["token_id"]: one["state"] for one in ask(first, "cluster token list")["tokens"]}
+        check_equal(f"the token after {creating} {option}", states[created["token_id"]], state)
 
 
 def changes(first: Host, second: Host) -> None:
@@ -167,7 +188,7 @@ def changes(first: Host, second: Host) -> None:
     wait_for("stopped services", lambda: "are not running on mx1" in first.attempt("muster doctor").stdout)
     contains(first.attempt("muster doctor").stdout, "muster-web", "muster-snapshot.timer")
     contains(first.run("muster setup --admin ann --password-file - --yes", PASSWORD), "keeps the password")
-    first.run("muster setup --syslog off --yes")
+    check_equal("changed", changed(first, "muster setup --syslog off --yes"), True)
     wait_for("the other host still listens", lambda: host_problems(second) == ["outdated"])
     second.run("muster setup --syslog tcp:514 --yes")
     wait_for("this host does not listen yet", lambda: host_problems(first) == ["missing"])
@@ -314,6 +335,7 @@ def test_hosts_form_a_cluster_and_change_it(world: World) -> None:
     contains(second.run("muster setup --join - --check --keep-mail 7", token_of(first)),
              "keep mail records for 7 days, in the whole cluster", "NOT checked")
     joins(first, second, "muster setup --join - --yes")
+    joins_again(first, second)
     contains(third.run("muster setup --join - --yes --host 127.0.0.1", token_of(first), expect=REFUSED),
              "muster setup --host ADDRESS")
     joins(first, third, f"muster setup --join TOKEN --yes --host {third.address}")
