@@ -54,6 +54,7 @@ nav:
           - Monitor with Prometheus: guides/monitoring.md
           - Set the retention: guides/retention.md
           - Archive in OpenSearch: guides/archive.md
+          - Install with Ansible: guides/ansible.md
           - Back up and restore: guides/backup.md
           - Replace a host: guides/replace-host.md
           - Recover a cluster: guides/recovery.md

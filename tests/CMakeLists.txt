@@ -83,7 +83,7 @@ add_check(archive.restored all - COST 120 SLOTS 16 REQUIRES opensearch older_rel
     COMMAND ${here}/archive/run -n 0 -k test_new_leader)
 add_check(archive.three_nodes all - COST 300 SLOTS 16 REQUIRES opensearch
     COMMAND ${here}/archive/run -n 0 -m exploration)
-add_check(package.containers all - COST 900 TIMEOUT 3600 SLOTS 16 REQUIRES debian_packages COMMAND ${here}/package/run)
+add_check(package.containers all - COST 1200 TIMEOUT 3600 SLOTS 16 REQUIRES debian_packages COMMAND ${here}/package/run)
 add_check(sso.recipe all - COST 60 REQUIRES apache COMMAND ${here}/sso/run)
 add_check(sso.client all - COST 60 REQUIRES apache COMMAND ${here}/sso/run-client)
 
