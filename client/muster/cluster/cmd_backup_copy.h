@@ -1,10 +1,10 @@
 /*
- * What `muster setup` must know of `muster snapshot copy`.
+ * What `muster setup` must know of `muster backup copy`.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#ifndef CMD_SNAPSHOT_COPY_H
-#define CMD_SNAPSHOT_COPY_H
+#ifndef CMD_BACKUP_COPY_H
+#define CMD_BACKUP_COPY_H
 
 #include <stdbool.h>
 
