@@ -50,8 +50,8 @@ def test_all_that_still_works_is_named(node: Node) -> None:
     node.muster(*eve, "user", "add", "bob", "viewer", "--directory", node.directory)
     for name in ("bob", "eve"):
         node.muster(*eve, "user", "password", name, "--password-file", "-", secret=PASSWORD)
-    node.muster(*eve, "proxy", "enable", "--viewers", "staff")
-    node.muster("proxy", "enable", "--viewers", "all")
+    node.muster(*eve, "sso", "enable", "--viewers", "staff")
+    node.muster("sso", "enable", "--viewers", "all")
 
     wanted = [("api_token", "kept"), ("join_token", usable), ("recovery_key", key), ("certificate", "bob"),
               ("password", "bob"), ("sso_secret", "")]
@@ -72,7 +72,7 @@ def test_all_that_still_works_is_named(node: Node) -> None:
     node.muster("user", "add", "bob", "viewer", "--directory", str(folder / "new"))
     node.muster("user", "password", "bob", "--password-file", "-", secret=PASSWORD)
     node.call("proxy.disable")
-    node.muster("proxy", "enable", "--viewers", "staff")
+    node.muster("sso", "enable", "--viewers", "staff")
     node.muster("cluster", "recovery-key", str(folder / "second"), "--replace", "--yes")
     wait_for("the cluster key has changed, and nothing is left", lambda: not grants(node, "eve"))
 
