@@ -336,6 +336,13 @@ static bool means_not_logged(enum record_key_kind kind, struct slice value)
            (is_named(value, "unknown") || is_named(value, "not logged"));
 }
 
+/* A mail program shows this name for a bounce, whose envelope has no sender. */
+static bool means_empty_sender(enum record_key_kind kind, struct slice value)
+{
+    return kind == RECORD_KEY_SENDER &&
+           (is_named(value, "mailer-daemon") || is_named(value, "mailer-daemon@"));
+}
+
 /* "ann.lee" and "example.com" look alike, so a person is asked for as both. */
 static void offer_kind(struct search_term *term, enum record_key_kind kind, struct slice value,
                        struct arena *arena)
@@ -345,9 +352,7 @@ static void offer_kind(struct search_term *term, enum record_key_kind kind, stru
     if (is_person && is_domain(value)) {
         offer(term, kind, "@", value, arena);
     }
-    /* A mail program shows this name for a bounce, whose envelope has no sender. */
-    if (kind == RECORD_KEY_SENDER &&
-        (is_named(value, "mailer-daemon") || is_named(value, "mailer-daemon@"))) {
+    if (means_empty_sender(kind, value)) {
         offer(term, kind, "", slice_of(RECORD_EMPTY_SENDER), arena);
     }
     if (kind == RECORD_KEY_CATEGORY && web_category_code(value).size > 0) {

@@ -274,6 +274,17 @@ static enum message_disposition without_recipients(const struct message_record *
     return went_on_as_others(record) ? MESSAGE_SPLIT : MESSAGE_FINISHED;
 }
 
+static void settle_outcome(const struct message_record *record,
+                           const struct quarantine_event *remaining,
+                           struct message_outcome *outcome)
+{
+    share(record, outcome);
+    apply_actions(record, remaining, outcome);
+    if (message_outcome_is_handed_on(record, outcome)) {
+        outcome->disposition = slice_of(message_disposition_name(MESSAGE_SPLIT));
+    }
+}
+
 void message_record_settle(struct message_record *record)
 {
     struct message_outcome *outcomes = record->outcomes.items;
@@ -289,11 +300,7 @@ void message_record_settle(struct message_record *record)
         qsort(outcomes, record->outcomes.count, sizeof(*outcomes), compare_places);
     }
     for (size_t i = 0; i < record->outcomes.count; i++) {
-        share(record, &outcomes[i]);
-        apply_actions(record, remaining, &outcomes[i]);
-        if (message_outcome_is_handed_on(record, &outcomes[i])) {
-            outcomes[i].disposition = slice_of(message_disposition_name(MESSAGE_SPLIT));
-        }
+        settle_outcome(record, remaining, &outcomes[i]);
         enum message_disposition own = disposition_of(&outcomes[i]);
         is_delivered = is_delivered || own == MESSAGE_DELIVERED;
         went_on = went_on || own == MESSAGE_SPLIT;
