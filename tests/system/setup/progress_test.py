@@ -8,11 +8,14 @@ import pty
 import re
 import subprocess
 
+from testenv.cluster import World
+
 PROGRESS = pathlib.Path(__file__).resolve().parents[3] / "deploy/progress"
 
 
-def build(folder: pathlib.Path, last_command: str, stdout: int = subprocess.PIPE) -> subprocess.CompletedProcess:
+def build(world: World, last_command: str, stdout: int = subprocess.PIPE) -> subprocess.CompletedProcess:
     """Twenty steps, one after the other."""
+    folder = pathlib.Path(world.directory)
     commands = ["true"] * 19 + [last_command]
     (folder / "build.ninja").write_text("rule step\n  command = $does\nbuild 0: phony build.ninja\n" + "".join(
         f"build {number + 1}: step {number}\n  does = {command}\n" for number, command in enumerate(commands)))
@@ -23,24 +26,24 @@ def shown(output: bytes) -> list[tuple[str, int]]:
     return [(activity.decode(), int(percent)) for activity, percent in re.findall(rb"(\w+) +(\d+) %", output)]
 
 
-def test_a_log_gets_a_line_for_every_tenth(tmp_path: pathlib.Path) -> None:
-    done = build(tmp_path, "echo a remark")
+def test_a_log_gets_a_line_for_every_tenth(world: World) -> None:
+    done = build(world, "echo a remark")
     assert (done.returncode, done.stderr) == (0, b"")
     assert shown(done.stdout) == [("building", percent) for percent in range(10, 101, 10)]
     assert done.stdout.count(b"\n") == 10 and b"\r" not in done.stdout
 
 
-def test_a_terminal_gets_one_line(tmp_path: pathlib.Path) -> None:
+def test_a_terminal_gets_one_line(world: World) -> None:
     screen, terminal = pty.openpty()
-    build(tmp_path, "true", terminal)
+    build(world, "true", terminal)
     with open(screen, "rb") as reader:
         line = reader.readline()
     os.close(terminal)
     assert shown(line) == [("building", percent) for percent in range(5, 101, 5)]
 
 
-def test_a_failure_shows_its_cause(tmp_path: pathlib.Path) -> None:
-    done = build(tmp_path, "cat missing.h")
+def test_a_failure_shows_its_cause(world: World) -> None:
+    done = build(world, "cat missing.h")
     assert done.returncode == 1 and b"cat: missing.h: " in done.stderr
 
 
