@@ -89,8 +89,9 @@ class Gateway:
         self.site.run("muster-feed", *(options or ("--serial", self.serial)), log, zone="UTC")
 
     def call(self, method: str, text: str, **more: int) -> Row:
-        params = {"key": "query", "value": text, "serial": self.serial, **self.params, **more}
-        return self.site.node.call(method, params)
+        """Merging hundreds of revisions takes seconds of processor time, so the deadline is the longest."""
+        params = {"key": "query", "value": text, "serial": self.serial, "deadline_ms": 120_000, **self.params, **more}
+        return self.site.node.call(method, params, 125)
 
     def rows(self, text: str = "") -> list[Row]:
         """Oldest first. The count agrees."""
@@ -1303,9 +1304,15 @@ def test_a_name(one: Gateway) -> None:
     one.same("the offer, unquoted", "news.test" in one.on_terminal("records", "search", "lena", "class:web"), True)
     one = Gateway(one.site, one.serial, hide_browsing=True)
     one.finds("Lena Fischer")
-    one.same("the addresses", one.offers("Lena Fischer", "person"),
-             {"lena.fischer@corp.example": 2, "lfischer@corp.example": 1})
-    one.same("with a key", one.offers('to:"Lena Fischer"', "person"), one.offers("Lena Fischer", "person"))
+    addresses = {"lena.fischer@corp.example": 2, "lfischer@corp.example": 1}
+
+    def offers_all(text: str) -> bool:
+        """The node gives up looking for names after a moment, so a busy machine may find only some."""
+        offered = one.offers(text, "person")
+        check(offered.items() <= addresses.items(), f"{text} offers {offered}")
+        return offered == addresses
+    for text in ("Lena Fischer", 'to:"Lena Fischer"'):
+        wait_for(f"{text} offers both addresses", lambda text=text: offers_all(text))
     one.same("the browsing", one.offers("Lena Fischer", "browsing"), {"Lena Fischer": 1})
     one.finds("user:lena.fischer", 0)
     for text in ("Lena Fischer not result:dropped", "-result:dropped Lena Fischer", 'subject:"Lena Fischer"'):
