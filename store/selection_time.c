@@ -342,7 +342,7 @@ static void close_newer_pieces(struct pieces *pieces, uint64_t oldest_ms)
     }
 }
 
-/* Of the members of `set`, or if that is NULL, of the records with the key. */
+/* Looks among the members of `set`, or if `set` is NULL, among the records with the key. */
 static uint64_t find_oldest(struct selection *selection, const uint64_t *set,
                             const struct index_key *key)
 {

@@ -110,7 +110,7 @@ static void add_file(struct access *access, const struct access_line *line)
     }
 }
 
-/* Of a tunnel, or of a URL that is cut, too long or has no scheme, the host is all that can be looked up. */
+/* Only the host can be looked up for a tunnel, or for a URL that is cut, too long or has no scheme. */
 static void add_host(struct observables *list, struct slice url)
 {
     char room[sizeof(TUNNEL) + RECORD_KEY_SIZE_MAX];

@@ -32,7 +32,7 @@
 #define DELIVERY_DETAILS_SIZE_MAX ((size_t)16 << 10)
 #define DELIVERIES_SIZE_MAX ((size_t)22 << 10)
 
-/* Of the extra facts: an address, a delivery of its own and a removal for each recipient that a roster holds. */
+/* The extra facts have room for an address, a delivery and a removal for each recipient that a roster holds. */
 #define EXTRA_SIZE_MAX ((size_t)3 << 19)
 
 struct fact_header {

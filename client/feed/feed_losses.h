@@ -21,7 +21,7 @@ struct feed_losses {
     /* That of struct log_follow_counts. A file is reported before the next one is read. */
     const struct status *last_cut;
     const struct feed_options *options;
-    const char *folder; /* That has the log's files. */
+    const char *folder; /* The folder of the log's files. */
     /* The reader's counts at the last call of feed_losses_note(). */
     uint64_t lines_unknown;
     uint64_t lines_no_serial;

@@ -94,8 +94,8 @@ struct feed {
     struct feed_gaps_file gaps_file;
     struct feed_unread unread;
     const struct mail_logs_counts *counts; /* The input's, once it is read. */
-    uint64_t header_lines;                 /* Of those counts, at the last line. */
-    uint64_t blank_lines;                  /* Those that stood for marks of the spool. */
+    uint64_t header_lines;                 /* The header lines, as counted at the last line. */
+    uint64_t blank_lines;                  /* The lines that stood for marks of the spool. */
     int watch;                             /* inotify, -1: none. */
     uint64_t start_ms;
     uint64_t saved_ms;

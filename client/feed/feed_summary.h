@@ -16,7 +16,7 @@
 struct feed_summary {
     const struct mail_logs_counts *log;
     const struct log_follow_counts *files; /* NULL: standard input. */
-    uint64_t blank_lines; /* Of the lines in `log`, those that stood for marks of the spool. */
+    uint64_t blank_lines; /* The lines in `log` that stood for marks of the spool. */
     struct syslog_counts syslog;
     const struct feed_link *link; /* NULL: nothing was to be submitted. */
     bool ignores_others;          /* Files of other formats are not counted. */

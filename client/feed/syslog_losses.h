@@ -63,7 +63,7 @@ bool syslog_mark_parse(struct slice line, struct syslog_mark *out);
 /* Belongs to the receiver's thread. */
 struct syslog_losses {
     int file;        /* -1: none. */
-    uint64_t number; /* Of the last mark. */
+    uint64_t number; /* The number of the last mark. */
     struct syslog_loss unmarked;
     /* The hosts of this run's datagrams, each with a blank behind it. */
     char udp_hosts[SYSLOG_UDP_HOSTS_SIZE_MAX];

@@ -30,14 +30,14 @@ struct access_line {
     struct slice url;
     struct slice user;
     struct slice server;   /* The site's host, if the proxy went there directly. */
-    struct slice type;     /* Of the content: "image/png". */
+    struct slice type;     /* The content type: "image/png". */
     struct slice decision; /* "DEFAULT_CASE_11". */
     struct slice policy;
     struct slice identity;
     /* It only begins like a line of Squid style. The verdicts stand in columns of a W3C log, whose names are needed. */
     bool has_unnamed_fields;
     bool ends_in_brackets;
-    bool lacks_fields; /* It ends before a field that its style or its columns have. */
+    bool lacks_fields; /* The line ends before a field that its style or its columns have. */
 
     /* Of the part in angle brackets. */
     bool has_escaped_brackets;

@@ -23,7 +23,7 @@ struct cef_line {
     struct slice before; /* What stands in front of "CEF:": a syslog header. */
     struct cef_field fields[CEF_FIELDS_MAX];
     size_t count;
-    /* Of the last value: the size of its quotes or braces with their content; 0 if it has none, SIZE_MAX if they stay open. */
+    /* The size of the last value's quotes or braces with their content; 0 without any, SIZE_MAX if they stay open. */
     size_t enclosed_size;
     uint8_t slots[CEF_SLOTS]; /* A hash table of the keys: 1 + the index of a field, or 0. */
 };

@@ -14,7 +14,7 @@
 
 #define HOUR_MS UINT64_C(3600000)
 
-/* Of the digest. Senders choose parts of the texts, and must not be able to make two keys collide. */
+/* The digest's size. Senders choose parts of the texts, and must not be able to make two keys collide. */
 #define DIGEST_BYTES 16U
 
 static struct slice keep_text(struct buffer *text, struct arena *arena)

@@ -20,7 +20,7 @@ static const char *const held_words[] = {
 
 struct copy_state {
     const struct rpc_held_copy *copy;
-    /* Its index among the plan's groups. */
+    /* The index of the copy's group in the plan. */
     size_t group;
     /* The search does not find the copy. */
     bool is_nearby;

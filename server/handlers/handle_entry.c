@@ -134,7 +134,7 @@ struct errand {
     struct secret private_key;
     char public_key[STORE_PUBLIC_KEY_SIZE_MAX];
     struct buffer transcript; /* The visit's thread writes it. */
-    /* Its copy in the call's arena, for an answer that waits for side visits. */
+    /* A copy of the transcript in the call's arena, for an answer that waits for side visits. */
     struct slice transcript_kept;
     struct readiness readiness;
     /* Of a check: the visits to the other kind of appliance (readiness.h). */

@@ -10,7 +10,7 @@
 #include "campaign/triage_identify.h"
 
 struct report_email {
-    /* Its `mails` and `senders`, which is what an alert stores. */
+    /* An alert stores this query's `mails` and `senders`. */
     struct rpc_triage_query query;
     struct triage_identity identity;
 };

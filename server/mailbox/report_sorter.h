@@ -27,7 +27,7 @@
 #define SORTER_EMAILS_MAX 10
 
 struct sorter_email {
-    /* Of struct rpc_reported_mail: the report, and the mails down to this one and inside it. */
+    /* A list of struct rpc_reported_mail: the report, and the mails down to this one and inside it. */
     struct codec_list mails;
     /* Why the email must be set aside. */
     struct status flaw;

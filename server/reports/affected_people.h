@@ -22,7 +22,7 @@
 
 #include "affected_links.h"
 
-/* Of `asked`, only `list`, `after`, `familiar` and `pictures` count. Lack of time is no failure, but an
+/* Only `list`, `after`, `familiar` and `pictures` of `asked` count. Lack of time is no failure, but an
  * incomplete answer. */
 void affected_people(struct report *report, const struct search_plan *plan,
                      const struct rpc_affected_query *asked, struct rpc_affected *out);

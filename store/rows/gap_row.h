@@ -13,7 +13,7 @@ extern const struct codec log_reader_codec;
 extern const struct codec log_span_codec;
 
 struct gap_row {
-    /* Of struct log_gap, by id. */
+    /* A list of struct log_gap, sorted by id. */
     struct codec_list gaps;
     uint64_t last_id;
 };

@@ -25,7 +25,7 @@ struct count_step {
 struct count_day {
     /* Since 1970. */
     uint64_t day;
-    /* Of struct count_step: STEPS_A_DAY of them. */
+    /* A list of STEPS_A_DAY times struct count_step. */
     struct codec_list steps;
 };
 

@@ -115,7 +115,7 @@ static void warn_of_shared_serials(struct slice gateways)
     }
 }
 
-/* Whoever changes the default may mean to correct a gateway that has a zone of its own. */
+/* A new default zone does not move a gateway that has its own, though the user may expect that. */
 static void warn_of_own_zones(const struct setup *setup, const struct rpc_setup *wanted)
 {
     const struct slice given = cli_value(setup->cli, "--timezone");

@@ -118,7 +118,7 @@ struct rpc_alert {
 extern const struct codec rpc_alert_codec;
 
 struct rpc_alerts {
-    /* Of struct rpc_alert, in the order of server/alerts/alert_queue.h. */
+    /* A list of struct rpc_alert, in the order of server/alerts/alert_queue.h. */
     struct codec_list alerts;
     /* 0: there are no more. */
     uint64_t next;

@@ -89,12 +89,12 @@ struct rpc_feed_health {
     uint64_t files_unread;
     /* Its syslog spool, or the spool's disk. */
     bool is_full;
-    /* Of syslog: losses that the cluster has not taken as gaps (gap_messages.h). Before 0.7.0: of the last hour. */
+    /* Syslog losses that the cluster has not taken as gaps (gap_messages.h). Before 0.7.0: the last hour's losses. */
     uint64_t messages_lost;
     uint64_t connections_cut;
     /* Since its start, it has kept back or skipped lines of a host without a serial number. */
     bool lacks_serial;
-    /* Of its syslog spool; counted like `messages_lost`. */
+    /* Failed syncs of the syslog spool, counted like `messages_lost`. */
     uint64_t failed_syncs;
     /* The size of its subfolder "kept", if that is worth a warning. */
     uint64_t kept_mib;

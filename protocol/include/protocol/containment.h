@@ -60,7 +60,7 @@ struct rpc_choice {
 struct rpc_decided_group {
     /* A tick of the group or of one of its copies stands. */
     bool ticked;
-    /* Its copies that an appliance shows, and those that are ticked. */
+    /* How many of the group's copies an appliance shows, and how many are ticked. */
     uint64_t located_count;
     uint64_t ticked_count;
 };

@@ -34,7 +34,7 @@
 
 #include "protocol/appliances.h"
 
-/* Of gaps, and of covers, in one call. */
+/* One call has at most so many gaps, and so many covers. */
 #define RPC_GAPS_REPORTED_MAX 256
 
 /* A receiver was killed, lost its power, or could not sync its spool. */
@@ -70,9 +70,9 @@ extern const struct codec rpc_log_cover_codec;
 struct rpc_gap_report {
     /* The kind of log, as in records.submit. */
     struct slice feed;
-    /* Of a service: as in struct rpc_feed_health, and the same after a restart. Empty for any other run. */
+    /* A service's source, as in struct rpc_feed_health; the same after a restart. Empty for any other run. */
     struct slice source;
-    /* Of an import: as in records.submit. */
+    /* An import's run, as in records.submit. */
     struct slice run;
     /* rpc_log_gap */
     struct codec_list gaps;

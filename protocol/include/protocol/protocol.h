@@ -810,7 +810,7 @@ struct rpc_record {
     /* Of record_results() and record_findings(). */
     struct codec_list results;
     struct codec_list findings;
-    /* Of result_words_add(): the worst of `findings`, and the scanners' verdicts in sentences (struct coded). */
+    /* result_words_add() sets these: the worst of `findings`, and the scanners' verdicts in sentences (struct coded). */
     struct slice main_finding;
     struct codec_list scan;
     /* `case` on the wire: the case that has contained the message's campaign, or empty. */
@@ -1030,7 +1030,7 @@ struct rpc_audit_line {
     struct slice outcome;
     struct slice comment;
     struct slice hash; /* Hex. */
-    /* Of audit_line_word(): what was done or tried, and the comment if muster wrote it. */
+    /* audit_line_word() sets these: what was done or tried, and the comment if muster wrote it. */
     struct coded deed;
     struct coded comment_coded;
 };

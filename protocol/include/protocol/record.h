@@ -58,7 +58,7 @@ enum record_kind {
 /* Of the cluster, from which on records keep the members of aliases, and have the key `delivery` (delivery.h). */
 #define RECORD_DELIVERY_LEVEL 6
 
-/* Of the cluster, from which on the messages of two gateways are joined (record_route.h), records keep every removal
+/* From this feature level on, the messages of two gateways are joined (record_route.h), records keep every removal
  * from a mailbox (record_removals.h), and have keys for generated mail and the empty sender (record_making.h). */
 #define RECORD_HAND_OVER_LEVEL 7
 

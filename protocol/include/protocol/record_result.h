@@ -47,7 +47,7 @@ struct record_result {
     union codec_texts aliases;
     /* Of mail that has arrived: record_disarmed(), or empty. */
     struct slice disarmed;
-    /* Of mail that has arrived or is held: a gateway has removed attachments. */
+    /* A gateway has removed attachments from mail that has arrived or is held. */
     bool stripped;
 
     /* Only the results of an answer have the following (answer_words.h). They read "WHAT: WHY. REMARKS", and `why` may

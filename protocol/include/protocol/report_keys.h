@@ -13,7 +13,7 @@
 
 #define REPORT_KEY_KIND RECORD_KEY_MAILBOX
 
-/* Of the cluster, from which on records have these keys. */
+/* From this feature level on, records have these keys. */
 #define REPORT_KEYS_LEVEL 7
 
 /* ---- Held and waiting mail ---- */

@@ -49,7 +49,7 @@
 #define SNAPSHOT_PIECES_MAX (1U << 24U) /* Format 4: enough for the largest state. */
 #define SNAPSHOT_PIECE_FOLDER_SIZE 16U  /* Hex digits. */
 
-/* Of musterd, for `muster backup verify`; the path of the file follows. */
+/* musterd's option for `muster backup verify`; the path of the file follows. */
 #define SNAPSHOT_VERIFY_OPTION "--verify-snapshot"
 
 /* A lasting recovery key that opens the snapshot. */

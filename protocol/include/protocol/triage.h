@@ -68,7 +68,7 @@ struct rpc_reported_mail {
     uint64_t carried;
     /* Of struct rpc_unread_part: the first ones. */
     struct codec_list unread;
-    /* Its headers call it an automatic reply or a bounce. */
+    /* The headers mark the mail as an automatic reply or a bounce. */
     bool automatic;
     /* Only of the file's own mail: another email is attached beside those that were read (mail_reader.h). */
     bool holds_more;

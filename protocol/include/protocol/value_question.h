@@ -14,7 +14,7 @@
     (1U << RECORD_KEY_SENDER | 1U << RECORD_KEY_RECIPIENT | 1U << RECORD_KEY_IP |                  \
      1U << RECORD_KEY_NETWORK)
 
-/* It holds for records with the keys of RECORD_DELIVERY_LEVEL or later. */
+/* A question holds for records with the keys of RECORD_DELIVERY_LEVEL or later. */
 struct value_question {
     /* A record answers if one of its keys of these kinds does. 0 if values do not decide the question. */
     uint64_t kinds;

@@ -55,8 +55,8 @@ extern const struct codec rpc_grants_query_codec;
 struct rpc_grant {
     /* api_token, join_token, recovery_key, certificate, password or sso_secret */
     struct slice kind;
-    struct slice name;  /* Of the token, key or other user; empty if it has none. */
-    struct coded coded; /* What it is, and how to end it. */
+    struct slice name;  /* The name of the token, key or other user, if there is one. */
+    struct coded coded; /* What the grant is, and how to end it. */
 };
 extern const struct codec rpc_grant_codec;
 CODEC_LIST_OF(rpc_grant_list, struct rpc_grant);

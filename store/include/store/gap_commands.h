@@ -11,7 +11,7 @@
 
 #include "base/codec.h"
 
-/* Of gaps, and of covers, in one command. */
+/* One command has at most so many gaps, and so many covers. */
 #define STORE_NOTED_SPANS_MAX 256
 #define STORE_GAP_REASON_SIZE_MAX 32
 
@@ -21,7 +21,7 @@ struct log_reader {
     struct slice log;
     /* A service, as in struct appliance_source; empty for a single run. */
     struct slice source;
-    /* Of a single run, as in struct records_put. */
+    /* The name of a single run, as in struct records_put. */
     struct slice run;
 };
 

@@ -15,7 +15,7 @@
 struct told {
     size_t count;
     size_t size;
-    uint64_t since_ms; /* Of the first cut line. */
+    uint64_t since_ms; /* The time of the first cut line. */
 };
 
 static struct told told;

@@ -584,7 +584,7 @@ static void test_deadline(void **state)
     CHECK_OK(connection_receive(connection, PATIENCE_MS, &reply));
     CHECK_U64(reply.error, RPC_TIMEOUT);
     CHECK(slice_has(reply.message, "nothing was changed"));
-    /* It is the caller's deadline that has passed, not the default one. */
+    /* The caller's deadline has passed, not the default one. */
     CHECK(daemon_harness_now_ms() - start_ms < RPC_DEADLINE_DEFAULT_MS);
     connection_close(connection);
     (void)close(cloud);
