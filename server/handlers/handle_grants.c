@@ -17,12 +17,14 @@
 #include "node/view_text.h"
 #include "protocol/web_messages.h"
 #include "store/backup.h"
+#include "store/directory.h"
 #include "store/web_access.h"
 
-/* Each user has a certificate and a password. The last two are a temporary key and the proxy's secret. */
+/* Each user has a certificate and a password. The last four are a temporary key, the proxy's secret, the directory and
+ * the archive. */
 #define GRANTS_MAX                                                                                 \
-    (STORE_API_TOKENS_MAX + STORE_TOKENS_MAX + BACKUP_KEYS_MAX + 2 * STORE_OPERATORS_MAX + 2)
-#define WARNINGS_MAX 2
+    (STORE_API_TOKENS_MAX + STORE_TOKENS_MAX + BACKUP_KEYS_MAX + 2 * STORE_OPERATORS_MAX + 4)
+#define WARNINGS_MAX 3
 
 _Static_assert(GRANTS_MAX <= RPC_LIST_MAX, "an answer has all grants");
 
@@ -35,7 +37,9 @@ struct grant_sources {
     struct codec_list api_tokens;  /* api_token_view */
     struct codec_list join_tokens; /* join_token_view */
     struct codec_list users;       /* operator_view */
+    struct codec_list members;     /* member */
     struct backup_view backup;
+    bool has_outside_users;  /* A directory or the single sign-on is enabled. */
     struct codec_list lines; /* audit_view, the newest first */
     uint64_t older_sequence; /* 0 if those are all lines. */
 };
@@ -51,12 +55,17 @@ static struct status read_sources(struct store *store, struct arena *arena,
         status = store_operators(store, arena, &out->users);
     }
     if (!failed(status)) {
+        status = store_members(store, arena, &out->members);
+    }
+    if (!failed(status)) {
         status = store_backup(store, arena, &out->backup);
     }
     if (!failed(status)) {
         status = store_audit_find(store, arena, &(struct audit_filter){.newest_first = true},
                                   STORE_AUDIT_LOOK_MAX, &out->lines, &out->older_sequence);
     }
+    out->has_outside_users = !failed(store_directory(store, arena, &(struct directory_view){0})) ||
+                             !failed(store_proxy(store, arena, &(struct proxy_enable){0}));
     return status;
 }
 
@@ -88,6 +97,18 @@ static bool did_last(const struct grant_sources *sources, enum command_type type
     return false;
 }
 
+/* Root on a member is an administrator, and the user may have joined a host of their own. */
+static void add_member(const struct grant_sources *sources, struct arena *arena, uint64_t node_id,
+                       union rpc_grant_list *out)
+{
+    const struct member *members = sources->members.items;
+    for (size_t i = 0; i < sources->members.count; i++) {
+        if (members[i].node_id == node_id && members[i].standing != STANDING_REMOVED) {
+            add_grant(arena, "member", members[i].name, CODED_GRANT_MEMBER(members[i].name), out);
+        }
+    }
+}
+
 static void add_tokens(const struct grant_sources *sources, struct arena *arena,
                        union rpc_grant_list *out)
 {
@@ -104,8 +125,12 @@ static void add_tokens(const struct grant_sources *sources, struct arena *arena,
     for (size_t i = 0; i < sources->join_tokens.count; i++) {
         const struct join_token_view *token =
             (const struct join_token_view *)sources->join_tokens.items + i;
-        if (slice_equal(token->created_by, sources->actor) && token->revoked_at_ms == 0 &&
-            token->used_at_ms == 0 && sources->now_ms < token->expires_at_ms) {
+        if (!slice_equal(token->created_by, sources->actor)) {
+            continue;
+        }
+        if (token->used_at_ms != 0) {
+            add_member(sources, arena, token->used_by, out);
+        } else if (token->revoked_at_ms == 0 && sources->now_ms < token->expires_at_ms) {
             add_grant(arena, "join_token", token->token_id, CODED_GRANT_JOIN_TOKEN(token->token_id),
                       out);
         }
@@ -141,7 +166,7 @@ static void add_other_users(const struct grant_sources *sources, struct arena *a
         if (slice_equal(user->name, sources->name)) {
             continue;
         }
-        if (sources->now_ms < user->not_after_ms &&
+        if (user->not_after_ms != OPERATOR_NO_CERTIFICATE && sources->now_ms < user->not_after_ms &&
             did_last(sources, COMMAND_OPERATOR_PUT, user->name)) {
             add_grant(arena, "certificate", user->name,
                       CODED_GRANT_CERTIFICATE(user->name, rpc_role_name((enum rpc_role)user->role)),
@@ -167,6 +192,33 @@ static bool made_proxy_secret(const struct grant_sources *sources)
     return has_made;
 }
 
+/* Whether a service is enabled with the settings that this user gave. */
+static bool enabled_last(const struct grant_sources *sources, enum command_type enable,
+                         enum command_type disable)
+{
+    const struct audit_view *lines = sources->lines.items;
+    for (size_t i = 0; i < sources->lines.count && !is_done(&lines[i], disable); i++) {
+        if (is_done(&lines[i], enable)) {
+            return slice_equal(lines[i].actor, sources->actor);
+        }
+    }
+    return false;
+}
+
+static void add_services(const struct grant_sources *sources, struct arena *arena,
+                         union rpc_grant_list *out)
+{
+    if (made_proxy_secret(sources)) {
+        add_grant(arena, "sso_secret", slice_of(""), CODED_GRANT_SSO_SECRET(), out);
+    }
+    if (enabled_last(sources, COMMAND_DIRECTORY_ENABLE, COMMAND_DIRECTORY_DISABLE)) {
+        add_grant(arena, "directory", slice_of(""), CODED_GRANT_DIRECTORY(), out);
+    }
+    if (enabled_last(sources, COMMAND_ARCHIVE_ENABLE, COMMAND_ARCHIVE_DISABLE)) {
+        add_grant(arena, "archive", slice_of(""), CODED_GRANT_ARCHIVE(), out);
+    }
+}
+
 static bool is_last_admin(const struct grant_sources *sources)
 {
     const struct operator_view *users = sources->users.items;
@@ -183,12 +235,16 @@ static bool is_last_admin(const struct grant_sources *sources)
     return is_admin;
 }
 
-static struct codec_list make_warnings(const struct grant_sources *sources, struct arena *arena)
+static struct codec_list make_warnings(const struct grant_sources *sources, bool is_removal,
+                                       struct arena *arena)
 {
     struct coded *warnings = arena_alloc(arena, WARNINGS_MAX, sizeof *warnings);
     size_t count = 0;
     if (sources->older_sequence != 0) {
         warnings[count++] = coded_make(arena, CODED_GRANTS_OLDER(STORE_AUDIT_LOOK_MAX));
+    }
+    if (is_removal && sources->has_outside_users) {
+        warnings[count++] = coded_make(arena, CODED_NAME_IS_FREED(sources->name));
     }
     if (is_last_admin(sources)) {
         warnings[count++] = coded_make(arena, CODED_LAST_ADMINISTRATOR(sources->name));
@@ -218,9 +274,7 @@ struct status handle_operator_grants(struct call *call, const struct rpc_grants_
     add_tokens(&sources, arena, &answer.grants);
     add_recovery_keys(&sources, arena, &answer.grants);
     add_other_users(&sources, arena, &answer.grants);
-    if (made_proxy_secret(&sources)) {
-        add_grant(arena, "sso_secret", slice_of(""), CODED_GRANT_SSO_SECRET(), &answer.grants);
-    }
-    answer.warnings = make_warnings(&sources, arena);
+    add_services(&sources, arena, &answer.grants);
+    answer.warnings = make_warnings(&sources, in->role.size == 0, arena);
     return call_reply(call, &answer);
 }

@@ -144,8 +144,8 @@ void checks_no_region(struct findings *findings)
 {
     findings->group = "cloud";
     add(findings, "region", VERDICT_UNKNOWN, "no-region",
-        slice_of(
-            "none is set, so no cloud was checked; `muster doctor --region EUROPE` checks one"),
+        slice_of("none is set, so Cisco XDR was not checked; `muster doctor --region EUROPE` "
+                 "checks a region"),
         slice_of(""));
 }
 
@@ -153,7 +153,7 @@ void checks_sse_skipped(struct findings *findings)
 {
     findings->group = "cloud";
     add(findings, "SSE host", VERDICT_UNKNOWN, "skipped",
-        slice_of("not checked, because visibility_url and ctia_url name another cloud"),
+        slice_of("not checked, because visibility_url and ctia_url name other hosts"),
         slice_of(""));
 }
 

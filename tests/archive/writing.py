@@ -217,7 +217,12 @@ def check_disabled(cluster: Cluster, archive: Archive) -> None:
     check("No archive is enabled" in cluster.leader().muster("archive", "status"), "it is disabled")
     check("archive" not in cluster.leader().muster("retention", "status"), "retention no longer names it")
     submit(cluster, [message(10, MARCH)])
-    archive.enable(cluster.leader())
+    leader = cluster.leader()
+    leader.muster("user", "add", "eve", "admin", "--directory", leader.directory)
+    archive.enable(leader, 0, "--address", leader.settings["rpc_listen"], "--certificate",
+                   f"{leader.directory}/eve.crt", "--key", f"{leader.directory}/eve.key")
+    check("the archive's settings" in cluster.world.muster(leader, "user", "remove", "eve", "--yes")[2],
+          "her removal names the archive")
     archive.wait_complete()
     check(len(archive.search()) == count + 1, "everything is sent again, and nothing is there twice")
     check("disabled the archive" in cluster.leader().muster("audit", "list"), "the audit log tells")

@@ -144,14 +144,17 @@ static void describe_registration(struct doctor *doctor,
 {
     const struct way *way = way_get(registration->through);
     bool enabled = way->name != NULL && registration->region.size > 0;
-    add_ok(doctor, "registration",
-           doctor_text(doctor, "%.*s%s%.*s%s%s%s%s", SLICE_ARG(registration->state),
-                       registration->region.size > 0 ? ", " : "", SLICE_ARG(registration->region),
-                       enabled ? ", through " : "",
-                       !enabled               ? ""
-                       : way->name[0] != '\0' ? way->name
-                                              : "`sse_url`",
-                       enabled ? ", which was tested with " : "", enabled ? way->tried : ""));
+    const bool is_unverified = slice_is(registration->verified, "recorded");
+    doctor_add(doctor, "registration", is_unverified ? DOCTOR_UNKNOWN : DOCTOR_OK, "ok",
+               doctor_text(doctor, "%.*s%s%s%.*s%s%s%s%s", SLICE_ARG(registration->state),
+                           is_unverified ? " (recorded, not verified)" : "",
+                           registration->region.size > 0 ? ", " : "",
+                           SLICE_ARG(registration->region), enabled ? ", through " : "",
+                           !enabled               ? ""
+                           : way->name[0] != '\0' ? way->name
+                                                  : "`sse_url`",
+                           enabled ? ", which was tested with " : "", enabled ? way->tried : ""),
+               (struct slice){0});
 }
 
 static void look_at_service(struct doctor *doctor, const struct rpc_cluster_status *status)

@@ -85,12 +85,13 @@ static void write_reason(const struct report *report, struct slice text, const s
 
 static void write_findings(const struct report *report, const struct doctor *doctor)
 {
-    (void)fprintf(report->file, "\n== Checks ==\n%zu were made.\n", doctor->view.findings.count);
+    (void)fprintf(report->file, "\n== Checks ==\nOf %zu checks, these are not ok:\n",
+                  doctor->view.findings.count);
     for (size_t i = 0; i < doctor->view.findings.count; i++) {
         const struct rpc_finding *finding = &doctor->items[i];
         const struct slice code =
             doctor->problem_codes[i].size > 0 ? doctor->problem_codes[i] : finding->code;
-        if (!slice_is(finding->verdict, "ok") && !slice_is(finding->verdict, "unknown")) {
+        if (!slice_is(finding->verdict, "ok")) {
             (void)fprintf(report->file, "%.*s: %.*s [%.*s]\n", SLICE_ARG(finding->group),
                           SLICE_ARG(finding->verdict), SLICE_ARG(code));
         }

@@ -53,9 +53,9 @@ extern const struct codec rpc_grants_query_codec;
 
 /* A credential that a user has created, and may have kept. It does not end with the user's role. */
 struct rpc_grant {
-    /* api_token, join_token, recovery_key, certificate, password or sso_secret */
+    /* api_token, join_token, member, recovery_key, certificate, password, sso_secret, directory or archive */
     struct slice kind;
-    struct slice name;  /* The name of the token, key or other user, if there is one. */
+    struct slice name;  /* The name of the token, member, key or other user, if there is one. */
     struct coded coded; /* What the grant is, and how to end it. */
 };
 extern const struct codec rpc_grant_codec;

@@ -155,6 +155,24 @@ def test_enabling_tries_the_settings_first(node: Node, slapd: Slapd) -> None:
     check("none of the groups" in node.muster("directory", "check", "nobody", expect=3), "and why there is none")
 
 
+def test_a_removal_names_what_the_directory_keeps_open(node: Node, slapd: Slapd) -> None:
+    def left_by(name: str, role: str = "") -> tuple[list[str], list[str]]:
+        left = node.call("operator.grants", {"name": name, "role": role})
+        return [one["kind"] for one in left.get("grants", [])], [one["code"] for one in left.get("warnings", [])]
+
+    make_people(node)
+    node.muster("user", "role", "vera", "admin")
+    check_equal("without a directory", left_by("vera"), ([], []))
+    node.muster("--address", node.settings["rpc_listen"], "--certificate", f"{node.directory}/vera.crt", "--key",
+                f"{node.directory}/vera.key", "directory", "enable", "--url", slapd.url, "--directory-ca", slapd.ca,
+                "--user", READER, "--password-file", "-", "--base", BASE, "--admins", GROUPS["admins"],
+                secret=READER_PASSWORD)
+    check_equal("her removal", left_by("vera"), (["directory"], ["name_is_freed"]))
+    check_equal("a lower role keeps her name", left_by("vera", "viewer"), (["directory"], []))
+    enable(node, slapd)
+    check_equal("root has given the settings anew", left_by("vera", "viewer"), ([], []))
+
+
 def test_names_passwords_and_roles(node: Node, slapd: Slapd) -> None:
     make_people(node)
     enable(node, slapd)

@@ -5,7 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import pathlib
 
-from testenv.cluster import Node, World
+from testenv.cluster import STEADY, Cluster, Node, World
 from testenv.fake_node import DONE, FRESH, Checker
 from testenv.wait import check, check_equal, contains, wait_for
 
@@ -50,11 +50,13 @@ def test_all_that_still_works_is_named(node: Node) -> None:
     node.muster(*eve, "user", "add", "bob", "viewer", "--directory", node.directory)
     for name in ("bob", "eve"):
         node.muster(*eve, "user", "password", name, "--password-file", "-", secret=PASSWORD)
+    session = node.call("session.open", {"name": "eve", "password": PASSWORD, "origin": "192.0.2.1"})["session"]
+    node.call("operator.add", {"session": session, "name": "webonly", "role": "viewer", "web": PASSWORD})
     node.muster(*eve, "sso", "enable", "--viewers", "staff")
     node.muster("sso", "enable", "--viewers", "all")
 
     wanted = [("api_token", "kept"), ("join_token", usable), ("recovery_key", key), ("certificate", "bob"),
-              ("password", "bob"), ("sso_secret", "")]
+              ("password", "bob"), ("password", "webonly"), ("sso_secret", "")]
     check_equal("eve's", grants(node, "eve", "helpdesk"), wanted)
     check_equal("ann's", grants(node, "ann"), [("api_token", "anns")])
     check_equal("of one who stays an administrator", warnings_of(node, "user", "role", "eve", "admin"), "")
@@ -63,18 +65,34 @@ def test_all_that_still_works_is_named(node: Node) -> None:
                   ("remove", "eve", "--yes")):
         said = warnings_of(node, "user", *words)
         contains(said, "muster api token revoke kept", f"muster cluster token revoke {usable}", f"recovery key {key}",
-                 "muster user add bob viewer", "password of the user bob", "single sign-on")
+                 "muster user add NAME viewer", "password of the user bob", "single sign-on")
         check("last local" not in said, said)
 
     # Each remedy ends its line.
     node.muster("api", "token", "revoke", "kept")
     node.muster("cluster", "token", "revoke", usable, "--yes")
     node.muster("user", "add", "bob", "viewer", "--directory", str(folder / "new"))
-    node.muster("user", "password", "bob", "--password-file", "-", secret=PASSWORD)
+    for name in ("bob", "webonly"):
+        node.muster("user", "password", name, "--password-file", "-", secret=PASSWORD)
     node.call("proxy.disable")
     node.muster("sso", "enable", "--viewers", "staff")
     node.muster("cluster", "recovery-key", str(folder / "second"), "--replace", "--yes")
     wait_for("the cluster key has changed, and nothing is left", lambda: not grants(node, "eve"))
+
+
+def test_a_member_is_named_until_it_is_removed(world: World) -> None:
+    cluster = Cluster(world, 2, **STEADY)
+    cluster.start()
+    first, second = cluster.nodes
+    cluster.call("cluster.status")
+    first.muster("cluster", "init", "office")
+    add_admins(first, "eve")
+    token = first.muster(*login_of(first, "eve"), "cluster", "token", "create").strip()
+    second.muster("cluster", "join", "--token-file", "-", "--yes", secret=token)
+    cluster.wait_member(second)
+    check_equal("after the join", grants(first, "eve"), [("member", second.name)])
+    first.muster("cluster", "remove", second.name, "--yes")
+    wait_for("the member is gone from the list", lambda: not grants(first, "eve"))
 
 
 def test_the_last_administrator_goes_with_a_warning(node: Node) -> None:

@@ -46,6 +46,7 @@ def test_an_appliance_differs(world: World, node: Node) -> None:
              "was not understood (GET /quarantine/messages, HTTP 200)", "Add --transcript")
     transcript = node.muster(*check, "--transcript", expect=3)
     text = report(node)
+    contains(text, "cloud: unknown [no-region]")
     for told in (transcript, text):
         contains(told, "= GET /config/dictionaries/...: HTTP 200\n", "{data: [{id: number, attrs: {subject: string}}]",
                  "> cloudserviceconfig\n", "< What would you like to do?\n")

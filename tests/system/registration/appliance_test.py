@@ -5,6 +5,7 @@ Only as root does it check who connects: nobody else may see the sockets of a mu
 
 SPDX-License-Identifier: Apache-2.0
 """
+import json
 import os
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -83,6 +84,8 @@ class Site:
         self.a.muster("registration", "enable", "EUROPE", "--through", "appliance")
         contains(self.a.muster("registration", "register", "--yes"), "recorded, not verified")
         contains(self.a.muster("registration", "status"), "recorded, not verified")
+        findings = json.loads(self.a.world.muster(self.a, "-o", "json", "doctor")[1])["findings"]
+        check_equal("the doctor", [one["verdict"] for one in findings if one["subject"] == "registration"], ["unknown"])
         self.a.muster("registration", "deregister", "--yes")
 
     def access(self) -> None:

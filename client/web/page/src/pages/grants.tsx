@@ -34,7 +34,7 @@ export function useGrants(name: string, role: string | null) {
         {grants.length > 0 && (
           <>
             <p>{t('grants_about')}</p>
-            <ul>
+            <ul class="grants">
               {grants.map(one => (
                 <li>
                   <Line said={one.coded} />

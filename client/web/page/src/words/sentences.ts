@@ -660,8 +660,8 @@ export const sentences = {
   new_role_for: ['New role for {name}', '{name} の新しい権限'],
   new_role_about: ['It applies at once. The password stays.', 'すぐに適用されます。パスワードは変わりません。'],
   grants_about: [
-    'This user has created the following, and may have kept them. They still work:',
-    'このユーザーは以下を作成しており、控えを持っている可能性があります。これらは引き続き有効です。',
+    'This user has created the following, and may have kept them. They still work. Copy this list before you go on:',
+    'このユーザーは以下を作成しており、控えを持っている可能性があります。これらは引き続き有効です。続行する前に、この一覧を控えてください。',
   ],
   password_changed: ['The password for {name} was changed.', '{name} のパスワードを変更しました。'],
   remove_person_about: [
