@@ -1,4 +1,4 @@
-"""deploy/progress, with a real build by Ninja, and with the status lines of apt-get.
+"""deploy/progress, with a real build by Ninja and the status lines of apt-get, and the start of deploy/demo.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -53,3 +53,12 @@ def test_the_status_of_apt() -> None:
                           capture_output=True, check=False)
     assert shown(done.stdout) == [("downloading", 50), ("installing", 20)]
     assert (done.returncode, done.stderr) == (100, b"E: no space\n")
+
+
+def test_the_demo_deletes_no_foreign_folder(world: World) -> None:
+    kept = pathlib.Path(world.directory, "mail.log")
+    kept.touch()
+    done = subprocess.run([PROGRESS.with_name("demo"), "--once"], capture_output=True, text=True, check=False,
+                          env={**os.environ, "MUSTER_DEMO_DIR": world.directory})
+    assert (done.returncode, kept.exists()) == (1, True)
+    assert "holds other files" in done.stderr
