@@ -18,14 +18,19 @@
     apt_install: >-
       apt-get update -qq && DEBIAN_FRONTEND=noninteractive
       apt-get install -qq --no-install-recommends -o DPkg::Lock::Timeout=300
-    members: "{{ ansible_play_hosts | map('extract', hostvars) | selectattr('muster_is_member') | list }}"
+    members: >-
+      {{ ansible_play_hosts | map('extract', hostvars) | selectattr('muster_is_member')
+         | map(attribute='inventory_hostname') | list }}
   tasks:
+    # The password is looked up by name, because Ansible prints a value that it cannot read as a template.
     - name: Check the variables
       ansible.builtin.assert:
         that:
           - muster_package is defined
           - muster_cluster is defined
-          - muster_admin is undefined or muster_admin_password is defined
+          - muster_admin is undefined or query('varnames', '^muster_admin_password$') | length > 0
+          - muster_options | default([]) is not string
+          - muster_host_options | default([]) is not string
         quiet: true
 
     - name: Install Python, which Ansible needs
@@ -81,7 +86,7 @@
 
     - name: Refuse hosts of different clusters
       ansible.builtin.assert:
-        that: members | map(attribute='muster_cluster_id') | unique | length <= 1
+        that: members | map('extract', hostvars, 'muster_cluster_id') | unique | length <= 1
         fail_msg: These hosts are members of different clusters. Give each cluster its own inventory.
         quiet: true
       run_once: true
@@ -96,7 +101,7 @@
     - name: Choose the host that goes first
       ansible.builtin.group_by:
         key: muster_first
-      when: inventory_hostname == (members | map(attribute='inventory_hostname') | list + ansible_play_hosts) | first
+      when: inventory_hostname == (members + ansible_play_hosts) | first
       changed_when: false
 
 - name: Set up the hosts, one at a time
@@ -109,7 +114,8 @@
     ansible_pipelining: true
     is_first: "{{ inventory_hostname in groups.muster_first }}"
     joins: "{{ not is_first and not muster_is_member }}"
-    adds_admin: "{{ is_first and muster_admin is defined }}"
+    user_roles: "{{ (users.stdout | default('{}') | from_json).operators | default([]) | map(attribute='role') | list }}"
+    adds_admin: "{{ is_first and muster_admin is defined and 'admin' not in user_roles }}"
     key_folder: "{{ muster_key_folder | default('~/muster-keys') | expanduser }}"
   tasks:
     - name: Say that the host would become a member
@@ -134,6 +140,14 @@
       ansible.builtin.fail:
         msg: "{{ token.stderr_lines | default(token.msg) }}"
       when: joins and token.rc != 0
+
+    # The first administrator may have left since, and must not come back with the next run.
+    - name: Look for an administrator
+      ansible.builtin.command: muster user list --stale -o json
+      register: users
+      when: is_first and muster_is_member
+      check_mode: false
+      changed_when: false
 
     - name: Run muster setup
       ansible.builtin.command:
@@ -188,17 +202,20 @@
           diff: false
           no_log: true
 
-    # Setup prints no secret. The exit code 7 need not hold up the other hosts, so the last play reports it.
+    # Setup prints no secret. What the doctor finds after a complete setup must not hold up the other hosts, which may be
+    # the remedy. The last play reports it.
     - name: Stop if setup has failed
       ansible.builtin.fail:
         msg: "{{ muster_setup.stderr_lines | default(muster_setup.msg) }}"
-      when: muster_setup.rc | default(1) not in [0, 7]
+      when:
+        - muster_setup.rc | default(1) != 0
+        - not (muster_setup.stdout | default('{}', true) | from_json).complete | default(false)
 
 - name: Report what needs attention
   hosts: muster
   gather_facts: false
   tasks:
-    - name: Fail if an option had no effect, or a test mail or a copy has failed
+    - name: Fail if the doctor reports a failure, an option had no effect, or a test mail or a copy has failed
       ansible.builtin.fail:
         msg: "{{ muster_setup.stderr_lines }}"
-      when: muster_setup.rc | default(0) == 7
+      when: muster_setup.rc | default(0) != 0

@@ -39,6 +39,9 @@ class Site:
         hosts["node3"].update(ansible_user="ops", muster_host_options=["--store-size=20480"])
         (self.home / "site.json").write_text(json.dumps({"muster": {"hosts": hosts, "vars": {
             "muster_package": package, "muster_admin_password": PASSWORD}}}))
+        # A date is no JSON, so Ansible 2.14 cannot pass on the variables of a host that has one.
+        (self.home / "host_vars").mkdir()
+        (self.home / "host_vars/node2.yml").write_text("installed_on: 2026-05-01\n")
 
     def boot(self, number: int, root: str) -> None:
         machine = self.machines[number] = Machine(self.world, root, number, self.network)
@@ -127,6 +130,10 @@ def replace_first(site: Site, root: str) -> None:
     lost = site.machines.pop(1)
     lost.shut_down()
     lost.remove()
+    wait_for("the doctor misses mx1", lambda: "FAILURE" in site.machines[2].run("muster doctor || true"), 60)
+    options = json.dumps({"muster_options": ["--gateway=esa3=SERIAL-3"]})
+    check_equal("a run without the lost host", site.play("--limit", "!node1", "-e", options, expect=FAILED),
+                {"node2", "node3"})
     site.machines[2].run("muster cluster remove mx1 --force --yes --timeout 60")
     site.boot(1, root)
     site.play("--limit", "node1", expect=FAILED)
@@ -137,6 +144,13 @@ def replace_first(site: Site, root: str) -> None:
     check_equal("the modes of the copied keys", [key.stat().st_mode & 0o777 for key in site.keys()], [0o600])
     site.machines[1].run("systemctl start muster-snapshot; muster snapshot verify --recovery-key-file - "
                          "$(ls /var/backups/muster/*.snapshot | tail -n 1)", site.keys()[0].read_text())
+
+
+def remove_admin(site: Site) -> None:
+    site.machines[2].run("cd /root; muster user add bob admin; muster user remove ann --yes")
+    check_equal("a run after the first administrator has left", site.play("--limit", "node2"), set())
+    users = json.loads(site.machines[2].run("muster user list -o json"))["operators"]
+    check_equal("users", [one["name"] for one in users], ["bob"])
 
 
 def fail(site: Site) -> None:
@@ -159,6 +173,7 @@ def main() -> None:
             form(site)
             change(site)
             replace_first(site, twelve)
+            remove_admin(site)
             fail(site)
         finally:
             for machine in site.machines.values():

@@ -218,6 +218,7 @@ static void print_next_steps(struct setup *setup)
 
 static int finish(struct setup *setup)
 {
+    setup->is_complete = true;
     setup_revoke_spare_token(setup);
     (void)printf("\n");
     /* The doctor would call the pause after a restore a failure. */
@@ -261,10 +262,12 @@ static int plan_and_act(struct setup *setup)
 
 struct result {
     bool changed;
+    bool complete;
 };
 
 static const struct codec_field result_fields[] = {
     CODEC_FIELD(struct result, 1, changed, CODEC_BOOL, 1),
+    CODEC_FIELD(struct result, 2, complete, CODEC_BOOL, 1),
 };
 static const struct codec result_codec = CODEC(struct result, "setup_result", result_fields);
 
@@ -282,7 +285,8 @@ static int plan_and_act_with_json(struct setup *setup)
     (void)dup2(out, STDOUT_FILENO);
     (void)close(out);
     int print_code = 0;
-    (void)output_json(setup->cli, &result_codec, &(struct result){setup->is_changed}, &print_code);
+    (void)output_json(setup->cli, &result_codec,
+                      &(struct result){setup->is_changed, setup->is_complete}, &print_code);
     return exit_code != 0 ? exit_code : print_code;
 }
 

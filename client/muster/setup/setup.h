@@ -39,6 +39,8 @@ struct setup {
     size_t change_count;
     /* This run has begun a change; with --check, the plan has one. */
     bool is_changed;
+    /* Every step is done, whatever the doctor finds afterwards. */
+    bool is_complete;
     /* An option had no effect, because it belongs into a file that somebody wrote. */
     bool has_ignored;
     struct secret token; /* Empty without --join. */

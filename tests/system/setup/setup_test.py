@@ -53,7 +53,9 @@ def token_of(host: Host) -> str:
 def changed(host: Host, command: str, stdin: str = "", expect: int = 0) -> bool:
     ran = host.attempt(f"{command} -o json", stdin)
     check_equal(f"the exit code of {ran}", ran.returncode, expect)
-    return json.loads(ran.stdout)["changed"]
+    result = json.loads(ran.stdout)
+    check_equal(f"complete after {command}", result["complete"], expect == 0 and "--check" not in command)
+    return result["changed"]
 
 
 def check_ready(host: Host, *settings: str) -> None:
