@@ -72,13 +72,17 @@ def networks_overlap(one: str, other: str) -> bool:
     return bool(one) and ipaddress.ip_network(one).overlaps(ipaddress.ip_network(other))
 
 
-def open_truth(path: pathlib.Path) -> sqlite3.Connection:
-    truth = sqlite3.connect(path)
+def prepare_truth(truth: sqlite3.Connection) -> sqlite3.Connection:
+    """Gives the database the functions that the conditions use."""
     truth.row_factory = sqlite3.Row
     truth.create_function("fold", 1, fold, deterministic=True)
     truth.create_function("networks_overlap", 2, networks_overlap, deterministic=True)
     truth.create_function("in_network", 2, in_network, deterministic=True)
     return truth
+
+
+def open_truth(path: pathlib.Path) -> sqlite3.Connection:
+    return prepare_truth(sqlite3.connect(path))
 
 
 def quote(text: str) -> str:

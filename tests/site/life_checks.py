@@ -21,7 +21,6 @@ import json
 import pathlib
 import random
 import re
-import sqlite3
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -30,7 +29,7 @@ from answers import csv_cells, csv_row, flow_rows, history_rows, record_row, sea
 from company import PROXY1
 from true_answers import CLOCK_SLACK_MS, LISTS, UNKNOWN, People, people_in_csv, with_familiar
 from events import Message
-from expected import CLASSES, Expected, Row, condition, in_network
+from expected import CLASSES, Expected, Row, condition, prepare_truth
 from fates import DAY, HOUR
 from installation import PASSING, Failure, check, wait_for
 from life_alerts import check_alerts
@@ -46,7 +45,7 @@ from life_traffic import BULK, GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Key, lac
 from life_triage import check_triage
 from testenv.cluster import Node
 from questions import Criterion, Flow, Search, Top
-from truth import FINISH, Facts, Truth, fold
+from truth import FINISH, Facts, Truth
 
 SETTLE_S = 20  # Until muster must have done what is due.
 ARCHIVE_MISSING = 4  # An exit code.
@@ -74,9 +73,7 @@ class ItemTruth(Truth):
 
     def __init__(self) -> None:
         super().__init__(pathlib.Path(":memory:"))
-        self.database.row_factory = sqlite3.Row
-        self.database.create_function("fold", 1, fold, deterministic=True)
-        self.database.create_function("in_network", 2, in_network, deterministic=True)
+        prepare_truth(self.database)
         self.database.executescript("".join(re.findall(r"CREATE INDEX .*", FINISH)))
         self.expected = Expected(self.database)
         self.versions: dict[Item, tuple[object, ...]] = {}
