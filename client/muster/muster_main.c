@@ -46,7 +46,7 @@ int main(int argc, char **argv)
     connection_close(cli.connection);
     arena_release(&cli.arena);
     arena_release(&cli.values_arena);
-    if (fflush(stdout) != 0 && exit_code == 0) {
+    if (fflush(stdout) != 0 && errno != EPIPE && exit_code == 0) {
         (void)fprintf(stderr, "muster: write to standard output: %s\n", strerror(errno));
         exit_code = CLI_EXIT_ERROR;
     } else if (ferror(stdout) != 0 && lseek(STDOUT_FILENO, 0, SEEK_CUR) >= 0) {

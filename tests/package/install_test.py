@@ -71,7 +71,7 @@ class Site:
         for line in re.findall(r"^  (restrict,.*\n)", said, re.M):
             self.machines["vault"].run("cat >>/srv/.ssh/authorized_keys", line)
             again = self.machines[host].run("muster setup --yes 2>&1 || true")
-            check("==> copy it to" in again and "NOT yet" not in again, again)
+            check("The backup is copied." in again and "NOT yet" not in again, again)
 
     def type(self, commands: list[tuple[str, str]]) -> int:
         """There is no terminal: a token is piped instead of pasted, and --yes answers. Their number."""

@@ -93,6 +93,18 @@ static int configure_copy(struct setup *setup, const char **destination)
     return exit_code;
 }
 
+/* The destination cannot know a new host's key yet, so a failure does not stop setup. */
+static void copy_backup(struct setup *setup, const char *destination)
+{
+    if (failed(setup_unit_control(setup, "start", SETUP_COPY_UNIT))) {
+        setup->failed_copy = destination;
+        return;
+    }
+    (void)printf("The backup is copied.\n");
+    /* The closing check would otherwise warn of the attempt before this one. */
+    (void)setup_run(setup, "node report", NULL);
+}
+
 int setup_backup(struct setup *setup)
 {
     const char *destination = NULL;
@@ -109,10 +121,8 @@ int setup_backup(struct setup *setup)
         setup_will(setup, "save a backup")) {
         exit_code = setup_result(setup, setup_unit_control(setup, "start", "muster-snapshot"));
     }
-    /* The destination cannot know a new host's key yet, so a failure does not stop setup. */
-    if (exit_code == 0 && destination != NULL && setup_will(setup, "copy it to %s", destination) &&
-        failed(setup_unit_control(setup, "start", SETUP_COPY_UNIT))) {
-        setup->failed_copy = destination;
+    if (exit_code == 0 && destination != NULL && setup_will(setup, "copy it to %s", destination)) {
+        copy_backup(setup, destination);
     }
     return exit_code;
 }

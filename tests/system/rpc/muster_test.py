@@ -147,6 +147,12 @@ def test_errors_and_their_exit_codes(c: Checker) -> None:
         ran = subprocess.run([c.muster, "--socket", c.node.path, "registration", "status", "-o", "json"], stdout=full,
                              stderr=subprocess.PIPE, text=True, check=False)
     check_equal("a full disk under the output", (ran.returncode, "the output is incomplete" in ran.stderr), (1, True))
+    reader, writer = os.pipe()
+    os.close(reader)
+    with open(writer, "w") as left:
+        ran = subprocess.run([c.muster, "--socket", c.node.path, "registration", "status"], stdout=left,
+                             stderr=subprocess.PIPE, text=True, check=False)
+    check_equal("a reader that has left, as head does", (ran.returncode, ran.stderr), (0, ""))
     c.run("no node", ["status", "--socket", "/nonexistent/s"], code=4, err=["systemctl"])
     c.run("answer lost", ["export", "resume"], code=6, answers={"export.resume": FakeNode.CLOSE},
           err=["before you repeat"])
