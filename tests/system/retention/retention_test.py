@@ -59,7 +59,7 @@ def check_notes(node: Node) -> None:
                               ("records search mid 1", ["mail"]), ("records search ip 192.0.2.1", ["mail", "web"]),
                               ("report held", []), ("report held --since 120d", ["mail"]),
                               ("report held --since 50d", []),
-                              ("report affected site.example --since 50d", ["web"]),
+                              ("report affected unseen.example --since 50d", ["web"]),
                               ("records search mid 301 --since 120d -o csv --limit all", ["mail"]),
                               ("records search mid 301", []),
                               ("records search mid 301 --since 120d", ["mail"])]:
