@@ -281,6 +281,7 @@ def upgrade(site: Site, _chance: random.Random) -> str:
         site.model.is_mixed = False
         site.model.allow()
     site.restart([last])
+    site.model.may_gain_facts = set(site.model.fed)
     # Until the last member has announced its new level, the cluster already has the level of its members.
     version = last.call("node.version")["version"]
     wait_for(f"all members have announced {version}", lambda: all(

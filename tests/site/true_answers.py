@@ -45,7 +45,9 @@ def random_terms(questioner: Questioner, terms_min: int) -> list[Term]:
 
 
 def text_and_condition(terms: list[Term]) -> tuple[str, str]:
-    return (" ".join("-" * term.excludes + " or ".join(map(written, term.criteria)) for term in terms),
+    """Alternatives come first, because muster refuses an "or" that seems to stand between two searches."""
+    ordered = sorted(terms, key=lambda term: len(term.criteria) == 1 and not term.excludes)
+    return (" ".join("-" * term.excludes + " or ".join(map(written, term.criteria)) for term in ordered),
             terms_condition(terms))
 
 
