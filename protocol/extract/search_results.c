@@ -454,7 +454,8 @@ bool search_results_match(const struct search_terms *terms, const struct message
         return false;
     }
     if (!rules.names_result) {
-        return !rules.names_class || search_results_count(terms, message);
+        return !rules.names_class || message_is_uncounted_original(message) ||
+               search_results_count(terms, message);
     }
     struct arena arena = {0};
     const struct comparison comparison = compare(terms, message, &arena);

@@ -196,6 +196,14 @@ def test_classes_of_requests(fed: Comparison) -> None:
             one.top(key)
 
 
+def test_class_as_an_alternative(fed: Comparison) -> None:
+    """Beside `or`, a class takes nothing away from what the recipient finds, such as a rewritten original."""
+    (person,) = fed.truth.execute("SELECT address FROM recipients JOIN records ON id = record "
+                                  "WHERE fate = 'rewritten' AND NOT counts").fetchone()
+    check_search(fed.answers.installation, fed.truth, f"class:clean or to:{person}",
+                 where_of(("class", "clean"), ("recipient", person)))
+
+
 def test_cases(fed: Comparison) -> None:
     check_cases(fed.answers.installation, fed.truth)
 
