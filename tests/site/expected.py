@@ -173,8 +173,16 @@ def all_of(*conditions: object) -> str:
     return " AND ".join(f"({one})" for one in conditions if one) or "1"
 
 
+def has_phrase(text: str) -> str:
+    letters = quote("".join(words(text).split()))
+    return " OR ".join(f"instr(replace({column}, ' ', ''), {letters})" for column in ("subject_words", "name_words"))
+
+
 def term_condition(term: Term, of_criterion: Callable[[Criterion], str] = condition) -> str:
-    return "NOT " * term.excludes + f"coalesce({' OR '.join(f'({of_criterion(one)})' for one in term.criteria)}, 0)"
+    """Excluded words are a phrase."""
+    choices = (all_of(of_criterion(one), term.excludes and one.key == "subject" and has_phrase(one.value))
+               for one in term.criteria)
+    return "NOT " * term.excludes + f"coalesce({' OR '.join(f'({one})' for one in choices)}, 0)"
 
 
 def own_condition(criterion: Criterion) -> str:

@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import collections
 import csv
 import io
 import re
@@ -78,7 +79,10 @@ def parts(answer: dict[str, Any], total: str) -> tuple[int, int]:
 def check_search(site: Installation, truth: sqlite3.Connection, text: str, where: str) -> int:
     expected = sorted(map(tuple, truth.execute(f"SELECT at_ms, serial FROM records WHERE {where}")))
     rows = found(site, text, min(len(expected) // 3 + 1, PAGE_ROWS))
-    check(sorted(rows) == expected, f"{text}: {len(rows)} found, the truth has {len(expected)}")
+    surplus = collections.Counter(rows)
+    surplus.subtract(expected)
+    check(sorted(rows) == expected, f"{text}: {len(rows)} found, the truth has {len(expected)}. "
+                                    f"Not expected: {list(+surplus)[:5]}, missing: {list(-surplus)[:5]}")
     check([at for at, _ in rows] == sorted((at for at, _ in rows), reverse=True), f"{text}: not the newest first")
     count = site.node.call("report.count", {"key": "query", "value": text})
     check(count["count"] == UNKNOWN or parts(count, "count") == true_parts(truth, where),
@@ -131,14 +135,16 @@ def true_requests(truth: sqlite3.Connection, where: str, at_most: bool) -> str:
     return " OR ".join(f"({one})" for one in (*asked, among(found)))
 
 
-def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool, at_most: bool = False) -> People:
+def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool, at_most: bool = False,
+                takes_generated: bool = False) -> People:
     """A host without a past is new. `at_most` adds the visitors of other pages on hosts with a past, since the truth
     does not model which past makes a host familiar."""
     people: People = {}
     truth.executescript(f"""
         DROP TABLE IF EXISTS temp.mail;
         CREATE TEMP TABLE mail AS WITH RECURSIVE family (id, serial, number, at_ms) AS (
-            SELECT id, serial, number, at_ms FROM records WHERE kind = 'message' AND NOT {GENERATED} AND ({where})
+            SELECT id, serial, number, at_ms FROM records
+                WHERE kind = 'message' AND ({takes_generated} OR NOT {GENERATED}) AND ({where})
             UNION
             SELECT copy.id, copy.serial, copy.number, copy.at_ms FROM records AS copy
                 JOIN family ON copy.serial = family.serial AND copy.origin = family.number
