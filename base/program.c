@@ -205,3 +205,29 @@ struct status program_ask(const struct program *program, size_t size_max, struct
     (void)close(ends[0]);
     return status;
 }
+
+struct status program_open(const char *const argv[], int *fd, pid_t *pid)
+{
+    int ends[2];
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
+        return fail_errno(errno, "start %.200s", argv[0]);
+    }
+    const struct status status =
+        start(&(struct program){.argv = argv}, ends[1], ends[1], POSIX_SPAWN_SETSIGDEF, pid);
+    (void)close(ends[1]);
+    if (failed(status)) {
+        (void)close(ends[0]);
+        return status;
+    }
+    *fd = ends[0];
+    return OK;
+}
+
+void program_close(int fd, pid_t pid, uint64_t timeout_ms)
+{
+    int exit_code = 0;
+    (void)close(fd);
+    if (await_exit(pid, timeout_ms, &exit_code).code == STATUS_TIMEOUT && kill(pid, SIGKILL) == 0) {
+        (void)waitpid(pid, NULL, 0);
+    }
+}

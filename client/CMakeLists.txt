@@ -177,13 +177,21 @@ add_library(tool STATIC
     muster/cluster/cmd_status.c
     muster/cluster/cmd_version.c
     muster/cluster/backup_file.c
+    muster/cluster/copy_ledger.c
+    muster/cluster/copy_ledger_file.c
+    muster/cluster/copy_packs.c
+    muster/cluster/copy_plan.c
+    muster/cluster/copy_prune.c
+    muster/cluster/copy_survey.c
     muster/cluster/draft_file.c
     muster/cluster/night_copy.c
     muster/cluster/night_folder.c
     muster/cluster/pack_prune.c
     muster/cluster/pack_writer.c
     muster/cluster/piece_index.c
-    muster/cluster/sftp_batch.c
+    muster/cluster/sftp_copy.c
+    muster/cluster/sftp_link.c
+    muster/cluster/sftp_login.c
     muster/cluster/snapshot_fetch.c
     muster/cluster/snapshot_folder.c
     muster/cluster/snapshot_proof.c

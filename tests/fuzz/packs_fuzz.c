@@ -1,11 +1,10 @@
 /*
- * Fuzzing what the tool reads of backups: a pack, also with a damaged index, and the listing of an SFTP destination.
+ * Fuzzing what the tool reads of backups: a pack, also with a damaged index.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/text.h"
 #include "cluster/piece_index.h"
-#include "cluster/sftp_batch.h"
 #include "fuzz_input.h"
 
 #define PIECE_COUNT 3
@@ -48,26 +47,9 @@ static void try_pack(struct fuzz_input *input)
     buffer_release(&pack);
 }
 
-static void try_listing(struct fuzz_input *input)
-{
-    uint8_t bytes[512] = "-rw-------    ? 0  0   4120 Jan  3 11:17 muster-pieces/0a/0b.pack\n";
-    struct slice listing = slice_of((const char *)bytes);
-    struct slice name;
-    uint64_t size = 0;
-    fuzz_patches(input, bytes, &listing.size, sizeof bytes);
-    while (sftp_next_file(&listing, &name, &size)) {
-        fuzz_must(name.size > 0 && slice_before_any(name, " \t\r\n\"'\\*?[{#!").size == name.size,
-                  "a name can stand in a command");
-    }
-}
-
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct fuzz_input input = {.at = data, .left = size};
-    if (fuzz_u8(&input) % 2U == 0) {
-        try_pack(&input);
-    } else {
-        try_listing(&input);
-    }
+    try_pack(&input);
     return 0;
 }

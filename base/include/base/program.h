@@ -1,5 +1,5 @@
 /*
- * Running another program to its end. These calls block, and any thread may make them. The process must not
+ * Running another program. These calls block, and any thread may make them. The process must not
  * ignore SIGCHLD, which it can inherit, or no exit code is kept for it.
  *
  * An `exit_code` of -N means that signal N ended the program. A program that cannot be started fails as fail_errno()
@@ -11,6 +11,7 @@
 #define BASE_PROGRAM_H
 
 #include <limits.h>
+#include <sys/types.h>
 
 #include "base/slice.h"
 #include "base/status.h"
@@ -45,5 +46,11 @@ int program_capture(const char *const argv[], char *said, size_t size);
  * file. A program that takes too long, or makes `answer` larger than `size_max`, ends with -SIGKILL. */
 MUST_USE struct status program_ask(const struct program *program, size_t size_max,
                                    struct buffer *answer, int *exit_code);
+
+/* For a dialogue: start the program with the socket `*fd` as its standard input and output. */
+MUST_USE struct status program_open(const char *const argv[], int *fd, pid_t *pid);
+
+/* Close the socket, and kill the program unless it ends within `timeout_ms`. */
+void program_close(int fd, pid_t pid, uint64_t timeout_ms);
 
 #endif

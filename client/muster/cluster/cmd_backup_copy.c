@@ -1,30 +1,28 @@
 /*
- * `muster backup copy`: takes the newest snapshot of a folder to another machine, with OpenSSH's sftp.
+ * `muster backup copy`: takes the newest snapshot of a folder to another machine, by SFTP.
  * `muster backup copied` records that other software has done so.
  *
  * A copy is named after its cluster, lineage, node and weekday, such as hq-bd79c0de-1-mx1-mon.snapshot. So the destination
  * holds a week of each host, and a new or restored cluster replaces no older copy. The file gets that name only when it
- * is complete, and in an incremental folder only after its packs (night_copy.h).
+ * has been read back, and in an incremental folder only after its packs (night_copy.h).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "cmd_backup_copy.h"
 
-#include <errno.h>
+#include <dirent.h>
+#include <fnmatch.h>
 #include <regex.h>
 #include <stdio.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "backup_file.h"
 #include "base/file.h"
-#include "base/number.h"
 #include "base/text.h"
 #include "catalogue/setup.h"
 #include "cli/cmd.h"
 #include "night_copy.h"
 #include "protocol/recovery.h"
-#include "sftp_batch.h"
 #include "snapshot_folder.h"
 
 #define DESTINATION                                                                                \
@@ -62,87 +60,39 @@ static void name_copy(const struct snapshot_header *header, char out[STEM_SIZE])
     }
 }
 
-/* The part is named after its backup, so that an interrupted upload can be continued. */
-static struct status upload(const struct backup_file *file, const char *destination,
-                            struct slice listing, const char *stem, const char *part)
-{
-    struct buffer commands = {0};
-    struct slice name;
-    uint64_t number = 0;
-    for (struct slice rest = listing; sftp_next_file(&rest, &name, &number);) {
-        struct slice tail = name;
-        if (!slice_is(name, part) && slice_skip(&tail, ".") && slice_skip(&tail, stem) &&
-            (slice_is(tail, ".part") ||
-             (slice_skip(&tail, ".") && scan_number(&tail, INT64_MAX, &number) &&
-              slice_is(tail, ".part")))) {
-            buffer_print(&commands, "@rm %.*s\n", SLICE_ARG(name));
-        }
-    }
-    sftp_append_upload(&commands, listing, file->path, file->size, part);
-    const struct status status = sftp_run(destination, buffer_slice(&commands));
-    buffer_release(&commands);
-    return status;
-}
-
-/* Without OpenSSH's posix-rename, a server replaces no file. `ls` fails if only the answer was lost. */
-static struct status put_in_place(const char *destination, const char *part, const char *name)
-{
-    char commands[5 * NAME_SIZE];
-    (void)snprintf(commands, sizeof commands, "@rename %s %s\n", part, name);
-    if (!failed(sftp_run(destination, slice_of(commands)))) {
-        return OK;
-    }
-    (void)snprintf(commands, sizeof commands, "@ls %s\n@rm %s\n@rename %s %s\n", part, name, part,
-                   name);
-    return sftp_run(destination, slice_of(commands));
-}
-
-/* A damaged backup must not replace a good copy. Of a night, the packs that travel are checked.
- * The copy is good whatever `*pruned` says. */
-static struct status send_backup(struct backup_file *file, const char *destination,
-                                 struct status *pruned)
+/* A damaged backup must not replace a good copy. Of a night, the packs that travel are checked on their way. */
+static struct night_copy_outcome send_backup(struct backup_file *file, const char *folder,
+                                             const char *destination)
 {
     /* 1 January 1970 was a Thursday. */
     static const char *const days[] = {"thu", "fri", "sat", "sun", "mon", "tue", "wed"};
-    const uint64_t at_ms = file->header.taken_at_ms;
-    const bool is_night = backup_file_is_night(file);
-    int lock = -1;
     char stem[STEM_SIZE];
     char name[NAME_SIZE];
-    char part[NAME_SIZE];
-    struct night_copy copy = {.destination = destination, .name = name, .night = file};
-    if (strpbrk(file->path, "\"\\\r\n") != NULL) {
-        return fail_errno(EINVAL, "give %s to sftp", file->path);
-    }
     name_copy(&file->header, stem);
-    (void)snprintf(name, sizeof name, "%s-%s.snapshot", stem, days[at_ms / DAY_MS % 7]);
-    (void)snprintf(part, sizeof part, ".%s.%llu.part", stem, (unsigned long long)at_ms);
-    struct status status = is_night ? backup_file_find_pieces(file) : backup_file_check(file);
-    if (!failed(status)) {
-        status = sftp_provide_key(destination);
+    (void)snprintf(name, sizeof name, "%s-%s.snapshot", stem,
+                   days[file->header.taken_at_ms / DAY_MS % 7]);
+    const struct status status =
+        backup_file_is_night(file) ? backup_file_find_pieces(file) : backup_file_check(file);
+    if (failed(status)) {
+        return (struct night_copy_outcome){.sent = status};
     }
-    if (!failed(status)) {
-        status = sftp_lock(&lock);
+    return night_copy_run(&(struct night_copy){destination, folder, file, name, stem});
+}
+
+/* snapshot_folder_newest() passes over backups that are dated in the future, but their folder is not empty. */
+static struct status find_newest(const char *folder, char out[PATH_MAX])
+{
+    const struct status status = snapshot_folder_newest(folder, out);
+    DIR *listing = failed_as(status, CODE_BACKUP_FOLDER_EMPTY) ? opendir(folder) : NULL;
+    bool has_backup = false;
+    if (listing == NULL) {
+        return status;
     }
-    if (!failed(status)) {
-        status =
-            is_night ? night_copy_send_packs(&copy) : sftp_list(destination, NULL, &copy.listing);
+    for (const struct dirent *one = readdir(listing); one != NULL; one = readdir(listing)) {
+        has_backup |= fnmatch("muster-[0-9]*T*Z.snapshot", one->d_name, 0) == 0;
     }
-    if (!failed(status)) {
-        status = upload(file, destination, buffer_slice(&copy.listing), stem, part);
-    }
-    if (!failed(status)) {
-        status = put_in_place(destination, part, name);
-    }
-    if (!failed(status)) {
-        (void)fprintf(stderr, "Copied to %s/%s.\n", destination, name);
-        *pruned = is_night ? night_copy_prune(&copy) : OK;
-    }
-    night_copy_release(&copy);
-    if (lock >= 0) {
-        (void)close(lock);
-    }
-    return status;
+    (void)closedir(listing);
+    return has_backup ? fail_as(STATUS_IO, CODED_BACKUP_FOLDER_AHEAD(folder)) : status;
 }
 
 static struct status check_file(const char *path, struct arena *arena, struct snapshot_header *out)
@@ -173,6 +123,13 @@ static bool is_marked(const char *mark_path, const char *mark)
     return is_same;
 }
 
+/* Explain a failure. The exit code is that of the first. */
+static int add_failure(const struct cli *cli, int exit_code, struct status status)
+{
+    const int added = failed(status) ? cli_explain_status(cli, status) : 0;
+    return exit_code != 0 ? exit_code : added;
+}
+
 static int run_snapshot_copy(struct cli *cli)
 {
     const char *folder = cli->arguments[0];
@@ -181,34 +138,31 @@ static int run_snapshot_copy(struct cli *cli)
     char mark_path[PATH_MAX];
     char mark[MARK_SIZE];
     struct backup_file file = {0};
-    struct status pruned = OK;
     if (!snapshot_copy_is_destination(destination)) {
         return cli_usage(cli, "give the destination as USER@HOST:FOLDER");
     }
-    struct status status = snapshot_folder_newest(folder, path);
+    struct night_copy_outcome outcome = {.sent = find_newest(folder, path)};
     (void)snprintf(mark_path, sizeof mark_path, "%s/" SNAPSHOT_COPIED_NAME, folder);
     (void)snprintf(mark, sizeof mark, "%s %s", destination, path);
     if (cli_has(cli, "--if-new") &&
-        (failed_as(status, CODE_BACKUP_FOLDER_EMPTY) || is_marked(mark_path, mark))) {
+        (failed_as(outcome.sent, CODE_BACKUP_FOLDER_EMPTY) || is_marked(mark_path, mark))) {
         return 0;
     }
-    if (!failed(status)) {
-        status = backup_file_open(path, &cli->arena, &file);
+    if (!failed(outcome.sent)) {
+        outcome.sent = backup_file_open(path, &cli->arena, &file);
     }
-    if (!failed(status)) {
-        status = send_backup(&file, destination, &pruned);
+    if (!failed(outcome.sent)) {
+        outcome = send_backup(&file, folder, destination);
     }
     backup_file_close(&file);
-    const int exit_code = failed(status) ? cli_explain_status(cli, status)
+    int exit_code = failed(outcome.sent) ? cli_explain_status(cli, outcome.sent)
                                          : record_copy(cli, &file.header, destination);
-    if (exit_code != 0) {
-        return exit_code;
+    if (exit_code == 0) {
+        const struct file_options options = {.is_ordinary = true};
+        exit_code = add_failure(cli, 0, file_replace(mark_path, slice_of(mark), &options));
     }
-    status = file_replace(mark_path, slice_of(mark), &(struct file_options){.is_ordinary = true});
-    if (!failed(status)) {
-        status = pruned;
-    }
-    return failed(status) ? cli_explain_status(cli, status) : 0;
+    exit_code = add_failure(cli, exit_code, outcome.mended);
+    return add_failure(cli, exit_code, outcome.pruned);
 }
 
 static int run_snapshot_copied(struct cli *cli)

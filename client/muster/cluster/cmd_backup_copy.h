@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 
-/* USER@HOST:FOLDER, without characters that sftp or systemd would interpret. */
+/* USER@HOST:FOLDER, without characters that ssh or systemd would interpret. */
 bool snapshot_copy_is_destination(const char *text);
 
 #endif

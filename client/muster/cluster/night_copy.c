@@ -1,274 +1,284 @@
 /*
- * Sending packs by SFTP, and removing them at the destination.
+ * The steps of a copy.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "night_copy.h"
 
-#include <endian.h>
-#include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 
-#include "base/array.h"
-#include "base/crc32c.h"
-#include "base/file.h"
-#include "sftp_batch.h"
+#include "base/clock.h"
+#include "base/number.h"
+#include "catalogue/setup.h"
+#include "copy_packs.h"
+#include "copy_prune.h"
+#include "sftp_login.h"
 
-#define NEEDS_SUFFIX ".needs"
-#define NEEDS_TAIL_SIZE (sizeof ".01234567" NEEDS_SUFFIX - 1)
-#define NEEDS_SIZE_MAX ((size_t)8 << 20U)
-/* A week of nights for each of several lineages, and what failed copies have left. */
-#define NEEDS_COUNT_MAX 1000U
-#define PART_SUFFIX ".part"
+struct copying {
+    const struct night_copy *job;
+    struct copy_survey survey;
+    /* The part is named after its backup, so that an interrupted upload can be continued. */
+    char part[SFTP_PATH_SIZE];
+};
 
-void night_copy_release(struct night_copy *copy)
+static void tell_reason(struct status status)
 {
-    if (copy->scratch[0] != '\0') {
-        (void)failed(file_remove_tree(copy->scratch));
+    if (failed(status)) {
+        (void)fprintf(stderr, "muster: %s\n", status.message);
     }
-    buffer_release(&copy->listing);
-    buffer_release(&copy->needs);
-}
-
-/* `needs` are u64 little-endian, one after the other. */
-static bool is_needed(struct slice needs, uint64_t id)
-{
-    id = htole64(id);
-    for (size_t at = 0; at + sizeof id <= needs.size; at += sizeof id) {
-        if (memcmp(slice_after(needs, at).data, &id, sizeof id) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Take the next file of the node's subfolder from the listing. */
-static bool next_in_subfolder(const struct night_copy *copy, struct slice *listing,
-                              struct slice *name)
-{
-    uint64_t size = 0;
-    while (sftp_next_file(listing, name, &size)) {
-        if (slice_skip(name, copy->subfolder) && slice_skip(name, "/") && !slice_has(*name, "/")) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* ---- Sending ---- */
 
-static void path_of_pack(const struct night_copy *copy, const struct pack *pack,
-                         char out[NIGHT_COPY_PATH_SIZE])
+/* Bring the pieces of a night to the destination, unless one of them is lost. `*plan` is how things stand afterwards. */
+static struct status send_pieces(struct copy_survey *survey, struct copy_file *copy,
+                                 struct copy_plan *plan)
 {
-    char name[PACK_NAME_SIZE];
-    pack_name_format(pack->id, name);
-    (void)snprintf(out, NIGHT_COPY_PATH_SIZE, "%s/%s", copy->subfolder, name);
-}
-
-/* Fill `needs`, and `is_sent`, which has a place for each pack. The pieces that will be sent become due. */
-static void choose_packs(struct night_copy *copy, struct arena *arena, bool *is_sent)
-{
-    const struct piece_index *pieces = copy->night->pieces;
-    bool *is_chosen = arena_alloc(arena, pieces->pack_count, sizeof *is_chosen);
-    for (size_t i = 0; i < copy->night->header.pieces; i++) {
-        size_t count = 0;
-        struct piece_copy *found =
-            piece_index_find(pieces, backup_file_name(copy->night, i), &count);
-        for (size_t j = 0; j < count; j++) {
-            is_chosen[found[j].pack] = true;
-            found[j].is_due = true;
+    struct status status = OK;
+    *plan = copy_packs_plan(survey, copy);
+    for (bool is_done = false; !is_done && !failed(status) && plan->lost_name == NULL;) {
+        is_done = plan->is_complete;
+        if (copy->is_new) {
+            status = copy_prune_write_needs(survey, copy, plan);
+        }
+        if (!failed(status)) {
+            status = copy_packs_send(survey, plan);
+            *plan = copy_packs_plan(survey, copy);
         }
     }
-    for (size_t i = 0; i < pieces->pack_count; i++) {
-        char path[NIGHT_COPY_PATH_SIZE];
-        const uint64_t id = htole64(pieces->packs[i].id);
-        if (is_chosen[i]) {
-            path_of_pack(copy, &pieces->packs[i], path);
-            buffer_append(&copy->needs, &id, sizeof id);
-            /* A pack that was cut here must not replace the whole one there. */
-            const uint64_t there = sftp_size_of(buffer_slice(&copy->listing), path);
-            is_sent[i] =
-                pieces->packs[i].is_damaged ? there == UINT64_MAX : there != pieces->packs[i].size;
-        }
-    }
-    for (size_t i = 0; i < pieces->copy_count; i++) {
-        pieces->copies[i].is_due &= is_sent[pieces->copies[i].pack];
-    }
-}
-
-/* A failed upload can leave a part with a hole. A pack is small, and later nights would share that damage, so its part is
- * never continued. */
-static void append_file(const struct night_copy *copy, const char *from, uint64_t size,
-                        const char *to, struct buffer *commands)
-{
-    const struct slice listing = buffer_slice(&copy->listing);
-    char part[NIGHT_COPY_PATH_SIZE + sizeof PART_SUFFIX];
-    (void)snprintf(part, sizeof part, "%s" PART_SUFFIX, to);
-    sftp_append_upload(commands, slice_of(""), from, size, part);
-    if (sftp_size_of(listing, to) != UINT64_MAX) {
-        buffer_print(commands, "@rm %s\n", to);
-    }
-    buffer_print(commands, "@rename %s %s\n", part, to);
-}
-
-static struct status append_needs(struct night_copy *copy, struct buffer *commands)
-{
-    char path[sizeof copy->scratch + 8];
-    struct slice listing = buffer_slice(&copy->listing);
-    struct slice name;
-    if (!next_in_subfolder(copy, &listing, &name)) {
-        buffer_print(commands, "-@mkdir " SNAPSHOT_PIECES_FOLDER "\n-@mkdir %s\n", copy->subfolder);
-    }
-    (void)snprintf(copy->needs_path, sizeof copy->needs_path, "%s/%s.%08x" NEEDS_SUFFIX,
-                   copy->subfolder, copy->name, crc32c(0, buffer_slice(&copy->needs)));
-    snapshot_checksum_append(&copy->needs, 0);
-    (void)snprintf(path, sizeof path, "%s/own", copy->scratch);
-    if (sftp_size_of(buffer_slice(&copy->listing), copy->needs_path) != copy->needs.size) {
-        append_file(copy, path, copy->needs.size, copy->needs_path, commands);
-    }
-    return file_write(path, buffer_slice(&copy->needs));
-}
-
-static struct status send_chosen(struct night_copy *copy, const bool *is_sent)
-{
-    const struct piece_index *pieces = copy->night->pieces;
-    struct buffer commands = {0};
-    struct status status = append_needs(copy, &commands);
-    for (size_t i = 0; i < pieces->pack_count; i++) {
-        char name[PACK_NAME_SIZE];
-        char from[PATH_MAX];
-        char to[NIGHT_COPY_PATH_SIZE];
-        if (is_sent[i]) {
-            pack_name_format(pieces->packs[i].id, name);
-            (void)snprintf(from, sizeof from, "%s/%s", pieces->folder, name);
-            path_of_pack(copy, &pieces->packs[i], to);
-            append_file(copy, from, pieces->packs[i].size, to, &commands);
-        }
-    }
-    if (!failed(status) && commands.size > 0) {
-        status = sftp_run(copy->destination, buffer_slice(&commands));
-    }
-    buffer_release(&commands);
     return status;
 }
 
-struct status night_copy_send_packs(struct night_copy *copy)
+static struct status send_file(struct copy_survey *survey, struct copy_file *copy,
+                               const struct backup_file *file, const char *part)
 {
-    struct arena arena = {0};
-    (void)snprintf(copy->subfolder, sizeof copy->subfolder, SNAPSHOT_PIECES_FOLDER "/%.*s",
-                   SLICE_ARG(copy->night->header.piece_folder));
-    (void)snprintf(copy->scratch, sizeof copy->scratch, "/var/tmp/muster-copy-XXXXXX");
-    if (mkdtemp(copy->scratch) == NULL) {
-        copy->scratch[0] = '\0';
-        return fail_errno(errno, "make a folder in /var/tmp");
+    struct sftp_meter meter = {.what = "Copying", .total_size = file->size};
+    struct sftp_upload upload = {.path = copy->kept.name.data,
+                                 .fd = file->fd,
+                                 .size = file->size,
+                                 .part = part,
+                                 .meter = &meter};
+    for (size_t i = 0; i < survey->files.count; i++) {
+        if (strcmp(survey->files.files[i].name, part) == 0) {
+            upload.part_size = survey->files.files[i].size;
+        }
     }
-    struct status status = sftp_list(copy->destination, copy->subfolder, &copy->listing);
-    if (failed(status)) {
-        return status;
-    }
-    bool *is_sent = arena_alloc(&arena, copy->night->pieces->pack_count, sizeof *is_sent);
-    choose_packs(copy, &arena, is_sent);
-    piece_index_check(copy->night->pieces);
-    status = backup_file_find_pieces(copy->night);
+    const struct status status = sftp_upload(survey->link, &upload);
+    progress_end(&meter.progress);
     if (!failed(status)) {
-        status = send_chosen(copy, is_sent);
+        copy->kept.read_back_at_ms = clock_now_ms();
     }
-    arena_release(&arena);
     return status;
 }
 
-/* ---- Pruning ---- */
-
-/* Whether the night of this file of needs is still there, and is not the one that was just replaced. */
-static bool has_night(const struct night_copy *copy, struct slice needs_name)
+static void name_part(const struct copying *copying, const struct copy_file *copy,
+                      char out[SFTP_PATH_SIZE])
 {
-    char night[NIGHT_COPY_PATH_SIZE];
-    needs_name.size = number_minus(needs_name.size, NEEDS_TAIL_SIZE);
-    return slice_to_text(needs_name, night, sizeof night) && strcmp(night, copy->name) != 0 &&
-           sftp_size_of(buffer_slice(&copy->listing), night) != UINT64_MAX;
+    (void)snprintf(out, SFTP_PATH_SIZE, ".%s.%llu" SFTP_PART_SUFFIX, copying->job->stem,
+                   (unsigned long long)copy->kept.taken_at_ms);
 }
 
-static struct status read_needs(const struct night_copy *copy, size_t number, struct buffer *all)
+static struct status send_new(struct copying *copying, struct copy_file *copy,
+                              const struct copy_file *replaced)
 {
-    char path[sizeof copy->scratch + 24];
-    const size_t from = all->size;
-    (void)snprintf(path, sizeof path, "%s/%zu", copy->scratch, number);
-    const struct status status = file_read(path, NEEDS_SIZE_MAX, all);
+    struct copy_survey *survey = &copying->survey;
+    struct copy_plan plan = {0};
+    /* With a clock that was set back, an old backup can pass for the newest. */
+    if (replaced != NULL && replaced->index > copy->index &&
+        replaced->kept.taken_at_ms > copy->kept.taken_at_ms) {
+        return fail(STATUS_IO, "%.120s there is newer than this backup; check this host's clock",
+                    copying->job->name);
+    }
+    const struct status status = copy->kind == COPY_NIGHT ? send_pieces(survey, copy, &plan) : OK;
     if (failed(status)) {
         return status;
     }
-    const struct slice read = slice_after(buffer_slice(all), from);
-    if (read.size % sizeof(uint64_t) != SNAPSHOT_CHECKSUM_SIZE ||
-        !snapshot_checksum_matches(read)) {
-        return fail(STATUS_CORRUPT, "a file *" NEEDS_SUFFIX " is damaged");
+    if (plan.lost_name != NULL) {
+        return piece_index_explain(survey->backup->pieces, plan.lost_name);
     }
-    all->size -= SNAPSHOT_CHECKSUM_SIZE;
+    return send_file(survey, copy, survey->backup, copying->part);
+}
+
+/* The new copy is the survey's last. Afterwards the survey has only what is at the destination. */
+static struct status place_new(struct copying *copying)
+{
+    struct copy_survey *survey = &copying->survey;
+    struct copy_file *copy = &survey->copies[survey->copy_count - 1];
+    struct copy_file *replaced = copy_survey_find_copy(survey, copy->kept.name);
+    const struct status status = send_new(copying, copy, replaced);
+    if (failed(status)) {
+        survey->copy_count--;
+        return status;
+    }
+    (void)fprintf(stderr, "Copied to %s/%s.\n", copying->job->destination, copying->job->name);
+    copy->is_new = false;
+    if (replaced != NULL) {
+        *replaced = survey->copies[--survey->copy_count];
+    }
     return OK;
 }
 
-/* Gather the needs of all nights, and remove the files of needs that have no night. */
-static struct status gather_needs(const struct night_copy *copy, struct buffer *all)
+/* ---- Mending ---- */
+
+static struct status mend_night(struct copying *copying, struct copy_file *copy)
 {
-    const struct slice own = slice_after_last(slice_of(copy->needs_path), '/');
-    struct buffer commands = {0};
-    struct slice name;
-    size_t count = 0;
-    for (struct slice rest = buffer_slice(&copy->listing); next_in_subfolder(copy, &rest, &name);) {
-        if (!slice_ends(name, NEEDS_SUFFIX) || slice_equal(name, own)) {
-            continue;
-        }
-        if (has_night(copy, name)) {
-            buffer_print(&commands, "@get %s/%.*s %s/%zu\n", copy->subfolder, SLICE_ARG(name),
-                         copy->scratch, count++);
-        } else {
-            buffer_print(&commands, "@rm %s/%.*s\n", copy->subfolder, SLICE_ARG(name));
-        }
+    char part[SFTP_PATH_SIZE];
+    struct backup_file night = {0};
+    struct copy_plan plan;
+    struct status status = send_pieces(&copying->survey, copy, &plan);
+    if (failed(status) || !plan.is_complete || copy->mending_path == NULL) {
+        return status;
     }
-    struct status status = OK;
-    if (count > NEEDS_COUNT_MAX) {
-        status =
-            fail(STATUS_INVALID, "there are more than %u files *" NEEDS_SUFFIX, NEEDS_COUNT_MAX);
-    } else if (commands.size > 0) {
-        status = sftp_run(copy->destination, buffer_slice(&commands));
+    name_part(copying, copy, part);
+    status = backup_file_open(copy->mending_path, &copying->survey.arena, &night);
+    if (!failed(status)) {
+        status = send_file(&copying->survey, copy, &night, part);
     }
-    buffer_append(all, copy->needs.data, copy->needs.size - SNAPSHOT_CHECKSUM_SIZE);
-    for (size_t i = 0; i < count && !failed(status); i++) {
-        status = read_needs(copy, i, all);
+    if (!failed(status)) {
+        copy->mending_path = NULL;
     }
-    buffer_release(&commands);
+    backup_file_close(&night);
     return status;
 }
 
-/* A part of this night's own files has become that file. */
-static bool is_surplus(const struct night_copy *copy, struct slice name, struct slice needs)
+static bool is_damaged(const struct copy_file *copy, const struct copy_plan *plan)
 {
-    uint64_t id = 0;
-    if (!slice_ends(name, PART_SUFFIX)) {
-        return pack_name_parse(name, &id) && !is_needed(needs, id);
-    }
-    name.size -= sizeof PART_SUFFIX - 1;
-    if (pack_name_parse(name, &id)) {
-        return !is_needed(buffer_slice(&copy->needs), id);
-    }
-    return !slice_equal(name, slice_after_last(slice_of(copy->needs_path), '/'));
+    return !plan->is_complete || copy->mending_path != NULL;
 }
 
-struct status night_copy_prune(struct night_copy *copy)
+static void note_damage(struct copy_survey *survey)
 {
-    struct buffer needs = {0};
-    struct buffer commands = {0};
-    struct slice name;
-    struct status status = gather_needs(copy, &needs);
-    for (struct slice rest = buffer_slice(&copy->listing); next_in_subfolder(copy, &rest, &name);) {
-        if (is_surplus(copy, name, buffer_slice(&needs))) {
-            buffer_print(&commands, "@rm %s/%.*s\n", copy->subfolder, SLICE_ARG(name));
+    for (size_t i = 0; i < survey->copy_count; i++) {
+        const struct copy_plan plan = copy_plan_make(survey, &survey->copies[i]);
+        survey->copies[i].kept.is_damaged = is_damaged(&survey->copies[i], &plan);
+    }
+}
+
+/* After one failure, the others would most likely fail in the same way. */
+static void mend_nights(struct copying *copying)
+{
+    struct status status = copying->survey.link->broken;
+    for (size_t i = 0; i < copying->survey.copy_count && !failed(status); i++) {
+        if (copying->survey.copies[i].kind == COPY_NIGHT) {
+            status = mend_night(copying, &copying->survey.copies[i]);
+            tell_reason(status);
         }
     }
-    if (!failed(status) && commands.size > 0) {
-        status = sftp_run(copy->destination, buffer_slice(&commands));
+}
+
+/* ---- The end ---- */
+
+static struct status prune_after(struct copying *copying)
+{
+    struct copy_survey *survey = &copying->survey;
+    struct status written = OK;
+    for (size_t i = 0; i < survey->copy_count && !failed(written); i++) {
+        const struct copy_plan plan = copy_plan_make(survey, &survey->copies[i]);
+        if (survey->copies[i].kind == COPY_NIGHT && plan.is_complete) {
+            written = copy_prune_write_needs(survey, &survey->copies[i], &plan);
+        }
     }
-    buffer_release(&needs);
-    buffer_release(&commands);
-    return failed(status) ? wrap(status, "remove old pieces from %s", copy->subfolder) : OK;
+    struct status status = copy_survey_list(survey);
+    if (!failed(status)) {
+        status = copy_prune(survey, copying->job->stem, "");
+    }
+    return failed(status) ? status : written;
+}
+
+/* Put the copies into the ledger, and name those that are or were damaged. Returns how many still are. */
+static size_t judge_copies(struct copy_survey *survey)
+{
+    struct kept_copy *all = arena_alloc(&survey->arena, survey->copy_count, sizeof *all);
+    size_t damaged_count = 0;
+    for (size_t i = 0; i < survey->copy_count; i++) {
+        const struct copy_file *copy = &survey->copies[i];
+        const struct copy_plan plan = copy_plan_make(survey, copy);
+        all[i] = copy->kept;
+        all[i].is_damaged = is_damaged(copy, &plan);
+        for (size_t j = 0; j < survey->pack_count; j++) {
+            if (plan.packs[j].is_chosen) {
+                all[i].read_back_at_ms =
+                    number_min(all[i].read_back_at_ms, survey->packs[j].reading.at_ms);
+            }
+        }
+        if (all[i].is_damaged) {
+            damaged_count++;
+            (void)fprintf(stderr, "%.*s/%.*s cannot be restored: %s.\n",
+                          SLICE_ARG(all[i].destination), SLICE_ARG(all[i].name),
+                          plan.is_complete || copy->kind == COPY_UNREADABLE
+                              ? "its file is damaged or cannot be read"
+                              : "a pack that it needs is damaged or missing");
+        } else if (copy->kept.is_damaged) {
+            (void)fprintf(stderr, "muster: warning: %.*s/%.*s was damaged, and has been mended\n",
+                          SLICE_ARG(all[i].destination), SLICE_ARG(all[i].name));
+        }
+    }
+    survey->ledger.copies.items = all;
+    survey->ledger.copies.count = survey->copy_count;
+    return damaged_count;
+}
+
+static struct night_copy_outcome take_steps(struct copying *copying)
+{
+    const struct night_copy *job = copying->job;
+    struct copy_survey *survey = &copying->survey;
+    struct night_copy_outcome outcome = {.sent = sftp_link_init(survey->link)};
+    if (!failed(outcome.sent)) {
+        outcome.sent = copy_survey_take(survey);
+    }
+    if (!failed(outcome.sent)) {
+        outcome.sent = copy_packs_read(survey);
+    }
+    if (failed(outcome.sent)) {
+        tell_reason(outcome.sent);
+        return outcome;
+    }
+    note_damage(survey);
+    name_part(copying, copy_survey_add_new(survey, job->name), copying->part);
+    /* What cannot be removed now is tried again, and reported, at the end. */
+    (void)failed(copy_prune(survey, job->stem, copying->part));
+    outcome.sent = place_new(copying);
+    tell_reason(outcome.sent);
+    mend_nights(copying);
+    if (!failed(outcome.sent)) {
+        survey->ledger.turn++;
+        outcome.pruned = prune_after(copying);
+        tell_reason(outcome.pruned);
+    }
+    const size_t damaged_count = judge_copies(survey);
+    copy_survey_save_ledger(survey);
+    if (damaged_count > 0) {
+        outcome.mended =
+            fail_as(STATUS_CORRUPT, CODED_BACKUP_COPIES_DAMAGED(damaged_count, job->destination));
+    }
+    return outcome;
+}
+
+struct night_copy_outcome night_copy_run(const struct night_copy *copy)
+{
+    struct sftp_login login;
+    struct night_copy_outcome outcome = {.sent = sftp_login_open(copy->destination, &login)};
+    if (failed(outcome.sent)) {
+        return outcome;
+    }
+    struct sftp_link link = {.fd = login.fd, .folder = strrchr(copy->destination, ':') + 1};
+    struct copying copying = {
+        .job = copy,
+        .survey = {.link = &link,
+                   .folder = copy->folder,
+                   .backup = copy->backup,
+                   .ledger = {.destination = slice_of(copy->destination),
+                              .node = copy->backup->header.node}},
+    };
+    outcome = take_steps(&copying);
+    copy_survey_release(&copying.survey);
+    sftp_link_release(&link);
+    sftp_login_close(&login);
+    if (failed(outcome.sent)) {
+        outcome.sent = fail_as(STATUS_IO, CODED_BACKUP_COPY_FAILED(copy->destination));
+    }
+    if (failed(outcome.pruned)) {
+        outcome.pruned = fail_as(STATUS_IO, CODED_BACKUP_COPY_NOT_PRUNED(copy->destination));
+    }
+    return outcome;
 }

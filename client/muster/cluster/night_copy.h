@@ -1,9 +1,19 @@
 /*
- * The packs of a night's copy at an SFTP destination, where they lie as they do here.
+ * The nightly copy: one backup goes to an SFTP destination, over one connection.
  *
- * The destination keeps other nights than this host, and nothing can run there. So each night has a small file among the
- * packs, NIGHT.CHECKSUM.needs, with the numbers of the packs that it needs. That file arrives before its packs and its
- * night, and goes only when the night is gone or replaced. A pack that no such file names is removed.
+ * A backup counts as copied only when it has been read back, and no copy is removed or replaced until a newer one has
+ * passed that. The destination's folder looks like the local one, but it keeps other nights, and nothing can run there.
+ * So a run has these steps:
+ *
+ *     1. Find the node's copies there, and read the lists of its nights (copy_survey.h).
+ *     2. Read back the packs whose turn it is (copy_packs.h). The ledger remembers the turns (copy_ledger_file.h).
+ *     3. Remove what no copy needs, which makes room on a full destination (copy_prune.h).
+ *     4. Send the packs that the new night lacks (copy_plan.h), and last the backup's own file. That replaces the copy
+ *        of the same name. Each file is read back before it gets its name (sftp_copy.h).
+ *     5. Mend the older nights from the local folder.
+ *     6. Remove what only the replaced copy needed.
+ *
+ * A run can be killed at any step. It leaves at worst parts and unneeded packs, which the next run removes.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -12,32 +22,25 @@
 
 #include "backup_file.h"
 
-#define NIGHT_COPY_PATH_SIZE 512
-
 struct night_copy {
+    /* USER@HOST:FOLDER */
     const char *destination;
-    /* The night's name at the destination. */
+    /* The local folder. */
+    const char *folder;
+    /* A whole file must have been checked, and the pieces of a night found. */
+    struct backup_file *backup;
+    /* The backup's name at the destination, and what the names of that week's copies begin with. */
     const char *name;
-    /* The night's pieces must have been found already. */
-    struct backup_file *night;
-
-    /* The caller zeroes the rest. */
-    char subfolder[sizeof SNAPSHOT_PIECES_FOLDER + SNAPSHOT_PIECE_FOLDER_SIZE + 1];
-    /* The destination as it was before the copy. */
-    struct buffer listing;
-    /* The night's own file of needs, and its path there. */
-    struct buffer needs;
-    char needs_path[NIGHT_COPY_PATH_SIZE];
-    /* A temporary folder on this host. */
-    char scratch[32];
+    const char *stem;
 };
 
-/* List the destination, and check and send the packs that it lacks. The night itself is left to the caller. */
-MUST_USE struct status night_copy_send_packs(struct night_copy *copy);
+/* Each of these can fail without the others. Reasons and the names of damaged copies are on stderr. */
+struct night_copy_outcome {
+    struct status sent;
+    struct status mended;
+    struct status pruned;
+};
 
-/* Once the night is in place: remove what no night there needs. */
-MUST_USE struct status night_copy_prune(struct night_copy *copy);
-
-void night_copy_release(struct night_copy *copy);
+struct night_copy_outcome night_copy_run(const struct night_copy *copy);
 
 #endif

@@ -12,7 +12,7 @@
 #include "cli/cli_output.h"
 #include "cluster/cmd_backup_copy.h"
 #include "cluster/night_folder.h"
-#include "cluster/sftp_batch.h"
+#include "cluster/sftp_login.h"
 #include "cluster/snapshot_folder.h"
 #include "setup.h"
 #include "setup_file.h"
@@ -136,8 +136,10 @@ void setup_explain_failed_copy(struct setup *setup)
     if (!failed(setup_file_read(setup, SFTP_KEYS "/key.pub", &key)) &&
         key.origin != SETUP_MISSING) {
         (void)printf(
-            "The folder must exist, and that user's ~/.ssh/authorized_keys needs this line:\n"
-            "  restrict,command=\"internal-sftp\" %s\n",
+            "The folder must exist, and that account's authorized keys need this line:\n"
+            "  restrict,command=\"internal-sftp\" %s\n"
+            "The line alone does not confine the key to the folder. For that, give this host\n"
+            "its own account with a ChrootDirectory, as in the guide \"Back up and restore\".\n",
             output_safe(&setup->cli->arena, (struct slice){key.text, strcspn(key.text, "\n")}));
     }
     (void)printf("Then run `muster setup` again.\n");
