@@ -3,7 +3,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "base/text.h"
 #include "cluster/piece_index.h"
 #include "fuzz_input.h"
 

@@ -97,20 +97,21 @@ static struct status provide_part(struct sending *sending)
     return write_and_compare(sending, 0);
 }
 
-/* The old file is removed last, because the server may have refused the first rename for any reason. */
+/* The first rename may be refused because the path exists, or for any other reason. So the old file makes way only once
+ * the part has been seen to move, and is removed last. */
 static struct status put_in_place(struct sftp_link *link, const char *part, const char *path)
 {
-    char aside[PART_PATH_SIZE + sizeof SFTP_PART_SUFFIX];
+    char moved[PART_PATH_SIZE + sizeof SFTP_PART_SUFFIX];
+    char old[sizeof moved + sizeof SFTP_PART_SUFFIX];
+    (void)snprintf(moved, sizeof moved, "%s" SFTP_PART_SUFFIX, part);
+    (void)snprintf(old, sizeof old, "%s" SFTP_PART_SUFFIX, moved);
     struct status status = sftp_rename(link, part, path);
-    if (!failed(status)) {
-        return OK;
-    }
-    (void)snprintf(aside, sizeof aside, "%s" SFTP_PART_SUFFIX, part);
-    if (failed(sftp_rename(link, path, aside))) {
+    if (!failed(status) || failed(sftp_rename(link, part, moved))) {
         return status;
     }
-    status = sftp_rename(link, part, path);
-    (void)failed(failed(status) ? sftp_rename(link, aside, path) : sftp_remove(link, aside));
+    (void)failed(sftp_rename(link, path, old));
+    status = sftp_rename(link, moved, path);
+    (void)failed(failed(status) ? sftp_rename(link, old, path) : sftp_remove(link, old));
     return status;
 }
 

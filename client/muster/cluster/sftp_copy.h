@@ -36,8 +36,8 @@ struct sftp_upload {
     struct sftp_meter *meter;
 };
 
-/* A file that has the path is replaced, and stays after a failure. A server without posix-rename has it for a moment
- * under the name of the part and another SFTP_PART_SUFFIX. */
+/* A file that has the path is replaced, and stays after a failure. On a server without posix-rename, both files are
+ * for a moment named as the part with further SFTP_PART_SUFFIX. */
 MUST_USE struct status sftp_upload(struct sftp_link *link, const struct sftp_upload *upload);
 
 struct sftp_download {

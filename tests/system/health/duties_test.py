@@ -5,7 +5,6 @@ SPDX-License-Identifier: Apache-2.0
 import json
 import os
 import pathlib
-import re
 import shutil
 import subprocess
 import tempfile
@@ -18,12 +17,12 @@ from testenv.network import Network
 from testenv.wait import Failure, check, check_equal, contains, wait_for
 
 UNITS = ["muster-syslog@mail", "muster-web", "muster-notify", "muster-snapshot.timer"]
-# The real sftp, with a server on this host that has no posix-rename. The file /vault/full limits the size of files.
-SFTP = """#!/bin/sh -e
+# In place of ssh, a server on this host that has no posix-rename. The file /vault/full limits the size of files.
+SSH = """#!/bin/sh -e
 echo vault >>/var/lib/muster-copy/known_hosts
 test -r /var/lib/muster-copy/key
 if test -e /vault/full; then ulimit -f "$(cat /vault/full)"; fi
-tee -a /vault/.commands | /usr/bin/sftp -b - -D '/usr/lib/openssh/sftp-server -P posix-rename'
+exec /usr/lib/openssh/sftp-server -P posix-rename
 """
 COPY = "muster snapshot copy /var/backups/muster backup@vault:/vault"
 NIGHTLY = f"setpriv --reuid muster --regid muster --init-groups {COPY}"
@@ -81,73 +80,24 @@ def test_a_member_knows_what_fails_on_another_host(world: World) -> None:
     contains(first.run("muster status"), "the copy on vault")
 
 
-def set_up_with_vault(world: World) -> tuple[Host, HostClock]:
-    host = Host(world, Network(world, ["a"]), "a", "mx1")
-    clock = HostClock(world, host)
-    host.run("cat >/opt/sftp; chmod 755 /opt/sftp; chmod 1777 /var/tmp; install -d -o muster /vault; "
-             "install -m 666 /dev/null /vault/.commands", SFTP)
-    host.run("muster setup --cluster hq --gateway esa1=SERIAL-1 --timezone UTC --page off --yes")
-    return host, clock
-
-
-def take_commands(host: Host) -> str:
-    return host.run("cat /vault/.commands; : >/vault/.commands")
-
-
 def test_the_nightly_copy_replaces_one_that_root_made(world: World) -> None:
-    host, _ = set_up_with_vault(world)
+    host = Host(world, Network(world, ["a"]), "a", "mx1")
+    host.run("cat >/opt/ssh; chmod 755 /opt/ssh; install -d -o muster /vault", SSH)
+    host.run("muster setup --cluster hq --gateway esa1=SERIAL-1 --timezone UTC --page off --yes")
     host.run("rm -r /var/backups/muster/*; systemctl start muster-snapshot")
     host.run(COPY)
+    check_equal("the ledger's owner", host.run("stat -c %U /var/backups/muster/.copy-ledger-*"), "muster\n")
     (file,) = host.file("vault").glob("*.snapshot")
     file.write_text("last week's")
     host.run(f"echo 4 >/vault/full; {NIGHTLY}", expect=1)
     check_equal("after a failed upload", file.read_text(), "last week's")
-    take_commands(host)
     host.run(f"rm /vault/full; {NIGHTLY}; cmp /vault/*.snapshot /var/backups/muster/*.snapshot")
-    contains(take_commands(host), "reput")
+    contains(host.run(f"flock /var/lib/muster-copy {NIGHTLY} || true"), "is copying a backup already")
     host.run(f"echo 4 >/vault/full; {NIGHTLY} --if-new")
     host.run(f"{NIGHTLY}/. --if-new", expect=1)
     host.run("systemctl start muster-snapshot")
     host.run(f"rm /vault/full /vault/*.snapshot; {NIGHTLY}/. --if-new; ls /vault/*.snapshot")
     check_equal("parts of an earlier backup", list(host.file("vault").glob(".*.part")), [])
-
-
-def test_the_copy_of_an_incremental_folder_keeps_a_week(world: World) -> None:
-    host, clock = set_up_with_vault(world)
-    verify = ("for night in /vault/*.snapshot; do "
-              "muster snapshot verify $night --recovery-key-file /root/muster-recovery.key; done")
-    host.run(f"echo 1 >/vault/full; {NIGHTLY}", expect=1)
-    check_equal("nights without their packs", list(host.file("vault").glob("*.snapshot")), [])
-    host.run(f"rm /vault/full; {NIGHTLY}; {verify}")
-    check(re.search(r"@put .*\.pack", take_commands(host)), "the part of a failed pack is trusted")
-    contains(host.run(f"flock /var/lib/muster-copy {NIGHTLY} || true"), "is copying a backup already")
-    host.run(NIGHTLY)
-    check(".pack" not in take_commands(host), "a pack is sent twice")
-    first = set(host.file("vault").rglob("*.pack"))
-    for day in range(1, 10):
-        clock.shift(day * 86400)
-        host.run(f"muster snapshot save /var/backups/muster --keep 1; {NIGHTLY}; {verify}")
-    packs = set(host.file("vault").rglob("*.pack"))
-    check(first and not first & packs, "packs that no night needs are kept")
-    check_equal("nights and their lists of packs",
-                [len(list(host.file("vault").rglob(pattern))) for pattern in ("*.snapshot", "*.needs", "*.part")],
-                [7, 7, 0])
-    host.run("muster snapshot save /var/backups/muster --keep 1")
-    for needs in host.file("vault").rglob("*.needs"):
-        needs.write_bytes(bytes(12))
-    contains(host.run(NIGHTLY, expect=1), "recorded as copied", "is damaged")
-    check(all(pack.exists() for pack in packs), "packs are removed although their nights are unknown")
-    host.run("muster snapshot save /var/backups/muster --keep 1; truncate -s 100 /var/backups/muster/*/*/*.pack")
-    host.run(NIGHTLY, expect=1)
-    host.run(verify)
-
-
-def test_a_cut_pack_replaces_no_whole_copy(world: World) -> None:
-    host, _ = set_up_with_vault(world)
-    host.run(NIGHTLY)
-    copies = {pack: pack.read_bytes() for pack in host.file("vault").rglob("*.pack")}
-    host.run(f"truncate -s -1 /var/backups/muster/*/*/*.pack; {NIGHTLY}")
-    check(copies and all(pack.read_bytes() == data for pack, data in copies.items()), "a whole pack is replaced")
 
 
 def test_setup_makes_only_a_fresh_folder_incremental(world: World) -> None:

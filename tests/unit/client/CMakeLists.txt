@@ -12,6 +12,7 @@ add_unit_test(client line_cuts_test run ci SOURCES mail_logs_harness.c NEEDS mer
 add_unit_test(client charset_test run ci)
 add_unit_test(client cli_progress_test run ci NEEDS tool)
 add_unit_test(client cli_test run ci NEEDS tool)
+add_unit_test(client copy_ledger_test run ci NEEDS tool)
 add_unit_test(client connection_test run ci NEEDS Threads::Threads)
 target_link_options(connection_test PRIVATE LINKER:--wrap=clock_monotonic_ms)
 set(message_values ${PROJECT_SOURCE_DIR}/tests/unit/protocol)
