@@ -14,7 +14,10 @@
 #define CONTENT "contents"
 
 /* A packet without its size. The digits are octal, because an escape in hex has no end. */
-#define ANSWER(text) {(text), sizeof(text) - 1}
+#define ANSWER(text)                                                                               \
+    {                                                                                              \
+        (text), sizeof(text) - 1                                                                   \
+    }
 #define STATUS(id, result) ANSWER("\145\0\0\0" id "\0\0\0" result "\0\0\0\3why\0\0\0\0")
 #define HANDLE(id) ANSWER("\146\0\0\0" id "\0\0\0\1h")
 

@@ -55,7 +55,9 @@ class Site:
     def start_vault(self, root: str) -> Machine:
         """A machine without muster: OpenSSH takes the backups, and Exim the notices."""
         vault = self.machines["vault"] = Machine(self.world, root, 4, self.network)
-        vault.run("usermod -s /bin/sh -d /srv backup; install -d -o backup /srv/muster /srv/.ssh; useradd -m ops")
+        guide = (DOCS / "guides/backup.md").read_text()
+        vault.run("; ".join(re.findall(r"^vault# ((?:useradd|install) .*)", guide, re.M)) + "; useradd -m ops")
+        vault.run("cat >>/etc/ssh/sshd_config", re.search(r"^Match User .*?(?=^```)", guide, re.M | re.S)[0])
         vault.run("cat >>/etc/exim4/update-exim4.conf.conf",
                   "dc_local_interfaces='0.0.0.0'\ndc_other_hostnames='example.com'\ndc_minimaldns='true'\n")
         vault.run("systemctl unmask ssh exim4; systemctl start ssh exim4")
@@ -69,7 +71,7 @@ class Site:
     def allow_copies(self, host: str, said: str) -> None:
         """Do what setup has asked for."""
         for line in re.findall(r"^  (restrict,.*\n)", said, re.M):
-            self.machines["vault"].run("cat >>/srv/.ssh/authorized_keys", line)
+            self.machines["vault"].run("cat >>/etc/ssh/muster-keys/backup-hq", line)
             again = self.machines[host].run("muster setup --yes 2>&1 || true")
             check("The backup is copied." in again and "NOT yet" not in again, again)
 
@@ -112,16 +114,16 @@ def lose_all(site: Site, key: str, roots: list[str]) -> None:
         site.lose(f"mx{number}")
         site.install(number, root)
     first = site.machines["mx1"]
-    copies = vault.run("ls -t /srv/muster/*.snapshot").split()
+    copies = vault.run("ls -t /srv/muster/*/copies/*.snapshot").split()
     sums = vault.run("find /srv/muster -type f -exec sha256sum {} +")
     shutil.copy(vault.root / copies[0].lstrip("/"), first.root / "root/hq.snapshot")
-    shutil.copytree(vault.root / "srv/muster/muster-pieces", first.root / "root/muster-pieces")
+    shutil.copytree(vault.root / "srv/muster/backup-hq/copies/muster-pieces", first.root / "root/muster-pieces")
     first.run("umask 077; cat >/root/muster-recovery.key", key)
     check_equal("commands to come back", site.type(RESTORE), 1)
     for mid in (1, 2):
         check_equal("what came back",
                     find_on_page(f"{first.address}:8443", "ann", PASSWORD, f"sender{mid}@example.org"), [(SERIAL, mid)])
-    check_equal("copies", len(vault.run("ls /srv/muster/*.snapshot").split()), len(copies) + 1)
+    check_equal("copies", len(vault.run("ls /srv/muster/*/copies/*.snapshot").split()), len(copies) + 1)
     vault.run("sha256sum --check", sums)
     take_key(first)
     site.type([("mx1", "muster cluster resume")] + MORE_HOSTS)
@@ -155,7 +157,7 @@ def follow(site: Site, twelve: str, thirteen: str) -> None:
     key = take_key(first)
     site.type(COPY)
     first.run("systemctl is-active muster-copy.timer")
-    check_equal("the recorded copy", first.status()["backup"]["copied_to"], "backup@vault:/srv/muster")
+    check_equal("the recorded copy", first.status()["backup"]["copied_to"], "backup-hq@vault:/copies")
     site.wait_healthy()
 
     site.lose("mx3")
@@ -170,7 +172,7 @@ def follow(site: Site, twelve: str, thirteen: str) -> None:
     third.run("umask 077; cat >/root/key", key)
     newest = third.run("ls /var/backups/muster/*.snapshot").split()[-1]
     print(third.run(f"muster snapshot verify {newest} --recovery-key-file /root/key"), flush=True)
-    vault.wait(f"sha256sum /srv/muster/*.snapshot | grep {third.run(f'sha256sum {newest}').split()[0]}")
+    vault.wait(f"sha256sum /srv/muster/*/copies/*.snapshot | grep {third.run(f'sha256sum {newest}').split()[0]}")
 
     third.run("systemctl restart musterd; muster node status")  # The socket is open when systemctl returns.
     third.run("echo nonsense >>/etc/muster/musterd.conf; ! systemctl restart musterd")

@@ -1,8 +1,9 @@
 #!/usr/bin/python3 -BIS
 """A stand-in for ssh: it leads to OpenSSH's SFTP server on this machine, by a line that can have faults.
 
-It appends "login" to the file $SFTP_LOG, and a line "VERB PATH" for each request, followed by offset and size for a read
-or write. Besides SFTP's verbs there is "resume", which opens a file for writing without emptying it. $SFTP_FAULTS is JSON:
+It appends "login" to the file $SFTP_LOG, and a line "VERB PATH" for each request, followed by offset and size for a
+read or write. Besides SFTP's verbs there is "resume", which opens a file for writing without emptying it.
+$SFTP_FAULTS is JSON:
 
     "refuse": [VERB, PATTERN, SKIP, COUNT]   after SKIP such requests, refuse the next COUNT
     "flip": PATTERN                          change a bit of what is written to such a file
@@ -23,7 +24,8 @@ import struct
 import subprocess
 import sys
 
-VERBS = {3: "open", 4: "close", 5: "read", 6: "write", 11: "list", 12: "readdir", 13: "remove", 14: "mkdir", 18: "rename"}
+VERBS = {3: "open", 4: "close", 5: "read", 6: "write", 11: "list", 12: "readdir", 13: "remove", 14: "mkdir",
+         18: "rename"}
 EXTENSIONS = {b"fsync@openssh.com": "sync", b"posix-rename@openssh.com": "rename"}
 STATUS, HANDLE, EXTENDED, FAILURE, WRITE, TRUNCATE = 101, 102, 200, 4, 0x02, 0x10
 

@@ -28,12 +28,12 @@ is_active() { [ -e "$state.pid" ] && kill -0 "$(cat "$state.pid")" 2>/dev/null; 
 
 run() {
     for assignment in $(values Environment); do export "${assignment?}"; done
-    file=$(values EnvironmentFile)
-    if [ -f "${file#-}" ]; then
+    for file in $(values EnvironmentFile); do
+        [ -f "${file#-}" ] || continue
         while read -r line; do
             case $line in '' | '#'*) ;; *) export "${line?}" ;; esac
         done <"${file#-}"
-    fi
+    done
     user=$(values User)
     for folder in $(values StateDirectory); do install -d -m 0700 -o "$user" "/var/lib/$folder"; done
     for folder in $(values RuntimeDirectory); do install -d -m 0750 -o "$user" -g "$user" "/run/$folder"; done

@@ -266,27 +266,24 @@ static bool is_to_send(const struct copy_survey *survey, const struct copy_plan 
 static bool check_locally(struct copy_survey *survey, const struct copy_plan *plan)
 {
     struct piece_index *local = survey->backup->pieces;
-    struct arena arena = {0};
-    bool *is_new = NULL;
+    bool has_unchecked = false;
     for (size_t i = 0; i < survey->pack_count; i++) {
-        struct copy_pack *pack = &survey->packs[i];
-        if (is_to_send(survey, plan, i) && !pack->was_checked_locally) {
-            if (is_new == NULL) {
-                is_new = arena_alloc(&arena, local->pack_count, sizeof *is_new);
-            }
-            is_new[pack->local - local->packs] = true;
-            pack->was_checked_locally = true;
-        }
+        has_unchecked |= is_to_send(survey, plan, i) && !survey->packs[i].was_checked_locally;
     }
-    if (is_new == NULL) {
+    if (!has_unchecked) {
         return false;
     }
     for (size_t i = 0; i < local->copy_count; i++) {
-        local->copies[i].is_due = is_new[local->copies[i].pack];
+        const struct copy_pack *pack =
+            copy_survey_find_pack(survey, local->packs[local->copies[i].pack].id);
+        local->copies[i].is_due =
+            is_to_send(survey, plan, (size_t)(pack - survey->packs)) && !pack->was_checked_locally;
+    }
+    for (size_t i = 0; i < survey->pack_count; i++) {
+        survey->packs[i].was_checked_locally |= is_to_send(survey, plan, i);
     }
     piece_index_check(local);
     buffer_clear(&survey->offers);
-    arena_release(&arena);
     return true;
 }
 

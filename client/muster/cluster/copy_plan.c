@@ -89,11 +89,12 @@ static double *measure_shares(const struct copy_survey *survey, const struct cop
     for (size_t at = 0; at < copy->names.size; at += STORED_NAME_SIZE) {
         const struct offers offers = find_offers(survey, (const uint8_t *)copy->names.data + at);
         for (size_t i = 0; i < offers.count; i++) {
-            const struct offer *offer = &offers.items[i];
-            if (offer->local_size > 0) {
-                shares[offer->pack] +=
-                    offer->local_size / (double)survey->packs[offer->pack].local->size;
-            }
+            shares[offers.items[i].pack] += offers.items[i].local_size;
+        }
+    }
+    for (size_t i = 0; i < survey->pack_count; i++) {
+        if (shares[i] > 0) {
+            shares[i] /= (double)survey->packs[i].local->size;
         }
     }
     return shares;

@@ -118,7 +118,7 @@ static struct status open_subfolder(struct copy_survey *survey)
     if (failed(inner)) {
         return failed(outer) && inner.code == STATUS_NOT_FOUND ? outer : inner;
     }
-    return OK;
+    return sftp_list(link, survey->subfolder, &survey->arena, &survey->subfolder_files);
 }
 
 /* ---- Packs ---- */

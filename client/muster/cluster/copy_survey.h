@@ -57,8 +57,9 @@ struct copy_file {
     /* For each pack: a file of needs of this copy names it. */
     bool *is_named;
     bool has_damaged_needs;
-    /* The checksum of an intact file of needs, if it has one; and whether its others can go. */
+    /* The checksum in the name of an intact file of needs; UINT64_MAX if the copy has none. */
     uint64_t needs_checksum;
+    /* That file agrees with the copy's plan, so its other files of needs can go. */
     bool has_current_needs;
 };
 

@@ -185,6 +185,18 @@ static struct status prune_after(struct copying *copying)
     return failed(status) ? status : written;
 }
 
+static uint64_t find_oldest_reading(const struct copy_survey *survey, const struct copy_file *copy,
+                                    const struct copy_plan *plan)
+{
+    uint64_t at_ms = copy->kept.read_back_at_ms;
+    for (size_t i = 0; i < survey->pack_count; i++) {
+        if (plan->packs[i].is_chosen) {
+            at_ms = number_min(at_ms, survey->packs[i].reading.at_ms);
+        }
+    }
+    return at_ms;
+}
+
 /* Put the copies into the ledger, and name those that are or were damaged. Returns how many still are. */
 static size_t judge_copies(struct copy_survey *survey)
 {
@@ -195,12 +207,7 @@ static size_t judge_copies(struct copy_survey *survey)
         const struct copy_plan plan = copy_plan_make(survey, copy);
         all[i] = copy->kept;
         all[i].is_damaged = is_damaged(copy, &plan);
-        for (size_t j = 0; j < survey->pack_count; j++) {
-            if (plan.packs[j].is_chosen) {
-                all[i].read_back_at_ms =
-                    number_min(all[i].read_back_at_ms, survey->packs[j].reading.at_ms);
-            }
-        }
+        all[i].read_back_at_ms = find_oldest_reading(survey, copy, &plan);
         if (all[i].is_damaged) {
             damaged_count++;
             (void)fprintf(stderr, "%.*s/%.*s cannot be restored: %s.\n",

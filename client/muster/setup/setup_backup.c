@@ -138,8 +138,8 @@ void setup_explain_failed_copy(struct setup *setup)
         (void)printf(
             "The folder must exist, and that account's authorized keys need this line:\n"
             "  restrict,command=\"internal-sftp\" %s\n"
-            "The line alone does not confine the key to the folder. For that, give this host\n"
-            "its own account with a ChrootDirectory, as in the guide \"Back up and restore\".\n",
+            "The line alone does not confine the key to the folder. For that, the account\n"
+            "needs a ChrootDirectory, as the guide \"Back up and restore\" shows.\n",
             output_safe(&setup->cli->arena, (struct slice){key.text, strcspn(key.text, "\n")}));
     }
     (void)printf("Then run `muster setup` again.\n");

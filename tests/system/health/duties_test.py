@@ -99,6 +99,10 @@ def test_the_nightly_copy_replaces_one_that_root_made(world: World) -> None:
     host.run(f"rm /vault/full /vault/*.snapshot; {NIGHTLY}/. --if-new; ls /vault/*.snapshot")
     check_equal("parts of an earlier backup", list(host.file("vault").glob(".*.part")), [])
 
+    host.run("install -d -o muster /own; muster setup --copy-to backup@vault:/vault --yes")
+    host.run("echo COPY_TO=backup-mx1@vault:/own >/etc/muster/copy.conf")
+    contains(host.run("muster setup --yes; ls /own/*.snapshot"), "copy it to backup-mx1@vault:/own")
+
 
 def test_setup_makes_only_a_fresh_folder_incremental(world: World) -> None:
     host = Host(world, Network(world, ["a"]), "a", "mx1")

@@ -8,6 +8,7 @@ import pathlib
 import secrets
 import shutil
 import struct
+import time
 
 import pytest
 
@@ -20,7 +21,7 @@ from testenv.packs import FRONT_SIZE, HEAD_SIZE, listed, stored
 from testenv.privileges import require
 from testenv.stored import submit_noise
 from testenv.tokens import crc32c
-from testenv.wait import check, check_equal, contains
+from testenv.wait import check, check_equal, contains, wait_for
 
 ERROR = 1  # The exit code.
 DAY_S = 86400
@@ -34,8 +35,11 @@ class Site:
     def __init__(self, world: World, cloud: Cloud) -> None:
         cluster = Cluster(world, 1, cloud=cloud)
         self.clock = Clock(cluster.nodes[0])
+        # A copy is named after its weekday, so midnight must be far.
+        self.morning_s = DAY_S + 3600 - int(time.time()) % DAY_S
+        self.set_day(0)
         cluster.form()
-        self.node, self.home, self.day = cluster.leader(), pathlib.Path(world.directory), 0
+        self.node, self.home = cluster.leader(), pathlib.Path(world.directory)
         self.here, self.there = (Nights(self.node, self.home / name, f"{self.home}/key") for name in ("here", "there"))
         for name in ("here", "there", "bin"):
             (self.home / name).mkdir()
@@ -43,14 +47,17 @@ class Site:
         self.node.muster("cluster", "recovery-key", self.here.key)
         self.requests: list[list[str]] = []
 
+    def set_day(self, day: int) -> None:
+        self.day = day
+        self.clock.shift(self.morning_s + day * DAY_S)
+
     def begin(self, messages: int = 300) -> None:
         self.node.muster("backup", "incremental", str(self.here.folder))
         submit_noise(self.node, 1, messages)
         self.here.save()
 
     def next_night(self, *options) -> None:
-        self.day += 1
-        self.clock.shift(self.day * DAY_S)
+        self.set_day(self.day + 1)
         submit_noise(self.node, 10000 * self.day, 20)
         self.here.save(*options)
 
@@ -195,7 +202,8 @@ def test_the_line_can_break_at_any_request(site: Site) -> None:
         (night,) = site.there.nights()
         check(set(listed(night)) <= set(site.there.places()), f"a cut at {cut} has cost the copy a piece")
         check("warning" not in site.copy(), "a cut counts as damage")
-        check_equal("files", sorted(file.suffix for file in site.files_there()), [".needs", ".pack", ".pack", ".snapshot"])
+        check_equal("files", sorted(file.suffix for file in site.files_there()),
+                    [".needs", ".pack", ".pack", ".snapshot"])
     site.there.verify(night)
 
 
@@ -206,9 +214,9 @@ def test_the_destination_keeps_a_week(site: Site) -> None:
     check_equal("packs that are sent twice", site.sent_packs(), set())
     (subfolder,) = site.there.folder.glob("muster-pieces/*")
     first, (needs,) = site.there.packs(), subfolder.glob("*.needs")
-    foreign = [site.there.folder / "._x.snapshot", site.there.folder / "other.snapshot", subfolder / f"._{needs.name}",
-               site.there.folder / ".other.1.part", subfolder / "._0123456789abcdef.pack.part", subfolder / "notes.part",
-               site.there.folder / ".snapshot/x", site.there.folder / "folder.snapshot/x", subfolder / "@eaDir/x"]
+    foreign = [site.there.folder / name for name in ("._x.snapshot", "other.snapshot", ".other.1.part", ".snapshot/x",
+                                                     "folder.snapshot/x")]
+    foreign += [subfolder / name for name in (f"._{needs.name}", "._0123456789abcdef.pack.part", "a.part", "@eaDir/x")]
     for file in foreign:
         file.parent.mkdir(exist_ok=True)
         file.write_text("not muster's")
@@ -222,8 +230,8 @@ def test_the_destination_keeps_a_week(site: Site) -> None:
     (site.there.folder / "folder.snapshot").rmdir()
     site.there.verify_all()
     check(not first & site.there.packs(), "packs that no night needs are kept")
-    check_equal("nights, their lists of packs, and parts",
-                [len(list(site.there.folder.rglob(pattern))) for pattern in ("*.snapshot", "*.needs", "*.part")], [7, 7, 0])
+    counts = [len(list(site.there.folder.rglob(pattern))) for pattern in ("*.snapshot", "*.needs", "*.part")]
+    check_equal("nights, their lists of packs, and parts", counts, [7, 7, 0])
 
 
 def test_packs_are_read_in_turns_whatever_the_clock_says(site: Site) -> None:
@@ -236,8 +244,8 @@ def test_packs_are_read_in_turns_whatever_the_clock_says(site: Site) -> None:
         read.append(site.read_packs())
     check_equal("what seven copies read", set().union(*read), packs)
     check(all(0 < len(one) <= 5 for one in read), f"the turns are {read}")
-    for shift_s in (7 * DAY_S, 400 * DAY_S, 8 * DAY_S):
-        site.clock.shift(shift_s)
+    for day in (7, 400, 8):
+        site.set_day(day)
         site.copy()
         check_equal("after a jump of the clock", site.read_packs(), packs)
     site.lose_ledger()
@@ -246,7 +254,8 @@ def test_packs_are_read_in_turns_whatever_the_clock_says(site: Site) -> None:
 
     for pack in sorted(site.there.packs())[2:]:
         flip(pack, HEAD_SIZE)
-    contains(site.copy() + site.copy(), "is damaged")
+    wait_for("damage is found", lambda: "is damaged" in site.copy())
+    check_equal("after damage", site.read_packs(), packs)
     site.there.verify_all()
 
 
@@ -376,16 +385,16 @@ def test_a_ledger_that_cannot_be_written_stops_no_copy(site: Site) -> None:
 
 def test_a_wrong_clock_hides_no_failure(site: Site) -> None:
     site.copy("--if-new")
-    site.clock.shift(7 * DAY_S)
+    site.set_day(7)
     site.begin(20)
-    site.clock.shift(0)
+    site.set_day(0)
     contains(site.copy("--if-new", expect=ERROR), "dated in the future")
 
     site.here.save()
-    site.day = 6
+    site.set_day(6)
     site.next_night()
     site.copy()
     good = site.files_there()
-    site.clock.shift(0)
+    site.set_day(0)
     contains(site.copy("--if-new", expect=ERROR), "is newer than this backup")
     check(good.items() <= site.files_there().items(), "an older backup has replaced a newer copy")
