@@ -26,6 +26,7 @@ from testenv.wait import check, check_equal, contains, wait_for
 ERROR = 1  # The exit code.
 DAY_S = 86400
 ALWAYS = 10**9
+SLACK_SIZE = 50_000
 OWN_KEYS = 'mount -t tmpfs tmpfs /var/lib; mkdir /var/lib/muster-copy; : >/var/lib/muster-copy/key; exec "$@"'
 
 
@@ -356,12 +357,12 @@ def test_one_good_copy_of_each_piece_is_sent(site: Site) -> None:
 def test_a_full_destination_is_pruned_first(site: Site) -> None:
     site.begin()
     site.copy()
-    room = [str(site.there.folder), site.there.size() * 5 // 2]
-    for _ in range(3):
-        site.here.save("--keep", "1")
-        site.repack(1)
-        contains(site.copy(expect=ERROR, room=room, flip="*/there/.*.part"), "differs")
-    site.copy(room=room)
+    needed_size = site.there.size()
+    site.repack(1)
+    contains(site.copy(expect=ERROR, flip="*/there/.*.part"), "differs")
+    check(site.there.size() > needed_size + SLACK_SIZE, "the failed copy has left no pack")
+    site.repack(1)
+    site.copy(room=[str(site.there.folder), needed_size + site.here.size() + SLACK_SIZE])
     site.there.verify_all()
 
     site.here.save("--keep", "1")
