@@ -108,7 +108,7 @@ def test_a_containment_closes_its_alert(world: World) -> None:
     check_equal("after a search that finds all of it", still_open(), ["it@news.example"])
 
 
-@pytest.mark.previous_release
+@pytest.mark.older_releases
 def test_a_leader_of_the_previous_release(world: World) -> None:
     """That leader knows no order, no sender and no list of alerts to close."""
     current, world.build = world.build, release_build("0.6.0")

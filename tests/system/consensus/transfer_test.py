@@ -13,7 +13,7 @@ from testenv.catchup import MIB, Filler, caught_up, images_in_log, leave_behind,
 from testenv.cluster import PASSING, STEADY, Cluster, Node, World
 from testenv.disk import Disk
 from testenv.ledger import check_replicas
-from testenv.releases import PREVIOUS, release_build
+from testenv.releases import release_build
 from testenv.wait import check, check_equal, wait_for
 
 LOG_MAX_MIB = 16
@@ -87,9 +87,9 @@ def test_a_full_disk_is_a_problem_at_both_ends(world: World) -> None:
         wait_for(f"{node.name} forgets the failure", lambda node=node: not failures_shown(node), 30, PASSING)
 
 
-@pytest.mark.previous_release
+@pytest.mark.older_releases
 def test_the_previous_release_leads(world: World) -> None:
-    current, world.build = world.build, release_build(PREVIOUS)
+    current, world.build = world.build, release_build("0.6.0")
     cluster = Cluster(world, 3, snapshot_after_mib=1, **STEADY)
     cluster.form()
     late = cluster.nodes[-1]
@@ -100,13 +100,13 @@ def test_the_previous_release_leads(world: World) -> None:
     check_equal("images that were received", images_in_log(late, "receiving an image"), 1)
 
 
-@pytest.mark.previous_release
+@pytest.mark.older_releases
 def test_the_backlog_spares_a_second_image(world: World) -> None:
     """While a member of the previous release fetches an image, more is written than the leader's log holds.
 
     During the writes the member cannot open its part of the image, which stands for an image that takes long. Stopping
     it would not do: the leader gives up a member that is silent for 30 s, and the writes may take longer."""
-    current, world.build = world.build, release_build(PREVIOUS)
+    current, world.build = world.build, release_build("0.6.0")
     cluster = Cluster(world, 3, snapshot_after_mib=1, catchup_rate_max_mib=1, catchup_log_max_mib=LOG_MAX_MIB,
                       **STEADY)
     cluster.form()

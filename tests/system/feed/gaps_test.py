@@ -258,7 +258,7 @@ def test_a_gap_outlives_its_leader(world: World) -> None:
     check_equal("the gap", wait_for("a new leader", lambda: unfilled(other), 60, PASSING), [(100, 200)])
 
 
-@pytest.mark.previous_release
+@pytest.mark.older_releases
 def test_a_gap_is_taken_from_level_7_on(world: World) -> None:
     current, world.build = world.build, release_build("0.6.0")
     cluster = Cluster(world, 1)

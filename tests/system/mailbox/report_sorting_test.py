@@ -9,7 +9,7 @@ import pytest
 from testenv.cluster import PASSING, STEADY, Cluster, World
 from testenv.dovecot import NEXT_ATTACHED, PASSWORD, USER, Dovecot, collect, logged, original, report
 from testenv.ledger import check_replicas
-from testenv.releases import PREVIOUS, release_build
+from testenv.releases import release_build
 from testenv.stored import DAY_S, alerts
 from testenv.wait import check, check_equal, contains, wait_for
 
@@ -189,9 +189,9 @@ def test_an_email_with_two_attached_ones_counts_once(site: Site) -> None:
     contains(site.node.muster("triage", "--alert", "1"), "login.first.example", "login.second.example")
 
 
-@pytest.mark.previous_release
+@pytest.mark.older_releases
 def test_during_and_after_an_upgrade(world: World) -> None:
-    current, world.build = world.build, release_build(PREVIOUS)
+    current, world.build = world.build, release_build("0.6.0")
     site = Site(world, 3)
     site.take(report("ann", original("pay", 1)))
     world.build = current

@@ -323,7 +323,7 @@ def bulk(mid: int, chance: random.Random) -> dict[str, object]:
             "verdicts": [f"Custom Log Entry: {base64.b85encode(chance.randbytes(190)).decode()}" for _ in range(30)]}
 
 
-@pytest.mark.previous_release
+@pytest.mark.older_releases
 def test_triage_at_a_full_store_after_an_upgrade(world: World) -> None:
     """Such a store is not indexed again, but a triage needs no key of level 7."""
     current, world.build = world.build, release_build("0.6.0")

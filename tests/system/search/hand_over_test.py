@@ -165,7 +165,7 @@ def test_the_member_of_an_alias_is_no_own_domain(node: Node, feed: Feed) -> None
     assert "corp.example" in told and "freepost.example" not in told
 
 
-@pytest.mark.previous_release
+@pytest.mark.older_releases
 def test_records_of_the_previous_release(world: World) -> None:
     current, world.build = world.build, release_build("0.6.0")
     cluster = Cluster(world, 1)
