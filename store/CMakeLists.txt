@@ -2,6 +2,7 @@ add_room(store
     SOURCES
         db/change_watch.c
         db/decompress.c
+        db/free_pages.c
         db/head.c
         db/keyring.c
         db/mix.c

@@ -31,8 +31,9 @@ struct status store_digest_at(struct store *store, uint64_t index, struct store_
 static void mix_table(struct txn *txn, enum table table, struct mix *mix)
 {
     struct scan scan;
+    uint64_t row_count = 0;
     scan_open(&scan, txn, table);
-    for (bool more = scan_first(&scan); more; more = scan_next(&scan)) {
+    for (bool more = scan_first(&scan); more; more = scan_next(&scan), row_count++) {
         if (table == TABLE_META && (slice_equal(scan.key, slice_of("head")) ||
                                     slice_equal(scan.key, slice_of("format")))) {
             continue; /* Written by a flush; the head as applied is mixed instead. */
@@ -42,6 +43,7 @@ static void mix_table(struct txn *txn, enum table table, struct mix *mix)
         mix_bytes(mix, scan.value);
     }
     scan_close(&scan);
+    txn_check_row_count(txn, table, row_count);
 }
 
 static void mix_all(struct txn *txn, const struct head *head, struct store_digest *out)

@@ -165,7 +165,7 @@ static struct status cut_own(struct piece_builder *builder)
 {
     struct txn *txn = begin(builder);
     struct piece_place next = builder->place;
-    piece_cut(txn, &next, &builder->piece);
+    (void)piece_cut(txn, NULL, &next, &builder->piece);
     builder->is_seeding = !has_rows_from(txn, next.table);
     if (!builder->is_seeding) {
         builder->place = next;
@@ -178,7 +178,7 @@ static struct status copy_seed(struct piece_builder *builder, struct store *seed
     struct txn txn;
     struct head head;
     flushed_begin(&txn, seed, NULL, &head);
-    piece_cut(&txn, &builder->place, &builder->piece);
+    (void)piece_cut(&txn, NULL, &builder->place, &builder->piece);
     const struct status status = flushed_end(&txn, seed);
     if (status.code == STATUS_CORRUPT) {
         builder->place.table = TABLE_COUNT;

@@ -78,9 +78,11 @@ static bool seek_after(struct scan *scan, struct slice key)
     return scan_seek(scan, key) && (!slice_equal(scan->key, key) || scan_next(scan));
 }
 
-void piece_cut(struct txn *txn, struct piece_place *place, struct buffer *out)
+uint32_t piece_cut(struct txn *txn, struct free_pages *free_pages, struct piece_place *place,
+                   struct buffer *out)
 {
     struct scan scan;
+    uint32_t row_count = 0;
     buffer_clear(out);
     if (!put_lead(place, out)) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "cut a piece"));
@@ -88,6 +90,10 @@ void piece_cut(struct txn *txn, struct piece_place *place, struct buffer *out)
     scan_open(&scan, txn, (enum table)place->table);
     bool has_row = seek_after(&scan, piece_place_key(place));
     while (has_row) {
+        if (free_pages != NULL) {
+            free_pages_check_row(free_pages, &scan);
+        }
+        row_count++;
         const struct status status = put_row(&scan, out);
         if (failed(status)) {
             txn_fail(txn, status);
@@ -105,6 +111,7 @@ void piece_cut(struct txn *txn, struct piece_place *place, struct buffer *out)
         place->key_size = 0;
     }
     scan_close(&scan);
+    return row_count;
 }
 
 /* ---- Reading ---- */

@@ -6,6 +6,7 @@
 #ifndef STORE_PIECE_FORMAT_H
 #define STORE_PIECE_FORMAT_H
 
+#include "db/free_pages.h"
 #include "db/txn.h"
 #include "store/piece.h"
 
@@ -23,9 +24,11 @@ static inline struct slice piece_place_key(const struct piece_place *place)
     return (struct slice){.data = place->key, .size = place->key_size};
 }
 
-/* Replace the content of `out` by the piece that begins at `place`, and move `place` to the next piece. A failure is
- * latched in the transaction. */
-void piece_cut(struct txn *txn, struct piece_place *place, struct buffer *out);
+/* Replace the content of `out` by the piece that begins at `place`, move `place` to the next piece, and return the
+ * number of the piece's rows. A failure is latched in the transaction. Unless `free_pages` is NULL, each row is checked
+ * against them. */
+uint32_t piece_cut(struct txn *txn, struct free_pages *free_pages, struct piece_place *place,
+                   struct buffer *out);
 
 /* A piece that was checked. The slices borrow from its bytes. */
 struct piece_view {

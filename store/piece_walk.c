@@ -8,6 +8,9 @@
  * the walk has yet to read there. So in the settling transaction, a piece that is not stale is exactly what cutting at
  * its place would give.
  *
+ * A damaged page can hide rows without any read failing. So the walk adds up the rows of the pieces that it lists, and
+ * compares them with LMDB's counts in the settling transaction. It also checks that no row lies in a free page.
+ *
  * No lock keeps the data file in place: the store refuses to exchange the file while it has a watch.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -23,6 +26,7 @@
 #include "base/disk_room.h"
 #include "base/fault.h"
 #include "base/file.h"
+#include "db/change_watch.h"
 #include "piece_format.h"
 #include "store_state.h"
 
@@ -37,6 +41,7 @@ enum walk_state {
 /* A piece of the first pass. Its number is its index. */
 struct cut {
     size_t key_offset;
+    uint32_t row_count;
     uint16_t key_size;
     uint8_t table;
     bool is_stale;
@@ -47,6 +52,7 @@ struct piece_walk {
     enum walk_state state;
     struct change_watch watch;
     struct txn txn;
+    struct free_pages free_pages;
     struct piece_place place;
     struct buffer piece;
 
@@ -66,6 +72,8 @@ struct piece_walk {
     /* uint64_t, for `list`. */
     struct buffer numbers;
     struct piece_list list;
+    /* The rows of the listed pieces. */
+    uint64_t row_counts[TABLE_COUNT];
 
     uint64_t done_size;
     /* An estimate of the bytes that the first pass has yet to give of each table. */
@@ -135,6 +143,7 @@ static void begin_reading(struct piece_walk *walk)
     } else if (!change_watch_take(&walk->watch, mdb_txn_id(txn->mdb), mark_stale, walk)) {
         walk->is_all_stale = true;
     }
+    free_pages_read(&walk->free_pages, txn);
 }
 
 static struct status cut_first(struct piece_walk *walk, struct slice *out)
@@ -143,15 +152,15 @@ static struct status cut_first(struct piece_walk *walk, struct slice *out)
     if (table == TABLE_COUNT) {
         return fail(STATUS_NOT_FOUND, "the first pass is over");
     }
-    const struct cut cut = {.key_offset = walk->keys.size,
-                            .key_size = (uint16_t)walk->place.key_size,
-                            .table = (uint8_t)table};
+    struct cut cut = {.key_offset = walk->keys.size,
+                      .key_size = (uint16_t)walk->place.key_size,
+                      .table = (uint8_t)table};
     begin_reading(walk);
-    if (!buffer_try_append(&walk->keys, walk->place.key, cut.key_size) ||
-        !buffer_try_append(&walk->cuts, &cut, sizeof cut)) {
+    const bool has_key = buffer_try_append(&walk->keys, walk->place.key, cut.key_size);
+    cut.row_count = piece_cut(&walk->txn, &walk->free_pages, &walk->place, &walk->piece);
+    if (!has_key || !buffer_try_append(&walk->cuts, &cut, sizeof cut)) {
         txn_fail(&walk->txn, fail(STATUS_NO_MEMORY, "list the pieces"));
     }
-    piece_cut(&walk->txn, &walk->place, &walk->piece);
     txn_abort(&walk->txn);
     uint64_t *left_size = &walk->left_sizes[table];
     const bool has_more = walk->place.table == table && *left_size > walk->piece.size;
@@ -185,6 +194,7 @@ static bool is_at_fresh_cut(struct piece_walk *walk)
 static struct status keep_cut(struct piece_walk *walk)
 {
     const size_t number = walk->next_cut++;
+    walk->row_counts[walk->place.table] += get_cut(walk, number)->row_count;
     walk->place.table = TABLE_COUNT;
     walk->place.key_size = 0;
     if (walk->next_cut < count_cuts(walk)) {
@@ -221,6 +231,16 @@ static struct status spool_piece(struct piece_walk *walk)
     return list_piece(walk, count_cuts(walk) + walk->spooled_count++);
 }
 
+static struct status end_recutting(struct piece_walk *walk)
+{
+    for (int table = 0; table < TABLE_COUNT; table++) {
+        txn_check_row_count(&walk->txn, (enum table)table, walk->row_counts[table]);
+    }
+    txn_abort(&walk->txn);
+    walk->state = WALK_SECOND_PASS;
+    return walk->txn.status;
+}
+
 /* Keep the pieces up to the next stale one, and cut that one again. */
 static struct status recut(struct piece_walk *walk)
 {
@@ -230,12 +250,11 @@ static struct status recut(struct piece_walk *walk)
             return status;
         }
     }
-    if (walk->place.table == TABLE_COUNT) {
-        txn_abort(&walk->txn);
-        walk->state = WALK_SECOND_PASS;
-        return OK;
+    const unsigned table = walk->place.table;
+    if (table == TABLE_COUNT) {
+        return end_recutting(walk);
     }
-    piece_cut(&walk->txn, &walk->place, &walk->piece);
+    walk->row_counts[table] += piece_cut(&walk->txn, &walk->free_pages, &walk->place, &walk->piece);
     return failed(walk->txn.status) ? walk->txn.status : spool_piece(walk);
 }
 
@@ -374,6 +393,7 @@ void piece_walk_close(struct piece_walk *walk)
         (void)close(walk->spool);
     }
     change_watch_release(&walk->watch);
+    free_pages_release(&walk->free_pages);
     buffer_release(&walk->piece);
     buffer_release(&walk->cuts);
     buffer_release(&walk->keys);

@@ -22,6 +22,7 @@
 #include "base/alloc.h"
 #include "base/fault.h"
 #include "base/file.h"
+#include "db/txn_private.h"
 #include "rows/block_table.h"
 #include "store_state.h"
 
@@ -38,20 +39,6 @@
 
 /* One keeps the digest of what was applied, the next carries it to the others. */
 #define CHECKPOINTS_TO_COMPARE 2U
-
-static const char *const table_names[TABLE_COUNT] = {
-    [TABLE_META] = "meta",
-    [TABLE_MEMBER] = "member",
-    [TABLE_JOIN_TOKEN] = "join_token",
-    [TABLE_CREDENTIAL] = "credential",
-    [TABLE_OPERATOR] = "operator",
-    [TABLE_RECORD] = "record",
-    [TABLE_IDENTITY] = "identity",
-    [TABLE_DEAD_LETTER] = "dead_letter",
-    [TABLE_AUDIT] = "audit",
-    [TABLE_SEARCH] = "search",
-    [TABLE_BLOCK] = "block",
-};
 
 char *store_path(const struct store *store, const char *name)
 {
@@ -148,7 +135,7 @@ static struct status open_tables(struct store *store)
     unsigned read_only = store->env_flags & MDB_RDONLY;
     int rv = mdb_txn_begin(store->env, NULL, read_only, &txn);
     for (int i = 0; rv == MDB_SUCCESS && i < TABLE_COUNT; i++) {
-        rv = mdb_dbi_open(txn, table_names[i], read_only ? 0 : MDB_CREATE, &store->tables[i]);
+        rv = mdb_dbi_open(txn, txn_table_names[i], read_only ? 0 : MDB_CREATE, &store->tables[i]);
         if (rv == MDB_NOTFOUND && i == TABLE_BLOCK) {
             store->tables[i] = TABLE_ABSENT;
             rv = MDB_SUCCESS;

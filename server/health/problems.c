@@ -45,6 +45,15 @@ static void look_at_suspension(struct daemon *daemon, struct problem_list *list)
     }
 }
 
+static const char *advise_on_damage(const struct daemon *daemon)
+{
+    if (daemon->damage->state != DAMAGE_WAITING) {
+        return CODE_PHRASE_BEING_REBUILT;
+    }
+    return daemon->identity.contacts.count > 0 ? CODE_PHRASE_REBUILD_HERE
+                                               : CODE_PHRASE_RESTORE_HERE;
+}
+
 static void look_at_data(struct daemon *daemon, struct problem_list *list)
 {
     uint64_t open_index = comparer_open_index(daemon->comparer);
@@ -55,9 +64,7 @@ static void look_at_data(struct daemon *daemon, struct problem_list *list)
             VALUES(.state = slice_of(damage_state_name(daemon->damage->state)),
                    .reason = slice_of(daemon->damage->reason),
                    .more = words[0] == '\0' ? NULL : CODE_PHRASE_WITH_DETAIL,
-                   .advice = daemon->damage->state == DAMAGE_WAITING ? CODE_PHRASE_REBUILD_HERE
-                                                                     : CODE_PHRASE_BEING_REBUILT,
-                   .detail = slice_of(words)));
+                   .advice = advise_on_damage(daemon), .detail = slice_of(words)));
         severe(list);
     }
     topic(list, "replicas");

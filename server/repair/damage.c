@@ -328,7 +328,9 @@ struct status damage_save_contacts(const char *path, const struct codec_list *me
     char name[PATH_SIZE];
     const struct member *all = members->items;
     for (size_t i = 0; i < members->count && contacts.nodes.count < IDENTITY_MEMBERS_MAX; i++) {
-        if (all[i].node_id != self_id && all[i].standing != STANDING_REMOVED) {
+        /* A node that is still joining has no data to rebuild from. */
+        if (all[i].node_id != self_id && all[i].standing != STANDING_REMOVED &&
+            all[i].standing != STANDING_JOINING) {
             nodes[contacts.nodes.count++] =
                 (struct contact){.node_id = all[i].node_id, .rpc_address = all[i].rpc_address};
         }

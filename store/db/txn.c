@@ -12,7 +12,22 @@
 
 #include "base/fault.h"
 #include "base/hex.h"
+#include "change_watch.h"
 #include "txn_private.h"
+
+const char *const txn_table_names[TABLE_COUNT] = {
+    [TABLE_META] = "meta",
+    [TABLE_MEMBER] = "member",
+    [TABLE_JOIN_TOKEN] = "join_token",
+    [TABLE_CREDENTIAL] = "credential",
+    [TABLE_OPERATOR] = "operator",
+    [TABLE_RECORD] = "record",
+    [TABLE_IDENTITY] = "identity",
+    [TABLE_DEAD_LETTER] = "dead_letter",
+    [TABLE_AUDIT] = "audit",
+    [TABLE_SEARCH] = "search",
+    [TABLE_BLOCK] = "block",
+};
 
 struct status status_of_lmdb(int rv, const char *action)
 {
@@ -22,6 +37,8 @@ struct status status_of_lmdb(int rv, const char *action)
         return fail(STATUS_FULL, "%s: the store has reached its largest size", action);
     case MDB_CORRUPTED:
     case MDB_PAGE_NOTFOUND:
+    case MDB_CURSOR_FULL: /* Branch pages lead in a circle. */
+    case MDB_MAP_RESIZED: /* No other process writes, so the number of pages is wrong. */
     case MDB_INVALID:
     case MDB_VERSION_MISMATCH:
     case MDB_NOTFOUND:
@@ -257,6 +274,33 @@ struct table_size txn_table_size(struct txn *txn, enum table table)
     }
     const uint64_t pages = stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages;
     return (struct table_size){.row_count = stat.ms_entries, .size = pages * stat.ms_psize};
+}
+
+/* If damage hides a table's name, LMDB takes that table for an empty one, and counts no rows. */
+static void check_name(struct txn *txn, enum table table)
+{
+    MDB_dbi names;
+    MDB_val key = val_of(slice_of(txn_table_names[table]));
+    MDB_val value;
+    if (failed(txn->status) || txn->tables[table] == TABLE_ABSENT) {
+        return;
+    }
+    int rv = mdb_dbi_open(txn->mdb, NULL, 0, &names);
+    if (rv == MDB_SUCCESS) {
+        rv = mdb_get(txn->mdb, names, &key, &value);
+    }
+    txn->status = status_of_lmdb(rv, "find a table");
+}
+
+void txn_check_row_count(struct txn *txn, enum table table, uint64_t row_count)
+{
+    check_name(txn, table);
+    const uint64_t due_count = txn_table_size(txn, table).row_count;
+    if (row_count != due_count) {
+        txn_fail(txn,
+                 fail(STATUS_CORRUPT, "table %u has %llu rows where %llu are due", (unsigned)table,
+                      (unsigned long long)row_count, (unsigned long long)due_count));
+    }
 }
 
 bool txn_has_old_format(struct txn *txn)

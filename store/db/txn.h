@@ -30,9 +30,10 @@
 #include "base/codec.h"
 #include "base/slice.h"
 #include "base/status.h"
-#include "change_watch.h"
 #include "head.h"
 #include "write_buffer.h"
+
+struct change_watch;
 
 /* The tables, one LMDB database each. Numbers in keys are big-endian, so that LMDB's order is
  * theirs. The numbers are mixed into the digest: never renumbered. */
@@ -170,6 +171,10 @@ struct table_size {
 
 /* Without the rows in the write buffer. All zero after a failure. */
 struct table_size txn_table_size(struct txn *txn, enum table table);
+
+/* Latch STATUS_CORRUPT unless LMDB counts so many rows in the table as a reading of all of it has given. A damaged
+ * count in a page hides rows from every read, and nothing else shows that. */
+void txn_check_row_count(struct txn *txn, enum table table, uint64_t row_count);
 
 /* Was the table of names written without checksums? */
 bool txn_has_old_format(struct txn *txn);

@@ -10,6 +10,9 @@
 
 #define TXN_CHECKSUM_SIZE sizeof(uint64_t)
 
+/* The names of the tables in LMDB. */
+extern const char *const txn_table_names[TABLE_COUNT];
+
 static inline MDB_val val_of(struct slice slice)
 {
     /* LMDB does not write through a key or value it is given to store. */

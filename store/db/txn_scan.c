@@ -57,7 +57,8 @@ static bool move(struct scan *scan, struct slice seek, MDB_cursor_op op)
         return true;
     }
     if (rv != MDB_NOTFOUND) {
-        scan->txn->status = status_of_lmdb(rv, "scan");
+        /* Opening a cursor does not report a missing page, but spoils the transaction. All other failures are latched. */
+        scan->txn->status = status_of_lmdb(rv == MDB_BAD_TXN ? MDB_PAGE_NOTFOUND : rv, "scan");
     }
     return false;
 }

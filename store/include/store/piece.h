@@ -85,7 +85,10 @@ MUST_USE struct status piece_walk_open(struct store *store, struct piece_walk **
 /*
  * Do one short step. `*out` is the next piece, valid until the next call; or it is empty, and then the caller must call
  * again without waiting for anything, because a read transaction is open. STATUS_NOT_FOUND at the end of either pass.
- * STATUS_CORRUPT for a damaged row, STATUS_FULL or STATUS_IO for the temporary file, STATUS_NO_MEMORY.
+ * STATUS_FULL or STATUS_IO for the temporary file, STATUS_NO_MEMORY.
+ *
+ * STATUS_CORRUPT if the store is damaged, which store_damage() also tells once the walk is closed. Rows that a damaged
+ * page hides are missed only after the first pass, so no piece counts before the second pass has ended.
  */
 MUST_USE struct status piece_walk_next(struct piece_walk *walk, struct slice *out);
 

@@ -207,8 +207,9 @@ static void test_contacts(void **state)
         {.node_id = 1, .rpc_address = {"a:1", 3}, .standing = STANDING_MEMBER},
         {.node_id = 2, .rpc_address = {"b:2", 3}, .standing = STANDING_MEMBER},
         {.node_id = 3, .rpc_address = {"c:3", 3}, .standing = STANDING_REMOVED},
+        {.node_id = 4, .rpc_address = {"d:4", 3}, .standing = STANDING_JOINING},
     };
-    struct codec_list list = {.items = members, .count = 3};
+    struct codec_list list = {.items = members, .count = 4};
     struct identity identity = {.node_id = 1, .contacts = {.count = 1, .texts = {"old:9"}}};
     uint32_t written = 0;
     char path[PATH_SIZE];

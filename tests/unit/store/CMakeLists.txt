@@ -30,6 +30,8 @@ add_unit_test(store agreement_test run ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store torture_test - ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store image_test - ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store piece_test run ci NEEDS store_fixture PkgConfig::LMDB)
+# It lets LMDB crash, which the sanitizers would report.
+add_unit_test(store walk_damage_test run - NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store damage_test run ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store scan_test run ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store checkpoint_test run ci NEEDS store_fixture PkgConfig::LMDB)

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "db/change_watch.h"
 #include "store/transfer.h"
 #include "store_fixture.h"
 #include "store_state.h"
