@@ -4,9 +4,13 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "catalogue/hosts.h"
 #include "problem_list.h"
+
+/* The clocks of members may differ by this much before a backup counts as dated in the future. */
+#define FUTURE_MS UINT64_C(3600000)
 
 static const char *key_state(const struct cluster_view *cluster, const struct backup_view *backup)
 {
@@ -37,11 +41,17 @@ static void look_at_key(struct problem_list *list, const struct cluster_view *cl
     }
 }
 
+static bool is_in_future(uint64_t at_ms)
+{
+    return at_ms > clock_now_ms() + FUTURE_MS;
+}
+
+/* A time in the future comes from a wrong clock. It says nothing about an age, so it must not keep the alarm silent. */
 static bool is_overdue(const struct daemon *daemon, uint64_t since_ms)
 {
-    const uint64_t now_ms = clock_now_ms();
     const uint64_t alarm_ms = daemon->config.backup_alarm_s * 1000;
-    return alarm_ms > 0 && now_ms > since_ms && now_ms - since_ms > alarm_ms;
+    return alarm_ms > 0 &&
+           (is_in_future(since_ms) || number_minus(clock_now_ms(), since_ms) > alarm_ms);
 }
 
 /* A new cluster gets time for its first night, and one without records has little to lose. */
@@ -66,13 +76,16 @@ static void look_at_snapshot(const struct daemon *daemon, struct problem_list *l
         if (is_first_overdue(daemon, view)) {
             add(list, CODE_PROBLEM_NO_BACKUP, NULL);
         }
-    } else if (is_overdue(daemon, backup->saved_at_ms)) {
+    } else if (!is_overdue(daemon, backup->saved_at_ms)) {
+        backup->state = slice_of("recent");
+    } else if (is_in_future(backup->saved_at_ms)) {
+        backup->state = slice_of("overdue");
+        add(list, CODE_PROBLEM_BACKUP_IN_FUTURE, VALUES(.at = backup->saved_at_ms));
+    } else {
         backup->state = slice_of("overdue");
         add(list,
             backup->node.size > 0 ? CODE_PROBLEM_BACKUP_OVERDUE : CODE_PROBLEM_BACKUP_HOST_GONE,
             VALUES(.at = backup->saved_at_ms, .node = backup->node));
-    } else {
-        backup->state = slice_of("recent");
     }
 }
 

@@ -69,6 +69,9 @@ const char *output_ago(uint64_t at_ms, char out[OUTPUT_TEXT_SIZE])
         (void)snprintf(out, OUTPUT_TEXT_SIZE, "never");
         return out;
     }
+    if (at_ms > now_ms + 60 * MINUTE_MS) {
+        return output_time(at_ms, out);
+    }
     const uint64_t age_ms = now_ms > at_ms ? now_ms - at_ms : 0;
     if (age_ms < MINUTE_MS) {
         (void)snprintf(out, OUTPUT_TEXT_SIZE, "%u s ago", (unsigned)(age_ms / SECOND_MS));

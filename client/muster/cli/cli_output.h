@@ -54,7 +54,7 @@ bool output_json_line(const struct cli *cli, const struct codec *codec, const vo
 
 #define OUTPUT_TEXT_SIZE 64
 
-/* Into `out`, which they return. */
+/* Into `out`, which they return. A time that a wrong clock has put into the future has no age, and is shown as a time. */
 const char *output_time(uint64_t at_ms, char out[OUTPUT_TEXT_SIZE]);   /* Local; "-" for 0. */
 const char *output_span(uint64_t span_ms, char out[OUTPUT_TEXT_SIZE]); /* "3 min" */
 const char *output_ago(uint64_t at_ms, char out[OUTPUT_TEXT_SIZE]);    /* "3 min ago" */

@@ -111,7 +111,11 @@ export function span(ms: number): string {
       : t('span_h', { n: Math.floor(minutes / 60) });
 }
 
+/* A time that a wrong clock has put into the future has no age, and is shown as a time. */
 export function ago(at: Date | string | number): string {
+  if (new Date(at).getTime() > now.value + 3600_000) {
+    return moment(new Date(at));
+  }
   const seconds = Math.max(0, Math.round((now.value - new Date(at).getTime()) / 1000));
   if (seconds < 60) {
     return t('ago_s', { n: seconds });
