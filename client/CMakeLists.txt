@@ -160,6 +160,8 @@ add_library(tool STATIC
     muster/investigate/result_text.c
     muster/cluster/cmd_backup.c
     muster/cluster/cmd_backup_copy.c
+    muster/cluster/cmd_backup_list.c
+    muster/cluster/cmd_backup_save.c
     muster/cluster/cmd_cluster.c
     muster/cluster/cmd_cluster_certificates.c
     muster/cluster/cmd_cluster_join.c
@@ -177,6 +179,9 @@ add_library(tool STATIC
     muster/cluster/cmd_status.c
     muster/cluster/cmd_version.c
     muster/cluster/backup_file.c
+    muster/cluster/backup_room.c
+    muster/cluster/backup_save.c
+    muster/cluster/backup_view.c
     muster/cluster/copy_ledger.c
     muster/cluster/copy_ledger_file.c
     muster/cluster/copy_packs.c
@@ -184,11 +189,13 @@ add_library(tool STATIC
     muster/cluster/copy_prune.c
     muster/cluster/copy_survey.c
     muster/cluster/draft_file.c
+    muster/cluster/kept_backups.c
     muster/cluster/night_copy.c
     muster/cluster/night_folder.c
     muster/cluster/pack_prune.c
     muster/cluster/pack_writer.c
     muster/cluster/piece_index.c
+    muster/cluster/read_back_log.c
     muster/cluster/sftp_copy.c
     muster/cluster/sftp_link.c
     muster/cluster/sftp_login.c

@@ -58,6 +58,15 @@ static void mix_number(uint64_t *hash, uint64_t number)
     mix(hash, (struct slice){.data = &number, .size = sizeof number});
 }
 
+static void mix_backups(uint64_t *hash, struct codec_list list)
+{
+    const struct rpc_kept_backup *backups = list.items;
+    for (size_t i = 0; i < list.count; i++) {
+        mix(hash, backups[i].state);
+        mix_number(hash, backups[i].read_back_at_ms);
+    }
+}
+
 static uint64_t hash_cluster(const struct rpc_cluster_status *status)
 {
     uint64_t hash = FNV_BASIS;
@@ -73,6 +82,7 @@ static uint64_t hash_cluster(const struct rpc_cluster_status *status)
     mix(&hash, status->not_storing);
     mix(&hash, status->backup.key);
     mix_number(&hash, status->backup.saved_at_ms);
+    mix_number(&hash, status->backup.copied_at_ms);
     for (size_t i = 0; i < status->members.count; i++) {
         mix(&hash, members[i].name);
         mix(&hash, members[i].standing);
@@ -82,6 +92,7 @@ static uint64_t hash_cluster(const struct rpc_cluster_status *status)
         mix_number(&hash, members[i].connected);
         mix_number(&hash, members[i].catching_up);
         mix_number(&hash, members[i].image_done);
+        mix_backups(&hash, members[i].host.kept.backups);
     }
     for (size_t i = 0; i < status->problems.count; i++) {
         mix(&hash, problems[i].about);

@@ -96,6 +96,7 @@ static const struct codec_field snapshot_begin_fields[] = {
     CODEC_OPTIONAL(struct rpc_snapshot_begin, 1, compressed, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_snapshot_begin, 2, lasting, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_snapshot_begin, 3, pieces, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_snapshot_begin, 4, restored, CODEC_BOOL, 1),
 };
 const struct codec rpc_snapshot_begin_codec =
     CODEC(struct rpc_snapshot_begin, "snapshot_begin", snapshot_begin_fields);
@@ -111,6 +112,8 @@ const struct codec rpc_snapshot_begun_codec =
 static const struct codec_field snapshot_folder_fields[] = {
     CODEC_OPTIONAL(struct rpc_snapshot_folder, 1, piece_folder, CODEC_TEXT,
                    SNAPSHOT_PIECE_FOLDER_SIZE),
+    CODEC_OPTIONAL(struct rpc_snapshot_folder, 2, device, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_snapshot_folder, 3, disk_kept, CODEC_U64, INT64_MAX),
 };
 const struct codec rpc_snapshot_folder_codec =
     CODEC(struct rpc_snapshot_folder, "snapshot_folder", snapshot_folder_fields);

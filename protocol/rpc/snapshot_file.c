@@ -55,6 +55,7 @@ static const struct codec_field header_fields[] = {
     CODEC_OPTIONAL(struct snapshot_header, 21, rows, CODEC_U64, INT64_MAX),
     CODEC_OPTIONAL(struct snapshot_header, 22, piece_folder, CODEC_TEXT,
                    SNAPSHOT_PIECE_FOLDER_SIZE),
+    CODEC_OPTIONAL(struct snapshot_header, 23, restored_at_ms, CODEC_U64, INT64_MAX),
 };
 const struct codec snapshot_header_codec =
     CODEC(struct snapshot_header, "snapshot_header", header_fields);
@@ -62,7 +63,7 @@ const struct codec snapshot_header_codec =
 uint64_t snapshot_format_of(const struct snapshot_header *header)
 {
     if (header->pieces > 0) {
-        return SNAPSHOT_FORMAT_PIECES;
+        return header->restored_at_ms != 0 ? SNAPSHOT_FORMAT_RESTORED : SNAPSHOT_FORMAT_PIECES;
     }
     if (header->recovery_keys.count > 0) {
         return SNAPSHOT_FORMAT_LASTING;
@@ -236,7 +237,7 @@ struct status snapshot_read_header(int fd, struct arena *arena, struct snapshot_
     if (failed(status)) {
         return status;
     }
-    if (out->format == SNAPSHOT_FORMAT_PIECES) {
+    if (out->pieces > 0) {
         return fail(STATUS_INVALID, "a backup of format 4 is read piece by piece");
     }
     return snapshot_check_size((uint64_t)file.st_size, snapshot_file_size(out, *lead_size));

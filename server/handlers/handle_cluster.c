@@ -33,7 +33,7 @@ struct status handle_cluster_status(struct call *call, const struct rpc_empty *i
         return status;
     }
     if (call->caller.role == RPC_ROLE_GATEWAY) {
-        problems_withhold_words(&view);
+        problems_withhold_words(&view, &call->arena);
     }
     return call_reply(call, &view);
 }

@@ -98,6 +98,16 @@ struct status handle_node_report(struct call *call, const struct rpc_host *in)
     return call_done(call, "Reported.");
 }
 
+struct status handle_backup_report(struct call *call, const struct rpc_kept_backups *in)
+{
+    struct daemon *daemon = call->daemon;
+    if (!call->caller.is_local) {
+        return fail_as(STATUS_REFUSED, CODED_HOST_REPORT_REMOTE());
+    }
+    const struct status status = host_duties_note_backups(daemon->duties, in, daemon->config.name);
+    return failed(status) ? status : call_done(call, "Reported.");
+}
+
 struct status handle_notice_report(struct call *call, const struct rpc_channel_report *in)
 {
     if (!call->caller.is_local) {

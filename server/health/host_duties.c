@@ -24,6 +24,12 @@ static void track(uint64_t *since_ms, bool holds, uint64_t now_ms)
     }
 }
 
+void host_duties_release(struct host_duties *duties)
+{
+    arena_release(&duties->kept_arena);
+    duties->kept = (struct rpc_kept_backups){0};
+}
+
 void host_duties_on_tick(struct host_duties *duties, uint64_t now_ms)
 {
     track(&duties->heard_at_ms, true, now_ms);
@@ -80,6 +86,26 @@ void host_duties_note_channel(struct host_duties *duties, const struct rpc_chann
     channel->until_ms = now_ms + report->lasts_ms;
 }
 
+struct status host_duties_note_backups(struct host_duties *duties,
+                                       const struct rpc_kept_backups *report, const char *host)
+{
+    struct rpc_kept_backups kept = *report;
+    size_t size = 0;
+    host_duties_release(duties);
+    const struct status status =
+        codec_keep(&rpc_kept_backups_codec, &kept, &duties->kept_arena, &size);
+    if (failed(status)) {
+        return status;
+    }
+    struct rpc_kept_backup *backups = kept.backups.items;
+    const struct slice name = arena_copy(&duties->kept_arena, slice_of(host));
+    for (size_t i = 0; i < kept.backups.count; i++) {
+        backups[i].host = name;
+    }
+    duties->kept = kept;
+    return OK;
+}
+
 static struct codec_list view_services(const struct host_duties *duties, uint64_t alarm_ms,
                                        struct arena *arena)
 {
@@ -127,5 +153,6 @@ struct rpc_host host_duties_view(const struct host_duties *duties, uint64_t alar
         view.services = view_services(duties, 1000 * alarm_s, arena);
     }
     view.channels = view_channels(duties, now_ms, arena);
+    view.kept = duties->kept;
     return view;
 }

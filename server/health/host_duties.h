@@ -7,6 +7,8 @@
  *                                     ├─► musterd ─────────────► every member ─► problems_hosts.c
  *     muster-notify ── notice.report ─┘          (cluster/neighbours.h)
  *
+ * muster-duties also sends backup.report, and so do the commands that save to a folder and copy from it.
+ *
  * systemd starts muster-duties with musterd, and a host whose reports stay away is a problem itself. Reports are
  * repeated every few seconds and kept in memory only, so they need neither a quorum nor room on the disk.
  *
@@ -49,7 +51,12 @@ struct host_duties {
     struct host_service services[RPC_HOST_SERVICES_MAX];
     size_t service_count;
     struct host_channel channels[RPC_HOST_CHANNELS_MAX];
+    /* The list borrows from the arena. */
+    struct rpc_kept_backups kept;
+    struct arena kept_arena;
 };
+
+void host_duties_release(struct host_duties *duties);
 
 void host_duties_on_tick(struct host_duties *duties, uint64_t now_ms);
 
@@ -57,6 +64,11 @@ void host_duties_on_tick(struct host_duties *duties, uint64_t now_ms);
 void host_duties_note(struct host_duties *duties, const struct rpc_host *report, uint64_t now_ms);
 void host_duties_note_channel(struct host_duties *duties, const struct rpc_channel_report *report,
                               uint64_t now_ms);
+
+/* `host` is this node's name. After a failure no backup is known. */
+MUST_USE struct status host_duties_note_backups(struct host_duties *duties,
+                                                const struct rpc_kept_backups *report,
+                                                const char *host);
 
 /* It borrows from `duties` and the arena. */
 struct rpc_host host_duties_view(const struct host_duties *duties, uint64_t alarm_s,

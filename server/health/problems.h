@@ -14,6 +14,6 @@ void problems_list(struct daemon *daemon, struct arena *arena, const struct cons
                    struct rpc_cluster_status *out);
 
 /* Leave only the kind and severity of each problem: their words and values may quote mail. */
-void problems_withhold_words(struct rpc_cluster_status *view);
+void problems_withhold_words(struct rpc_cluster_status *view, struct arena *arena);
 
 #endif

@@ -31,11 +31,24 @@ void problems_web(struct daemon *daemon, struct problem_list *list)
     }
 }
 
-void problems_withhold_words(struct rpc_cluster_status *view)
+/* The gateway needs only what tells it that a page's list of backups is out of date. */
+static struct rpc_host withhold_host(const struct rpc_host *host, struct arena *arena)
+{
+    const struct rpc_kept_backup *kept = host->kept.backups.items;
+    const size_t count = host->kept.backups.count;
+    struct rpc_kept_backup *rows = count > 0 ? arena_alloc(arena, count, sizeof *rows) : NULL;
+    for (size_t i = 0; i < count; i++) {
+        rows[i] = (struct rpc_kept_backup){.read_back_at_ms = kept[i].read_back_at_ms,
+                                           .state = kept[i].state};
+    }
+    return (struct rpc_host){.kept.backups = {rows, count}};
+}
+
+void problems_withhold_words(struct rpc_cluster_status *view, struct arena *arena)
 {
     struct rpc_member *members = view->members.items;
     for (size_t i = 0; i < view->members.count; i++) {
-        members[i].host = (struct rpc_host){0};
+        members[i].host = withhold_host(&members[i].host, arena);
     }
     view->events = (struct codec_list){0};
     view->backup.copied_to = (struct slice){0};

@@ -442,6 +442,7 @@ static void release(struct life *life)
     snapshotter_destroy(daemon->snapshotter);
     restorer_destroy(daemon->restorer);
     file_verdicts_destroy(daemon->file_verdicts);
+    host_duties_release(&life->duties);
     inspector_stop(&life->inspector);
     store_close(daemon->store);
     tls_context_destroy(daemon->tls_server);

@@ -38,7 +38,7 @@ MUST_USE struct status piece_packer_begin(struct piece_packer *packer);
 /* Append at most one stored piece, or at the end the lead and the list. After a failure the packer can only be closed. */
 MUST_USE struct status piece_packer_step(struct piece_packer *packer, struct buffer *out);
 
-/* The backup will hold the store's present state. `origin` has the header's node, term and time. */
+/* The backup will hold the store's present state. `origin` has the header's node, term and times. */
 MUST_USE struct status piece_packer_settle(struct piece_packer *packer,
                                            const struct identity *identity,
                                            const struct snapshot_header *origin);

@@ -31,6 +31,7 @@ struct piece_sender {
     uint64_t index;
     uint64_t patience_ms;
     uint64_t give_up_at_ms;
+    uint64_t restored_at_ms;
     bool was_read;
     struct status failure;
     atomic_bool is_given_up;
@@ -55,7 +56,7 @@ struct piece_sender {
 };
 
 struct status piece_sender_create(struct daemon *daemon, uint64_t index, uint64_t patience_ms,
-                                  struct piece_sender **out)
+                                  uint64_t restored_at_ms, struct piece_sender **out)
 {
     struct piece_packer *packer = NULL;
     const struct status status = piece_packer_open(daemon->store, &daemon->identity, &packer);
@@ -67,6 +68,7 @@ struct status piece_sender_create(struct daemon *daemon, uint64_t index, uint64_
     sender->index = index;
     sender->patience_ms = patience_ms;
     sender->give_up_at_ms = clock_monotonic_ms() + patience_ms;
+    sender->restored_at_ms = restored_at_ms;
     sender->packer = packer;
     sender->work.data = sender;
     *out = sender;
@@ -168,6 +170,7 @@ static struct status start_work(struct piece_sender *sender)
             .node = slice_of(daemon->config.name),
             .term = daemon->event.term,
             .taken_at_ms = clock_now_ms(),
+            .restored_at_ms = sender->restored_at_ms,
         };
         const struct status status =
             piece_packer_settle(sender->packer, &daemon->identity, &origin);

@@ -19,9 +19,10 @@ struct daemon;
 struct piece_sender;
 
 /* The backup will hold the entry `index`, which must be applied here within `patience_ms`. The time of a state
- * transfer does not count. */
+ * transfer does not count. `restored_at_ms` is for the header. */
 MUST_USE struct status piece_sender_create(struct daemon *daemon, uint64_t index,
-                                           uint64_t patience_ms, struct piece_sender **out);
+                                           uint64_t patience_ms, uint64_t restored_at_ms,
+                                           struct piece_sender **out);
 
 /* Only if it is over, or the loop has ended. NULL is ignored. */
 void piece_sender_destroy(struct piece_sender *sender);

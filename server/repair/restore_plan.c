@@ -129,7 +129,7 @@ static void judge_room(struct restore_plan *plan, bool proceeds)
     }
     /* An upload of format 4 is unpacked as it arrives. The older formats are stored first. */
     uint64_t copies = 2;
-    if (plan->header.format == SNAPSHOT_FORMAT_PIECES) {
+    if (plan->header.pieces > 0) {
         copies = proceeds ? 0 : 1;
     }
     const uint64_t needed = number_minus(copies * image_size, plan->uploaded_size) + LOG_ROOM;

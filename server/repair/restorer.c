@@ -233,7 +233,7 @@ static struct status order(struct restorer *restorer, const struct call *call)
     };
     pack_leftovers(daemon->store, succession);
     (void)slice_to_text(call->options.comment, succession->comment, sizeof succession->comment);
-    if (restorer->plan.header.format == SNAPSHOT_FORMAT_PIECES) {
+    if (restorer->plan.header.pieces > 0) {
         succession->lead_size = restorer->plan.lead.size;
         memcpy(succession->lead, restorer->plan.lead.data, succession->lead_size);
     } else {
@@ -303,7 +303,7 @@ static struct status start_check(struct restorer *restorer, struct call *call, s
     if (failed(status)) {
         return status;
     }
-    if (restorer->plan.header.format == SNAPSHOT_FORMAT_PIECES) {
+    if (restorer->plan.header.pieces > 0) {
         restorer->result = piece_receiver_check_end(restorer->receiver, restorer->plan.lead);
         call_hold(call);
         answer_checked(restorer, call);
@@ -343,7 +343,7 @@ void restorer_begin(struct restorer *restorer, struct call *call, const struct r
     restore_plan_view(&restorer->plan, &view);
     bool proceeds = !failed(status) && in->proceed && view.problems.count == 0;
     if (!failed(status) && in->unpack && !in->proceed && view.problems.count == 0) {
-        status = restorer->plan.header.format == SNAPSHOT_FORMAT_PIECES
+        status = restorer->plan.header.pieces > 0
                      ? piece_receiver_begin(restorer->receiver, restorer->plan.lead,
                                             secret_slice(&restorer->cluster_key))
                      : fail(STATUS_INVALID, "only a backup of format 4 has pieces to unpack");

@@ -135,7 +135,7 @@ static struct status check_state(struct verification *verification)
     if (!failed(status)) {
         status = store_open(&options, &store);
     }
-    if (!failed(status) && header->format == SNAPSHOT_FORMAT_PIECES) {
+    if (!failed(status) && header->pieces > 0) {
         store_digest(store, &digest);
     } else if (!failed(status)) {
         status = store_digest_deep(store, &digest);

@@ -41,6 +41,9 @@
 #define SENDER_IDLE_MS 600000U
 #define COMPRESSED_FROM_LEVEL 3
 #define PIECES_FROM_LEVEL 7
+#define RESTORED_FROM_LEVEL 8
+/* A backup leaves room for the store to grow by one part in so many, which is some days of mail. */
+#define GROWTH_SHARE 16U
 #define PATH_SIZE (IDENTITY_PATH_SIZE + 64)
 
 enum snapshotter_state {
@@ -358,6 +361,18 @@ static bool has_pieces(const struct snapshotter *snapshotter)
     return !failed(store_level(snapshotter->daemon->store, &level)) && level >= PIECES_FROM_LEVEL;
 }
 
+/* The header's `restored_at_ms`; 0 if the caller or a member could not read it. */
+static uint64_t find_restore_ms(const struct snapshotter *snapshotter)
+{
+    struct arena arena = {0};
+    struct cluster_view cluster;
+    const bool is_told = snapshotter->asked.restored &&
+                         !failed(store_cluster(snapshotter->daemon->store, &arena, &cluster)) &&
+                         cluster.level >= RESTORED_FROM_LEVEL;
+    arena_release(&arena);
+    return is_told ? cluster.recovered_at_ms : 0;
+}
+
 static bool is_in_use(const struct snapshotter *snapshotter, uint64_t now_ms)
 {
     if (snapshotter->sender != NULL) {
@@ -384,7 +399,8 @@ static struct status begin_anew(struct snapshotter *snapshotter, uint64_t index,
     snapshotter->id = random_u64();
     snapshotter->asked = *begin;
     if (begin->pieces && has_pieces(snapshotter)) {
-        return piece_sender_create(snapshotter->daemon, index, BEHIND_MS, &snapshotter->sender);
+        return piece_sender_create(snapshotter->daemon, index, BEHIND_MS,
+                                   find_restore_ms(snapshotter), &snapshotter->sender);
     }
     return wait_for(snapshotter, index, now_ms);
 }
@@ -410,6 +426,18 @@ void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint6
     call_reply(call, &begun);
 }
 
+/* `muster status` warns below twice the reserve. */
+static void tell_room(const struct daemon *daemon, struct rpc_snapshot_folder *out)
+{
+    struct stat data;
+    struct store_size size;
+    if (stat(daemon->config.data_directory, &data) == 0) {
+        store_size(daemon->store, &size);
+        out->device = data.st_dev;
+        out->disk_kept = (2 * daemon->config.disk_reserve_mib << 20U) + size.used / GROWTH_SHARE;
+    }
+}
+
 struct status snapshotter_tell_folder(struct snapshotter *snapshotter, struct call *call)
 {
     const struct identity *identity = &snapshotter->daemon->identity;
@@ -421,8 +449,14 @@ struct status snapshotter_tell_folder(struct snapshotter *snapshotter, struct ca
                                    slice_of(identity->cluster_id), &secret, folder);
     }
     secret_release(&secret);
-    return failed(status) ? status
-                          : call_reply(call, &(struct rpc_snapshot_folder){slice_of(folder)});
+    if (failed(status)) {
+        return status;
+    }
+    struct rpc_snapshot_folder told = {.piece_folder = slice_of(folder)};
+    if (call->caller.is_local) {
+        tell_room(snapshotter->daemon, &told);
+    }
+    return call_reply(call, &told);
 }
 
 /* NULL unless this is the id of a backup of format 4. */

@@ -38,7 +38,7 @@ def save_with_damage(site: Site) -> None:
         pack = nights.spoil(piece)
         contains(nights.verify(first, ERROR), piece.hex(), pack.name, first.name, second.name)
         before = set(nights.nights())
-        done = nights.run("snapshot", "save", nights.folder, "--check-all", expect=None)
+        done = nights.run("snapshot", "save", nights.folder, expect=None)
         (third,) = set(nights.nights()) - before
         nights.verify(third)
         if piece not in listed(third):
@@ -46,7 +46,9 @@ def save_with_damage(site: Site) -> None:
             first.unlink()
             second.unlink()
             return False
-        check(done.returncode == 0 and not pack.exists(), f"{pack.name} is not replaced: {done.stderr}")
+        check(done.returncode == 0, f"{pack.name} is not replaced: {done.stderr}")
+        site.back_up("kept")
+        check(not pack.exists(), f"{pack.name} outlasts the next night")
         nights.verify(first)
         return True
     wait_for("a night has written a damaged piece again", is_healed)

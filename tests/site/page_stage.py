@@ -24,6 +24,7 @@ from testenv.appliance import PASSWORD as APPLIANCE_PASSWORD
 from testenv.appliance import Appliance
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, STEADY, Cluster, Node, World
+from testenv.nights import flip
 from testenv.page import begin
 from testenv.rpc import RpcError
 from testenv.slapd import BASE, READER, READER_PASSWORD, Slapd
@@ -147,6 +148,17 @@ class Stage:
         self.node.muster("cluster", "recovery-key", f"{path}.key")
         self.node.muster("snapshot", "save", path)
         return path
+
+    def save_nights(self) -> list[str]:
+        """Two whole files in one folder. The older one is found damaged. Gives their names."""
+        folder = pathlib.Path(self.folder, f"nights-{time.monotonic_ns()}")
+        folder.mkdir()
+        self.node.muster("backup", "save", str(folder))
+        (older,) = folder.glob("*.snapshot")
+        flip(older, -1)
+        self.node.muster("backup", "status", str(older), expect=1)
+        self.node.muster("backup", "save", str(folder))
+        return sorted(one.name for one in folder.glob("*.snapshot"))
 
     def restore(self, path: str) -> None:
         self.node.stop()

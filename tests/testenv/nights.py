@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import json
 import pathlib
 import subprocess
 
@@ -33,6 +34,11 @@ class Nights:
         for night in self.nights():
             self.verify(night)
 
+    def states(self) -> dict[str, str]:
+        """What `muster backup list` says of the folder's own files."""
+        rows = json.loads(self.run("backup", "list", self.folder, "-o", "json").stdout)["backups"]
+        return {row["name"]: row["state"] for row in rows if not row.get("copied_to")}
+
     def nights(self) -> list[pathlib.Path]:
         return sorted(self.folder.glob("*.snapshot"))
 
@@ -52,6 +58,15 @@ class Nights:
         pack, at, _ = self.places()[name]
         flip(pack, at + HEAD_SIZE)
         return pack
+
+
+def begin_nights(node: Node, parent: pathlib.Path | None = None) -> Nights:
+    """Makes a recovery key, and an incremental folder in `parent` or the test's own folder."""
+    folder, key = pathlib.Path(parent or node.world.directory, "backups"), f"{node.world.directory}/key"
+    folder.mkdir()
+    node.muster("cluster", "recovery-key", key)
+    node.muster("snapshot", "incremental", str(folder))
+    return Nights(node, folder, key)
 
 
 def flip(path: pathlib.Path, at: int) -> None:

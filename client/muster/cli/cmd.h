@@ -21,6 +21,8 @@ extern const struct cli_command archive_commands[];
 extern const struct cli_command audit_commands[];
 extern const struct cli_command backup_commands[];
 extern const struct cli_command backup_copy_commands[];
+extern const struct cli_command backup_list_commands[];
+extern const struct cli_command backup_save_commands[];
 extern const struct cli_command blocklist_commands[];
 extern const struct cli_command case_progress_commands[];
 extern const struct cli_command case_report_commands[];

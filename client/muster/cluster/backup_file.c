@@ -32,6 +32,7 @@ static struct status read_front(struct backup_file *file, struct arena *arena)
     }
     void *bytes = arena_alloc(arena, SNAPSHOT_FRONT_SIZE, 1);
     file->size = (uint64_t)facts.st_size;
+    file->inode = facts.st_ino;
     file->front = (struct slice){bytes, number_min(file->size, SNAPSHOT_FRONT_SIZE)};
     file->lead.data = bytes;
     struct status status = snapshot_read_at(file->fd, bytes, file->front.size, 0);
@@ -54,6 +55,7 @@ struct status backup_file_open(const char *path, struct arena *arena, struct bac
         return fail_errno(errno, "open %s", path);
     }
     out->path = path;
+    (void)posix_fadvise(out->fd, 0, 0, POSIX_FADV_DONTNEED);
     const struct status status = name_file(out, read_front(out, arena));
     /* A night's pieces lie beside its file, and not beside a link such as latest.snapshot. */
     struct stat link;
@@ -134,10 +136,7 @@ struct status backup_file_find_pieces(struct backup_file *file)
 /* All of a single file must be intact, also the pieces that its list does not name. */
 static struct status check_own_pack(struct backup_file *file)
 {
-    for (size_t i = 0; i < file->pieces->copy_count; i++) {
-        file->pieces->copies[i].is_due = true;
-    }
-    piece_index_check(file->pieces);
+    piece_index_check_all(file->pieces);
     const struct status status = backup_file_find_pieces(file);
     if (!failed(status) && file->pieces->packs[0].is_damaged) {
         return name_file(file,

@@ -16,6 +16,7 @@ struct backup_file {
     const char *path;
     int fd;
     uint64_t size;
+    uint64_t inode;
     /* The first SNAPSHOT_FRONT_SIZE bytes, if there are so many, and the lead among them. */
     struct slice front;
     struct slice lead;
@@ -28,7 +29,8 @@ struct backup_file {
     struct piece_index *pieces;
 };
 
-/* Read the header into the arena, and check the file's size. `path` is borrowed. Close the file also after a failure. */
+/* Read the header into the arena, and check the file's size. The file is dropped from the system's cache, so what was
+ * synced is read from the disk. `path` is borrowed. Close the file also after a failure. */
 MUST_USE struct status backup_file_open(const char *path, struct arena *arena,
                                         struct backup_file *out);
 void backup_file_close(struct backup_file *file);

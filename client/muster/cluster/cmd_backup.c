@@ -1,6 +1,5 @@
 /*
- * `muster backup`: saving the cluster's state to a file, checking such a file, and going on with
- * one on a fresh node.
+ * `muster backup status`, `verify` and `restore`: checking a backup, and going on with one on a fresh node.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,335 +7,53 @@
 
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
-#include <sys/stat.h>
 
-#include "base/clock.h"
-#include "catalogue/refusals.h"
-#include "cli/cli_output.h"
+#include "backup_view.h"
 #include "cli/cmd.h"
 #include "cmd_cluster_recover.h"
 #include "cmd_cluster_resume.h"
-#include "draft_file.h"
-#include "pack_prune.h"
-#include "snapshot_fetch.h"
+#include "night_folder.h"
+#include "protocol/recovery.h"
 #include "snapshot_folder.h"
 #include "snapshot_proof.h"
 
-#define START_PATIENCE_MS 15000U
-#define START_LOOK_MS 200U
 #define CHECK_PATIENCE_MS                                                                          \
     3600000U /* A node reads a backup of an older format whole before it answers. */
 
-static int show_header(struct cli *cli, const struct snapshot_header *header)
-{
-    static const struct column columns[] = {
-        {"cluster", "cluster", COLUMN_TEXT},
-        {"cluster id", "cluster_id", COLUMN_TEXT},
-        {"lineage", "lineage", COLUMN_TEXT},
-        {"entry", "index", COLUMN_TEXT},
-        {"term", "term", COLUMN_TEXT},
-        {"taken", "taken_at_ms", COLUMN_TIME},
-        {"on", "node", COLUMN_TEXT},
-        {"by muster", "version", COLUMN_TEXT},
-        {"members", "members", COLUMN_COUNT},
-        {"records produced", "produced", COLUMN_COUNT},
-        {"not exported", "pending", COLUMN_COUNT},
-        {"size of the state", "image_size", COLUMN_COUNT},
-        {"digest", "digest", COLUMN_TEXT},
-        {"cluster key", "key_epoch", COLUMN_TEXT},
-        {"folder for pieces", "piece_folder", COLUMN_TEXT},
-    };
-    int exit_code = 0;
-    if (output_json(cli, &snapshot_header_codec, header, &exit_code)) {
-        return exit_code;
-    }
-    exit_code = output_facts(cli, &snapshot_header_codec, header, columns,
-                             sizeof(columns) / sizeof(columns[0]) - (header->pieces == 0));
-    const struct snapshot_recipient *keys = header->recovery_keys.items;
-    for (size_t i = 0; i < header->recovery_keys.count; i++) {
-        (void)printf("%s%s%s", i == 0 ? "Sealed to the recovery key " : ", ",
-                     output_safe(&cli->arena, keys[i].id),
-                     i + 1 == header->recovery_keys.count ? ".\n" : "");
-    }
-    return exit_code;
-}
-
-/* ---- save ---- */
-
-/* For the cluster's status. The file is good whatever comes of this; during an upgrade it is refused. */
-static void report_saved(struct cli *cli, const struct snapshot_header *header, const char *path)
-{
-    const struct rpc_snapshot_saved saved = {header->node, header->key_epoch,
-                                             header->recovery_keys.count > 0};
-    struct rpc_done done;
-    struct connection_error error;
-    struct status status = cli_try(cli, RPC_SNAPSHOT_SAVED, &saved, &done, &error);
-    /* Nobody else can tell: a file server may hide the folder even from root. */
-    if (!failed(status) && snapshot_folder_is_remote(path)) {
-        const struct rpc_snapshot_copied copied = {
-            header->cluster_id, header->taken_at_ms,
-            slice_cut(slice_of(output_safe(&cli->arena, slice_of(path))),
-                      RPC_BACKUP_PLACE_SIZE_MAX)};
-        status = cli_try(cli, RPC_SNAPSHOT_COPIED, &copied, &done, &error);
-    }
-    if (failed(status) && error.code != RPC_UNKNOWN_METHOD &&
-        strcmp(error.name, CODE_REFUSAL_LEVEL) != 0) {
-        error.message[strcspn(error.message, "\n")] = '\0'; /* Its advice is to try again. */
-        (void)fprintf(stderr, "muster: warning: `muster status` may not know of this backup: %s\n",
-                      output_safe(&cli->arena, slice_of(error.message)));
-    }
-}
-
-/* Read again what was written, before it gets its name. Pieces were checked as they arrived. */
-static struct status check_draft(const struct draft_file *draft, struct arena *arena,
-                                 struct snapshot_header *out)
-{
-    struct backup_file file;
-    struct status status = backup_file_open(draft->temporary, arena, &file);
-    if (!failed(status)) {
-        status = file.header.pieces > 0 ? backup_file_find_pieces(&file) : backup_file_check(&file);
-    }
-    *out = file.header;
-    backup_file_close(&file);
-    return status;
-}
-
-static int finish_save(struct cli *cli, struct draft_file *draft, bool quorum)
-{
-    const char *path = draft->path;
-    struct snapshot_header header;
-    struct status status = check_draft(draft, &cli->arena, &header);
-    if (!failed(status)) {
-        status = draft_file_commit(draft);
-    }
-    if (failed(status)) {
-        return cli_explain_status(cli, status);
-    }
-    if (quorum) {
-        report_saved(cli, &header, path);
-    }
-    int exit_code = show_header(cli, &header);
-    if (!cli->json) {
-        (void)fprintf(stderr, "Saved to %s.\n", path);
-    }
-    if (!cli->json && header.recovery_keys.count == 0) {
-        (void)fprintf(
-            stderr,
-            "Only a recovery key saved while cluster key %llu is current opens it. If you "
-            "have none, save it now: muster cluster recovery-key FILE\n",
-            (unsigned long long)header.key_epoch);
-    }
-    return exit_code;
-}
-
-/* With `nights`, the backup becomes one of them if the node can make it so. */
-static int save(struct cli *cli, const char *path, const struct night_folder *nights, bool *quorum)
-{
-    struct rpc_snapshot_begin begin = {.compressed = true, .lasting = true, .pieces = true};
-    struct rpc_snapshot_begun begun = {0};
-    struct draft_file draft = {0};
-    struct status status = draft_file_open(path, &draft);
-    if (!failed(status) && nights != NULL) {
-        status = draft_file_hand_over(draft.fd, nights->pieces->folder);
-    }
-    if (failed(status)) {
-        draft_file_discard(&draft);
-        return cli_explain_status(cli, status);
-    }
-    int exit_code = cli_call(cli, RPC_SNAPSHOT_BEGIN, &begin, &begun);
-    *quorum = begun.quorum;
-    if (exit_code == 0 && !begun.quorum) {
-        (void)fprintf(stderr, "muster: warning: this node has no quorum that can write: the backup "
-                              "may lack the latest changes\n");
-    }
-    if (exit_code == 0) {
-        exit_code = snapshot_fetch(cli, &begun, draft.fd, nights != NULL ? nights->pieces : NULL);
-    }
-    if (exit_code == 0) {
-        exit_code = finish_save(cli, &draft, begun.quorum);
-    }
-    draft_file_discard(&draft);
-    return exit_code;
-}
-
-/* A timer may fire as the machine starts, before the node has found its leader. save() reports any failure. */
-static void await_first_leader(struct cli *cli)
-{
-    const struct rpc_empty empty = {0};
-    struct rpc_version version = {0};
-    struct rpc_cluster_status status = {0};
-    struct connection_error error;
-    if (failed(cli_try(cli, RPC_NODE_VERSION, &empty, &version, &error)) ||
-        version.uptime_ms >= START_PATIENCE_MS) {
-        return;
-    }
-    const uint64_t deadline_ms = clock_monotonic_ms() + START_PATIENCE_MS - version.uptime_ms;
-    while (failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error)) &&
-           (error.code == RPC_NO_QUORUM || error.code == RPC_UNREACHABLE) &&
-           clock_monotonic_ms() < deadline_ms) {
-        cmd_pause(START_LOOK_MS);
-    }
-}
-
-/* Save a backup, and remove the old ones. `nights` is NULL in a folder of whole files. */
-static int add_to_folder(struct cli *cli, const char *folder, const struct night_folder *nights,
-                         uint64_t keep)
-{
-    char path[PATH_MAX];
-    bool quorum = false;
-    size_t removed = 0;
-    if (!snapshot_folder_name(folder, clock_now_ms(), path)) {
-        return cli_usage(cli, "the name of the folder is too long");
-    }
-    const int exit_code = save(cli, path, nights, &quorum);
-    /* A node that is cut off saves the same state again and again, which must not displace the history. */
-    if (exit_code != 0 || !quorum) {
-        return exit_code != 0 ? exit_code : CLI_EXIT_UNREACHABLE;
-    }
-    const struct status status = snapshot_folder_prune(folder, path, keep, &removed);
-    if (removed > 0 && !cli->json) {
-        (void)fprintf(stderr, "Removed %zu older backup%s.\n", removed, removed == 1 ? "" : "s");
-    }
-    return failed(status) ? cli_explain_status(cli, status) : 0;
-}
-
-static size_t count_damaged(const struct piece_index *pieces)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < pieces->copy_count; i++) {
-        count += pieces->copies[i].is_damaged;
-    }
-    return count;
-}
-
-/* `*checks_all` becomes true if pruning has met damage that the check had not, so that another save can heal it. */
-static int add_night(struct cli *cli, struct night_folder *nights, uint64_t keep, bool *checks_all)
-{
-    struct status status = night_folder_open(nights);
-    if (failed(status)) {
-        return cli_explain_status(cli, status);
-    }
-    /* The node is not told of a damaged piece, so it sends that piece again. */
-    night_folder_check(nights, *checks_all);
-    const size_t damaged_count = count_damaged(nights->pieces);
-    int exit_code = add_to_folder(cli, nights->path, nights, keep);
-    if (damaged_count > 0 && exit_code == 0) {
-        (void)fprintf(stderr,
-                      "muster: warning: the check has found %zu damaged piece%s. Those that the "
-                      "store still has are written again. Check the disk of the backups.\n",
-                      damaged_count, damaged_count == 1 ? "" : "s");
-    }
-    status = piece_index_refresh(nights->pieces);
-    if (!failed(status) && exit_code == 0) {
-        status = pack_prune(nights);
-    }
-    if (!*checks_all && failed(status) && count_damaged(nights->pieces) > damaged_count) {
-        *checks_all = true;
-        status = OK;
-    } else if (night_folder_tell_damage(nights) > 0 && exit_code == 0 && !failed(status)) {
-        status = fail(STATUS_CORRUPT,
-                      "the backup was saved, but those named above cannot be restored\n"
-                      "Put their packs back from a copy, or delete these backups. Check the disk.");
-    }
-    piece_index_close(nights->pieces);
-    return failed(status) ? cli_explain_status(cli, status) : exit_code;
-}
-
-static int save_in_folder(struct cli *cli, const char *folder, uint64_t keep)
-{
-    struct rpc_snapshot_folder told = {0};
-    struct connection_error error;
-    await_first_leader(cli);
-    if (night_folder_is_incremental(folder) &&
-        failed(
-            cli_try_patiently(cli, RPC_SNAPSHOT_FOLDER, &(struct rpc_empty){0}, &told, &error)) &&
-        error.code != RPC_UNKNOWN_METHOD) {
-        return cli_explain(cli, &error);
-    }
-    if (told.piece_folder.size == 0) {
-        return add_to_folder(cli, folder, NULL, keep);
-    }
-    struct night_folder nights = {
-        .path = folder, .piece_folder = arena_copy(&cli->values_arena, told.piece_folder)};
-    bool checks_all = cli_has(cli, "--check-all");
-    const int exit_code = add_night(cli, &nights, keep, &checks_all);
-    if (checks_all == cli_has(cli, "--check-all")) {
-        return exit_code;
-    }
-    (void)fprintf(stderr,
-                  "muster: warning: a pack is damaged; saving again to replace its pieces\n");
-    return add_night(cli, &nights, keep, &checks_all);
-}
-
-static int run_snapshot_save(struct cli *cli)
-{
-    const char *path = cli->arguments[0];
-    struct stat file;
-    uint64_t keep = 0;
-    if (!cli_number(cli, "--keep", UINT64_MAX, &keep)) {
-        return CLI_EXIT_USAGE;
-    }
-    if (keep == 0) {
-        return cli_usage(cli, "--keep must be 1 or more");
-    }
-    bool exists = stat(path, &file) == 0;
-    if (exists && S_ISDIR(file.st_mode)) {
-        return save_in_folder(cli, path, keep);
-    }
-    if (cli_has(cli, "--check-all")) {
-        return cli_usage(cli, "--check-all needs a folder, and %s is not one", path);
-    }
-    if (cli_has(cli, "--keep")) {
-        return cli_usage(cli, "--keep needs a folder, and %s is not one", path);
-    }
-    if (exists && !S_ISREG(file.st_mode)) {
-        return cli_usage(cli, "%s is neither a file nor a folder", path);
-    }
-    struct snapshot_header old;
-    bool replaces = exists && file.st_size > 0;
-    if (replaces && !cli_has(cli, "--replace") && !snapshot_folder_peek(path, &cli->arena, &old)) {
-        return cli_usage(cli, "%s exists and is not a backup; --replace overwrites it", path);
-    }
-    bool quorum = false;
-    int exit_code = save(cli, path, NULL, &quorum);
-    if (exit_code == 0 && replaces && !cli->json) {
-        (void)fprintf(stderr, "It replaces the earlier file of that name.\n");
-    }
-    return exit_code;
-}
-
-static int run_snapshot_incremental(struct cli *cli)
-{
-    const char *folder = cli->arguments[0];
-    const struct status status = night_folder_make_incremental(folder);
-    if (failed(status)) {
-        return cli_explain_status(cli, status);
-    }
-    const struct rpc_done done = {slice_of(
-        "Backups in this folder now share the pieces in its subfolder " SNAPSHOT_PIECES_FOLDER
-        ". Copy that subfolder together with them.")};
-    int exit_code = 0;
-    if (!output_json(cli, &rpc_done_codec, &done, &exit_code)) {
-        (void)printf("%.*s\n", SLICE_ARG(done.message));
-    }
-    return exit_code;
-}
-
 /* ---- status ---- */
 
-/* Damage to a shared piece concerns other nights, too. The exit code. */
-static int explain(const struct cli *cli, struct backup_file *file, struct status status)
+/* Damage to a shared piece concerns other nights, too. */
+static void tell_damage(const struct backup_file *file, const char *folder,
+                        struct read_back_log *log)
 {
-    if (status.code == STATUS_CORRUPT && file->pieces != NULL && backup_file_is_night(file)) {
-        char path[PATH_MAX];
-        snapshot_folder_of(file->path, path);
-        const struct night_folder nights = {path, file->header.piece_folder, file->pieces};
-        if (night_folder_tell_damage(&nights) > 0) {
-            (void)fprintf(stderr,
-                          "To heal them, run `muster backup save FOLDER --check-all` on "
-                          "the host that saved them, or put their packs back from a copy.\n");
+    const struct night_folder nights = {folder, file->header.piece_folder, file->pieces};
+    if (file->pieces != NULL && backup_file_is_night(file) &&
+        night_folder_tell_damage(&nights, false, log) > 0) {
+        (void)fprintf(stderr, "To heal them, run `muster backup save FOLDER` on the host that "
+                              "saved them, or put their packs back from a copy.\n");
+    }
+}
+
+/* Explain a failure, and note the outcome for `muster backup list`. `is_read` says that a success is that of reading all
+ * of the backup. A folder that has no log, such as the destination of copies, gets none. The exit code. */
+static int conclude(const struct cli *cli, const struct backup_file *file, struct status status,
+                    bool is_read)
+{
+    const bool is_damaged = status.code == STATUS_CORRUPT;
+    if (snapshot_is_piece_folder(file->header.piece_folder) &&
+        (is_damaged || (is_read && !failed(status)))) {
+        char folder[PATH_MAX];
+        struct read_back_log log;
+        snapshot_folder_of(file->path, folder);
+        read_back_log_open(folder, file->header.piece_folder, &log);
+        read_back_log_note(&log, file->inode, file->header.taken_at_ms, is_damaged);
+        if (is_damaged) {
+            tell_damage(file, folder, &log);
         }
+        if (log.is_stored) {
+            read_back_log_store(&log);
+        }
+        read_back_log_close(&log);
     }
     return failed(status) ? cli_explain_status(cli, status) : 0;
 }
@@ -349,7 +66,7 @@ static int open_snapshot(struct cli *cli, bool uses_pieces, struct backup_file *
         status = uses_pieces && file->header.pieces > 0 ? backup_file_find_pieces(file)
                                                         : backup_file_check(file);
     }
-    return explain(cli, file, status);
+    return conclude(cli, file, status, !uses_pieces);
 }
 
 static int run_snapshot_status(struct cli *cli)
@@ -360,7 +77,7 @@ static int run_snapshot_status(struct cli *cli)
     if (exit_code != 0) {
         return exit_code;
     }
-    exit_code = show_header(cli, &file.header);
+    exit_code = backup_view_header(cli, &file.header);
     if (!cli->json) {
         (void)printf("The checksum matches. `muster backup verify` proves with the key that it "
                      "restores.\n");
@@ -377,16 +94,16 @@ static int run_snapshot_verify(struct cli *cli)
     int exit_code = open_snapshot(cli, true, &file);
     if (exit_code == 0 &&
         cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
-        exit_code = explain(
-            cli, &file,
-            snapshot_proof_state(&file, secret_slice(&key), &cli->arena, &(struct rpc_resumed){0}));
+        const struct status status =
+            snapshot_proof_state(&file, secret_slice(&key), &cli->arena, &(struct rpc_resumed){0});
+        exit_code = conclude(cli, &file, status, true);
     }
     secret_release(&key);
     backup_file_close(&file);
     if (exit_code != 0) {
         return exit_code;
     }
-    exit_code = show_header(cli, &file.header);
+    exit_code = backup_view_header(cli, &file.header);
     if (!cli->json) {
         (void)printf("The backup can be restored with this key: its state is whole, and its "
                      "secrets open.\n");
@@ -408,7 +125,7 @@ static int upload(struct cli *cli, struct backup_file *file)
         part.offset += part.bytes.size;
     }
     const struct status status = backup_reading_end(&reading);
-    return failed(sent) ? cli_explain(cli, &error) : explain(cli, file, status);
+    return failed(sent) ? cli_explain(cli, &error) : conclude(cli, file, status, false);
 }
 
 /* Before the pieces come, the node must have the key. */
@@ -512,27 +229,6 @@ static int run_snapshot_restore(struct cli *cli)
 }
 
 const struct cli_command backup_commands[] = {
-    {
-        .words = "backup save",
-        .arguments = {"FILE|FOLDER", 1, 1},
-        .summary = "Save an encrypted backup of the cluster to FILE or to a new file in FOLDER",
-        .example = "muster backup save /backup/office.snapshot\n"
-                   "muster backup save /var/backups/muster --keep 7",
-        .options = CLI_OPTIONS(
-            CLI_OPTION("--keep", "COUNT",
-                       "When saving to a folder, keep only the newest COUNT backups"),
-            CLI_FLAG("--check-all",
-                     "In an incremental folder, check all pieces instead of today's share"),
-            CLI_FLAG("--replace", "Overwrite FILE even if it is not a backup")),
-        .run = run_snapshot_save,
-    },
-    {
-        .words = "backup incremental",
-        .arguments = {"FOLDER", 1, 1},
-        .summary = "Let each backup in FOLDER add only what has changed, from now on",
-        .example = "muster backup incremental /var/backups/muster",
-        .run = run_snapshot_incremental,
-    },
     {
         .words = "backup status",
         .arguments = {"FILE", 1, 1},

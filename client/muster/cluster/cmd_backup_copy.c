@@ -2,9 +2,10 @@
  * `muster backup copy`: takes the newest snapshot of a folder to another machine, by SFTP.
  * `muster backup copied` records that other software has done so.
  *
- * A copy is named after its cluster, lineage, node and weekday, such as hq-bd79c0de-1-mx1-mon.snapshot. So the destination
- * holds a week of each host, and a new or restored cluster replaces no older copy. The file gets that name only when it
- * has been read back, and in an incremental folder only after its packs (night_copy.h).
+ * A copy is named after its cluster, lineage, node and weekday, such as hq-bd79c0de-1-mx1-mon.snapshot. Two restores can
+ * have the same lineage, so the time of the restore follows it in hex digits: hq-bd79c0de-2.1a2f09c81d4-mx1-mon.snapshot.
+ * So the destination holds a week of each host, and a new or restored cluster replaces no older copy. The file gets that
+ * name only when it has been read back, and in an incremental folder only after its packs (night_copy.h).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -21,6 +22,7 @@
 #include "base/text.h"
 #include "catalogue/setup.h"
 #include "cli/cmd.h"
+#include "kept_backups.h"
 #include "night_copy.h"
 #include "protocol/recovery.h"
 #include "snapshot_folder.h"
@@ -50,9 +52,14 @@ bool snapshot_copy_is_destination(const char *text)
 static void name_copy(const struct snapshot_header *header, char out[STEM_SIZE])
 {
     const struct slice cluster = header->cluster.size > 0 ? header->cluster : slice_of("muster");
-    (void)snprintf(out, STEM_SIZE, "%.*s-%.*s-%llu-%.*s", SLICE_ARG(cluster),
+    char restore[sizeof ".0123456789abcdef"] = "";
+    if (header->restored_at_ms != 0) {
+        (void)snprintf(restore, sizeof restore, ".%llx",
+                       (unsigned long long)header->restored_at_ms);
+    }
+    (void)snprintf(out, STEM_SIZE, "%.*s-%.*s-%llu%s-%.*s", SLICE_ARG(cluster),
                    SLICE_ARG(slice_cut(header->cluster_id, 8)), (unsigned long long)header->lineage,
-                   SLICE_ARG(header->node));
+                   restore, SLICE_ARG(header->node));
     for (char *at = out; *at != '\0'; at++) {
         if (strchr(at == out ? PLAIN : PLAIN ".-", *at) == NULL) {
             *at = '_';
@@ -161,6 +168,7 @@ static int run_snapshot_copy(struct cli *cli)
         const struct file_options options = {.is_ordinary = true};
         exit_code = add_failure(cli, 0, file_replace(mark_path, slice_of(mark), &options));
     }
+    kept_backups_report(cli, folder);
     exit_code = add_failure(cli, exit_code, outcome.mended);
     return add_failure(cli, exit_code, outcome.pruned);
 }

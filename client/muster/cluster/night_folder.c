@@ -1,29 +1,21 @@
 /*
- * The nights of a folder, and the weekly check of their pieces.
+ * The nights of a folder, and which of them are damaged.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "night_folder.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <fnmatch.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/clock.h"
 #include "base/file.h"
-#include "base/number.h"
 #include "base/text.h"
 #include "cli/cli_output.h"
 #include "draft_file.h"
 #include "snapshot_folder.h"
-
-#define DAY_MS UINT64_C(86400000)
-#define WEEK_DAYS 7U
 
 /* ---- Folders ---- */
 
@@ -87,32 +79,39 @@ struct status night_folder_open(struct night_folder *folder)
 
 /* A file without a readable header may be a damaged night, unless it belongs to the user of another host. A
  * copy that root has made is not another host's. */
-static bool may_be_night(const struct night_folder *folder, const char *path)
+static bool may_be_night(const struct night_folder *folder, const struct snapshot_entry *entry)
 {
-    struct stat file;
     struct stat pieces;
-    return slice_ends(slice_of(path), ".snapshot") && stat(path, &file) == 0 &&
-           (fstat(folder->pieces->lock, &pieces) != 0 || file.st_uid == pieces.st_uid ||
-            file.st_uid == 0 || access(path, R_OK) == 0);
+    return slice_ends(slice_of(entry->name), SNAPSHOT_SUFFIX) &&
+           (fstat(folder->pieces->lock, &pieces) != 0 || entry->owner == pieces.st_uid ||
+            entry->owner == 0 || access(entry->path, R_OK) == 0);
 }
 
-static struct status visit_file(const struct night_folder *folder, const char *path,
-                                night_visit *visit, void *context)
+static struct status visit_file(const struct night_folder *folder,
+                                const struct snapshot_entry *entry, night_visit *visit,
+                                void *context)
 {
     struct arena arena = {0};
     struct backup_file file = {0};
     struct status status = OK;
-    const bool has_header = snapshot_folder_peek(path, &arena, &file.header);
-    const bool is_ours = has_header && slice_equal(file.header.piece_folder, folder->piece_folder);
+    const bool is_ours =
+        entry->has_header && slice_equal(entry->header.piece_folder, folder->piece_folder);
     /* Only the checksum shows whether a header that names another subfolder is true. */
-    if (is_ours || ((!has_header || file.header.pieces > 0) && may_be_night(folder, path))) {
-        status = backup_file_open(path, &arena, &file);
+    if (is_ours ||
+        ((!entry->has_header || entry->header.pieces > 0) && may_be_night(folder, entry))) {
+        status = backup_file_open(entry->path, &arena, &file);
     }
-    if (!failed(status) && is_ours && backup_file_is_night(&file)) {
+    if (failed(status) && entry->name[0] == '.') {
+        /* The file is a part that rsync is writing, or has left. */
+        status = OK;
+    } else if (is_ours && failed(status)) {
+        visit(&(struct backup_file){.path = entry->path,
+                                    .inode = entry->inode,
+                                    .header = entry->header},
+              context);
+    } else if (is_ours && backup_file_is_night(&file)) {
         status = backup_file_read_list(&file);
-        if (!failed(status)) {
-            visit(&file, context);
-        }
+        visit(&file, context);
     }
     backup_file_close(&file);
     arena_release(&arena);
@@ -122,69 +121,65 @@ static struct status visit_file(const struct night_folder *folder, const char *p
 struct status night_folder_visit(const struct night_folder *folder, night_visit *visit,
                                  void *context)
 {
-    struct dirent **names = NULL;
-    const int count = scandir(folder->path, &names, NULL, alphasort);
-    struct status status = count < 0 ? fail_errno(errno, "list %s", folder->path) : OK;
-    for (int i = 0; i < count; i++) {
-        char path[PATH_MAX];
-        const bool is_named =
-            fnmatch("*" DRAFT_PATTERN, names[i]->d_name, 0) != 0 &&
-            snprintf(path, sizeof path, "%s/%s", folder->path, names[i]->d_name) < PATH_MAX;
-        const struct status visited = is_named ? visit_file(folder, path, visit, context) : OK;
+    struct arena arena = {0};
+    struct codec_list list = {0};
+    struct status status = snapshot_folder_list(folder->path, &arena, &list);
+    const struct snapshot_entry *entries = list.items;
+    for (size_t i = 0; i < list.count; i++) {
+        const struct status visited = visit_file(folder, &entries[i], visit, context);
         if (failed(visited)) {
             status = visited;
         }
-        free(names[i]);
     }
-    free(names);
+    arena_release(&arena);
     return status;
 }
 
 /* ---- Damage ---- */
 
-struct last_night {
-    uint64_t today;
-    uint64_t day;
-};
-
-static void note_day(const struct backup_file *night, void *context)
-{
-    struct last_night *last = context;
-    const uint64_t day = night->header.taken_at_ms / DAY_MS;
-    if (day <= last->today) {
-        last->day = number_max(last->day, day);
-    }
-}
-
-void night_folder_check(const struct night_folder *folder, bool checks_all)
-{
-    struct piece_index *pieces = folder->pieces;
-    struct last_night last = {.today = clock_now_ms() / DAY_MS};
-    /* A night that cannot be read only makes more packs due. */
-    (void)failed(night_folder_visit(folder, note_day, &last));
-    for (size_t i = 0; i < pieces->copy_count; i++) {
-        const struct pack *pack = &pieces->packs[pieces->copies[i].pack];
-        const uint64_t days_since_due = (last.today + pack->id % WEEK_DAYS) % WEEK_DAYS;
-        pieces->copies[i].is_due =
-            checks_all || pack->is_damaged || days_since_due < last.today - last.day;
-    }
-    piece_index_check(pieces);
-}
-
 struct damage_report {
     const struct piece_index *pieces;
+    bool is_all_read;
+    struct read_back_log *log;
     size_t night_count;
 };
+
+/* `*first` says why the first of the lacking pieces cannot be used. */
+static size_t count_lacking(const struct piece_index *pieces, const struct backup_file *night,
+                            struct status *first)
+{
+    size_t count = 0;
+    for (size_t i = 0; night->list.size > 0 && i < night->header.pieces; i++) {
+        if (!piece_index_has(pieces, backup_file_name(night, i)) && count++ == 0) {
+            *first = piece_index_explain(pieces, backup_file_name(night, i));
+        }
+    }
+    return count;
+}
+
+static void count_night(const struct backup_file *night, void *context)
+{
+    struct damage_report *report = context;
+    struct status first = OK;
+    report->night_count += count_lacking(report->pieces, night, &first) > 0;
+}
+
+size_t night_folder_count_damaged(const struct night_folder *folder)
+{
+    struct damage_report report = {.pieces = folder->pieces};
+    /* Pruning reports a night that cannot be read. */
+    (void)failed(night_folder_visit(folder, count_night, &report));
+    return report.night_count;
+}
 
 static void tell_night(const struct backup_file *night, void *context)
 {
     struct damage_report *report = context;
     struct status first = OK;
-    size_t count = 0;
-    for (size_t i = 0; i < night->header.pieces; i++) {
-        if (!piece_index_has(report->pieces, backup_file_name(night, i)) && count++ == 0) {
-            first = piece_index_explain(report->pieces, backup_file_name(night, i));
-        }
+    const size_t count = count_lacking(report->pieces, night, &first);
+    const bool is_damaged = count > 0 || night->list.size == 0;
+    if (is_damaged || report->is_all_read) {
+        read_back_log_note(report->log, night->inode, night->header.taken_at_ms, is_damaged);
     }
     if (count == 0) {
         return;
@@ -196,10 +191,10 @@ static void tell_night(const struct backup_file *night, void *context)
     arena_release(&arena);
 }
 
-size_t night_folder_tell_damage(const struct night_folder *folder)
+size_t night_folder_tell_damage(const struct night_folder *folder, bool is_all_read,
+                                struct read_back_log *log)
 {
-    struct damage_report report = {.pieces = folder->pieces};
-    /* Pruning reports a night that cannot be read. */
+    struct damage_report report = {folder->pieces, is_all_read, log, 0};
     (void)failed(night_folder_visit(folder, tell_night, &report));
     return report.night_count;
 }

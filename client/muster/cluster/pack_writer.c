@@ -8,7 +8,6 @@
 #include <stdio.h>
 
 #include "base/random.h"
-#include "cli/cmd.h"
 #include "piece_index.h"
 
 /* A store of 16 GiB makes 500 files, and an interruption loses a few seconds. */
@@ -30,7 +29,7 @@ static struct status begin_file(struct pack_writer *writer)
 
 static struct status put(struct pack_writer *writer, struct slice bytes)
 {
-    const struct status status = cmd_write_all(writer->fd, bytes);
+    const struct status status = backup_room_write(&writer->room, writer->fd, bytes);
     writer->size += bytes.size;
     writer->total_size += bytes.size;
     return status;

@@ -9,11 +9,12 @@
 #ifndef PACK_WRITER_H
 #define PACK_WRITER_H
 
-#include "base/slice.h"
+#include "backup_room.h"
 #include "draft_file.h"
 
-/* The caller sets `folder` or `fd`, and zeroes the rest. */
+/* The caller sets `room`, and `folder` or `fd`, and zeroes the rest. */
 struct pack_writer {
+    struct backup_room room;
     const char *folder;
     /* The pack is written from this file's position on. */
     int fd;

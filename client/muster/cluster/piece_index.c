@@ -144,6 +144,7 @@ static bool read_copy(struct piece_index *index, struct piece_copy *copy, struct
 {
     buffer_reserve(out, copy->size);
     char *bytes = out->data + out->size;
+    copy->is_read = true;
     copy->is_damaged =
         failed(snapshot_read_at(open_pack(index, copy->pack), bytes, copy->size, copy->offset)) ||
         !stored_piece_is_whole((struct slice){bytes, copy->size}) ||
@@ -168,6 +169,11 @@ struct status piece_index_read(struct piece_index *index, const uint8_t *name, s
     return piece_index_explain(index, name);
 }
 
+static void uncache(int fd)
+{
+    (void)posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+}
+
 void piece_index_check(struct piece_index *index)
 {
     struct progress progress = {0};
@@ -185,12 +191,25 @@ void piece_index_check(struct piece_index *index)
             buffer_clear(&piece);
             (void)read_copy(index, copy, &piece);
             done_size += copy->size;
-            progress_measure(&progress, "Checking", done_size, total_size);
+            progress_measure(&progress, "Reading back", done_size, total_size);
+        }
+        /* The node needs the cache for its store. */
+        if (copy->pack == index->file_pack &&
+            (i + 1 == index->copy_count || copy[1].pack != copy->pack)) {
+            uncache(index->file);
         }
     }
     sort(index, order_by_name);
     progress_end(&progress);
     buffer_release(&piece);
+}
+
+void piece_index_check_all(struct piece_index *index)
+{
+    for (size_t i = 0; i < index->copy_count; i++) {
+        index->copies[i].is_due = !index->copies[i].is_read;
+    }
+    piece_index_check(index);
 }
 
 /* ---- Loading packs ---- */
@@ -231,6 +250,7 @@ static struct status load_pack(struct piece_index *index, uint32_t number, uint6
     struct pack *pack = &index->packs[number];
     struct buffer heads = {0};
     const int fd = open_pack(index, number);
+    uncache(fd);
     pack->is_damaged = !read_index(fd, begin, pack->size, &heads);
     if (pack->is_damaged) {
         scan_heads(fd, begin, pack->size, &heads);
@@ -266,10 +286,15 @@ static struct status add_pack(struct piece_index *index, struct pack pack, uint6
     return load_pack(index, (uint32_t)index->pack_count++, begin);
 }
 
+uint64_t piece_index_written_ms(const struct stat *file)
+{
+    return 1000 * (uint64_t)file->st_mtim.tv_sec + (uint64_t)file->st_mtim.tv_nsec / 1000000;
+}
+
 static bool has_pack(const struct piece_index *index, size_t count, uint64_t id)
 {
     for (size_t i = 0; i < count; i++) {
-        if (index->packs[i].id == id) {
+        if (index->packs[i].id == id && !index->packs[i].is_removed) {
             return true;
         }
     }
@@ -280,6 +305,9 @@ struct status piece_index_refresh(struct piece_index *index)
 {
     const size_t known_count = index->pack_count;
     size_t seen_count = 0;
+    for (size_t i = 0; i < known_count; i++) {
+        seen_count += index->packs[i].is_removed;
+    }
     struct dirent **names = NULL;
     const int count = scandirat(index->lock, ".", &names, NULL, alphasort);
     struct status status = count < 0 ? fail_errno(errno, "list %s", index->folder) : OK;
@@ -292,7 +320,10 @@ struct status piece_index_refresh(struct piece_index *index)
             seen_count++;
         } else {
             (void)fstatat(index->lock, names[i]->d_name, &file, 0);
-            status = add_pack(index, (struct pack){.id = id, .size = (uint64_t)file.st_size}, 0);
+            const struct pack pack = {.id = id,
+                                      .size = (uint64_t)file.st_size,
+                                      .written_ms = piece_index_written_ms(&file)};
+            status = add_pack(index, pack, 0);
         }
         free(names[i]);
     }
@@ -302,6 +333,38 @@ struct status piece_index_refresh(struct piece_index *index)
         return fail(STATUS_BUSY, "another program has removed packs from %s", index->folder);
     }
     return status;
+}
+
+struct status piece_index_remove(struct piece_index *index, size_t pack)
+{
+    char name[PACK_NAME_SIZE];
+    size_t count = 0;
+    /* A file that is open keeps its space. */
+    if (index->file >= 0) {
+        (void)close(index->file);
+        index->file = -1;
+    }
+    pack_name_format(index->packs[pack].id, name);
+    if (unlinkat(index->lock, name, 0) != 0) {
+        return fail_errno(errno, "remove %s/%s", index->folder, name);
+    }
+    index->packs[pack].is_removed = true;
+    for (size_t i = 0; i < index->copy_count; i++) {
+        if (index->copies[i].pack != pack) {
+            index->copies[count++] = index->copies[i];
+        }
+    }
+    index->copy_count = count;
+    return OK;
+}
+
+uint64_t piece_index_size(const struct piece_index *index)
+{
+    uint64_t size = 0;
+    for (size_t i = 0; i < index->pack_count; i++) {
+        size += index->packs[i].is_removed ? 0 : index->packs[i].size;
+    }
+    return size;
 }
 
 /* ---- Opening and closing ---- */

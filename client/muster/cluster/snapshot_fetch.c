@@ -55,7 +55,7 @@ static struct status take_pieces(struct fetch *fetch, struct slice bytes)
 static struct status take_bytes(struct fetch *fetch, const struct rpc_snapshot_part *part)
 {
     if (!fetch->has_pieces) {
-        return cmd_write_all(fetch->fd, part->bytes);
+        return backup_room_write(&fetch->writer.room, fetch->fd, part->bytes);
     }
     size_t size = part->bytes.size;
     if (part->ready) {
@@ -105,7 +105,7 @@ static struct status write_end(struct fetch *fetch, struct arena *arena)
         status = pack_writer_finish(&fetch->writer);
     }
     if (!failed(status)) {
-        status = cmd_write_all(fetch->fd, slice_after(end, lead.size));
+        status = backup_room_write(&fetch->writer.room, fetch->fd, slice_after(end, lead.size));
     }
     if (!failed(status)) {
         status = seek(fetch->fd, 0);
@@ -119,36 +119,36 @@ static struct status write_end(struct fetch *fetch, struct arena *arena)
     return status;
 }
 
-static int tell_known(struct cli *cli, uint64_t id, const struct piece_index *pieces)
+static struct status tell_known(struct cli *cli, uint64_t id, const struct piece_index *pieces,
+                                struct connection_error *error)
 {
     struct buffer names = {0};
-    int exit_code = 0;
-    for (size_t i = 0; exit_code == 0 && i < pieces->copy_count; i++) {
+    struct status status = OK;
+    for (size_t i = 0; !failed(status) && i < pieces->copy_count; i++) {
         if (!pieces->copies[i].is_damaged) {
             buffer_append(&names, pieces->copies[i].name, STORED_NAME_SIZE);
         }
         if (names.size == RPC_SNAPSHOT_PART_MAX ||
             (names.size > 0 && i + 1 == pieces->copy_count)) {
             const struct rpc_snapshot_known known = {id, buffer_slice(&names)};
-            exit_code = cli_call(cli, RPC_SNAPSHOT_KNOWN, &known, &(struct rpc_done){0});
+            status = cli_try(cli, RPC_SNAPSHOT_KNOWN, &known, &(struct rpc_done){0}, error);
             buffer_clear(&names);
         }
     }
     buffer_release(&names);
-    return exit_code;
+    return status;
 }
 
-static int read_parts(struct cli *cli, struct fetch *fetch)
+static struct status read_parts(struct cli *cli, struct fetch *fetch,
+                                struct connection_error *error)
 {
     struct status status = fetch->has_pieces ? seek(fetch->fd, SNAPSHOT_FRONT_SIZE) : OK;
     for (bool is_whole = false; !is_whole && !failed(status);) {
         struct rpc_snapshot_part part = {0};
-        struct connection_error error;
-        if (failed(cli_try(cli, RPC_SNAPSHOT_READ, &fetch->read, &part, &error))) {
-            progress_end(&fetch->progress);
-            return cli_explain(cli, &error);
+        status = cli_try(cli, RPC_SNAPSHOT_READ, &fetch->read, &part, error);
+        if (!failed(status)) {
+            status = take_part(fetch, &part);
         }
-        status = take_part(fetch, &part);
         is_whole = part.ready && fetch->read.offset >= part.size;
         arena_reset(&cli->arena);
     }
@@ -156,25 +156,30 @@ static int read_parts(struct cli *cli, struct fetch *fetch)
         status = write_end(fetch, &cli->arena);
     }
     progress_end(&fetch->progress);
-    return failed(status) ? cli_explain_status(cli, status) : 0;
+    return status;
 }
 
-int snapshot_fetch(struct cli *cli, const struct rpc_snapshot_begun *begun, int fd,
-                   const struct piece_index *pieces)
+struct status snapshot_fetch(struct cli *cli, const struct rpc_snapshot_begun *begun,
+                             const struct snapshot_target *target,
+                             struct connection_error *call_error)
 {
+    const struct piece_index *pieces = target->pieces;
     struct fetch fetch = {
         .has_pieces = begun->pieces,
-        .fd = fd,
+        .fd = target->fd,
         .read = {.id = begun->id},
         .deadline_ms = clock_monotonic_ms() + PATIENCE_MS,
-        .writer = {.folder = pieces != NULL ? pieces->folder : NULL, .fd = fd},
+        .writer = {.room = target->room,
+                   .folder = pieces != NULL ? pieces->folder : NULL,
+                   .fd = target->fd},
     };
-    int exit_code = begun->pieces && pieces != NULL ? tell_known(cli, begun->id, pieces) : 0;
-    if (exit_code == 0) {
-        exit_code = read_parts(cli, &fetch);
+    struct status status =
+        begun->pieces && pieces != NULL ? tell_known(cli, begun->id, pieces, call_error) : OK;
+    if (!failed(status)) {
+        status = read_parts(cli, &fetch, call_error);
     }
     pack_writer_release(&fetch.writer);
     buffer_release(&fetch.piece);
     buffer_release(&fetch.end);
-    return exit_code;
+    return status;
 }

@@ -6,15 +6,23 @@
 #ifndef SNAPSHOT_FETCH_H
 #define SNAPSHOT_FETCH_H
 
+#include "backup_room.h"
 #include "cli/cli.h"
 #include "piece_index.h"
 #include "protocol/recovery.h"
 
-/*
- * Write the backup into the empty file `fd`. With `pieces`, a backup of format 4 becomes a night: the pieces that their
- * folder lacks go into new packs there. The exit code, after explaining a failure. Empties the arena of `cli`.
- */
-int snapshot_fetch(struct cli *cli, const struct rpc_snapshot_begun *begun, int fd,
-                   const struct piece_index *pieces);
+struct snapshot_target {
+    /* An empty file. */
+    int fd;
+    /* If not NULL, a backup of format 4 becomes a night: the pieces that this folder lacks go into new packs there. */
+    const struct piece_index *pieces;
+    struct backup_room room;
+};
+
+/* Write the backup to its target. If a call to the node fails, `*call_error` gets a code other than 0. Empties the arena
+ * of `cli`. */
+MUST_USE struct status snapshot_fetch(struct cli *cli, const struct rpc_snapshot_begun *begun,
+                                      const struct snapshot_target *target,
+                                      struct connection_error *call_error);
 
 #endif

@@ -8,15 +8,19 @@
 #include <glob.h>
 #include <sys/stat.h>
 
+#include "base/clock.h"
 #include "base/program.h"
 #include "base/typed_text.h"
 #include "cli/cmd.h"
+#include "cluster/kept_backups.h"
 #include "cluster/snapshot_folder.h"
 #include "setup/setup_file.h"
 #include "setup/setup_unit.h"
 
 #define REPORT_EVERY_MS 5000U
 #define UNITS_TEXT_SIZE 65536U
+/* A backup that is dated further ahead comes from a wrong clock, and must not pass for the newest. */
+#define FUTURE_MS UINT64_C(3600000)
 #define BACKUP_FOLDER "/var/backups/muster"
 
 /* ---- Services ---- */
@@ -171,7 +175,8 @@ struct found_file {
     uint64_t written_ms;
 };
 
-static struct found_file find_newest(struct setup *setup, const char *pattern)
+static struct found_file find_newest_until(struct setup *setup, const char *pattern,
+                                           uint64_t until_ms)
 {
     struct found_file newest = {0};
     glob_t found = {0};
@@ -179,13 +184,19 @@ static struct found_file find_newest(struct setup *setup, const char *pattern)
     for (size_t i = 0; i < count; i++) {
         struct stat facts;
         if (stat(found.gl_pathv[i], &facts) == 0 && S_ISREG(facts.st_mode) &&
-            1000 * (uint64_t)facts.st_mtime >= newest.written_ms) {
+            1000 * (uint64_t)facts.st_mtime >= newest.written_ms &&
+            1000 * (uint64_t)facts.st_mtime <= until_ms) {
             newest = (struct found_file){setup_text(setup, "%s", found.gl_pathv[i]),
                                          1000 * (uint64_t)facts.st_mtime};
         }
     }
     globfree(&found);
     return newest;
+}
+
+static struct found_file find_newest(struct setup *setup, const char *pattern)
+{
+    return find_newest_until(setup, pattern, UINT64_MAX);
 }
 
 /* Where setup writes a key, among the backups, and where setup was told of one. No key is read. */
@@ -217,8 +228,9 @@ static void look_at_backups(struct setup *setup, struct rpc_host *host)
     const char *named =
         setup_file_value(setup, text_of(setup, SETUP_FOLDER "/snapshot.conf"), "FOLDER");
     const char *folder = named != NULL ? named : BACKUP_FOLDER;
-    host->backup_at_ms =
-        find_newest(setup, setup_text(setup, "%s/muster-*.snapshot", folder)).written_ms;
+    const char *pattern = setup_text(setup, "%s/muster-*.snapshot", folder);
+    host->backup_at_ms = find_newest_until(setup, pattern, clock_now_ms() + FUTURE_MS).written_ms;
+    kept_backups_report(setup->cli, folder);
     host->backup_remote = snapshot_folder_is_remote(folder);
     const char *key = find_key(setup, folder);
     if (key != NULL) {

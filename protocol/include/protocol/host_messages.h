@@ -10,6 +10,7 @@
 
 #define RPC_HOST_SERVICES_MAX 48
 #define RPC_HOST_CHANNELS_MAX 4
+#define RPC_HOST_BACKUPS_MAX 40 /* A month of nights, and a week of copies. */
 #define RPC_HOST_TEXT_SIZE_MAX 255
 #define RPC_CHANNEL_LASTS_MS_MAX 3900000U /* For a notifier that cron runs every hour. */
 
@@ -44,7 +45,34 @@ struct rpc_channel_report {
 };
 extern const struct codec rpc_channel_report_codec;
 
-/* node.report takes all but `state` and `channels`. */
+/* A backup in a host's folder, or its copy at an SFTP destination. */
+struct rpc_kept_backup {
+    /* The member that keeps it. The node fills this in. */
+    struct slice host;
+    /* Either the folder on that host, or the destination as USER@HOST:FOLDER. */
+    struct slice folder;
+    struct slice copied_to;
+    /* The file's name. */
+    struct slice name;
+    /* The next two are from the header, and are absent if that cannot be read. */
+    struct slice node;
+    uint64_t taken_at_ms;
+    /* When the backup was last read back with all its pieces; 0: never. */
+    uint64_t read_back_at_ms;
+    /* What that reading found: good or damaged. Without one: unread. */
+    struct slice state;
+};
+extern const struct codec rpc_kept_backup_codec;
+
+/* backup.report */
+struct rpc_kept_backups {
+    struct codec_list backups; /* rpc_kept_backup, the newest first. */
+    /* The number of older ones that are not listed. */
+    uint64_t left_out;
+};
+extern const struct codec rpc_kept_backups_codec;
+
+/* node.report takes all but `state`, `channels` and `kept`. */
 struct rpc_host {
     /* awaited, reported or silent; unwatched if its node expects no report. Empty: the member has not told. */
     struct slice state;
@@ -60,6 +88,7 @@ struct rpc_host {
     /* The path of a recovery key that lies on it. */
     struct slice key_file;
     struct codec_list channels; /* rpc_channel */
+    struct rpc_kept_backups kept;
 };
 extern const struct codec rpc_host_codec;
 

@@ -135,7 +135,8 @@
         "Record in the audit log who takes a snapshot. `snapshot.begin` calls it.")                \
     ROW(RPC_SNAPSHOT_FOLDER, snapshot_folder, "snapshot.folder",                                   \
         rpc_empty, rpc_snapshot_folder, ADMIN, HERE, NO, NO, NONE, NEVER, UNLOGGED,                \
-        "The name of the subfolder that holds the pieces of this node's incremental backups.")     \
+        "The subfolder for the pieces of this node's incremental backups, and the room that a "    \
+        "backup must leave on the node's disk.")                                                   \
     ROW(RPC_SNAPSHOT_KNOWN, snapshot_known, "snapshot.known",                                      \
         rpc_snapshot_known, rpc_done, ADMIN, HERE, NO, NO, NONE, NEVER, UNLOGGED,                  \
         "Name pieces that the caller has already, so that `snapshot.read` leaves them out.")       \
@@ -432,6 +433,9 @@
     ROW(RPC_NODE_REPORT, node_report, "node.report",                                               \
         rpc_host, rpc_done, ADMIN, HERE, NO, NO, NONE, ALWAYS, UNLOGGED,                           \
         "Tell this node of its host's services and backups. Only at its socket.")                  \
+    ROW(RPC_BACKUP_REPORT, backup_report, "backup.report",                                         \
+        rpc_kept_backups, rpc_done, ADMIN, HERE, NO, NO, NONE, ALWAYS, UNLOGGED,                   \
+        "Tell this node which backups and copies its host keeps. Only at its socket.")             \
     ROW(RPC_NOTICE_REPORT, notice_report, "notice.report",                                         \
         rpc_channel_report, rpc_done, VIEWER, HERE, NO, NO, NONE, ALWAYS, UNLOGGED,                \
         "Tell this node whether its host can send notices by a channel. Only at its socket.")      \

@@ -107,6 +107,8 @@ struct rpc_snapshot_begin {
     bool lasting;
     /* It can read format 4, and calls snapshot.saved. */
     bool pieces;
+    /* The caller can read format 5. */
+    bool restored;
 };
 extern const struct codec rpc_snapshot_begin_codec;
 
@@ -123,6 +125,10 @@ extern const struct codec rpc_snapshot_begun_codec;
 struct rpc_snapshot_folder {
     /* The `piece_folder` of this node's backups; empty while it makes none of format 4. */
     struct slice piece_folder;
+    /* Only for a caller at the socket: the device number of the data folder's file system, and the bytes that a backup
+     * must leave free there. */
+    uint64_t device;
+    uint64_t disk_kept;
 };
 extern const struct codec rpc_snapshot_folder_codec;
 

@@ -1,7 +1,8 @@
 /*
  * A snapshot file: the cluster's whole state at one index, sealed, with a header that can be read
  * without any key. Every format begins with the *lead*: magic, size and header. snapshot_pieces.h has the
- * rest of format 4. Formats 1 to 3 are:
+ * rest of format 4. Format 5 is format 4 with `restored_at_ms` in the header, and all that is said of format 4 holds
+ * for it, too. Formats 1 to 3 are:
  *
  *     "MUSTERSN"                8 bytes
  *     size of the header        4 bytes, big-endian, at most SNAPSHOT_HEADER_SIZE_MAX
@@ -36,7 +37,8 @@
 #define SNAPSHOT_FORMAT_COMPRESSED 2
 #define SNAPSHOT_FORMAT_LASTING 3
 #define SNAPSHOT_FORMAT_PIECES 4
-#define SNAPSHOT_FORMAT SNAPSHOT_FORMAT_PIECES
+#define SNAPSHOT_FORMAT_RESTORED 5
+#define SNAPSHOT_FORMAT SNAPSHOT_FORMAT_RESTORED
 #define SNAPSHOT_RECIPIENTS_MAX 16
 #define SNAPSHOT_HEADER_SIZE_MAX 4096U
 #define SNAPSHOT_LEAD_SIZE 12U /* Magic and the header's size. */
@@ -84,6 +86,9 @@ struct snapshot_header {
     uint64_t rows;
     /* It stands for the node and its cluster, and names the folder of their pack files. */
     struct slice piece_folder;
+    /* Only in format 5: when the restore or recovery was made with which this lineage began. The lineage's number does
+     * not tell restores apart: Monday's backup and Friday's both have lineage 1, so restoring either begins lineage 2. */
+    uint64_t restored_at_ms;
 };
 extern const struct codec snapshot_header_codec;
 

@@ -11,32 +11,22 @@ import signal
 
 import pytest
 
-from testenv.clock import Clock
 from testenv.cloud import Cloud
 from testenv.cluster import Cluster, Node, World
-from testenv.nights import Nights, flip
+from testenv.nights import Nights, begin_nights, flip
 from testenv.packs import FRONT_SIZE, listed
 from testenv.privileges import require
 from testenv.stored import kept, submit_noise
 from testenv.wait import check, check_equal, contains, wait_for
 
 ERROR, REFUSED = 1, 3  # Exit codes.
-DAY_S = 86400
-
-
-def begin(node: Node) -> Nights:
-    folder, key = pathlib.Path(node.world.directory, "backups"), f"{node.world.directory}/key"
-    folder.mkdir()
-    node.muster("cluster", "recovery-key", key)
-    node.muster("snapshot", "incremental", str(folder))
-    return Nights(node, folder, key)
 
 
 @pytest.fixture
 def nights(world: World, cloud: Cloud) -> Nights:
     cluster = Cluster(world, 1, cloud=cloud)
     cluster.form()
-    return begin(cluster.leader())
+    return begin_nights(cluster.leader())
 
 
 def save_mail_and_its_deletion(nights: Nights) -> None:
@@ -89,8 +79,12 @@ def test_damage_is_named_and_healed(nights: Nights) -> None:
     shared = next(name for name in listed(first) if name in listed(nights.nights()[-1]))
     pack = nights.spoil(shared)
     contains(nights.verify(second, ERROR), shared.hex(), pack.name, first.name, second.name)
-    contains(nights.run("snapshot", "status", first, expect=ERROR).stderr, "--check-all")
+    contains(nights.run("snapshot", "status", first, expect=ERROR).stderr, "muster backup save FOLDER")
+    check_equal("the states", set(nights.states().values()), {"damaged"})
     contains(nights.save("--check-all"), "1 damaged piece.")
+    check_equal("the states", set(nights.states().values()), {"good"})
+    nights.verify_all()
+    check("damaged" not in nights.save(), "healed damage is reported again")
     check(not pack.exists(), "the damaged pack is kept")
     nights.verify_all()
 
@@ -98,14 +92,17 @@ def test_damage_is_named_and_healed(nights: Nights) -> None:
     flip(pack, -1)
     nights.verify(first)
     nights.save()
+    nights.save()
     check(not pack.exists(), "a pack with a damaged index is kept")
 
     places = nights.places()
     lost = max(set(listed(first)) - set(listed(second)), key=lambda name: places[name][2])
     pack, count = nights.spoil(lost), len(nights.nights())
-    told = nights.save("--check-all", expect=ERROR)
+    told = nights.save(expect=ERROR)
     contains(told, "was saved, but", first.name, lost.hex())
     check(second.name not in told and pack.exists() and len(nights.nights()) == count + 1, told)
+    check_equal("the damaged nights", [name for name, state in nights.states().items() if state != "good"],
+                [first.name])
     pack.unlink()
     contains(nights.verify(first, ERROR), "is missing", first.name)
     contains(nights.save(expect=ERROR), first.name)
@@ -123,30 +120,50 @@ def test_the_loss_of_all_pieces_is_noticed(nights: Nights) -> None:
     nights.verify(nights.nights()[-1])
 
 
-def test_damage_that_pruning_meets_is_healed_at_once(nights: Nights) -> None:
-    save_mail_and_its_deletion(nights)
-    first = nights.nights()[0]
-    nights.save()
-    nights.spoil(next(name for name in listed(first) if name in listed(nights.nights()[-1])))
-    contains(nights.save("--keep", "1"), "saving again")
-    nights.verify_all()
-
-
-def test_every_pack_is_checked_in_a_week(nights: Nights) -> None:
-    clock, day = Clock(nights.node), 0
-    nights.node.stop()
-    nights.node.start()
-    submit_noise(nights.node, 1, 600)  # Enough that pruning leaves the packs alone.
-    nights.save()
-    for number, pauses in zip(range(7), itertools.cycle([(3, 4), (7,), (1, 5, 1)])):
-        pack = nights.spoil(listed(nights.nights()[-1])[-1])
-        pack = pack.rename(pack.with_name(f"{number:016x}.pack"))
-        for pause in pauses:
-            day += pause
-            clock.shift(day * DAY_S)
-            nights.save("--keep", "1")
-        check(not pack.exists(), f"pack {number} was not checked")
+def test_no_night_shares_damage(nights: Nights) -> None:
+    """Whichever pack is hit, and although the damaged night is the only other one."""
+    for number in range(3):
+        submit_noise(nights.node, 1 + 1000 * number, 200)
+        nights.save("--keep", "1")
+    for place in 0, 0.5, 0.999:
+        names = listed(nights.nights()[-1])
+        nights.spoil(names[int(place * len(names))])
+        contains(nights.save("--keep", "1"), "damaged piece")
         nights.verify_all()
+        nights.save("--keep", "1")
+
+
+def test_an_interrupted_mirror_keeps_a_night(nights: Nights) -> None:
+    """rsync deletes before it copies, so a mirror may be left with only the files that two days have in common."""
+    save_mail_and_its_deletion(nights)
+    mirror, large = nights.folder.with_name("mirror"), max(nights.packs(), key=lambda one: one.stat().st_size)
+    for number in range(3):
+        shutil.copytree(nights.folder, mirror)
+        submit_noise(nights.node, 1000 + number, 1)
+        nights.save("--keep", "2")
+        for path in list(mirror.rglob("*")):
+            if not (nights.folder / path.relative_to(mirror)).exists():
+                path.unlink()
+        nights.verify(max(mirror.glob("*.snapshot")))
+        shutil.rmtree(mirror)
+    check(not large.exists(), "the wasteful pack was never replaced")
+
+
+def test_what_other_programs_leave_is_no_night(nights: Nights) -> None:
+    save_mail_and_its_deletion(nights)
+    first, second = nights.nights()
+    size, hidden = nights.size(), shutil.copy(second, nights.folder / ".held")
+    for name in ".snapshot", "@eaDir", "old.snapshot", "muster-20200101T000000.000Z.snapshot":
+        (nights.folder / name / "inside").mkdir(parents=True)
+    (nights.folder / f"._{first.name}").write_bytes(bytes(4096))
+    (nights.folder / f".{second.name}.Xy12zW").write_bytes(second.read_bytes()[:FRONT_SIZE])
+    os.mkfifo(nights.folder / "pipe.snapshot")
+    submit_noise(nights.node, 1000, 1)
+    for _ in range(2):
+        nights.save("--keep", "1")
+    check(nights.size() < size / 2, f"{nights.size()} of {size} bytes are left")
+    nights.verify(hidden)
+    check(not any(name.startswith(("._", "old", "pipe")) for name in nights.states()), f"listed: {nights.states()}")
 
 
 def test_pruning_needs_every_list_and_the_lock(nights: Nights) -> None:
@@ -170,6 +187,7 @@ def test_pruning_needs_every_list_and_the_lock(nights: Nights) -> None:
     check(packs <= nights.packs(), "packs are removed while they are read")
     os.close(reader)
     nights.save("--keep", "1")
+    nights.save("--keep", "1")
     check(nights.size() < size / 2, f"{nights.size()} of {size} bytes are left")
     nights.verify_all()
 
@@ -178,7 +196,10 @@ def test_pruning_needs_every_list_and_the_lock(nights: Nights) -> None:
 def test_a_night_is_killed_at_each_step(nights: Nights, call: str) -> None:
     require("tracing")
     save_mail_and_its_deletion(nights)
-    start, size = shutil.copytree(nights.folder, nights.folder.with_name("start")), nights.size()
+    size = nights.size()
+    if call == "unlinkat":  # Packs go in the run after the one that has replaced them.
+        nights.save("--keep", "1")
+    start = shutil.copytree(nights.folder, nights.folder.with_name("start"))
     for number in itertools.count(1):
         shutil.rmtree(nights.folder)
         shutil.copytree(start, nights.folder)
@@ -187,6 +208,7 @@ def test_a_night_is_killed_at_each_step(nights: Nights, call: str) -> None:
         done = nights.run("snapshot", "save", nights.folder, "--keep", "1", expect=None, before=killer)
         check(done.returncode in (0, -signal.SIGKILL) and nights.nights(), f"at {call} {number}: {done.stderr}")
         nights.verify_all()
+        nights.save("--keep", "1")
         nights.save("--keep", "1")
         nights.verify_all()
         check(nights.size() < size / 2, f"after {call} {number}, {nights.size()} of {size} bytes are left")
@@ -208,7 +230,7 @@ def test_an_interrupted_save_keeps_its_packs(nights: Nights) -> None:
 
 
 def test_members_share_a_folder_and_no_secret(cluster: Cluster) -> None:
-    ours = begin(cluster.leader())
+    ours = begin_nights(cluster.leader())
     theirs = Nights(cluster.followers()[0], ours.folder, ours.key)
     ours.save()
     theirs.save()

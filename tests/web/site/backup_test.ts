@@ -29,6 +29,18 @@ test('backup: the last one and the key are shown, and so is their lack', async (
   });
 });
 
+test('backup: the kept ones are listed with what their last reading found', async () => {
+  await site.willChange();
+  await site.visit({ at: 'system/backups' }, async page => {
+    await page.getByText('No backup yet').waitFor();
+    const [older, newer] = await site.saveNights();
+    const rows = page.getByRole('region', { name: 'Kept backups and copies' }).getByRole('row');
+    await rows.nth(2).waitFor();
+    assert.match(await rows.nth(1).innerText(), new RegExp(`intact.*\\d:\\d\\d.*mx1.*${newer}`, 's'));
+    assert.match(await rows.nth(2).innerText(), new RegExp(`damaged.*${older}`, 's'));
+  });
+});
+
 test('backup: after a restore, the settings are shown before the cluster resumes', async () => {
   await restore();
   await site.visit({ at: 'overview' }, async page => {

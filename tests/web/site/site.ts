@@ -100,6 +100,7 @@ class Site {
   /* Starts another node. A name serves once in a run. */
   join = (name: string, token: string) => this.send<null>('join', name, token);
   backUp = () => this.send<string>('back_up');
+  saveNights = () => this.send<[string, string]>('save_nights');
   async restore(backup: string): Promise<void> {
     await this.closeTabs();
     await this.send('restore', backup);

@@ -17,6 +17,7 @@ import { ActionLog } from './cases';
 import { Entries } from './entries';
 import { ExportPanels } from './export';
 import { Failed, Freshness } from './freshness';
+import { KeptBackups } from './kept_backups';
 import { MailboxPanel } from './mailbox';
 import { Members } from './members';
 import { RetentionPanel } from './retention';
@@ -51,7 +52,7 @@ const allTabs = (): Tab[] => [
   { id: 'mailbox', name: t('mailbox_tab'), asks: 'mailbox.status', show: () => <MailboxPanel /> },
   { id: 'watches', name: t('watches'), asks: 'watch.list', show: () => <Watches /> },
   { id: 'retention', name: t('retention'), asks: 'retention.status', show: () => <RetentionPanel /> },
-  { id: 'backups', name: t('backup'), asks: 'cluster.status', show: status => <BackupPanel backup={status.backup} /> },
+  { id: 'backups', name: t('backup'), asks: 'cluster.status', show: status => [<BackupPanel backup={status.backup} />, <KeptBackups members={status.members} />] },
   { id: 'export', name: t('export'), asks: 'cluster.status', show: status => <ExportPanels status={status} /> },
   { id: 'actions', name: t('action_log'), asks: 'pivot.actions', show: () => <Actions /> },
 ];

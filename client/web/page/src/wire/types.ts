@@ -86,6 +86,7 @@ export interface Tables {
     backup_remote: boolean;
     key_file: string;
     channels: Channel[];
+    kept: KeptBackups;
   };
   service: {
     unit: string;
@@ -98,6 +99,20 @@ export interface Tables {
     settled_at: Time;
     failing: boolean;
     reason: string;
+  };
+  kept_backups: {
+    backups: KeptBackup[];
+    left_out: number;
+  };
+  kept_backup: {
+    host: string;
+    folder: string;
+    copied_to: string;
+    name: string;
+    node: string;
+    taken_at: Time;
+    read_back_at: Time;
+    state: string;
   };
   registration: {
     state: string;
@@ -2143,6 +2158,8 @@ export type Member = Narrowed<'member'>;
 export type Host = Narrowed<'host'>;
 export type Service = Narrowed<'service'>;
 export type Channel = Narrowed<'channel'>;
+export type KeptBackups = Narrowed<'kept_backups'>;
+export type KeptBackup = Narrowed<'kept_backup'>;
 export type Registration = Narrowed<'registration'>;
 export type Freshness = Narrowed<'freshness'>;
 export type Missing = Narrowed<'missing'>;

@@ -1,0 +1,44 @@
+/*
+ * The lines of a backup's header.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "backup_view.h"
+
+#include <stdio.h>
+
+#include "cli/cli_output.h"
+
+int backup_view_header(struct cli *cli, const struct snapshot_header *header)
+{
+    static const struct column columns[] = {
+        {"cluster", "cluster", COLUMN_TEXT},
+        {"cluster id", "cluster_id", COLUMN_TEXT},
+        {"lineage", "lineage", COLUMN_TEXT},
+        {"entry", "index", COLUMN_TEXT},
+        {"term", "term", COLUMN_TEXT},
+        {"taken", "taken_at_ms", COLUMN_TIME},
+        {"on", "node", COLUMN_TEXT},
+        {"by muster", "version", COLUMN_TEXT},
+        {"members", "members", COLUMN_COUNT},
+        {"records produced", "produced", COLUMN_COUNT},
+        {"not exported", "pending", COLUMN_COUNT},
+        {"size of the state", "image_size", COLUMN_COUNT},
+        {"digest", "digest", COLUMN_TEXT},
+        {"cluster key", "key_epoch", COLUMN_TEXT},
+        {"folder for pieces", "piece_folder", COLUMN_TEXT},
+    };
+    int exit_code = 0;
+    if (output_json(cli, &snapshot_header_codec, header, &exit_code)) {
+        return exit_code;
+    }
+    exit_code = output_facts(cli, &snapshot_header_codec, header, columns,
+                             sizeof(columns) / sizeof(columns[0]) - (header->pieces == 0));
+    const struct snapshot_recipient *keys = header->recovery_keys.items;
+    for (size_t i = 0; i < header->recovery_keys.count; i++) {
+        (void)printf("%s%s%s", i == 0 ? "Sealed to the recovery key " : ", ",
+                     output_safe(&cli->arena, keys[i].id),
+                     i + 1 == header->recovery_keys.count ? ".\n" : "");
+    }
+    return exit_code;
+}
