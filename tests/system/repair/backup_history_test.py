@@ -16,7 +16,7 @@ from testenv.releases import PREVIOUS, release_build
 from testenv.stored import kept, submit_noise
 from testenv.wait import check, check_equal, contains, wait_for
 
-ERROR = 1  # An exit code.
+ERROR, USAGE = 1, 2  # Exit codes.
 YEAR_S = 365 * 86400
 RESTORED_LEVEL = 8  # From this level on, a backup tells the time of its cluster's last restore.
 
@@ -91,7 +91,7 @@ def test_a_folder_of_the_previous_release_is_continued(world: World, cloud: Clou
     check_equal("the states", set(nights.states().values()), {"good"})
 
     world.build = previous
-    contains(nights.run("backup", "status", new[0], expect=ERROR).stderr, "format 5")
+    contains(nights.run("backup", "status", new[0], expect=USAGE).stderr, "format 5")
     whole = pathlib.Path(world.directory, "whole.snapshot")
     nights.run("backup", "save", whole)
     check_equal("the format for the older tool", header(nights, whole)["format"], 4)

@@ -52,7 +52,12 @@ const allTabs = (): Tab[] => [
   { id: 'mailbox', name: t('mailbox_tab'), asks: 'mailbox.status', show: () => <MailboxPanel /> },
   { id: 'watches', name: t('watches'), asks: 'watch.list', show: () => <Watches /> },
   { id: 'retention', name: t('retention'), asks: 'retention.status', show: () => <RetentionPanel /> },
-  { id: 'backups', name: t('backup'), asks: 'cluster.status', show: status => [<BackupPanel backup={status.backup} />, <KeptBackups members={status.members} />] },
+  {
+    id: 'backups',
+    name: t('backup'),
+    asks: 'cluster.status',
+    show: status => [<BackupPanel backup={status.backup} />, <KeptBackups members={status.members} />],
+  },
   { id: 'export', name: t('export'), asks: 'cluster.status', show: status => <ExportPanels status={status} /> },
   { id: 'actions', name: t('action_log'), asks: 'pivot.actions', show: () => <Actions /> },
 ];

@@ -343,7 +343,10 @@ export const sentences = {
   kept_good: ['intact', '正常'],
   kept_damaged: ['damaged', '破損'],
   kept_unread: ['not read back', '未確認'],
-  kept_left_out: ['To see the older ones, run this on {name}:', 'これより古いものを見るには、{name} で次を実行します。'],
+  kept_left_out: [
+    'To see the older ones, run this on {name}:',
+    'これより古いものを見るには、{name} で次を実行します。',
+  ],
   todo_client: ['Add an API client', 'API クライアントを追加する'],
   todo_client_about: [
     'Required for the casebook, the pivot menu and the export.',
