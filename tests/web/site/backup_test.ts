@@ -36,7 +36,7 @@ test('backup: the kept ones are listed with what their last reading found', asyn
     const [older, newer] = await site.saveNights();
     const rows = page.getByRole('region', { name: 'Kept backups and copies' }).getByRole('row');
     await rows.nth(2).waitFor();
-    assert.match(await rows.nth(1).innerText(), new RegExp(`intact.*\\d:\\d\\d.*mx1.*${newer}`, 's'));
+    assert.match(await rows.nth(1).innerText(), new RegExp(`good.*\\d:\\d\\d.*mx1.*${newer}`, 's'));
     assert.match(await rows.nth(2).innerText(), new RegExp(`damaged.*${older}`, 's'));
   });
 });

@@ -340,7 +340,7 @@ export const sentences = {
   kept_taken: ['Saved', '保存日時'],
   kept_host: ['Host', 'ホスト'],
   kept_read_back: ['Last read back', '最終読み取り確認'],
-  kept_good: ['intact', '正常'],
+  kept_good: ['good', '正常'],
   kept_damaged: ['damaged', '破損'],
   kept_unread: ['not read back', '未確認'],
   kept_left_out: [
