@@ -79,8 +79,24 @@ static void look_at_channels(struct problem_list *list, const struct rpc_member 
     }
 }
 
+static uint64_t count_damaged(const struct rpc_kept_backups *kept)
+{
+    const struct rpc_kept_backup *backups = kept->backups.items;
+    uint64_t count = 0;
+    for (size_t i = 0; i < kept->backups.count; i++) {
+        count += slice_is(backups[i].state, "damaged");
+    }
+    return count;
+}
+
 static void look_at_backups(struct problem_list *list, const struct rpc_member *member)
 {
+    const uint64_t damaged_count = count_damaged(&member->host.kept);
+    if (damaged_count > 0) {
+        topic_of(list, "kept-backups", member->name);
+        add(list, CODE_PROBLEM_BACKUPS_DAMAGED,
+            VALUES(.node = member->name, .count = damaged_count));
+    }
     if (member->host.backup_failed) {
         topic_of(list, "host-backup", member->name);
         add(list, CODE_PROBLEM_BACKUP_FAILED, VALUES(.node = member->name));

@@ -45,6 +45,10 @@ def go_back(nights: Nights, night: pathlib.Path) -> None:
     wait_for("the node is paused", lambda: node.call("cluster.resume", {"trial": True})["was_paused"], 60, PASSING)
 
 
+def problem_codes(node: Node) -> set[str]:
+    return {problem["code"] for problem in node.status(stale=False).get("problems", [])}
+
+
 def header(nights: Nights, night: pathlib.Path) -> dict:
     return json.loads(nights.run("backup", "status", night, "-o", "json").stdout)
 
@@ -103,19 +107,16 @@ def test_a_folder_of_the_previous_release_is_continued(world: World, cloud: Clou
 def test_a_clock_that_was_ahead_hides_nothing(world: World, cloud: Cloud) -> None:
     nights = begin_nights(found_node(world, cloud))
     node, clock = nights.node, Clock(nights.node)
-
-    def codes() -> set[str]:
-        return {problem["code"] for problem in node.status(stale=False).get("problems", [])}
     node.stop()
     node.start()
     clock.shift(YEAR_S)
     nights.save()
     clock.shift(0)
-    wait_for("the status warns", lambda: "backup_in_future" in codes(), 30, PASSING)
+    wait_for("the status warns", lambda: "backup_in_future" in problem_codes(node), 30, PASSING)
     (line,) = [one for one in nights.run("status", expect=None).stdout.splitlines() if one.startswith("backup ")]
     check(" ago" not in line, line)
     nights.save()
-    check("backup_in_future" not in codes(), "the warning outlasts the next backup")
+    check("backup_in_future" not in problem_codes(node), "the warning outlasts the next backup")
 
 
 def test_the_list_has_what_was_read_back(cluster: Cluster) -> None:
@@ -137,5 +138,10 @@ def test_the_list_has_what_was_read_back(cluster: Cluster) -> None:
     flip(second, -1)
     nights.verify(second, ERROR)
     check_equal("the states", nights.states(), {"held  .snapshot": "good", second.name: "damaged"})
+    nights.save(expect=ERROR)
+    wait_for("another member warns", lambda: "backups_damaged" in problem_codes(other), 60, PASSING)
+    second.unlink()
+    nights.save()
+    wait_for("the warning ends", lambda: "backups_damaged" not in problem_codes(other), 60, PASSING)
     flip(held, 0)
-    check_equal("the states", set(nights.states().values()), {"damaged"})
+    check_equal("the state without a header", nights.states()["held  .snapshot"], "damaged")
