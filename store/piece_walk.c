@@ -3,10 +3,8 @@
  *
  *     FIRST_PASS --piece_walk_settle()--> RECUTTING --the transaction ends--> SECOND_PASS
  *
- * The walk remembers where each piece of the first pass begins. Each time that it begins a read transaction, it marks as
- * stale the pieces in whose ranges that transaction sees a change. A change beyond the last piece needs no mark, because
- * the walk has yet to read there. So in the settling transaction, a piece that is not stale is exactly what cutting at
- * its place would give.
+ * Each piece of the first pass is a range of the walk's change watch, which marks it as stale if its rows change later.
+ * So in the settling transaction, a piece that is not stale is exactly what cutting at its place would give.
  *
  * A damaged page can hide rows without any read failing. So the walk adds up the rows of the pieces that it lists, and
  * compares them with LMDB's counts in the settling transaction. It also checks that no row lies in a free page.
@@ -38,15 +36,6 @@ enum walk_state {
     WALK_SECOND_PASS,
 };
 
-/* A piece of the first pass. Its number is its index. */
-struct cut {
-    size_t key_offset;
-    uint32_t row_count;
-    uint16_t key_size;
-    uint8_t table;
-    bool is_stale;
-};
-
 struct piece_walk {
     struct store *store;
     enum walk_state state;
@@ -56,10 +45,8 @@ struct piece_walk {
     struct piece_place place;
     struct buffer piece;
 
-    /* struct cut, and the keys that they point to. */
-    struct buffer cuts;
-    struct buffer keys;
-    bool is_all_stale;
+    /* A uint32_t for each piece of the first pass: the number of its rows. */
+    struct buffer cut_row_counts;
 
     /* While recutting: the first cut that does not lie before `place`. */
     size_t next_cut;
@@ -84,52 +71,7 @@ struct piece_walk {
 
 static size_t count_cuts(const struct piece_walk *walk)
 {
-    return walk->cuts.size / sizeof(struct cut);
-}
-
-static struct cut *get_cut(const struct piece_walk *walk, size_t index)
-{
-    return (struct cut *)(void *)walk->cuts.data + index;
-}
-
-static struct slice get_key(const struct piece_walk *walk, const struct cut *cut)
-{
-    return cut->key_size == 0 ? slice_of("")
-                              : (struct slice){walk->keys.data + cut->key_offset, cut->key_size};
-}
-
-/* As memcmp(): the place at which a piece begins, against a table and a key. */
-static int compare_cut(const struct piece_walk *walk, size_t index, unsigned table,
-                       struct slice key)
-{
-    const struct cut *cut = get_cut(walk, index);
-    if (cut->table != table) {
-        return cut->table < table ? -1 : 1;
-    }
-    return slice_compare(get_key(walk, cut), key);
-}
-
-static void mark_stale(void *context, unsigned table, struct slice key)
-{
-    const struct piece_walk *walk = context;
-    const struct piece_place *place = &walk->place;
-    if (table > place->table ||
-        (table == place->table && slice_compare(key, piece_place_key(place)) > 0)) {
-        return;
-    }
-    size_t low = 0;
-    size_t high = count_cuts(walk);
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-        if (compare_cut(walk, middle, table, key) < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    if (low > 0) {
-        get_cut(walk, low - 1)->is_stale = true;
-    }
+    return walk->cut_row_counts.size / sizeof(uint32_t);
 }
 
 static void begin_reading(struct piece_walk *walk)
@@ -140,8 +82,6 @@ static void begin_reading(struct piece_walk *walk)
     if (rv != MDB_SUCCESS) {
         txn->mdb = NULL;
         txn->status = status_of_lmdb(rv, "begin to read");
-    } else if (!change_watch_take(&walk->watch, mdb_txn_id(txn->mdb), mark_stale, walk)) {
-        walk->is_all_stale = true;
     }
     free_pages_read(&walk->free_pages, txn);
 }
@@ -152,21 +92,23 @@ static struct status cut_first(struct piece_walk *walk, struct slice *out)
     if (table == TABLE_COUNT) {
         return fail(STATUS_NOT_FOUND, "the first pass is over");
     }
-    struct cut cut = {.key_offset = walk->keys.size,
-                      .key_size = (uint16_t)walk->place.key_size,
-                      .table = (uint8_t)table};
+    struct txn *txn = &walk->txn;
+    change_watch_begin_range(&walk->watch);
     begin_reading(walk);
-    const bool has_key = buffer_try_append(&walk->keys, walk->place.key, cut.key_size);
-    cut.row_count = piece_cut(&walk->txn, &walk->free_pages, &walk->place, &walk->piece);
-    if (!has_key || !buffer_try_append(&walk->cuts, &cut, sizeof cut)) {
-        txn_fail(&walk->txn, fail(STATUS_NO_MEMORY, "list the pieces"));
+    const uint32_t row_count = piece_cut(txn, &walk->free_pages, &walk->place, &walk->piece);
+    if (!failed(txn->status)) {
+        txn->status = change_watch_end_range(&walk->watch, mdb_txn_id(txn->mdb), walk->place.table,
+                                             piece_place_key(&walk->place));
     }
-    txn_abort(&walk->txn);
+    if (!buffer_try_append(&walk->cut_row_counts, &row_count, sizeof row_count)) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "list the pieces"));
+    }
+    txn_abort(txn);
     uint64_t *left_size = &walk->left_sizes[table];
     const bool has_more = walk->place.table == table && *left_size > walk->piece.size;
     *left_size = has_more ? *left_size - walk->piece.size : 0;
     *out = buffer_slice(&walk->piece);
-    return walk->txn.status;
+    return txn->status;
 }
 
 /* ---- Cutting again what has changed ---- */
@@ -182,10 +124,11 @@ static struct status list_piece(struct piece_walk *walk, uint64_t number)
 static bool is_at_fresh_cut(struct piece_walk *walk)
 {
     for (; walk->next_cut < count_cuts(walk); walk->next_cut++) {
+        const struct watched_range cut = change_watch_get_range(&walk->watch, walk->next_cut);
         const int order =
-            compare_cut(walk, walk->next_cut, walk->place.table, piece_place_key(&walk->place));
+            watched_range_compare(cut, walk->place.table, piece_place_key(&walk->place));
         if (order >= 0) {
-            return order == 0 && !walk->is_all_stale && !get_cut(walk, walk->next_cut)->is_stale;
+            return order == 0 && !cut.is_stale;
         }
     }
     return false;
@@ -194,15 +137,12 @@ static bool is_at_fresh_cut(struct piece_walk *walk)
 static struct status keep_cut(struct piece_walk *walk)
 {
     const size_t number = walk->next_cut++;
-    walk->row_counts[walk->place.table] += get_cut(walk, number)->row_count;
-    walk->place.table = TABLE_COUNT;
-    walk->place.key_size = 0;
-    if (walk->next_cut < count_cuts(walk)) {
-        const struct cut *next = get_cut(walk, walk->next_cut);
-        walk->place.table = next->table;
-        walk->place.key_size = next->key_size;
-        memcpy(walk->place.key, get_key(walk, next).data, next->key_size);
-    }
+    const struct watched_range next = change_watch_get_range(&walk->watch, walk->next_cut);
+    const uint32_t *row_counts = (const void *)walk->cut_row_counts.data;
+    walk->row_counts[walk->place.table] += row_counts[number];
+    walk->place.table = next.table;
+    walk->place.key_size = next.after.size;
+    memcpy(walk->place.key, next.after.data, next.after.size);
     return list_piece(walk, number);
 }
 
@@ -311,6 +251,9 @@ struct status piece_walk_settle(struct piece_walk *walk)
     struct slice stored;
     assert(walk->state == WALK_FIRST_PASS && walk->place.table == TABLE_COUNT);
     begin_reading(walk);
+    if (!failed(txn->status)) {
+        txn->status = change_watch_end(&walk->watch, mdb_txn_id(txn->mdb));
+    }
     if (txn_get(txn, TABLE_META, slice_of("head"), &stored)) {
         txn_fail(txn, head_decode(stored, &head));
     }
@@ -355,7 +298,7 @@ struct status piece_walk_open(struct store *store, struct piece_walk **out)
         return status;
     }
     struct piece_walk *walk = alloc_try_zeroed(1, sizeof *walk);
-    if (walk == NULL || pthread_mutex_init(&walk->watch.lock, NULL) != 0) {
+    if (walk == NULL || failed(change_watch_init(&walk->watch))) {
         free(walk);
         return fail(STATUS_NO_MEMORY, "cut the store into pieces");
     }
@@ -395,8 +338,7 @@ void piece_walk_close(struct piece_walk *walk)
     change_watch_release(&walk->watch);
     free_pages_release(&walk->free_pages);
     buffer_release(&walk->piece);
-    buffer_release(&walk->cuts);
-    buffer_release(&walk->keys);
+    buffer_release(&walk->cut_row_counts);
     buffer_release(&walk->numbers);
     free(walk);
 }

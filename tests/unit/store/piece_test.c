@@ -181,14 +181,13 @@ static void check_list(const struct piece_list *list, const struct given *given)
     release_given(&rested);
 }
 
-static void walk_a_changing_store(bool loses_notes)
+static void walk_a_changing_store(void)
 {
     static struct given given;
     struct buffer expected = {0};
     struct piece_walk *walk = NULL;
     change_at_random();
     CHECK_OK(piece_walk_open(leader.store, &walk));
-    leader.store->writer.watches->has_overflowed = loses_notes;
     walk_pass(walk, true, &given);
     const size_t first_count = given.count;
     const uint64_t index = store_flushed_index(leader.store);
@@ -197,7 +196,7 @@ static void walk_a_changing_store(bool loses_notes)
     walk_pass(walk, true, &given);
     const struct piece_list list = piece_walk_list(walk);
     CHECK_U64(list.index, index);
-    CHECK(given.count > first_count && (given.count - first_count == list.count) == loses_notes);
+    CHECK(given.count > first_count && given.count - first_count < list.count);
 
     /* A transfer adds all that was given, and a restore only what is listed. */
     const bool is_listed = draw(2) == 0;
@@ -220,8 +219,89 @@ static void test_a_store_that_changes_meanwhile(void **state)
     (void)state;
     for (uint64_t seed = 1; seed <= 4; seed++) {
         chance = seed;
-        walk_a_changing_store(seed == 4);
+        walk_a_changing_store();
     }
+}
+
+/* The notes of one commit of rewrite_row(), each with 16 bytes and the key. */
+#define REWRITES 20000U
+#define REWRITES_SIZE ((size_t)REWRITES * (16 + 8))
+
+static void rewrite_row(uint64_t key, uint64_t version)
+{
+    struct txn *txn = begin_change(&leader);
+    for (unsigned i = 0; i < REWRITES; i++) {
+        put_row(txn, key, version);
+    }
+    CHECK_OK(store_flush(leader.store));
+}
+
+static size_t count_pieces_of_tokens(const struct given *given, size_t first)
+{
+    size_t count = 0;
+    for (size_t i = first; i < given->count; i++) {
+        count += given->pieces[i].data[0] == TABLE_JOIN_TOKEN;
+    }
+    return count;
+}
+
+/* While the receiver stalls in the middle of the table, 72 MB of keys change: one behind the walk, and one ahead. */
+static void test_a_stall_costs_only_the_changed_pieces(void **state)
+{
+    static struct given given;
+    struct buffer expected = {0};
+    struct piece_walk *walk = NULL;
+    struct slice piece;
+    (void)state;
+    CHECK_OK(piece_walk_open(leader.store, &walk));
+    while (count_pieces_of_tokens(&given, 0) < 20) {
+        CHECK_OK(piece_walk_next(walk, &piece));
+        buffer_append(&given.pieces[given.count++], piece.data, piece.size);
+    }
+    rewrite_row(1, 1);
+    for (uint64_t version = 1; version < 150; version++) {
+        rewrite_row(KEYS - 1, version);
+        CHECK(leader.store->writer.watches->notes.size < 2 * REWRITES_SIZE);
+    }
+    walk_pass(walk, false, &given);
+    const size_t first_count = given.count;
+    dump(leader.store, &expected);
+    CHECK_OK(piece_walk_settle(walk));
+    rewrite_row(2, 1);
+    CHECK_U64(leader.store->writer.watches->notes.size, 0);
+    walk_pass(walk, false, &given);
+    CHECK_U64(count_pieces_of_tokens(&given, first_count), 1);
+
+    struct piece_builder *builder = open_builder();
+    for (size_t i = 0; i < given.count; i++) {
+        CHECK_OK(piece_builder_add(builder, buffer_slice(&given.pieces[i])));
+    }
+    CHECK_OK(piece_builder_finish(builder, piece_walk_list(walk).row_count));
+    piece_builder_close(builder);
+    install_and_compare(&expected);
+    piece_walk_close(walk);
+    release_given(&given);
+    buffer_release(&expected);
+}
+
+/* The reader's transaction 5 waits for the disk, and meanwhile 6 commits a change that the writer marks by itself. */
+static void test_a_change_during_a_slow_read_is_kept(void **state)
+{
+    struct change_watch watch;
+    (void)state;
+    CHECK_OK(change_watch_init(&watch));
+    change_watch_begin_range(&watch);
+    change_watch_note(&watch, 6, 0, slice_of("b"));
+    for (unsigned i = 0; i < REWRITES; i++) {
+        change_watch_note(&watch, 7, 0, slice_of("x"));
+    }
+    CHECK_OK(change_watch_end_range(&watch, 5, 0, slice_of("c")));
+    change_watch_begin_range(&watch);
+    CHECK_OK(change_watch_end_range(&watch, 7, 1, slice_of("")));
+    CHECK_OK(change_watch_end(&watch, 7));
+    CHECK(change_watch_get_range(&watch, 0).is_stale);
+    CHECK(!change_watch_get_range(&watch, 1).is_stale);
+    change_watch_release(&watch);
 }
 
 static uint64_t count_pages(void)
@@ -364,6 +444,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_a_store_that_changes_meanwhile, open_both, close_both),
+        cmocka_unit_test_setup_teardown(test_a_stall_costs_only_the_changed_pieces, open_both,
+                                        close_both),
+        cmocka_unit_test(test_a_change_during_a_slow_read_is_kept),
         cmocka_unit_test_setup_teardown(test_a_waiting_walk_lets_pages_be_used_again, open_both,
                                         close_both),
         cmocka_unit_test_setup_teardown(test_a_changed_piece_is_refused, open_both, close_both),
