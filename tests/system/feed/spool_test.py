@@ -167,6 +167,23 @@ def test_what_was_acknowledged_is_kept(feed: Receiver) -> None:
     feed.stop()
 
 
+def test_it_starts_and_stops_without_the_node(feed: Receiver) -> None:
+    """As at a boot and a shutdown, where systemd does not order the two. The unit must not count as failed."""
+    unit = pathlib.Path(__file__).parents[3].joinpath("deploy", "muster-syslog@.service").read_text()
+    feed.start()
+    feed.send(messages(1, 200)).join()
+    feed.says("waiting: ")
+    feed.send(messages(201, 100)).join()
+    feed.stop()
+    check(f"\nSuccessExitStatus={feed.service.wait()}\n" in unit, f"the unit fails by {feed.service.wait()}")
+    feed.start()
+    feed.send(messages(301, 100)).join()
+    feed.says("waiting: ")
+    has_all(feed.node(), 400)
+    feed.stop()
+    check_equal("exit code", feed.service.wait(), 0)
+
+
 def test_the_spare_file_makes_room(feed: Receiver) -> None:
     """Stopped on a disk without a free byte, it writes what its spare file makes room for, and counts the rest."""
     feed.start()

@@ -62,6 +62,11 @@ if ! SYSTEMD_LOG_LEVEL=debug systemd-analyze verify --man=no --recursive-errors=
     exit 1
 fi
 
+if grep -q '^After=.*musterd' "$folder/muster-syslog@mail.service"; then
+    echo 'units_test.sh: nothing receives syslog while the node starts' >&2
+    exit 1
+fi
+
 if grep -q '^User=muster$' "$folder/muster-feed@mail.service"; then
     echo 'units_test.sh: a feed, which reads what strangers wrote, runs as the daemon, an administrator' >&2
     exit 1
