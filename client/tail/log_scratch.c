@@ -6,43 +6,25 @@
 #include "log_scratch.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
+
+#include "base/temp_file.h"
 
 #define PENDING_SIZE_MAX ((size_t)256 << 10)
 #define CHECK_EVERY_SIZE (UINT64_C(32) << 20U)
 
-static const char *folder(void)
-{
-    const char *path = getenv("TMPDIR");
-    if (path != NULL && path[0] != '\0') {
-        return path;
-    }
-    return access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp";
-}
-
 static struct status fail_write(int error)
 {
     return fail_errno(error, "write a temporary file in %.100s (set TMPDIR for another folder)",
-                      folder());
+                      temp_file_folder());
 }
 
-/* Not all file systems have O_TMPFILE. */
 static struct status create(struct log_scratch *scratch)
 {
-    char path[PATH_MAX];
-    (void)snprintf(path, sizeof(path), "%s/.muster-XXXXXX", folder());
-    scratch->file = open(folder(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+    scratch->file = temp_file_open(temp_file_folder());
     if (scratch->file < 0) {
-        scratch->file = mkostemp(path, O_CLOEXEC);
-        if (scratch->file < 0) {
-            return fail_write(errno);
-        }
-        (void)unlink(path);
+        return fail_write(errno);
     }
     scratch->is_open = true;
     return OK;

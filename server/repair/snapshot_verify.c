@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/temp_file.h"
 #include "node/suspension.h"
 #include "node/view_text.h"
 #include "piece_unpacker.h"
@@ -178,8 +179,7 @@ static struct status check_image(struct verification *verification, const char *
 static struct status check_body(struct verification *verification)
 {
     struct disk_space space;
-    const char *variable = getenv("TMPDIR");
-    const char *parent = variable == NULL || variable[0] == '\0' ? "/var/tmp" : variable;
+    const char *parent = temp_file_folder();
     const uint64_t needed = verification->header.image_size + SPARE_SIZE;
     if (!failed(disk_space_of(parent, &space)) && space.free < needed) {
         return fail(STATUS_FULL,
@@ -187,7 +187,7 @@ static struct status check_body(struct verification *verification)
                     parent, (unsigned long long)(space.free / MIB),
                     (unsigned long long)(needed / MIB));
     }
-    const int image = open(parent, O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+    const int image = temp_file_open(parent);
     if (image < 0) {
         return fail_errno(errno, "make a file in %s", parent);
     }

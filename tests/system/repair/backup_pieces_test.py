@@ -4,10 +4,12 @@ SPDX-License-Identifier: Apache-2.0
 """
 import os
 import pathlib
+import subprocess
 
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.packs import FRONT_SIZE, listed, pack_end, stored
+from testenv.privileges import require
 from testenv.rpc import RpcClient, RpcError
 from testenv.stored import submit_noise
 from testenv.wait import Failure, check, check_equal, contains, wait_for
@@ -100,3 +102,18 @@ def test_an_upload_must_be_whole(world: World, cloud: Cloud) -> None:
     wait_for("a leader", lambda: fresh.status(stale=False), 30, PASSING)
     fresh.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")
     check_equal("records", fresh.call("export.status")["produced"], MESSAGES)
+
+
+def test_verifying_needs_no_unnamed_files(world: World, cloud: Cloud) -> None:
+    """strace refuses O_TMPFILE in TMPDIR, as NFS does."""
+    require("tracing")
+    _, key, path = fill(world, cloud)
+    folder, trace = pathlib.Path(world.directory, "nfs"), pathlib.Path(world.directory, "trace")
+    folder.mkdir()
+    done = subprocess.run(["strace", "-f", "-o", trace, "-E", "ASAN_OPTIONS=detect_leaks=0", "-E", f"TMPDIR={folder}",
+                           "-P", folder, "-e", "trace=openat", "-e", "inject=openat:error=EOPNOTSUPP",
+                           world.program("muster"), "backup", "verify", path, "--recovery-key-file", key],
+                          capture_output=True, text=True, env=world.environment(), check=False)
+    contains(trace.read_text(), "O_TMPFILE", "INJECTED")
+    contains(done.stdout + done.stderr, "can be restored")
+    check_equal("the exit code, and what is left", (done.returncode, os.listdir(folder)), (0, []))
