@@ -10,7 +10,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -23,11 +22,10 @@
 #include "base/fault.h"
 #include "base/file.h"
 
-/* How long a child may take: beyond what a slow disk needs to read the file, so that only one that
- * runs in circles in damaged pages is ended. Behind the start it stands back for all others, and
- * only its processor time counts. */
-#define VERIFY_MS_MIN 60000U
-#define VERIFY_BYTES_PER_MS 4096U
+/* The processor time that a child may use. Only one that runs in circles in damaged pages needs more. Elapsed time has
+ * no limit, because a disk that stalls is no sign of damage. */
+#define VERIFY_SECONDS_MIN 60U
+#define VERIFY_BYTES_PER_SECOND 4096000U
 
 #define VERIFY_NICE 10 /* While the store is in use already. */
 
@@ -59,9 +57,9 @@ static void tell_glanced(void *context)
 
 /* Crashes are expected of it: they are the kernel's word to the parent, and nobody else's. */
 _Noreturn static void be_child(const struct store_options *options, bool glance, int fd,
-                               uint64_t limit_ms)
+                               uint64_t limit_s)
 {
-    const struct rlimit processor = {.rlim_cur = limit_ms / 1000, .rlim_max = limit_ms / 1000 + 1};
+    const struct rlimit processor = {.rlim_cur = limit_s, .rlim_max = limit_s + 1};
     (void)setrlimit(RLIMIT_CPU, &processor);
     (void)signal(SIGXCPU, SIG_DFL);
     for (size_t i = 0; i < sizeof crashes / sizeof crashes[0]; i++) {
@@ -75,20 +73,16 @@ _Noreturn static void be_child(const struct store_options *options, bool glance,
     _exit(0);
 }
 
-/* False when it closed the pipe, or time ran out (`*late`), before the whole verdict came. */
-static bool read_verdict(int fd, uint64_t limit_ms, struct verdict *out, bool *late)
+/* False if the child closed the pipe before the whole verdict came. */
+static bool read_verdict(int fd, struct verdict *out)
 {
-    struct pollfd wait = {.fd = fd, .events = POLLIN};
     char *at = (char *)out;
     size_t size = 0;
     while (size < sizeof *out) {
-        int timeout_ms = limit_ms > 0x7FFFFFFFU ? 0x7FFFFFFF : (int)limit_ms;
-        int rv = poll(&wait, 1, timeout_ms);
-        if (rv < 0 && errno == EINTR) {
+        const ssize_t count = read(fd, at + size, sizeof *out - size);
+        if (count < 0 && errno == EINTR) {
             continue;
         }
-        *late = rv == 0;
-        ssize_t count = rv <= 0 ? 0 : read(fd, at + size, sizeof *out - size);
         if (count <= 0) {
             return false;
         }
@@ -97,20 +91,23 @@ static bool read_verdict(int fd, uint64_t limit_ms, struct verdict *out, bool *l
     return true;
 }
 
-/* What a child that closed the pipe without a word died of. */
-static struct status judge(pid_t child, bool late)
+/* The child's status as waitpid(2) gives it. */
+static int reap(pid_t child)
 {
     int how = 0;
-    if (late) {
-        (void)kill(child, SIGKILL);
-    }
     while (waitpid(child, &how, 0) < 0 && errno == EINTR) {
     }
+    return how;
+}
+
+/* What a child that closed the pipe without a word died of. */
+static struct status judge(int how)
+{
     if (WIFSIGNALED(how) && is_crash(WTERMSIG(how))) {
         return fail(STATUS_CORRUPT, "its pages are damaged: reading them ends with signal %d",
                     WTERMSIG(how));
     }
-    if (WIFSIGNALED(how) && WTERMSIG(how) != SIGXCPU && !late) {
+    if (WIFSIGNALED(how) && WTERMSIG(how) != SIGXCPU) {
         /* Somebody else's doing, the kernel's when memory is short: it tells nothing of the data. */
         return fail(STATUS_NO_MEMORY, "the process that read it was ended by signal %d",
                     WTERMSIG(how));
@@ -123,19 +120,17 @@ static struct status hear(struct store_verification *verification, bool last,
                           struct store_report *out)
 {
     struct verdict verdict;
-    bool late = false;
     struct status status;
-    if (read_verdict(verification->fd, verification->limit_ms, &verdict, &late)) {
+    if (read_verdict(verification->fd, &verdict)) {
         verdict.status.message[sizeof verdict.status.message - 1] = '\0';
         status = verdict.status;
         *out = verdict.report;
         if (!last && !failed(status)) {
             return OK;
         }
-        while (waitpid(verification->child, NULL, 0) < 0 && errno == EINTR) {
-        }
+        (void)reap(verification->child);
     } else {
-        status = judge(verification->child, late);
+        status = judge(reap(verification->child));
     }
     (void)close(verification->fd);
     verification->child = 0;
@@ -159,22 +154,18 @@ static struct status begin(const struct store_options *options, bool glance,
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return fail_errno(errno, "verify %s", path);
     }
-    uint64_t limit_ms = VERIFY_MS_MIN + (uint64_t)file.st_size / VERIFY_BYTES_PER_MS;
+    const uint64_t limit_s = VERIFY_SECONDS_MIN + (uint64_t)file.st_size / VERIFY_BYTES_PER_SECOND;
     pid_t child = fork();
     if (child == 0) {
         (void)close(ends[0]);
-        be_child(options, glance, ends[1], limit_ms);
+        be_child(options, glance, ends[1], limit_s);
     }
     (void)close(ends[1]);
     if (child < 0) {
         (void)close(ends[0]);
         return fail_errno(errno, "verify %s", path);
     }
-    *out = (struct store_verification){
-        .child = child,
-        .fd = ends[0],
-        .limit_ms = limit_ms,
-    };
+    *out = (struct store_verification){.child = child, .fd = ends[0]};
     return OK;
 }
 
@@ -203,7 +194,8 @@ struct status store_verify_end(struct store_verification *verification, struct s
 void store_verify_cancel(struct store_verification *verification)
 {
     if (verification->child > 0) {
-        (void)judge(verification->child, true);
+        (void)kill(verification->child, SIGKILL);
+        (void)reap(verification->child);
         (void)close(verification->fd);
         verification->child = 0;
     }

@@ -20,6 +20,7 @@
 #include "cluster/saved.h"
 #include "https/write_gate.h"
 #include "node/machine.h"
+#include "process.h"
 #include "repair/comparer.h"
 #include "repair/rebuild.h"
 #include "repair/recoverer.h"
@@ -136,6 +137,7 @@ static struct status open_node(struct daemon *daemon)
         status = daemon_open_tls(daemon);
     }
     if (!failed(status)) {
+        process_mark_crashes(daemon->identity.path);
         status = rebuild_look(daemon);
     }
     if (!failed(status)) {

@@ -21,6 +21,7 @@
 #include "base/alloc.h"
 #include "base/log.h"
 #include "base/secret.h"
+#include "node/inspector.h"
 
 #define SECURE_HEAP_SIZE                                                                           \
     ((size_t)256 << 10U)   /* Bytes, a power of two: some hundred private keys. */
@@ -96,17 +97,47 @@ static const char last_words[] =
     "\"remedy\":\"check the disk; at its next start the node verifies its state; "
     "if that is damaged, run `muster cluster rebuild`\"}\n";
 
-static void on_signal(int number)
+static const int crashes[] = {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL};
+#define CRASH_COUNT (sizeof crashes / sizeof crashes[0])
+
+/* The default actions, or a sanitizer's. */
+static struct sigaction former_actions[CRASH_COUNT];
+static bool handles_crashes;
+/* Empty until a lineage is open. */
+static char crash_mark[INSPECTOR_MARK_SIZE];
+
+static void on_crash(int number)
 {
-    (void)!write(STDERR_FILENO, last_words, sizeof last_words - 1);
-    (void)raise(number); /* Taken by the default action, once this returns. */
+    if (crash_mark[0] != '\0') {
+        inspector_set_mark(crash_mark);
+    }
+    if (number == SIGBUS) {
+        (void)!write(STDERR_FILENO, last_words, sizeof last_words - 1);
+        (void)signal(SIGBUS, SIG_DFL);
+    }
+    for (size_t i = 0; i < CRASH_COUNT; i++) {
+        if (crashes[i] != SIGBUS) {
+            (void)sigaction(crashes[i], &former_actions[i], NULL);
+        }
+    }
+    (void)raise(number); /* The former action takes it, once this handler returns. */
 }
 
-static void prepare_last_words(void)
+static void handle_crashes(void)
 {
-    struct sigaction action = {.sa_handler = on_signal, .sa_flags = (int)SA_RESETHAND};
+    struct sigaction action = {.sa_handler = on_crash, .sa_flags = SA_ONSTACK};
     (void)sigemptyset(&action.sa_mask);
-    (void)sigaction(SIGBUS, &action, NULL);
+    for (size_t i = 0; i < CRASH_COUNT; i++) {
+        (void)sigaction(crashes[i], &action, &former_actions[i]);
+    }
+    handles_crashes = true;
+}
+
+void process_mark_crashes(const char *path)
+{
+    if (handles_crashes) {
+        inspector_name_mark(path, crash_mark);
+    }
 }
 
 void process_harden(void)
@@ -120,7 +151,7 @@ void process_harden(void)
     (void)signal(SIGPIPE, SIG_IGN);
     (void)signal(SIGCHLD, SIG_DFL); /* See base/program.h. */
     look_at_locking();
-    prepare_last_words();
+    handle_crashes();
 }
 
 /* The protocol of sd_notify(3): one datagram. A leading '@' stands for the zero byte of an abstract socket. */

@@ -16,6 +16,10 @@ MUST_USE struct status process_start_libraries(void);
  * From now on a SIGBUS writes one line to the log before it ends the process. */
 void process_harden(void);
 
+/* From now on a crash leaves the inspector's mark in the lineage's folder `path`. Without process_harden(), as with
+ * several nodes in one test, it does nothing. */
+void process_mark_crashes(const char *path);
+
 /* Tell systemd, if it waits, that the socket is open. */
 void process_report_ready(void);
 

@@ -34,29 +34,39 @@ static uint64_t data_size(const struct inspector *inspector)
     return stat(inspector->data, &file) == 0 ? (uint64_t)file.st_size : 0;
 }
 
-/* False if it was there, or cannot be made: then the store is read first. */
-static bool set_mark(const char *path)
+void inspector_name_mark(const char *path, char out[INSPECTOR_MARK_SIZE])
 {
-    int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    return fd >= 0 && close(fd) == 0;
+    (void)snprintf(out, INSPECTOR_MARK_SIZE, "%s/unread", path);
+}
+
+/* The mark is not synced. If a power cut takes it away, the node crashes once more. */
+void inspector_set_mark(const char *mark)
+{
+    const int fd = open(mark, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+    if (fd >= 0) {
+        (void)close(fd);
+    }
 }
 
 struct status inspector_begin(struct inspector *inspector, const char *path,
                               const struct store_options *options)
 {
     struct store_report report;
+    char mark[INSPECTOR_MARK_SIZE];
     inspector->begun_ms = clock_monotonic_ms();
-    (void)snprintf(inspector->mark, sizeof inspector->mark, "%s/unread", path);
+    inspector_name_mark(path, mark);
     (void)snprintf(inspector->data, sizeof inspector->data, "%s/data.mdb", options->directory);
     uint64_t size = data_size(inspector);
-    if (size > READ_FIRST_MAX && set_mark(inspector->mark)) {
+    if (size > READ_FIRST_MAX && access(mark, F_OK) != 0) {
         uint64_t room = options->map_size_max > size ? options->map_size_max - size : 0;
         inspector->size_max = size + (room < size ? room : size) / GROWTH_SHARE;
         return store_verify_begin(options, &inspector->verification);
     }
     struct status status = store_verify(options, &report);
+    if (!failed(status) || status.code == STATUS_NOT_FOUND) {
+        (void)unlink(mark);
+    }
     if (!failed(status)) {
-        (void)unlink(inspector->mark);
         log_read(inspector, &report);
     }
     return status;
@@ -67,7 +77,6 @@ void inspector_yield(struct inspector *inspector, struct store *store)
     if (inspector->verification.child != 0) {
         store_verify_cancel(&inspector->verification);
         store_forget_dead_readers(store);
-        inspector->yielded = true;
         log_event(LOG_LEVEL_NOTICE, "the store was not read to its end",
                   log_text("reason", "it has changed too much since the start"));
     }
@@ -90,19 +99,15 @@ void inspector_step(struct inspector *inspector, struct daemon *daemon)
     store_forget_dead_readers(daemon->store);
     if (status.code == STATUS_CORRUPT) {
         daemon_fail(daemon, status);
-    } else if (failed(status)) { /* It tells nothing of the data: the next start reads it first. */
+    } else if (failed(status)) { /* It tells nothing of the data. */
         log_event(LOG_LEVEL_WARNING, "the store was not read to its end",
                   log_text("error", status.message));
     } else {
-        (void)unlink(inspector->mark);
         log_read(inspector, &report);
     }
 }
 
 void inspector_stop(struct inspector *inspector)
 {
-    if (inspector->verification.child != 0 || inspector->yielded) {
-        store_verify_cancel(&inspector->verification);
-        (void)unlink(inspector->mark);
-    }
+    store_verify_cancel(&inspector->verification);
 }

@@ -8,8 +8,9 @@
  * While the reading lasts LMDB uses no freed page again, and no image can be installed. So it is given up when
  * the file has grown too much, or an image has come. The scrubber still reads every row.
  *
- * A damaged page can crash who reads it through LMDB. So a file stands in the lineage's folder as long as the
- * store was not read to its end: a start that finds it reads all of it first, however large it is.
+ * A damaged page can crash the node inside LMDB, and would do so after every start. So a crash leaves a mark, the file
+ * `unread` in the lineage's folder, and a start that finds the mark reads the whole store first, however large it is.
+ * So does a retry after damage. A power cut or a kill says nothing about the store, and leaves no mark.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -19,6 +20,8 @@
 #include "identity.h"
 #include "store/store.h"
 
+#define INSPECTOR_MARK_SIZE (IDENTITY_PATH_SIZE + 16)
+
 struct daemon;
 
 /* Zero-initialised is ready. */
@@ -26,10 +29,14 @@ struct inspector {
     struct store_verification verification;
     uint64_t begun_ms; /* Monotonic. */
     uint64_t size_max; /* Of the data file, while it is read. */
-    bool yielded;
     char data[IDENTITY_PATH_SIZE + 32];
-    char mark[IDENTITY_PATH_SIZE + 16];
 };
+
+/* The path of the mark in the lineage's folder `path`. */
+void inspector_name_mark(const char *path, char out[INSPECTOR_MARK_SIZE]);
+
+/* Make the next start read the whole store first. A signal handler may call this. */
+void inspector_set_mark(const char *mark);
 
 /* Look at the store that `options` names, in the lineage's folder `path`, before it is opened: as
  * store_verify(), which knows nothing of rows that are still to be read. */

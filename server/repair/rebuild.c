@@ -418,7 +418,11 @@ struct status rebuild_look(struct daemon *daemon)
         return status;
     }
     if (damage->state == DAMAGE_WAITING && damage->index == 0 && daemon->suspension->trying) {
-        status = damage_remove(identity->path); /* Somebody put it right, and says so. */
+        /* Somebody says that the damage is mended. The node believes that once it has read the store. */
+        char mark[INSPECTOR_MARK_SIZE];
+        inspector_name_mark(identity->path, mark);
+        inspector_set_mark(mark);
+        status = damage_remove(identity->path);
         damage->state = DAMAGE_NONE;
     } else if (damage->state == DAMAGE_FILLING) {
         identity->bootstrap = false; /* Its log begins empty, and not as a cluster of one. */

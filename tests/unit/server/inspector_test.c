@@ -134,7 +134,6 @@ static void test_large(void **state)
     check_row("opened while it is read");
     CHECK_OK(begin(&scene));
     CHECK(scene.inspector.verification.child != 0);
-    CHECK(access(scene.mark, F_OK) == 0);
     CHECK_OK(store_open(&scene.fixture.options, &scene.fixture.store));
     CHECK_U64(fixture_apply(&scene.fixture, record_command(RECORDS + 1)), REFUSAL_NONE);
     await_end(&scene);
@@ -142,10 +141,18 @@ static void test_large(void **state)
     CHECK(access(scene.mark, F_OK) != 0);
     close_store(&scene);
 
-    check_row("a node that stops in order has nothing to make up for");
+    check_row("a power cut during the reading does not delay the next start");
+    for (int i = 0; i < 2; i++) {
+        CHECK_OK(begin(&scene));
+        CHECK(scene.inspector.verification.child != 0);
+        store_verify_cancel(&scene.inspector.verification);
+    }
+    inspector_stop(&scene.inspector);
+
+    check_row("after a crash, one start reads first");
+    inspector_set_mark(scene.mark);
     CHECK_OK(begin(&scene));
-    inspector_stop(&scene.inspector);
-    inspector_stop(&scene.inspector);
+    CHECK(scene.inspector.verification.child == 0);
     CHECK(access(scene.mark, F_OK) != 0);
 
     check_row("what is found behind the start is damage");
@@ -154,8 +161,9 @@ static void test_large(void **state)
     await_end(&scene);
     CHECK_CODE(failure, STATUS_CORRUPT);
 
-    check_row("who did not read to the end reads first");
-    CHECK(access(scene.mark, F_OK) == 0);
+    check_row("the mark stays while the store is damaged");
+    inspector_set_mark(scene.mark);
+    CHECK_CODE(begin(&scene), STATUS_CORRUPT);
     CHECK_CODE(begin(&scene), STATUS_CORRUPT);
     scene_close(&scene);
 }
@@ -190,7 +198,7 @@ static void test_slow(void **state)
     (void)state;
     check_row("to be slow is no damage");
     begin_slowly(&scene);
-    scene.inspector.verification.limit_ms = scene.inspector.begun_ms = 0;
+    scene.inspector.begun_ms = 0;
     inspector_step(&scene.inspector, &scene.daemon);
     CHECK_U64(readers(&scene), 1);
 
@@ -199,8 +207,6 @@ static void test_slow(void **state)
     inspector_step(&scene.inspector, &scene.daemon);
     CHECK_U64(readers(&scene), 0);
     CHECK_OK(failure);
-    CHECK(access(scene.mark, F_OK) == 0);
-    inspector_stop(&scene.inspector);
     CHECK(access(scene.mark, F_OK) != 0);
     fixture_close(&scene.fixture);
 }
