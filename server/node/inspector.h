@@ -46,7 +46,7 @@ MUST_USE struct status inspector_begin(struct inspector *inspector, const char *
 /* See whether the reading has ended, and what it found. */
 void inspector_step(struct inspector *inspector, struct daemon *daemon);
 
-/* End the reading, for the open store's sake. It is made up for at the next start. */
+/* End the reading, for the open store's sake. The next start reads the store again. */
 void inspector_yield(struct inspector *inspector, struct store *store);
 
 /* The node stops in order: whatever is still to be read is read at the next start. */

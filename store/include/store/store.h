@@ -129,8 +129,9 @@ struct store_report {
  * STATUS_CORRUPT says what was found first. STATUS_NOT_FOUND if there is no data file.
  *
  * LMDB trusts its pages, and a damaged one may crash it: so this reads in a child process, and
- * a child that crashes or does not come to an end is STATUS_CORRUPT, too. One that was killed by
- * somebody else, such as the kernel for want of memory, says nothing: STATUS_NO_MEMORY.
+ * a child that crashes or runs in circles is STATUS_CORRUPT, too. One that waits for the disk may
+ * take any time. One that was killed by somebody else, such as the kernel for want of memory,
+ * says nothing: STATUS_NO_MEMORY.
  */
 MUST_USE struct status store_verify(const struct store_options *options, struct store_report *out);
 
@@ -138,7 +139,6 @@ MUST_USE struct status store_verify(const struct store_options *options, struct 
 struct store_verification {
     int child; /* Its process; 0: none is under way. */
     int fd;    /* Readable when the result has come. */
-    uint64_t limit_ms;
 };
 
 /*
