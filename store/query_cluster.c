@@ -9,12 +9,28 @@
 #include "store/store.h"
 #include "store_state.h"
 
+/* Only a new store lacks the cluster's row, and its table is then nearly empty. If a damaged page hides the row, the node
+ * would refuse a backup before any walk could find the damage. */
+static void check_no_row_is_hidden(struct txn *txn)
+{
+    struct scan scan;
+    uint64_t row_count = 0;
+    scan_open(&scan, txn, TABLE_META);
+    for (bool more = scan_first(&scan); more; more = scan_next(&scan)) {
+        row_count++;
+    }
+    scan_close(&scan);
+    txn_check_row_count(txn, TABLE_META, row_count);
+}
+
 struct status store_cluster(struct store *store, struct arena *arena, struct cluster_view *out)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);
     bool found = cluster_row_get(&txn, out);
-    if (found && out->lineage == 0) {
+    if (!found) {
+        check_no_row_is_hidden(&txn);
+    } else if (out->lineage == 0) {
         out->lineage = 1; /* Never recovered. */
     }
     return reader_end(&txn, store, found, "cluster");

@@ -276,8 +276,40 @@ static void test_flipped_bits(void **state)
     fixture_close(&fixture);
 }
 
+static void test_a_hidden_cluster(void **state)
+{
+    struct arena arena = {0};
+    struct cluster_view cluster;
+    struct txn txn;
+    struct slice row;
+    (void)state;
+    fixture_open(&fixture);
+    CHECK(store_cluster(fixture.store, &arena, &cluster).code == STATUS_NOT_FOUND);
+    CHECK_U64(fixture_apply(&fixture, cluster_init_command()), REFUSAL_NONE);
+    CHECK_OK(store_flush(fixture.store));
+    CHECK_OK(store_damage(fixture.store));
+
+    map_store();
+    reader_begin(&txn, fixture.store, NULL);
+    CHECK(txn_get(&txn, TABLE_META, slice_of("cluster"), &row));
+    const struct page *seen =
+        (const void *)((const uint8_t *)row.data - (uintptr_t)row.data % page_size);
+    struct page *page = (void *)(map + seen->number * page_size);
+    reader_close(&txn, fixture.store);
+    /* The leaf keeps only its last row. */
+    page->offsets[0] = page->offsets[(page->lower - sizeof *page) / sizeof page->offsets[0] - 1];
+    page->lower = sizeof *page + sizeof page->offsets[0];
+    CHECK(store_cluster(fixture.store, &arena, &cluster).code == STATUS_CORRUPT);
+    CHECK(store_damage(fixture.store).code == STATUS_CORRUPT);
+
+    CHECK(munmap(map, map_size) == 0);
+    arena_release(&arena);
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_flipped_bits)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_flipped_bits),
+                                       cmocka_unit_test(test_a_hidden_cluster)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
