@@ -70,7 +70,8 @@ def test_a_backup_fails(world: World, cloud: Cloud) -> None:
 
     fresh = Node(world, "fresh", cloud)
     fresh.start_alone()
-    fresh.muster("backup", "restore", f"{world.directory}/good", "--recovery-key-file", f"{world.directory}/key", "--yes")
+    fresh.muster("backup", "restore", f"{world.directory}/good", "--recovery-key-file", f"{world.directory}/key",
+                 "--yes")
     check_equal("records", fresh.call("export.status")["produced"], MESSAGES)
 
 

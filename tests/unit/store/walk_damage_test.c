@@ -28,6 +28,7 @@
 
 /* LMDB's layout. */
 #define BRANCH 1U
+#define EMPTY_ROOT SIZE_MAX
 #define NODE_LARGE 1U
 #define NODE_TABLE 2U
 
@@ -122,6 +123,9 @@ static void add_places(void *bytes, size_t size)
 /* The header, the offsets, and of each node its sizes, the first byte of its key and what it points to. */
 static void add_page(size_t number) /* NOLINT(misc-no-recursion): the depth is three. */
 {
+    if (number == EMPTY_ROOT) {
+        return;
+    }
     struct page *page = (void *)(map + number * page_size);
     add_places(page, page->lower);
     for (size_t i = 0; i < (page->lower - sizeof *page) / sizeof page->offsets[0]; i++) {
@@ -136,9 +140,7 @@ static void add_page(size_t number) /* NOLINT(misc-no-recursion): the depth is t
             struct tree tree;
             memcpy(&tree, value, sizeof tree);
             add_places(value, sizeof tree);
-            if (tree.row_count > 0) {
-                add_page(tree.root);
-            }
+            add_page(tree.root);
         }
     }
 }
