@@ -336,6 +336,17 @@ export const sentences = {
     'To copy each backup to another machine, run:',
     'バックアップを別のマシンにコピーするには、次を実行します。',
   ],
+  kept_backups: ['Kept backups and copies', '保持しているバックアップとコピー'],
+  kept_taken: ['Saved', '保存日時'],
+  kept_host: ['Host', 'ホスト'],
+  kept_read_back: ['Last read back', '最終読み取り確認'],
+  kept_good: ['good', '正常'],
+  kept_damaged: ['damaged', '破損'],
+  kept_unread: ['not read back', '未確認'],
+  kept_left_out: [
+    'To see the older ones, run this on {name}:',
+    'これより古いものを見るには、{name} で次を実行します。',
+  ],
   todo_client: ['Add an API client', 'API クライアントを追加する'],
   todo_client_about: [
     'Required for the casebook, the pivot menu and the export.',
