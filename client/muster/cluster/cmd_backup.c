@@ -30,7 +30,8 @@ static void tell_damage(const struct backup_file *file, const char *folder,
     if (file->pieces != NULL && backup_file_is_night(file) &&
         night_folder_tell_damage(&nights, false, log) > 0) {
         (void)fprintf(stderr, "To heal them, run `muster backup save FOLDER` on the host that "
-                              "saved them, or put their packs back from a copy.\n");
+                              "saved them, or put their packs back from a copy. At an SFTP "
+                              "destination, the nightly copies mend them within a week.\n");
     }
 }
 
