@@ -11,6 +11,8 @@
  *   1. Monday's run copies the needed pieces of pack A into B. Monday's mirror gets B, and keeps A.
  *   2. Tuesday's run removes A. Tuesday's mirror deletes A and is then interrupted. Monday's night still has B there.
  *
+ * Only a night that does not fit is a reason to remove a replaced pack at once, because waiting would cost that night.
+ *
  * The work can be killed at any step. It leaves at worst second copies of pieces, which the next run removes.
  *
  * SPDX-License-Identifier: Apache-2.0
