@@ -18,6 +18,7 @@ add_room(consensus
         guard/guard_conf.c
         guard/guard_recv.c
         guard/guard_send.c
+        guard/guard_window.c
         guard/guard_write.c
         guard/raft_view.c
         peers/image_bytes.c
@@ -45,6 +46,7 @@ add_room(consensus
         catch_up_leader.c
         hearing.c
         inspect.c
+        lag.c
         log_io.c
         membership.c
         node.c

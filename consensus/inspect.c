@@ -36,6 +36,7 @@ static void fill_member(const struct consensus *node, unsigned at, struct consen
         out->heard_ms_ago = peer->heard ? node_listened_ms(node) - peer->heard_ms : UINT64_MAX;
     }
     out->connected = is_self || (node->peers_open && peers_connected(node->peers, server->id));
+    lag_describe_member(node, at, out);
 }
 
 static void fill_log(const struct consensus *node, struct consensus_status *out)
@@ -116,6 +117,7 @@ void consensus_status(const struct consensus *consensus, struct consensus_status
                         : out->leader_heard_ms_ago < consensus->options.election_timeout_ms;
     fill_log(consensus, out);
     fill_peers(consensus, out);
+    out->catch_up = lag_describe_own(consensus);
     catch_up_failures_list(consensus, out);
     for (unsigned i = 0; i < raft->configuration.n && i < CONSENSUS_NODES_MAX; i++) {
         fill_member(consensus, i, &out->members[out->member_count++]);

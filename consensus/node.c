@@ -60,6 +60,14 @@ const struct node_peer *node_peer_find(const struct consensus *node, uint64_t id
     return hearing_find(&node->hearing, node->raft.current_term, id);
 }
 
+bool node_peer_answers(const struct consensus *node, uint64_t id)
+{
+    const struct node_peer *peer = node_peer_find(node, id);
+    return peer != NULL && peer->heard &&
+           node_listened_ms(node) - peer->heard_ms <
+               (uint64_t)NODE_SILENT_TIMEOUTS * node->options.election_timeout_ms;
+}
+
 static void listen_on(struct consensus *node)
 {
     hearing_turn(&node->hearing, node->raft.current_term, node_now_ms(node),

@@ -10,6 +10,7 @@
  *     snapshot.c    when the log is cut
  *     catch_up.c    catching up by a state transfer; catch_up_leader.c: what the leader keeps for that;
  *                   catch_up_failures.c: transfers that keep failing
+ *     lag.c         how far a member is that catches up by entries
  *     inspect.c     what an operator sees
  *
  * Everything runs on the loop's thread. libraft is entered from the loop only (a tick, a message, a
@@ -34,6 +35,7 @@
 #include "consensus/consensus.h"
 #include "guard/guard.h"
 #include "hearing.h"
+#include "lag.h"
 #include "log/wal.h"
 #include "peers/image_spool.h"
 #include "peers/peer.h"
@@ -42,6 +44,9 @@
 /* Entries of ours that may be on the way at once. More would make entries smaller, fewer would
  * leave the disk idle while the network works. */
 #define NODE_PIPELINE_MAX 4U
+
+/* Election time-outs of silence until a leader or a member counts as away. */
+#define NODE_SILENT_TIMEOUTS 3U
 
 #define NODE_PATH_SIZE 512U
 
@@ -146,6 +151,7 @@ struct consensus {
     struct change *changes; /* On the way and answered ones. */
     struct images images;
     struct kept_log kept;
+    struct lags lags;
     /* As a leader. A row whose count is 0 is free. */
     struct consensus_transfer_failure transfer_failures[PEER_IMAGES_MAX];
     struct snapshot_get *gets;
@@ -180,6 +186,9 @@ bool node_has_quorum(const struct consensus *node);
 /* The row of a node, made if need be. */
 struct node_peer *node_peer_of(struct consensus *node, uint64_t id);
 const struct node_peer *node_peer_find(const struct consensus *node, uint64_t id);
+
+/* Leader: this member was heard so lately that it does not count as away. */
+bool node_peer_answers(const struct consensus *node, uint64_t id);
 
 uint64_t node_now_ms(const struct consensus *node);
 

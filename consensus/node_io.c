@@ -10,6 +10,7 @@
 
 #include "base/alloc.h"
 #include "base/fault.h"
+#include "base/number.h"
 #include "base/random.h"
 #include "guard/raft_view.h"
 #include "log_io.h"
@@ -18,8 +19,6 @@
 #define REFILL_MS 1000U
 #define PING_MS_MAX 1000U
 #define DEFER_TIMEOUTS 4U /* Election time-outs of silence before a node without room stands. */
-
-#define LEADER_SILENT_TIMEOUTS 3U /* Election time-outs until it is none any more. */
 
 struct snapshot_get {
     struct raft_io_snapshot_get *request;
@@ -107,6 +106,7 @@ static void on_tick(uv_timer_t *timer)
         node->refill_at_ms = node_now_ms(node) + REFILL_MS;
         wal_refill(node->wal);
     }
+    lag_tick(node);
     if (!defers_election(node)) {
         node->tick(&node->io);
     }
@@ -349,7 +349,7 @@ static void note_leader(struct consensus *node, raft_term term, uint64_t round)
 
 bool node_leader_is_silent(const struct consensus *node)
 {
-    uint64_t silence_ms = (uint64_t)LEADER_SILENT_TIMEOUTS * node->options.election_timeout_ms;
+    uint64_t silence_ms = (uint64_t)NODE_SILENT_TIMEOUTS * node->options.election_timeout_ms;
     return !node->leader_heard || node_now_ms(node) - node->leader_heard_ms > silence_ms;
 }
 
@@ -393,6 +393,8 @@ static void on_message(void *context, struct raft_wire_message *message)
     switch (message->raft.type) {
     case RAFT_IO_APPEND_ENTRIES:
         leave_out_entries(node, &message->raft.append_entries);
+        node->lags.leader_commit =
+            number_max(node->lags.leader_commit, message->raft.append_entries.leader_commit);
         note_leader(node, message->raft.append_entries.term, message->round);
         break;
     case RAFT_IO_INSTALL_SNAPSHOT:
@@ -403,6 +405,29 @@ static void on_message(void *context, struct raft_wire_message *message)
     default: break; /* libraft's numbers, not an enum of ours. */
     }
     node_io_pass(node, message);
+}
+
+/*
+ * The leader's heartbeats wait behind the bytes that are arriving, so those bytes stand in for them. The heartbeat that is
+ * made up here claims nothing, like that of a read, and has no round. It keeps this node from standing for election, and
+ * libraft's answer tells the leader that this node lives.
+ */
+static void on_receiving(void *context, uint64_t node_id)
+{
+    struct consensus *node = context;
+    const struct raft *raft = &node->raft;
+    char address[ADDRESS_SIZE];
+    if (node->raft_closing || raft->state != RAFT_FOLLOWER ||
+        raft->follower_state.current_leader.id != node_id ||
+        node_now_ms(node) - node->leader_heard_ms < 2 * (uint64_t)node->options.heartbeat_ms) {
+        return;
+    }
+    (void)snprintf(address, sizeof address, "%s", raft->follower_state.current_leader.address);
+    struct raft_wire_message heartbeat = {.raft = {.type = RAFT_IO_APPEND_ENTRIES,
+                                                   .server_id = node_id,
+                                                   .server_address = address,
+                                                   .append_entries.term = raft->current_term}};
+    on_message(node, &heartbeat);
 }
 
 static struct status address_of(void *context, uint64_t node_id, char out[ADDRESS_SIZE])
@@ -462,6 +487,7 @@ struct status node_io_open_peers(struct consensus *node, const struct consensus_
         .peer_allowed = peer_allowed,
         .key_fits = key_fits,
         .on_message = on_message,
+        .on_receiving = on_receiving,
         .on_gone = on_gone,
         .machine = options->machine.pieces != NULL ? &node->options.machine : NULL,
         .on_failures_told = catch_up_on_failures_told,

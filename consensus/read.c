@@ -38,6 +38,7 @@ void read_turn(struct consensus *node)
         .raft = &node->raft,
         .leads = node_is_leader(node),
         .ready = node_is_ready(node),
+        .has_quorum = node->reads.first != NULL && node_has_quorum(node),
         .now_ms = node_listened_ms(node),
         .echoed = echoed,
         .send = send_round,

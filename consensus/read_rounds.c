@@ -81,9 +81,10 @@ static void answer_ready(struct reads *reads, const struct reads_world *world)
         bool confirmed = read->round != 0 && read->round <= reads->confirmed;
         /* Its round begins in this turn, however late that is: the turn before may have been long. */
         bool begins = read->round == 0 && reads->confirmed == reads->round && world->ready;
+        bool is_awaited = !confirmed && world->ready && world->has_quorum;
         if (confirmed && read->index <= world->raft->last_applied) {
             answer(reads, OK);
-        } else if (!begins && world->now_ms >= read->deadline_ms) {
+        } else if (!begins && !is_awaited && world->now_ms >= read->deadline_ms) {
             answer(reads, confirmed ? fail(STATUS_UNKNOWN, "entry %llu is not applied in time",
                                            (unsigned long long)read->index)
                                     : fail(STATUS_NO_QUORUM, "no quorum confirmed this leader"));

@@ -37,6 +37,8 @@ struct reads_world {
     const struct raft *raft;
     bool leads;
     bool ready; /* Leads, and its barrier is applied. */
+    /* A quorum is heard. A round that is late is then behind entries on a slow line, and is awaited. */
+    bool has_quorum;
     uint64_t now_ms;
     /* The highest round of the present term that this node echoed; 0: none. */
     uint64_t (*echoed)(void *context, raft_id id);

@@ -38,8 +38,9 @@
  *              one of its own.
  * INSTALL      InstallSnapshot while writes or an own snapshot are in flight. Dropped; the leader
  *              sends it again. A configuration that is left pending after it is cleared.
- * LOGBYTES     One AppendEntries carries everything the follower lacks. It is cut to a size the
- *              network takes, and the leader's notion of what was sent is corrected.
+ * LOGBYTES     One AppendEntries carries everything the follower lacks, again and again until it is
+ *              answered. It is cut to a size the network takes and to the follower's window
+ *              (guard_window.c), and the leader's notion of what was sent is corrected.
  * CONF         After a restart, and in a snapshot, a configuration that is not committed is taken
  *              as committed, and one that is rolled back may be gone. The last committed one is
  *              kept here and put in place.
@@ -146,6 +147,9 @@ void guard_leader_gone(struct guard *guard, raft_id id);
 
 /* Leader, and an entry of its own term is applied here. */
 bool guard_is_ready(const struct guard *guard);
+
+/* On a leader: the bytes of entries that may be on their way to this follower at once. */
+size_t guard_window_size(const struct guard *guard, raft_id id);
 
 /* How often each rule stepped in, by bit. */
 unsigned long long guard_count(const struct guard *guard, unsigned bit);

@@ -26,6 +26,18 @@ struct guard_cut {
     raft_index end; /* The last index that was sent. */
 };
 
+/* Rule LOGBYTES: what may be on its way to one follower. */
+struct guard_window {
+    raft_id id;
+    raft_term term;
+    size_t size;
+    /* The last entry of the message that is being timed; 0: none is. */
+    raft_index timed_index;
+    raft_time timed_at_ms;
+    /* Entries were held back since then. */
+    bool was_full;
+};
+
 struct guard {
     struct raft_io io; /* What libraft is given; io.impl is this guard. */
     struct raft_io *below;
@@ -61,6 +73,7 @@ struct guard {
     struct raft_io_send *swallowed; /* Never sent; chained by `data`. */
     unsigned entry_sends;           /* Sends that hold references to entries. */
     struct guard_cut cuts[CONSENSUS_NODES_MAX];
+    struct guard_window windows[CONSENSUS_NODES_MAX];
     raft_index nudged; /* Rule FLOW: a barrier was appended because of this index. */
 
     raft_time leader_heard_ms; /* Rule SILENCE. */
@@ -116,6 +129,13 @@ int guard_io_send(struct raft_io *io, struct raft_io_send *request,
 void guard_send_closed(struct guard *guard);
 void guard_match_note(struct guard *guard, raft_index index);
 void guard_cuts_mend(struct guard *guard);
+
+/* guard_window.c */
+/* How many of the message's first `count` entries go out now. */
+unsigned guard_window_take(struct guard *guard, const struct raft_message *message, unsigned count);
+bool guard_window_needs_heartbeat(struct guard *guard, raft_id id);
+/* A result of the present term, before libraft sees it. */
+void guard_window_on_result(struct guard *guard, const struct raft_message *message);
 
 /* guard_recv.c */
 void guard_io_recv(struct raft_io *below, struct raft_message *message);

@@ -67,6 +67,9 @@ static void pass_result(struct guard *guard, struct raft_message *message)
     if (of_this_term && guard_has(guard, GUARD_FLOW)) {
         commit_by_quorum(guard, message);
     }
+    if (of_this_term && guard_has(guard, GUARD_LOGBYTES)) {
+        guard_window_on_result(guard, message);
+    }
     guard->recv(&guard->io, message);
 }
 

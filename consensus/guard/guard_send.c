@@ -98,14 +98,21 @@ static unsigned sendable(struct guard *guard, const struct raft_append_entries *
     return message->n_entries;
 }
 
-static void cut_entries(struct guard *guard, struct raft_message *message)
+/* False if the window is full, and no heartbeat is due in place of the entries. */
+static bool cut_entries(struct guard *guard, struct raft_message *message)
 {
     struct raft_append_entries *entries = &message->append_entries;
     struct guard_cut *cut = cut_slot(guard, message->server_id);
     if (cut == NULL) {
-        return; /* More servers than there can be; the peer's own limit holds. */
+        return true; /* More servers than there can be; the peer's own limit holds. */
     }
     unsigned count = sendable(guard, entries);
+    if (count > 0 && guard_has(guard, GUARD_LOGBYTES)) {
+        count = guard_window_take(guard, message, count);
+        if (count == 0 && !guard_window_needs_heartbeat(guard, message->server_id)) {
+            return false;
+        }
+    }
     *cut = (struct guard_cut){0};
     if (count < entries->n_entries) {
         entries->n_entries = count;
@@ -113,6 +120,7 @@ static void cut_entries(struct guard *guard, struct raft_message *message)
                                   .term = entries->term,
                                   .end = entries->prev_log_index + count};
     }
+    return true;
 }
 
 void guard_cuts_mend(struct guard *guard)
@@ -150,13 +158,15 @@ static void entries_on_sent(struct raft_io_send *request, int status)
 static int send_entries(struct guard *guard, struct raft_io_send *request,
                         struct raft_message *message, raft_io_send_cb callback)
 {
+    if (!cut_entries(guard, message)) {
+        return RAFT_NOCONNECTION; /* libraft tries again with the next result, entry or tick. */
+    }
     struct guard_send *send = alloc_try_zeroed(1, sizeof *send);
     if (send == NULL) {
         return RAFT_NOMEM;
     }
     *send = (struct guard_send){.guard = guard, .original = request, .callback = callback};
     send->request.data = send;
-    cut_entries(guard, message);
     guard->entry_sends++;
     int code = guard->below->send(guard->below, &send->request, message, entries_on_sent);
     if (code != 0) {

@@ -30,6 +30,16 @@ const struct raft_entry *raft_view_entry(const struct raft *raft, raft_index ind
     return &log->entries[(log->front + (size_t)(index - log->offset - 1)) % log->size];
 }
 
+size_t raft_view_size(const struct raft *raft, raft_index after, raft_index through)
+{
+    size_t size = 0;
+    for (raft_index index = through; index > after && index > raft->log.offset; index--) {
+        const struct raft_entry *entry = raft_view_entry(raft, index);
+        size += entry != NULL ? entry->buf.len : 0;
+    }
+    return size;
+}
+
 raft_term raft_view_term(const struct raft *raft, raft_index index)
 {
     if (index != 0 && index == raft->log.snapshot.last_index) {

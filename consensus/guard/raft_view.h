@@ -19,6 +19,9 @@ raft_index raft_view_last(const struct raft *raft);
 /* NULL if the entry is not in memory. */
 const struct raft_entry *raft_view_entry(const struct raft *raft, raft_index index);
 
+/* Bytes of the entries in memory that follow `after`, up to `through`. */
+size_t raft_view_size(const struct raft *raft, raft_index after, raft_index through);
+
 /* 0 if unknown; also knows the last entry of the snapshot. */
 raft_term raft_view_term(const struct raft *raft, raft_index index);
 

@@ -58,6 +58,13 @@ void peers_trouble(struct peers *peers, uint64_t node_id, struct status reason)
     peers->options.on_trouble(peers->options.context, node_id, reason);
 }
 
+void peers_tell_receiving(const struct peers *peers, uint64_t node_id)
+{
+    if (peers->options.on_receiving != NULL && !peers->closing) {
+        peers->options.on_receiving(peers->options.context, node_id);
+    }
+}
+
 uint64_t peers_id_of(const struct stream *stream)
 {
     uint8_t hash[32];

@@ -8,7 +8,8 @@
  * Connections: one per peer and direction. We open one to each peer we send to and send on it; what
  * a peer sends comes on the connection that it opened. A connection that breaks is opened again,
  * after a pause that doubles from reconnect_min_ms to reconnect_max_ms with jitter, to the address
- * that `address_of` names then. Pings in both directions cut what is dead.
+ * that `address_of` names then. Pings in both directions cut what is dead. On a slow line a ping may
+ * wait behind megabytes, so whoever receives bytes also answers unasked.
  *
  * Messages may be lost, at most once each, and never arrive twice or changed; those of one
  * connection arrive in order. raft sends again what it needs.
@@ -71,6 +72,9 @@ struct peers_options {
      * it; who drops the message calls raft_wire_release(). `server_address` is borrowed during the
      * call: the address that the peer told, or "". */
     void (*on_message)(void *context, struct raft_wire_message *message);
+
+    /* Bytes of this peer have arrived that are a part of a message, or of the state. NULL: ignored. */
+    void (*on_receiving)(void *context, uint64_t node_id);
 
     /* A peer refused us because we are not a member any more, as far as it knows. NULL: ignored. */
     void (*on_refused)(void *context, uint64_t by_node_id);
@@ -177,7 +181,7 @@ struct peer_send {
 MUST_USE struct status peers_send(struct peers *peers, struct peer_send *send,
                                   const struct raft_wire_message *message, peer_send_done done);
 
-/* Is our connection to this peer open, and did it answer one of the last pings? A network that
+/* Is our connection to this peer open, and was the peer heard within the last pings? A network that
  * drops packets is known sooner by that than by the end of the connection. */
 bool peers_connected(const struct peers *peers, uint64_t node_id);
 

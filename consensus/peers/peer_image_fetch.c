@@ -406,6 +406,7 @@ static unsigned allowed_frames(enum fetch_state state)
 static void on_read(struct stream *stream, void *context, struct slice bytes)
 {
     struct image_fetch *fetch = context;
+    const uint64_t received_size = fetch->peers->statistics.bytes_received;
     (void)stream;
     if (fetch->state != FETCH_RECEIVING) {
         fetch->alive_at_ms = now(fetch); /* Once an image has begun, only its bytes count. */
@@ -421,6 +422,9 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
         if (failed(status)) {
             end(fetch, status);
         }
+    }
+    if (fetch->peers->statistics.bytes_received > received_size) {
+        peers_tell_receiving(fetch->peers, fetch->node_id);
     }
 }
 

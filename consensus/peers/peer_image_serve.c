@@ -77,9 +77,9 @@ static void send_end(struct image_source *source)
         link_refuse(link, REFUSAL_FAILED, "the image could not be finished");
         return;
     }
+    /* The peer closes the connection, when it has read everything. Were it closed here, the peer's next ping would
+     * reset it, and what the system has yet to send would be lost. */
     source->peers->statistics.images_served += !source->is_backlog;
-    link->state = LINK_ENDING;
-    stream_shutdown(link->stream);
 }
 
 static void finish_if_done(struct image_source *source)

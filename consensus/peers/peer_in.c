@@ -176,6 +176,12 @@ static struct status on_message(struct link *link, struct frame *frame)
     return OK;
 }
 
+static struct status pong(struct link *link)
+{
+    link->ponged_at_ms = now(link);
+    return peers_write_frame(link->stream, FRAME_PONG, (struct slice){0});
+}
+
 static struct status on_frame(struct link *link, struct frame *frame)
 {
     switch (frame->kind) {
@@ -186,7 +192,7 @@ static struct status on_frame(struct link *link, struct frame *frame)
     case FRAME_PIECES_HELD:
         return piece_source_on_held(link, (struct slice){frame->bytes, frame->size});
     case FRAME_FAILURES: return on_failures(link, frame);
-    case FRAME_PING: return peers_write_frame(link->stream, FRAME_PONG, (struct slice){0});
+    case FRAME_PING: return pong(link);
     case FRAME_NONE:
     case FRAME_REFUSED:
     case FRAME_PONG:
@@ -218,6 +224,22 @@ static unsigned allowed_frames(enum link_state state)
     return 0;
 }
 
+/* The peer's pings and heartbeats may be far behind the bytes that have arrived. */
+static void note_bytes(struct link *link)
+{
+    struct peers *peers = link->peers;
+    if (link->state == LINK_IMAGE || link->state == LINK_PIECES) {
+        peer_out_note_life(peers, link->node_id);
+    }
+    if (link->state != LINK_MESSAGES || link->reader.frame.kind != FRAME_MESSAGE) {
+        return;
+    }
+    if (now(link) - link->ponged_at_ms >= peers->options.ping_ms) {
+        (void)failed(pong(link)); /* on_close tells. */
+    }
+    peers_tell_receiving(peers, link->node_id);
+}
+
 static void on_read(struct stream *stream, void *context, struct slice bytes)
 {
     struct link *link = context;
@@ -235,6 +257,7 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
             link_end(link, status);
         }
     }
+    note_bytes(link);
 }
 
 static void on_drain(struct stream *stream, void *context)

@@ -385,6 +385,14 @@ struct status peers_send(struct peers *peers, struct peer_send *send,
     return OK;
 }
 
+void peer_out_note_life(struct peers *peers, uint64_t node_id)
+{
+    struct peer_out *out = find(peers, node_id);
+    if (out != NULL && out->state == OUT_OPEN) {
+        out->alive_at_ms = now(out);
+    }
+}
+
 bool peers_connected(const struct peers *peers, uint64_t node_id)
 {
     const struct peer_out *out = find(peers, node_id);

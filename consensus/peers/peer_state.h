@@ -74,6 +74,7 @@ struct link {
     struct frame_reader reader;
     char address[ADDRESS_SIZE]; /* What the peer told. */
     uint64_t alive_at_ms;
+    uint64_t ponged_at_ms;
     struct image_source *source; /* LINK_IMAGE. */
     struct piece_source *pieces; /* LINK_PIECES. */
 };
@@ -118,6 +119,8 @@ void peers_unreference(struct peers *peers);
 void peers_answer(struct peers *peers, struct peer_send *send, struct status status);
 void peers_trouble(struct peers *peers, uint64_t node_id, struct status reason);
 
+void peers_tell_receiving(const struct peers *peers, uint64_t node_id);
+
 /* Something about a transfer, for the operator. */
 void peers_say(const struct peers *peers, uint64_t node_id, const char *words);
 
@@ -139,6 +142,8 @@ MUST_USE struct status peers_connect(struct peers *peers, uint64_t node_id, cons
 /* ---- peer_out.c ---- */
 
 void peer_out_tick(struct peer_out *out, uint64_t now_ms);
+/* The peer was heard on the connection of a transfer, whose bytes may delay its answers to our pings. */
+void peer_out_note_life(struct peers *peers, uint64_t node_id);
 void peer_out_end(struct peer_out *out, struct status reason);
 void peer_out_free_all(struct peers *peers);
 

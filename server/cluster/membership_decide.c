@@ -5,7 +5,7 @@
  */
 #include "membership_decide.h"
 
-#define CAUGHT_UP_ENTRIES 64 /* A node within so many entries of the log's end has caught up. */
+#define CAUGHT_UP_ENTRIES 64 /* A node that lacks more entries has not caught up. */
 
 uint64_t membership_voters(uint64_t member_count, uint64_t wanted)
 {
@@ -51,7 +51,7 @@ static bool caught_up(const struct membership_view *view, const struct consensus
 {
     return node->node_id == view->self_id ||
            (node->connected && node->heard_ms_ago < view->silent_after_ms &&
-            node->match_index > 0 &&
+            node->match_index > 0 && !node->is_behind &&
             node->match_index + CAUGHT_UP_ENTRIES >= view->raft->last_index);
 }
 

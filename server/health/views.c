@@ -53,17 +53,31 @@ static void view_raft_member(struct daemon *daemon, const struct consensus_statu
     }
 }
 
+static void view_progress(const struct consensus_transfer *transfer, struct rpc_member *out)
+{
+    out->catching_up = true;
+    out->image_done = transfer->done_size;
+    out->image_size = transfer->total_size;
+    out->image_rate = transfer->rate;
+}
+
 /* What is sent goes to that member, what is fetched comes here. */
 static void view_transfer(const struct consensus_status *raft, struct rpc_member *out)
 {
     for (size_t i = 0; i < raft->transfer_count; i++) {
         const struct consensus_transfer *transfer = &raft->transfers[i];
         if (transfer->sending ? transfer->node_id == out->node_id : out->self) {
-            out->catching_up = true;
-            out->image_done = transfer->done_size;
-            out->image_size = transfer->total_size;
-            out->image_rate = transfer->rate;
+            view_progress(transfer, out);
         }
+    }
+    for (size_t i = 0; i < raft->member_count; i++) {
+        const struct consensus_member *member = &raft->members[i];
+        if (member->node_id == out->node_id && member->catch_up.total_size > 0) {
+            view_progress(&member->catch_up, out);
+        }
+    }
+    if (out->self && raft->catch_up.total_size > 0) {
+        view_progress(&raft->catch_up, out);
     }
 }
 
@@ -93,12 +107,20 @@ struct rpc_host view_host(struct daemon *daemon, struct arena *arena, uint64_t n
     return host;
 }
 
-/* A node that waits for the cluster's state has no row there yet, and describes itself. */
-static struct codec_list list_self(const struct daemon *daemon, struct arena *arena)
+/* A node that waits for the cluster's state, or replays its log, has no row there yet, and describes itself. */
+static struct codec_list add_self(const struct daemon *daemon, struct arena *arena,
+                                  struct codec_list members)
 {
     const struct config *config = &daemon->config;
-    struct member *own = arena_alloc(arena, 1, sizeof *own);
-    *own = (struct member){
+    const struct member *known = members.items;
+    struct member *all = arena_alloc(arena, members.count + 1, sizeof *all);
+    for (size_t i = 0; i < members.count; i++) {
+        if (known[i].node_id == daemon->identity.node_id) {
+            return members;
+        }
+        all[i] = known[i];
+    }
+    all[members.count] = (struct member){
         .node_id = daemon->identity.node_id,
         .name = slice_of(config->name),
         .serial = slice_of(config->serial),
@@ -109,7 +131,7 @@ static struct codec_list list_self(const struct daemon *daemon, struct arena *ar
         .certificate = buffer_slice(&daemon->identity.certificate),
         .standing = STANDING_JOINING,
     };
-    return (struct codec_list){.items = own, .count = 1};
+    return (struct codec_list){.items = all, .count = members.count + 1};
 }
 
 struct status view_members(struct daemon *daemon, struct arena *arena,
@@ -120,8 +142,9 @@ struct status view_members(struct daemon *daemon, struct arena *arena,
     if (failed(status)) {
         return status;
     }
-    if (members.count == 0 && !daemon->identity.bootstrap && !daemon->removed) {
-        members = list_self(daemon, arena);
+    if ((members.count == 0 || raft->catch_up.total_size > 0) && !daemon->identity.bootstrap &&
+        !daemon->removed) {
+        members = add_self(daemon, arena, members);
     }
     const struct member *all = members.items;
     struct rpc_member *rows = arena_alloc(arena, members.count, sizeof *rows);

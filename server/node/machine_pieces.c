@@ -81,7 +81,8 @@ bool machine_pieces_is_fetching(const struct daemon *daemon)
 {
     struct consensus_status *raft = alloc_zeroed(1, sizeof *raft);
     consensus_status(daemon->consensus, raft);
-    const bool is_fetching = raft->transfer_count > 0 && !raft->transfers[0].sending;
+    const bool is_fetching =
+        (raft->transfer_count > 0 && !raft->transfers[0].sending) || raft->catch_up.total_size > 0;
     free(raft);
     return is_fetching;
 }

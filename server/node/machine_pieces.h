@@ -12,7 +12,7 @@ struct daemon;
 
 extern const struct machine_pieces machine_pieces_of_store;
 
-/* Whether this node is receiving a state now. */
+/* Whether this node is receiving a state, or much of the log. */
 bool machine_pieces_is_fetching(const struct daemon *daemon);
 
 #endif

@@ -77,6 +77,16 @@ class Network:
         self.run("ip", "link", "set", f"{self.space(name)}v", "master", bridge)
         world.spawn([sys.executable, "-B", LONG_LINE, *ends, str(round_trip_ms / 2)], f"{world.directory}/line.log")
 
+    def narrow(self, bits_per_s: int, queue_size: int) -> None:
+        """Limits the rate of the long line in each direction. So many bytes wait before packets are dropped."""
+        for end in ("end1", "end2"):
+            self.run("tc", "qdisc", "replace", "dev", self.tag + end, "root", "tbf", "rate", f"{bits_per_s}bit",
+                     "burst", "8kb", "limit", str(queue_size))
+
+    def carried_size(self) -> int:
+        """The bytes that the long line has carried to the far node, with all headers."""
+        return int(pathlib.Path("/sys/class/net", f"{self.tag}end1", "statistics/tx_bytes").read_text())
+
     def heal(self):
         for name in self.names:
             self.run(*self.inside(name), "nft", "flush", "set", "inet", "muster", "cut")

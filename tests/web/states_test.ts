@@ -382,6 +382,30 @@ test('a member that catches up shows the share, rate and time left of its transf
   });
 });
 
+test('a node has joined only when it is a member, also if a removed node had its name', async () => {
+  await stage.visit({ state: 'led by another', at: 'members' }, async page => {
+    const { members } = stage.mock.world.status;
+    const node = members.at(-1) ?? {};
+    const become = (change: object) => {
+      Object.assign(node, change);
+      stage.mock.moved('cluster');
+    };
+    Object.assign(node, { name: 'mx9', standing: 'removed' });
+    await page.reload();
+    await page.route('**/cluster.token.create', route => route.fulfill({ json: { token: 'muster1.x' } }), { times: 1 });
+    await page.getByRole('button', { name: 'Add a node' }).click();
+    await page.getByLabel('Node name').fill('mx9');
+    await inDialog(page, 'Create join command').click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByText('Waiting for mx9').waitFor();
+    become({ standing: 'joining', catching_up: true, image_done: 2 ** 20, image_size: 2 ** 22, image_rate: 2 ** 18 });
+    await dialog.getByText('mx9 is joining').waitFor();
+    await dialog.getByText('1.0 MiB of 4.0 MiB (25%)').waitFor();
+    become({ standing: 'member', catching_up: false });
+    await dialog.getByText('mx9 has joined the cluster.').waitFor();
+  });
+});
+
 test('what the cluster has no methods for is not shown, nor asked for', async () => {
   await stage.visit({ state: 'no casebook and reports', who: 'analyst' }, async page => {
     await page.getByRole('heading', { name: 'Messages' }).waitFor();

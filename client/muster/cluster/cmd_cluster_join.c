@@ -171,7 +171,9 @@ static bool judge_join(struct cli *cli, const struct rpc_cluster_status *status,
         *exit_code = cli_explain_status(
             cli,
             fail(STATUS_REFUSED,
-                 "the join did not finish and was undone; check the musterd log\n" JOIN_AGAIN));
+                 "the join was undone: the leader heard nothing from this node for join_timeout_s, "
+                 "or the node was removed\n"
+                 "Both must reach each other's peer_address. " JOIN_AGAIN));
         return true;
     }
     if (++watch->standalone_looks < JOIN_STANDALONE_LOOKS) {

@@ -271,6 +271,7 @@ struct read_barrier {
  * On success `done` is called exactly once: STATUS_OK when this node was still the leader after the
  * call and everything committed before the call is applied here; STATUS_UNKNOWN or STATUS_NO_QUORUM
  * when that could not be established within an election time-out (nothing was changed: ask again).
+ * While a quorum is heard, a read waits for longer: its round may be behind entries on a slow line.
  * All reads that wait share one round. On failure `done` is never called: STATUS_NOT_LEADER.
  */
 MUST_USE struct status consensus_read(struct consensus *consensus, struct read_barrier *barrier,
@@ -348,6 +349,15 @@ MUST_USE struct status consensus_found(const struct consensus_founding *founding
 
 /* ---- Inspection ---- */
 
+/* A state or entries on their way, so that a node catches up. */
+struct consensus_transfer {
+    uint64_t node_id;    /* At the other end. */
+    bool sending;        /* From here to there. */
+    uint64_t done_size;  /* Bytes that are there. */
+    uint64_t total_size; /* 0: not known yet, the transfer is being prepared. */
+    uint64_t rate;       /* Bytes per second. */
+};
+
 struct consensus_member {
     uint64_t node_id;
     enum member_role role;
@@ -355,15 +365,10 @@ struct consensus_member {
     uint64_t match_index;       /* On the leader: acknowledged by it. 0 elsewhere. */
     uint64_t heard_ms_ago;      /* Since its last answer to this leader, or UINT64_MAX. */
     bool connected;
-};
-
-/* A state on its way, so that a node catches up. */
-struct consensus_transfer {
-    uint64_t node_id;    /* At the other end. */
-    bool sending;        /* From here to there. */
-    uint64_t done_size;  /* Bytes that are there. */
-    uint64_t total_size; /* 0: not known yet, the transfer is being prepared. */
-    uint64_t rate;       /* Bytes per second. */
+    /* On the leader: it lacks more of the committed log than is sent to it at once. */
+    bool is_behind;
+    /* On the leader: the entries that it has been catching up by for a while. Else `total_size` is 0. */
+    struct consensus_transfer catch_up;
 };
 
 #define CONSENSUS_TRANSFERS_MAX 3
@@ -395,6 +400,8 @@ struct consensus_status {
     uint64_t listened_ms;
     size_t member_count;
     struct consensus_member members[CONSENSUS_NODES_MAX];
+    /* On a follower, as a member's `catch_up`. The total is an estimate. */
+    struct consensus_transfer catch_up;
     size_t transfer_count;
     struct consensus_transfer transfers[CONSENSUS_TRANSFERS_MAX];
     size_t transfer_failure_count;

@@ -451,6 +451,98 @@ static void test_compressed_entries(void **state)
     }
 }
 
+#define PROBING 0U /* libraft's states of a follower's progress. */
+#define PIPELINING 1U
+
+/* A leader whose entries have this size. Server 2 has those up to LOG_OFFSET. */
+static void lead(struct raft_progress progress[3], unsigned short state, size_t entry_size)
+{
+    bench_make(GUARD_LOGBYTES);
+    for (size_t i = 0; i < 16; i++) {
+        bench.log[i].buf.len = entry_size;
+    }
+    progress[1] = (struct raft_progress){
+        .state = state, .match_index = LOG_OFFSET, .next_index = LOG_OFFSET + 1};
+    bench.raft.state = RAFT_LEADER;
+    bench.raft.election_timeout = 1000;
+    bench.raft.leader_state.progress = progress;
+}
+
+/* libraft sends all entries after this one to server 2. Returns how many went out. */
+static unsigned send_after(raft_index index)
+{
+    const struct raft_message message = {
+        .type = RAFT_IO_APPEND_ENTRIES,
+        .server_id = 2,
+        .server_address = "b",
+        .append_entries = {.term = TERM,
+                           .prev_log_index = index,
+                           .entries = bench.log + (index - LOG_OFFSET),
+                           .n_entries = (unsigned)(LOG_END - index)}};
+    struct raft_io *io = guard_io(bench.guard);
+    CHECK(io->send(io, &send_request, &message, libraft_sent) == 0);
+    end_send();
+    return bench.sent_entry_count;
+}
+
+static void acknowledge(raft_index index, raft_time after_ms)
+{
+    struct raft_message message = {
+        .type = RAFT_IO_APPEND_ENTRIES_RESULT,
+        .server_id = 2,
+        .server_address = "b",
+        .append_entries_result = {.term = TERM, .last_log_index = index}};
+    bench.passed_ms += after_ms;
+    bench.recv(&bench.below, &message);
+    bench.raft.leader_state.progress[1].match_index = index;
+}
+
+static void test_probe(void **state)
+{
+    struct raft_progress progress[3] = {0};
+    (void)state;
+    lead(progress, PROBING, 1000);
+    CHECK_U64(send_after(LOG_OFFSET), 4);
+    guard_destroy(bench.guard);
+
+    check_row("a large entry waits until the follower has confirmed the place");
+    lead(progress, PROBING, 100000);
+    CHECK_U64(send_after(LOG_OFFSET), 0);
+    acknowledge(LOG_OFFSET, 100);
+    CHECK_U64(progress[1].state, PIPELINING);
+    CHECK_U64(send_after(LOG_OFFSET), 1);
+    guard_destroy(bench.guard);
+}
+
+static void test_window(void **state)
+{
+    struct raft_progress progress[3] = {0};
+    (void)state;
+    lead(progress, PIPELINING, 32 << 10);
+    CHECK_U64(send_after(40), 2);
+    CHECK_U64(send_after(42), 2);
+    CHECK_U64(send_after(44), 0);
+
+    check_row("a quick answer doubles it");
+    acknowledge(44, 500);
+    CHECK_U64(send_after(44), 4);
+
+    check_row("a late answer halves it, but not below its first size");
+    acknowledge(48, 501);
+    CHECK_U64(guard_window_size(bench.guard, 2), 128 << 10);
+    CHECK_U64(send_after(48), 2);
+    acknowledge(50, 501);
+    CHECK_U64(guard_window_size(bench.guard, 2), 128 << 10);
+    guard_destroy(bench.guard);
+
+    check_row("a window that has held nothing back does not grow");
+    lead(progress, PIPELINING, 100);
+    CHECK_U64(send_after(40), 10);
+    acknowledge(50, 1);
+    CHECK_U64(guard_window_size(bench.guard, 2), 128 << 10);
+    guard_destroy(bench.guard);
+}
+
 /* ---- FLOW ---- */
 
 /* A leader whose own write is long on disk hears that a quorum has the entries, too. */
@@ -721,6 +813,8 @@ int main(void)
         cmocka_unit_test(test_vote),
         cmocka_unit_test(test_transfer),
         cmocka_unit_test(test_compressed_entries),
+        cmocka_unit_test(test_probe),
+        cmocka_unit_test(test_window),
         cmocka_unit_test(test_flow),
         cmocka_unit_test(test_election),
         cmocka_unit_test(test_refused_install),

@@ -4,12 +4,14 @@
  * A row describes each node by letters: state (m member, j joining, r removed, - none; members with
  * damaged data: t told, q asked to be let out, o out), raft role
  * (v voter, s standby, p spare, - none), and health (a alive and caught up, l alive and lagging,
- * q quiet for a moment, d dead, n not heard by this leader, w heard in its first moments only). The first
- * node is the leader.
+ * b alive and behind by a few large entries, q quiet for a moment, d dead, n not heard by this leader, w
+ * heard in its first moments only). The first node is the leader.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "membership_decide.h"
+
+#include <string.h>
 
 #include "scratch.h"
 
@@ -31,6 +33,7 @@ static uint64_t heard_ms_ago(char health, uint64_t node_id)
 {
     switch (health) {
     case 'a':
+    case 'b':
     case 'l': return 50;
     case 'w': return SILENT_AFTER_MS - 100;
     case 'q': return SILENT_AFTER_MS;
@@ -60,13 +63,15 @@ static void add_node(struct world *world, uint64_t node_id, const char *letters)
         world->members[world->member_count++] = member_of(letters[0], node_id);
     }
     if (letters[1] != '-') {
-        bool alive = letters[2] == 'a' || letters[2] == 'l' || letters[2] == 'w';
+        bool alive = strchr("ablw", letters[2]) != NULL;
         world->raft.members[world->raft.member_count++] = (struct consensus_member){
             .node_id = node_id,
             .role = letters[1] == 'v'   ? MEMBER_VOTER
                     : letters[1] == 's' ? MEMBER_STANDBY
                                         : MEMBER_SPARE,
-            .match_index = letters[2] == 'a' ? LAST_INDEX : 1,
+            .match_index =
+                letters[2] == 'a' || letters[2] == 'b' ? LAST_INDEX - (letters[2] == 'b') : 1,
+            .is_behind = letters[2] == 'b',
             .heard_ms_ago = heard_ms_ago(letters[2], node_id),
             .connected = alive,
         };
@@ -138,6 +143,7 @@ static void test_rows(void **state)
         {"admitted, not yet in raft", "mva j-d", MEMBERSHIP_ADD, 2},
         {"a spare gets the data", "mva jpd", MEMBERSHIP_STANDBY, 2},
         {"it has not caught up", "mva jsl", MEMBERSHIP_NOTHING, 0},
+        {"it lacks few entries, but many bytes", "mva jsb", MEMBERSHIP_NOTHING, 0},
         {"it has caught up", "mva jsa", MEMBERSHIP_CONFIRM, 2},
         {"one lags, and the next one is not kept waiting", "mva jsl j-d", MEMBERSHIP_ADD, 3},
         {"two members: one votes", "mva msa", MEMBERSHIP_NOTHING, 0},

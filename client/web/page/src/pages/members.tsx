@@ -3,7 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { byName, cluster } from '../live/cluster';
 import { useReply } from '../live/reply';
 import { Button, Dialog, Field, Menu } from '../show/controls';
@@ -143,10 +143,16 @@ export function Command({ text }: { text: string }) {
 function AddMachine({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState('');
   const [token, setToken] = useState('');
-  const [joined, setJoined] = useState(false);
-  useEffect(() => {
-    setJoined(Boolean(token && cluster.value?.members.some(member => member.name === name)));
-  }, [cluster.value]);
+  const [earlier, setEarlier] = useState<string[]>([]); /* The nodes that were members before the token was made. */
+  const members = cluster.value?.members ?? [];
+  const arrival = members.find(
+    one => one.name === name.trim() && one.standing !== 'removed' && !earlier.includes(one.node_id),
+  );
+  const joined = arrival?.standing === 'member';
+  const makeToken = async () => {
+    setEarlier(members.filter(one => one.standing === 'member').map(one => one.node_id));
+    setToken((await call('cluster.token.create', { for_name: name.trim(), ttl_s: 3600 })).token);
+  };
   if (token) {
     return (
       <Dialog
@@ -164,8 +170,9 @@ function AddMachine({ onClose }: { onClose: () => void }) {
         <Command text="muster registration deregister" />
         <p class="row" role="status">
           <span class={`dot ${joined ? '' : 'o'}`} />
-          {joined ? t('machine_joined', { name }) : t('machine_awaited', { name })}
+          {t(joined ? 'machine_joined' : arrival ? 'machine_joining' : 'machine_awaited', { name })}
         </p>
+        {!joined && arrival?.catching_up && <Transfer member={arrival} />}
       </Dialog>
     );
   }
@@ -177,7 +184,7 @@ function AddMachine({ onClose }: { onClose: () => void }) {
       ok={t('make_token')}
       does="cluster.token.create"
       stays
-      onOk={async () => setToken((await call('cluster.token.create', { for_name: name.trim(), ttl_s: 3600 })).token)}
+      onOk={makeToken}
       onClose={onClose}
     >
       <Field

@@ -533,6 +533,7 @@ export const sentences = {
     'そのノードが単独で Cisco XDR に登録されている場合は、先に登録を解除してください。そのレポートとトラッキングは Cisco XDR に表示されなくなります:',
   ],
   machine_awaited: ['Waiting for {name} …', '{name} を待っています…'],
+  machine_joining: ['{name} is joining …', '{name} は参加の途中です…'],
   machine_joined: ['{name} has joined the cluster.', '{name} がメンバーになりました。'],
   remove_title: ['Remove {name}?', '{name} を削除しますか?'],
   remove_raises_level: [
