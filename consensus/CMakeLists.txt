@@ -39,9 +39,11 @@ add_room(consensus
         peers/raft_wire_encode.c
         peers/transfer_meter.c
         backlog.c
+        backlog_entry.c
         batch.c
         batch_compression.c
         catch_up.c
+        catch_up_backlog.c
         catch_up_failures.c
         catch_up_leader.c
         hearing.c

@@ -1,11 +1,12 @@
 /*
- * The backlog: committed entries in a file, for a member that catches up for longer than the log
- * fits into the leader's memory. The leader appends, the member gets the file's end and reads it.
+ * The backlog: applied entries in a row of files, for members that lack what was cut from the log. catch_up_backlog.c
+ * says how much is kept. A member gets a part of one file at a time.
  *
- *     entry   u32 checksum (CRC-32C of all that follows), u32 size, u64 index, the entry's bytes
+ * A file is named backlog-FIRST-BEGUN, by its first index and by when it was begun (ms since 1970), both in hexadecimal.
+ * backlog_entry.h has its content.
  *
- * Numbers are little-endian, and indexes follow one another. An entry of Raft's own has no bytes.
- * The file is never synced and does not outlive the process: without it, the member gets an image.
+ * The files are never synced. A start cuts the newest one behind its last whole entry, and reads no other. A member that
+ * is sent a damaged entry notices that, and fetches the state instead.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -18,47 +19,63 @@
 #include "base/slice.h"
 #include "base/status.h"
 
-#define BACKLOG_HEADER_SIZE 16U
+struct uv_loop_s;
+
+struct backlog_file {
+    uint64_t first_index;
+    uint64_t begun_at_ms;
+    uint64_t size;
+};
 
 /* Zero-initialised is closed. */
 struct backlog {
-    bool is_open;
+    /* Files are removed on its threads. NULL: at once. */
+    struct uv_loop_s *loop;
+    /* Borrowed. */
+    const char *directory;
+    /* Of struct backlog_file, the oldest first. */
+    struct buffer files;
+    /* The newest file takes more entries, through `fd`. */
+    bool is_writing;
     int fd;
-    uint64_t first_index;
+    /* Of the entry to be appended next. 0 after opening a folder without files. */
     uint64_t next_index;
+    /* Bytes of all files. */
     uint64_t size;
-    struct buffer marks; /* Where some entries begin, one for each MiB. */
 };
 
-/* Begin an empty file, whose first entry will have this index. */
-MUST_USE struct status backlog_create(struct backlog *backlog, const char *path,
-                                      uint64_t first_index);
+/* Find the files of this folder. What cannot be used is removed, so this never fails. */
+void backlog_open(struct backlog *backlog, const char *directory);
 
-/* Append the entry of `next_index`. STATUS_FULL once the file is larger than what it leaves free.
- * After a failure it can only be closed. */
-MUST_USE struct status backlog_append(struct backlog *backlog, struct slice entry);
-
-/* Where to read in order to get all entries after `index`, and a few before it. False if the next
- * one is not in the file. */
-bool backlog_find(const struct backlog *backlog, uint64_t index, uint64_t *offset);
-
+/* The files stay. */
 void backlog_close(struct backlog *backlog);
 
-/* Zero-initialised is closed. */
-struct backlog_reader {
-    bool is_open;
-    int fd;
-    uint64_t offset;
-    struct buffer bytes;
-};
+size_t backlog_file_count(const struct backlog *backlog);
+struct backlog_file backlog_file_at(const struct backlog *backlog, size_t number);
 
-MUST_USE struct status backlog_reader_open(struct backlog_reader *reader, const char *path);
+/* Of the oldest entry; `next_index` if there is none. */
+uint64_t backlog_first_index(const struct backlog *backlog);
 
-/* The next entry, which is valid until the next call. STATUS_NOT_FOUND at the end of the file,
- * STATUS_CORRUPT if it does not verify. */
-MUST_USE struct status backlog_read(struct backlog_reader *reader, uint64_t *index,
-                                    struct slice *entry);
+/* The index after the last entry of a file. */
+uint64_t backlog_file_end(const struct backlog *backlog, size_t number);
 
-void backlog_reader_close(struct backlog_reader *reader);
+/* Append the entry of `next_index`, to a new file if the last one was ended. After a failure, only clearing is left. */
+MUST_USE struct status backlog_append(struct backlog *backlog, struct slice entry, uint64_t now_ms);
+
+/* The next entry begins a new file. */
+void backlog_end_file(struct backlog *backlog);
+
+void backlog_remove_oldest(struct backlog *backlog);
+
+/* Remove all files, and go on with this index. */
+void backlog_clear(struct backlog *backlog, uint64_t next_index);
+
+/* About how many bytes the entries after `index` have. */
+uint64_t backlog_size_after(const struct backlog *backlog, uint64_t index);
+
+/* Open the file that has the entry after `index`. Its next `*size` bytes have that entry and those that follow it there,
+ * up to `last_index`. The caller closes `*fd`. STATUS_NOT_FOUND if that entry is not kept; STATUS_CORRUPT or STATUS_IO. */
+MUST_USE struct status backlog_open_part(const struct backlog *backlog, uint64_t index,
+                                         uint64_t last_index, int *fd, uint64_t *size);
 
 #endif

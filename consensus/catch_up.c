@@ -13,7 +13,7 @@
  * The leader sends the pieces that the file lacks, or a whole image if either end is too old for pieces.
  * The follower tries again by itself, as long as the same leader leads; a new leader makes an offer of
  * its own. If the leader still has the entries that follow the follower's state, in its backlog
- * (catch_up_leader.c), it sends those instead. They are committed, so they go straight to the machine,
+ * (catch_up_backlog.c), it sends those instead, a file with each fetch. They are committed, so they go straight to the machine,
  * which is then ahead of the log as after a state transfer.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -158,7 +158,11 @@ static void end_backlog(struct consensus *node, struct status status)
     if (failed(status)) {
         catch_up_say(node, 0, status.message);
         retry_later(node);
-    } else if (images->held && is_needless(node, &images->message.raft.install_snapshot)) {
+        return;
+    }
+    images->request.attempts = (struct peer_attempts){0};
+    images->pause_ms = 0;
+    if (images->held && is_needless(node, &images->message.raft.install_snapshot)) {
         pass_offer(node);
     }
 }
@@ -173,6 +177,7 @@ static struct status apply_entry(struct consensus *node, uint64_t index, struct 
         return fail(STATUS_CORRUPT, "the backlog lacks entry %llu",
                     (unsigned long long)machine_index(node) + 1);
     }
+    node->lags.taken_size += entry.size;
     struct status status = entry.size == 0 ? machine->apply(machine->context, index, NULL, 0, NULL)
                                            : propose_apply_entry(node, index, entry);
     if (failed(status)) {
@@ -239,6 +244,7 @@ static void on_whole(struct consensus *node)
     (void)snprintf(words, sizeof words, "the state is installed, within %llu ms",
                    (unsigned long long)node->install_time_us_max / 1000U);
     node->snapshots_installed++;
+    node->lags.own = (struct lag_meter){0};
     images->distrusts_backlog = false;
     catch_up_say(node, node_id, words);
     pass_offer(node);
@@ -326,7 +332,7 @@ static void clean_files(struct consensus *node)
     uint64_t now_ms = node_now_ms(node);
     /* A node that has restarted learns only from a leader whether it still needs its part. */
     if (images->held || node->event.leader_id == 0 || images->backlog.is_open ||
-        node->kept.backlog.is_open || peers_transfers(node->peers, transfers) > 0) {
+        node->kept.is_needed || peers_transfers(node->peers, transfers) > 0) {
         images->used_at_ms = now_ms;
         images->cleaned = false;
     } else if (!images->cleaned && now_ms - images->used_at_ms >= KEEP_FILES_MS) {
@@ -339,6 +345,7 @@ static void clean_files(struct consensus *node)
 void catch_up_turn(struct consensus *node)
 {
     struct images *images = &node->images;
+    catch_up_backlog_turn(node);
     apply_some(node);
     bool waits = images->held && !images->fetching && !images->backlog.is_open;
     bool is_due = waits && node_now_ms(node) >= images->retry_at_ms;
@@ -355,7 +362,7 @@ void catch_up_turn(struct consensus *node)
 
 bool catch_up_is_busy(const struct consensus *node)
 {
-    return can_apply(node) || catch_up_has_to_copy(node);
+    return can_apply(node);
 }
 
 struct status catch_up_open(struct consensus *node)
@@ -374,6 +381,7 @@ struct status catch_up_open(struct consensus *node)
     (void)unlink(gone);
     images->used_at_ms = node_now_ms(node);
     catch_up_leader_open(node);
+    catch_up_backlog_open(node);
     return image_spool_create(&options, &node->spool);
 }
 
@@ -381,6 +389,6 @@ void catch_up_close(struct consensus *node)
 {
     drop_offer(node);
     backlog_reader_close(&node->images.backlog);
-    catch_up_leader_close(node);
+    catch_up_backlog_close(node);
     image_spool_destroy(node->spool);
 }

@@ -21,6 +21,8 @@ struct node_peer {
     uint64_t heard_ms;
     bool heard;
     uint64_t round; /* The highest that it echoed. */
+    /* What it had applied when it was last sent a part of the backlog; 0 if it never was, or got the state instead. */
+    uint64_t backlog_index;
 };
 
 /* Zeroed: nothing was heard in any term. */

@@ -57,25 +57,64 @@ static bool is_behind(const struct consensus *node, unsigned server)
             raft_view_size(raft, match, raft->commit_index) > guard_window_size(node->guard, id));
 }
 
-static void look_at_member(struct consensus *node, unsigned server)
+/* Bytes of the committed entries after `index`. */
+static uint64_t size_after(const struct consensus *node, uint64_t index)
 {
     const struct raft *raft = &node->raft;
-    struct lag_meter *lag = &node->lags.members[server];
+    return raft_view_entry(raft, index + 1) != NULL
+               ? raft_view_size(raft, index, raft->commit_index)
+               : backlog_size_after(&node->kept.backlog, index);
+}
+
+/* Bytes of a part of the backlog that have gone out to this member, while the rest follows. */
+static uint64_t backlog_sent_size(const struct consensus *node, raft_id id)
+{
+    struct peer_transfer transfers[PEER_TRANSFERS_MAX];
+    size_t count = peers_transfers(node->peers, transfers);
+    for (size_t i = 0; i < count; i++) {
+        if (transfers[i].node_id == id && transfers[i].is_backlog) {
+            return transfers[i].done_size;
+        }
+    }
+    return 0;
+}
+
+/* The last entry that a member has, if it answers and gets the next ones from the log or the backlog; else 0. */
+static uint64_t find_place(const struct consensus *node, unsigned server)
+{
+    const struct raft *raft = &node->raft;
     raft_id id = raft->configuration.servers[server].id;
-    raft_index index = raft->leader_state.progress[server].match_index;
-    if (!node_peer_answers(node, id) || !is_behind(node, server) || index == 0 ||
-        raft_view_entry(raft, index + 1) == NULL) {
+    raft_index match = raft->leader_state.progress[server].match_index;
+    if (!node_peer_answers(node, id) || !is_behind(node, server)) {
+        return 0;
+    }
+    uint64_t backlog_index = node_peer_find(node, id)->backlog_index;
+    if (backlog_index > 0 && backlog_index >= match) {
+        return backlog_index;
+    }
+    return raft_view_entry(raft, match + 1) != NULL ? match : 0;
+}
+
+static void look_at_member(struct consensus *node, unsigned server)
+{
+    struct lag_meter *lag = &node->lags.members[server];
+    raft_id id = node->raft.configuration.servers[server].id;
+    uint64_t index = find_place(node, server);
+    if (index == 0) {
         *lag = (struct lag_meter){0};
         return;
     }
     (void)begin_if_new(node, lag, id, index);
+    uint64_t left_size = size_after(node, index);
     if (index > lag->index) {
-        lag->size += raft_view_size(raft, lag->index, index);
+        lag->size += number_minus(size_after(node, lag->index), left_size);
         lag->index = index;
+    }
+    uint64_t done_size = number_max(lag->meter.done_size, lag->size + backlog_sent_size(node, id));
+    if (done_size > lag->meter.done_size) {
         lag->moved_at_ms = node_now_ms(node);
     }
-    transfer_meter_note(&lag->meter, lag->size,
-                        lag->size + raft_view_size(raft, index, raft->commit_index),
+    transfer_meter_note(&lag->meter, done_size, number_max(done_size, lag->size + left_size),
                         node_now_ms(node));
 }
 
@@ -92,22 +131,35 @@ void lag_describe_member(const struct consensus *node, unsigned server,
 
 /* ---- On the member ---- */
 
+void lag_on_entries(struct consensus *node, const struct raft_append_entries *message)
+{
+    node->lags.leader_commit = number_max(node->lags.leader_commit, message->leader_commit);
+    for (unsigned i = 0; i < message->n_entries; i++) {
+        node->lags.taken_size += message->entries[i].buf.len;
+    }
+}
+
 static void look_at_self(struct consensus *node)
 {
+    const struct machine *machine = &node->options.machine;
+    const struct images *images = &node->images;
     struct lags *lags = &node->lags;
     struct lag_meter *lag = &lags->own;
-    struct peers_statistics peers;
-    uint64_t index = raft_view_last(&node->raft);
-    if (node_leader_is_silent(node) || index >= lags->leader_commit || node->images.held) {
+    uint64_t index =
+        number_max(raft_view_last(&node->raft), machine->applied_index(machine->context));
+    if (node_leader_is_silent(node) || index >= lags->leader_commit ||
+        (images->fetching && images->request.kind == PEER_PIECES)) {
         *lag = (struct lag_meter){0};
         return;
     }
-    peers_statistics(node->peers, &peers);
     if (begin_if_new(node, lag, node->raft.id, index)) {
-        lags->received_before_size = peers.bytes_received;
+        lags->taken_size = 0;
+    }
+    if (images->fetching && images->request.kind == PEER_BACKLOG) {
+        lag->moved_at_ms = node_now_ms(node);
     }
     if (index > lag->index) {
-        lag->size = peers.bytes_received - lags->received_before_size;
+        lag->size = lags->taken_size;
         lag->index = index;
         lag->moved_at_ms = node_now_ms(node);
         uint64_t left_size = lag->size / (index - lag->first_index) * (lags->leader_commit - index);

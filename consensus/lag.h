@@ -1,5 +1,5 @@
 /*
- * How far a member is that catches up by entries, for the status at both ends. A state transfer has figures of its own.
+ * How far a member is that catches up by the log or a backlog, for the status at both ends. A state transfer has figures of its own.
  *
  * A member is *behind* while it lacks more committed entries than its window lets out at once (guard/guard_window.c).
  * The leader counts the bytes. The member knows only how many entries it lacks, and estimates their size from those that
@@ -10,6 +10,7 @@
 #ifndef LAG_H
 #define LAG_H
 
+#include <raft.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -32,11 +33,14 @@ struct lag_meter {
 struct lags {
     /* On a leader, by the place in the configuration. */
     struct lag_meter members[CONSENSUS_NODES_MAX];
-    /* On a follower, with the highest commit index that a leader has told, and the bytes received before `own` began. */
+    /* On a follower, with the highest commit index that a leader has told, and the bytes of entries taken since `own`
+     * began. */
     struct lag_meter own;
     uint64_t leader_commit;
-    uint64_t received_before_size;
+    uint64_t taken_size;
 };
+
+void lag_on_entries(struct consensus *node, const struct raft_append_entries *message);
 
 /* With each tick. */
 void lag_tick(struct consensus *node);

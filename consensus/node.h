@@ -9,7 +9,7 @@
  *     membership.c  who takes part, and handing over
  *     snapshot.c    when the log is cut
  *     catch_up.c    catching up by a state transfer; catch_up_leader.c: what the leader keeps for that;
- *                   catch_up_failures.c: transfers that keep failing
+ *                   catch_up_backlog.c: what every member keeps to spare one; catch_up_failures.c: transfers that keep failing
  *     lag.c         how far a member is that catches up by entries
  *     inspect.c     what an operator sees
  *
@@ -30,6 +30,7 @@
 #include <uv.h>
 
 #include "backlog.h"
+#include "backlog_entry.h"
 #include "batch.h"
 #include "batch_compression.h"
 #include "consensus/consensus.h"
@@ -50,7 +51,7 @@
 
 #define NODE_PATH_SIZE 512U
 
-/* Bytes of a backlog that are written or applied in one turn of the loop. */
+/* Bytes of a backlog that are applied in one turn of the loop. */
 #define CATCH_UP_STEP_SIZE (512U << 10U)
 
 struct entry;  /* propose.c: one entry of ours on the way. */
@@ -91,15 +92,23 @@ struct images { /* Catching up by a state transfer. */
     uint64_t used_at_ms; /* The files, last. */
 };
 
-struct kept_log {        /* By a leader, for members that catch up. */
-    bool is_needed;      /* As last seen; looked at next ... */
-    uint64_t look_at_ms; /* ... then. */
-    bool hurries;        /* Images are sent without a limit of their rate. */
-    bool gave_up;        /* No new backlog until the log has been cut. */
-    uint64_t backlog_plain_size;
+/* For members that catch up. */
+struct kept_log {
+    /* On a leader: a member that answers would be left behind by a cut. It is looked at again at `look_at_ms`. */
+    bool is_needed;
+    uint64_t look_at_ms;
+    /* Transfers are sent without a limit of their rate. */
+    bool hurries;
+    /* The version of the image that was served last, and the first entry that the backlog needs to continue it. */
+    uint64_t image_version;
+    uint64_t image_next_index;
+
     struct backlog backlog;
-    uint64_t image_version; /* The backlog continues images of this version. */
-    char path[NODE_PATH_SIZE];
+    struct machine_backlog_limits limits;
+    uint64_t ask_at_ms;
+    uint64_t trim_at_ms;
+    /* As of the last trimming, the disk had room for a backlog. */
+    bool has_room;
 };
 
 struct consensus {
@@ -278,15 +287,24 @@ void catch_up_on_image_failed(void *context, uint64_t node_id, struct status rea
 
 /* ---- catch_up_leader.c ---- */
 void catch_up_leader_open(struct consensus *node);
-void catch_up_leader_close(struct consensus *node);
 /* A follower that is catching up would need another image if the log were cut now, as it is due. */
 bool catch_up_holds_log(struct consensus *node, bool is_due);
-bool catch_up_has_to_copy(const struct consensus *node);
 void catch_up_before_cut(struct consensus *node);
 /* For struct peers_options. */
 uint64_t catch_up_image_version(void *context, uint64_t needed_index);
 struct status catch_up_image_open(void *context, uint64_t version, const atomic_bool *cancelled,
                                   int *fd);
-int catch_up_backlog_open(void *context, uint64_t applied_index, uint64_t *size);
+
+/* ---- catch_up_backlog.c ---- */
+void catch_up_backlog_open(struct consensus *node);
+void catch_up_backlog_close(struct consensus *node);
+void catch_up_backlog_turn(struct consensus *node);
+/* Copy the entries that were applied since the last call. */
+void catch_up_backlog_copy(struct consensus *node);
+/* Remove all entries, and keep none up to this index later. */
+void catch_up_backlog_end(struct consensus *node, uint64_t index);
+/* For struct peers_options. */
+int catch_up_backlog_open_part(void *context, uint64_t node_id, uint64_t applied_index,
+                               uint64_t *size);
 
 #endif

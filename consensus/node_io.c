@@ -10,7 +10,6 @@
 
 #include "base/alloc.h"
 #include "base/fault.h"
-#include "base/number.h"
 #include "base/random.h"
 #include "guard/raft_view.h"
 #include "log_io.h"
@@ -393,8 +392,7 @@ static void on_message(void *context, struct raft_wire_message *message)
     switch (message->raft.type) {
     case RAFT_IO_APPEND_ENTRIES:
         leave_out_entries(node, &message->raft.append_entries);
-        node->lags.leader_commit =
-            number_max(node->lags.leader_commit, message->raft.append_entries.leader_commit);
+        lag_on_entries(node, &message->raft.append_entries);
         note_leader(node, message->raft.append_entries.term, message->round);
         break;
     case RAFT_IO_INSTALL_SNAPSHOT:
@@ -494,7 +492,7 @@ struct status node_io_open_peers(struct consensus *node, const struct consensus_
         .on_image_failed = catch_up_on_image_failed,
         .image_version = catch_up_image_version,
         .image_open = catch_up_image_open,
-        .backlog_open = catch_up_backlog_open,
+        .backlog_open = catch_up_backlog_open_part,
         .on_image = catch_up_say,
         .image_rate_max = options->catch_up_rate_max,
         .address = options->address,

@@ -278,6 +278,11 @@ struct status propose_apply_entry(struct consensus *node, uint64_t index, struct
     if (failed(status)) {
         return status;
     }
+    for (size_t i = 0; i < count && machine->ends_backlog != NULL; i++) {
+        if (machine->ends_backlog(proposals->commands[i])) {
+            catch_up_backlog_end(node, index);
+        }
+    }
     return machine->apply(machine->context, index, proposals->commands, count, proposals->outcomes);
 }
 

@@ -69,6 +69,7 @@ add_room(server
         node/inspector.c
         node/issue.c
         node/machine.c
+        node/machine_backlog.c
         node/machine_pieces.c
         node/names.c
         node/pace.c

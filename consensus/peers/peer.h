@@ -101,9 +101,9 @@ struct peers_options {
     /* As image_spool_get(). On a thread of its own. NULL: no images are served. */
     struct status (*image_open)(void *context, uint64_t version, const atomic_bool *cancelled,
                                 int *fd);
-    /* A file whose next `*size` bytes have the entries after this index (backlog.h), and which is
+    /* A file whose next `*size` bytes have entries that follow this index (backlog.h), and which is
      * served instead of an image; -1 if there is none. NULL: never. */
-    int (*backlog_open)(void *context, uint64_t applied_index, uint64_t *size);
+    int (*backlog_open)(void *context, uint64_t node_id, uint64_t applied_index, uint64_t *size);
     /* Something about a transfer that an operator may want to read. NULL: ignored. */
     void (*on_image)(void *context, uint64_t node_id, const char *words);
 
@@ -272,6 +272,7 @@ void peers_set_image_rate(struct peers *peers, uint64_t bytes_per_s);
 struct peer_transfer {
     uint64_t node_id;    /* At the other end. */
     bool sending;        /* From here to there. */
+    bool is_backlog;     /* Entries instead of the state; known to the sender only. */
     uint64_t done_size;  /* Bytes that are there. */
     uint64_t total_size; /* 0: not known yet, the transfer is being prepared. */
     uint64_t rate;       /* Bytes per second. */

@@ -243,7 +243,8 @@ struct peer_transfer image_source_progress(const struct link *link)
 {
     const struct image_source *source = link->source;
     const struct peers *peers = link->peers;
-    struct peer_transfer transfer = {.node_id = link->node_id, .sending = true};
+    struct peer_transfer transfer = {
+        .node_id = link->node_id, .sending = true, .is_backlog = source->is_backlog};
     if (source->begun) {
         size_t unsent_size = stream_unsent_size(link->stream);
         uint64_t sent_size = source->size < unsent_size ? 0 : source->size - unsent_size;
@@ -303,13 +304,13 @@ static struct status start(struct image_source *source)
 }
 
 /* A file whose next `size` bytes are the entries that the peer needs; its fd is -1 if there is none. */
-struct backlog_file {
+struct backlog_part {
     int fd;
     uint64_t size;
 };
 
 static struct status make(struct link *link, const struct frame_ask *ask,
-                          struct backlog_file backlog)
+                          struct backlog_part backlog)
 {
     struct peers *peers = link->peers;
     const struct peers_options *options = &peers->options;
@@ -325,8 +326,10 @@ static struct status make(struct link *link, const struct frame_ask *ask,
     source->backlog_fd = backlog.fd;
     source->total = backlog.size;
     source->is_backlog = backlog.fd >= 0;
-    source->version = options->image_version(
-        options->context, ask->needed_index > 0 ? ask->needed_index : UINT64_MAX);
+    if (!source->is_backlog) {
+        source->version = options->image_version(
+            options->context, ask->needed_index > 0 ? ask->needed_index : UINT64_MAX);
+    }
     source->asked_size = ask->size;
     memcpy(source->asked_digest, ask->digest, IMAGE_DIGEST_SIZE);
     source->digest = EVP_MD_CTX_new();
@@ -354,9 +357,10 @@ static struct status make(struct link *link, const struct frame_ask *ask,
 static struct status choose_source(struct link *link, const struct frame_ask *ask)
 {
     const struct peers_options *options = &link->peers->options;
-    struct backlog_file backlog = {.fd = -1};
+    struct backlog_part backlog = {.fd = -1};
     if (ask->needed_index > 0 && options->backlog_open != NULL) {
-        backlog.fd = options->backlog_open(options->context, ask->applied_index, &backlog.size);
+        backlog.fd = options->backlog_open(options->context, link->node_id, ask->applied_index,
+                                           &backlog.size);
     }
     if (backlog.fd < 0 && link->version >= FRAME_PIECES_VERSION && options->machine != NULL) {
         return piece_source_begin(link);

@@ -166,8 +166,12 @@ const struct config_row config_rows[] = {
            "Maximum rate of all state transfers from this node to members that catch up. 0: no "
            "limit."),
     NUMBER(catchup_log_max_mib, "256", 16, 65536, "MiB",
-           "Maximum uncompressed log kept, on disk and in memory, for a member that catches up. "
-           "Beyond it the member needs a new state transfer."),
+           "Maximum uncompressed log kept in memory for a member that catches up. Beyond it the "
+           "member gets the log from the backlog."),
+    NUMBER(catchup_backlog_percent, "10", 0, 100, "%",
+           "Size of the older log that this node keeps on disk for members that return, as a part "
+           "of its store. 0: a member that has missed more than the Raft log gets a state "
+           "transfer."),
     NUMBER(connections_max, "4096", 8, 65536, "connections",
            "Maximum number of open admin RPC connections."),
     NUMBER(connections_per_address_max, "256", 1, 65536, "connections",

@@ -71,6 +71,7 @@ struct config {
     uint64_t snapshot_after_mib;
     uint64_t catchup_rate_max_mib;
     uint64_t catchup_log_max_mib;
+    uint64_t catchup_backlog_percent;
     uint64_t connections_max;
     uint64_t connections_per_address_max;
     uint64_t connections_per_s_max;

@@ -14,6 +14,7 @@
 #include "base/log.h"
 #include "daemon.h"
 #include "inspector.h"
+#include "machine_backlog.h"
 #include "machine_pieces.h"
 
 #define MANIFEST_VERSION 1
@@ -200,6 +201,8 @@ struct machine machine_of(struct daemon *daemon)
         .size = machine_size,
         .image_install = machine_image_install,
         .room = machine_room,
+        .backlog_limits = machine_backlog_limits,
+        .ends_backlog = machine_backlog_is_ended_by,
         .allows_compression = machine_allows_compression,
         .address_of = machine_address_of,
         .peer_allowed = machine_peer_allowed,

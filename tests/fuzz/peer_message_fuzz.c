@@ -14,7 +14,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "backlog.h"
+#include "backlog_entry.h"
 #include "base/crc32c.h"
 #include "base/hex.h"
 #include "fuzz_input.h"
@@ -214,24 +214,20 @@ static void try_backlog(struct fuzz_input *input)
     static const char *const entries[] = {"first", "", "the third"};
     uint8_t bytes[BYTES_MAX];
     int fd = memfd_create("backlog", MFD_CLOEXEC);
-    struct backlog backlog = {.is_open = true, .fd = fd};
-    fuzz_must(buffer_try_append(&backlog.marks, (uint64_t[2]){0}, 16),
-              "a backlog has its first mark");
     for (size_t i = 0; i < 3; i++) {
-        fuzz_must(!failed(backlog_append(&backlog, slice_of(entries[i]))), "a backlog is written");
+        fuzz_must(!failed(backlog_write(fd, i, slice_of(entries[i]))), "a backlog is written");
     }
     size_t size = (size_t)pread(fd, bytes, sizeof bytes, 0);
     fuzz_patches(input, bytes, &size, sizeof bytes);
     fuzz_must(ftruncate(fd, 0) == 0 && pwrite(fd, bytes, size, 0) == (ssize_t)size,
               "it is changed");
-    struct backlog_reader reader = {.is_open = true, .fd = dup(fd)};
+    struct backlog_reader reader = {.is_open = true, .fd = fd};
     uint64_t index = 0;
     struct slice entry = {0};
     while (!failed(backlog_read(&reader, &index, &entry))) {
         fuzz_must(index < 3 && slice_equal(entry, slice_of(entries[index])), "an entry is whole");
     }
     backlog_reader_close(&reader);
-    backlog_close(&backlog);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

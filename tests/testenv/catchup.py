@@ -3,6 +3,7 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import base64
+import pathlib
 import random
 import re
 from collections.abc import Callable
@@ -67,8 +68,24 @@ def sent_sizes(node: Node) -> list[int]:
         return [int(size) for size in re.findall(r"sent (\d+) bytes of a state", file.read())]
 
 
+def backlog_files(node: Node) -> list[pathlib.Path]:
+    return sorted(pathlib.Path(node.data).glob("*/log/backlog-*"))
+
+
+def backlog_size(node: Node) -> int:
+    """FileNotFoundError while the node removes a file."""
+    return sum(path.stat().st_size for path in backlog_files(node))
+
+
+def remove_backlogs(nodes: list[Node]) -> None:
+    """A member that has missed a cut of the log then needs a state transfer, whichever of these nodes leads."""
+    for node in nodes:
+        for path in backlog_files(node):
+            path.unlink(missing_ok=True)
+
+
 def leave_behind(cluster: Cluster, late: Node, filler: Filler, size: int) -> Node:
-    """Stop the member, and write so much without it. Gives the leader."""
+    """Stop the member, and write so much without it that it needs a state transfer. Gives the leader."""
     # A leader that has heard from the member lately would keep the log for it.
     cluster.kill_together(cluster.running())
     for node in cluster.nodes:
@@ -76,6 +93,7 @@ def leave_behind(cluster: Cluster, late: Node, filler: Filler, size: int) -> Nod
             node.start()
     leader = cluster.leader()
     filler.until(leader, lambda: True, size)
+    remove_backlogs(cluster.running())
     return leader
 
 

@@ -77,6 +77,14 @@ struct machine_pieces {
     void (*receiver_close)(void *receiver);
 };
 
+/* How much closed log a member keeps for others that return (consensus/catch_up_backlog.c). */
+struct machine_backlog_limits {
+    uint64_t size_max;
+    uint64_t age_max_ms;
+    /* The backlog gives way so that so many bytes of the disk stay free. */
+    uint64_t free_size_min;
+};
+
 /* The replicated state machine, as the server supplies it. */
 struct machine {
     void *context;
@@ -122,6 +130,12 @@ struct machine {
      * often: it must be cheap.
      */
     struct status (*room)(void *context, bool follower);
+
+    /* May be NULL: closed log is kept only while a member catches up. Asked every ten seconds. */
+    struct machine_backlog_limits (*backlog_limits)(void *context);
+
+    /* May be NULL: no. Whether this command removes something that must not stay in the backlog. */
+    bool (*ends_backlog)(struct slice command);
 
     /* May be NULL: no. Whether all members, and all that can join, read compressed entries. */
     bool (*allows_compression)(void *context);
@@ -189,7 +203,7 @@ struct consensus_options {
     size_t snapshot_after_size;     /* 64 MiB of log since the last snapshot. */
     size_t snapshot_trailing_count; /* 4096 entries kept behind a snapshot for slow followers. */
     /* 256 MiB of log since the last snapshot that are kept, in memory for a follower that is
-     * catching up. More goes to a file. */
+     * catching up. What is cut beyond that is in the backlog. */
     size_t catch_up_log_max;
     uint64_t
         catch_up_rate_max;   /* Bytes per second of all transfers from this node; 0: unlimited. */

@@ -19,7 +19,7 @@ import time
 
 import pytest
 
-from testenv.catchup import MIB, Filler, caught_up, images_in_log, sent_sizes, wait_image
+from testenv.catchup import MIB, Filler, caught_up, images_in_log, remove_backlogs, sent_sizes, wait_image
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import check_replicas
@@ -55,9 +55,7 @@ def send_image(cluster, filler, size):
     late.stop()
     filler.until(leader, lambda: leader.status()["store_used"] > size)
     writer = SteadyWriter(leader.socket, "STEADY")
-    # For 30 s after it last heard the member, the leader would send its backlog instead of an image.
-    wait_for("the leader has given up the backlog",
-             lambda: not any("backlog" in names for _, _, names in os.walk(leader.data)), 60)
+    remove_backlogs(cluster.running())
     begun = time.monotonic()
     memory = MemoryWatch({leader.name: leader.process.pid})
     late.spawn()

@@ -24,6 +24,7 @@ import sys
 import threading
 import time
 
+from testenv.catchup import remove_backlogs
 from testenv.cluster import PASSING, Cluster, World
 from testenv.data_folder import check_lineages
 from testenv.fault import Mortal
@@ -255,6 +256,7 @@ class Killing:
         self.until(f"{heir.name} leads", lambda: self.cluster.leader() is heir,
                    lambda: self.ask(self.cluster.leader(), "cluster.transfer", {"name": heir.name}))
         transfers = self.transfers()
+        remove_backlogs(self.cluster.nodes)
         away.start()
         self.level()
         check(self.transfers() > transfers or len(self.dead) > deaths,

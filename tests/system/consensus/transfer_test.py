@@ -9,7 +9,8 @@ import pathlib
 
 import pytest
 
-from testenv.catchup import MIB, Filler, caught_up, images_in_log, leave_behind, sent_sizes, wait_image
+from testenv.catchup import (MIB, Filler, backlog_size, caught_up, images_in_log, leave_behind, sent_sizes,
+                             wait_image)
 from testenv.cluster import PASSING, STEADY, Cluster, Node, World
 from testenv.disk import Disk
 from testenv.ledger import check_replicas
@@ -105,7 +106,7 @@ def test_the_backlog_spares_a_second_image(world: World) -> None:
     """While a member of the previous release fetches an image, more is written than the leader's log holds.
 
     During the writes the member cannot open its part of the image, which stands for an image that takes long. Stopping
-    it would not do: the leader gives up a member that is silent for 30 s, and the writes may take longer."""
+    it would not do: for a member that is silent, the leader keeps only a tenth of its store."""
     current, world.build = world.build, release_build(PREVIOUS)
     cluster = Cluster(world, 3, snapshot_after_mib=1, catchup_rate_max_mib=1, catchup_log_max_mib=LOG_MAX_MIB,
                       **STEADY)
@@ -125,12 +126,11 @@ def test_the_backlog_spares_a_second_image(world: World) -> None:
     late.start()
     wait_for(f"{late.name} is offered the image again", lambda: images_in_log(late, "fetch an image: make"))
     filler.until(leader, lambda: True, (LOG_MAX_MIB + 4) * MIB)
-    backlogs = [path.stat().st_size for path in pathlib.Path(leader.data).rglob("backlog")]
-    check(backlogs and backlogs[0] > LOG_MAX_MIB * MIB, f"the sizes of backlogs: {backlogs}")
+    check(backlog_size(leader) > LOG_MAX_MIB * MIB, f"a backlog of {backlog_size(leader)} bytes")
     aside.replace(part)
     wait_for(f"{late.name} has caught up", lambda: caught_up(leader, late), 60, PASSING)
     check_replicas(cluster)
     check_equal("images that were installed", images_in_log(late, "an image is installed"), 1)
     check(images_in_log(leader, "catchup_rate_max_mib is lifted"), "the lifted rate limit is not logged")
     check(images_in_log(late, "receiving a backlog"), "no backlog was received")
-    wait_for("the backlog is removed", lambda: not list(pathlib.Path(leader.data).rglob("backlog*")))
+    wait_for("the backlog shrinks", lambda: backlog_size(leader) < LOG_MAX_MIB * MIB, 30, PASSING)

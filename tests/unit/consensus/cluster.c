@@ -79,6 +79,17 @@ static bool machine_allows_compression(void *context)
     return node->cluster->allows_compression;
 }
 
+static struct machine_backlog_limits machine_backlog_limits(void *context)
+{
+    const struct cluster_node *node = context;
+    return node->cluster->backlog_limits;
+}
+
+static bool machine_ends_backlog(struct slice command)
+{
+    return command.size == CLUSTER_ERASING_SIZE;
+}
+
 static uint64_t machine_size(void *context)
 {
     const struct cluster_node *node = context;
@@ -215,6 +226,10 @@ struct status cluster_try_open(struct cluster *cluster, int number, bool bootstr
                                        .allows_compression = machine_allows_compression,
                                        .address_of = machine_address_of,
                                        .peer_allowed = machine_peer_allowed};
+    options.machine.ends_backlog = machine_ends_backlog;
+    if (cluster->backlog_limits.age_max_ms != 0) {
+        options.machine.backlog_limits = machine_backlog_limits;
+    }
     options.on_event = on_event;
     options.on_fatal = on_fatal;
     options.context = node;

@@ -49,6 +49,9 @@ struct cluster_node {
     unsigned installs; /* Images installed. */
 };
 
+/* A command of this size ends the backlog. */
+#define CLUSTER_ERASING_SIZE 77U
+
 struct cluster {
     uv_loop_t loop;
     struct pki_identity ca;
@@ -56,6 +59,8 @@ struct cluster {
     struct cluster_node nodes[CLUSTER_NODES_MAX];
     struct consensus_options options; /* Used for each node that is opened; zero: quick defaults. */
     bool allows_compression;
+    /* For nodes that are opened from now on, if `age_max_ms` is set. */
+    struct machine_backlog_limits backlog_limits;
 };
 
 /* Make the identities and folders of `count` nodes; none is opened. */

@@ -6,6 +6,7 @@
 #include "cluster.h"
 
 #include <fcntl.h>
+#include <glob.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -516,10 +517,43 @@ static void write_until_cut(uint64_t count)
     CHECK_U64(cluster_propose(&cluster, 0, 1, 128, NULL), 1);
 }
 
-/* Node 2 gets an image so large that the leader cuts its log several times meanwhile. The leader gives
- * up a backlog that outgrows these 8 MiB, so a test that needs it must limit what it writes: unchecked,
+static void find_backlog(int number, glob_t *out)
+{
+    char pattern[SCRATCH_PATH_SIZE + 16];
+    (void)snprintf(pattern, sizeof pattern, "%s/backlog-*", cluster.nodes[number].directory);
+    int code = glob(pattern, 0, NULL, out);
+    CHECK(code == 0 || code == GLOB_NOMATCH);
+}
+
+/* Bytes of a node's backlog on the disk. */
+static uint64_t backlog_size(int number)
+{
+    glob_t files = {0};
+    uint64_t size = 0;
+    find_backlog(number, &files);
+    for (size_t i = 0; i < files.gl_pathc; i++) {
+        struct stat file;
+        size += stat(files.gl_pathv[i], &file) == 0 ? (uint64_t)file.st_size : 0;
+    }
+    globfree(&files);
+    return size;
+}
+
+static bool is_backlog_below(struct cluster *unused, void *size)
+{
+    (void)unused;
+    return backlog_size(0) < *(const uint64_t *)size;
+}
+
+static void wait_backlog_below(uint64_t size)
+{
+    CHECK(cluster_wait(&cluster, is_backlog_below, &size));
+}
+
+/* Node 2 gets an image so large that the leader cuts its log several times meanwhile. The leader keeps
+ * no more of a backlog than these 8 MiB, so a test that needs it must limit what it writes: unchecked,
  * that much is written before the next offer. */
-static void outwrite_an_image(char backlog[SCRATCH_PATH_SIZE + 16])
+static void outwrite_an_image(void)
 {
     make_patient(3);
     cluster.options.snapshot_after_size = 32 << 10;
@@ -536,14 +570,7 @@ static void outwrite_an_image(char backlog[SCRATCH_PATH_SIZE + 16])
     CHECK(cluster_wait(&cluster, serves, &cluster.nodes[0]));
     cluster_link(&cluster, 0, 2, false);
     write_until_cut(5);
-    (void)snprintf(backlog, SCRATCH_PATH_SIZE + 16, "%s/backlog", cluster.nodes[0].directory);
-    CHECK(access(backlog, F_OK) == 0);
-}
-
-static bool is_removed(struct cluster *unused, void *path)
-{
-    (void)unused;
-    return access(path, F_OK) != 0;
+    CHECK(backlog_size(0) > 1 << 20);
 }
 
 static bool has_installed(struct cluster *unused, void *node)
@@ -562,11 +589,10 @@ static bool receives_backlog(struct cluster *unused, void *node)
  * new end, and no second image. */
 static void test_backlog(void **state)
 {
-    char backlog[SCRATCH_PATH_SIZE + 16];
     struct consensus_status status;
     struct cluster_node *late = &cluster.nodes[2];
     (void)state;
-    outwrite_an_image(backlog);
+    outwrite_an_image();
     cluster_link(&cluster, 0, 2, true);
     CHECK(cluster_wait(&cluster, receives_backlog, late));
     uint64_t applied = late->state.applied;
@@ -579,7 +605,7 @@ static void test_backlog(void **state)
     CHECK_U64(late->replays, 0);
     consensus_status(late->consensus, &status);
     CHECK(status.images_resumed > 0);
-    CHECK(cluster_wait(&cluster, is_removed, backlog));
+    wait_backlog_below(1 << 20);
 
     cluster_close(&cluster, 2);
     cluster_open(&cluster, 2, false);
@@ -591,9 +617,8 @@ static void test_backlog(void **state)
 /* A restart forgets the leader's offer. The next one must not wait for an election time-out. */
 static void test_restart_in_image(void **state)
 {
-    char backlog[SCRATCH_PATH_SIZE + 16];
     (void)state;
-    outwrite_an_image(backlog);
+    outwrite_an_image();
     cluster_close(&cluster, 2);
     cluster_open(&cluster, 2, false);
     cluster_link(&cluster, 0, 2, true);
@@ -627,10 +652,9 @@ static void mend_link_from_member(struct cluster_node *late)
 
 static void test_restart_in_backlog(void **state)
 {
-    char backlog[SCRATCH_PATH_SIZE + 16];
     struct cluster_node *late = &cluster.nodes[2];
     (void)state;
-    outwrite_an_image(backlog);
+    outwrite_an_image();
     mend_link_from_member(late);
     CHECK(cluster_wait(&cluster, receives_backlog, late));
     cluster_close(&cluster, 2);
@@ -643,14 +667,16 @@ static void test_restart_in_backlog(void **state)
 /* A byte changes on the leader's disk: the member gets a second image, not a wrong entry. */
 static void test_damaged_backlog(void **state)
 {
-    char backlog[SCRATCH_PATH_SIZE + 16];
     uint8_t byte = 0;
     (void)state;
-    outwrite_an_image(backlog);
-    int fd = open(backlog, O_RDWR | O_CLOEXEC);
-    CHECK(pread(fd, &byte, 1, 700 << 10) == 1);
+    outwrite_an_image();
+    glob_t files = {0};
+    find_backlog(0, &files);
+    int fd = open(files.gl_pathv[files.gl_pathc / 2], O_RDWR | O_CLOEXEC);
+    globfree(&files);
+    CHECK(pread(fd, &byte, 1, 1000) == 1);
     byte ^= 1U;
-    CHECK(pwrite(fd, &byte, 1, 700 << 10) == 1);
+    CHECK(pwrite(fd, &byte, 1, 1000) == 1);
     (void)close(fd);
     cluster_link(&cluster, 0, 2, true);
     cluster_wait_agreed(&cluster);
@@ -659,13 +685,12 @@ static void test_damaged_backlog(void **state)
 
 static void test_compressed_backlog(void **state)
 {
-    char backlog[SCRATCH_PATH_SIZE + 16];
     (void)state;
-    outwrite_an_image(backlog);
-    const struct kept_log *kept = &cluster.nodes[0].consensus->kept;
+    outwrite_an_image();
+    uint64_t size = backlog_size(0);
     cluster.allows_compression = true;
     write_until_cut(2);
-    CHECK(kept->backlog.size + 100000 < kept->backlog_plain_size);
+    CHECK(backlog_size(0) > size && backlog_size(0) < size + 100000);
     cluster_link(&cluster, 0, 2, true);
     cluster_wait_agreed(&cluster);
     CHECK_U64(cluster.nodes[2].installs, 1);
@@ -674,16 +699,124 @@ static void test_compressed_backlog(void **state)
 /* A member that never arrives does not fill the leader's disk. */
 static void test_backlog_limit(void **state)
 {
-    char backlog[SCRATCH_PATH_SIZE + 16];
-    struct stat file;
     (void)state;
-    outwrite_an_image(backlog);
-    while (stat(backlog, &file) == 0) {
-        CHECK(file.st_size < 9 << 20);
-        CHECK_U64(cluster_propose(&cluster, 0, 50, 1024, NULL), 50);
-    }
+    outwrite_an_image();
+    write_until_cut(35);
+    wait_backlog_below(9 << 20);
+    CHECK(backlog_size(0) > 7 << 20);
     cluster_link(&cluster, 0, 2, true);
     cluster_wait_agreed(&cluster);
+}
+
+/* ---- A member returns ---- */
+
+#define MISSED_SIZE (20 * 50 * 1024)
+
+static const struct machine_backlog_limits generous = {.size_max = 4 << 20,
+                                                       .age_max_ms = UINT64_MAX};
+
+static void write_missed_entries(int leader)
+{
+    for (unsigned i = 0; i < 20; i++) {
+        CHECK_U64(cluster_propose(&cluster, leader, 50, 1024, NULL), 50);
+    }
+}
+
+/* Node 2 is away while the others write MISSED_SIZE and cut their logs. A new leader has never heard it. */
+static void leave_one_behind(struct machine_backlog_limits limits)
+{
+    make_patient(3);
+    cluster.options.snapshot_after_size = 32 << 10;
+    cluster.options.snapshot_trailing_count = 4;
+    cluster.backlog_limits = limits;
+    cluster_start(&cluster, 3);
+    CHECK_U64(cluster_propose(&cluster, 0, 10, 128, NULL), 10);
+    cluster_wait_agreed(&cluster);
+    cluster_close(&cluster, 2);
+    CHECK_OK(cluster_transfer(&cluster, 0, 1));
+    CHECK(cluster_wait_leader(&cluster, 0) == 1);
+    write_missed_entries(1);
+    CHECK(snapshots_taken(0) > 5 && snapshots_taken(1) > 5);
+}
+
+/* Node 0 has only followed meanwhile. Returns the images that node 2 needs from it. */
+static unsigned return_to_new_leader(void)
+{
+    CHECK_OK(cluster_transfer(&cluster, 1, 0));
+    CHECK(cluster_wait_leader(&cluster, 1) == 0);
+    cluster_open(&cluster, 2, false);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(cluster.nodes[2].replays, 0);
+    return cluster.nodes[2].installs;
+}
+
+static void test_return_by_backlog(void **state)
+{
+    struct consensus_status status;
+    (void)state;
+    leave_one_behind(generous);
+    CHECK_U64(return_to_new_leader(), 0);
+    consensus_status(cluster.nodes[2].consensus, &status);
+    CHECK(status.peer_bytes_received < MISSED_SIZE * 5 / 4);
+}
+
+/* A power cut has torn the newest file. What it lacks is still in the log. */
+static void test_backlog_after_restart(void **state)
+{
+    glob_t files = {0};
+    struct stat file;
+    (void)state;
+    leave_one_behind(generous);
+    CHECK_U64(cluster_propose(&cluster, 1, 1, 128, NULL), 1);
+    cluster_wait_agreed(&cluster);
+    cluster_close(&cluster, 0);
+    find_backlog(0, &files);
+    const char *newest = files.gl_pathv[files.gl_pathc - 1];
+    CHECK(stat(newest, &file) == 0 && truncate(newest, file.st_size - 5) == 0);
+    globfree(&files);
+    cluster_open(&cluster, 0, false);
+    write_missed_entries(1);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(return_to_new_leader(), 0);
+}
+
+static void test_backlog_gives_way(void **state)
+{
+    static const struct {
+        const char *name;
+        struct machine_backlog_limits limits;
+        uint64_t left_size_max;
+    } rows[] = {
+        {"too large", {.size_max = MISSED_SIZE / 4, .age_max_ms = UINT64_MAX}, MISSED_SIZE / 2},
+        {"too old", {.size_max = UINT64_MAX, .age_max_ms = 100}, 1},
+        {"no room", {UINT64_MAX, UINT64_MAX, .free_size_min = UINT64_MAX}, 1},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (i > 0) {
+            cluster_remove(&cluster);
+        }
+        check_row(rows[i].name);
+        leave_one_behind(rows[i].limits);
+        wait_backlog_below(rows[i].left_size_max);
+        CHECK_U64(return_to_new_leader(), 1);
+    }
+}
+
+/* The entries are still in the log at the restart, and must not come back from there. */
+static void test_command_ends_backlog(void **state)
+{
+    (void)state;
+    leave_one_behind(generous);
+    CHECK_U64(cluster_propose(&cluster, 1, 1, CLUSTER_ERASING_SIZE, NULL), 1);
+    wait_backlog_below(1);
+    cluster_close(&cluster, 0);
+    cluster_open(&cluster, 0, false);
+    CHECK_U64(cluster_propose(&cluster, 1, 1, 128, NULL), 1);
+    cluster_wait_agreed(&cluster);
+    CHECK(backlog_size(0) < 1024);
+    write_missed_entries(1); /* A start reads whole segments, so the log must be cut again. */
+    CHECK_U64(return_to_new_leader(), 1);
 }
 
 static void test_store_behind_log(void **state)
@@ -996,6 +1129,10 @@ int main(void)
         cmocka_unit_test_teardown(test_damaged_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_compressed_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_backlog_limit, remove_cluster),
+        cmocka_unit_test_teardown(test_return_by_backlog, remove_cluster),
+        cmocka_unit_test_teardown(test_backlog_after_restart, remove_cluster),
+        cmocka_unit_test_teardown(test_backlog_gives_way, remove_cluster),
+        cmocka_unit_test_teardown(test_command_ends_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_store_behind_log, remove_cluster),
         cmocka_unit_test_teardown(test_disk_fails, remove_cluster),
         cmocka_unit_test_teardown(test_disk_fails_in_snapshot, remove_cluster),

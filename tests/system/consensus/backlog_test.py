@@ -1,0 +1,104 @@
+"""The backlog of real members: a returning member replays it, and it keeps neither mail nor room that it must not.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import time
+
+import pytest
+
+from testenv.catchup import MIB, Filler, backlog_files, backlog_size, caught_up, images_in_log
+from testenv.cluster import PASSING, STEADY, Cluster, Node, World
+from testenv.disk import Disk
+from testenv.ledger import check_replicas, record
+from testenv.wait import check, check_equal, wait_for
+
+DAY_MS = 86_400_000
+
+
+def keeps(node: Node, serial: str) -> bool:
+    return any(serial.encode() in path.read_bytes() for path in backlog_files(node))
+
+
+def submit(cluster: Cluster, serial: str) -> None:
+    """One record, which is too small to be compressed, and reaches every backlog."""
+    cluster.call("records.submit", {"feed": "test", "records": [record(serial, 1)]})
+    wait_for(f"all keep {serial}", lambda: all(keeps(node, serial) for node in cluster.nodes), 30, PASSING)
+
+
+def wait_gone(nodes: list[Node], serial: str) -> None:
+    wait_for(f"none keeps {serial}", lambda: not any(keeps(node, serial) for node in nodes), 30, PASSING)
+
+
+def test_a_member_returns_to_restarted_nodes(world: World) -> None:
+    cluster = Cluster(world, 3, snapshot_after_mib=1, **STEADY)
+    cluster.form()
+    *others, late = cluster.nodes
+    filler = Filler()
+    filler.until(cluster.leader(), lambda: True, 80 * MIB)
+    check_replicas(cluster)
+    for node in cluster.nodes:
+        # A tenth of the store, the file that is being written, and the log that is not cut yet.
+        wait_for(f"{node.name} keeps a tenth", lambda node=node: backlog_size(node) < 12 * MIB, 30, PASSING)
+    late.stop()
+    filler.until(cluster.leader(), lambda: True, MIB)
+    cluster.kill_together(others)
+    for node in others:
+        node.start()
+    filler.until(cluster.leader(), lambda: True, MIB)  # A start reads whole segments, so the log must be cut again.
+    transfers = images_in_log(late, "receiving the pieces")
+    late.start()
+    wait_for(f"{late.name} has caught up", lambda: caught_up(cluster.leader(), late), 60, PASSING)
+    check_replicas(cluster)
+    check(images_in_log(late, "receiving a backlog"), "no backlog was received")
+    check_equal("state transfers", images_in_log(late, "receiving the pieces"), transfers)
+
+
+def test_an_undoing_and_a_new_key_end_it(world: World) -> None:
+    cluster = Cluster(world, 2, **STEADY)
+    cluster.form()
+    submit(cluster, "UNDONE")
+    cluster.leader().muster("records", "undo", "--serial=UNDONE", "--stored-since=2h", "--live", "--yes")
+    wait_gone(cluster.nodes, "UNDONE")
+    submit(cluster, "OLD-KEY")
+    cluster.leader().muster("cluster", "rotate-key", "--yes")
+    wait_gone(cluster.nodes, "OLD-KEY")
+
+
+def make_older(node: Node, days: int) -> None:
+    """A file's name ends with the time at which it was begun."""
+    node.stop()
+    for path in backlog_files(node):
+        path.rename(path.with_name(f"{path.name[:-16]}{int(time.time() * 1000) - days * DAY_MS:016x}"))
+    node.start()
+
+
+def test_it_is_no_older_than_the_shortest_retention(world: World) -> None:
+    cluster = Cluster(world, 2, **STEADY)
+    cluster.form()
+    first, second = cluster.nodes
+    submit(cluster, "AGING")
+    make_older(second, 13)
+    check(keeps(second, "AGING"), "a backlog of 13 days is gone without a retention")
+    make_older(second, 15)
+    wait_gone([second], "AGING")
+
+    make_older(first, 4)
+    check(keeps(first, "AGING"), "a backlog of 4 days is gone without a retention")
+    cluster.leader().muster("retention", "set", "web", "3", "--yes")
+    wait_gone([first], "AGING")
+
+
+@pytest.mark.usefixtures("own_mounts")
+def test_it_gives_way_to_mail(world: World) -> None:
+    reserve_mib = 8
+    cluster = Cluster(world, 2, disk_reserve_mib=reserve_mib, **STEADY)
+    leader = cluster.nodes[0]
+    disk = Disk(world, leader)
+    cluster.form()
+    Filler().until(leader, lambda: True, 30 * MIB)
+    check_replicas(cluster)
+    size = backlog_size(leader)
+    check(size > 3 * reserve_mib * MIB, f"a backlog of {size} bytes")
+    disk.fill(leave_mib=reserve_mib - 2)
+    wait_for("the backlog has made room", lambda: backlog_size(leader) < size - 2 * reserve_mib * MIB, 30, PASSING)
+    cluster.call("records.submit", {"feed": "test", "records": [record("AFTER", 1)]})
