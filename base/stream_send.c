@@ -4,7 +4,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <linux/sockios.h>
 #include <string.h>
+#include <sys/ioctl.h>
 
 #include "stream_state.h"
 #include "tls_context.h"
@@ -171,4 +173,15 @@ struct status stream_write(struct stream *stream, const struct slice *pieces, si
 size_t stream_unsent_size(const struct stream *stream)
 {
     return stream->early.size + stream->output.size + stream->sending.size;
+}
+
+size_t stream_unacknowledged_size(const struct stream *stream)
+{
+    uv_os_fd_t fd = -1;
+    int size = 0;
+    if (uv_fileno((const uv_handle_t *)&stream->socket.stream, &fd) != 0 ||
+        ioctl(fd, SIOCOUTQ, &size) != 0) {
+        size = 0;
+    }
+    return stream_unsent_size(stream) + (size_t)size;
 }

@@ -19,6 +19,9 @@
 #define WAITING_SIZE_MAX (1U << 20U) /* Bytes that wait for a connection to open. */
 #define SILENT_PINGS 3               /* Pings without an answer until a peer counts as away. */
 #define GONE_PROBES 4U               /* A process that ends may close its listener last. */
+/* A queue of so many bytes that shrinks shows that the peer lives, though pings wait in it, and a peer up to 0.7.0 does not
+ * answer unasked. Heartbeats alone show nothing: the system acknowledges them for a process that hangs, too. */
+#define QUEUED_SIZE_TELLING (16U << 10U)
 
 static const unsigned moves[] = {
     [OUT_IDLE] = TO(OUT_CONNECTING),
@@ -222,7 +225,7 @@ static struct status attempt(struct peer_out *out, const char *fallback)
         return OK;
     }
     out->refused = false;
-    out->unsent_size = 0;
+    out->queued_size = 0;
     struct status status =
         peers_connect(peers, out->node_id, fallback, &handlers, out, &out->stream);
     if (failed(status)) {
@@ -255,11 +258,11 @@ void peer_out_tick(struct peer_out *out, uint64_t now_ms)
     if (out->state != OUT_GREETING && out->state != OUT_OPEN) {
         return; /* While CONNECTING the stream's own deadline holds. */
     }
-    size_t unsent_size = stream_unsent_size(out->stream);
-    if (unsent_size < out->unsent_size) {
+    size_t queued_size = stream_unacknowledged_size(out->stream);
+    if (queued_size < out->queued_size && out->queued_size >= QUEUED_SIZE_TELLING) {
         out->alive_at_ms = now_ms;
     }
-    out->unsent_size = unsent_size;
+    out->queued_size = queued_size;
     if (now_ms - out->alive_at_ms > out->peers->options.dead_ms) {
         peer_out_end(
             out, fail(STATUS_TIMEOUT, "nothing was heard for %u ms", out->peers->options.dead_ms));

@@ -43,7 +43,7 @@ struct peer_out {
     unsigned backoff_ms;
     uint64_t alive_at_ms; /* Loop time of the last sign of life. */
     uint64_t pinged_at_ms;
-    size_t unsent_size; /* At the last look: if it shrinks, the peer lives. */
+    size_t queued_size; /* Bytes that were not acknowledged at the last look. */
     bool refused;       /* By them, or by us: until the next attempt. */
     unsigned probes;    /* Attempts left to learn whether its process is gone. */
 };

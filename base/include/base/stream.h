@@ -112,6 +112,9 @@ MUST_USE struct status stream_write(struct stream *stream, const struct slice *p
 /* Bytes taken by stream_write() and not yet taken by the system. */
 size_t stream_unsent_size(const struct stream *stream);
 
+/* The same, plus the bytes that the system has taken and the other side has not acknowledged yet. */
+size_t stream_unacknowledged_size(const struct stream *stream);
+
 /* Back-pressure: no on_read until resumed. The end of the connection is not noticed meanwhile. */
 void stream_pause(struct stream *stream);
 void stream_resume(struct stream *stream);
