@@ -18,6 +18,7 @@ add_room(consensus
         guard/guard_conf.c
         guard/guard_recv.c
         guard/guard_send.c
+        guard/guard_window.c
         guard/guard_write.c
         guard/raft_view.c
         peers/image_bytes.c
@@ -38,13 +39,16 @@ add_room(consensus
         peers/raft_wire_encode.c
         peers/transfer_meter.c
         backlog.c
+        backlog_entry.c
         batch.c
         batch_compression.c
         catch_up.c
+        catch_up_backlog.c
         catch_up_failures.c
         catch_up_leader.c
         hearing.c
         inspect.c
+        lag.c
         log_io.c
         membership.c
         node.c

@@ -8,7 +8,8 @@
  * Connections: one per peer and direction. We open one to each peer we send to and send on it; what
  * a peer sends comes on the connection that it opened. A connection that breaks is opened again,
  * after a pause that doubles from reconnect_min_ms to reconnect_max_ms with jitter, to the address
- * that `address_of` names then. Pings in both directions cut what is dead.
+ * that `address_of` names then. Pings in both directions cut what is dead. On a slow line a ping may
+ * wait behind megabytes, so whoever receives bytes also answers unasked.
  *
  * Messages may be lost, at most once each, and never arrive twice or changed; those of one
  * connection arrive in order. raft sends again what it needs.
@@ -72,6 +73,9 @@ struct peers_options {
      * call: the address that the peer told, or "". */
     void (*on_message)(void *context, struct raft_wire_message *message);
 
+    /* Bytes of this peer have arrived that are a part of a message, or of the state. NULL: ignored. */
+    void (*on_receiving)(void *context, uint64_t node_id);
+
     /* A peer refused us because we are not a member any more, as far as it knows. NULL: ignored. */
     void (*on_refused)(void *context, uint64_t by_node_id);
 
@@ -97,9 +101,9 @@ struct peers_options {
     /* As image_spool_get(). On a thread of its own. NULL: no images are served. */
     struct status (*image_open)(void *context, uint64_t version, const atomic_bool *cancelled,
                                 int *fd);
-    /* A file whose next `*size` bytes have the entries after this index (backlog.h), and which is
+    /* A file whose next `*size` bytes have entries that follow this index (backlog.h), and which is
      * served instead of an image; -1 if there is none. NULL: never. */
-    int (*backlog_open)(void *context, uint64_t applied_index, uint64_t *size);
+    int (*backlog_open)(void *context, uint64_t node_id, uint64_t applied_index, uint64_t *size);
     /* Something about a transfer that an operator may want to read. NULL: ignored. */
     void (*on_image)(void *context, uint64_t node_id, const char *words);
 
@@ -177,7 +181,7 @@ struct peer_send {
 MUST_USE struct status peers_send(struct peers *peers, struct peer_send *send,
                                   const struct raft_wire_message *message, peer_send_done done);
 
-/* Is our connection to this peer open, and did it answer one of the last pings? A network that
+/* Is our connection to this peer open, and was the peer heard within the last pings? A network that
  * drops packets is known sooner by that than by the end of the connection. */
 bool peers_connected(const struct peers *peers, uint64_t node_id);
 
@@ -268,6 +272,7 @@ void peers_set_image_rate(struct peers *peers, uint64_t bytes_per_s);
 struct peer_transfer {
     uint64_t node_id;    /* At the other end. */
     bool sending;        /* From here to there. */
+    bool is_backlog;     /* Entries instead of the state; known to the sender only. */
     uint64_t done_size;  /* Bytes that are there. */
     uint64_t total_size; /* 0: not known yet, the transfer is being prepared. */
     uint64_t rate;       /* Bytes per second. */
