@@ -90,7 +90,7 @@ def change_row(site: Site, chance: Random) -> bool:
 # ---- Damage in the backups ----
 
 def spoil(site: Site, path: pathlib.Path, at: int, pieces: frozenset[bytes], chance: Random) -> None:
-    site.set_hour(2)
+    site.pass_hour()
     site.note(f"flip a bit of byte {at} of {site.name_of(path)}")
     night = site.model.nights.get(digest_of(path))
     flip(path, at, chance.randrange(8))
@@ -108,20 +108,24 @@ def spoil_file(site: Site, folder: pathlib.Path, chance: Random) -> bool:
 
 
 def spoil_pack(site: Site, folder: pathlib.Path, chance: Random) -> bool:
-    """The bit is in a piece of the newest night, which the next night will probably share, or in that pack's index."""
-    night = newest_good(site.survey(folder))
+    """The bit is in a piece of the newest night, or in the index of that piece's pack. A piece that more nights need is
+    drawn more often, because the next night will probably need it too."""
+    backups = site.survey(folder)
+    night = newest_good(backups)
     spoiled = {damage.path for damage in site.model.damages}
     packs = {pack: stored(pack.read_bytes(), 0, pack.stat().st_size)
              for pack in (pack_files(folder, night.path) if night else []) if pack not in spoiled}
-    places = [(size, pack, name, at) for pack, pieces in packs.items() for name, (at, size) in pieces.items()
-              if name in night.pieces]
-    if not places:
+    weights = {(pack, name): size * sum(name in backup.pieces for backup in backups) ** 2
+               for pack, places in packs.items() for name, (_, size) in places.items() if name in night.pieces}
+    if not weights:
         return False
-    size, pack, name, at = chance.choices(sorted(places), [place[0] for place in sorted(places)])[0]
-    if chance.random() < 0.25:
-        at, size = max(packs[pack].values())
-        spoil(site, pack, chance.randrange(at + size, pack.stat().st_size), frozenset(packs[pack]), chance)
+    is_in_index = chance.random() < 0.25
+    ((pack, name),) = chance.choices(list(weights), list(weights.values()))
+    if is_in_index:
+        index_at = sum(max(packs[pack].values()))
+        spoil(site, pack, chance.randrange(index_at, pack.stat().st_size), frozenset(packs[pack]), chance)
     else:
+        at, size = packs[pack][name]
         spoil(site, pack, at + chance.randrange(size), frozenset([name]), chance)
     return True
 
@@ -260,7 +264,7 @@ def add_recovery_key(site: Site, _: Random) -> bool:
 
 
 def replace_recovery_key(site: Site, _: Random) -> bool:
-    site.add_key("--replace")
+    site.add_key("--replace", "--yes")
     return True
 
 
@@ -280,7 +284,7 @@ def restore_again(site: Site, chance: Random, is_fresh_host: bool) -> bool:
     earlier = list(filter(is_earlier, backups)) if site.model.restored else []
     is_second = bool(earlier) and newest_good(backups).night.restores == len(site.model.restored)
     if is_second:
-        site.begin_day((newest_good(backups).night.at_s // DAY_S - site.day) % 7)
+        site.begin_day(7 - (site.day - newest_good(backups).night.at_s // DAY_S) % 7)
         site.restore(chance.choice(earlier), is_fresh_host)
     return is_second
 

@@ -10,6 +10,7 @@ import argparse
 import dataclasses
 import pathlib
 import random
+import shutil
 import sys
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent))
@@ -101,6 +102,8 @@ def play(world: World, life: Life) -> set[str]:
         print(f"seed {life.seed}: --keep {life.keep}, mail for {life.retention_days} days", *site.steps,
               f"To play it again: tests/site/backup_life.py --seed {life.seed} --days {len(life.days)}",
               sep="\n", file=sys.stderr)
+        for folder in (site.folder, site.vault.folder):  # Their disks end with the life.
+            shutil.copytree(folder, pathlib.Path(world.directory, f"last-{folder.name}"))
         raise
     return met
 

@@ -35,7 +35,8 @@ class Site:
         self.surveyor = Surveyor(self.model, self.hosts.spare, seed)
         self.survey = self.surveyor.survey
         self.seed, self.keep = seed, keep
-        self.day = int(self.hosts.now_s()) // DAY_S
+        today = int(self.hosts.now_s()) // DAY_S
+        self.day, self.hour = today + (seed - today) % 7, 0  # The weekdays name the copies, so the seed chooses them.
         self.last_mid = self.key_count = 0
         self.steps: list[str] = []
         self.hosts.main.start_empty()
@@ -59,12 +60,14 @@ class Site:
     # ---- Mail ----
 
     def begin_day(self, days_later: int = 1) -> None:
-        self.day += days_later
-        self.set_hour(1)
+        self.day, self.hour = self.day + days_later, 0
+        self.pass_hour()
         self.expire()
 
-    def set_hour(self, hour: int) -> None:
-        self.hosts.set_clock(self.day * DAY_S + hour * HOUR_S)
+    def pass_hour(self) -> None:
+        """Every save, copy and damage has an hour of its own, so that their times tell their order."""
+        self.hour += 1
+        self.hosts.set_clock(self.day * DAY_S + self.hour * HOUR_S)
 
     def expire(self) -> None:
         """All mail is dated noon, so none expires during the hours of the night."""
@@ -88,7 +91,7 @@ class Site:
     # ---- The night ----
 
     def save(self, run: Runner | None = None) -> Outcome:
-        self.set_hour(3)
+        self.pass_hour()
         before = self.survey(self.folder)
         outcome = (run or self.run)(self.hosts.main.argv("backup", "save", self.folder, "--keep", self.keep))
         new = set(backup_files(self.folder)) - {backup.path for backup in before}
@@ -105,7 +108,7 @@ class Site:
 
     def copy(self, run: Runner | None = None) -> Outcome:
         """As muster-copy.timer does, also after a save that has failed."""
-        self.set_hour(4)
+        self.pass_hour()
         source, before = self.survey(self.folder)[-1], self.survey(self.vault.folder)
         unread = [damage for damage in self.model.damages if self.vault.folder in damage.path.parents]
         for damage in unread:
