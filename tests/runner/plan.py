@@ -46,7 +46,7 @@ PARTS = {
     "browser": ["browser.*", "lint.page", "system.page", "system.guide"],
     "explore": ["explore.*", "fuzz/explore.*"],
     "fuzz": ["fuzz/fuzz.*"],
-    "lives": ["site.life_*"],
+    "lives": ["site.life_*", "site.backup_li*"],
     "package": ["package.*"],
     "releases": ["*.previous_release", "*.older_releases", "system.upgrade", "site.life_upgraded*",
                  "site.life_restored"],
