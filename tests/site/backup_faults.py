@@ -18,16 +18,16 @@ from backup_interruption import Action, kill_group, run_until, run_until_call
 from backup_model import DAY_S, Backup, Damage, digest_of
 from backup_rules import Outcome, check_reserve, newest_good, number_of
 from backup_site import Site
-from backup_survey import pack_files
+from backup_survey import backup_files, pack_files
 from backup_vault import kill_with_descendants
 from store_pages import COUNT_AT, PAGE_HEAD, StoreFile
 from testenv.cluster import PASSING
-from testenv.data_folder import is_damaged, lineage
-from testenv.disk import RESERVE_MIB
+from testenv.data_folder import is_damaged
+from testenv.disk import RESERVE_MIB, run
 from testenv.packs import stored
 from testenv.wait import wait_for
 
-KIB = 1024
+KIB, MIB = 1 << 10, 1 << 20
 Happening = Callable[[Site, Random], bool]
 
 
@@ -46,7 +46,7 @@ def held_store(site: Site) -> Iterator[tuple[pathlib.Path, StoreFile]]:
     node = site.hosts.main.node
     node.process.send_signal(signal.SIGSTOP)
     os.waitid(os.P_PID, node.process.pid, os.WSTOPPED)
-    path = pathlib.Path(lineage(node), "store", "data.mdb")
+    path = site.hosts.main.store_path()
     yield path, StoreFile(path.read_bytes())
     node.process.send_signal(signal.SIGCONT)
 
@@ -164,12 +164,15 @@ def fill_backup_disk(site: Site, chance: Random) -> bool:
 
 
 def fill_shared_disk(site: Site, chance: Random) -> bool:
-    """Above the node's reserve there is room for some more mail, but not for the night of a busy day."""
+    """The night of a busy day fits on the disk, but not above the node's reserve. The store gets room to grow
+    beforehand, so that only the night can take that reserve."""
     site.hosts.move_backups(site.hosts.data_disk)
-    site.receive(600)
-    with site.hosts.data_disk.leaving(RESERVE_MIB * KIB * KIB + chance.randrange(500 * KIB, 700 * KIB)):
+    site.receive(400)
+    store = site.hosts.main.store_path()
+    run("fallocate", "--keep-size", "--length", str(store.stat().st_size + 16 * MIB), str(store))
+    with site.hosts.data_disk.leaving(RESERVE_MIB * MIB + chance.randrange(200 * KIB, 500 * KIB)):
         outcome = site.save(site.run_short_of_room)
-        check_reserve(site.hosts.data_disk.free_size(), RESERVE_MIB * KIB * KIB)
+        check_reserve(site.hosts.data_disk.free_size(), RESERVE_MIB * MIB)
         site.check_that_mail_is_stored()
     return outcome.may_fail
 
@@ -179,26 +182,22 @@ def fill_destination(site: Site, chance: Random) -> bool:
         return site.copy(site.run_short_of_room).may_fail
 
 
-def refuse_write(site: Site, chance: Random) -> bool:
-    with site.vault.misbehaving("write", chance.randint(2, 3)) as mark:
-        return site.copy(lambda argv: dataclasses.replace(site.run(argv), may_fail=mark.exists())).may_fail
+def draw_upload(site: Site, chance: Random) -> int:
+    """Which of a copy's files meets a fault. An incremental night sends its file of needs, a pack and itself."""
+    return chance.randint(1, 3) if pack_files(site.folder, backup_files(site.folder)[-1]) else 1
 
 
-def refuse_syncs(site: Site, _: Random) -> bool:
-    """The destination's disk cannot write, so what was uploaded meanwhile reads as zeros later."""
-    def files() -> dict[tuple[int, int], pathlib.Path]:
-        return {(path.stat().st_ino, path.stat().st_mtime_ns): path
-                for path in site.vault.folder.rglob("*") if path.is_file()}
-
-    def run(argv: list[str]) -> Outcome:
-        before, outcome = files(), site.run(argv)
-        for identity, path in files().items():
-            if identity not in before:
+def copy_to_faulty_server(site: Site, fault: str, chance: Random) -> bool:
+    """A file whose sync was refused has never reached the disk, so it reads as zeros after the copy."""
+    def copy(argv: list[str]) -> Outcome:
+        outcome = site.run(argv)
+        if fault == "refuse-syncs":
+            for path in site.vault.faulted_files():
                 path.write_bytes(bytes(path.stat().st_size))
-        return dataclasses.replace(outcome, may_fail=mark.exists())
+        return dataclasses.replace(outcome, may_fail=bool(site.vault.faulted_files()))
 
-    with site.vault.misbehaving("sync", 0) as mark:
-        return site.copy(run).may_fail
+    with site.vault.misbehaving(fault, draw_upload(site, chance)):
+        return site.copy(copy).may_fail
 
 
 # ---- Kills ----
@@ -223,8 +222,9 @@ def kill_saving_node(site: Site, chance: Random) -> bool:
 
 
 def interrupt_copy(site: Site, chance: Random, action: Action) -> bool:
-    with site.vault.misbehaving("stall", chance.randint(1, 5)) as mark:
-        return site.copy(lambda argv: run_until(site.hosts.main, argv, mark.exists, action)).may_fail
+    with site.vault.misbehaving("stall", draw_upload(site, chance)):
+        return site.copy(lambda argv: run_until(site.hosts.main, argv, lambda: bool(site.vault.faulted_files()),
+                                                action)).may_fail
 
 
 def kill_copying_tool(site: Site, chance: Random) -> bool:
@@ -303,8 +303,9 @@ COPY_FAULTS: dict[str, Happening] = {
     "copied-night": spoil_copied_night,
     "copied-pack": spoil_copied_pack,
     "destination-disk": fill_destination,
-    "refused-write": refuse_write,
-    "refused-sync": refuse_syncs,
+    "refused-write": lambda site, chance: copy_to_faulty_server(site, "refuse-write", chance),
+    "refused-sync": lambda site, chance: copy_to_faulty_server(site, "refuse-syncs", chance),
+    "changed-write": lambda site, chance: copy_to_faulty_server(site, "flip-bit", chance),
     "kill-copy": kill_copying_tool,
     "kill-sshd": kill_ssh_server,
 }

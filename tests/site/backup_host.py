@@ -19,6 +19,7 @@ from backup_rules import Outcome
 from testenv.clock import Clock
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, PATIENTLY, Node, World
+from testenv.data_folder import lineage
 from testenv.disk import RESERVE_MIB, run
 from testenv.wait import Failure, check, wait_for
 
@@ -33,7 +34,7 @@ class Volume:
     def __init__(self, world: World, name: str) -> None:
         self.path = pathlib.Path(world.directory, name)
         self.path.mkdir()
-        run("mount", "-t", "tmpfs", "-o", f"size={DISK_SIZE},mode=0700,strictatime", "tmpfs", str(self.path))
+        run("mount", "-t", "tmpfs", "-o", f"size={DISK_SIZE},mode=0700", "tmpfs", str(self.path))
         world.cleanups.append(lambda: unmount(self.path))
 
     def free_size(self) -> int:
@@ -67,6 +68,9 @@ class Machine:
     def discard(self) -> None:
         self.node.kill()
         shutil.rmtree(self.node.data)
+
+    def store_path(self) -> pathlib.Path:
+        return pathlib.Path(lineage(self.node), "store", "data.mdb")
 
     def argv(self, *words: object) -> list[str]:
         return [self.world.program("muster"), "--socket", self.node.socket, *PATIENTLY, *map(str, words)]

@@ -43,7 +43,7 @@ class Damage:
     digest: bytes  # The file's digest with the damage.
     pieces: frozenset[bytes]  # The pieces of a pack that the bit may have made unreadable.
     at_s: float
-    is_read: bool = False  # A copy that ran to its end has read the file since.
+    is_read: bool = False  # A copy that ran to its end has read the whole file since.
 
     def concerns(self, backup: Backup) -> bool:
         return backup.path.parent in self.path.parents and (

@@ -20,6 +20,11 @@ class Outcome:
     def __str__(self) -> str:
         return f"exit code {self.code}: {self.said.strip()}"
 
+    def summary(self) -> str:
+        """The exit code, and the tool's warnings and errors."""
+        problems = [line for line in self.said.splitlines() if line.startswith("muster: ")]
+        return "; ".join([f"exit code {self.code}", *problems])
+
 
 def number_of(backup: Backup) -> int:
     return backup.night.number if backup.night else 0

@@ -4,7 +4,6 @@ SPDX-License-Identifier: Apache-2.0
 """
 import dataclasses
 import json
-import os
 import pathlib
 import random
 from collections.abc import Callable
@@ -95,7 +94,7 @@ class Site:
         before = self.survey(self.folder)
         outcome = (run or self.run)(self.hosts.main.argv("backup", "save", self.folder, "--keep", self.keep))
         new = set(backup_files(self.folder)) - {backup.path for backup in before}
-        self.note(f"save: exit code {outcome.code}, {', '.join(sorted(path.name for path in new)) or 'no night'}")
+        self.note(f"save: {outcome.summary()}; {', '.join(sorted(path.name for path in new)) or 'no night'}")
         for path in sorted(new):
             self.model.add_night(digest_of(path), int(self.hosts.now_s()))
         after = self.survey(self.folder)
@@ -110,14 +109,12 @@ class Site:
         """As muster-copy.timer does, also after a save that has failed."""
         self.pass_hour()
         source, before = self.survey(self.folder)[-1], self.survey(self.vault.folder)
-        unread = [damage for damage in self.model.damages if self.vault.folder in damage.path.parents]
-        for damage in unread:
-            forget_reading(damage.path)
         argv = self.hosts.main.argv("backup", "copy", self.folder, self.vault.destination, "--if-new")
         outcome = (run or self.run)(argv)
-        self.note(f"copy: exit code {outcome.code}")
-        for damage in unread:
-            damage.is_read |= not outcome.may_fail and was_read(damage.path)
+        self.note(f"copy: {outcome.summary()}")
+        read = self.vault.take_read_files()
+        for damage in self.model.damages:
+            damage.is_read |= damage.path in read and not outcome.may_fail
         after = self.survey(self.vault.folder)
         rules.check_copied(outcome, source, after, self.model.damages)
         rules.check_kept(before, after, source.night.restores)
@@ -187,13 +184,3 @@ class Site:
         rules.check_mail("the restored node", self.hosts.main.stored_mail(), self.model.mail)
         self.muster("cluster", "resume", "--yes")
         self.expire()
-
-
-def forget_reading(path: pathlib.Path) -> None:
-    if path.exists():
-        os.utime(path, ns=(0, path.stat().st_mtime_ns))
-
-
-def was_read(path: pathlib.Path) -> bool:
-    """Whether a program has read the file since forget_reading(), or has replaced it."""
-    return path.exists() and path.stat().st_atime_ns != 0

@@ -9,6 +9,8 @@ import contextlib
 import ctypes
 import os
 import pathlib
+import re
+import shutil
 import signal
 import sys
 from collections.abc import Iterator
@@ -23,6 +25,7 @@ CLONE_NEWNET = 0x40000000  # From <sched.h>.
 SFTP_SERVER = "/usr/lib/openssh/sftp-server"
 RELAY = pathlib.Path(__file__).with_name("sftp_relay.py")
 KEYS = pathlib.Path("/var/lib/muster-copy")
+CLOSED = re.compile(r'^close "(.*)" bytes read (\d+)', re.MULTILINE)  # In sftp-server's log.
 CONFIG = """
 ListenAddress 127.0.0.1:22
 HostKey {0}/host_key
@@ -71,6 +74,8 @@ class Vault:
         self.destination = f"vault@127.0.0.1:{self.folder}"
         self.folder.mkdir()
         self.home.mkdir()
+        self.marks, self.transfers = self.disk.path / "marks", self.home / "transfers"
+        self.transfers.touch()
         self.make_system_files()
         for key in (self.home / "host_key", KEYS / "key"):
             run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(key))
@@ -90,7 +95,13 @@ class Vault:
         os.mkdir("/run/sshd", 0o755)
 
     def serve_with(self, *argv: object) -> None:
-        (self.home / "subsystem").write_text(f"exec {' '.join(map(str, argv))}\n")
+        (self.home / "subsystem").write_text(f"exec {' '.join(map(str, argv))} -e -l INFO 2>>{self.transfers}\n")
+
+    def take_read_files(self) -> set[pathlib.Path]:
+        """The files that the server has sent from beginning to end since the last call."""
+        closed = [(self.folder / name, int(size)) for name, size in CLOSED.findall(self.transfers.read_text())]
+        self.transfers.write_text("")
+        return {path for path, size in closed if path.exists() and size >= path.stat().st_size}
 
     def start(self) -> None:
         log = self.home / "sshd.log"
@@ -104,10 +115,14 @@ class Vault:
         self.process.wait()
 
     @contextlib.contextmanager
-    def misbehaving(self, fault: str, nth: int) -> Iterator[pathlib.Path]:
-        """Within the block, the server has a fault of sftp_relay.py. Gives a file that exists once it has been met."""
-        mark = self.home / "met"
-        mark.unlink(missing_ok=True)
-        self.serve_with(sys.executable, "-BIS", RELAY, fault, nth, mark, SFTP_SERVER)
-        yield mark
+    def misbehaving(self, fault: str, nth_file: int) -> Iterator[None]:
+        """Within the block, the server has a fault of sftp_relay.py."""
+        self.marks.mkdir()
+        self.serve_with(sys.executable, "-BIS", RELAY, fault, nth_file, self.marks, SFTP_SERVER)
+        yield
         self.serve_with(SFTP_SERVER)
+        shutil.rmtree(self.marks)
+
+    def faulted_files(self) -> list[pathlib.Path]:
+        """Hard links to the uploads that have met the present fault."""
+        return list(self.marks.iterdir())
