@@ -7,7 +7,8 @@ import pytest
 from backup_life import HAPPENINGS, life_of, play
 from testenv.cluster import World
 
-SHORT_SEED = 3
+# Its kills come at points that every save reaches, and nights lie between all of its restores.
+SHORT_SEED = 342
 
 
 def test_a_short_life_meets_every_fault(world: World) -> None:

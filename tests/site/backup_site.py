@@ -162,7 +162,9 @@ class Site:
         return str(path.relative_to(self.hosts.world.directory))
 
     def delete(self, spoiled: list[Backup]) -> None:
-        """As the manual advises for backups that muster has named as beyond repair."""
+        """As the manual advises for backups that muster has named as beyond repair. The list is checked first."""
+        if spoiled:
+            self.check_list()
         for backup in spoiled:
             self.note(f"delete {self.name_of(backup.path)}")
             backup.path.unlink()
