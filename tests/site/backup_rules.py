@@ -4,6 +4,7 @@ SPDX-License-Identifier: Apache-2.0
 """
 import dataclasses
 import datetime
+import re
 from collections.abc import Iterable
 
 from backup_model import Backup, Damage, Message
@@ -108,7 +109,8 @@ def check_reserve(free_size: int, reserve_size: int) -> None:
 
 def check_alarm(what: str, outcome: Outcome, backups: list[Backup], damages: list[Damage]) -> list[Backup]:
     """A run may fail because of a fault, or to name backups that the life has spoiled. Returns those that it names."""
-    named = [backup for backup in backups if backup.path.name in outcome.said and is_damaged(backup, damages)]
+    names = re.findall(r"[\w.-]*\w", outcome.said)
+    named = [backup for backup in backups if backup.path.name in names and is_damaged(backup, damages)]
     check(outcome.code == 0 or outcome.may_fail or named, f"{what} fails although nothing hinders it; {outcome}")
     return named if outcome.code != 0 else []
 

@@ -75,7 +75,7 @@ CASES = {
     "a run fails without a fault": (rules.check_alarm, ("it", Outcome(1, "", may_fail=True), [], []),
                                     ("it", FAILED, [], []), "nothing hinders"),
     "a run does not name the damage": (rules.check_alarm, ("it", Outcome(1, "1.snapshot"), [bad(1)], damage()),
-                                       ("it", FAILED, [bad(1)], damage()), "nothing hinders"),
+                                       ("it", Outcome(1, "1.snapshot.needs"), [bad(1)], damage()), "nothing hinders"),
     "a run names a healed night": (rules.check_alarm, ("it", DONE, [good(1)], damage()),
                                    ("it", Outcome(1, "1.snapshot"), [good(1)], damage()), "nothing hinders"),
     "a new night is not listed": (rules.check_listed, ("1.snapshot", [row(60)]), ("1.snapshot", [row(60, "unread")]),
