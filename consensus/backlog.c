@@ -97,6 +97,9 @@ static struct status begin_file(struct backlog *backlog, uint64_t now_ms)
 
 struct status backlog_append(struct backlog *backlog, struct slice entry, uint64_t now_ms)
 {
+    if (backlog->size == 0) {
+        backlog_clear(backlog, backlog->next_index);
+    }
     struct status status = backlog->is_writing ? OK : begin_file(backlog, now_ms);
     if (!failed(status)) {
         status = backlog_write(backlog->fd, backlog->next_index, entry);
@@ -108,6 +111,13 @@ struct status backlog_append(struct backlog *backlog, struct slice entry, uint64
     resize_newest(backlog, newest.size + BACKLOG_HEADER_SIZE + entry.size);
     backlog->next_index++;
     return OK;
+}
+
+void backlog_keep_place(struct backlog *backlog, uint64_t now_ms)
+{
+    if (backlog_file_count(backlog) == 0 && failed(begin_file(backlog, now_ms))) {
+        backlog_clear(backlog, backlog->next_index);
+    }
 }
 
 void backlog_end_file(struct backlog *backlog)

@@ -62,6 +62,9 @@ uint64_t backlog_file_end(const struct backlog *backlog, size_t number);
 /* Append the entry of `next_index`, to a new file if the last one was ended. After a failure, only clearing is left. */
 MUST_USE struct status backlog_append(struct backlog *backlog, struct slice entry, uint64_t now_ms);
 
+/* If there is no file, make an empty one, by which the next start knows `next_index`. The first entry replaces it. */
+void backlog_keep_place(struct backlog *backlog, uint64_t now_ms);
+
 /* The next entry begins a new file. */
 void backlog_end_file(struct backlog *backlog);
 

@@ -2,7 +2,10 @@
  * How much of the log every member keeps in its backlog (backlog.h), so that any leader can send a returning member the
  * entries that it has missed. That costs what has changed, whereas a state transfer reads the whole store at both ends.
  *
- * A member copies each entry that it has applied, unless it is alone. The oldest file goes when
+ * A member copies the entries that it has applied only while another member is away or far behind, so a healthy cluster
+ * writes nothing twice. An absence is noticed some seconds late, and the copying therefore begins with the oldest entry
+ * that the log still has. It ends when all are back, and the files go with the next cut of the log. The oldest file goes
+ * earlier when
  *
  *   - the files whose entries were cut from the log are larger than the machine allows. While a member catches up, they
  *     may be as large as the state, beyond which a new transfer is cheaper;
@@ -24,6 +27,8 @@
 #define FILE_SIZE_MAX ((uint64_t)4 << 20U)
 /* A file takes entries for this part of the age limit, so little goes before its time. */
 #define FILE_AGE_SHARE 16U
+/* The bytes that are copied in one turn of the loop, unless the log is about to be cut. */
+#define COPY_STEP_SIZE ((uint64_t)2 << 20U)
 #define TRIM_EVERY_MS 1000U
 #define ASK_EVERY_MS 10000U
 /* However small the state is, a member that catches up is kept so many times the log in memory. */
@@ -115,22 +120,47 @@ static struct status copy_entry(struct consensus *node, const struct raft_entry 
                           clock_now_ms());
 }
 
-void catch_up_backlog_copy(struct consensus *node)
+static bool is_wanted(const struct consensus *node)
+{
+    const struct raft *raft = &node->raft;
+    for (unsigned i = 0; node_is_leader(node) && i < raft->configuration.n; i++) {
+        const struct raft_server *server = &raft->configuration.servers[i];
+        if (server->id != raft->id && server->role != RAFT_SPARE &&
+            !node_peer_answers(node, server->id)) {
+            return true;
+        }
+    }
+    return node->kept.is_needed || node->kept.misses_member;
+}
+
+static void copy_some(struct consensus *node, uint64_t size_max)
 {
     const struct raft *raft = &node->raft;
     struct backlog *backlog = &node->kept.backlog;
-    while (backlog->next_index <= raft->last_applied) {
+    if (backlog->next_index <= raft->log.offset) {
+        backlog_clear(backlog, raft->log.offset + 1);
+    }
+    if (!node->kept.has_room || !is_wanted(node)) {
+        return;
+    }
+    for (uint64_t size = 0; size < size_max && backlog->next_index <= raft->last_applied;) {
         const struct raft_entry *entry = raft_view_entry(raft, backlog->next_index);
-        if (entry == NULL || raft->configuration.n < 2 || !node->kept.has_room) {
-            backlog_clear(backlog, raft->last_applied + 1);
+        if (entry == NULL) {
             return;
         }
         struct status status = copy_entry(node, entry);
         if (failed(status)) {
             node->kept.has_room = false;
+            backlog_clear(backlog, raft->last_applied + 1);
             catch_up_say(node, 0, wrap(status, "the backlog is given up").message);
         }
+        size += BACKLOG_HEADER_SIZE + entry->buf.len;
     }
+}
+
+void catch_up_backlog_copy(struct consensus *node)
+{
+    copy_some(node, UINT64_MAX);
 }
 
 void catch_up_backlog_end(struct consensus *node, uint64_t index)
@@ -140,6 +170,7 @@ void catch_up_backlog_end(struct consensus *node, uint64_t index)
 
 void catch_up_backlog_turn(struct consensus *node)
 {
+    const struct machine *machine = &node->options.machine;
     /* The pieces need room for a second store, and will leave a gap in this node's log anyway. */
     if (node->images.fetching && node->images.request.kind == PEER_PIECES) {
         catch_up_backlog_end(node, 0);
@@ -147,8 +178,13 @@ void catch_up_backlog_turn(struct consensus *node)
     if (node_now_ms(node) >= node->kept.trim_at_ms) {
         node->kept.trim_at_ms = node_now_ms(node) + TRIM_EVERY_MS;
         trim(node);
+        node->kept.misses_member =
+            machine->misses_member != NULL && machine->misses_member(machine->context);
+        if (node->kept.has_room) {
+            backlog_keep_place(&node->kept.backlog, clock_now_ms());
+        }
     }
-    catch_up_backlog_copy(node);
+    copy_some(node, COPY_STEP_SIZE);
 }
 
 /* ---- For the peer network ---- */

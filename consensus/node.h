@@ -109,6 +109,8 @@ struct kept_log {
     uint64_t trim_at_ms;
     /* As of the last trimming, the disk had room for a backlog. */
     bool has_room;
+    /* As of then, the machine missed a member. */
+    bool misses_member;
 };
 
 struct consensus {

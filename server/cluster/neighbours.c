@@ -318,6 +318,17 @@ static void compare_clocks(struct neighbours *neighbours, struct codec_list memb
     }
 }
 
+static bool is_any_away(const struct neighbours *neighbours, struct codec_list members)
+{
+    for (size_t i = 0; i < CONSENSUS_NODES_MAX; i++) {
+        const struct row *row = &neighbours->rows[i];
+        if ((row->is_silent || row->told.suspended) && is_member(members, row->told.node_id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void neighbours_on_tick(struct neighbours *neighbours, uint64_t now_ms)
 {
     struct daemon *daemon = neighbours->daemon;
@@ -333,6 +344,7 @@ void neighbours_on_tick(struct neighbours *neighbours, uint64_t now_ms)
     }
     forget_readings_if_set(neighbours);
     compare_clocks(neighbours, members);
+    daemon->misses_member = is_any_away(neighbours, members);
     if (neighbours->under_way < UNDER_WAY_MAX) {
         ask_next(neighbours, members, now_ms);
     }

@@ -178,8 +178,10 @@ struct daemon {
     uv_timer_t flush_timer;  /* The machine's: runs while applied entries wait for their commit. */
     uint64_t searched_at_ms; /* On the clock of the loop. */
     bool applied;            /* Something was, since the last turn. */
-    bool removed;            /* The cluster said so: it goes on without this node. */
-    bool superseded;         /* Of an old side: it must not act, though it may have a quorum. */
+    /* Another member does not answer, or is suspended (cluster/neighbours.h). */
+    bool misses_member;
+    bool removed;    /* The cluster said so: it goes on without this node. */
+    bool superseded; /* Of an old side: it must not act, though it may have a quorum. */
     char removed_reason[RPC_TEXT_SIZE_MAX + 1]; /* With `removed`: in the cluster's words. */
     char setback[STATUS_MESSAGE_SIZE];          /* Why the last succession came to nothing. */
     uint64_t unknown_peer; /* Wants to talk to us, and nobody told us of it: to be asked about. */

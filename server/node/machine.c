@@ -202,6 +202,7 @@ struct machine machine_of(struct daemon *daemon)
         .image_install = machine_image_install,
         .room = machine_room,
         .backlog_limits = machine_backlog_limits,
+        .misses_member = machine_backlog_misses_member,
         .ends_backlog = machine_backlog_is_ended_by,
         .allows_compression = machine_allows_compression,
         .address_of = machine_address_of,

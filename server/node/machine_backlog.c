@@ -46,6 +46,12 @@ struct machine_backlog_limits machine_backlog_limits(void *context)
     };
 }
 
+bool machine_backlog_misses_member(void *context)
+{
+    const struct daemon *daemon = context;
+    return daemon->misses_member;
+}
+
 bool machine_backlog_is_ended_by(struct slice command)
 {
     if (command.size <= TYPE_OFFSET) {

@@ -13,6 +13,7 @@
 
 /* For struct machine. The context is the daemon. */
 struct machine_backlog_limits machine_backlog_limits(void *context);
+bool machine_backlog_misses_member(void *context);
 bool machine_backlog_is_ended_by(struct slice command);
 
 #endif

@@ -134,6 +134,10 @@ struct machine {
     /* May be NULL: closed log is kept only while a member catches up. Asked every ten seconds. */
     struct machine_backlog_limits (*backlog_limits)(void *context);
 
+    /* May be NULL: no. Whether another member is away, which a follower cannot tell from Raft's messages. Asked every
+     * second. */
+    bool (*misses_member)(void *context);
+
     /* May be NULL: no. Whether this command removes something that must not stay in the backlog. */
     bool (*ends_backlog)(struct slice command);
 

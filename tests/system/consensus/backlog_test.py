@@ -19,10 +19,23 @@ def keeps(node: Node, serial: str) -> bool:
     return any(serial.encode() in path.read_bytes() for path in backlog_files(node))
 
 
+def leave_one_out(world: World, **settings: object) -> tuple[Cluster, Node]:
+    """A cluster whose last member is stopped, and is no longer among its nodes."""
+    cluster = Cluster(world, 3, **settings, **STEADY)
+    cluster.form()
+    return cluster, stop_last(cluster)
+
+
+def stop_last(cluster: Cluster) -> Node:
+    away = cluster.nodes.pop()
+    away.stop()
+    return away
+
+
 def submit(cluster: Cluster, serial: str) -> None:
     """One record, which is too small to be compressed, and reaches every backlog."""
     cluster.call("records.submit", {"feed": "test", "records": [record(serial, 1)]})
-    wait_for(f"all keep {serial}", lambda: all(keeps(node, serial) for node in cluster.nodes), 30, PASSING)
+    wait_for(f"all keep {serial}", lambda: all(keeps(node, serial) for node in cluster.nodes), 60, PASSING)
 
 
 def wait_gone(nodes: list[Node], serial: str) -> None:
@@ -36,10 +49,9 @@ def test_a_member_returns_to_restarted_nodes(world: World) -> None:
     filler = Filler()
     filler.until(cluster.leader(), lambda: True, 80 * MIB)
     check_replicas(cluster)
-    for node in cluster.nodes:
-        # A tenth of the store, the file that is being written, and the log that is not cut yet.
-        wait_for(f"{node.name} keeps a tenth", lambda node=node: backlog_size(node) < 12 * MIB, 30, PASSING)
+    wait_for("no backlog is kept while all are there", lambda: not any(map(backlog_size, cluster.nodes)), 60, PASSING)
     late.stop()
+    wait_for("the others notice the absence", lambda: all(map(backlog_size, others)), 60, PASSING)
     filler.until(cluster.leader(), lambda: True, MIB)
     cluster.kill_together(others)
     for node in others:
@@ -53,13 +65,23 @@ def test_a_member_returns_to_restarted_nodes(world: World) -> None:
     check_equal("state transfers", images_in_log(late, "receiving the pieces"), transfers)
 
 
+def test_it_is_a_tenth_of_the_store(world: World) -> None:
+    cluster, _ = leave_one_out(world, snapshot_after_mib=1)
+    submit(cluster, "FIRST")
+    Filler().until(cluster.leader(), lambda: True, 80 * MIB)
+    for node in cluster.nodes:
+        # A tenth of the store, the file that is being written, and the log that is not cut yet.
+        wait_for(f"{node.name} keeps a tenth", lambda node=node: 4 * MIB < backlog_size(node) < 12 * MIB, 30, PASSING)
+
+
 def test_an_undoing_and_a_new_key_end_it(world: World) -> None:
-    cluster = Cluster(world, 2, **STEADY)
-    cluster.form()
+    cluster, away = leave_one_out(world)
     submit(cluster, "UNDONE")
     cluster.leader().muster("records", "undo", "--serial=UNDONE", "--stored-since=2h", "--live", "--yes")
     wait_gone(cluster.nodes, "UNDONE")
     submit(cluster, "OLD-KEY")
+    away.start()
+    check(keeps(cluster.leader(), "OLD-KEY"), "the backlog is gone before the key is")
     cluster.leader().muster("cluster", "rotate-key", "--yes")
     wait_gone(cluster.nodes, "OLD-KEY")
 
@@ -73,8 +95,7 @@ def make_older(node: Node, days: int) -> None:
 
 
 def test_it_is_no_older_than_the_shortest_retention(world: World) -> None:
-    cluster = Cluster(world, 2, **STEADY)
-    cluster.form()
+    cluster, _ = leave_one_out(world)
     first, second = cluster.nodes
     submit(cluster, "AGING")
     make_older(second, 13)
@@ -91,11 +112,13 @@ def test_it_is_no_older_than_the_shortest_retention(world: World) -> None:
 @pytest.mark.usefixtures("own_mounts")
 def test_it_gives_way_to_mail(world: World) -> None:
     reserve_mib = 8
-    cluster = Cluster(world, 2, disk_reserve_mib=reserve_mib, **STEADY)
+    cluster = Cluster(world, 3, disk_reserve_mib=reserve_mib, **STEADY)
     leader = cluster.nodes[0]
     disk = Disk(world, leader)
     cluster.form()
-    Filler().until(leader, lambda: True, 30 * MIB)
+    stop_last(cluster)
+    submit(cluster, "BEFORE")
+    Filler().until(cluster.leader(), lambda: True, 30 * MIB)
     check_replicas(cluster)
     size = backlog_size(leader)
     check(size > 3 * reserve_mib * MIB, f"a backlog of {size} bytes")

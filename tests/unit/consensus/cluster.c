@@ -85,6 +85,12 @@ static struct machine_backlog_limits machine_backlog_limits(void *context)
     return node->cluster->backlog_limits;
 }
 
+static bool machine_misses_member(void *context)
+{
+    const struct cluster_node *node = context;
+    return node->cluster->misses_member;
+}
+
 static bool machine_ends_backlog(struct slice command)
 {
     return command.size == CLUSTER_ERASING_SIZE;
@@ -226,6 +232,7 @@ struct status cluster_try_open(struct cluster *cluster, int number, bool bootstr
                                        .allows_compression = machine_allows_compression,
                                        .address_of = machine_address_of,
                                        .peer_allowed = machine_peer_allowed};
+    options.machine.misses_member = machine_misses_member;
     options.machine.ends_backlog = machine_ends_backlog;
     if (cluster->backlog_limits.age_max_ms != 0) {
         options.machine.backlog_limits = machine_backlog_limits;

@@ -61,6 +61,8 @@ struct cluster {
     bool allows_compression;
     /* For nodes that are opened from now on, if `age_max_ms` is set. */
     struct machine_backlog_limits backlog_limits;
+    /* What every machine says. */
+    bool misses_member;
 };
 
 /* Make the identities and folders of `count` nodes; none is opened. */

@@ -729,6 +729,7 @@ static void leave_one_behind(struct machine_backlog_limits limits)
     cluster.options.snapshot_after_size = 32 << 10;
     cluster.options.snapshot_trailing_count = 4;
     cluster.backlog_limits = limits;
+    cluster.misses_member = true;
     cluster_start(&cluster, 3);
     CHECK_U64(cluster_propose(&cluster, 0, 10, 128, NULL), 10);
     cluster_wait_agreed(&cluster);
@@ -758,6 +759,53 @@ static void test_return_by_backlog(void **state)
     CHECK_U64(return_to_new_leader(), 0);
     consensus_status(cluster.nodes[2].consensus, &status);
     CHECK(status.peer_bytes_received < MISSED_SIZE * 5 / 4);
+}
+
+static bool has_backlog(struct cluster *unused, void *number)
+{
+    (void)unused;
+    return backlog_size(*(const int *)number) > 0;
+}
+
+static bool keeps_place(struct cluster *unused, void *number)
+{
+    glob_t files = {0};
+    (void)unused;
+    find_backlog(*(const int *)number, &files);
+    const bool has_file = files.gl_pathc > 0;
+    globfree(&files);
+    return has_file;
+}
+
+/* Nothing is copied while all are there. Node 0 is restarted, and learns of the absence only after more was written. */
+static void test_absence_noticed_late(void **state)
+{
+    int follower = 0;
+    (void)state;
+    make_patient(3);
+    cluster.options.snapshot_after_size = 256 << 10;
+    cluster.options.snapshot_trailing_count = 4;
+    cluster.backlog_limits = generous;
+    cluster_start(&cluster, 3);
+    CHECK_OK(cluster_transfer(&cluster, 0, 1));
+    CHECK(cluster_wait_leader(&cluster, 0) == 1);
+    cluster_wait_agreed(&cluster);
+    const uint64_t size = backlog_size(0);
+    CHECK_U64(cluster_propose(&cluster, 1, 50, 1024, NULL), 50);
+    cluster_wait_agreed(&cluster);
+    CHECK(cluster_wait(&cluster, keeps_place, &follower));
+    CHECK_U64(backlog_size(0), size);
+
+    cluster_close(&cluster, 2);
+    CHECK_U64(cluster_propose(&cluster, 1, 50, 1024, NULL), 50);
+    cluster_wait_agreed(&cluster);
+    cluster_close(&cluster, 0);
+    cluster.misses_member = true;
+    cluster_open(&cluster, 0, false);
+    CHECK(cluster_wait(&cluster, has_backlog, &follower));
+    write_missed_entries(1);
+    CHECK(snapshots_taken(0) > 0);
+    CHECK_U64(return_to_new_leader(), 0);
 }
 
 /* A power cut has torn the newest file. What it lacks is still in the log. */
@@ -1130,6 +1178,7 @@ int main(void)
         cmocka_unit_test_teardown(test_compressed_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_backlog_limit, remove_cluster),
         cmocka_unit_test_teardown(test_return_by_backlog, remove_cluster),
+        cmocka_unit_test_teardown(test_absence_noticed_late, remove_cluster),
         cmocka_unit_test_teardown(test_backlog_after_restart, remove_cluster),
         cmocka_unit_test_teardown(test_backlog_gives_way, remove_cluster),
         cmocka_unit_test_teardown(test_command_ends_backlog, remove_cluster),
