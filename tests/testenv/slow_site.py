@@ -57,7 +57,7 @@ class SlowSite:
         check_equal(f"the term after {what}", self.near.status()["term"], term)
 
     def watch(self, is_done: Callable[[], bool]) -> set[str]:
-        """Waits, while the far node must stay reachable once it has answered. Gives the nodes that showed it advance."""
+        """The far node must stay reachable once it has answered. Gives the nodes that showed its progress."""
         shown: dict[str, set[int]] = {"a": set(), "c": set()}
         has_answered = False
 
