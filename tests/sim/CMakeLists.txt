@@ -120,7 +120,7 @@ add_control(sees_unmerged_part "rule: not merged" --whole --sabotage in-flight)
 add_control(sees_missing_verdict "lost: message [0-9]+ lacks a verdict" --whole --sabotage watch)
 add_control(sees_second_registration "rule: two devices" --whole --sabotage register --seeds 6..300)
 add_control(sees_too_many_voters "rule: wrong voters: [0-9]+ voters, and" --machine digest --roles --nodes 9
-    --sabotage voters)
+    --sabotage voters --seeds 2..300)
 add_control(sees_too_many_voters_of_state "rule: wrong voters: [0-9]+ voters, and" --whole --roles --nodes 5
     --sabotage voters --seeds 4..300)
 add_control(sees_leaver "rule: wrong voters: [0-9]+ of [0-9]+ vote" --machine digest --roles --nodes 9
