@@ -93,7 +93,9 @@ def leave_behind(cluster: Cluster, late: Node, filler: Filler, size: int) -> Nod
             node.start()
     leader = cluster.leader()
     filler.until(leader, lambda: True, size)
-    remove_backlogs(cluster.running())
+    for node in cluster.running():
+        for path in backlog_files(node)[:-1]:  # The newest file takes the entries that follow the transfer.
+            path.unlink(missing_ok=True)
     return leader
 
 
