@@ -108,6 +108,7 @@ static struct status copy_entry(struct consensus *node, const struct raft_entry 
         if (newest.size >= number_min(FILE_SIZE_MAX, node->options.snapshot_after_size) ||
             age_ms(newest) >= node->kept.limits.age_max_ms / FILE_AGE_SHARE) {
             backlog_end_file(backlog);
+            node->kept.trim_at_ms = 0; /* A burst of writes can fill a disk within a second. */
         }
     }
     size_t size = entry->type == RAFT_COMMAND ? entry->buf.len : 0;

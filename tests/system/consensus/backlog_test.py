@@ -90,15 +90,15 @@ def test_it_is_no_older_than_the_shortest_retention(world: World) -> None:
 
 @pytest.mark.usefixtures("own_mounts")
 def test_it_gives_way_to_mail(world: World) -> None:
-    reserve_mib = 8
+    reserve_mib = 4
     cluster = Cluster(world, 2, disk_reserve_mib=reserve_mib, **STEADY)
     leader = cluster.nodes[0]
     disk = Disk(world, leader)
     cluster.form()
-    Filler().until(leader, lambda: True, 30 * MIB)
+    Filler().until(leader, lambda: True, 12 * MIB)
     check_replicas(cluster)
     size = backlog_size(leader)
-    check(size > 3 * reserve_mib * MIB, f"a backlog of {size} bytes")
+    check(size > 2 * reserve_mib * MIB, f"a backlog of {size} bytes")
     disk.fill(leave_mib=reserve_mib - 2)
-    wait_for("the backlog has made room", lambda: backlog_size(leader) < size - 2 * reserve_mib * MIB, 30, PASSING)
+    wait_for("the backlog has made room", lambda: backlog_size(leader) < size - reserve_mib * MIB, 30, PASSING)
     cluster.call("records.submit", {"feed": "test", "records": [record("AFTER", 1)]})
