@@ -19,6 +19,7 @@ from backup_site import Site  # noqa: E402
 from testenv.cluster import World  # noqa: E402
 
 HAPPENINGS = {**SAVE_FAULTS, **COPY_FAULTS, **EVENTS}
+FULL_DISKS = ("backup-disk", "shared-disk")
 SHORT_DAYS = 1 + len(SAVE_FAULTS) + len(COPY_FAULTS) + 1
 
 
@@ -87,7 +88,8 @@ def play_day(site: Site, life: Life, number: int, met: set[str]) -> None:
         site.copy()
     site.check_that_mail_is_stored()
     site.check_list()
-    site.mirror(draw("mirror").randint(1, 2))
+    # On a full disk, a save removes a replaced pack at once. The manual advises --delete-after for that reason.
+    site.mirror("--delete-after" if day.save_fault in FULL_DISKS else "--delete", draw("mirror").randint(1, 2))
     if len(site.surveyor.restored) == restored_count or number == len(life.days) - 1:
         site.rehearse(draw("rehearsal"))
 

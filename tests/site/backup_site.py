@@ -125,12 +125,12 @@ class Site:
                 rules.check_listed(copy.path.name, self.rows(self.vault.folder))
         return outcome
 
-    def mirror(self, renames: int) -> None:
+    def mirror(self, deletion: str, renames: int) -> None:
         """rsync is killed after so many files have arrived, and then runs again to its end."""
-        argv = ["rsync", "-a", "--delete", f"{self.folder}/", str(self.mirror_folder)]
+        argv = ["rsync", "-a", deletion, f"{self.folder}/", str(self.mirror_folder)]
         before, source = self.survey(self.mirror_folder), self.survey(self.folder)
         if run_until_call(self.hosts.main, argv, "rename", renames, kill_group).may_fail:
-            self.note(f"mirror: killed after {renames} files")
+            self.note(f"mirror with {deletion}: killed after {renames} files")
             rules.check_cut_mirror(before, source, self.survey(self.mirror_folder))
         outcome = self.run(argv)
         check(outcome.code == 0, f"rsync fails with {outcome}")
