@@ -106,9 +106,12 @@ void guard_window_on_result(struct guard *guard, const struct raft_message *mess
     if (progress == NULL || result->rejected != 0) {
         return;
     }
-    /* libraft ends probing only when a follower has more than before, which an empty probe cannot bring about. */
-    if (progress->state == PROGRESS_PROBE && progress->next_index == progress->match_index + 1 &&
-        result->last_log_index == progress->match_index) {
+    /* libraft ends probing only when a follower has more than ever before, which an empty probe cannot bring about. A
+     * follower may even have less, as when its virtual machine was set back. */
+    if (progress->state == PROGRESS_PROBE && result->last_log_index + 1 >= progress->next_index &&
+        result->last_log_index <= progress->match_index) {
+        progress->match_index = result->last_log_index;
+        progress->next_index = result->last_log_index + 1;
         progress->state = PROGRESS_PIPELINE;
     }
     struct guard_window *window = get_window(guard, message->server_id);

@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import shutil
 import time
 
 import pytest
@@ -63,6 +64,27 @@ def test_a_member_returns_to_restarted_nodes(world: World) -> None:
     check_replicas(cluster)
     check(images_in_log(late, "receiving a backlog"), "no backlog was received")
     check_equal("state transfers", images_in_log(late, "receiving the pieces"), transfers)
+
+
+def test_a_member_that_was_set_back_catches_up(world: World) -> None:
+    """Its leader remembers that it once had more."""
+    cluster = Cluster(world, 3, **STEADY)
+    cluster.form()
+    leader, late = cluster.leader(), cluster.followers()[0]
+    late.stop()
+    earlier = shutil.copytree(late.data, f"{late.data}.earlier")
+    late.start()
+    Filler().until(leader, lambda: True, MIB)
+    wait_for(f"{late.name} has caught up", lambda: caught_up(leader, late), 60, PASSING)
+    term = leader.status()["term"]
+    late.stop()
+    shutil.rmtree(late.data)
+    shutil.move(earlier, late.data)
+    late.start()
+    cluster.call("records.submit", {"feed": "test", "records": [record("AFTER", 1)]})
+    wait_for(f"{late.name} has caught up again", lambda: caught_up(leader, late), 60, PASSING)
+    check_replicas(cluster)
+    check_equal("the term", leader.status()["term"], term)
 
 
 def test_it_is_a_tenth_of_the_store(world: World) -> None:
