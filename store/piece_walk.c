@@ -74,11 +74,26 @@ static size_t count_cuts(const struct piece_walk *walk)
     return walk->cut_row_counts.size / sizeof(uint32_t);
 }
 
+/* LMDB takes a reader's number before it copies that commit's roots. Two commits in between would give the reader a newer
+ * state than its number says, and the watch would miss their changes. */
+static int begin_at_last_commit(MDB_env *env, MDB_txn **out)
+{
+    for (;;) {
+        MDB_envinfo info;
+        const int rv = mdb_txn_begin(env, NULL, MDB_RDONLY, out);
+        if (rv != MDB_SUCCESS || mdb_env_info(env, &info) != MDB_SUCCESS ||
+            info.me_last_txnid <= mdb_txn_id(*out)) {
+            return rv;
+        }
+        mdb_txn_abort(*out);
+    }
+}
+
 static void begin_reading(struct piece_walk *walk)
 {
     struct txn *txn = &walk->txn;
     *txn = (struct txn){.tables = walk->store->tables};
-    const int rv = mdb_txn_begin(walk->store->env, NULL, MDB_RDONLY, &txn->mdb);
+    const int rv = begin_at_last_commit(walk->store->env, &txn->mdb);
     if (rv != MDB_SUCCESS) {
         txn->mdb = NULL;
         txn->status = status_of_lmdb(rv, "begin to read");
