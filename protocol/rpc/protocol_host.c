@@ -43,8 +43,8 @@ const struct codec rpc_kept_backup_codec =
     CODEC(struct rpc_kept_backup, "kept_backup", kept_backup_fields);
 
 static const struct codec_field kept_backups_fields[] = {
-    CODEC_NESTED(struct rpc_kept_backups, 1, backups, CODEC_LIST, RPC_HOST_BACKUPS_MAX,
-                 &rpc_kept_backup_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_kept_backups, 1, backups, CODEC_LIST, RPC_HOST_BACKUPS_MAX,
+                          &rpc_kept_backup_codec),
     CODEC_OPTIONAL(struct rpc_kept_backups, 2, left_out, CODEC_U64, UINT32_MAX),
 };
 const struct codec rpc_kept_backups_codec =

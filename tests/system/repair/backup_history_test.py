@@ -145,3 +145,7 @@ def test_the_list_has_what_was_read_back(cluster: Cluster) -> None:
     wait_for("the warning ends", lambda: "backups_damaged" not in problem_codes(other), 60, PASSING)
     flip(held, 0)
     check_equal("the state without a header", nights.states()["held  .snapshot"], "damaged")
+    shutil.rmtree(nights.folder)
+    nights.folder.mkdir()
+    nights.run("backup", "copy", nights.folder, "nobody@localhost:/none", expect=None)
+    wait_for("the list of an emptied folder is empty", lambda: not rows(), 60)
