@@ -56,6 +56,7 @@ class Site:
         self.node.muster("backup", "incremental", str(self.here.folder))
         submit_noise(self.node, 1, messages)
         self.here.save()
+        self.repack(1)
 
     def next_night(self, *options) -> None:
         self.set_day(self.day + 1)
@@ -93,8 +94,10 @@ class Site:
         flip(ledger, 20)
 
     def pieces(self) -> list[bytes]:
-        """The stored pieces of the local folder."""
-        return [pack.read_bytes()[at:at + size] for pack, at, size in self.here.places().values()]
+        """The stored pieces that the local nights need. A store that changes during a save leaves others, too."""
+        needed = {name for night in self.here.nights() for name in listed(night)}
+        return [pack.read_bytes()[at:at + size] for name, (pack, at, size) in self.here.places().items()
+                if name in needed]
 
     def write_pack(self, pieces: list[bytes]) -> pathlib.Path:
         (folder,) = self.here.folder.glob("muster-pieces/*")
@@ -135,7 +138,7 @@ def test_a_failed_upload_is_no_copy_and_replaces_none(site: Site) -> None:
                                ({"refuse": ["read", part, 0, 1]}, "did not read"),
                                ({"refuse": ["rename", part, 0, ALWAYS]}, "did not rename"),
                                ({"flip": part}, "differs from what was sent")):
-            if names(site.here.packs()) <= names(site.there.packs()):
+            if names(site.here.packs()) & names(site.there.packs()):
                 site.here.save()
                 site.repack(2)
             said = site.copy(expect=ERROR, **faults)
