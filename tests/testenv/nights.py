@@ -54,10 +54,13 @@ class Nights:
                 for name, place in stored(pack.read_bytes(), 0, pack.stat().st_size).items()}
 
     def spoil(self, name: bytes) -> pathlib.Path:
-        """Flips a bit of this piece, and gives its pack."""
-        pack, at, _ = self.places()[name]
-        flip(pack, at + HEAD_SIZE)
-        return pack
+        """Flips a bit of this piece in every pack that has it, and gives the first of these packs."""
+        spoilt = []
+        for pack in sorted(self.packs()):
+            if place := stored(pack.read_bytes(), 0, pack.stat().st_size).get(name):
+                flip(pack, place[0] + HEAD_SIZE)
+                spoilt.append(pack)
+        return spoilt[0]
 
 
 def begin_nights(node: Node, parent: pathlib.Path | None = None) -> Nights:

@@ -15,6 +15,7 @@
  */
 #include <limits.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 
 #include "backup_save.h"
@@ -120,9 +121,14 @@ static struct status save_night(struct backup_save *save)
 
 static void warn_of_damage(const struct piece_index *pieces, bool was_any_spoilt)
 {
+    const uint8_t *last_name = NULL;
     size_t count = 0;
     for (size_t i = 0; i < pieces->copy_count; i++) {
-        count += pieces->copies[i].is_damaged;
+        const struct piece_copy *copy = &pieces->copies[i];
+        if (copy->is_damaged) {
+            count += last_name == NULL || memcmp(last_name, copy->name, STORED_NAME_SIZE) != 0;
+            last_name = copy->name;
+        }
     }
     if (count > 0) {
         (void)fprintf(stderr,
