@@ -39,6 +39,8 @@ struct piece_source {
     atomic_bool cancelled;
     struct buffer held;
     struct transfer_meter meter;
+    /* The last `progress` that the worker has given. */
+    struct machine_progress made;
     /* Of `bytes`, and of the whole transfer. */
     size_t written_size;
     uint64_t sent_size;
@@ -147,12 +149,23 @@ static void on_rate_timer(uv_timer_t *timer)
     send_on(timer->data);
 }
 
+/* The system's buffers hold many seconds of a slow line. What waits there has not arrived. */
+static void measure(struct piece_source *source)
+{
+    const size_t made_size =
+        source->state == SOURCE_WORKING ? 0 : source->bytes.size - source->written_size;
+    const uint64_t arrived_size = number_minus(
+        source->made.done_size, made_size + stream_unacknowledged_size(source->link->stream));
+    transfer_meter_note(&source->meter, number_max(arrived_size, source->meter.done_size),
+                        source->made.total_size, uv_now(source->peers->options.loop));
+}
+
 static void send_progress(struct piece_source *source)
 {
     uint8_t bytes[FRAME_PROGRESS_SIZE];
     const struct machine_progress *progress = &source->progress;
-    transfer_meter_note(&source->meter, progress->done_size, progress->total_size,
-                        uv_now(source->peers->options.loop));
+    source->made = *progress;
+    measure(source);
     frame_put_progress(bytes, progress->done_size, progress->total_size);
     send_frame(source->link, FRAME_PIECES_PROGRESS, (struct slice){bytes, sizeof bytes});
 }
@@ -185,6 +198,7 @@ void piece_source_on_drain(struct link *link)
 struct peer_transfer piece_source_progress(const struct link *link)
 {
     struct peer_transfer transfer = {.node_id = link->node_id, .sending = true};
+    measure(link->pieces);
     transfer_meter_read(&link->pieces->meter, uv_now(link->peers->options.loop), &transfer);
     return transfer;
 }
