@@ -88,6 +88,15 @@ struct status snapshot_header_encode(const struct snapshot_header *header, struc
     return status;
 }
 
+bool snapshot_resembles(struct slice bytes)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < sizeof magic && i < bytes.size; i++) {
+        count += ((const char *)bytes.data)[i] == magic[i];
+    }
+    return count > sizeof magic / 2;
+}
+
 bool snapshot_is_piece_folder(struct slice text)
 {
     uint8_t bytes[SNAPSHOT_PIECE_FOLDER_SIZE / 2];

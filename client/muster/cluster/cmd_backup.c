@@ -22,39 +22,47 @@
 
 /* ---- status ---- */
 
-/* Damage to a shared piece concerns other nights, too. */
-static void tell_damage(const struct backup_file *file, const char *folder,
-                        struct read_back_log *log)
+/* Nights share pieces, so damage concerns the others, too, and so does a pack that was put back. */
+static void judge_others(const struct backup_file *file, const char *folder, bool is_damaged,
+                         struct read_back_log *log)
 {
     const struct night_folder nights = {folder, file->header.piece_folder, file->pieces};
-    if (file->pieces != NULL && backup_file_is_night(file) &&
-        night_folder_tell_damage(&nights, false, log) > 0) {
+    if (file->pieces == NULL || !backup_file_is_night(file) || !read_back_log_has_damage(log)) {
+        return;
+    }
+    if (!is_damaged) {
+        piece_index_check_all(file->pieces);
+    }
+    if (night_folder_tell_damage(&nights, !is_damaged, log) > 0) {
         (void)fprintf(stderr, "To heal them, run `muster backup save FOLDER` on the host that "
                               "saved them, or put their packs back from a copy. At an SFTP "
                               "destination, the nightly copies mend them within a week.\n");
     }
 }
 
-/* Explain a failure, and note the outcome for `muster backup list`. `is_read` says that a success is that of reading all
- * of the backup. A folder that has no log, such as the destination of copies, gets none. The exit code. */
-static int conclude(const struct cli *cli, const struct backup_file *file, struct status status,
-                    bool is_read)
+/* Note a result for `muster backup list`. A folder that has no log, such as the destination of copies, gets none. */
+static void note_result(const struct backup_file *file, enum read_back_result result)
 {
-    const bool is_damaged = status.code == STATUS_CORRUPT;
-    if (snapshot_is_piece_folder(file->header.piece_folder) &&
-        (is_damaged || (is_read && !failed(status)))) {
-        char folder[PATH_MAX];
-        struct read_back_log log;
-        snapshot_folder_of(file->path, folder);
-        read_back_log_open(folder, file->header.piece_folder, &log);
-        read_back_log_note(&log, file->inode, file->header.taken_at_ms, is_damaged);
-        if (is_damaged) {
-            tell_damage(file, folder, &log);
-        }
-        if (log.is_stored) {
-            read_back_log_store(&log);
-        }
-        read_back_log_close(&log);
+    char folder[PATH_MAX];
+    struct read_back_log log;
+    if (!snapshot_is_piece_folder(file->header.piece_folder)) {
+        return;
+    }
+    snapshot_folder_of(file->path, folder);
+    read_back_log_open(folder, file->header.piece_folder, &log);
+    read_back_log_note(&log, file->inode, file->header.taken_at_ms, result);
+    judge_others(file, folder, result == READ_BACK_DAMAGED, &log);
+    if (log.is_stored) {
+        read_back_log_store(&log);
+    }
+    read_back_log_close(&log);
+}
+
+/* Explain a failure to read the backup's bytes. The exit code. */
+static int explain(const struct cli *cli, const struct backup_file *file, struct status status)
+{
+    if (status.code == STATUS_CORRUPT) {
+        note_result(file, READ_BACK_DAMAGED);
     }
     return failed(status) ? cli_explain_status(cli, status) : 0;
 }
@@ -67,13 +75,16 @@ static int open_snapshot(struct cli *cli, bool uses_pieces, struct backup_file *
         status = uses_pieces && file->header.pieces > 0 ? backup_file_find_pieces(file)
                                                         : backup_file_check(file);
     }
-    return conclude(cli, file, status, !uses_pieces);
+    return explain(cli, file, status);
 }
 
 static int run_snapshot_status(struct cli *cli)
 {
     struct backup_file file;
     int exit_code = open_snapshot(cli, false, &file);
+    if (exit_code == 0) {
+        note_result(&file, READ_BACK_INTACT);
+    }
     backup_file_close(&file);
     if (exit_code != 0) {
         return exit_code;
@@ -88,6 +99,19 @@ static int run_snapshot_status(struct cli *cli)
 
 /* ---- verify ---- */
 
+static int verify(struct cli *cli, struct backup_file *file, struct slice key)
+{
+    const struct status status =
+        snapshot_proof_state(file, key, &cli->arena, &(struct rpc_resumed){0});
+    if (!failed(status)) {
+        note_result(file, READ_BACK_VERIFIED);
+    } else if (status.code == STATUS_CORRUPT && !failed(backup_file_find_pieces(file))) {
+        note_result(file, READ_BACK_UNUSABLE);
+        return cli_explain_status(cli, status);
+    }
+    return explain(cli, file, status);
+}
+
 static int run_snapshot_verify(struct cli *cli)
 {
     struct backup_file file;
@@ -95,9 +119,7 @@ static int run_snapshot_verify(struct cli *cli)
     int exit_code = open_snapshot(cli, true, &file);
     if (exit_code == 0 &&
         cli_secret(cli, "--recovery-key-file", "Recovery key", &key, &exit_code)) {
-        const struct status status =
-            snapshot_proof_state(&file, secret_slice(&key), &cli->arena, &(struct rpc_resumed){0});
-        exit_code = conclude(cli, &file, status, true);
+        exit_code = verify(cli, &file, secret_slice(&key));
     }
     secret_release(&key);
     backup_file_close(&file);
@@ -126,7 +148,7 @@ static int upload(struct cli *cli, struct backup_file *file)
         part.offset += part.bytes.size;
     }
     const struct status status = backup_reading_end(&reading);
-    return failed(sent) ? cli_explain(cli, &error) : conclude(cli, file, status, false);
+    return failed(sent) ? cli_explain(cli, &error) : explain(cli, file, status);
 }
 
 /* Before the pieces come, the node must have the key. */

@@ -85,7 +85,7 @@ static int add_whole_file(struct backup_save *save, const char *folder, uint64_t
     if (!failed(status)) {
         struct read_back_log log;
         read_back_log_open(folder, save->header.piece_folder, &log);
-        read_back_log_note(&log, save->inode, save->header.taken_at_ms, false);
+        read_back_log_note(&log, save->inode, save->header.taken_at_ms, READ_BACK_INTACT);
         read_back_log_store(&log);
         read_back_log_close(&log);
     }

@@ -13,6 +13,9 @@
 #include "base/number.h"
 #include "copy_ledger_file.h"
 
+/* A destination is a former one when it lacks eight days of the copies that went elsewhere. */
+#define FORMER_MS (8 * UINT64_C(86400000))
+
 static int order_by_age(const void *left, const void *right)
 {
     const struct kept_copy *one = left;
@@ -22,6 +25,35 @@ static int order_by_age(const void *left, const void *right)
     }
     const int order = slice_compare(one->destination, other->destination);
     return order != 0 ? order : slice_compare(one->name, other->name);
+}
+
+/* The time of the newest copy of a node, at one destination or, if that is empty, at any. */
+static uint64_t find_newest_ms(const struct kept_copy *copies, size_t count, struct slice node,
+                               struct slice destination)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (slice_equal(copies[i].node, node) &&
+            (destination.size == 0 || slice_equal(copies[i].destination, destination))) {
+            return copies[i].taken_at_ms;
+        }
+    }
+    return 0;
+}
+
+/* The copies are in order. Nobody reads or mends those at a former destination, so nothing is known of them. */
+static struct codec_list drop_former(const struct kept_copy *copies, size_t count,
+                                     struct arena *arena)
+{
+    struct kept_copy *kept = arena_alloc(arena, count, sizeof *kept);
+    size_t kept_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct kept_copy *copy = &copies[i];
+        const uint64_t here_ms = find_newest_ms(copies, count, copy->node, copy->destination);
+        if (find_newest_ms(copies, count, copy->node, slice_of("")) - here_ms <= FORMER_MS) {
+            kept[kept_count++] = *copy;
+        }
+    }
+    return (struct codec_list){kept, kept_count};
 }
 
 struct status copy_ledger_list(const char *folder, struct arena *arena, struct codec_list *out)
@@ -42,9 +74,9 @@ struct status copy_ledger_list(const char *folder, struct arena *arena, struct c
     }
     (void)closedir(listing);
     if (copies.size > 0) {
-        out->count = copies.size / sizeof(struct kept_copy);
-        out->items = memcpy(arena_alloc(arena, copies.size, 1), copies.data, copies.size);
-        qsort(out->items, out->count, sizeof(struct kept_copy), order_by_age);
+        const size_t count = copies.size / sizeof(struct kept_copy);
+        qsort(copies.data, count, sizeof(struct kept_copy), order_by_age);
+        *out = drop_former((const void *)copies.data, count, arena);
     }
     buffer_release(&copies);
     return OK;

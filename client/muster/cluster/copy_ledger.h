@@ -23,7 +23,7 @@ struct kept_copy {
 
 /* `out` gets struct kept_copy: the copies that were at their destinations when this folder last sent one there. They
  * live in the arena, and the newest comes first. This reads only a few small local files, and leaves out those that
- * cannot be read. It fails if the folder cannot be listed. */
+ * cannot be read, and destinations that others have replaced for over a week. It fails if the folder cannot be listed. */
 MUST_USE struct status copy_ledger_list(const char *folder, struct arena *arena,
                                         struct codec_list *out);
 

@@ -49,7 +49,7 @@ static struct rpc_kept_backup describe_entry(const char *folder, const struct sn
     row.node = entry->header.node;
     row.taken_at_ms = entry->header.taken_at_ms;
     row.read_back_at_ms = read.at_ms;
-    row.state = name_state(read.is_damaged, read.at_ms);
+    row.state = name_state(read_back_is_damaged(read), read.at_ms);
     return row;
 }
 
@@ -105,6 +105,21 @@ struct status kept_backups_list(const char *folder, struct arena *arena, struct 
     return OK;
 }
 
+/* Drop the oldest rows, but those of damaged backups last, so that the node can warn of them. */
+static void shorten(struct rpc_kept_backups *kept)
+{
+    struct rpc_kept_backup *rows = kept->backups.items;
+    size_t *count = &kept->backups.count;
+    kept->left_out = number_minus(*count, RPC_HOST_BACKUPS_MAX);
+    for (size_t i = *count; i-- > 0 && *count > RPC_HOST_BACKUPS_MAX;) {
+        if (!slice_is(rows[i].state, "damaged")) {
+            --*count;
+            memmove(&rows[i], &rows[i + 1], (*count - i) * sizeof *rows);
+        }
+    }
+    *count = number_min(*count, RPC_HOST_BACKUPS_MAX);
+}
+
 void kept_backups_report(struct cli *cli, const char *folder)
 {
     struct rpc_kept_backups kept = {0};
@@ -116,7 +131,6 @@ void kept_backups_report(struct cli *cli, const char *folder)
     }
     /* A folder that cannot be listed keeps nothing that anybody could use. */
     (void)failed(kept_backups_list(folder, &cli->arena, &kept.backups));
-    kept.left_out = number_minus(kept.backups.count, RPC_HOST_BACKUPS_MAX);
-    kept.backups.count -= kept.left_out;
+    shorten(&kept);
     (void)failed(cli_try(cli, RPC_BACKUP_REPORT, &kept, &done, &error));
 }

@@ -179,7 +179,8 @@ static void tell_night(const struct backup_file *night, void *context)
     const size_t count = count_lacking(report->pieces, night, &first);
     const bool is_damaged = count > 0 || night->list.size == 0;
     if (is_damaged || report->is_all_read) {
-        read_back_log_note(report->log, night->inode, night->header.taken_at_ms, is_damaged);
+        read_back_log_note(report->log, night->inode, night->header.taken_at_ms,
+                           is_damaged ? READ_BACK_DAMAGED : READ_BACK_INTACT);
     }
     if (count == 0) {
         return;

@@ -45,7 +45,8 @@ static struct read_back get_row(const struct read_back_log *log, size_t offset)
 {
     uint64_t row[4];
     memcpy(row, log->rows.data + offset, ROW_SIZE);
-    return (struct read_back){le64toh(row[0]), le64toh(row[1]), le64toh(row[2]), row[3] != 0};
+    return (struct read_back){le64toh(row[0]), le64toh(row[1]), le64toh(row[2]),
+                              (enum read_back_result)(le64toh(row[3]) % (READ_BACK_VERIFIED + 1))};
 }
 
 /* The row's offset, or the end of the rows. */
@@ -69,10 +70,14 @@ struct read_back read_back_log_find(const struct read_back_log *log, uint64_t in
 }
 
 void read_back_log_note(struct read_back_log *log, uint64_t inode, uint64_t taken_at_ms,
-                        bool is_damaged)
+                        enum read_back_result result)
 {
+    if (read_back_log_find(log, inode, taken_at_ms).result == READ_BACK_UNUSABLE &&
+        result != READ_BACK_VERIFIED) {
+        result = READ_BACK_UNUSABLE;
+    }
     const uint64_t row[4] = {htole64(inode), htole64(taken_at_ms), htole64(clock_now_ms()),
-                             htole64(is_damaged)};
+                             htole64(result)};
     struct buffer *rows = &log->rows;
     const size_t offset = find_row(log, inode, taken_at_ms);
     if (offset < rows->size) {
@@ -82,6 +87,16 @@ void read_back_log_note(struct read_back_log *log, uint64_t inode, uint64_t take
         buffer_consume(rows, ROW_SIZE);
     }
     buffer_append(rows, row, ROW_SIZE);
+}
+
+bool read_back_log_has_damage(const struct read_back_log *log)
+{
+    for (size_t offset = 0; offset < log->rows.size; offset += ROW_SIZE) {
+        if (get_row(log, offset).result == READ_BACK_DAMAGED) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void read_back_log_store(const struct read_back_log *log)

@@ -20,14 +20,30 @@
 /* Beyond so many rows, the one that was noted longest ago goes. */
 #define READ_BACK_ROWS_MAX 1000U
 
+/* The numbers are stored. */
+enum read_back_result {
+    /* The checksums match. */
+    READ_BACK_INTACT = 0,
+    READ_BACK_DAMAGED = 1,
+    /* The checksums match, but the recovery key has shown that the backup does not restore. */
+    READ_BACK_UNUSABLE = 2,
+    /* The recovery key has shown that it does. Only this result replaces READ_BACK_UNUSABLE. */
+    READ_BACK_VERIFIED = 3,
+};
+
 /* Stored as four u64, little-endian. A checksum follows the last row. */
 struct read_back {
     uint64_t inode;
     uint64_t taken_at_ms;
     /* 0: never. */
     uint64_t at_ms;
-    bool is_damaged;
+    enum read_back_result result;
 };
+
+static inline bool read_back_is_damaged(struct read_back read)
+{
+    return read.result == READ_BACK_DAMAGED || read.result == READ_BACK_UNUSABLE;
+}
 
 struct read_back_log {
     char path[PATH_MAX];
@@ -45,7 +61,9 @@ struct read_back read_back_log_find(const struct read_back_log *log, uint64_t in
 
 /* This backup has been read just now. */
 void read_back_log_note(struct read_back_log *log, uint64_t inode, uint64_t taken_at_ms,
-                        bool is_damaged);
+                        enum read_back_result result);
+
+bool read_back_log_has_damage(const struct read_back_log *log);
 
 void read_back_log_store(const struct read_back_log *log);
 

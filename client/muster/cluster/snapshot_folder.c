@@ -71,6 +71,19 @@ static int is_listed(const struct dirent *one)
     return fnmatch("*" DRAFT_PATTERN, one->d_name, 0) != 0;
 }
 
+/* Whether a file can be read, and its beginning is not even like a backup's. */
+static bool is_foreign(const char *path)
+{
+    char bytes[SNAPSHOT_LEAD_SIZE];
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (fd < 0) {
+        return false;
+    }
+    const ssize_t count = pread(fd, bytes, sizeof bytes, 0);
+    (void)close(fd);
+    return count >= 0 && !snapshot_resembles((struct slice){bytes, (size_t)count});
+}
+
 static bool read_entry(const char *folder, const char *name, struct arena *arena,
                        struct snapshot_entry *out)
 {
@@ -86,7 +99,8 @@ static bool read_entry(const char *folder, const char *name, struct arena *arena
                                    .inode = file.st_ino,
                                    .owner = file.st_uid};
     out->has_header = snapshot_folder_peek(path, arena, &out->header);
-    return out->has_header || (name[0] != '.' && slice_ends(slice_of(name), SNAPSHOT_SUFFIX));
+    return out->has_header || fnmatch(NAME_PATTERN, name, 0) == 0 ||
+           (name[0] != '.' && slice_ends(slice_of(name), SNAPSHOT_SUFFIX) && !is_foreign(path));
 }
 
 struct status snapshot_folder_list(const char *folder, struct arena *arena, struct codec_list *out)

@@ -43,8 +43,8 @@ struct snapshot_entry {
 
 /*
  * List the folder as struct snapshot_entry, in the order of the names. Drafts are left out, and so is what other programs
- * leave: folders, such as a file server's .snapshot, and hidden files without a header, such as ._muster-TIME.snapshot of
- * macOS.
+ * leave: folders, such as a file server's .snapshot, hidden files without a header, such as ._muster-TIME.snapshot of
+ * macOS, and files such as vm.snapshot that begin in another way.
  */
 MUST_USE struct status snapshot_folder_list(const char *folder, struct arena *arena,
                                             struct codec_list *out);

@@ -104,6 +104,9 @@ MUST_USE struct status snapshot_header_encode(const struct snapshot_header *head
 MUST_USE struct status snapshot_header_decode(struct slice bytes, struct arena *arena,
                                               struct snapshot_header *out, size_t *size);
 
+/* Whether most of the magic is at the beginning of these bytes, as in a backup that is damaged there. */
+bool snapshot_resembles(struct slice bytes);
+
 /* Whether a text can be a header's `piece_folder`, and so a part of a path. */
 bool snapshot_is_piece_folder(struct slice text);
 

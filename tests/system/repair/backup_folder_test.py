@@ -157,13 +157,14 @@ def test_what_other_programs_leave_is_no_night(nights: Nights) -> None:
         (nights.folder / name / "inside").mkdir(parents=True)
     (nights.folder / f"._{first.name}").write_bytes(bytes(4096))
     (nights.folder / f".{second.name}.Xy12zW").write_bytes(second.read_bytes()[:FRONT_SIZE])
+    (nights.folder / "other.snapshot").write_text("of a virtual machine")
     os.mkfifo(nights.folder / "pipe.snapshot")
     submit_noise(nights.node, 1000, 1)
     for _ in range(2):
         nights.save("--keep", "1")
     check(nights.size() < size / 2, f"{nights.size()} of {size} bytes are left")
     nights.verify(hidden)
-    check(not any(name.startswith(("._", "old", "pipe")) for name in nights.states()), f"listed: {nights.states()}")
+    check(not any(name.startswith(("._", "o", "pipe")) for name in nights.states()), f"listed: {nights.states()}")
 
 
 def test_pruning_needs_every_list_and_the_lock(nights: Nights) -> None:

@@ -12,11 +12,13 @@ from testenv.clock import Clock
 from testenv.cloud import Cloud
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.nights import Nights, begin_nights, flip
+from testenv.packs import listed, spoil
 from testenv.releases import PREVIOUS, release_build
 from testenv.stored import kept, submit_noise
 from testenv.wait import check, check_equal, contains, wait_for
 
 ERROR, USAGE = 1, 2  # Exit codes.
+LISTED_MAX = 40
 YEAR_S = 365 * 86400
 RESTORED_LEVEL = 8  # From this level on, a backup tells the time of its cluster's last restore.
 
@@ -125,8 +127,8 @@ def test_the_list_has_what_was_read_back(cluster: Cluster) -> None:
     first, second = save_nights(nights, 2)
 
     def rows(*folder: pathlib.Path) -> dict[str, dict]:
-        listed = json.loads(other.muster("backup", "list", *map(str, folder), "-o", "json"))["backups"]
-        return {row["name"]: row for row in listed}
+        found = json.loads(other.muster("backup", "list", *map(str, folder), "-o", "json"))["backups"]
+        return {row["name"]: row for row in found}
     wait_for("another member lists both", lambda: list(rows()) == [second.name, first.name], 60)
     row = rows()[first.name]
     check_equal("a row", (row["host"], row["folder"], row["state"]), (nights.node.name, str(nights.folder), "good"))
@@ -149,3 +151,43 @@ def test_the_list_has_what_was_read_back(cluster: Cluster) -> None:
     nights.folder.mkdir()
     nights.run("backup", "copy", nights.folder, "nobody@localhost:/none", expect=None)
     wait_for("the list of an emptied folder is empty", lambda: not rows(), 60)
+
+
+def test_matching_checksums_do_not_overrule_the_key(world: World, cloud: Cloud) -> None:
+    nights = begin_nights(found_node(world, cloud))
+    whole = nights.folder / "whole.snapshot"
+    nights.save()
+    nights.run("backup", "save", whole)
+    good = whole.read_bytes()
+    whole.write_bytes(spoil(whole, is_forged=True))
+    nights.verify(whole, ERROR)
+    nights.run("backup", "status", whole)
+    check_equal("the state", nights.states()[whole.name], "damaged")
+    whole.write_bytes(good)
+    nights.verify(whole)
+    check_equal("the state", nights.states()[whole.name], "good")
+
+
+def test_a_pack_that_is_put_back_heals_all_its_nights(world: World, cloud: Cloud) -> None:
+    """No nightly run reads the nights of a former host."""
+    nights = begin_nights(found_node(world, cloud))
+    first, second = save_nights(nights, 2)
+    shared = next(name for name in listed(first) if name in listed(second))
+    nights.spoil(shared)
+    nights.verify(first, ERROR)
+    check_equal("the states", set(nights.states().values()), {"damaged"})
+    nights.spoil(shared)  # The bit is right again.
+    nights.run("backup", "status", first)
+    check_equal("the states", set(nights.states().values()), {"good"})
+
+
+def test_a_long_list_keeps_the_damaged(world: World, cloud: Cloud) -> None:
+    nights = begin_nights(found_node(world, cloud))
+    (first,) = save_nights(nights, 1)
+    for number in range(LISTED_MAX + 1):
+        shutil.copy(first, nights.folder / f"held {number}")
+    flip(first, -1)
+    nights.save(expect=ERROR)
+    told = json.loads(nights.node.muster("backup", "list", "-o", "json"))
+    check_equal("the rows, and those left out", (len(told["backups"]), told["left_out"]), (LISTED_MAX, 3))
+    check_equal("the oldest row", (told["backups"][-1]["name"], told["backups"][-1]["state"]), (first.name, "damaged"))

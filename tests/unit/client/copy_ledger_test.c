@@ -47,6 +47,10 @@ static void test_each_node_and_destination_is_listed(void **state)
     CHECK_SLICE(copies.items[1].node, slice_of("mx2"));
     CHECK_SLICE(copies.items[2].destination, slice_of("a@two:/x"));
     CHECK_SLICE(copies.items[2].name, slice_of("mon.snapshot"));
+    save(folder, "mx1", "a@one:/x", UINT64_C(9) * 86400000);
+    CHECK_OK(copy_ledger_list(folder, &arena, &copies.any));
+    CHECK_U64(copies.count, 2); /* mx1 has left its second destination. */
+    CHECK_SLICE(copies.items[1].node, slice_of("mx2"));
     scratch_remove(folder);
     CHECK_CODE(copy_ledger_list(folder, &arena, &copies.any), STATUS_NOT_FOUND);
     arena_release(&arena);
