@@ -242,7 +242,7 @@ static void flip_all(struct store *store, struct slice whole, struct tally *tall
         }
         CHECK(child > 0 && waitpid(child, &how, 0) == child && WIFEXITED(how));
         if (WEXITSTATUS(how) != 0) {
-            CHECK_U64(WEXITSTATUS(how), EXIT_CRASHED);
+            CHECK(WEXITSTATUS(how) == EXIT_CRASHED);
             flip(tally->next_bit++);
             tally->crash_count++;
         }
