@@ -47,7 +47,7 @@ def save_with_damage(site: Site) -> None:
             second.unlink()
             return False
         check(done.returncode == 0, f"{pack.name} is not replaced: {done.stderr}")
-        site.back_up("kept")
+        nights.save()
         check(not pack.exists(), f"{pack.name} outlasts the next night")
         nights.verify(first)
         return True

@@ -6,6 +6,7 @@ the product's own words name between backquotes.
 SPDX-License-Identifier: Apache-2.0
 """
 import json
+import glob
 import os
 import pathlib
 import pty
@@ -182,9 +183,9 @@ def snapshots_kept(node: Node, foreign: str, key: str) -> None:
     saved: list[str] = []
     for _ in range(3):
         node.muster("snapshot", "save", folder, "--keep", "2")
-        saved += set(os.listdir(folder)) - {*others, *saved}
+        saved += set(glob.glob("*", root_dir=folder)) - {*others, *saved}
     check_equal("snapshots saved", len(saved), 3)
-    check_equal("files kept", set(os.listdir(folder)), {*others, *saved[1:]})
+    check_equal("files kept", set(glob.glob("*", root_dir=folder)), {*others, *saved[1:]})
     check("is not a backup" in node.muster("snapshot", "save", key, expect=2), "the recovery key is overwritten")
     snapshot_beside_others(node)
     for year in (2001, 2999):

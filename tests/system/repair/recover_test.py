@@ -54,7 +54,7 @@ def save_left_behind(node: Node) -> None:
     os.mkdir(folder)
     node.muster("snapshot", "save", os.path.join(folder, "last"))
     node.muster("snapshot", "save", folder, "--keep", "1", expect=UNREACHABLE)
-    check_equal("snapshots", len(os.listdir(folder)), 2)
+    check_equal("snapshots", len(glob.glob("*", root_dir=folder)), 2)
 
 
 def save_at_boot(node: Node) -> None:
