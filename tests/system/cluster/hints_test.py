@@ -5,8 +5,8 @@ the product's own words name between backquotes.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import json
 import glob
+import json
 import os
 import pathlib
 import pty
