@@ -381,6 +381,7 @@ struct status catch_up_open(struct consensus *node)
     (void)unlink(gone);
     images->used_at_ms = node_now_ms(node);
     catch_up_leader_open(node);
+    node->lags.is_filling = node->options.machine.applied_index(node->options.machine.context) == 0;
     catch_up_backlog_open(node);
     return image_spool_create(&options, &node->spool);
 }

@@ -172,8 +172,17 @@ struct consensus_transfer lag_describe_own(const struct consensus *node)
     return describe(node, &node->lags.own);
 }
 
+bool consensus_is_filling(const struct consensus *consensus)
+{
+    return consensus->lags.is_filling;
+}
+
 void lag_tick(struct consensus *node)
 {
+    const uint64_t commit_index = node->lags.leader_commit;
+    if (node_is_leader(node) || (commit_index > 0 && node->raft.last_applied >= commit_index)) {
+        node->lags.is_filling = false;
+    }
     if (!node_is_leader(node)) {
         look_at_self(node);
         return;

@@ -38,6 +38,8 @@ struct lags {
     struct lag_meter own;
     uint64_t leader_commit;
     uint64_t taken_size;
+    /* See consensus_is_filling(). */
+    bool is_filling;
 };
 
 void lag_on_entries(struct consensus *node, const struct raft_append_entries *message);

@@ -124,19 +124,27 @@ static bool was_vouched_for(const struct daemon *daemon, uint64_t node_id)
     return false;
 }
 
+/* A joining node that replays the log passes through states from before its leader was a member. After a restart, only
+ * the lack of its own row shows that. */
+static bool is_state_of_past(struct daemon *daemon, struct arena *arena)
+{
+    struct member own;
+    return (daemon->consensus != NULL && consensus_is_filling(daemon->consensus)) ||
+           store_member(daemon->store, arena, daemon->identity.node_id, &own).code ==
+               STATUS_NOT_FOUND;
+}
+
 /* `*unnamed`: the state does not say, or has it as removed, and it may have joined again since. */
 static bool is_named(struct daemon *daemon, uint64_t node_id, bool *unnamed)
 {
     struct arena arena = {0};
-    struct codec_list members = {0};
     struct member member;
     struct status status = store_member(daemon->store, &arena, node_id, &member);
     bool named = !failed(status) && member.standing != STANDING_REMOVED;
     *unnamed = status.code == STATUS_NOT_FOUND || (!failed(status) && !named);
-    if (status.code == STATUS_NOT_FOUND) {
-        status = store_members(daemon->store, &arena, &members);
-        named = !failed(status) && members.count == 0 &&
-                numbers_have(daemon->identity.members, daemon->identity.member_count, node_id);
+    if (*unnamed) {
+        named = numbers_have(daemon->identity.members, daemon->identity.member_count, node_id) &&
+                is_state_of_past(daemon, &arena);
     }
     arena_release(&arena);
     return named;

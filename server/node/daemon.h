@@ -235,8 +235,8 @@ MUST_USE struct status daemon_propose(struct daemon *daemon, const struct comman
 /* The cluster was recovered elsewhere and goes on in a newer lineage: this node acts no more. */
 void daemon_supersede(struct daemon *daemon, struct slice reason);
 
-/* Is this the id of a node that may speak as a member? The state says, and before its first entries
- * have arrived those who admitted this node. Of one that a lagging state does not name yet, another
+/* Is this the id of a node that may speak as a member? The state says, and until a new member
+ * has caught up, those who admitted this node. Of one that a lagging state does not name yet, another
  * member is asked; the answer is no until it has come. */
 bool daemon_knows(struct daemon *daemon, uint64_t node_id);
 

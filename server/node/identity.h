@@ -49,8 +49,8 @@ struct identity {
     char previous[IDENTITY_LINEAGE_SIZE]; /* Standalone lineage to return to if the join is undone;
                                              empty if there is none. */
     struct ask_addresses contacts;        /* Admin RPC addresses of the cluster that was joined. */
-    uint64_t members[IDENTITY_MEMBERS_MAX]; /* Who was in it then: believed until the first entries
-                                               tell who is. */
+    uint64_t members[IDENTITY_MEMBERS_MAX]; /* Who was in it then: believed until this node
+                                               has caught up. */
     size_t member_count;
     char left[IDENTITY_LINEAGE_SIZE];  /* Lineage of the cluster that was left, to be removed. */
     char aside[IDENTITY_LINEAGE_SIZE]; /* Lineage that this one was recovered from: kept. */

@@ -452,6 +452,10 @@ MUST_USE struct status consensus_renew(struct consensus *consensus, struct slice
  * that is open, and cut those that may not. */
 void consensus_review(struct consensus *consensus);
 
+/* Whether this node was opened with an empty machine, and has not applied all that a leader has committed since. The
+ * machine's state is then one of the cluster's past. */
+bool consensus_is_filling(const struct consensus *consensus);
+
 /* The id of the node whose certificate this is: the first 8 bytes, big-endian and with the highest
  * bit cleared, of the SHA-256 of its public key (SubjectPublicKeyInfo, DER). Identity is the key.
  * STATUS_INVALID if it is not a certificate. Any thread. */

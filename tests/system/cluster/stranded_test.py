@@ -3,6 +3,9 @@ So does one that was also removed meanwhile, although nobody calls it.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import pytest
+
+from testenv.catchup import MIB, Filler
 from testenv.cluster import PASSING, Cluster, Node, World
 from testenv.ledger import check_replicas
 from testenv.wait import Failure, check, wait_for
@@ -47,6 +50,31 @@ def test_a_member_is_removed_unawares(world: World) -> None:
     check("has removed this node" in plan, f"the dry run of a recovery: {plan}")
     cluster.join(gone, through=new)
     cluster.nodes.append(gone)
+    check_replicas(cluster)
+
+
+@pytest.mark.parametrize("was_member", [False, True])
+def test_a_joiner_replays_the_time_before_its_leader(world: World, was_member: bool) -> None:
+    """In much of the log, the only other member is one that has left since."""
+    cluster = Cluster(world, 2 if was_member else 1)
+    cluster.form()
+    founder = cluster.nodes[0]
+    Filler().until(cluster.leader(), lambda: True, 6 * MIB)
+    if was_member:
+        joiner = cluster.nodes[1]
+        leave(cluster, joiner)
+    else:
+        joiner = Node(world, "joiner", cluster.cloud)
+        joiner.start()
+    heir = Node(world, "heir", cluster.cloud)
+    heir.start()
+    cluster.join(heir, through=founder)
+    cluster.nodes.append(heir)
+    leave(cluster, founder)
+    founder.stop()
+    token = heir.muster("cluster", "token", "create").strip()
+    joiner.muster("cluster", "join", "--token-file", "-", "--yes", secret=token)
+    cluster.nodes.append(joiner)
     check_replicas(cluster)
 
 

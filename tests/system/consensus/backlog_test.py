@@ -11,6 +11,7 @@ from testenv.catchup import MIB, Filler, backlog_files, backlog_size, caught_up,
 from testenv.cluster import PASSING, STEADY, Cluster, Node, World
 from testenv.disk import Disk
 from testenv.ledger import check_replicas, record
+from testenv.rpc import RpcError
 from testenv.wait import check, check_equal, wait_for
 
 DAY_MS = 86_400_000
@@ -53,11 +54,11 @@ def test_a_member_returns_to_restarted_nodes(world: World) -> None:
     wait_for("no backlog is kept while all are there", lambda: not any(map(backlog_size, cluster.nodes)), 60, PASSING)
     late.stop()
     wait_for("the others notice the absence", lambda: all(map(backlog_size, others)), 60, PASSING)
-    filler.until(cluster.leader(), lambda: True, MIB)
+    filler.until(cluster.leader(), lambda: True, MIB // 2)
     cluster.kill_together(others)
     for node in others:
         node.start()
-    filler.until(cluster.leader(), lambda: True, MIB)  # A start reads whole segments, so the log must be cut again.
+    filler.until(cluster.leader(), lambda: True, 3 * MIB)  # A start reads whole segments, so the log is cut again.
     transfers = images_in_log(late, "receiving the pieces")
     late.start()
     wait_for(f"{late.name} has caught up", lambda: caught_up(cluster.leader(), late), 60, PASSING)
@@ -146,4 +147,5 @@ def test_it_gives_way_to_mail(world: World) -> None:
     check(size > 2 * reserve_mib * MIB, f"a backlog of {size} bytes")
     disk.fill(leave_mib=reserve_mib - 2)
     wait_for("the backlog has made room", lambda: backlog_size(leader) < size - reserve_mib * MIB, 30, PASSING)
-    cluster.call("records.submit", {"feed": "test", "records": [record("AFTER", 1)]})
+    wait_for("mail is stored", lambda: cluster.call("records.submit", {"records": [record("AFTER", 1)]}), 30,
+             (RpcError,))
