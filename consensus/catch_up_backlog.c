@@ -113,7 +113,7 @@ static struct status copy_entry(struct consensus *node, const struct raft_entry 
         if (newest.size >= number_min(FILE_SIZE_MAX, node->options.snapshot_after_size) ||
             age_ms(newest) >= node->kept.limits.age_max_ms / FILE_AGE_SHARE) {
             backlog_end_file(backlog);
-            node->kept.trim_at_ms = 0; /* A burst of writes can fill a disk within a second. */
+            trim(node); /* A burst of writes can fill a disk within a second. */
         }
     }
     size_t size = entry->type == RAFT_COMMAND ? entry->buf.len : 0;
@@ -141,10 +141,11 @@ static void copy_some(struct consensus *node, uint64_t size_max)
     if (backlog->next_index <= raft->log.offset) {
         backlog_clear(backlog, raft->log.offset + 1);
     }
-    if (!node->kept.has_room || !is_wanted(node)) {
+    if (!is_wanted(node)) {
         return;
     }
-    for (uint64_t size = 0; size < size_max && backlog->next_index <= raft->last_applied;) {
+    for (uint64_t size = 0;
+         node->kept.has_room && size < size_max && backlog->next_index <= raft->last_applied;) {
         const struct raft_entry *entry = raft_view_entry(raft, backlog->next_index);
         if (entry == NULL) {
             return;
