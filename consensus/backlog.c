@@ -264,7 +264,8 @@ static bool continue_newest(struct backlog *backlog)
         return false;
     }
     backlog->next_index = file.first_index;
-    (void)failed(skip_to(&reader, UINT64_MAX, &backlog->next_index)); /* It fails at the end. */
+    (void)failed(
+        skip_to(&reader, UINT64_MAX, &backlog->next_index)); /* Reading fails at the end. */
     uint64_t size = reader.offset;
     backlog_reader_close(&reader);
     resize_newest(backlog, size);

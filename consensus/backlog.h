@@ -33,7 +33,7 @@ struct backlog {
     struct uv_loop_s *loop;
     /* Borrowed. */
     const char *directory;
-    /* Of struct backlog_file, the oldest first. */
+    /* The files as struct backlog_file, the oldest first. */
     struct buffer files;
     /* The newest file takes more entries, through `fd`. */
     bool is_writing;

@@ -20,7 +20,7 @@
 
 /* A pack that is at the destination, in the local folder, or in both. */
 struct copy_pack {
-    /* Its id is always set, and its size and damage are those at the destination. */
+    /* The reading's id is always set, and its size and damage are those at the destination. */
     struct pack_reading reading;
     bool is_there;
     /* NULL if the local folder lacks the pack. */
@@ -59,7 +59,7 @@ struct copy_file {
     bool has_damaged_needs;
     /* The checksum in the name of an intact file of needs; UINT64_MAX if the copy has none. */
     uint64_t needs_checksum;
-    /* That file agrees with the copy's plan, so its other files of needs can go. */
+    /* The file of `needs_checksum` agrees with the plan, so the copy's other files of needs can go. */
     bool has_current_needs;
 };
 

@@ -203,7 +203,7 @@ static struct status remove_unneeded(const struct pruning *pruning)
     return status;
 }
 
-/* Of these needed copies, write those whose packs go into new packs, and read these back. */
+/* Write into new packs the needed copies whose own packs go, and read the new packs back. */
 static struct status copy_needed(const struct pruning *pruning, const struct piece_copy *needed,
                                  size_t count)
 {
