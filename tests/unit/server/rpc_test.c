@@ -253,8 +253,8 @@ static uint64_t error_of(struct connection *connection, const struct connection_
     return reply.error;
 }
 
-/* Call with params of zeroes: whether it was refused for the caller's role. */
-static bool is_denied(struct connection *connection, enum rpc_method method)
+/* Call with params of zeroes; the answer's error. */
+static uint64_t error_of_method(struct connection *connection, enum rpc_method method)
 {
     struct arena arena = {0};
     struct message_record record = {.serial = slice_of("SERIAL-a"), .mid = 1, .revision = 1};
@@ -273,6 +273,23 @@ static bool is_denied(struct connection *connection, enum rpc_method method)
     }
     uint64_t error = error_of(connection, &request);
     arena_release(&arena);
+    return error;
+}
+
+static bool is_denied(struct connection *connection, enum rpc_method method)
+{
+    return error_of_method(connection, method) == RPC_UNAUTHORIZED;
+}
+
+/* There are more methods than a stranger may call at once. */
+static bool is_denied_to_stranger(struct connection *connection, enum rpc_method method)
+{
+    const uint64_t deadline_ms = daemon_harness_now_ms() + PATIENCE_MS;
+    uint64_t error = 0;
+    while ((error = error_of_method(connection, method)) == RPC_BUSY) {
+        CHECK(daemon_harness_now_ms() < deadline_ms);
+        (void)poll(NULL, 0, 20);
+    }
     return error == RPC_UNAUTHORIZED;
 }
 
@@ -348,7 +365,7 @@ static void test_removed_operator(void **state)
     CHECK(connection != NULL);
     for (int method = 0; method < RPC_METHOD_COUNT; method++) {
         check_row(rpc_methods[method].name);
-        CHECK(is_denied(connection, (enum rpc_method)method) ==
+        CHECK(is_denied_to_stranger(connection, (enum rpc_method)method) ==
               (rpc_methods[method].role != RPC_ROLE_ANYONE));
     }
     connection_close(connection);
