@@ -30,7 +30,6 @@
 /* The bytes that are copied in one turn of the loop, unless the log is about to be cut. */
 #define COPY_STEP_SIZE ((uint64_t)2 << 20U)
 #define TRIM_EVERY_MS 1000U
-#define ASK_EVERY_MS 10000U
 /* However small the state is, a member that catches up is kept so many times the log in memory. */
 #define NEEDED_LOGS_MIN 16U
 
@@ -40,8 +39,7 @@ static struct machine_backlog_limits ask_limits(struct consensus *node)
 {
     const struct machine *machine = &node->options.machine;
     struct kept_log *kept = &node->kept;
-    if (machine->backlog_limits != NULL && node_now_ms(node) >= kept->ask_at_ms) {
-        kept->ask_at_ms = node_now_ms(node) + ASK_EVERY_MS;
+    if (machine->backlog_limits != NULL) {
         kept->limits = machine->backlog_limits(machine->context);
     }
     struct machine_backlog_limits limits = kept->limits;

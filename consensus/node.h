@@ -105,7 +105,6 @@ struct kept_log {
 
     struct backlog backlog;
     struct machine_backlog_limits limits;
-    uint64_t ask_at_ms;
     uint64_t trim_at_ms;
     /* As of the last trimming, the disk had room for a backlog. */
     bool has_room;

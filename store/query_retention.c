@@ -121,6 +121,22 @@ struct status store_retention(struct store *store, uint64_t now_ms, struct reten
     return reader_end(&txn, store, true, "retention");
 }
 
+struct status store_retention_days_min(struct store *store, uint64_t now_ms, uint64_t *out)
+{
+    struct arena arena = {0};
+    struct retention_row row;
+    struct txn txn;
+    reader_begin(&txn, store, &arena);
+    retention_row_get(&txn, now_ms, &row);
+    *out = UINT64_MAX;
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        const uint64_t days = retention_row_days(&row, (enum retention_class)i);
+        *out = days < *out ? days : *out;
+    }
+    arena_release(&arena);
+    return reader_end(&txn, store, true, "retention");
+}
+
 void retention_view_set(struct retention_view *view, const struct retention_set *set)
 {
     struct retention_row row = {0};

@@ -20,15 +20,10 @@
 /* If the store cannot be read, the shortest retention that there can be. */
 static uint64_t find_age_max_days(struct store *store)
 {
-    struct retention_view view;
-    if (failed(store_retention(store, clock_now_ms(), &view))) {
-        return 1;
-    }
-    uint64_t days = AGE_MAX_DAYS;
-    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
-        days = number_min(days, view.classes[i].days);
-    }
-    return days;
+    uint64_t days = 0;
+    return failed(store_retention_days_min(store, clock_now_ms(), &days))
+               ? 1
+               : number_min(days, AGE_MAX_DAYS);
 }
 
 struct machine_backlog_limits machine_backlog_limits(void *context)

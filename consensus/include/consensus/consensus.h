@@ -131,7 +131,7 @@ struct machine {
      */
     struct status (*room)(void *context, bool follower);
 
-    /* May be NULL: closed log is kept only while a member catches up. Asked every ten seconds. */
+    /* May be NULL: closed log is kept only while a member catches up. Asked every second, and for each new file. */
     struct machine_backlog_limits (*backlog_limits)(void *context);
 
     /* May be NULL: no. Whether another member is away, which a follower cannot tell from Raft's messages. Asked every

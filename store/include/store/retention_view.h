@@ -46,6 +46,10 @@ struct retention_view {
 MUST_USE struct status store_retention(struct store *store, uint64_t now_ms,
                                        struct retention_view *out);
 
+/* The shortest `days` of that view, without counting any records. */
+MUST_USE struct status store_retention_days_min(struct store *store, uint64_t now_ms,
+                                                uint64_t *out);
+
 /* Make the view as it would be after this command, which must be valid. */
 void retention_view_set(struct retention_view *view, const struct retention_set *set);
 

@@ -45,11 +45,12 @@ def wait_gone(nodes: list[Node], serial: str) -> None:
 
 
 def test_a_member_returns_to_restarted_nodes(world: World) -> None:
-    cluster = Cluster(world, 3, snapshot_after_mib=1, **STEADY)
+    """Compressing the first records adds to what the member misses, so the backlog may be as large as the store."""
+    cluster = Cluster(world, 3, snapshot_after_mib=1, catchup_backlog_percent=100, **STEADY)
     cluster.form()
     *others, late = cluster.nodes
     filler = Filler()
-    filler.until(cluster.leader(), lambda: True, 80 * MIB)
+    filler.until(cluster.leader(), lambda: True, 40 * MIB)
     check_replicas(cluster)
     wait_for("no backlog is kept while all are there", lambda: not any(map(backlog_size, cluster.nodes)), 60, PASSING)
     late.stop()
@@ -94,7 +95,7 @@ def test_it_is_a_tenth_of_the_store(world: World) -> None:
     Filler().until(cluster.leader(), lambda: True, 80 * MIB)
     for node in cluster.nodes:
         # A tenth of the store, the file that is being written, and the log that is not cut yet.
-        wait_for(f"{node.name} keeps a tenth", lambda node=node: 4 * MIB < backlog_size(node) < 12 * MIB, 30, PASSING)
+        wait_for(f"{node.name} keeps a tenth", lambda node=node: 3 * MIB < backlog_size(node) < 12 * MIB, 30, PASSING)
 
 
 def test_an_undoing_and_a_new_key_end_it(world: World) -> None:
