@@ -51,8 +51,13 @@ def test_a_member_returns_to_restarted_nodes(world: World) -> None:
     *others, late = cluster.nodes
     filler = Filler()
     filler.until(cluster.leader(), lambda: True, 40 * MIB)
-    check_replicas(cluster)
-    wait_for("no backlog is kept while all are there", lambda: not any(map(backlog_size, cluster.nodes)), 60, PASSING)
+
+    def keeps_none() -> bool:
+        """A member may have missed another that was joining. What it has copied goes with a cut of the log."""
+        filler.until(cluster.leader(), lambda: True, MIB)
+        check_replicas(cluster)
+        return not any(map(backlog_size, cluster.nodes))
+    wait_for("no backlog is kept while all are there", keeps_none, 60, PASSING)
     late.stop()
     wait_for("the others notice the absence", lambda: all(map(backlog_size, others)), 60, PASSING)
     filler.until(cluster.leader(), lambda: True, MIB // 2)
