@@ -6,6 +6,7 @@ add_room(store
         db/head.c
         db/keyring.c
         db/mix.c
+        db/read_ahead.c
         db/seal.c
         db/txn.c
         db/txn_scan.c

@@ -36,8 +36,10 @@ struct status store_image_write(struct store *store, int fd)
     if (store->env == NULL) {
         status = fail(STATUS_IO, "write an image: the store is not open");
     } else {
+        read_ahead_begin(&store->read_ahead);
         rv = fault_fires(FAULT_STORE_IMAGE_WRITE) ? EIO
                                                   : mdb_env_copyfd2(store->env, fd, MDB_CP_COMPACT);
+        read_ahead_end(&store->read_ahead);
         status = status_of_lmdb(rv, "write an image");
     }
     (void)pthread_rwlock_unlock(&store->long_lock);

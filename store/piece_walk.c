@@ -92,12 +92,13 @@ static int begin_at_last_commit(MDB_env *env, MDB_txn **out)
 static void begin_reading(struct piece_walk *walk)
 {
     struct txn *txn = &walk->txn;
-    *txn = (struct txn){.tables = walk->store->tables};
+    *txn = (struct txn){.tables = walk->store->tables, .read_ahead = &walk->store->read_ahead};
     const int rv = begin_at_last_commit(walk->store->env, &txn->mdb);
     if (rv != MDB_SUCCESS) {
         txn->mdb = NULL;
         txn->status = status_of_lmdb(rv, "begin to read");
     }
+    txn_set_read_ahead(txn, true);
     free_pages_read(&walk->free_pages, txn);
 }
 

@@ -15,6 +15,7 @@ void reader_begin(struct txn *txn, struct store *store, struct arena *arena)
         .head = &store->head,
         .arena = arena,
         .block_cache = &store->blocks,
+        .read_ahead = &store->read_ahead,
         .status = store->broken,
     };
     if (failed(txn->status)) {
@@ -37,6 +38,7 @@ void reader_begin(struct txn *txn, struct store *store, struct arena *arena)
 void reader_close(struct txn *txn, struct store *store)
 {
     block_table_release(txn);
+    txn_set_read_ahead(txn, false);
     if (txn->mdb != store->writer.mdb) {
         txn_abort(txn);
     }
@@ -75,8 +77,11 @@ void flushed_begin(struct txn *txn, struct store *store, struct arena *arena, st
 {
     struct slice stored;
     *head = (struct head){0};
-    *txn = (struct txn){
-        .tables = store->tables, .head = head, .arena = arena, .block_cache = &store->blocks};
+    *txn = (struct txn){.tables = store->tables,
+                        .head = head,
+                        .arena = arena,
+                        .block_cache = &store->blocks,
+                        .read_ahead = &store->read_ahead};
     /* The thread that applies may hold LMDB's writer lock, which store_image_install() takes after
      * this one. That thread alone installs, so it never waits here, and the thread sanitizer checks that. */
     int rv = pthread_rwlock_tryrdlock(&store->read_lock);

@@ -216,12 +216,16 @@ struct status store_attach(struct store *store)
         return wrap(status, "open %s%s", store->directory,
                     (store->env_flags & MDB_NOSUBDIR) == 0 ? "/data.mdb" : "");
     }
+    if ((store->env_flags & (MDB_RDONLY | MDB_NOSUBDIR)) == 0) {
+        read_ahead_attach(&store->read_ahead, store->env);
+    }
     return OK;
 }
 
 void store_detach(struct store *store)
 {
     txn_abort(&store->writer);
+    read_ahead_detach(&store->read_ahead);
     run_filters_forget(&store->filters);
     summary_cache_forget(&store->summaries);
     block_cache_forget(&store->blocks);
@@ -240,6 +244,7 @@ static bool init_locks(struct store *store)
                                               PTHREAD_RWLOCK_PREFER_WRITER_NONRECURSIVE_NP) == 0 &&
                 pthread_rwlock_init(&store->read_lock, &attributes) == 0 &&
                 pthread_rwlock_init(&store->long_lock, NULL) == 0 &&
+                pthread_mutex_init(&store->read_ahead.lock, NULL) == 0 &&
                 pthread_mutex_init(&store->tail.lock, NULL) == 0 &&
                 pthread_mutex_init(&store->filters.lock, NULL) == 0 &&
                 pthread_mutex_init(&store->blocks.lock, NULL) == 0 &&
@@ -302,6 +307,7 @@ void store_close(struct store *store)
     arena_release(&store->arena);
     (void)pthread_rwlock_destroy(&store->read_lock);
     (void)pthread_rwlock_destroy(&store->long_lock);
+    (void)pthread_mutex_destroy(&store->read_ahead.lock);
     (void)pthread_mutex_destroy(&store->tail.lock);
     (void)pthread_mutex_destroy(&store->blocks.lock);
     (void)pthread_mutex_destroy(&store->filters.lock);
@@ -323,6 +329,7 @@ static void writer_begin(struct store *store)
     txn->divergence = &store->divergence;
     txn->summaries = &store->summaries;
     txn->block_cache = &store->blocks;
+    txn->read_ahead = &store->read_ahead;
     txn->write_buffer = &store->write_buffer;
     txn->hints = &store->hints;
     store->hints = (struct txn_hints){.group_ends = &store->group_ends};
@@ -404,6 +411,7 @@ static struct status apply_one(struct store *store, uint64_t index, struct slice
         return wrap(status, "entry %llu", (unsigned long long)index);
     }
     apply_command(&store->writer, index, store->outbox_max, &command, outcome);
+    txn_set_read_ahead(&store->writer, false);
     if (failed(store->writer.status)) {
         return wrap(store->writer.status, "apply %s at %llu", command_name(command.type),
                     (unsigned long long)index);

@@ -11,6 +11,7 @@
 #include <stdbool.h>
 
 #include "db/head.h"
+#include "db/read_ahead.h"
 #include "db/txn.h"
 #include "rows/block_cache.h"
 #include "rows/identity_pages.h"
@@ -56,6 +57,7 @@ struct store {
     pthread_rwlock_t read_lock;
     pthread_rwlock_t long_lock;
 
+    struct read_ahead read_ahead;
     struct search_tail tail;
     struct run_filters filters;
     struct summary_cache summaries;

@@ -13,6 +13,7 @@
 #include "base/fault.h"
 #include "base/hex.h"
 #include "change_watch.h"
+#include "read_ahead.h"
 #include "txn_private.h"
 
 const char *const txn_table_names[TABLE_COUNT] = {
@@ -74,9 +75,23 @@ bool txn_has_buffered_rows(const struct txn *txn, enum table table)
     return (table == TABLE_RECORD || table == TABLE_IDENTITY) && has_buffered(txn);
 }
 
+void txn_set_read_ahead(struct txn *txn, bool reads_ahead)
+{
+    if (txn->read_ahead == NULL || txn->reads_ahead == reads_ahead) {
+        return;
+    }
+    txn->reads_ahead = reads_ahead;
+    if (reads_ahead) {
+        read_ahead_begin(txn->read_ahead);
+    } else {
+        read_ahead_end(txn->read_ahead);
+    }
+}
+
 struct status txn_commit(struct txn *txn)
 {
     txn_drain(txn);
+    txn_set_read_ahead(txn, false);
     if (!failed(txn->status) && fault_fires(FAULT_STORE_COMMIT)) {
         txn->status = status_of_lmdb(EIO, "commit");
     }
@@ -95,6 +110,7 @@ struct status txn_commit(struct txn *txn)
 
 void txn_abort(struct txn *txn)
 {
+    txn_set_read_ahead(txn, false);
     while (has_buffered(txn)) {
         write_buffer_remove(txn->write_buffer, txn->write_buffer->first);
     }

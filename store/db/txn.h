@@ -34,6 +34,7 @@
 #include "write_buffer.h"
 
 struct change_watch;
+struct read_ahead;
 
 /* The tables, one LMDB database each. Numbers in keys are big-endian, so that LMDB's order is
  * theirs. The numbers are mixed into the digest: never renumbered. */
@@ -70,6 +71,8 @@ struct scan {
     struct slice key;
     struct slice value;
     bool has_stepped; /* To this row, which checked it against both neighbours. */
+    /* Bytes of the rows that the scan has stepped to since it last jumped. */
+    size_t stepped_size;
 };
 
 /* A scan of TABLE_IDENTITY that is kept between look-ups. While it is open, no row lies between `key` and the scan's row.
@@ -113,6 +116,10 @@ struct txn {
     /* The chain of those who are told each key that the write transaction changes in LMDB. */
     struct change_watch *watches;
 
+    /* The store's setting (read_ahead.h), or NULL, and whether this transaction counts as a walker there. */
+    struct read_ahead *read_ahead;
+    bool reads_ahead;
+
     /* Of block_table.c: the decompressed blocks that rows may borrow from, and how many were read. */
     struct block_cache *block_cache;
     /* It reads each record once, so its blocks must not displace those of searches. */
@@ -120,6 +127,9 @@ struct txn {
     struct record_block *blocks[TXN_BLOCKS_HELD];
     struct record_block *brief_block;
     uint64_t blocks_read;
+    /* The block that was decompressed last, and how many in a row lay near the one before them. */
+    uint64_t last_block;
+    unsigned near_block_count;
     /* Of record_store.c: as uint64_t, the blocks that lost records in this command. */
     struct buffer thinned;
 };
@@ -129,6 +139,9 @@ MUST_USE struct status status_of_lmdb(int rv, const char *action);
 
 /* Latch a failure that was found outside this file. */
 void txn_fail(struct txn *txn, struct status status);
+
+/* Say whether the transaction walks now, so that the kernel should read ahead. Committing and aborting end a walk. */
+void txn_set_read_ahead(struct txn *txn, bool reads_ahead);
 
 /* Commit, or roll back if anything failed, and report the first failure. */
 MUST_USE struct status txn_commit(struct txn *txn);

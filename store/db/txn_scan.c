@@ -13,6 +13,9 @@
 
 #define PAGE_SIZE_MIN 4096U
 
+/* A scan that has stepped through this many bytes is a walk. A seek steps to at most three rows of a page each. */
+#define WALK_SIZE_MIN ((size_t)32 << 10U)
+
 static const struct slice none = {0};
 
 void scan_open_unbuffered(struct scan *scan, struct txn *txn, enum table table)
@@ -34,8 +37,17 @@ void scan_open(struct scan *scan, struct txn *txn, enum table table)
     scan_open_unbuffered(scan, txn, table);
 }
 
+static void end_walk(struct scan *scan)
+{
+    if (scan->stepped_size >= WALK_SIZE_MIN) {
+        txn_set_read_ahead(scan->txn, false);
+    }
+    scan->stepped_size = 0;
+}
+
 void scan_close(struct scan *scan)
 {
+    end_walk(scan);
     if (scan->cursor != NULL) {
         mdb_cursor_close(scan->cursor);
         scan->cursor = NULL;
@@ -137,6 +149,10 @@ static bool is_followed_right(const struct scan *scan, MDB_cursor_op direction)
 static bool step(struct scan *scan, struct slice from, MDB_cursor_op op, MDB_cursor_op direction)
 {
     scan->has_stepped = true;
+    scan->stepped_size += scan->key.size + scan->value.size;
+    if (scan->stepped_size >= WALK_SIZE_MIN) {
+        txn_set_read_ahead(scan->txn, true);
+    }
     return move(scan, none, op) && unseal(scan) &&
            expect(scan,
                   has_come_right(scan, from, direction) && is_followed_right(scan, direction));
@@ -156,6 +172,7 @@ static bool step_on(struct scan *scan, MDB_cursor_op direction)
 static bool jump(struct scan *scan, struct slice key)
 {
     scan->has_stepped = false;
+    end_walk(scan);
     return move(scan, key, MDB_SET_RANGE);
 }
 

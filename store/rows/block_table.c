@@ -9,6 +9,7 @@
 
 #include "big_endian.h"
 #include "block_cache.h"
+#include "db/read_ahead.h"
 
 #define KEY_SIZE 11U
 #define DIRECTORY_PLACES ((uint64_t)256)
@@ -19,6 +20,12 @@
  * more of it than small pieces waste of the pages that they share. */
 #define LARGE_PIECE_SIZE_MIN ((size_t)3200)
 #define SMALL_PIECE_SIZE ((size_t)480)
+
+/* A transaction walks through the blocks once this many in a row lay at most two blocks from the one before. */
+#define WALK_BLOCKS_MIN 3U
+#define NEAR_DISTANCE_MAX ((uint64_t)2 * BLOCK_RECORDS_MAX)
+
+#define BLOCK_READ_AHEAD_SIZE_MAX ((uint64_t)256 << 10U)
 
 static struct slice key_of(uint64_t below, unsigned piece, uint8_t storage[KEY_SIZE])
 {
@@ -200,6 +207,11 @@ static void join_pieces(struct txn *txn, uint64_t first, struct slice piece, str
 {
     const uint64_t size = FRAME_HEADER_SIZE + big_endian_get((const uint8_t *)piece.data + 8, 4);
     unsigned number = 1;
+    /* Pieces that were written together mostly lie side by side, each behind the header of its page. */
+    if (!txn->reads_ahead && size > 2 * piece.size) {
+        read_ahead_range(piece.data,
+                         size < BLOCK_READ_AHEAD_SIZE_MAX ? size : BLOCK_READ_AHEAD_SIZE_MAX);
+    }
     do {
         if (!buffer_try_append(out, piece.data, piece.size)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "read a record"));
@@ -210,10 +222,20 @@ static void join_pieces(struct txn *txn, uint64_t first, struct slice piece, str
     }
 }
 
+static void detect_walk(struct txn *txn, uint64_t first)
+{
+    const uint64_t last = txn->last_block;
+    const bool is_near = (first > last ? first - last : last - first) <= NEAR_DISTANCE_MAX;
+    txn->near_block_count = is_near ? txn->near_block_count + 1 : 0;
+    txn->last_block = first;
+    txn_set_read_ahead(txn, txn->near_block_count >= WALK_BLOCKS_MIN);
+}
+
 static struct record_block *decode(struct txn *txn, uint64_t first, struct slice piece)
 {
     struct record_block *block = NULL;
     struct buffer joined = {0};
+    detect_walk(txn, first);
     join_pieces(txn, first, piece, &joined);
     if (!failed(txn->status)) {
         const struct slice frame = {.data = joined.data + FRAME_HEADER_SIZE,

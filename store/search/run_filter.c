@@ -148,6 +148,7 @@ static void read_hashes(struct txn *txn, uint64_t run, uint64_t from, uint64_t e
     struct run_page page;
     struct scan scan;
     scan_open(&scan, txn, TABLE_SEARCH);
+    txn_set_read_ahead(txn, true);
     while (from < end && run_seek(&scan, run, from << RUN_ENTRY_BITS, &page)) {
         uint64_t before = from;
         if (!take_hashes(&page.entries, &from, end, out)) {
@@ -156,6 +157,7 @@ static void read_hashes(struct txn *txn, uint64_t run, uint64_t from, uint64_t e
             txn_fail(txn, fail(STATUS_CORRUPT, "a page of the search index is out of place"));
         }
     }
+    txn_set_read_ahead(txn, false);
     scan_close(&scan);
 }
 

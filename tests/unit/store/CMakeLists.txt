@@ -34,6 +34,7 @@ add_unit_test(store piece_test run ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store walk_damage_test run - NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store damage_test run ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store scan_test run ci NEEDS store_fixture PkgConfig::LMDB)
+add_unit_test(store read_ahead_test run ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store checkpoint_test run ci NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store store_golden_test run ci NEEDS store_fixture PkgConfig::LMDB)
 target_compile_definitions(store_golden_test PRIVATE
