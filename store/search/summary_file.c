@@ -31,7 +31,8 @@
 /* The kind of a summary is that of a key, below this, and its form. */
 #define KEY_KIND_END 64U
 
-#define COMPRESSION_LEVEL 5
+/* Level 5 makes the files 2 to 4 % smaller, but a summary then takes about a third longer. */
+#define COMPRESSION_LEVEL 1
 /* Columns of numbers abound in shorter matches, which save little and are slow to decompress. */
 #define MATCH_SIZE_MIN 7
 #define CONTENT_SIZE_MAX ((size_t)64 << 20U)
