@@ -1,5 +1,6 @@
 /*
- * Reasons to doubt that a wave is complete. The answer has a guess for each, and a plan shows their mail (docs/reference/triage.md).
+ * Reasons to doubt that a wave is complete. The answer has a guess for each, and a plan shows their mail
+ * (docs/guides/investigate-phishing.md).
  *
  * SPDX-License-Identifier: Apache-2.0
  */

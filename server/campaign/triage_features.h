@@ -1,5 +1,5 @@
 /*
- * The features of a reported mail, and how a message compares with them (docs/reference/triage.md).
+ * The features of a reported mail, and how a message compares with them (docs/guides/investigate-phishing.md).
  *
  * A feature is something that other messages may have too, such as the sender or the host of a link. It is *used* if
  * it is new to the site, or if the analyst asks for it. The wave is the mail that has a used feature. Each feature is

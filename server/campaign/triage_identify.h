@@ -1,6 +1,18 @@
 /*
- * Finding a reported mail in the logs (docs/reference/triage.md). No single value is trusted: a sender can
+ * Finding a reported mail in the logs (docs/guides/investigate-phishing.md). No single value is trusted: a sender can
  * reuse a Message-ID, and every gateway in the world counts MIDs.
+ *
+ * A message is found by one value, and must agree in others:
+ *   - By the Message-ID: the sender or the subject must agree.
+ *   - By the Message-ID that a forward or reply refers to: the subject, or the time and an address.
+ *   - By the MID in the header X-IronPort-AV or X-IronPort-MID: the sender and the time.
+ *   - By the subject, without tags such as [EXTERNAL]: the sender, a recipient and the day. If the From address is
+ *     missing, the minute must agree.
+ *
+ * A file can hold several mails, one inside another. The reported one is the outermost that came from outside. This
+ * skips a colleague's report, and is not misled by a genuine thread that the attacker quotes. There is one exception,
+ * because a compromised account can send phishing within a real thread: a logged reply from an own address to the
+ * people that it quotes is itself the reported mail.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

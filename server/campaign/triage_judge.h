@@ -1,5 +1,14 @@
 /*
- * Judging one feature of a reported mail by its history at this site (docs/reference/triage.md).
+ * Judging one feature of a reported mail by its history at this site (docs/guides/investigate-phishing.md).
+ *
+ * A feature is new if no stored message or web request had it in the 90 days before the wave's period. For a mail of
+ * Wednesday noon the period begins on Tuesday noon, so a link that somebody visited on Monday is familiar.
+ *
+ * A wave can run for days before anybody reports it. If a feature first appeared up to a week earlier, and only in mail
+ * with the same subject, the period begins a day before that first message.
+ *
+ * On a new installation, the logs may not reach back a day before the period. A link or file is then familiar if it
+ * appeared at least three hours before the sender's first message.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

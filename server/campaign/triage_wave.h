@@ -1,5 +1,5 @@
 /*
- * From a reported mail to its people (docs/reference/triage.md). On a worker thread:
+ * From a reported mail to its people (docs/guides/investigate-phishing.md). On a worker thread:
  *
  * 1. triage_identify.h finds the mail among the stored messages.
  * 2. The index is asked which of its features are new here, and those make a search (triage_features.h has the parts).

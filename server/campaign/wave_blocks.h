@@ -14,6 +14,10 @@
  *
  * An indirect member (wave_reading.h) adds no candidate, and speaks against none.
  *
+ * A sender is never suggested if it has sent outgoing mail, if the site wrote to it first, or if its address has a
+ * changing tag. A plan offers up to 25 blocks of each type; after the first 10, it adds only values that the search or
+ * the triage names.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_WAVE_BLOCKS_H

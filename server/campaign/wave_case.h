@@ -5,6 +5,14 @@
  * below WAVE_LEFT_LEVEL or by an older client, or its list is full. All its mail that is still held, and all its
  * blocks, may then have been left.
  *
+ * A reported mail belongs to a case whose search finds it, up to 30 days after the case's last message. A later plan
+ * ticks the copies that have arrived since, and the deletions and blocks that failed. It shows a block that is in place
+ * as done, and does not tick one that somebody has recently removed.
+ *
+ * A copy counts as left if the person unticked it, or if its group had no tick while other copies were deleted or
+ * released. A block counts as left if it had no tick while any other action was confirmed. A left copy stays left in
+ * every later plan, also in that of a search.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_WAVE_CASE_H

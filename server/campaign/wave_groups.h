@@ -1,6 +1,6 @@
 /*
  * The table of a plan: the mail of a wave, and the mail near it, in groups that look the same in the logs
- * (docs/reference/casebook.md). On a worker thread.
+ * (docs/guides/contain-campaign.md). On a worker thread.
  *
  * Deleting and releasing are final, so muster does not judge whether a difference matters. There is one rule:
  *
@@ -16,6 +16,10 @@
  *
  * The other mail is grouped more coarsely, to keep the table short: all new senders count as one, and after a report
  * so do all other subjects; other links count by their sites, and other files by their number.
+ *
+ * Releases are looked for in the mail from 30 days before the group onwards. A release that the log puts down to an
+ * expiry does not count. A sender whose earlier mail was all held or dropped still counts as new. Beyond
+ * WAVE_GROUPS_MAX, the groups with the least held mail are merged.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -15,6 +15,9 @@
  * Services stop and start in every upgrade, reboot and setup. So one that does not run is shown as `starting`, and an
  * outdated one as current, until that has lasted for `host_alarm_s`.
  *
+ * Silence of muster-duties is a problem only if systemd has started musterd. A file in /etc/muster that the
+ * administrator has edited is not compared with the cluster's settings.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_HOST_DUTIES_H

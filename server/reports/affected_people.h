@@ -1,5 +1,5 @@
 /*
- * Who is affected by what a search finds (docs/reference/affected.md). On a worker thread, in these walks:
+ * Who is affected by what a search finds (docs/guides/investigate-phishing.md). On a worker thread, in these walks:
  *
  * 1. The search itself. A message adds its recipients, those of its split or rewritten copies, and
  *    its links. A web request adds its user.
@@ -14,6 +14,18 @@
  *
  * In the total of messages, a split or rewritten original counts as one more if the search finds it but none of its
  * copies, and does not exclude those copies.
+ *
+ * For a search, a host is new if the logs lack it between 1 and 90 days before the first message, and nobody went there
+ * on the day before. The first message is looked for up to a week before the period, but not in the first day of the
+ * logs. If the archive fails or takes more than four seconds to tell a link's past, visits to a harmless link may count
+ * as clicks, and the answer is incomplete.
+ *
+ * A request that the search itself finds is a click, unless the search is for words of a subject. The proxy's login
+ * prompts and the links in Microsoft 365's warning banners are no clicks. A request for a wrapper counts for its
+ * target; if the user requested the target's host within five minutes, that request is shown instead.
+ *
+ * A reply is a later outgoing message to an envelope sender, From or Reply-To address of the wave. If that address is
+ * familiar, the message counts only if it comes from a recipient of the wave and repeats the subject.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,6 +1,9 @@
 /*
  * Collects who met which message or request, and makes the lists of report.affected from that.
  *
+ * A proxy's user is matched to a recipient by name: "CORP\ann" is taken for ann@example.com. Matched users come first
+ * and have `recipient`. They also have their `address`, unless several recipients have that name.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_AFFECTED_TALLY_H

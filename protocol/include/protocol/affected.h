@@ -1,6 +1,6 @@
 /*
  * Messages of the admin RPC about the people behind a search, and about mail that is held
- * (docs/reference/affected.md). The methods stand in method_table.h.
+ * (docs/guides/investigate-phishing.md). The methods stand in method_table.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -115,7 +115,7 @@ extern const struct codec rpc_affected_link_codec;
 struct rpc_affected {
     /* Of struct rpc_affected_list, in the order of enum affected_list. */
     struct codec_list lists;
-    /* The messages of the search (docs/reference/affected.md), and the web requests behind the lists. */
+    /* The messages of the search (docs/guides/investigate-phishing.md), and the web requests behind the lists. */
     uint64_t messages;
     uint64_t requests;
     /* Recipients whose address is not stored, counted once for each message. */

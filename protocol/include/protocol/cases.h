@@ -1,6 +1,6 @@
 /*
  * Messages of the admin RPC about the casebook: cases of observables that people of this cluster look into
- * (docs/reference/casebook.md). The methods stand in the table of protocol.h.
+ * (docs/guides/cases.md). The methods stand in the table of protocol.h.
  *
  * Every change may carry a `request_id` of the caller's: the same one again gives the first answer, so that
  * a lost answer can be asked for.

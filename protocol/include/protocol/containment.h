@@ -1,5 +1,5 @@
 /*
- * From the plan of a containment and a person's choice to what is done (docs/reference/casebook.md).
+ * From the plan of a containment and a person's choice to what is done (docs/guides/contain-campaign.md).
  *
  *     case.plan ─► a person ticks ─► case.decide, to show what that comes to ─► case.confirm ─► remedy.progress
  *
@@ -9,6 +9,10 @@
  *
  * The caller sends the plan back. So what is done is what was shown, also under a new leader, and a copy that has
  * arrived since is not touched. The node trusts that plan no more than a batch of remedy.start: it checks each item.
+ *
+ * A message in several quarantines is deleted from one, which is enough, or released from all that the logs name.
+ * Leaving a group outside the campaign does not make a decision `partial`. Leaving a copy that looks like the reported
+ * mail does, even if the triage's search does not find it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

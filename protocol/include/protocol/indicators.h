@@ -1,5 +1,5 @@
 /*
- * Lists of indicators, as people save them, and the messages of report.indicators (docs/reference/casebook.md).
+ * Lists of indicators, as people save them, and the messages of report.indicators (docs/guides/indicators.md).
  *
  * A list may be longer than a call may be, and take longer. So the caller sends it in parts, cut anywhere,
  * and begins each with the `rest` of the answer before.

@@ -1,6 +1,9 @@
 /*
- * Messages of the admin RPC about the site's own domains (docs/reference/pivot.md). The methods stand in
+ * Messages of the admin RPC about the site's own domains (docs/guides/block-sender.md). The methods stand in
  * method_table.h.
+ *
+ * A domain is learnt if it received at least one in 200 of the newest 2,000 delivered incoming messages. Mail for an
+ * alias counts for the alias, and not for its members.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

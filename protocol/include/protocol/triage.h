@@ -1,5 +1,5 @@
 /*
- * Messages of report.triage: from a reported mail to its wave and its people (docs/reference/triage.md).
+ * Messages of report.triage: from a reported mail to its wave and its people (docs/guides/investigate-phishing.md).
  *
  * A node never parses the mail. muster-mime reads it, and the node gets what it found.
  *
@@ -24,6 +24,7 @@
 /* Bytes of all links of one mail. */
 #define TRIAGE_LINKS_SIZE_MAX ((size_t)48 << 10U)
 
+/* The file is the mail itself, its headers alone, a report that attaches it, or a report that quotes its text. */
 #define TRIAGE_FORM_WHOLE "whole"
 #define TRIAGE_FORM_HEADERS "headers"
 #define TRIAGE_FORM_ATTACHED "attached"
@@ -117,7 +118,7 @@ struct rpc_triage_feature {
     struct slice label;
     /* The text of a search for it. It also names the feature. */
     struct slice query;
-    /* "new" tells. The other reasons, which docs/reference/triage.md lists, do not. */
+    /* "new" tells. The other reasons, which docs/guides/investigate-phishing.md lists, do not. */
     struct slice why;
     /* It makes the wave: because it is new, or because it was `switched`. */
     bool used;
@@ -157,7 +158,7 @@ extern const struct codec rpc_triage_member_codec;
 /* No recipient has reported the email of an alert. A plan that is given this guess preselects nothing. */
 #define TRIAGE_GUESS_UNCONFIRMED "unconfirmed"
 
-/* docs/reference/triage.md lists the codes, and what `count` counts. */
+/* docs/reference/notes.md lists the codes, and what `count` counts. */
 struct rpc_triage_guess {
     struct slice code;
     uint64_t count;

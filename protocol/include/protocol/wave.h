@@ -1,10 +1,17 @@
 /*
- * Messages of the admin RPC about containing a wave: the mail that one search finds (docs/reference/casebook.md).
+ * Messages of the admin RPC about containing a wave: the mail that one search finds
+ * (docs/guides/contain-campaign.md).
  *
  *     case.plan ─► a person ticks groups and blocks ─► case.confirm (containment.h)
  *
  * Each item is a response action of its own, so every rule for actions holds, and a copy that arrives
  * after the plan is not touched. case.contain stores only the case, for programs that make their own batch.
+ *
+ * Such a program sends case.contain the question of case.plan, with the plan's `until` as `search.until`.
+ *
+ * After a triage, the observables of a case are the used features, and any other link of the wave that somebody
+ * clicked. The sender's domain is omitted if ordinary visits to it would count as clicks. A case counts up to 20,000
+ * messages.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
