@@ -4,6 +4,9 @@
  * Setup puts the backups on the disk of the data folder. A backup that filled that disk would stop the storing of mail,
  * so the node says how much it needs there (snapshot.folder). Any other disk keeps what base/disk_room.h asks for.
  *
+ * The node needs twice disk_reserve_mib and a sixteenth of the store. A folder on Btrfs or ZFS counts as being on the
+ * node's disk. A backup that does not fit gives back what it has written, and fails.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef BACKUP_ROOM_H

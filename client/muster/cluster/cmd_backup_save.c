@@ -11,6 +11,10 @@
  *      night has read back damaged, try once more.
  *   4. Remove the oldest nights, and then the pieces that only they needed.
  *
+ * If the cluster cannot write, or the node has been removed, the node's data could be out of date. The command then
+ * saves a backup but removes none. In a node's first 15 seconds it waits for a leader, and on a node that is catching
+ * up it waits up to ten minutes for the state transfer.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <limits.h>

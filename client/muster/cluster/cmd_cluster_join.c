@@ -1,6 +1,10 @@
 /*
  * `muster cluster init` and `join`: how a node becomes a member, also of a cluster that went on without it.
  *
+ * A join may take as long as the store needs. The command stops waiting when the transfer has kept failing, or the node
+ * has heard no leader, for ten minutes, or when --timeout has passed. That does not cancel the join. A young cluster
+ * that still has all of its log sends the log instead of the store, and the total in the progress is then an estimate.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "cmd_cluster_join.h"

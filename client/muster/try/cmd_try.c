@@ -1,6 +1,9 @@
 /*
  * `muster try LOG...`: a node of its own in a temporary folder, the logs read into it, and the web page.
  *
+ * The link opens a report on the whole period of the logs. If that period is longer than a report may be (DAYS_MAX),
+ * the link opens the list of messages instead.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <errno.h>
