@@ -11,6 +11,11 @@
  *
  * So a line that is not open is taken for whole until its sender's limit is known.
  *
+ * The record of a cut line keeps the values that are whole, and the beginning of a subject. Half an address, host,
+ * file name or Message-ID is left out, and half a link gives only its host. A CEF line that has lost recipients counts
+ * one unnamed recipient for all of them. The limit is learnt anew after each start, so a line that ends in an unquoted
+ * value can leave half a value that no import removes.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef LINE_CUTS_H

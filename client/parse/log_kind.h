@@ -1,6 +1,9 @@
 /*
  * What a file is, judged by how it begins: people give the wrong one, or one that an editor saved.
  *
+ * The format is judged by the first 200 lines. A feed refuses binary data and lines in an unknown wrapping at once. It
+ * gives up on other text after 100,000 lines of which it understood none, unless it has --format or --follow.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef LOG_KIND_H

@@ -1,6 +1,11 @@
 /*
  * The time in a column of an export, as products and spreadsheets write it.
  *
+ * The date 6/3/2025 can be June 3 or 6 March. The first of these decides: --date-order; another date in the file or
+ * archive that has only one reading; AM or PM, which suggests that the month comes first, with a warning. Without any
+ * of them, the lines are not stored. A zone can be an offset, a name such as CEST, or [UTC] in the column's title. An
+ * ambiguous name such as CST counts as no zone.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SIEM_TIME_H

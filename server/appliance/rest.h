@@ -5,6 +5,11 @@
  * the certificate's key instead of naming its CA. Each call has a connection of its own, and is sent
  * at most once. The login is Basic, because the lifetime of tokens varies.
  *
+ * To guard against a wrong address, muster compares the serial number in a tracked message of the last day, when a
+ * login is first used and at each check. No other published reply has that number. If it differs, nothing more is sent
+ * until a check succeeds or the login is replaced. If there is no such message, or the login's serial number is a host
+ * name, the call goes ahead.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_REST_H

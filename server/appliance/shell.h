@@ -2,6 +2,8 @@
  * An appliance's command line, over SSH with libssh. Everything here blocks, and is for the `run` of
  * a visit. No file, agent or configuration of this machine is used.
  *
+ * If a host name has several addresses, the next is tried only when one refuses the connection.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_SHELL_H

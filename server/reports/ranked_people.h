@@ -9,6 +9,9 @@
  *
  * Both are taken out when a row is counted. Counts only fall by that, so the bounds of the summaries still hold.
  *
+ * Only an address that the gateway rejected as unknown is left out. Any criterion on the result brings it back, and so
+ * does class:rejected. Mail that was rejected for another reason, such as DMARC, counts for its recipients.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_RANKED_PEOPLE_H

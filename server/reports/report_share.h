@@ -5,6 +5,9 @@
  * that name appliances or a direction say where to look, so they narrow the base, too. All others say what to look for.
  * A message cannot match a fact that its log leaves out, so it is not in the base of a question about that fact.
  *
+ * For verdict:dmarc, verdict:spf and verdict:dkim, the base has only the gateways that log this check: those with a
+ * failure in the period, or with any result in their 200 newest messages.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_REPORT_SHARE_H

@@ -5,6 +5,9 @@
  * A term limits the rows if a row alone can answer each of its choices. `address:ann` does not, since the sender may be
  * Ann. A row must answer one of those terms, so `to:ann to:bob` lists both.
  *
+ * Related fields limit each other's lists: to and recipient_domain, file and extension, domain and exact_domain, ip
+ * and network. The beginning of an address does not limit domains, and subject does not limit a list of words.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ROW_CRITERIA_H

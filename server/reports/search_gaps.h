@@ -4,6 +4,11 @@
  * An answer with a list of notes calls search_notes_add(), which includes this. Only code that stores or forwards the
  * flags alone calls it directly.
  *
+ * Some mail is not expected to have headers, and does not count as lacking them: split or rewritten originals, and
+ * rejected or aborted mail where no subject, Message-ID or DMARC failure shows that the headers arrived. The count of
+ * scans without a message skips those of the last 15 minutes, and the period that only the archive holds, with the day
+ * after it. A top list with any of these gaps is still exact, because it ranks what is stored.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_SEARCH_GAPS_H

@@ -1,6 +1,10 @@
 /*
  * All gaps and notes of the answer to a search or a report, in one call.
  *
+ * Every cluster deletes old records, so the notes about deleted records appear only where they matter: if the period
+ * reaches into the deleted time; if a search, an indicator or a case has no period and finds nothing; if a case dates
+ * from within a day of the deleted time; and in `report held`, if mail of the last 45 days was deleted.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_SEARCH_NOTES_H

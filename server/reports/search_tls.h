@@ -1,6 +1,9 @@
 /*
  * The notes for a question about the TLS of deliveries. `report` reads the cluster alone.
  *
+ * A gateway is named for never using TLS if it has delivered at least 50 outgoing messages in the period, and none
+ * with TLS.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_SEARCH_TLS_H

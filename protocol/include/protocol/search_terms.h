@@ -13,6 +13,11 @@
  * A request carries such a text as the value of the key "query". Earlier releases refuse that key,
  * whereas they would ignore a new field and answer another question.
  *
+ * The parser removes the marks that chat programs and gateways put around an address, a domain, a link or a hash: **,
+ * ++, _, ~~, single quotes, backticks and BLOCKED. A part of a domain, as in from:@ru, is refused. Before a plain
+ * word, "not" is part of a subject. The keys reason, since and until count only in lower case and without a space
+ * after the colon, because subjects have these words too.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef PROTOCOL_SEARCH_TERMS_H
