@@ -8,6 +8,10 @@
  * defeats guessing is the secret's length. The secret that the node accepted last, of which only a hash is kept, is
  * exempt. So once the cloud has been let in, strangers behind the same proxy cannot lock it out.
  *
+ * An answer has a warning if it reaches a limit, finds nothing in a period whose records were deleted, or could lack
+ * recipients or links that are not stored. Without a leader, the node cannot confirm what is withheld: questions fail at
+ * once, and /health fails after 30 seconds.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef WEB_RELAY_H
