@@ -2,6 +2,8 @@
  * Requests that come through a reverse proxy. Its headers count only once the node has accepted the
  * secret that came with them; where a request comes from proves nothing.
  *
+ * The headers are checked in every request, and no cookie is set. A request with a wrong secret is refused.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef WEB_PROXY_H

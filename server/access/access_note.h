@@ -1,6 +1,13 @@
 /*
  * Which calls go into the access log, and in which words.
  *
+ * A call that fails leaves no entry, unless it was refused for its password, token, secret or certificate. An unknown name
+ * is not recorded, because it could be a password that was typed into the wrong field.
+ *
+ * The node cannot see what a program does with an answer, so a call is a download only if its caller declares that. Nor can
+ * the node tell who typed a search: when a report is empty, `muster` looks for the newest record, and that is recorded as
+ * a search for class:mail or class:web.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ACCESS_NOTE_H

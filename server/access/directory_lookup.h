@@ -2,6 +2,10 @@
  * Finding a user in the directory, and the role that the user's groups give. It blocks; the link is
  * open, and the texts of `place` end with a zero byte.
  *
+ * The name must match exactly one entry. A user's password goes to the directory only if the groups give that user a role.
+ * In Active Directory, disabled and expired accounts do not match, and the logs show the sAMAccountName whichever name was
+ * typed.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_DIRECTORY_LOOKUP_H
