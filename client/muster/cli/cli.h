@@ -4,7 +4,7 @@
  *
  * A command is one row in the table of its cmd_*.c, with its options, help and example, and one
  * function there. Help, completions and man pages are made from the rows. The function returns the
- * exit code: 0 ok, 1 error, 2 usage, 3 refused by the state, 4 not reachable or no quorum, 5 not
+ * exit code: 0 ok, 1 error, 2 usage, 3 refused or not found, 4 not reachable or no quorum, 5 not
  * authorised, 6 outcome unknown, 7 warnings, 78 bad configuration. Results go to stdout, everything
  * else to stderr.
  *

@@ -150,8 +150,9 @@ static _Noreturn void print_help(const char *words, bool groups)
     (void)printf("\nEvery command has --help. All of them take\n"
                  "  --socket PATH, or --address HOST:PORT --certificate FILE --key FILE --ca FILE\n"
                  "  -o table|wide|json|csv, --timeout SECONDS, --stale, --comment TEXT\n"
-                 "\nExit codes: 0 ok, 1 error, 2 usage, 3 refused, 4 not reachable or no quorum,\n"
-                 "5 not authorised, 6 outcome unknown, 7 warnings, 78 bad configuration.\n");
+                 "\nExit codes: 0 ok, 1 error, 2 usage, 3 refused or not found,\n"
+                 "4 not reachable or no quorum, 5 not authorised, 6 outcome unknown, 7 warnings,\n"
+                 "78 bad configuration.\n");
     exit(0);
 }
 

@@ -95,7 +95,7 @@ enum rpc_error {
     RPC_REFUSED = 1000,
 };
 
-/* The exit code of a program for an error: 0 ok, 1 error, 2 usage, 3 refused by the state, 4 not
+/* The exit code of a program for an error: 0 ok, 1 error, 2 usage, 3 refused or not found, 4 not
  * reachable or no quorum, 5 not authorised, 6 outcome unknown, 78 bad configuration. */
 int rpc_exit_code(enum rpc_error error);
 enum rpc_error rpc_error_of_status(enum status_code code);
